@@ -115,53 +115,36 @@ function(faultline_library name)
         FILE_SET tables DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/faultline)
 endfunction()
 
+# faultline_sources(name SOURCES … HEADERS …): add one folder's files to a library. HEADERS are
+# installed, so they list only released headers and those meant for users.
+function(faultline_sources name)
+    cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;HEADERS")
+    target_sources(faultline_${name} PRIVATE ${arg_SOURCES})
+    if(arg_HEADERS)
+        target_sources(faultline_${name} PUBLIC FILE_SET HEADERS FILES ${arg_HEADERS})
+        set_source_files_properties(${arg_HEADERS} TARGET_DIRECTORY faultline_${name} PROPERTIES LANGUAGE C)
+    endif()
+endfunction()
+
 add_subdirectory(core)
 add_subdirectory(sim)
 add_subdirectory(reports)
+include(sim/compat/moved_headers.cmake)
 
 # The program: one file a command.
 include(sim/cmd/embedded.cmake)
-add_executable(faultline
-    ${embedded}
-    sim/cmd/against.c
-    sim/cmd/asked.c
-    sim/cmd/bench.c
-    sim/cmd/bundle.c
-    sim/cmd/check.c
-    sim/cmd/commit.c
-    sim/cmd/completion.c
-    sim/cmd/core.c
-    sim/cmd/file.c
-    sim/cmd/find.c
-    sim/cmd/folder.c
-    sim/cmd/help.c
-    sim/cmd/init.c
-    sim/cmd/ladder.c
-    sim/cmd/list.c
-    sim/cmd/manual.c
-    sim/cmd/pack.c
-    sim/cmd/plan.c
-    sim/cmd/replay.c
-    sim/cmd/report.c
-    sim/cmd/run.c
-    sim/cmd/shard.c
-    sim/cmd/shrink.c
-    sim/cmd/skeleton.c
-    sim/cmd/sure.c
-    sim/cmd/trace.c
-    sim/cmd/verify.c
-    sim/cmd/wal.c
-    sim/cmd/main.c)
+add_executable(faultline ${embedded})
+add_subdirectory(sim/cmd)
 target_link_libraries(faultline PRIVATE faultline_strict faultline::reports)
 # Its C++ is one header of random numbers: not worth a library to load at start.
 target_link_options(faultline PRIVATE -static-libstdc++ -static-libgcc)
 # A core on trial is linked to what the program defines; sanitizers define the same.
 if(NOT FAULTLINE_SANITIZE)
-    target_sources(faultline PRIVATE sim/guest/interpose.c)
+    target_sources(faultline PRIVATE sim/guest/library/interpose.c)
     target_link_libraries(faultline PRIVATE mimalloc ${CMAKE_DL_LIBS})
-    set_source_files_properties(sim/guest/interpose.c PROPERTIES COMPILE_OPTIONS "-fno-lto;-fno-builtin")
+    set_source_files_properties(sim/guest/library/interpose.c PROPERTIES COMPILE_OPTIONS "-fno-lto;-fno-builtin")
 else()
-    target_sources(faultline PRIVATE sim/guest/uninterposed.c)
+    target_sources(faultline PRIVATE sim/guest/library/uninterposed.c)
 endif()
 install(TARGETS faultline RUNTIME)
 # Its commit gets into the finished program: at once, and where nothing but the commit has changed.

@@ -20,7 +20,7 @@ faultline_page_bytes(page_script data.js spans.js state.js scene.js leases.js pi
 faultline_page_bytes(campaign_style campaign.css)
 faultline_page_bytes(campaign_script campaign.js)
 file(CONFIGURE OUTPUT ${report_page_parts} @ONLY CONTENT [=[
-#include "reports/page_text.h"
+#include "reports/html/page_text.h"
 const unsigned char report_page_style[] = {@page_style@};
 const size_t report_page_style_size = sizeof report_page_style;
 const unsigned char report_page_body[] = {@page_body@};
@@ -34,91 +34,42 @@ const size_t report_campaign_script_size = sizeof report_campaign_script;
 ]=])
 
 faultline_library(reports
+    SOURCES ${report_page_parts}
+    NEEDS faultline::sim
+    USES PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_SQLITE)
+faultline_sources(reports
     SOURCES
         bundle.c
         bundle_match.c
-        db.c
-        db_asked.c
-        db_costs.c
-        db_coverage.c
-        db_file.c
-        db_gaps.c
-        db_load.c
-        db_merge.c
-        db_origin.c
-        db_read.c
-        db_scenario.c
-        db_views.c
-        draw.c
-        export.c
-        export_csv.c
-        export_edn.c
-        export_raft.c
-        export_shiviz.c
-        figures.c
-        figures_origin.c
         flight.c
-        github.c
-        html.c
-        html_claims.c
-        html_failure.c
-        html_origin.c
-        html_runs.c
-        html_scenario.c
         json.c
-        junit.c
         markdown.c
         origin.c
-        page.c
-        parted.c
-        perfetto.c
-        plot.c
-        plot_axis.c
-        plot_page.c
         report.c
-        scripts.c
         run.c
-        sequence.c
-        svg.c
-        tap.c
+        scripts.c
         text.c
         trend.c
         trend_write.c
         xml.c
-        ${report_page_parts}
     HEADERS
         bundle.h
-        db.h
-        db_asked.h
-        db_costs.h
-        draw.h
-        export.h
-        export_forms.h
-        figures.h
-        figures_origin.h
         flight.h
-        github.h
-        html.h
-        html_runs.h
         markdown.h
         origin.h
-        page.h
-        page_text.h
-        parted.h
-        perfetto.h
-        plot.h
-        plot_axis.h
-        plot_page.h
         report.h
-        scripts.h
         run.h
-        sequence.h
-        svg.h
+        scripts.h
         text.h
         trend.h
         xml.h
-    NEEDS faultline::sim
-    USES PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_SQLITE)
+)
+add_subdirectory(ci)
+add_subdirectory(db)
+add_subdirectory(export)
+add_subdirectory(html)
+add_subdirectory(plot)
+
 # How it is built, for who asks what made a result.
 string(TOUPPER "${CMAKE_BUILD_TYPE}" build_type)
 set(build_options ${CMAKE_BUILD_TYPE} ${CMAKE_C_FLAGS} ${CMAKE_C_FLAGS_${build_type}})

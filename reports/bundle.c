@@ -2,7 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "reports/bundle.h"
 
-#include "reports/db_state.h"
+#include "reports/db/db_state.h"
 #include "reports/origin.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"

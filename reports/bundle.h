@@ -7,7 +7,7 @@
 #ifndef REPORTS_BUNDLE_H
 #define REPORTS_BUNDLE_H
 
-#include "reports/db.h"
+#include "reports/db/db.h"
 
 #include <stdio.h>
 

@@ -3,8 +3,8 @@
 
 #include "reports/report.h"
 #include "reports/text.h"
-#include "sim/campaign/ring.h"
 #include "sim/campaign/text.h"
+#include "sim/campaign/timeline/ring.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

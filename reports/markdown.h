@@ -3,8 +3,8 @@
 #ifndef REPORTS_MARKDOWN_H
 #define REPORTS_MARKDOWN_H
 
+#include "reports/export/sequence.h"
 #include "reports/run.h"
-#include "reports/sequence.h"
 
 /* What happened, how to replay it, how it came to that, the scenario and the diagram. */
 void report_markdown(const struct report_run *run, const struct campaign_event *events, size_t event_count,

@@ -10,7 +10,7 @@
 #ifndef REPORTS_ORIGIN_H
 #define REPORTS_ORIGIN_H
 
-#include "reports/db_asked.h"
+#include "reports/db/db_request.h"
 
 #include <stdio.h>
 

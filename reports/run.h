@@ -4,9 +4,9 @@
 #ifndef REPORTS_RUN_H
 #define REPORTS_RUN_H
 
-#include "reports/parted.h"
+#include "reports/html/divergence.h"
 #include "sim/campaign/plan.h"
-#include "sim/campaign/tally.h"
+#include "sim/campaign/statistics/tally.h"
 
 /* All borrowed. */
 struct report_run {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/scripts.h"
 
-#include "reports/html.h"
+#include "reports/html/html.h"
 #include "reports/run.h"
 
 #include <string.h>

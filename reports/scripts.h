@@ -4,7 +4,7 @@
 #ifndef REPORTS_SCRIPTS_H
 #define REPORTS_SCRIPTS_H
 
-#include "reports/html_runs.h"
+#include "reports/html/html_runs.h"
 
 struct report_scripts {
     struct campaign_plan plans[REPORT_HTML_DIAGRAMS];

@@ -5,7 +5,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/trend.h"
 
-#include "reports/html.h"
+#include "reports/html/html.h"
 #include "reports/text.h"
 #include "sim/campaign/memory.h"
 

@@ -4,7 +4,7 @@
 #ifndef REPORTS_TREND_H
 #define REPORTS_TREND_H
 
-#include "reports/db.h"
+#include "reports/db/db.h"
 #include "sim/campaign/verdict.h"
 
 #include <stdio.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "reports/html.h"
+#include "reports/html/html.h"
 #include "reports/text.h"
 #include "reports/trend.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The events of the run, as reports/page.c wrote them: columns of numbers for what is
+/* The events of the run, as reports/html/page.c wrote them: columns of numbers for what is
  * drawn, and the place of each event's bytes, from which its text is made when asked. */
 "use strict";
 

@@ -3,7 +3,7 @@
 
 #include "sim/base/random.h"
 #include "sim/campaign/memory.h"
-#include "sim/campaign/pool.h"
+#include "sim/campaign/workers/pool.h"
 #include "sim/check/histories/linear.h"
 
 #include <assert.h>

@@ -5,7 +5,7 @@
 #include "core/raft/raft.h"
 #include "sim/base/random.h"
 #include "sim/bench/judged.h"
-#include "sim/campaign/pool.h"
+#include "sim/campaign/workers/pool.h"
 #include "sim/world/queue.h"
 
 #include <assert.h>

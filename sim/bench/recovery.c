@@ -4,9 +4,9 @@
 #include "core/raft/raft.h"
 #include "core/wal/wal.h"
 #include "sim/campaign/memory.h"
-#include "sim/campaign/pool.h"
+#include "sim/campaign/workers/pool.h"
 #include "sim/disk/disk.h"
-#include "sim/world/heap.h"
+#include "sim/world/memory/heap.h"
 
 #include <assert.h>
 #include <stdlib.h>

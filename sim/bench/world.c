@@ -3,9 +3,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/bench/world.h"
 
-#include "sim/campaign/pool.h"
+#include "sim/campaign/workers/pool.h"
 #include "sim/check/check.h"
-#include "sim/world/load.h"
+#include "sim/world/client/load.h"
 #include "sim/world/world.h"
 
 #include <assert.h>

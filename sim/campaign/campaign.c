@@ -3,10 +3,10 @@
 
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
-#include "sim/campaign/pool.h"
-#include "sim/campaign/stop.h"
-#include "sim/campaign/worker.h"
-#include "sim/world/heap.h"
+#include "sim/campaign/workers/pool.h"
+#include "sim/campaign/workers/stop.h"
+#include "sim/campaign/workers/worker.h"
+#include "sim/world/memory/heap.h"
 #include "sim/world/world.h"
 
 #include <stdio.h>

@@ -6,7 +6,7 @@
 
 #include "sim/campaign/demand.h"
 #include "sim/campaign/plan.h"
-#include "sim/campaign/tally.h"
+#include "sim/campaign/statistics/tally.h"
 
 struct campaign;
 

@@ -4,7 +4,7 @@
 #ifndef SIM_CAMPAIGN_COVERAGE_H
 #define SIM_CAMPAIGN_COVERAGE_H
 
-#include "sim/campaign/tally.h"
+#include "sim/campaign/statistics/tally.h"
 
 #include <stdio.h>
 

@@ -5,7 +5,7 @@
 #ifndef SIM_CAMPAIGN_DEMAND_H
 #define SIM_CAMPAIGN_DEMAND_H
 
-#include "sim/campaign/expect.h"
+#include "sim/campaign/statistics/expect.h"
 
 struct campaign_demand {
     enum campaign_demand_state state;

@@ -3,11 +3,11 @@
 
 #include "sim/campaign/memory.h"
 #include "sim/campaign/part.h"
-#include "sim/campaign/pool.h"
-#include "sim/campaign/ring.h"
-#include "sim/campaign/story.h"
-#include "sim/campaign/stop.h"
-#include "sim/campaign/worker.h"
+#include "sim/campaign/workers/pool.h"
+#include "sim/campaign/timeline/ring.h"
+#include "sim/campaign/timeline/timeline.h"
+#include "sim/campaign/workers/stop.h"
+#include "sim/campaign/workers/worker.h"
 
 #include <assert.h>
 #include <stdlib.h>

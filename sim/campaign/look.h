@@ -4,7 +4,7 @@
 #ifndef SIM_CAMPAIGN_LOOK_H
 #define SIM_CAMPAIGN_LOOK_H
 
-#include "sim/campaign/tally.h"
+#include "sim/campaign/statistics/tally.h"
 
 /* Failures of one scenario that are looked at again. */
 enum { CAMPAIGN_LOOKS_MAX = 8 };

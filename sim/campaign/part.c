@@ -6,9 +6,9 @@
 
 #include "sim/campaign/memory.h"
 #include "sim/campaign/names.h"
-#include "sim/campaign/stop.h"
+#include "sim/campaign/workers/stop.h"
 #include "sim/campaign/text.h"
-#include "sim/campaign/watch.h"
+#include "sim/campaign/workers/watchdog.h"
 
 #include <inttypes.h>
 #include <signal.h>

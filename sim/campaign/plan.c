@@ -2,9 +2,9 @@
 #include "sim/campaign/plan.h"
 
 #include "sim/campaign/claims.h"
-#include "sim/campaign/deal.h"
+#include "sim/campaign/sharding.h"
 #include "sim/campaign/files.h"
-#include "sim/campaign/grid.h"
+#include "sim/campaign/statistics/grid.h"
 #include "sim/campaign/memory.h"
 
 #include <assert.h>

@@ -5,7 +5,7 @@
 #include "sim/campaign/claims.h"
 #include "sim/campaign/coverage.h"
 #include "sim/campaign/memory.h"
-#include "sim/campaign/ring.h"
+#include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/verdict.h"
 

@@ -2,7 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/progress.h"
 
-#include "sim/campaign/pool.h"
+#include "sim/campaign/workers/pool.h"
 
 #include <inttypes.h>
 #include <unistd.h>

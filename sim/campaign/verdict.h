@@ -3,7 +3,7 @@
 #ifndef SIM_CAMPAIGN_VERDICT_H
 #define SIM_CAMPAIGN_VERDICT_H
 
-#include "sim/campaign/tally.h"
+#include "sim/campaign/statistics/tally.h"
 
 enum campaign_verdict {
     CAMPAIGN_VERDICT_HELD,

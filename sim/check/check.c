@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/check.h"
 
-#include "sim/check/durability.h"
-#include "sim/check/log.h"
-#include "sim/check/persisted.h"
-#include "sim/check/reply.h"
+#include "sim/check/service/durability.h"
+#include "sim/check/raft/log.h"
+#include "sim/check/raft/persisted.h"
+#include "sim/check/liveness/reply.h"
 #include "sim/check/state.h"
-#include "sim/check/survival.h"
+#include "sim/check/liveness/survival.h"
 
 #include <assert.h>
 #include <stdarg.h>

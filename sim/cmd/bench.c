@@ -2,15 +2,15 @@
 #define _XOPEN_SOURCE 700
 #include "sim/base/nearest.h"
 #include "sim/bench/history.h"
-#include "sim/bench/judges.h"
+#include "sim/bench/checkers.h"
 #include "sim/bench/raft.h"
 #include "sim/bench/recovery.h"
 #include "sim/bench/world.h"
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/memory.h"
-#include "sim/campaign/pool.h"
+#include "sim/campaign/workers/pool.h"
 #include "sim/campaign/text.h"
-#include "sim/cmd/against.h"
+#include "sim/cmd/bench_compare.h"
 #include "sim/cmd/cmd.h"
 
 #include <fcntl.h>

@@ -2,11 +2,11 @@
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/memory.h"
 #include "sim/cmd/cmd.h"
+#include "sim/cmd/core_checks.h"
 #include "sim/cmd/embedded.h"
-#include "sim/cmd/ladder.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/skeleton.h"
-#include "sim/guest/interpose.h"
+#include "sim/guest/library/interpose.h"
 #include "sim/guest/load.h"
 
 #include <stdio.h>

@@ -2,7 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/cmd/folder.h"
 
-#include "reports/db.h"
+#include "reports/db/db.h"
 #include "reports/report.h"
 
 #include <dirent.h>

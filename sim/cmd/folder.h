@@ -3,7 +3,7 @@
 #ifndef SIM_CMD_FOLDER_H
 #define SIM_CMD_FOLDER_H
 
-#include "reports/db_asked.h"
+#include "reports/db/db_request.h"
 
 /* The results file to put runs into: the earlier one, whose runs are known, where the campaign is the
  * same but for its seeds (`is_grown`). Else what is there moves to FOLDER/earlier/N, and a new one

@@ -4,7 +4,7 @@
 #include "sim/campaign/text.h"
 #include "sim/cmd/shard.h"
 #include "sim/guest/load.h"
-#include "sim/script/doubt.h"
+#include "sim/script/diagnostics/warnings.h"
 #include "sim/world/world.h"
 
 #include <stdio.h>

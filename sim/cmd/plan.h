@@ -4,7 +4,7 @@
 #ifndef SIM_CMD_PLAN_H
 #define SIM_CMD_PLAN_H
 
-#include "reports/db_costs.h"
+#include "reports/db/db_costs.h"
 #include "sim/campaign/plan.h"
 
 enum { CMD_PARAMS_MAX = 64, CMD_FOLDER_MAX = 1024 };

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/report.h"
-#include "reports/db_asked.h"
-#include "reports/github.h"
+#include "reports/ci/github.h"
+#include "reports/db/db_request.h"
 #include "reports/trend.h"
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/memory.h"

@@ -1,25 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
-#include "reports/db_asked.h"
-#include "reports/figures.h"
-#include "reports/github.h"
+#include "reports/ci/github.h"
+#include "reports/db/db_request.h"
 #include "reports/origin.h"
+#include "reports/plot/figures.h"
 #include "reports/report.h"
 #include "reports/trend.h"
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/campaign.h"
 #include "sim/campaign/memory.h"
-#include "sim/campaign/pool.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/progress.h"
-#include "sim/campaign/stop.h"
 #include "sim/campaign/text.h"
-#include "sim/cmd/asked.h"
+#include "sim/campaign/workers/pool.h"
+#include "sim/campaign/workers/stop.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/folder.h"
 #include "sim/cmd/plan.h"
-#include "sim/cmd/sure.h"
+#include "sim/cmd/request.h"
+#include "sim/cmd/until_sure.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

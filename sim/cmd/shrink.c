@@ -2,7 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/memory.h"
-#include "sim/campaign/pool.h"
+#include "sim/campaign/workers/pool.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/text.h"
 #include "sim/cmd/cmd.h"

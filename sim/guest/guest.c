@@ -2,14 +2,14 @@
 #include "sim/guest/guest.h"
 
 #include "core/member/engine.h"
-#include "sim/guest/deeds.h"
+#include "sim/guest/effects/effect_apply.h"
+#include "sim/guest/effects/effect_record.h"
 #include "sim/guest/engine.h"
+#include "sim/guest/library/current_step.h"
+#include "sim/guest/library/statics.h"
 #include "sim/guest/load.h"
 #include "sim/guest/state.h"
-#include "sim/guest/statics.h"
-#include "sim/guest/told.h"
-#include "sim/guest/wishes.h"
-#include "sim/guest/within.h"
+#include "sim/guest/state_report.h"
 
 #include <assert.h>
 #include <stdarg.h>

@@ -2,10 +2,10 @@
 #define _DEFAULT_SOURCE /* tzset */
 #include "sim/guest/load.h"
 
-#include "sim/guest/journal.h"
-#include "sim/guest/lockstep.h"
-#include "sim/guest/memory.h"
-#include "sim/guest/statics.h"
+#include "sim/guest/library/memory.h"
+#include "sim/guest/library/statics.h"
+#include "sim/guest/process/journal.h"
+#include "sim/guest/process/lockstep.h"
 
 #include <assert.h>
 #include <dlfcn.h>

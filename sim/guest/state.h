@@ -4,10 +4,10 @@
 #define SIM_GUEST_STATE_H
 
 #include "core/member/engine.h"
-#include "sim/guest/asks.h"
-#include "sim/guest/effects.h"
+#include "sim/guest/effects/effects.h"
 #include "sim/guest/guest.h"
-#include "sim/guest/store.h"
+#include "sim/guest/requests.h"
+#include "sim/guest/storage/store.h"
 
 struct guest_timer {
     uint64_t due_ns;

@@ -2,8 +2,8 @@
  * expression as its author wrote it, and the values in it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/api.h"
-#include "sim/script/found.h"
-#include "sim/script/operand.h"
+#include "sim/script/diagnostics/expect_values.h"
+#include "sim/script/diagnostics/operand.h"
 #include "sim/script/run.h"
 #include "sim/script/text.h"
 #include "sim/script/value.h"

@@ -4,7 +4,7 @@
 
 #include "core/base/hash.h"
 #include "sim/script/api.h"
-#include "sim/script/figure.h"
+#include "sim/script/experiment/figure.h"
 #include "sim/script/scenario.h"
 
 #include <assert.h>

@@ -5,7 +5,7 @@
 #include "sim/script/needs.h"
 #include "sim/script/object.h"
 #include "sim/script/run.h"
-#include "sim/script/sandbox.h"
+#include "sim/script/sandbox/sandbox.h"
 #include "sim/script/text.h"
 #include "sim/script/value.h"
 

@@ -1,7 +1,7 @@
 /* Calls that go on while the scenario does something else. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/api.h"
-#include "sim/script/client.h"
+#include "sim/script/bindings/client.h"
 
 #include <stdio.h>
 

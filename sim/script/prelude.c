@@ -3,11 +3,11 @@
 #include "sim/script/prelude.h"
 
 #include "sim/script/api.h"
-#include "sim/script/client.h"
-#include "sim/script/cluster.h"
+#include "sim/script/bindings/client.h"
+#include "sim/script/bindings/cluster.h"
 #include "sim/script/dist.h"
-#include "sim/script/lock.h"
-#include "sim/script/reconfigure.h"
+#include "sim/script/bindings/lock.h"
+#include "sim/script/bindings/reconfigure.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* Operations on the store: what a script asks as struct kv_op, and what the store
  * answers as tables. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/script/client.h"
+#include "sim/script/bindings/client.h"
 
 #include <assert.h>
 

@@ -8,7 +8,7 @@
 #include "sim/script/taping.h"
 #include "sim/script/text.h"
 #include "sim/world/export.h"
-#include "sim/world/load.h"
+#include "sim/world/client/load.h"
 #include "sim/world/trap.h"
 
 #include <assert.h>

@@ -3,10 +3,10 @@
 #include "sim/script/state.h"
 
 #include "sim/script/api.h"
-#include "sim/script/found.h"
-#include "sim/script/hint.h"
-#include "sim/script/operand.h"
-#include "sim/script/sandbox.h"
+#include "sim/script/diagnostics/expect_values.h"
+#include "sim/script/diagnostics/hint.h"
+#include "sim/script/diagnostics/operand.h"
+#include "sim/script/sandbox/sandbox.h"
 #include "sim/script/text.h"
 
 #include <assert.h>
@@ -360,7 +360,7 @@ static size_t head_size(const char *data, size_t size)
     return at;
 }
 
-/* What sees the values in demands (sim/script/operand.h), as a local of the whole file. */
+/* What sees the values in demands (sim/script/diagnostics/operand.h), as a local of the whole file. */
 static const char watcher[] = "operand__";
 
 /* Put the function on top of the stack in place of itself, with demands watched: a

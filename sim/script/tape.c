@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/tape.h"
 
-#include "sim/script/client.h"
+#include "sim/script/bindings/client.h"
 #include "sim/script/dist.h"
 #include "sim/script/prelude.h"
-#include "sim/script/source.h"
+#include "sim/script/diagnostics/source.h"
 #include "sim/script/taping.h"
 
 #include <assert.h>

@@ -3,7 +3,7 @@
 
 #include "sim/base/nearest.h"
 #include "sim/script/dist.h"
-#include "sim/script/source.h"
+#include "sim/script/diagnostics/source.h"
 #include "sim/script/text.h"
 
 #include <assert.h>

@@ -2,7 +2,7 @@
 #include "sim/shrink/schedule.h"
 
 #include "sim/campaign/memory.h"
-#include "sim/script/source.h"
+#include "sim/script/diagnostics/source.h"
 
 #include <assert.h>
 #include <inttypes.h>

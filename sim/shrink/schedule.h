@@ -5,7 +5,7 @@
 #define SIM_SHRINK_SCHEDULE_H
 
 #include "core/base/arena.h"
-#include "sim/script/source.h"
+#include "sim/script/diagnostics/source.h"
 #include "sim/script/tape.h"
 
 /* One call; see struct script_act. Texts are the arena's, and never change. */

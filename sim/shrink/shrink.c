@@ -7,7 +7,7 @@
 #include "sim/shrink/shrink.h"
 
 #include "sim/campaign/memory.h"
-#include "sim/campaign/pool.h"
+#include "sim/campaign/workers/pool.h"
 #include "sim/shrink/reduce.h"
 #include "sim/shrink/setup.h"
 

@@ -2,8 +2,8 @@
 #include "sim/shrink/trial.h"
 
 #include "sim/campaign/memory.h"
-#include "sim/campaign/pool.h"
-#include "sim/campaign/worker.h"
+#include "sim/campaign/workers/pool.h"
+#include "sim/campaign/workers/worker.h"
 
 #include <assert.h>
 #include <stdlib.h>

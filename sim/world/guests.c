@@ -1,7 +1,7 @@
 /* Members on a core that is on trial: what the world tells it, and hears of it. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/guest/library/current_step.h"
 #include "sim/guest/load.h"
-#include "sim/guest/within.h"
 #include "sim/world/inside.h"
 #include "sim/world/trap.h"
 

@@ -3,7 +3,7 @@
 #include "sim/world/inside.h"
 
 #include "sim/base/memory.h"
-#include "sim/world/fault_words.h"
+#include "sim/world/fault_text.h"
 
 #include <assert.h>
 #include <stdio.h>

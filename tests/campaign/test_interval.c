@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/campaign/interval.h"
+#include "sim/campaign/statistics/interval.h"
 
 #include <criterion/criterion.h>
 #include <math.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
-#include "sim/campaign/pool.h"
-#include "sim/campaign/worker.h"
+#include "sim/campaign/workers/pool.h"
+#include "sim/campaign/workers/worker.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
-#include "sim/campaign/ring.h"
-#include "sim/campaign/story.h"
+#include "sim/campaign/timeline/ring.h"
+#include "sim/campaign/timeline/timeline.h"
 #include "sim/trace/call_text.h"
 
 #include <criterion/criterion.h>

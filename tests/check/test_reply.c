@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/check/reply.h"
+#include "sim/check/liveness/reply.h"
 #include "tests/check/rig.h"
 
 #include <criterion/criterion.h>

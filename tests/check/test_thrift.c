@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/check/thrift.h"
+#include "sim/check/liveness/log_retention.h"
 #include "tests/check/rig.h"
 
 #include <criterion/criterion.h>

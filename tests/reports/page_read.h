@@ -1,4 +1,4 @@
-/* A page's events, read back by the rules at the head of reports/page.c. */
+/* A page's events, read back by the rules at the head of reports/html/page.c. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef TESTS_REPORTS_PAGE_READ_H
 #define TESTS_REPORTS_PAGE_READ_H

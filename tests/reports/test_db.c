@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
-#include "reports/db.h"
+#include "reports/db/db.h"
 #include "tests/campaign/fixture.h"
 
 #include <criterion/criterion.h>

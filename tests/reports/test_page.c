@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _XOPEN_SOURCE 700
-#include "reports/page.h"
+#include "reports/html/page.h"
 #include "tests/reports/page_read.h"
 #include "tests/reports/tiny.h"
 

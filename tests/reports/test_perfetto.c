@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _XOPEN_SOURCE 700
-#include "reports/perfetto.h"
+#include "reports/export/perfetto.h"
 #include "tests/reports/tiny.h"
 
 #include <criterion/criterion.h>

@@ -2,8 +2,8 @@
  * whether each is what its readers take it for. Ends with "N passed, N failed". */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _XOPEN_SOURCE 700
-#include "reports/page.h"
-#include "reports/perfetto.h"
+#include "reports/html/page.h"
+#include "reports/export/perfetto.h"
 #include "sim/campaign/memory.h"
 #include "tests/reports/page_read.h"
 

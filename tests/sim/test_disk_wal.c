@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/wal/wal.h"
-#include "sim/world/heap.h"
+#include "sim/world/memory/heap.h"
 #include "tests/sim/disk_rig.h"
 
 #include <criterion/criterion.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/random.h"
-#include "sim/world/heap.h"
-#include "sim/world/pool.h"
+#include "sim/world/memory/heap.h"
+#include "sim/world/memory/pool.h"
 
 #include <criterion/criterion.h>
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/world/load.h"
+#include "sim/world/client/load.h"
 #include "sim/world/world.h"
 
 #include <criterion/criterion.h>

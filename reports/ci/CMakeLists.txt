@@ -1,0 +1,9 @@
+# SPDX-License-Identifier: Apache-2.0
+faultline_sources(reports
+    SOURCES
+        github.c
+        junit.c
+        tap.c
+    HEADERS
+        github.h
+)

@@ -1,0 +1,178 @@
+/* GitHub shows 10 marks of a step and refuses a summary above 1 MiB, whole: so the first failures
+ * are told and the others counted. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/ci/github.h"
+
+#include "reports/text.h"
+#include "sim/campaign/verdict.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { MARKS_MAX = 10, ROWS_MAX = 200, STORIES_MAX = 20, STORY_BYTES_MAX = 20000 };
+
+static bool is_bad(const struct campaign_tally *tally)
+{
+    enum campaign_verdict verdict = campaign_verdict_of(tally);
+    return verdict == CAMPAIGN_VERDICT_VIOLATED || verdict == CAMPAIGN_VERDICT_WRONG ||
+           verdict == CAMPAIGN_VERDICT_NOT_JUDGED;
+}
+
+/* The first that counts against the scenario; NULL: it is a demand that is not met. */
+static const struct campaign_failure *first_failure(const struct campaign_tally *tally)
+{
+    for (size_t i = 0; i < tally->failure_count; i++) {
+        if (tally->failures[i].kind != CAMPAIGN_SHOWN) {
+            return &tally->failures[i];
+        }
+    }
+    return NULL;
+}
+
+/* Why it did not hold, in a sentence, clean, for free(). */
+static char *why(const struct campaign_tally *tally)
+{
+    const struct campaign_failure *failure = first_failure(tally);
+    struct campaign_demand demand = {0};
+    for (size_t i = 0; !failure && i < campaign_demand_count(tally); i++) {
+        campaign_demand_get(tally, i, &demand);
+        if (demand.state == CAMPAIGN_UNMET) {
+            break;
+        }
+    }
+    return failure ? report_text_failure(failure) : report_text_clean(demand.sentence);
+}
+
+/* What would end a command, or a property of one, as GitHub wants it. */
+static void put_escaped(const char *text, bool is_property, FILE *log)
+{
+    for (; *text != '\0'; text++) {
+        if (strchr(is_property ? "%\r\n:," : "%\r\n", *text)) {
+            fprintf(log, "%%%02X", (unsigned)(unsigned char)*text);
+        } else {
+            fputc(*text, log);
+        }
+    }
+}
+
+static void put_mark(const struct campaign *campaign, const struct campaign_tally *tally, FILE *log)
+{
+    const struct campaign_failure *failure = first_failure(tally);
+    char *reason = why(tally);
+    char *name = report_text_clean(tally->scenario->name);
+    char *file = report_text_clean(tally->scenario->file);
+    fputs("::error file=", log);
+    put_escaped(file, true, log);
+    fprintf(log, ",line=%" PRIu32 ",title=", tally->scenario->line);
+    put_escaped(name, true, log);
+    fputs("::", log);
+    put_escaped(reason, false, log);
+    if (failure) {
+        char *replay = report_text_replay(campaign, tally->scenario, failure->seed);
+        fputs("%0A", log);
+        put_escaped(replay, false, log);
+        free(replay);
+    }
+    fputc('\n', log);
+    free(file);
+    free(name);
+    free(reason);
+}
+
+static void put_row(const struct campaign_tally *tally, FILE *out)
+{
+    char *reason = why(tally);
+    fputs("| ", out);
+    report_text_markdown(out, tally->scenario->name);
+    fprintf(out, " | %s | %" PRIu64 " of %" PRIu64 " | ", campaign_verdict_word(campaign_verdict_of(tally)),
+            tally->held, tally->runs);
+    report_text_markdown(out, reason);
+    fputs(" |\n", out);
+    free(reason);
+}
+
+static void put_story(const struct campaign *campaign, const struct campaign_tally *tally, FILE *out)
+{
+    const struct campaign_failure *failure = first_failure(tally);
+    if (!failure) {
+        return;
+    }
+    char *story = report_text_story(campaign, tally, failure);
+    if (strlen(story) > STORY_BYTES_MAX) {
+        char *end = story + STORY_BYTES_MAX;
+        while ((*end & 0xC0) == 0x80) { /* Not inside a character. */
+            end--;
+        }
+        *end = '\0';
+    }
+    fputs("\n<details><summary>", out);
+    report_text_escape(out, tally->scenario->name);
+    fprintf(out, ", seed %" PRIu64 "</summary>\n\n<pre>\n", failure->seed);
+    report_text_escape(out, story);
+    fputs("</pre></details>\n", out);
+    free(story);
+}
+
+static void put_summary(const struct campaign *campaign, FILE *out)
+{
+    size_t bad = 0;
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        bad += is_bad(&campaign->tallies[i]);
+    }
+    fprintf(out, "### Faultline: %zu of %zu scenarios held\n\n%" PRIu64 " runs\n",
+            campaign->tally_count - bad, campaign->tally_count, campaign->tallied);
+    for (size_t i = 0; i < report_text_unfinished_count(campaign); i++) {
+        char *line = report_text_unfinished(campaign, i);
+        fputs("\n- not judged: ", out);
+        report_text_markdown(out, line);
+        fputc('\n', out);
+        free(line);
+    }
+    size_t told = 0;
+    for (size_t i = 0; i < campaign->tally_count && told < ROWS_MAX; i++) {
+        if (is_bad(&campaign->tallies[i])) {
+            fputs(told++ == 0 ? "\n| scenario | verdict | seeds that held | first |\n|---|---|---|---|\n"
+                              : "",
+                  out);
+            put_row(&campaign->tallies[i], out);
+        }
+    }
+    if (bad > told) {
+        fprintf(out, "\nand %zu more\n", bad - told);
+    }
+    told = 0;
+    for (size_t i = 0; i < campaign->tally_count && told < STORIES_MAX; i++) {
+        if (is_bad(&campaign->tallies[i])) {
+            put_story(campaign, &campaign->tallies[i], out);
+            told++;
+        }
+    }
+    fputc('\n', out);
+}
+
+bool report_github(const struct campaign *campaign, FILE *log)
+{
+    const char *is_there = getenv("GITHUB_ACTIONS");
+    const char *summary = getenv("GITHUB_STEP_SUMMARY");
+    if (!is_there || strcmp(is_there, "true") != 0) {
+        return true;
+    }
+    size_t marks = 0;
+    for (size_t i = 0; i < campaign->tally_count && marks < MARKS_MAX; i++) {
+        if (is_bad(&campaign->tallies[i])) {
+            put_mark(campaign, &campaign->tallies[i], log);
+            marks++;
+        }
+    }
+    if (!summary || summary[0] == '\0') {
+        return true;
+    }
+    FILE *out = fopen(summary, "a");
+    if (!out) {
+        return false;
+    }
+    put_summary(campaign, out);
+    bool is_good = ferror(out) == 0;
+    return fclose(out) == 0 && is_good;
+}

@@ -1,0 +1,20 @@
+# SPDX-License-Identifier: Apache-2.0
+faultline_sources(reports
+    SOURCES
+        db.c
+        db_costs.c
+        db_coverage.c
+        db_file.c
+        db_gaps.c
+        db_load.c
+        db_merge.c
+        db_origin.c
+        db_read.c
+        db_request.c
+        db_scenario.c
+        db_views.c
+    HEADERS
+        db.h
+        db_costs.h
+        db_request.h
+)

@@ -1,0 +1,197 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "reports/db/db_request.h"
+
+#include "reports/db/db_read.h"
+#include "sim/campaign/memory.h"
+#include "sim/campaign/print.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { SEEDS_NAMED = 10, SCENARIOS_NAMED = 3 };
+
+/* One shard of a campaign, and whose ranges tell its seeds. */
+struct part {
+    char *id;
+    uint64_t shard; /* From 1. */
+    uint64_t shards;
+    bool is_missing;
+};
+
+struct range {
+    sqlite3_int64 scenario;
+    uint64_t first;
+    uint64_t last;
+    uint64_t start;
+    uint64_t stride;
+};
+
+static bool is_of(const struct part *part, const struct range *range, uint64_t place)
+{
+    assert(part->shards > 0);
+    uint64_t number = range->start % part->shards + place % part->shards * (range->stride % part->shards);
+    return number % part->shards == part->shard - 1;
+}
+
+/* Name the seeds of a range that have no run. Answers how many there are. */
+static uint64_t tell_seeds(sqlite3 *handle, const struct part *part, const struct range *range, FILE *out)
+{
+    sqlite3_stmt *row =
+        report_db_query(handle, "SELECT 1 FROM run WHERE scenario = ? AND seed = ?", range->scenario, 0);
+    uint64_t size = range->last - range->first + 1;
+    uint64_t place = 0;
+    uint64_t step = 1; /* A shard's places are as far apart as its first two. */
+    uint64_t count = 0;
+    while (place < size && place < part->shards && !is_of(part, range, place)) {
+        place++;
+    }
+    while (step < part->shards && !is_of(part, range, place + step)) {
+        step++;
+    }
+    for (; place < size && is_of(part, range, place); place += step) {
+        (void)sqlite3_reset(row);
+        (void)sqlite3_bind_int64(row, 2, (sqlite3_int64)range->first + (sqlite3_int64)place);
+        if (report_db_next(row)) {
+            continue;
+        }
+        if (count < SEEDS_NAMED) {
+            fprintf(out, " %" PRIu64, range->first + place);
+        }
+        count++;
+    }
+    (void)sqlite3_finalize(row);
+    if (count > SEEDS_NAMED) {
+        fprintf(out, " … (%" PRIu64 " in all)", count);
+    }
+    return count;
+}
+
+/* What is missing of a part, scenario by scenario; "": nothing is. For free(). */
+static char *tell_part(sqlite3 *handle, const struct part *part)
+{
+    char *text = NULL;
+    size_t size = 0;
+    size_t lacking = 0;
+    FILE *out = open_memstream(&text, &size);
+    sqlite3_stmt *row = NULL;
+    (void)sqlite3_prepare_v2(handle,
+                             "SELECT scenario, seed_first, seed_last, start, stride, name FROM range"
+                             " JOIN scenario ON scenario.id = range.scenario WHERE part = ? ORDER BY place",
+                             -1, &row, NULL);
+    (void)sqlite3_bind_text(row, 1, part->id, -1, SQLITE_TRANSIENT);
+    while (out && report_db_next(row)) {
+        struct range range = {.scenario = sqlite3_column_int64(row, 0),
+                              .first = report_db_number(row, 1),
+                              .last = report_db_number(row, 2),
+                              .start = report_db_number(row, 3),
+                              .stride = report_db_number(row, 4)};
+        char *seeds = NULL;
+        FILE *list = open_memstream(&seeds, &size);
+        if (!list) {
+            break;
+        }
+        bool is_endless = range.last == UINT64_MAX;
+        uint64_t count = is_endless ? 1 : tell_seeds(handle, part, &range, list);
+        (void)fclose(list);
+        lacking += count > 0;
+        if (count > 0 && lacking <= SCENARIOS_NAMED) {
+            fprintf(out, "%s%s%s of \"%s\"", lacking == 1 ? ": " : "; ",
+                    is_endless ? "further seeds" : "seeds", seeds, (const char *)sqlite3_column_text(row, 5));
+        }
+        free(seeds);
+    }
+    (void)sqlite3_finalize(row);
+    if (out && lacking > SCENARIOS_NAMED) {
+        fprintf(out, "; and of %zu more scenarios", lacking - SCENARIOS_NAMED);
+    }
+    if (out) {
+        (void)fclose(out);
+    }
+    return text;
+}
+
+/* The command that runs a part again, from what was asked for. */
+static void tell_command(sqlite3 *handle, const struct part *part, FILE *out)
+{
+    sqlite3_stmt *row = NULL;
+    (void)sqlite3_prepare_v2(handle, "SELECT option, value FROM asked WHERE part = ? ORDER BY place", -1,
+                             &row, NULL);
+    (void)sqlite3_bind_text(row, 1, part->id, -1, SQLITE_TRANSIENT);
+    fprintf(out, "; run it again: faultline");
+    while (report_db_next(row)) {
+        const char *option = (const char *)sqlite3_column_text(row, 0);
+        const char *value = (const char *)sqlite3_column_text(row, 1);
+        if (strcmp(option, "--shard") == 0) {
+            continue;
+        }
+        bool is_option = option[0] == '-';
+        fprintf(out, "%s%s", is_option ? " " : "", is_option ? option : "");
+        if (!is_option || value[0] != '\0') {
+            fprintf(out, " ");
+            campaign_print_quoted(out, value);
+        }
+    }
+    (void)sqlite3_finalize(row);
+    if (part->shards > 1) {
+        fprintf(out, " --shard %" PRIu64 "/%" PRIu64, part->shard, part->shards);
+    }
+    fprintf(out, " --db again-%" PRIu64 ".db", part->shard);
+}
+
+static char **add_gap(sqlite3 *handle, char **gaps, size_t *count, const struct part *part, const char *seeds)
+{
+    char *text = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&text, &size);
+    if (!out) {
+        abort();
+    }
+    if (part->shards > 1) {
+        fprintf(out, "shard %" PRIu64 " of %" PRIu64, part->shard, part->shards);
+    } else {
+        fprintf(out, "the campaign");
+    }
+    fprintf(out, "%s%s", part->is_missing ? " is missing" : " did not finish", seeds);
+    tell_command(handle, part, out);
+    (void)fclose(out);
+    gaps = campaign_grow(gaps, *count, sizeof gaps[0]);
+    gaps[(*count)++] = text;
+    return gaps;
+}
+
+/* Every shard of the campaigns in the file; those that nobody brought only in a merge. */
+static const char parts[] =
+    "WITH RECURSIVE number(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM number WHERE n <"
+    " (SELECT max(shards) FROM part)),"
+    " whole AS (SELECT campaign, shards, min(id) AS id FROM part GROUP BY campaign, shards)"
+    " SELECT coalesce(part.id, whole.id), n, whole.shards, part.id IS NULL"
+    " FROM whole JOIN number ON n <= whole.shards"
+    " LEFT JOIN part ON part.campaign = whole.campaign AND part.shards = whole.shards AND part.shard = n"
+    " WHERE coalesce(part.state, '') NOT IN ('done', 'late') AND (part.id IS NOT NULL OR"
+    " EXISTS (SELECT 1 FROM about WHERE name = 'merged')) ORDER BY whole.campaign, n";
+
+char **report_db_gaps(sqlite3 *handle, size_t *count)
+{
+    char **gaps = NULL;
+    sqlite3_stmt *row = NULL;
+    *count = 0;
+    (void)sqlite3_prepare_v2(handle, parts, -1, &row, NULL);
+    while (report_db_next(row)) {
+        struct part part = {.id = report_db_text(row, 0),
+                            .shard = report_db_number(row, 1),
+                            .shards = report_db_number(row, 2),
+                            .is_missing = sqlite3_column_int(row, 3) != 0};
+        char *seeds = tell_part(handle, &part);
+        if (seeds && seeds[0] != '\0') {
+            gaps = add_gap(handle, gaps, count, &part, seeds);
+        }
+        free(seeds);
+        free(part.id);
+    }
+    (void)sqlite3_finalize(row);
+    return gaps;
+}

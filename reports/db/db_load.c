@@ -1,0 +1,343 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "reports/db/db.h"
+
+#include "reports/db/db_request.h"
+#include "reports/db/db_coverage.h"
+#include "reports/db/db_read.h"
+#include "reports/db/db_state.h"
+#include "reports/origin.h"
+#include "reports/scripts.h"
+#include "sim/campaign/memory.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { WORD_CLAIMS, WORD_TAGS, WORD_SHOWS, WORD_MEASURES, WORD_NOTE, WORD_ARMS, WORD_EXPERIMENT, WORD_KINDS };
+
+/* A scenario of a results file: what the tally's pointers point to. */
+struct loaded_scenario {
+    struct script_scenario scenario;
+    char **words[WORD_KINDS]; /* Each NULL-terminated. */
+    struct script_expect *expects;
+};
+
+struct report_loaded {
+    struct campaign campaign;
+    struct campaign_options options;
+    struct script_param *params;
+    char *made;
+    struct loaded_scenario *scenarios;
+    size_t count;
+    struct report_scripts scripts;
+    char *core; /* NULL: ours. */
+    char *core_options;
+    sqlite3 *handle;
+};
+
+static char *column_text_or_null(sqlite3_stmt *statement, int place)
+{
+    return sqlite3_column_type(statement, place) == SQLITE_NULL ? NULL : report_db_text(statement, place);
+}
+
+static double column_double(sqlite3_stmt *statement, int place)
+{
+    return sqlite3_column_type(statement, place) == SQLITE_NULL ? (double)NAN
+                                                                : sqlite3_column_double(statement, place);
+}
+
+static char **load_words(sqlite3 *handle, sqlite3_int64 scenario, const char *kind)
+{
+    char **words = NULL;
+    size_t count = 0;
+    sqlite3_stmt *statement =
+        report_db_query(handle, "SELECT word FROM word WHERE scenario = ?1 AND kind = ?2 ORDER BY place", scenario, 0);
+    (void)sqlite3_bind_text(statement, 2, kind, -1, SQLITE_TRANSIENT);
+    while (report_db_next(statement)) {
+        words = campaign_grow(words, count, sizeof words[0]);
+        words[count++] = report_db_text(statement, 0);
+    }
+    (void)sqlite3_finalize(statement);
+    words = campaign_grow(words, count, sizeof words[0]);
+    words[count] = NULL;
+    return words;
+}
+
+/* The points that db_scenario.c wrote, a line each. */
+static struct script_curve *read_curve(const char *text, char *take_title)
+{
+    struct script_curve *curve = campaign_alloc(sizeof *curve);
+    double *x = NULL;
+    double *y = NULL;
+    for (char *at = NULL; *text != '\0'; text = at + (*at == '\n')) {
+        x = campaign_grow(x, curve->count, sizeof *x);
+        y = campaign_grow(y, curve->count, sizeof *y);
+        x[curve->count] = strtod(text, &at);
+        y[curve->count++] = strtod(at, &at);
+        if (at == text) {
+            break;
+        }
+    }
+    curve->x = x;
+    curve->y = y;
+    curve->title = take_title;
+    return curve;
+}
+
+static void load_comparisons(sqlite3 *handle, sqlite3_int64 id, struct script_expect *expects, uint32_t count)
+{
+    sqlite3_stmt *rows =
+        report_db_query(handle, "SELECT place, other, is_under, title, curve FROM comparison WHERE scenario = ?", id, 0);
+    while (report_db_next(rows)) {
+        uint64_t place = report_db_number(rows, 0);
+        char *curve = column_text_or_null(rows, 4);
+        if (place < count) {
+            expects[place].other = column_text_or_null(rows, 1);
+            expects[place].is_under = sqlite3_column_int(rows, 2) != 0;
+            expects[place].curve = curve ? read_curve(curve, column_text_or_null(rows, 3)) : NULL;
+        }
+        free(curve);
+    }
+    (void)sqlite3_finalize(rows);
+}
+
+static void load_expects(sqlite3 *handle, sqlite3_int64 id, struct loaded_scenario *loaded)
+{
+    uint32_t count = 0;
+    sqlite3_stmt *rows = report_db_query(handle,
+                               "SELECT stat, of, near, within, min, max, published, parts FROM expectation"
+                               " WHERE scenario = ? ORDER BY place",
+                               id, 0);
+    while (report_db_next(rows)) {
+        loaded->expects = campaign_grow(loaded->expects, count, sizeof loaded->expects[0]);
+        loaded->expects[count++] = (struct script_expect){.stat = report_db_text(rows, 0),
+                                                          .of = report_db_text(rows, 1),
+                                                          .near = column_double(rows, 2),
+                                                          .within = column_double(rows, 3),
+                                                          .min = column_double(rows, 4),
+                                                          .max = column_double(rows, 5),
+                                                          .is_published = sqlite3_column_int(rows, 6) != 0,
+                                                          .parts = column_text_or_null(rows, 7)};
+    }
+    (void)sqlite3_finalize(rows);
+    load_comparisons(handle, id, loaded->expects, count);
+    loaded->scenario.expects = loaded->expects;
+    loaded->scenario.expect_count = count;
+}
+
+static const char *const *as_words(char **words)
+{
+    return (const char *const *)words;
+}
+
+static void load_scenario(struct report_loaded *all, sqlite3_stmt *row)
+{
+    static const char *const kinds[WORD_KINDS] = {"claim", "tag", "shows", "measures", "note", "arms", "experiment"};
+    all->scenarios = campaign_grow(all->scenarios, all->count, sizeof all->scenarios[0]);
+    struct loaded_scenario *loaded = &all->scenarios[all->count++];
+    sqlite3_int64 id = sqlite3_column_int64(row, 0);
+    *loaded = (struct loaded_scenario){0};
+    for (int kind = 0; kind < WORD_KINDS; kind++) {
+        loaded->words[kind] = load_words(all->handle, id, kinds[kind]);
+    }
+    loaded->scenario = (struct script_scenario){.file = report_db_text(row, 1),
+                                                .name = report_db_text(row, 2),
+                                                .line = (uint32_t)report_db_number(row, 3),
+                                                .number = (uint32_t)id,
+                                                .seeds = report_db_number(row, 4),
+                                                .claims = as_words(loaded->words[WORD_CLAIMS]),
+                                                .tags = as_words(loaded->words[WORD_TAGS]),
+                                                .shows = as_words(loaded->words[WORD_SHOWS]),
+                                                .measures = loaded->words[WORD_MEASURES][0]
+                                                                ? as_words(loaded->words[WORD_MEASURES])
+                                                                : NULL,
+                                                .note = loaded->words[WORD_NOTE][0],
+                                                .is_experiment = loaded->words[WORD_EXPERIMENT][0] != NULL};
+    if (loaded->words[WORD_ARMS][0] && report_db_coverage_is_ours(all->handle)) {
+        loaded->scenario.arms = as_words(loaded->words[WORD_ARMS]);
+    }
+    load_expects(all->handle, id, loaded);
+}
+
+/* free() for a text that is const to its users. */
+static void free_text(const char *text)
+{
+    free((void *)(uintptr_t)text);
+}
+
+static void load_events(sqlite3 *handle, sqlite3_int64 id, struct campaign_failure *failure)
+{
+    sqlite3_stmt *row = report_db_query(handle,
+                              "SELECT time_ns, number, machine, member, text FROM event"
+                              " WHERE scenario = ? AND seed = ? ORDER BY place",
+                              id, failure->seed);
+    while (report_db_next(row)) {
+        failure->events = campaign_grow(failure->events, failure->event_count, sizeof failure->events[0]);
+        struct campaign_event *event = &failure->events[failure->event_count++];
+        *event = (struct campaign_event){.time_ns = report_db_number(row, 0),
+                                         .number = report_db_number(row, 1),
+                                         .machine = (uint32_t)report_db_number(row, 2),
+                                         .text = report_db_text(row, 4)};
+        report_db_copy(row, 3, event->member, sizeof event->member);
+    }
+    (void)sqlite3_finalize(row);
+}
+
+/* What all campaigns in the file were asked for by this option, for free(); NULL: nothing, or not the same. */
+static char *load_option(sqlite3 *handle, const char *option)
+{
+    char *value = NULL;
+    sqlite3_stmt *row = NULL;
+    (void)sqlite3_prepare_v2(handle,
+                             "SELECT min(value) FROM asked WHERE option = ? HAVING count(DISTINCT value) = 1"
+                             " AND count(*) = (SELECT count(*) FROM part)",
+                             -1, &row, NULL);
+    report_db_bind_text(row, 1, option);
+    if (report_db_next(row)) {
+        value = report_db_text(row, 0);
+    }
+    (void)sqlite3_finalize(row);
+    return value;
+}
+
+/* Parameters in the order in which they were given, as far as the file knows it. */
+static void load_params(struct report_loaded *all)
+{
+    static const char *const queries[] = {
+        "SELECT substr(name, 7), about.value FROM about LEFT JOIN (SELECT value AS word, min(place) AS place"
+        " FROM asked WHERE option = '--param' GROUP BY value) ON word = substr(name, 7) || '=' || about.value"
+        " WHERE name LIKE 'param:%' ORDER BY place, name",
+        "SELECT substr(name, 7), value FROM about WHERE name LIKE 'param:%' ORDER BY name"};
+    struct campaign_plan_options *plan = &all->options.plan;
+    sqlite3_stmt *row = NULL;
+    for (size_t i = 0; !row && i < sizeof queries / sizeof queries[0]; i++) { /* Old files have no `asked`. */
+        (void)sqlite3_prepare_v2(all->handle, queries[i], -1, &row, NULL);
+    }
+    while (report_db_next(row)) {
+        all->params = campaign_grow(all->params, plan->param_count, sizeof all->params[0]);
+        all->params[plan->param_count++] =
+            (struct script_param){.name = report_db_text(row, 0), .value = report_db_text(row, 1)};
+    }
+    (void)sqlite3_finalize(row);
+    plan->params = all->params;
+    all->core = load_option(all->handle, "--core");
+    all->core_options = load_option(all->handle, "--core-options");
+    plan->core = all->core;
+    plan->core_options = all->core_options;
+}
+
+static void load_tally(struct report_loaded *all, struct report_db_reader *reader, size_t slot)
+{
+    struct campaign_tally *tally = &all->campaign.tallies[slot];
+    const struct script_scenario *scenario = &all->scenarios[slot].scenario;
+    struct campaign_result result;
+    uint64_t seed;
+    campaign_tally_init(tally, &(struct campaign_unit){.scenario = scenario});
+    tally->all = all->campaign.tallies;
+    tally->all_count = all->count;
+    report_db_reader_seek(reader, scenario->number, (uint64_t)INT64_MIN, INT64_MAX);
+    while (report_db_reader_next(reader, &seed, &result)) {
+        bool is_good = campaign_tally_add(tally, seed, &result);
+        all->campaign.tallied++;
+        all->campaign.failures += !is_good;
+        all->campaign.time_ns += result.outcome.time_ns;
+        report_db_result_release(&result);
+    }
+    campaign_tally_close(tally);
+    for (size_t i = 0; i < tally->failure_count; i++) {
+        load_events(all->handle, scenario->number, &tally->failures[i]);
+    }
+}
+
+struct report_loaded *report_db_load(const char *path, char error[REPORT_TEXT_MAX])
+{
+    struct report_loaded *all = campaign_alloc(sizeof *all);
+    if (!report_db_open_for_reading(path, &all->handle, error)) {
+        free(all);
+        return NULL;
+    }
+    all->campaign.options = &all->options;
+    load_params(all);
+    all->made = report_db_made(all->handle);
+    all->options.made = all->made;
+    sqlite3_stmt *row = NULL;
+    (void)sqlite3_prepare_v2(all->handle,
+                             "SELECT id, file, name, line, seeds FROM scenario ORDER BY file, id", -1, &row,
+                             NULL);
+    while (report_db_next(row)) {
+        load_scenario(all, row);
+    }
+    (void)sqlite3_finalize(row);
+    all->campaign.tally_count = all->count;
+    all->campaign.tallies = campaign_alloc(all->count * sizeof all->campaign.tallies[0]);
+    struct report_db_reader reader;
+    report_db_reader_init(&reader, all->handle);
+    for (size_t i = 0; i < all->count; i++) {
+        load_tally(all, &reader, i);
+    }
+    report_db_reader_release(&reader);
+    all->campaign.gaps = report_db_gaps(all->handle, &all->campaign.gap_count);
+    (void)sqlite3_close(all->handle);
+    all->handle = NULL;
+    return all;
+}
+
+static void free_curve(const struct script_curve *curve)
+{
+    if (curve) {
+        free((void *)(uintptr_t)curve->x);
+        free((void *)(uintptr_t)curve->y);
+        free_text(curve->title);
+        free((void *)(uintptr_t)curve);
+    }
+}
+
+const struct campaign *report_loaded_campaign(const struct report_loaded *loaded)
+{
+    return &loaded->campaign;
+}
+
+void report_loaded_find_scripts(struct report_loaded *loaded)
+{
+    report_scripts_find(&loaded->scripts, &loaded->campaign);
+}
+
+void report_loaded_free(struct report_loaded *loaded)
+{
+    if (!loaded) {
+        return;
+    }
+    report_scripts_release(&loaded->scripts);
+    for (size_t i = 0; i < loaded->count; i++) {
+        struct loaded_scenario *one = &loaded->scenarios[i];
+        for (int kind = 0; kind < WORD_KINDS; kind++) {
+            for (char **word = one->words[kind]; *word; word++) {
+                free(*word);
+            }
+            free(one->words[kind]);
+        }
+        for (uint32_t j = 0; j < one->scenario.expect_count; j++) {
+            free_text(one->expects[j].stat);
+            free_text(one->expects[j].of);
+            free_text(one->expects[j].parts);
+            free_text(one->expects[j].other);
+            free_curve(one->expects[j].curve);
+        }
+        free(one->expects);
+        free_text(one->scenario.file);
+        free_text(one->scenario.name);
+    }
+    for (uint32_t i = 0; i < loaded->options.plan.param_count; i++) {
+        free_text(loaded->params[i].name);
+        free_text(loaded->params[i].value);
+    }
+    free(loaded->params);
+    free(loaded->made);
+    free(loaded->core);
+    free(loaded->core_options);
+    free(loaded->scenarios);
+    campaign_release(&loaded->campaign);
+    free(loaded);
+}

@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "reports/db/db.h"
+
+#include "reports/db/db_state.h"
+#include "sim/campaign/look.h"
+
+#include <stdio.h>
+
+/* Scenarios are matched by file and name; what is there already is left alone: a seed
+ * comes to the same wherever it was run. */
+static const char merging[] =
+    "INSERT OR IGNORE INTO scenario(file, name, line, seeds)"
+    " SELECT file, name, line, seeds FROM other.scenario ORDER BY id;"
+    "INSERT OR IGNORE INTO about SELECT name, value FROM other.about;"
+    "CREATE TEMP TABLE same AS SELECT theirs.id AS old, ours.id AS new"
+    " FROM other.scenario AS theirs JOIN main.scenario AS ours USING(file, name);"
+    "INSERT OR IGNORE INTO word SELECT new, kind, place, word FROM other.word JOIN same ON scenario = old;"
+    "INSERT OR IGNORE INTO expectation SELECT new, place, stat, of, near, within, min, max, published, parts"
+    " FROM other.expectation JOIN same ON scenario = old;"
+    "INSERT OR IGNORE INTO run SELECT new, seed, verdict, judge, time_ns, machine, sentence, digest,"
+    " digest_again, events, simulated_ns, operator_actions, messages, bytes, entries, syncs,"
+    " lease_margin_ns, armed FROM other.run JOIN same ON scenario = old;"
+    "INSERT OR IGNORE INTO metric SELECT new, seed, place, name, value"
+    " FROM other.metric JOIN same ON scenario = old;"
+    "INSERT OR IGNORE INTO sometimes SELECT new, seed, place, name, was_true"
+    " FROM other.sometimes JOIN same ON scenario = old;"
+    "INSERT OR IGNORE INTO event SELECT new, seed, place, time_ns, number, machine, member, text"
+    " FROM other.event JOIN same ON scenario = old;"
+    "INSERT OR REPLACE INTO about VALUES('merged', 'yes');";
+
+/* Files of older programs have not got all of these tables. */
+static const struct {
+    const char *table;
+    const char *text;
+} merging_more[] = {
+    {"drawn", "INSERT OR IGNORE INTO drawn SELECT new, seed, place, name, value"
+              " FROM other.drawn JOIN same ON scenario = old;"},
+    {"coverage",
+     "INSERT OR IGNORE INTO coverage SELECT new, seed, counts FROM other.coverage"
+     " JOIN same ON scenario = old"
+     " WHERE EXISTS (SELECT 1 FROM other.about AS theirs JOIN main.about AS ours USING(name, value)"
+     " WHERE name = 'coverage');"},
+    {"part", "INSERT OR IGNORE INTO part SELECT * FROM other.part;"
+             "UPDATE part SET state = 'done' WHERE id IN (SELECT id FROM other.part WHERE state = 'done');"
+             "INSERT OR IGNORE INTO asked SELECT * FROM other.asked;"
+             "INSERT OR IGNORE INTO range SELECT part, place, new, seed_first, seed_last, start, stride"
+             " FROM other.range JOIN same ON scenario = old;"},
+    {"origin", "INSERT OR IGNORE INTO origin SELECT text FROM other.origin;"
+               "INSERT OR IGNORE INTO script SELECT file, sha256, module, text FROM other.script;"},
+    {"comparison", "INSERT OR IGNORE INTO comparison SELECT new, place, other, is_under, title, curve"
+                   " FROM other.comparison JOIN same ON scenario = old;"},
+    {"point",
+     "INSERT OR IGNORE INTO point SELECT new, axis, value FROM other.point JOIN same ON scenario = old;"},
+};
+
+/* Of each scenario the first failures are told, as a campaign itself tells them. Shards that are all
+ * there are one campaign: what is left says so in the same words as if it had been one run. */
+static const char settling[] =
+    "DELETE FROM event WHERE (scenario, seed) IN (SELECT scenario, seed FROM"
+    " (SELECT scenario, seed, row_number() OVER (PARTITION BY scenario ORDER BY seed) AS place"
+    " FROM (SELECT DISTINCT scenario, seed FROM event)) WHERE place > %d);"
+    "CREATE TEMP TABLE whole AS SELECT campaign, shards, min(id) AS old, substr(campaign, 1, 16) || ' 1/1' "
+    "AS new"
+    " FROM part GROUP BY campaign, shards HAVING count(*) = shards AND min(state = 'done') AND"
+    " min(program) = max(program) AND min(id) <> new;"
+    /* Seeds without an end cannot be counted. */
+    "DELETE FROM whole WHERE old IN (SELECT part FROM range WHERE seed_last - seed_first NOT BETWEEN 0 AND "
+    "1e15);"
+    "INSERT OR REPLACE INTO part SELECT new, substr(part.campaign, 1, 16), 1, 1, program, state"
+    " FROM part JOIN whole ON id = old;"
+    "CREATE TEMP TABLE gone AS SELECT id FROM part JOIN whole USING(campaign, shards) WHERE id <> new;"
+    "DELETE FROM asked WHERE part IN (SELECT new FROM whole);"
+    "DELETE FROM range WHERE part IN (SELECT new FROM whole);"
+    "INSERT INTO asked SELECT new, row_number() OVER (PARTITION BY part ORDER BY place) - 1, option, value"
+    " FROM asked JOIN whole ON part = old WHERE option NOT IN ('--shard', '--costs');"
+    "INSERT INTO range SELECT new, place, scenario, seed_first, seed_last, CASE stride WHEN 1 THEN"
+    " sum(seed_last - seed_first + 1) OVER (PARTITION BY part ORDER BY place) - (seed_last - seed_first + 1)"
+    " ELSE start END, stride FROM range JOIN whole ON part = old;"
+    "DELETE FROM asked WHERE part IN (SELECT id FROM gone);"
+    "DELETE FROM range WHERE part IN (SELECT id FROM gone);"
+    "DELETE FROM part WHERE id IN (SELECT id FROM gone);"
+    "DELETE FROM about WHERE name = 'merged' AND NOT EXISTS (SELECT 1 FROM part WHERE shards > 1);"
+    "DROP TABLE whole; DROP TABLE gone;";
+
+void report_db_settle(struct report_db *db)
+{
+    char text[sizeof settling + 16];
+    (void)snprintf(text, sizeof text, settling, (int)CAMPAIGN_LOOKS_MAX);
+    report_db_execute(db, "BEGIN");
+    report_db_execute(db, text);
+    report_db_put_views(db);
+    report_db_execute(db, "COMMIT");
+}
+
+bool report_db_merge(struct report_db *db, const char *path, char error[REPORT_TEXT_MAX])
+{
+    sqlite3 *other = NULL;
+    if (!report_db_open_for_reading(path, &other, error)) {
+        return false;
+    }
+    (void)sqlite3_close(other);
+    report_db_commit(db);
+    /* Half a merge is dropped; seeds of all parts go all over the file. */
+    report_db_execute(db, "PRAGMA main.journal_mode = OFF; PRAGMA main.cache_size = -65536");
+    sqlite3_stmt *attach = NULL;
+    (void)sqlite3_prepare_v2(db->handle, "ATTACH ? AS other", -1, &attach, NULL);
+    (void)sqlite3_bind_text(attach, 1, path, -1, SQLITE_TRANSIENT);
+    db->has_failed = sqlite3_step(attach) != SQLITE_DONE || db->has_failed;
+    (void)sqlite3_finalize(attach);
+    report_db_execute(db, "BEGIN");
+    report_db_execute(db, merging);
+    for (size_t i = 0; i < sizeof merging_more / sizeof merging_more[0]; i++) {
+        if (sqlite3_table_column_metadata(db->handle, "other", merging_more[i].table, NULL, NULL, NULL, NULL,
+                                          NULL, NULL) == SQLITE_OK) {
+            report_db_execute(db, merging_more[i].text);
+        }
+    }
+    if (db->has_failed) {
+        (void)snprintf(error, REPORT_TEXT_MAX, "%s: %s", path, sqlite3_errmsg(db->handle));
+        return false;
+    }
+    report_db_execute(db, "DROP TABLE same; COMMIT; DETACH other");
+    return !db->has_failed;
+}

@@ -1,0 +1,339 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "reports/db/db_request.h"
+
+#include "core/base/hash.h"
+#include "reports/db/db_state.h"
+#include "reports/origin.h"
+#include "reports/report.h"
+#include "sim/campaign/memory.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { REPORT_KEY_MAX = 40 };
+
+void report_words_add(struct report_words *words, const char *option, const char *value)
+{
+    words->items = campaign_grow(words->items, words->count, sizeof words->items[0]);
+    words->items[words->count++] =
+        (struct report_word){.option = campaign_text_copy(option), .value = campaign_text_copy(value)};
+}
+
+void report_words_release(struct report_words *words)
+{
+    for (size_t i = 0; i < words->count; i++) {
+        free((void *)(uintptr_t)words->items[i].option);
+        free((void *)(uintptr_t)words->items[i].value);
+    }
+    free(words->items);
+    *words = (struct report_words){0};
+}
+
+/* The file of a campaign that was killed while an older one had its name, else the one of
+ * that name. */
+static bool find_file(const char *path, char **file, char **target)
+{
+    char *beside = report_db_beside(path);
+    *target = access(beside, F_OK) == 0 ? campaign_text_copy(path) : NULL;
+    *file = *target ? beside : campaign_text_copy(path);
+    if (!*target) {
+        free(beside);
+    }
+    return access(*file, F_OK) == 0;
+}
+
+bool report_db_has_later(const char *path)
+{
+    char *beside = report_db_beside(path);
+    bool is_there = access(beside, F_OK) == 0;
+    free(beside);
+    return is_there;
+}
+
+/* The one campaign of a file. false: `error` says why there is none that could go on. */
+static bool read_part(sqlite3 *handle, char id[80], char campaign[REPORT_KEY_MAX], char program[17],
+                      const char *path, char error[REPORT_TEXT_MAX])
+{
+    sqlite3_stmt *row = NULL;
+    int count = 0;
+    (void)sqlite3_prepare_v2(handle, "SELECT id, campaign, program FROM part", -1, &row, NULL);
+    while (report_db_next(row)) {
+        report_db_copy(row, 0, id, 80);
+        report_db_copy(row, 1, campaign, REPORT_KEY_MAX);
+        report_db_copy(row, 2, program, 17);
+        count++;
+    }
+    (void)sqlite3_finalize(row);
+    if (count != 1) {
+        (void)snprintf(error, REPORT_TEXT_MAX, "%s: found %s, expected the results file of one campaign",
+                       path,
+                       count > 1 ? "several campaigns put together" : "no word of what it was asked for");
+    }
+    return count == 1;
+}
+
+bool report_db_asked(const char *path, struct report_words *out, char error[REPORT_TEXT_MAX])
+{
+    char *file;
+    char *target;
+    char id[80];
+    char campaign[REPORT_KEY_MAX];
+    char program[17];
+    sqlite3 *handle = NULL;
+    bool is_there = find_file(path, &file, &target);
+    /* For writing: what was under way when the campaign was killed is undone first. */
+    bool is_ours = is_there && sqlite3_open_v2(file, &handle, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK &&
+                   report_db_is_known(handle);
+    if (!is_ours) {
+        (void)snprintf(error, REPORT_TEXT_MAX,
+                       "%s: found %s, expected the results file of a campaign to go on with", path,
+                       is_there ? "something else" : "no such file");
+    }
+    bool is_good = is_ours && read_part(handle, id, campaign, program, path, error);
+    if (is_good && strcmp(program, report_program()) != 0) {
+        (void)snprintf(error, REPORT_TEXT_MAX,
+                       "%s: was begun by another build of faultline, whose seeds may come to something else; "
+                       "expected the same one, or a new file",
+                       path);
+        is_good = false;
+    }
+    sqlite3_stmt *row = NULL;
+    if (is_good) {
+        (void)sqlite3_prepare_v2(handle, "SELECT option, value FROM asked ORDER BY place", -1, &row, NULL);
+    }
+    while (report_db_next(row)) {
+        char *option = report_db_text(row, 0);
+        char *value = report_db_text(row, 1);
+        report_words_add(out, option, value);
+        free(option);
+        free(value);
+    }
+    (void)sqlite3_finalize(row);
+    (void)sqlite3_close(handle);
+    free(file);
+    free(target);
+    return is_good;
+}
+
+/* What all shards of a campaign have in common, in digits: what was asked for, and the scripts as
+ * they were; behind a point how seeds were dealt, where that hangs on what runs cost. */
+static void campaign_key(const struct campaign_plan *plan, const struct report_words *words,
+                         char out[REPORT_KEY_MAX])
+{
+    uint64_t hash = 0;
+    uint64_t dealt = 0;
+    for (size_t i = 0; i < words->count; i++) {
+        const struct report_word *word = &words->items[i];
+        if (strcmp(word->option, "--shard") != 0 && strcmp(word->option, "--costs") != 0) {
+            hash = base_hash_bytes(hash, base_bytes_of(word->option));
+            bool is_time = strcmp(word->option, "--time") == 0; /* It may be given more. */
+            hash = base_hash_bytes(hash, base_bytes_of(is_time ? "" : word->value));
+        }
+    }
+    for (size_t i = 0; i < plan->file_count; i++) {
+        hash = base_hash_u64(hash, script_digest(plan->files[i]));
+    }
+    int used = snprintf(out, REPORT_KEY_MAX, "%016" PRIx64, hash);
+    for (size_t i = 0; i < plan->unit_count; i++) {
+        dealt = base_hash_u64(dealt, plan->units[i].start);
+    }
+    if (plan->is_dealt) {
+        (void)snprintf(out + used, REPORT_KEY_MAX - (size_t)used, ".%016" PRIx64, dealt);
+    }
+}
+
+static void put_ranges(struct report_db *db, const struct campaign_plan *plan)
+{
+    for (size_t i = 0; i < plan->unit_count; i++) {
+        const struct campaign_unit *unit = &plan->units[i];
+        char numbers[6][24];
+        (void)snprintf(numbers[0], 24, "%zu", i);
+        (void)snprintf(numbers[1], 24, "%" PRId64, (int64_t)report_db_scenario(db, unit->scenario));
+        (void)snprintf(numbers[2], 24, "%" PRId64, (int64_t)unit->seed_first);
+        (void)snprintf(numbers[3], 24, "%" PRId64, (int64_t)unit->seed_last);
+        (void)snprintf(numbers[4], 24, "%" PRId64, (int64_t)(plan->is_by_seed ? i : unit->start));
+        (void)snprintf(numbers[5], 24, "%zu", plan->is_by_seed ? plan->unit_count : (size_t)1);
+        report_db_put(db, "INSERT OR REPLACE INTO range VALUES(?,?,?,?,?,?,?)", db->part, numbers[0],
+                      numbers[1], numbers[2], numbers[3], numbers[4], numbers[5], NULL);
+    }
+}
+
+void report_db_put_plan(struct report_db *db, const struct campaign_plan *plan,
+                        const struct report_words *words)
+{
+    char campaign[REPORT_KEY_MAX];
+    char shard[16];
+    char shards[16];
+    campaign_key(plan, words, campaign);
+    (void)snprintf(shard, sizeof shard, "%u", (unsigned)plan->shard + 1);
+    (void)snprintf(shards, sizeof shards, "%u", (unsigned)plan->shard_count);
+    (void)snprintf(db->part, sizeof db->part, "%s %s/%s", campaign, shard, shards);
+    report_db_put(db, "INSERT OR REPLACE INTO part VALUES(?,?,?,?,?,'begun')", db->part, campaign, shard,
+                  shards, report_program(), NULL);
+    for (size_t i = 0; i < words->count; i++) {
+        char place[24];
+        (void)snprintf(place, sizeof place, "%zu", i);
+        report_db_put(db, "INSERT OR REPLACE INTO asked VALUES(?,?,?,?)", db->part, place,
+                      words->items[i].option, words->items[i].value, NULL);
+    }
+    put_ranges(db, plan);
+    report_db_put_origin(db, plan, words);
+    report_db_put_views(db);
+    report_db_commit(db);
+    report_db_share(db);
+}
+
+struct report_db *report_db_resume(const char *path, const struct campaign_plan *plan,
+                                   const struct report_words *words, char error[REPORT_TEXT_MAX])
+{
+    char *file;
+    char *target;
+    char campaign[REPORT_KEY_MAX];
+    char begun[REPORT_KEY_MAX] = "";
+    char program[17];
+    char id[80];
+    (void)find_file(path, &file, &target);
+    struct report_db *db = report_db_open(file, target, error);
+    if (!db) {
+        return NULL;
+    }
+    campaign_key(plan, words, campaign);
+    bool is_good = read_part(db->handle, id, begun, program, path, error);
+    if (is_good && strcmp(begun, campaign) != 0) {
+        (void)snprintf(
+            error, REPORT_TEXT_MAX,
+            "%s: the scenarios are not what they were when it was begun; expected the same files, or a "
+            "new results file",
+            path);
+        is_good = false;
+    }
+    if (!is_good) {
+        db->has_failed = true; /* Nothing of it is to change. */
+        (void)report_db_end(db);
+        return NULL;
+    }
+    /* Failures are looked at again when all is there. */
+    report_db_put(db, "DELETE FROM event", NULL);
+    report_db_put_plan(db, plan, words);
+    report_db_reader_init(&db->reader, db->handle);
+    return db;
+}
+
+static bool is_seeds(const struct report_word *word)
+{
+    return strcmp(word->option, "--seeds") == 0 || strcmp(word->option, "--seed") == 0 ||
+           strcmp(word->option, "--until-sure") == 0;
+}
+
+static bool has_same(const struct report_words *words, const struct report_words *others)
+{
+    for (size_t i = 0; i < words->count; i++) {
+        const struct report_word *word = &words->items[i];
+        bool is_there = is_seeds(word);
+        for (size_t j = 0; j < others->count && !is_there; j++) {
+            is_there = strcmp(word->option, others->items[j].option) == 0 &&
+                       strcmp(word->value, others->items[j].value) == 0;
+        }
+        if (!is_there) {
+            return false;
+        }
+    }
+    return true;
+}
+
+struct report_db *report_db_grow(const char *path, const struct campaign_plan *plan,
+                                 const struct report_words *words)
+{
+    char error[REPORT_TEXT_MAX];
+    char begun[REPORT_KEY_MAX] = "";
+    char before[REPORT_KEY_MAX];
+    char program[17];
+    char id[80];
+    char *file;
+    char *target;
+    struct report_words asked = {0};
+    struct report_db *db = NULL;
+    bool is_same = report_db_asked(path, &asked, error) && has_same(words, &asked) && has_same(&asked, words);
+    (void)find_file(path, &file, &target);
+    if (is_same) {
+        db = report_db_open(file, target, error);
+    } else {
+        free(file);
+        free(target);
+    }
+    if (db) {
+        campaign_key(plan, &asked, before); /* The key it was begun with, if the scripts are the same. */
+        if (!read_part(db->handle, id, begun, program, path, error) || strcmp(begun, before) != 0) {
+            db->has_failed = true; /* Nothing of it is to change. */
+            (void)report_db_end(db);
+            db = NULL;
+        }
+    }
+    report_words_release(&asked);
+    if (db) {
+        static const char *const old[] = {"DELETE FROM event", "DELETE FROM part", "DELETE FROM asked",
+                                          "DELETE FROM range"};
+        for (size_t i = 0; i < sizeof old / sizeof old[0]; i++) {
+            report_db_put(db, old[i], NULL);
+        }
+        report_db_put_plan(db, plan, words);
+        report_db_reader_init(&db->reader, db->handle);
+    }
+    return db;
+}
+
+static int compare_tasks(const void *a, const void *b)
+{
+    uint64_t left = *(const uint64_t *)a;
+    uint64_t right = *(const uint64_t *)b;
+    return (left > right) - (left < right);
+}
+
+uint64_t *report_db_known(struct report_db *db, const struct campaign_plan *plan, size_t *count)
+{
+    uint64_t *tasks = NULL;
+    *count = 0;
+    for (size_t unit = 0; unit < plan->unit_count; unit++) {
+        sqlite3_int64 scenario = report_db_scenario(db, plan->units[unit].scenario);
+        sqlite3_stmt *row =
+            report_db_query(db->handle, "SELECT seed FROM run WHERE scenario = ?", scenario, 0);
+        uint64_t task;
+        while (report_db_next(row)) {
+            if (campaign_plan_find(plan, unit, report_db_number(row, 0), &task)) {
+                tasks = campaign_grow(tasks, *count, sizeof tasks[0]);
+                tasks[(*count)++] = task;
+            }
+        }
+        (void)sqlite3_finalize(row);
+    }
+    if (*count > 0) {
+        qsort(tasks, *count, sizeof tasks[0], compare_tasks);
+    }
+    return tasks;
+}
+
+void report_db_recall(struct report_db *db, const struct script_scenario *scenario, uint64_t seed,
+                      struct base_buffer *result)
+{
+    struct campaign_result known;
+    uint64_t found = 0;
+    report_db_reader_seek(&db->reader, report_db_scenario(db, scenario), seed, seed);
+    if (!report_db_reader_next(&db->reader, &found, &known)) {
+        known.outcome = (struct script_outcome){.verdict = SCRIPT_UNJUDGED, .lease_margin_ns = INT64_MAX};
+        (void)snprintf(known.outcome.error, sizeof known.outcome.error, "the results file has lost this run");
+        db->has_failed = true;
+    }
+    campaign_result_put(result, &known.outcome, known.digest_again);
+    report_db_result_release(&known);
+    report_db_reader_reset(&db->reader);
+}
+
+void report_db_put_end(struct report_db *db, enum report_db_end_kind kind)
+{
+    static const char *const states[] = {"stopped", "late", "done"};
+    report_db_put(db, "UPDATE part SET state = ? WHERE id = ?", states[kind], db->part, NULL);
+}

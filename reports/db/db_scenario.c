@@ -1,0 +1,147 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "reports/db/db_state.h"
+#include "sim/campaign/memory.h"
+#include "sim/campaign/statistics/grid.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static void put_words(struct report_db *db, sqlite3_int64 scenario, const char *kind,
+                      const char *const *words)
+{
+    sqlite3_stmt *statement = report_db_prepare(db, "INSERT INTO word VALUES(?,?,?,?)");
+    for (int place = 0; words && words[place]; place++) {
+        (void)sqlite3_bind_int64(statement, 1, scenario);
+        report_db_bind_text(statement, 2, kind);
+        (void)sqlite3_bind_int(statement, 3, place);
+        report_db_bind_text(statement, 4, words[place]);
+        report_db_step(db, statement);
+    }
+    (void)sqlite3_finalize(statement);
+}
+
+/* "x y" for each point, a line each. */
+static char *curve_text(const struct script_curve *curve)
+{
+    char *text = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&text, &size);
+    if (!out) {
+        abort();
+    }
+    for (uint32_t i = 0; i < curve->count; i++) {
+        fprintf(out, "%.17g %.17g\n", curve->x[i], curve->y[i]);
+    }
+    (void)fclose(out);
+    return text;
+}
+
+/* What a row holds its metric against, where that is more than numbers. */
+static void put_comparison(struct report_db *db, sqlite3_int64 id, uint32_t place,
+                           const struct script_expect *expect)
+{
+    if (!expect->other && !expect->curve) {
+        return;
+    }
+    sqlite3_stmt *statement = report_db_prepare(db, "INSERT INTO comparison VALUES(?,?,?,?,?,?)");
+    char *curve = expect->curve ? curve_text(expect->curve) : NULL;
+    (void)sqlite3_bind_int64(statement, 1, id);
+    (void)sqlite3_bind_int64(statement, 2, place);
+    report_db_bind_text(statement, 3, expect->other);
+    (void)sqlite3_bind_int(statement, 4, expect->is_under);
+    report_db_bind_text(statement, 5, expect->curve ? expect->curve->title : NULL);
+    report_db_bind_text(statement, 6, curve);
+    report_db_step(db, statement);
+    (void)sqlite3_finalize(statement);
+    free(curve);
+}
+
+/* What is not said, NAN, is NULL there. */
+static void put_expects(struct report_db *db, sqlite3_int64 id, const struct script_scenario *scenario)
+{
+    sqlite3_stmt *statement = report_db_prepare(db, "INSERT INTO expectation VALUES(?,?,?,?,?,?,?,?,?,?)");
+    for (uint32_t place = 0; place < scenario->expect_count; place++) {
+        const struct script_expect *expect = &scenario->expects[place];
+        (void)sqlite3_bind_int64(statement, 1, id);
+        (void)sqlite3_bind_int64(statement, 2, place);
+        report_db_bind_text(statement, 3, expect->stat);
+        report_db_bind_text(statement, 4, expect->of);
+        (void)sqlite3_bind_double(statement, 5, expect->near);
+        (void)sqlite3_bind_double(statement, 6, expect->within);
+        (void)sqlite3_bind_double(statement, 7, expect->min);
+        (void)sqlite3_bind_double(statement, 8, expect->max);
+        (void)sqlite3_bind_int(statement, 9, expect->is_published);
+        report_db_bind_text(statement, 10, expect->parts);
+        report_db_step(db, statement);
+        put_comparison(db, id, place, expect);
+    }
+    (void)sqlite3_finalize(statement);
+}
+
+/* Which point of an experiment's grid it is: "NAME [members=3 spread=5]". */
+static void put_point(struct report_db *db, sqlite3_int64 id, const struct script_scenario *scenario)
+{
+    if (scenario->axis_count == 0) {
+        const char *alone[] = {scenario->is_experiment ? scenario->name : NULL, NULL};
+        put_words(db, id, "experiment", alone);
+        return;
+    }
+    sqlite3_stmt *statement = report_db_prepare(db, "INSERT INTO point VALUES(?,?,?)");
+    for (uint32_t axis = 0; axis < scenario->axis_count; axis++) {
+        const struct script_value *value = script_point_value(scenario, scenario->point, axis);
+        (void)sqlite3_bind_int64(statement, 1, id);
+        report_db_bind_text(statement, 2, value->name);
+        if (value->is_whole) {
+            (void)sqlite3_bind_int64(statement, 3, (sqlite3_int64)value->number);
+        } else if (isnan(value->number)) {
+            report_db_bind_text(statement, 3, value->text);
+        } else {
+            (void)sqlite3_bind_double(statement, 3, value->number);
+        }
+        report_db_step(db, statement);
+    }
+    (void)sqlite3_finalize(statement);
+    char *whole = campaign_text_copy(scenario->name);
+    char *values = campaign_grid_text(scenario, scenario->point);
+    size_t size = strlen(values) + strlen(" []");
+    whole[strlen(whole) - size] = '\0';
+    const char *experiment[] = {whole, NULL};
+    put_words(db, id, "experiment", experiment);
+    free(values);
+    free(whole);
+}
+
+sqlite3_int64 report_db_scenario(struct report_db *db, const struct script_scenario *scenario)
+{
+    report_db_begin(db);
+    sqlite3_stmt *find = db->statements[DB_FIND_SCENARIO];
+    report_db_bind_text(find, 1, scenario->file);
+    report_db_bind_text(find, 2, scenario->name);
+    sqlite3_int64 id = sqlite3_step(find) == SQLITE_ROW ? sqlite3_column_int64(find, 0) : 0;
+    (void)sqlite3_reset(find);
+    if (id != 0) {
+        return id;
+    }
+    sqlite3_stmt *statement =
+        report_db_prepare(db, "INSERT INTO scenario(file, name, line, seeds) VALUES(?,?,?,?)");
+    report_db_bind_text(statement, 1, scenario->file);
+    report_db_bind_text(statement, 2, scenario->name);
+    report_db_bind_number(statement, 3, scenario->line);
+    report_db_bind_number(statement, 4, scenario->seeds);
+    report_db_step(db, statement);
+    (void)sqlite3_finalize(statement);
+    id = sqlite3_last_insert_rowid(db->handle);
+    put_words(db, id, "claim", scenario->claims);
+    put_words(db, id, "tag", scenario->tags);
+    put_words(db, id, "shows", scenario->shows);
+    put_words(db, id, "measures", scenario->measures);
+    put_words(db, id, "arms", scenario->arms);
+    const char *note[] = {scenario->note, NULL};
+    put_words(db, id, "note", note);
+    put_expects(db, id, scenario);
+    put_point(db, id, scenario);
+    return id;
+}

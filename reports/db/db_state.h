@@ -1,0 +1,83 @@
+/* The inside of an open results file, for the files that are its parts. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef REPORTS_DB_DB_STATE_H
+#define REPORTS_DB_DB_STATE_H
+
+#include "reports/db/db.h"
+#include "reports/db/db_read.h"
+
+#include <sqlite3.h>
+
+/* Statements kept for as long as the file is open. */
+enum report_db_statement {
+    DB_PUT_RUN,
+    DB_PUT_METRIC,
+    DB_PUT_SOMETIMES,
+    DB_PUT_EVENT,
+    DB_PUT_DRAWN,
+    DB_PUT_COVERAGE,
+    DB_FIND_SCENARIO,
+    DB_STATEMENTS
+};
+
+struct report_db {
+    sqlite3 *handle;
+    sqlite3_stmt *statements[DB_STATEMENTS];
+    bool has_failed;
+    bool is_open;                   /* A transaction is. */
+    uint64_t kept_ns;               /* Real time of the last one's end. */
+    char *path;                     /* The file that is written. */
+    char *target;                   /* What it is called once it is whole; NULL: that is its name. */
+    char part[80];                  /* The campaign's row; "": a merge. */
+    struct report_db_reader reader; /* Of a campaign that goes on. */
+};
+
+/* --- statements --- */
+
+/* What has been written so far stays, whatever comes. */
+void report_db_commit(struct report_db *db);
+/* A transaction is open from now on. */
+void report_db_begin(struct report_db *db);
+void report_db_execute(struct report_db *db, const char *text);
+/* A statement for one use, its texts bound in order; NULL ends them. */
+void report_db_put(struct report_db *db, const char *statement, ...);
+/* The same in steps, for sqlite3_finalize(). */
+sqlite3_stmt *report_db_prepare(struct report_db *db, const char *text);
+void report_db_bind_text(sqlite3_stmt *statement, int place, const char *text);
+/* Unsigned numbers keep their bits. */
+void report_db_bind_number(sqlite3_stmt *statement, int place, uint64_t number);
+/* Run one that answers nothing, and make it ready for the next time. */
+void report_db_step(struct report_db *db, sqlite3_stmt *statement);
+
+/* --- the file --- */
+
+/* The file that stands for `path` while that is still another one, for free(). */
+char *report_db_beside(const char *path);
+/* Decide where a new file is written: beside `path`, as long as another one has this name. false:
+ * that is no results file, and nobody wants to lose it. */
+bool report_db_find_place(struct report_db *db, const char *path);
+/* Open the file at db->path, and make it what this program writes. */
+void report_db_open_file(struct report_db *db);
+/* A file and SQLite's logs of it. */
+void report_db_remove(const char *path);
+/* A campaign begins to write: others may read all along, and a machine that loses its power leaves
+ * a whole file. Nothing may be under way. */
+void report_db_share(struct report_db *db);
+/* One file again, which can be renamed and copied. false: somebody reads it and does not end. */
+bool report_db_unshare(struct report_db *db);
+/* Open a file that is there already. NULL: `error` says why not. */
+struct report_db *report_db_open(char *take_path, char *take_target, char error[REPORT_TEXT_MAX]);
+/* Is it a results file of ours? */
+bool report_db_is_known(sqlite3 *handle);
+/* Open a results file to read it, for sqlite3_close(). false: `error` says what it is instead, and
+ * nothing is open. */
+bool report_db_open_for_reading(const char *path, sqlite3 **handle, char error[REPORT_TEXT_MAX]);
+
+/* --- what is in it --- */
+
+/* Enter a scenario unless it is there; its number. */
+sqlite3_int64 report_db_scenario(struct report_db *db, const struct script_scenario *scenario);
+/* Make the views anew, for the scenarios that are in it. */
+void report_db_put_views(struct report_db *db);
+
+#endif

@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/export/export.h"
+
+#include "reports/export/export_forms.h"
+#include "reports/export/sequence.h"
+#include "reports/text.h"
+#include "sim/campaign/memory.h"
+#include "sim/campaign/timeline/relevant.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+struct report_export {
+    struct sim_sink sink;
+    struct sim_sink first;
+    struct campaign_names names;
+    const struct report_form *form; /* NULL: Mermaid's, which has a sink of its own. */
+    void *state;
+    struct report_sequence *sequence;
+    FILE *out;
+};
+
+static const struct report_form *const forms[] = {&report_form_csv, &report_form_edn, &report_form_raft,
+                                                  &report_form_shiviz};
+enum { FORMS = sizeof forms / sizeof forms[0] };
+
+static bool ends_with(const char *path, const char *end)
+{
+    size_t size = strlen(path);
+    return size > strlen(end) && strcmp(path + size - strlen(end), end) == 0;
+}
+
+static const struct report_form *form_of(const char *path)
+{
+    for (size_t i = 0; i < FORMS; i++) {
+        if (ends_with(path, forms[i]->end)) {
+            return forms[i];
+        }
+    }
+    return NULL;
+}
+
+bool report_export_knows(const char *path)
+{
+    return form_of(path) || ends_with(path, ".mmd");
+}
+
+void report_export_quoted(struct base_bytes text, FILE *out)
+{
+    char *copy = campaign_alloc(text.size + 1);
+    for (size_t i = 0; i < text.size; i++) {
+        copy[i] = text.data[i] != 0 ? (char)text.data[i] : '\x01'; /* What stands for it stands for 0 too. */
+    }
+    char *clean = report_text_clean(copy);
+    fputc('"', out);
+    for (const char *at = clean; *at != '\0'; at++) {
+        if (*at == '"' || *at == '\\') {
+            fputc('\\', out);
+        }
+        if (*at == '\n' || *at == '\t') {
+            fputs(*at == '\n' ? "\\n" : "\\t", out);
+        } else {
+            fputc(*at, out);
+        }
+    }
+    fputc('"', out);
+    free(clean);
+    free(copy);
+}
+
+static void take(void *context, const struct sim_event *event)
+{
+    struct report_export *export = context;
+    campaign_names_learn(&export->names, event);
+    export->form->event(export->state, event, export->sink.recorder, &export->names, export->out);
+}
+
+static void learn(void *context, const struct sim_event *event)
+{
+    struct report_export *export = context;
+    campaign_names_learn(&export->names, event);
+}
+
+struct sim_sink *report_export_first(struct report_export *export)
+{
+    export->first = (struct sim_sink){.context = export, .event = learn};
+    return export->form && export->form->needs_names ? &export->first : NULL;
+}
+
+struct report_export *report_export_new(const struct report_run *run, const char *path, FILE *out)
+{
+    struct report_export *export = campaign_alloc(sizeof *export);
+    export->out = out;
+    export->form = form_of(path);
+    export->sink = (struct sim_sink){.context = export, .event = take};
+    if (!export->form) {
+        bool has_judge = report_run_has_judge(run);
+        uint32_t groups = has_judge ? campaign_relevant(run->failure->judge) : campaign_overview();
+        export->sequence = report_sequence_new(groups, has_judge ? run->failure->time_ns : UINT64_MAX);
+        return export;
+    }
+    export->state = campaign_alloc(export->form->state_size);
+    if (export->form->begin) {
+        export->form->begin(export->state, out);
+    }
+    return export;
+}
+
+struct sim_sink *report_export_sink(struct report_export *export)
+{
+    return export->sequence ? report_sequence_sink(export->sequence) : &export->sink;
+}
+
+void report_export_end(struct report_export *export)
+{
+    if (export->sequence) {
+        report_sequence_print(export->sequence, export->out);
+        report_sequence_free(export->sequence);
+    } else if (export->form->release) {
+        export->form->release(export->state);
+    }
+    free(export->state);
+    campaign_names_release(&export->names);
+    free(export);
+}

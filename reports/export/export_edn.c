@@ -1,0 +1,146 @@
+/* A history as Jepsen keeps it: an operation a line when it begins and another when it ends. A
+ * process does one thing at a time, and is gone once nobody knows what became of what it asked:
+ * so a client that asks for several things at once is several processes. What a transaction or a
+ * lease's end did to keys is not in it: a checker of registers would miss those writes. What no
+ * register knows and changes none, a read of several keys or of an old revision among it, is the
+ * nemesis', whom checkers pass over. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/base/status.h"
+#include "core/wire/wire.h"
+#include "reports/export/export_forms.h"
+#include "sim/campaign/memory.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+struct process {
+    uint64_t call; /* 0: it has nothing to do. */
+    uint32_t machine;
+    bool is_gone;
+};
+
+struct state {
+    struct process *processes;
+    size_t count;
+    uint64_t index;
+};
+
+static size_t begin_call(struct state *state, const struct sim_event *event)
+{
+    size_t slot = 0;
+    while (slot < state->count && (state->processes[slot].call != 0 || state->processes[slot].is_gone ||
+                                   state->processes[slot].machine != event->machine)) {
+        slot++;
+    }
+    if (slot == state->count) {
+        state->processes = campaign_grow(state->processes, state->count, sizeof state->processes[0]);
+        state->processes[state->count++] = (struct process){.machine = event->machine};
+    }
+    state->processes[slot].call = event->fields[0] + 1;
+    return slot;
+}
+
+static size_t slot_of(const struct state *state, const struct sim_event *event)
+{
+    size_t slot = 0;
+    while (slot < state->count && state->processes[slot].call != event->fields[0] + 1) {
+        slot++;
+    }
+    return slot;
+}
+
+static bool is_of_one_key(const struct kv_op *op)
+{
+    uint32_t other = KV_IGNORE_VALUE | KV_KEYS_ONLY | KV_COUNT_ONLY | KV_SERIALIZABLE;
+    return op->range_end.size == 0 && op->revision <= 0 && (op->flags & other) == 0;
+}
+
+static const char *function_of(const struct wire_request *request)
+{
+    static const char *const operations[][2] = {[KV_RANGE] = {"range", "read"},
+                                                [KV_PUT] = {"touch", "write"},
+                                                [KV_DELETE_RANGE] = {"delete-range", "delete"},
+                                                [KV_TXN] = {"txn", "txn"}};
+    return request->kind == WIRE_KV ? operations[request->op.kind][is_of_one_key(&request->op)]
+                                    : wire_request_text(request->kind);
+}
+
+/* Are the registers as they were, and none was read as it is now? */
+static bool is_aside(const struct wire_request *request)
+{
+    if (request->kind != WIRE_KV) { /* What a lease takes with it is a write. */
+        return request->kind != WIRE_LEASE_GRANT && request->kind != WIRE_LEASE_REVOKE;
+    }
+    return (request->op.kind == KV_RANGE || request->op.kind == KV_PUT) && !is_of_one_key(&request->op);
+}
+
+/* [key value], as independent registers have it; nil where there is none. */
+static void put_value(const struct wire_request *request, const struct wire_response *answer, FILE *out)
+{
+    if (request->kind != WIRE_KV || request->op.kind == KV_TXN) {
+        fputs("nil", out);
+        return;
+    }
+    fputc('[', out);
+    report_export_quoted(request->op.key, out);
+    fputc(' ', out);
+    if (request->op.kind == KV_PUT) {
+        report_export_quoted(request->op.value, out);
+    } else if (answer && request->op.kind == KV_RANGE && answer->result.record_count > 0) {
+        report_export_quoted(answer->result.records[0].value, out);
+    } else {
+        fputs("nil", out);
+    }
+    fputc(']', out);
+}
+
+static void put_operation(struct state *state, const struct sim_event *event, const char *type,
+                          size_t process, const struct sim_recorder *recorder, FILE *out)
+{
+    fprintf(out, "{:index %" PRIu64 ", :time %" PRIu64 ", ", state->index++, event->time_ns);
+    if (is_aside(recorder->asked)) {
+        fprintf(out, ":type :info, :process :nemesis, :f :%s, :value nil}\n", function_of(recorder->asked));
+        return;
+    }
+    fprintf(out, ":type :%s, :process %zu, :f :%s, :value ", type, process, function_of(recorder->asked));
+    put_value(recorder->asked, recorder->answer, out);
+    if (recorder->answer && recorder->answer->status != BASE_OK) {
+        fputs(", :error ", out);
+        report_export_quoted(base_bytes_of(base_status_text(recorder->answer->status)), out);
+    }
+    fputs("}\n", out);
+}
+
+static void put_event(void *context, const struct sim_event *event, const struct sim_recorder *recorder,
+                      const struct campaign_names *names, FILE *out)
+{
+    struct state *state = context;
+    (void)names;
+    if (event->kind == SIM_EVENT_INVOKE && recorder && recorder->asked) {
+        put_operation(state, event, "invoke", begin_call(state, event), recorder, out);
+        return;
+    }
+    size_t slot = event->kind == SIM_EVENT_RETURN ? slot_of(state, event) : state->count;
+    if (slot == state->count || !recorder || !recorder->asked || !recorder->answer) {
+        return;
+    }
+    bool is_unknown = event->fields[2] != 0;
+    put_operation(state, event,
+                  is_unknown                            ? "info"
+                  : recorder->answer->status == BASE_OK ? "ok"
+                                                        : "fail",
+                  slot, recorder, out);
+    state->processes[slot].call = 0;
+    state->processes[slot].is_gone = is_unknown;
+}
+
+static void release(void *context)
+{
+    struct state *state = context;
+    free(state->processes);
+}
+
+const struct report_form report_form_edn = {.end = ".edn",
+                                            .state_size = sizeof(struct state),
+                                            .event = put_event,
+                                            .release = release};

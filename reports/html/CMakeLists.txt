@@ -1,0 +1,20 @@
+# SPDX-License-Identifier: Apache-2.0
+faultline_sources(reports
+    SOURCES
+        divergence.c
+        html.c
+        html_claims.c
+        html_failure.c
+        html_origin.c
+        html_runs.c
+        html_scenario.c
+        page.c
+        svg.c
+    HEADERS
+        divergence.h
+        html.h
+        html_runs.h
+        page.h
+        page_text.h
+        svg.h
+)

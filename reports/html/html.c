@@ -1,0 +1,173 @@
+/* One page that stands on its own: no request to anywhere, light or dark as its reader's
+ * machine is. Without its script everything can be read; the script finds and filters
+ * scenarios, and shows runs as diagrams. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/html/html.h"
+
+#include "reports/html/html_runs.h"
+#include "reports/html/page_text.h"
+#include "reports/html/svg.h"
+#include "reports/report.h"
+#include "reports/text.h"
+#include "reports/trend.h"
+#include "sim/campaign/text.h"
+#include "sim/trace/call_text.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+const char *report_html_class(enum campaign_verdict verdict)
+{
+    bool is_open = verdict == CAMPAIGN_VERDICT_NOT_RUN || verdict == CAMPAIGN_VERDICT_NOT_FIT;
+    return verdict == CAMPAIGN_VERDICT_HELD ? "good" : is_open ? "open" : "bad";
+}
+
+bool report_html_has_failed(const struct campaign_tally *tally)
+{
+    return strcmp(report_html_class(campaign_verdict_of(tally)), "bad") == 0;
+}
+
+void report_html_name(const char *metric, FILE *out)
+{
+    char *clean = report_text_clean(metric);
+    for (char *at = clean; *at != '\0'; at++) {
+        *at = *at == '_' ? ' ' : *at;
+    }
+    report_text_escape(out, clean);
+    free(clean);
+}
+
+static bool ends_with(const char *text, const char *end)
+{
+    size_t size = strlen(text);
+    return size > strlen(end) && strcmp(text + size - strlen(end), end) == 0;
+}
+
+/* By convention of its name, as scenarios/README.md has it. */
+static bool is_time(const char *metric)
+{
+    static const char *const ends[] = {"_time", "_after", "_in", "_for", "_gap", "_margin", "_lasted"};
+    bool is_one = strncmp(metric, "latency", 7) == 0 || strstr(metric, "_after");
+    for (size_t i = 0; i < sizeof ends / sizeof ends[0]; i++) {
+        is_one = is_one || ends_with(metric, ends[i]);
+    }
+    return is_one;
+}
+
+void report_html_value(const char *metric, double value, FILE *out)
+{
+    if (is_time(metric) && value > 0 && value < 1) {
+        fprintf(out, "%.3g ms", value * 1000);
+    } else if (is_time(metric)) {
+        fprintf(out, "%.4g s", value);
+    } else {
+        fprintf(out, fabs(value) < 1e15 && floor(value) == value ? "%.0f%s" : "%.4g%s", value,
+                ends_with(metric, "_bytes") ? " bytes" : "");
+    }
+}
+
+void report_html_figure(const struct campaign_metric *metric, FILE *out)
+{
+    struct campaign_quantiles all;
+    campaign_metric_quantiles(metric, &all);
+    fputs("<div class=\"figure\">", out);
+    report_svg_distribution(metric, out);
+    fputs("<span><b>", out);
+    report_html_name(metric->name, out);
+    fputs("</b> ", out);
+    if (all.min == all.max) {
+        report_html_value(metric->name, all.min, out);
+        fprintf(out, metric->count == 1 ? " in the one run" : ", always (%zu values)", metric->count);
+    } else {
+        fputs("half within ", out);
+        report_html_value(metric->name, all.median, out);
+        fputs(", all from ", out);
+        report_html_value(metric->name, all.min, out);
+        fputs(" to ", out);
+        report_html_value(metric->name, all.max, out);
+        fprintf(out, " (%zu values)", metric->count);
+    }
+    fputs("</span></div>\n", out);
+}
+
+/* A square for each scenario: where to look, at a glance. */
+static void write_wall(const struct campaign *campaign, FILE *out)
+{
+    fputs("<ul class=\"wall\" aria-label=\"scenarios at a glance\">", out);
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        const struct campaign_tally *tally = &campaign->tallies[i];
+        enum campaign_verdict verdict = campaign_verdict_of(tally);
+        fprintf(out, "<li><a class=\"%s\" href=\"#%c%zu\" title=\"", report_html_class(verdict),
+                report_html_has_failed(tally) ? 'f' : 's', i + 1);
+        report_text_escape(out, tally->scenario->name);
+        fprintf(out, ": %s\" aria-label=\"", campaign_verdict_word(verdict));
+        report_text_escape(out, tally->scenario->name);
+        fprintf(out, ": %s\"></a></li>", campaign_verdict_word(verdict));
+    }
+    fputs("</ul>\n", out);
+}
+
+static void write_verdict(const struct campaign *campaign, size_t held, size_t failed, FILE *out)
+{
+    char time[32];
+    campaign_text_time(campaign->time_ns, time);
+    fputs("<header>\n<p class=\"brand\">Faultline</p>\n", out);
+    if (failed == 0 && held == campaign->tally_count) {
+        fprintf(out, "<h1><span class=\"good\">%s held</span>: %zu scenario%s</h1>\n",
+                held == 1 ? "It" : "All", held, held == 1 ? "" : "s");
+    } else {
+        fprintf(out, "<h1><span class=\"%s\">%zu of %zu scenarios %s</span></h1>\n",
+                failed > 0 ? "bad" : "open", failed > 0 ? failed : held, campaign->tally_count,
+                failed > 0 ? "failed" : "held");
+    }
+    fprintf(out, "<p class=\"soft\">%zu held · %" PRIu64 " runs · %.*s s simulated · version %s, %s</p>\n",
+            held, campaign->tallied, (int)strcspn(time, "."), time, report_version(), report_build());
+    for (size_t i = 0; i < report_text_unfinished_count(campaign); i++) {
+        char *line = report_text_unfinished(campaign, i);
+        fputs("<p><span class=\"tag bad\">not judged</span> ", out);
+        report_text_escape(out, line);
+        fputs("</p>\n", out);
+        free(line);
+    }
+    write_wall(campaign, out);
+    fputs("</header>\n<main>\n", out);
+}
+
+void report_html_compared(const struct campaign *campaign, const struct report_trend *trend, FILE *out)
+{
+    size_t held = 0;
+    size_t failed = 0;
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        held += campaign_verdict_of(&campaign->tallies[i]) == CAMPAIGN_VERDICT_HELD;
+        failed += report_html_has_failed(&campaign->tallies[i]);
+    }
+    fprintf(out,
+            "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\n"
+            "<meta name=\"viewport\" content=\"width=device-width,initial-scale=1\">\n"
+            "<title>Faultline: %zu of %zu held</title>\n<style>\n",
+            held, campaign->tally_count);
+    (void)fwrite(report_campaign_style, 1, report_campaign_style_size, out);
+    fputs("</style></head>\n<body>\n", out);
+    write_verdict(campaign, held, failed, out);
+    report_html_failures(campaign, out);
+    if (trend) {
+        report_trend_html(trend, out);
+    }
+    report_html_claims(campaign, out);
+    report_html_scenarios(campaign, out);
+    report_html_coverage(campaign, out);
+    report_html_origin(campaign, out);
+    fputs("</main>\n", out);
+    report_html_runs(campaign, out);
+    fputs("<script>\n", out);
+    (void)fwrite(report_campaign_script, 1, report_campaign_script_size, out);
+    fputs("</script>\n</body></html>\n", out);
+}
+
+void report_html(const struct campaign *campaign, FILE *out)
+{
+    report_html_compared(campaign, NULL, out);
+}

@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/html/html.h"
+#include "reports/html/html_runs.h"
+#include "reports/html/svg.h"
+#include "reports/text.h"
+#include "sim/campaign/text.h"
+#include "sim/campaign/timeline/ring.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { SEEDS = 12 };
+
+/* What led to it, one row each; the last one is how things stood. */
+static void write_story(const struct campaign_failure *failure, FILE *out)
+{
+    uint32_t digits = campaign_events_digits(failure->events, failure->event_count);
+    fputs("<ol class=\"story\" aria-label=\"how it came to that\">\n", out);
+    for (size_t i = 0; i < failure->event_count; i++) {
+        const struct campaign_event *event = &failure->events[i];
+        char when[32];
+        campaign_text_time(event->time_ns, when);
+        fprintf(out, "<li class=\"%s\"><span class=\"when\">%.*s s</span><span class=\"who\">",
+                report_svg_class(event->text), (int)(strlen(when) - 10 + digits), when);
+        report_text_escape(out,
+                           event->machine == 0 && strncmp(event->text, "now ", 4) == 0 ? "" : event->member);
+        fputs("</span><span>", out);
+        report_text_escape(out, event->text);
+        fputs("</span></li>\n", out);
+    }
+    fputs("</ol>\n", out);
+}
+
+static bool is_judged(const struct campaign_failure *failure)
+{
+    return failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN;
+}
+
+void report_html_sentence(const struct campaign_failure *failure, FILE *out)
+{
+    char *what = report_text_clean(failure->sentence);
+    fprintf(out, "<span class=\"sentence\"><b%s>%s:</b> ",
+            failure->kind == CAMPAIGN_SHOWN ? " class=\"open\"" : "",
+            is_judged(failure) ? check_info(failure->judge)->name : report_text_kind(failure->kind));
+    report_text_escape(out, what);
+    fputs("</span>\n", out);
+    free(what);
+}
+
+void report_html_failure(const struct campaign *campaign, const struct campaign_tally *tally,
+                         const struct campaign_failure *failure, uint32_t diagram, FILE *out)
+{
+    char *replay = report_text_replay(campaign, tally->scenario, failure->seed);
+    fprintf(out, "<p class=\"soft\">seed %" PRIu64, failure->seed);
+    if (is_judged(failure)) {
+        char when[32];
+        campaign_text_time(failure->time_ns, when);
+        fprintf(out, " · at %s of simulated time · promised: %s", when, check_info(failure->judge)->promise);
+    }
+    fputs("</p>\n", out);
+    if (failure->event_count > 0) {
+        write_story(failure, out);
+        report_svg_timeline(failure, out);
+    }
+    if (diagram > 0) {
+        fprintf(out,
+                "<div><button class=\"diagram\" data-run=\"%" PRIu32
+                "\" aria-expanded=\"false\" hidden=\"hidden\">the whole run as a diagram</button></div>\n",
+                diagram);
+    }
+    fputs("<pre tabindex=\"0\">", out);
+    report_text_escape(out, replay);
+    fputs("</pre>\n", out);
+    free(replay);
+}
+
+static void write_seeds(const struct campaign_tally *tally, FILE *out)
+{
+    if (tally->runs == 1) {
+        return;
+    }
+    fprintf(out, "<p class=\"soft\">%zu%s of %" PRIu64 " seeds:", tally->failed_seed_count,
+            tally->failed_seed_count == CAMPAIGN_SEEDS_MAX ? " or more" : "", tally->runs);
+    for (size_t i = 0; i < tally->failed_seed_count && i < SEEDS; i++) {
+        fprintf(out, " %" PRIu64, tally->failed_seeds[i]);
+    }
+    fprintf(out, "%s</p>\n", tally->failed_seed_count > SEEDS ? " …" : "");
+}
+
+static void write_unmet(const struct campaign_tally *tally, FILE *out)
+{
+    for (size_t i = 0; i < campaign_demand_count(tally); i++) {
+        struct campaign_demand demand;
+        campaign_demand_get(tally, i, &demand);
+        if (demand.state == CAMPAIGN_UNMET) {
+            fputs("<p class=\"sentence\"><b>unmet:</b> ", out);
+            report_text_escape(out, demand.sentence);
+            fputs("</p>\n", out);
+        }
+    }
+    for (size_t i = 0; i < tally->sometimes_count; i++) {
+        const struct campaign_failure *instead = tally->sometimes[i].instead;
+        if (instead && instead->event_count > 0) {
+            fprintf(out, "<p class=\"soft\">What was so instead, with seed %" PRIu64 ":</p>\n",
+                    instead->seed);
+            write_story(instead, out);
+        }
+    }
+}
+
+void report_html_failures(const struct campaign *campaign, FILE *out)
+{
+    uint32_t count = 0;
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        const struct campaign_tally *tally = &campaign->tallies[i];
+        const struct campaign_failure *first = report_html_first_failure(tally);
+        if (!report_html_has_failed(tally)) {
+            continue;
+        }
+        if (count++ == 0) {
+            fputs("<h2 id=\"failures\">What failed</h2>\n", out);
+        }
+        fprintf(out, "<details class=\"card failure\" id=\"f%zu\"%s><summary class=\"head\"><h3>", i + 1,
+                count == 1 ? " open=\"open\"" : "");
+        report_text_escape(out, tally->scenario->name);
+        fprintf(out, "</h3><span class=\"tag bad\">%s</span>\n",
+                campaign_verdict_word(campaign_verdict_of(tally)));
+        if (first) {
+            report_html_sentence(first, out);
+        }
+        fputs("</summary>\n", out);
+        if (first) {
+            bool is_drawn = count <= REPORT_HTML_DIAGRAMS && report_html_can_draw(campaign, tally);
+            report_html_failure(campaign, tally, first, is_drawn ? count : 0, out);
+            write_seeds(tally, out);
+        }
+        write_unmet(tally, out);
+        fprintf(out, "<p><a href=\"#s%zu\">all of this scenario</a></p></details>\n", i + 1);
+    }
+}

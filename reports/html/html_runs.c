@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/html/html_runs.h"
+
+#include "reports/html/html.h"
+#include "reports/html/page.h"
+#include "reports/html/page_text.h"
+
+/* Of each run its last moments: three of them must not outweigh the page. */
+enum { EVENTS_MAX = 6000, OUTLINE_MAX = 1500, LONG_RUN = 2000000 /* Events; nobody waits for those. */ };
+
+const struct campaign_failure *report_html_first_failure(const struct campaign_tally *tally)
+{
+    for (size_t i = 0; i < tally->failure_count; i++) {
+        if (tally->failures[i].kind != CAMPAIGN_SHOWN) {
+            return &tally->failures[i];
+        }
+    }
+    return NULL;
+}
+
+bool report_html_can_draw(const struct campaign *campaign, const struct campaign_tally *tally)
+{
+    const struct campaign_failure *failure = report_html_first_failure(tally);
+    /* A core on trial belongs into a process of its own, and there was one: not here. */
+    return tally->file && failure && failure->kind == CAMPAIGN_VIOLATED && failure->event_count > 0 &&
+           !campaign->options->plan.core && campaign->stopped == 0 && tally->events / tally->runs < LONG_RUN;
+}
+
+static void write_run(const struct campaign *campaign, const struct campaign_tally *tally,
+                      const struct campaign_failure *failure, uint32_t number, FILE *out)
+{
+    struct report_survey survey;
+    struct script_outcome outcome;
+    struct script_outcome again;
+    struct report_run run = {.plan = &campaign->options->plan,
+                             .scenario = tally->scenario,
+                             .outcome = &outcome,
+                             .failure = failure,
+                             .seed = failure->seed};
+    report_survey_init(&survey);
+    survey.events_max = EVENTS_MAX;
+    survey.outline_max = OUTLINE_MAX;
+    report_run_play(&run, tally->file, &survey.sink, &outcome);
+    struct report_page *page = report_page_new_part(&run, &survey, number, out);
+    report_run_play(&run, tally->file, report_page_sink(page), &again);
+    report_page_end(page);
+    script_outcome_release(&again);
+    script_outcome_release(&outcome);
+}
+
+static void write_part(const char *id, const unsigned char *part, size_t size, FILE *out)
+{
+    fprintf(out, "<script type=\"text/plain\" id=\"%s\">\n", id);
+    (void)fwrite(part, 1, size, out);
+    fputs("</script>\n", out);
+}
+
+void report_html_runs(const struct campaign *campaign, FILE *out)
+{
+    uint32_t failed = 0;
+    uint32_t drawn = 0;
+    for (size_t i = 0; i < campaign->tally_count && failed < REPORT_HTML_DIAGRAMS; i++) {
+        const struct campaign_tally *tally = &campaign->tallies[i];
+        failed += report_html_has_failed(tally);
+        if (!report_html_has_failed(tally) || !report_html_can_draw(campaign, tally)) {
+            continue;
+        }
+        const struct campaign_failure *failure = report_html_first_failure(tally);
+        if (failure) {
+            write_run(campaign, tally, failure, failed, out);
+            drawn++;
+        }
+    }
+    if (drawn > 0) {
+        write_part("run-style", report_page_style, report_page_style_size, out);
+        write_part("run-body", report_page_body, report_page_body_size, out);
+        write_part("run-script", report_page_script, report_page_script_size, out);
+    }
+}

@@ -1,0 +1,264 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/html/html.h"
+#include "reports/html/svg.h"
+#include "reports/text.h"
+#include "sim/campaign/coverage.h"
+#include "sim/campaign/text.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { FAILURES = 4 };
+
+static void write_words(const char *what, const char *const *words, FILE *out)
+{
+    if (!words || !words[0]) {
+        return;
+    }
+    fprintf(out, "<p class=\"soft\">%s", what);
+    for (; *words; words++) {
+        fputs(" ", out);
+        report_text_escape(out, *words);
+        fputs(words[1] ? "," : "", out);
+    }
+    fputs("</p>\n", out);
+}
+
+static void write_demands(const struct campaign_tally *tally, FILE *out)
+{
+    static const char *const classes[] = {"good", "bad", "open", "open"}; /* As the states are listed. */
+    for (size_t i = 0; i < campaign_demand_count(tally); i++) {
+        struct campaign_demand demand;
+        campaign_demand_get(tally, i, &demand);
+        fprintf(out, "<p><span class=\"tag %s\">%s</span> ", classes[demand.state],
+                campaign_demand_word(demand.state));
+        report_text_escape(out, demand.sentence);
+        fputs("</p>\n", out);
+    }
+}
+
+static void write_metrics(const struct campaign_tally *tally, FILE *out)
+{
+    if (tally->metric_count == 0) {
+        return;
+    }
+    fputs(
+        "<div class=\"wide\" tabindex=\"0\" role=\"region\" aria-label=\"metrics\"><table><tr><th>metric</th>"
+        "<th>median</th><th>least</th><th>most</th><th>p90</th><th>p99</th><th class=\"text\">how often</th>"
+        "<th class=\"text\">by seed</th></tr>\n",
+        out);
+    for (size_t i = 0; i < tally->metric_count; i++) {
+        const struct campaign_metric *metric = &tally->metrics[i];
+        struct campaign_quantiles all;
+        campaign_metric_quantiles(metric, &all);
+        const double figures[] = {all.median, all.min, all.max, all.p90, all.p99};
+        fputs("<tr><td>", out);
+        report_html_name(metric->name, out);
+        fputs("</td>", out);
+        for (size_t j = 0; j < sizeof figures / sizeof figures[0]; j++) {
+            fputs("<td>", out);
+            report_html_value(metric->name, figures[j], out);
+            fputs("</td>", out);
+        }
+        fputs("<td>", out);
+        report_svg_distribution(metric, out);
+        fputs("</td><td>", out);
+        report_svg_seeds(metric, out);
+        fputs("</td></tr>\n", out);
+    }
+    fputs("</table></div>\n", out);
+}
+
+/* What few ask for: judges without work, coverage, the longest runs. */
+static void write_tail(const struct campaign *campaign, const struct campaign_tally *tally, FILE *out)
+{
+    bool has_any = false;
+    char time[32];
+    campaign_text_time(tally->time_ns, time);
+    fprintf(
+        out,
+        "<details class=\"more\"><summary>more figures</summary>\n<p class=\"soft\">%s simulated · %" PRIu64
+        " events",
+        time, tally->events);
+    if (tally->lease_margin_ns != INT64_MAX) {
+        fprintf(out, " · smallest lease margin %.6g s", (double)tally->lease_margin_ns / 1e9);
+    }
+    fputs("</p>\n", out);
+    for (int i = 0; i < CHECK_COUNT; i++) {
+        if (tally->armed[i] == 0) {
+            fprintf(out, "%s%s", has_any ? ", " : "<p class=\"soft\">These judges had nothing to judge: ",
+                    check_info((enum check_judge)i)->name);
+            has_any = true;
+        }
+    }
+    fputs(has_any ? "</p>\n" : "", out);
+    struct campaign_coverage coverage = campaign_coverage(tally);
+    if (coverage.on_roles > 0 || coverage.on_kinds > 0) {
+        fprintf(out,
+                "<p class=\"soft\">Faults reached %" PRIu32 " of %" PRIu32 " roles they can, and %" PRIu32
+                " of %" PRIu32 " kinds of messages.</p>\n",
+                coverage.on_roles, coverage.on_roles_possible, coverage.on_kinds, coverage.on_kinds_possible);
+    }
+    for (size_t i = 0; i < CAMPAIGN_LONGEST && tally->longest[i].events > 0; i++) {
+        char *replay = report_text_replay(campaign, tally->scenario, tally->longest[i].seed);
+        fprintf(out, "%s%" PRIu64 " events  ",
+                i == 0 ? "<p class=\"soft\">The longest runs:</p><pre tabindex=\"0\">" : "\n",
+                tally->longest[i].events);
+        report_text_escape(out, replay);
+        free(replay);
+    }
+    fputs(tally->longest[0].events > 0 ? "</pre>\n" : "", out);
+    fputs("</details>\n", out);
+}
+
+static void write_scenario(const struct campaign *campaign, size_t slot, FILE *out)
+{
+    const struct campaign_tally *tally = &campaign->tallies[slot];
+    enum campaign_verdict verdict = campaign_verdict_of(tally);
+    const char *colour = report_html_class(verdict);
+    fprintf(out, "<details class=\"scenario\" id=\"s%zu\" data-verdict=\"%s\" data-file=\"", slot + 1,
+            colour);
+    report_text_escape(out, tally->scenario->file);
+    fprintf(out, "\"><summary><span class=\"tag %s\">%s</span><span class=\"name\">", colour,
+            campaign_verdict_word(verdict));
+    report_text_escape(out, tally->scenario->name);
+    fprintf(out, "</span><span class=\"soft\">%" PRIu64 " of %" PRIu64 " %s</span></summary>\n<div>\n",
+            tally->shown > 0 ? tally->shown : tally->held, tally->runs,
+            tally->shown > 0 ? "showed the hazard" : "held");
+    if (tally->scenario->note) {
+        fputs("<p class=\"note\">", out);
+        report_text_escape(out, tally->scenario->note);
+        fputs("</p>\n", out);
+    }
+    write_words("claims", tally->scenario->claims, out);
+    write_words("tags", tally->scenario->tags, out);
+    write_demands(tally, out);
+    write_metrics(tally, out);
+    for (size_t i = 0; i < tally->failure_count && i < FAILURES; i++) {
+        const struct campaign_failure *failure = &tally->failures[i];
+        fprintf(out, "<details class=\"more\"><summary>%s with seed %" PRIu64 "</summary>\n",
+                report_text_kind(failure->kind), failure->seed);
+        report_html_sentence(failure, out);
+        report_html_failure(campaign, tally, failure, 0, out);
+        fputs("</details>\n", out);
+    }
+    write_tail(campaign, tally, out);
+    fputs("</div></details>\n", out);
+}
+
+void report_html_scenarios(const struct campaign *campaign, FILE *out)
+{
+    const char *file = "";
+    fputs("<h2 id=\"scenarios\">Scenarios</h2>\n"
+          "<div class=\"tools\" id=\"tools\" role=\"search\" hidden=\"hidden\"><input id=\"search\" "
+          "type=\"search\" placeholder=\"find a name, "
+          "claim or metric ( / )\" aria-label=\"find scenarios\"/>"
+          "<button data-verdict=\"all\" aria-pressed=\"true\">all</button>"
+          "<button data-verdict=\"bad\" aria-pressed=\"false\">failed</button>"
+          "<button data-verdict=\"open\" aria-pressed=\"false\">not run</button>"
+          "<button data-verdict=\"good\" aria-pressed=\"false\">held</button>"
+          "<span class=\"soft\" id=\"count\" role=\"status\"></span></div>\n",
+          out);
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        if (strcmp(campaign->tallies[i].scenario->file, file) != 0) {
+            file = campaign->tallies[i].scenario->file;
+            fputs("<h3 class=\"file\">", out);
+            report_text_escape(out, file);
+            fputs("</h3>\n", out);
+        }
+        write_scenario(campaign, i, out);
+    }
+}
+
+/* --- coverage --- */
+
+/* A count; nothing where there can be none, and loud where there was none. */
+static void write_cell(uint64_t count, bool is_possible, FILE *out)
+{
+    if (count > 0) {
+        fprintf(out, "<td>%" PRIu64 "</td>", count);
+    } else {
+        fputs(is_possible ? "<td class=\"gap\">0</td>" : "<td class=\"never\"></td>", out);
+    }
+}
+
+static void write_faults(const struct campaign_tally *all, FILE *out)
+{
+    fputs("<div class=\"wide\" tabindex=\"0\" role=\"region\" aria-label=\"faults by role\"><table "
+          "class=\"matrix\"><tr>"
+          "<th scope=\"row\">fault</th>",
+          out);
+    for (int role = 0; role < SIM_STATION_COUNT; role++) {
+        fprintf(out, "<th>%s</th>", sim_station_text((enum sim_station)role));
+    }
+    fputs("</tr>\n", out);
+    for (int fault = 0; fault < SIM_FAULT_COUNT; fault++) {
+        fprintf(out, "<tr><th scope=\"row\">%s</th>", sim_fault_text((enum sim_fault)fault));
+        for (int role = 0; role < SIM_STATION_COUNT; role++) {
+            write_cell(all->faults[fault][role],
+                       sim_fault_can_find((enum sim_fault)fault, (enum sim_station)role), out);
+        }
+        fputs("</tr>\n", out);
+    }
+    fputs("</table></div>\n", out);
+}
+
+static void write_frames(const struct campaign_tally *all, FILE *out)
+{
+    fputs("<div class=\"wide\" tabindex=\"0\" role=\"region\" aria-label=\"faults by message\"><table "
+          "class=\"matrix\"><tr>"
+          "<th scope=\"row\">message</th>",
+          out);
+    for (int fault = 0; fault < SIM_FRAME_COUNT; fault++) {
+        fprintf(out, "<th>%s</th>", sim_frame_fault_text((enum sim_frame_fault)fault));
+    }
+    fputs("<th>passed</th></tr>\n", out);
+    for (uint32_t message = 0; message < SIM_MESSAGE_COUNT; message++) {
+        uint64_t passed = campaign_passed_total(all, message);
+        if (passed == 0) {
+            continue;
+        }
+        fprintf(out, "<tr><th scope=\"row\">%s</th>", sim_coverage_message_text(message));
+        for (int fault = 0; fault < SIM_FRAME_COUNT; fault++) {
+            write_cell(all->frames[fault][message],
+                       sim_frame_fault_can_befall((enum sim_frame_fault)fault, message), out);
+        }
+        fprintf(out, "<td>%" PRIu64 "</td></tr>\n", passed);
+    }
+    fputs("</table></div>\n", out);
+}
+
+/* All scenarios together: a gap is one that no run has closed. */
+void report_html_coverage(const struct campaign *campaign, FILE *out)
+{
+    struct campaign_tally *all = calloc(1, sizeof *all);
+    if (!all) {
+        abort();
+    }
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        const struct campaign_tally *tally = &campaign->tallies[i];
+        for (uint32_t j = 0; j < SIM_FAULT_COUNT * SIM_STATION_COUNT; j++) {
+            (&all->faults[0][0])[j] += (&tally->faults[0][0])[j];
+        }
+        for (uint32_t j = 0; j < SIM_FRAME_COUNT * SIM_MESSAGE_COUNT; j++) {
+            (&all->frames[0][0])[j] += (&tally->frames[0][0])[j];
+        }
+        for (uint32_t j = 0; j < SIM_MESSAGE_COUNT * SIM_STATION_COUNT * SIM_STATION_COUNT; j++) {
+            (&all->passed[0][0][0])[j] += (&tally->passed[0][0][0])[j];
+        }
+    }
+    struct campaign_coverage sum = campaign_coverage(all);
+    if (sum.on_roles > 0 || sum.on_kinds > 0) {
+        fprintf(out,
+                "<h2 id=\"coverage\">What the faults have reached</h2>\n<section class=\"card\">\n<p>%" PRIu32
+                " of %" PRIu32 " pairs of a fault and a role, %" PRIu32 " of %" PRIu32
+                " of a fault and a kind of message. Gaps are marked; what cannot be is empty.</p>\n",
+                sum.on_roles, sum.on_roles_possible, sum.on_kinds, sum.on_kinds_possible);
+        write_faults(all, out);
+        fputs("<details class=\"more\"><summary>by kind of message</summary>\n", out);
+        write_frames(all, out);
+        fputs("</details></section>\n", out);
+    }
+    free(all);
+}

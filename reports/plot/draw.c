@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _GNU_SOURCE /* memmem */
+#include "reports/plot/draw.h"
+
+#include "reports/plot/figures_origin.h"
+#include "sim/campaign/memory.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+enum { PATH_MAX_BYTES = 4096, NAME_MAX_BYTES = 200, UNKNOWN_PROGRAM = 127 };
+
+/* --- gnuplot --- */
+
+/* What it complains of: the last line that says something. */
+static void read_complaint(int from, char out[REPORT_WHY_MAX])
+{
+    char line[1000];
+    FILE *said = fdopen(from, "r");
+    out[0] = '\0';
+    while (said && fgets(line, sizeof line, said)) {
+        line[strcspn(line, "\r\n")] = '\0';
+        if (line[strspn(line, " \t^")] != '\0') {
+            (void)snprintf(out, REPORT_WHY_MAX, "%.199s", line);
+        }
+    }
+    if (said) {
+        (void)fclose(said);
+    }
+}
+
+/* Let it draw what NAME.gp says, in the folder. */
+static bool run_gnuplot(const char *folder, const char *name, char why[REPORT_WHY_MAX])
+{
+    char script[NAME_MAX_BYTES + 8];
+    int ends[2];
+    (void)snprintf(script, sizeof script, "%s.gp", name);
+    (void)fflush(NULL);
+    if (pipe(ends) != 0) {
+        (void)snprintf(why, REPORT_WHY_MAX, "found no pipe to gnuplot");
+        return false;
+    }
+    pid_t child = fork();
+    if (child == 0) {
+        if (dup2(ends[1], STDERR_FILENO) >= 0 && close(ends[0]) == 0 && chdir(folder) == 0) {
+            (void)execlp("gnuplot", "gnuplot", script, (char *)NULL);
+        }
+        _exit(UNKNOWN_PROGRAM);
+    }
+    (void)close(ends[1]);
+    read_complaint(ends[0], why);
+    int status = 0;
+    bool is_over = child > 0 && waitpid(child, &status, 0) == child && WIFEXITED(status);
+    if (is_over && WEXITSTATUS(status) == UNKNOWN_PROGRAM) {
+        (void)snprintf(why, REPORT_WHY_MAX, "found no gnuplot, expected it (Debian's gnuplot-nox)");
+    } else if (why[0] == '\0') {
+        (void)snprintf(why, REPORT_WHY_MAX, "gnuplot did not end well");
+    }
+    return is_over && WEXITSTATUS(status) == 0;
+}
+
+/* A PDF says when it was made, and the same figure would have other bytes each time. */
+static bool forget_date(const char *path)
+{
+    static const char key[] = "/CreationDate (D:";
+    FILE *file = fopen(path, "r+b");
+    char block[8192];
+    bool is_good = file && fseek(file, -(long)sizeof block, SEEK_END) == 0;
+    is_good = file && (is_good || fseek(file, 0, SEEK_SET) == 0);
+    long from = is_good ? ftell(file) : 0;
+    size_t size = is_good ? fread(block, 1, sizeof block, file) : 0;
+    char *date = memmem(block, size, key, strlen(key));
+    if (date) {
+        char *at = date + strlen(key);
+        for (; at < block + size && *at != ')'; at++) {
+            *at = isdigit((unsigned char)*at) ? '0' : *at;
+        }
+        size_t length = (size_t)(at - date);
+        is_good = fseek(file, from + (date - block), SEEK_SET) == 0 && fwrite(date, length, 1, file) == 1;
+    }
+    return file && fclose(file) == 0 && is_good;
+}
+
+/* --- figures --- */
+
+/* "SLUG", "SLUG_by-size" or "SLUG_2": no other experiment's has such a mark in it. */
+static void name_of(const struct report_experiment *experiment, uint32_t slot, char out[NAME_MAX_BYTES])
+{
+    char own[NAME_MAX_BYTES / 2];
+    script_figure_name(&experiment->whole->figures[slot], slot, own, sizeof own);
+    (void)snprintf(out, NAME_MAX_BYTES, "%.90s%s%s", experiment->slug, own[0] == '\0' ? "" : "_", own);
+}
+
+static bool draw_one(const struct report_experiment *experiment, uint32_t slot, const char *folder,
+                     const char *name, const char *origin, char why[REPORT_WHY_MAX])
+{
+    char path[PATH_MAX_BYTES];
+    (void)snprintf(path, sizeof path, "%s/%s.gp", folder, name);
+    FILE *script = fopen(path, "wb");
+    if (!script) {
+        (void)snprintf(why, REPORT_WHY_MAX, "cannot be written");
+        return false;
+    }
+    bool is_good = report_plot(experiment, &experiment->whole->figures[slot], name, script, why);
+    if (fclose(script) != 0) {
+        (void)snprintf(why, REPORT_WHY_MAX, "cannot be written whole");
+        return false;
+    }
+    if (!is_good || !run_gnuplot(folder, name, why)) {
+        return false;
+    }
+    (void)snprintf(why, REPORT_WHY_MAX, "gnuplot's figure cannot be read or written");
+    (void)snprintf(path, sizeof path, "%s/%s.svg", folder, name);
+    is_good = report_svg_describe(path, origin);
+    (void)snprintf(path, sizeof path, "%s/%s.pdf", folder, name);
+    return is_good && forget_date(path);
+}
+
+bool report_draw(const struct report_experiment *experiment, const char *folder, const char *origin,
+                 char error[REPORT_TEXT_MAX])
+{
+    bool is_good = true;
+    for (uint32_t slot = 0; slot < experiment->whole->figure_count; slot++) {
+        char name[NAME_MAX_BYTES];
+        char why[REPORT_WHY_MAX] = "";
+        name_of(experiment, slot, name);
+        if (!draw_one(experiment, slot, folder, name, origin, why) && is_good) {
+            is_good = false;
+            (void)snprintf(error, REPORT_TEXT_MAX, "%.150s/%.100s.gp: was not drawn: %s", folder, name, why);
+        }
+    }
+    return is_good;
+}

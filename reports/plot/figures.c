@@ -1,0 +1,361 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "reports/plot/figures.h"
+
+#include "reports/plot/draw.h"
+#include "reports/plot/figures_origin.h"
+#include "sim/campaign/demand.h"
+#include "sim/campaign/statistics/interval.h"
+#include "sim/campaign/memory.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+enum { PATH_MAX_BYTES = 4096, SLUG_MAX = 80 };
+
+struct report_figures {
+    char folder[PATH_MAX_BYTES / 2];
+    char db[PATH_MAX_BYTES];
+    bool has_figures; /* Else tables only. */
+    const struct script_scenario *writing; /* Whose values are being written; NULL: nobody's. */
+    FILE *values;
+    char (*slugs)[SLUG_MAX]; /* Given so far, in order, */
+    const struct script_scenario **wholes; /* and to which experiments. */
+    size_t slug_count;
+    char failed[PATH_MAX_BYTES]; /* The first file that could not be written; "" none. */
+};
+
+/* The experiment that a point is of. */
+static const struct script_scenario *whole_of(const struct script_file *file,
+                                              const struct script_scenario *point)
+{
+    return script_get(file, point->number);
+}
+
+/* --- files --- */
+
+/* "Time without a leader" → "time-without-a-leader", another one than those before. */
+static const char *new_slug(struct report_figures *figures, const struct script_scenario *whole)
+{
+    const char *name = whole->name;
+    char slug[SLUG_MAX - 8] = "";
+    size_t used = 0;
+    for (const char *at = name; *at != '\0' && used < sizeof slug - 1; at++) {
+        bool is_word = isalnum((unsigned char)*at) != 0;
+        if (is_word || (used > 0 && slug[used - 1] != '-')) {
+            slug[used++] = is_word ? (char)tolower((unsigned char)*at) : '-';
+        }
+    }
+    while (used > 0 && slug[used - 1] == '-') {
+        used--;
+    }
+    slug[used] = '\0';
+    unsigned copies = 0;
+    for (size_t i = 0; i < figures->slug_count; i++) {
+        size_t size = strlen(slug);
+        const char *rest = strncmp(figures->slugs[i], slug, size) == 0 ? figures->slugs[i] + size : "?";
+        copies += rest[0] == '\0' || (rest[0] == '-' && strspn(rest + 1, "0123456789") == strlen(rest + 1));
+    }
+    figures->slugs = campaign_grow(figures->slugs, figures->slug_count, sizeof figures->slugs[0]);
+    figures->wholes = campaign_grow(figures->wholes, figures->slug_count, sizeof figures->wholes[0]);
+    figures->wholes[figures->slug_count] = whole;
+    char *out = figures->slugs[figures->slug_count++];
+    if (copies > 0 || used == 0) {
+        (void)snprintf(out, SLUG_MAX, "%s-%u", used == 0 ? "experiment" : slug, copies + 1);
+    } else {
+        (void)snprintf(out, SLUG_MAX, "%s", slug);
+    }
+    return out;
+}
+
+/* NULL: it has no run, and so no file. */
+static const char *find_slug(const struct report_figures *figures, const struct script_scenario *whole)
+{
+    for (size_t i = 0; i < figures->slug_count; i++) {
+        if (figures->wholes[i] == whole) {
+            return figures->slugs[i];
+        }
+    }
+    return NULL;
+}
+
+static void fail(struct report_figures *figures, const char *path)
+{
+    if (figures->failed[0] == '\0') {
+        (void)snprintf(figures->failed, sizeof figures->failed, "%s", path);
+    }
+}
+
+/* NULL, after a complaint, when it cannot be. */
+static FILE *open_file(struct report_figures *figures, const char *slug, const char *ending)
+{
+    char path[PATH_MAX_BYTES];
+    (void)snprintf(path, sizeof path, "%s/%s.%s", figures->folder, slug, ending);
+    FILE *file = fopen(path, "wb");
+    if (!file) {
+        fail(figures, path);
+    }
+    return file;
+}
+
+static void close_file(struct report_figures *figures, FILE *file, const char *slug)
+{
+    if (file && (ferror(file) != 0 || fclose(file) != 0)) {
+        char path[PATH_MAX_BYTES];
+        (void)snprintf(path, sizeof path, "%s/%s", figures->folder, slug);
+        fail(figures, path);
+    }
+}
+
+/* Make the folder and those above it. */
+static bool make_folder(const char *folder)
+{
+    char path[PATH_MAX_BYTES];
+    (void)snprintf(path, sizeof path, "%s", folder);
+    for (char *at = path + 1; *at != '\0'; at++) {
+        if (*at == '/') {
+            *at = '\0';
+            (void)mkdir(path, 0777);
+            *at = '/';
+        }
+    }
+    struct stat found;
+    return mkdir(path, 0777) == 0 || (errno == EEXIST && stat(path, &found) == 0 && S_ISDIR(found.st_mode));
+}
+
+struct report_figures *report_figures_new(const char *folder, bool has_figures, char error[REPORT_TEXT_MAX])
+{
+    struct report_figures *figures = campaign_alloc(sizeof *figures);
+    if (strlen(folder) >= sizeof figures->folder || !make_folder(folder)) {
+        (void)snprintf(error, REPORT_TEXT_MAX, "%.300s: cannot be made, expected a folder", folder);
+        free(figures);
+        return NULL;
+    }
+    figures->has_figures = has_figures;
+    (void)snprintf(figures->folder, sizeof figures->folder, "%s", folder);
+    (void)snprintf(figures->db, sizeof figures->db, "%s/results.db", folder);
+    return figures;
+}
+
+const char *report_figures_db(const struct report_figures *figures)
+{
+    return figures->db;
+}
+
+/* --- tables --- */
+
+/* A spreadsheet takes a text that begins with one of these for a formula. */
+static bool is_formula(const char *text)
+{
+    char *end;
+    (void)strtod(text, &end);
+    return text[0] != '\0' && strchr("=+-@", text[0]) != NULL && *end != '\0';
+}
+
+/* A cell of a CSV file (RFC 4180), and what stands behind it. */
+static void put_text(FILE *out, const char *text, char after)
+{
+    const char *mark = is_formula(text) ? "'" : "";
+    if (strpbrk(text, ",\"\r\n") == NULL) {
+        fprintf(out, "%s%s%c", mark, text, after);
+        return;
+    }
+    fprintf(out, "\"%s", mark);
+    for (; *text != '\0'; text++) {
+        fprintf(out, *text == '"' ? "\"\"" : "%c", *text);
+    }
+    fprintf(out, "\"%c", after);
+}
+
+/* NAN is an empty cell. */
+static void put_number(FILE *out, double number, char after)
+{
+    if (number == number) {
+        fprintf(out, "%.12g", number);
+    }
+    fputc(after, out);
+}
+
+static void put_axes(FILE *out, const struct script_scenario *whole)
+{
+    for (uint32_t axis = 0; axis < whole->axis_count; axis++) {
+        put_text(out, whole->axes[axis].name, ',');
+    }
+}
+
+static void put_point(FILE *out, const struct script_scenario *point)
+{
+    for (uint32_t axis = 0; axis < point->axis_count; axis++) {
+        put_text(out, script_point_value(point, point->point, axis)->text, ',');
+    }
+}
+
+void report_figures_put_run(struct report_figures *figures, const struct campaign_unit *unit, uint64_t seed,
+                            const struct campaign_result *result)
+{
+    const struct script_scenario *whole = whole_of(unit->file, unit->scenario);
+    if (figures->writing != whole) {
+        close_file(figures, figures->values, "values");
+        figures->writing = whole;
+        figures->values = open_file(figures, new_slug(figures, whole), "csv");
+        if (figures->values) {
+            put_axes(figures->values, whole);
+            fprintf(figures->values, "seed,metric,value\n");
+        }
+    }
+    for (uint32_t i = 0; figures->values && i < result->outcome.metric_count; i++) {
+        const struct script_metric *metric = &result->outcome.metrics[i];
+        put_point(figures->values, unit->scenario);
+        fprintf(figures->values, "%" PRIu64 ",", seed);
+        put_text(figures->values, metric->name, ',');
+        put_number(figures->values, metric->value, '\n');
+    }
+}
+
+/* A row for each metric at each point. */
+static void put_points(const struct report_experiment *experiment, FILE *out)
+{
+    put_axes(out, experiment->whole);
+    fprintf(out, "metric,count,min,median,mean,p90,p99,max\n");
+    for (size_t i = 0; i < experiment->count; i++) {
+        const struct campaign_tally *tally = &experiment->tallies[i];
+        for (size_t j = 0; j < tally->metric_count; j++) {
+            struct campaign_quantiles all;
+            campaign_metric_quantiles(&tally->metrics[j], &all);
+            put_point(out, tally->scenario);
+            put_text(out, tally->metrics[j].name, ',');
+            fprintf(out, "%zu,%.12g,%.12g,%.12g,%.12g,%.12g,%.12g\n", tally->metrics[j].count, all.min,
+                    all.median, all.mean, all.p90, all.p99, all.max);
+        }
+    }
+}
+
+/* A row for each statistic that a sample can bound; an end without a bound is an empty cell. */
+static void put_intervals(const struct report_experiment *experiment, FILE *out)
+{
+    static const char *const stats[] = {"median", "mean", "p90", "p99"};
+    put_axes(out, experiment->whole);
+    fprintf(out, "metric,stat,count,failed,found,low95,high95\n");
+    for (size_t i = 0; i < experiment->count; i++) {
+        const struct campaign_tally *tally = &experiment->tallies[i];
+        uint64_t censored = campaign_censored(tally);
+        for (size_t j = 0; j < tally->metric_count * (sizeof stats / sizeof stats[0]); j++) {
+            const struct campaign_metric *metric = &tally->metrics[j / (sizeof stats / sizeof stats[0])];
+            const struct script_expect row = {.stat = stats[j % (sizeof stats / sizeof stats[0])],
+                                              .of = metric->name};
+            struct campaign_interval interval;
+            (void)campaign_interval(metric, row.stat, censored, &interval);
+            put_point(out, tally->scenario);
+            put_text(out, metric->name, ',');
+            fprintf(out, "%s,%zu,%" PRIu64 ",", row.stat, metric->count, censored);
+            put_number(out, campaign_expect_found(tally, &row), ',');
+            put_number(out, isfinite(interval.low) ? interval.low : (double)NAN, ',');
+            put_number(out, isfinite(interval.high) ? interval.high : (double)NAN, '\n');
+        }
+    }
+}
+
+/* A row for each `expect` at each point it is about. */
+static void put_verdicts(const struct report_experiment *experiment, FILE *out)
+{
+    put_axes(out, experiment->whole);
+    fprintf(out, "stat,metric,found,near,within,min,max,published,verdict,parts,above,below\n");
+    for (size_t i = 0; i < experiment->count; i++) {
+        const struct campaign_tally *tally = &experiment->tallies[i];
+        for (uint32_t j = 0; j < tally->scenario->expect_count; j++) {
+            const struct script_expect *expect = &tally->scenario->expects[j];
+            put_point(out, tally->scenario);
+            put_text(out, expect->stat, ',');
+            put_text(out, expect->of, ',');
+            put_number(out, campaign_expect_found(tally, expect), ',');
+            put_number(out, expect->near, ',');
+            put_number(out, expect->within, ',');
+            put_number(out, expect->min, ',');
+            put_number(out, expect->max, ',');
+            fprintf(out, "%s,%s,", expect->is_published ? "yes" : "no",
+                    campaign_demand_word(campaign_expect_state(tally, expect)));
+            put_text(out, expect->parts ? expect->parts : "", ',');
+            /* Of one about two points, which is measured by which. */
+            const char *own = expect->other ? tally->scenario->name : "";
+            const char *other = expect->other ? expect->other : "";
+            put_text(out, expect->is_under ? other : own, ',');
+            put_text(out, expect->is_under ? own : other, '\n');
+        }
+    }
+}
+
+/* --- experiments --- */
+
+/* false: a figure was not drawn. */
+static bool finish_experiment(struct report_figures *figures, const struct report_experiment *experiment,
+                              const char *origin, char error[REPORT_TEXT_MAX])
+{
+    FILE *made = open_file(figures, experiment->slug, "origin.json");
+    if (made) {
+        fprintf(made, "%s\n", origin);
+        close_file(figures, made, experiment->slug);
+    }
+    static const struct {
+        const char *ending;
+        void (*put)(const struct report_experiment *experiment, FILE *out);
+    } tables[] = {{"points.csv", put_points}, {"intervals.csv", put_intervals}, {"expect.csv", put_verdicts}};
+    for (size_t i = 0; i < sizeof tables / sizeof tables[0]; i++) {
+        FILE *table = open_file(figures, experiment->slug, tables[i].ending);
+        if (table) {
+            tables[i].put(experiment, table);
+            close_file(figures, table, experiment->slug);
+        }
+    }
+    return !figures->has_figures || figures->failed[0] != '\0' ||
+           report_draw(experiment, figures->folder, origin, error);
+}
+
+void report_figures_free(struct report_figures *figures)
+{
+    if (figures) {
+        close_file(figures, figures->values, "values");
+        free(figures->slugs);
+        free(figures->wholes);
+        free(figures);
+    }
+}
+
+enum report_figures_status report_figures_end(struct report_figures *figures, const struct campaign *campaign,
+                                              char error[REPORT_TEXT_MAX])
+{
+    enum report_figures_status status = REPORT_FIGURES_DRAWN;
+    close_file(figures, figures->values, "values");
+    for (size_t first = 0; first < campaign->tally_count;) {
+        const struct campaign_tally *tally = &campaign->tallies[first];
+        struct report_experiment experiment = {.whole = whole_of(tally->file, tally->scenario), .tallies = tally};
+        experiment.slug = find_slug(figures, experiment.whole);
+        while (first < campaign->tally_count &&
+               whole_of(campaign->tallies[first].file, campaign->tallies[first].scenario) ==
+                   experiment.whole) {
+            experiment.count++;
+            first++;
+        }
+        if (!experiment.slug) {
+            continue; /* None of its runs were made: they are another shard's, or it was too late. */
+        }
+        char *origin = report_figures_origin(&experiment, campaign);
+        char why[REPORT_TEXT_MAX];
+        if (!finish_experiment(figures, &experiment, origin, why) && status == REPORT_FIGURES_DRAWN) {
+            status = REPORT_FIGURES_UNDRAWN;
+            (void)snprintf(error, REPORT_TEXT_MAX, "%s", why);
+        }
+        free(origin);
+    }
+    if (figures->failed[0] != '\0') {
+        status = REPORT_FIGURES_UNWRITTEN;
+        (void)snprintf(error, REPORT_TEXT_MAX, "%.400s: cannot be written", figures->failed);
+    }
+    figures->values = NULL;
+    report_figures_free(figures);
+    return status;
+}

@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/plot/plot_axis.h"
+
+#include <math.h>
+#include <string.h>
+
+enum { LIST_MARKS_MAX = 10, LOG_MARKS_MIN = 4, LOG_MARKS_MAX = 8 };
+
+/* A logarithmic axis goes so much further than what is drawn. */
+static const double ROOM = 1.08;
+
+struct report_axis report_axis_new(char letter, const char *name, const char *label, const char *unit,
+                                   bool is_log)
+{
+    return (struct report_axis){.letter = letter,
+                                .name = name,
+                                .label = label,
+                                .unit = unit,
+                                .is_log = is_log,
+                                .low = (double)INFINITY,
+                                .high = (double)-INFINITY};
+}
+
+double report_axis_place(struct report_axis *axis, double value)
+{
+    double place = value / script_unit_size(axis->unit);
+    if (!isfinite(place) || (axis->is_log && place <= 0)) {
+        return (double)NAN;
+    }
+    axis->low = fmin(axis->low, place);
+    axis->high = fmax(axis->high, place);
+    return place;
+}
+
+/* A quote is said twice, and the text ends with the line. */
+void report_plot_quoted(FILE *out, const char *text)
+{
+    fputc('\'', out);
+    for (; *text != '\0'; text++) {
+        if (*text == '\'') {
+            fputs("''", out);
+        } else {
+            fputc(*text == '\n' ? ' ' : *text, out);
+        }
+    }
+    fputc('\'', out);
+}
+
+void report_plot_name(FILE *out, const char *name)
+{
+    char text[400];
+    (void)snprintf(text, sizeof text, "%.399s", name);
+    for (char *at = strchr(text, '_'); at; at = strchr(at, '_')) {
+        *at = ' ';
+    }
+    report_plot_quoted(out, text);
+}
+
+/* "leaderless for (ms)" */
+static void put_label(const struct report_axis *axis, FILE *out)
+{
+    char text[400];
+    (void)snprintf(text, sizeof text, "%.300s%s%.60s%s", axis->label ? axis->label : axis->name,
+                   axis->unit ? " (" : "", axis->unit ? axis->unit : "", axis->unit ? ")" : "");
+    fprintf(out, "set %clabel ", axis->letter);
+    if (axis->label) {
+        report_plot_quoted(out, text);
+    } else {
+        report_plot_name(out, text);
+    }
+    fputc('\n', out);
+}
+
+static void put_mark(const struct report_axis *axis, double place, unsigned *count, FILE *out)
+{
+    if (*count == 0) {
+        fprintf(out, "set %ctics (", axis->letter);
+    }
+    fprintf(out, "%s'%.6g' %.9g", (*count)++ == 0 ? "" : ", ", place, place);
+}
+
+/* How many marks there would be with these digits; `out`: they are put there. */
+static unsigned mark_digits(const struct report_axis *axis, const char *digits, int step, FILE *out)
+{
+    unsigned count = 0;
+    unsigned put = 0;
+    int first = (int)floor(log10(axis->low));
+    for (int power = first; power <= log10(axis->high); power += step) {
+        for (const char *digit = digits; *digit != '\0'; digit++) {
+            double place = (*digit - '0') * pow(10, power);
+            if (place >= axis->low / ROOM && place <= axis->high * ROOM) {
+                count++;
+                if (out) {
+                    put_mark(axis, place, &put, out);
+                }
+            }
+        }
+    }
+    return count;
+}
+
+/* The fewest digits of each decade that give enough marks; of a small part of one, marks that are equally far
+ * apart. */
+static void put_log_marks(const struct report_axis *axis, FILE *out)
+{
+    static const char *const digits[] = {"1", "13", "125", "12357", "123456789"};
+    int step = (int)(log10(axis->high / axis->low) / LOG_MARKS_MAX) + 1;
+    bool is_done = false;
+    for (size_t i = 0; i < sizeof digits / sizeof digits[0] && !is_done; i++) {
+        is_done = mark_digits(axis, digits[i], step, NULL) >= LOG_MARKS_MIN;
+        if (is_done) {
+            (void)mark_digits(axis, digits[i], step, out);
+            fputs(")\n", out);
+        }
+    }
+    if (!is_done) {
+        double apart = pow(10, floor(log10((axis->high - axis->low) + axis->low * 0.01)));
+        apart /= (axis->high - axis->low) / apart < LOG_MARKS_MIN ? 4 : 1;
+        unsigned count = 0;
+        for (double place = ceil(axis->low / ROOM / apart) * apart; place <= axis->high * ROOM;
+             place += apart) {
+            put_mark(axis, place, &count, out);
+        }
+        fputs(count > 0 ? ")\n" : "", out);
+    }
+    fprintf(out, "set %crange [%.9g:%.9g]\n", axis->letter, axis->low / ROOM, axis->high * ROOM);
+}
+
+/* How far along the axis it lies, from 0 to 1. */
+static double share_of(const struct report_axis *axis, double place)
+{
+    return axis->is_log ? log(place / axis->low) / log(axis->high / axis->low)
+                        : (place - axis->low) / (axis->high - axis->low);
+}
+
+/* The values of the list themselves, as long as they have room. */
+static void put_list_marks(const struct report_axis *axis, FILE *out)
+{
+    const struct script_axis *list = axis->list;
+    bool has_words = isnan(list->values[0].number);
+    for (uint32_t i = 0; has_words && i < list->value_count; i++) {
+        fprintf(out, "%s", i == 0 ? "set xtics (" : ", ");
+        report_plot_quoted(out, list->values[i].text);
+        fprintf(out, " %u%s", (unsigned)i, i + 1 == list->value_count ? ")\n" : "");
+    }
+    if (has_words) {
+        fputs("set offsets 0.3, 0.3, 0, 0\n", out);
+        return;
+    }
+    unsigned count = 0;
+    double last = 0;
+    for (uint32_t i = 0; i < list->value_count; i++) {
+        double place = list->values[i].number / script_unit_size(axis->unit);
+        if (count == 0 || fabs(share_of(axis, place) - last) >= 1.0 / LIST_MARKS_MAX / 2) {
+            put_mark(axis, place, &count, out);
+            last = share_of(axis, place);
+        }
+    }
+    fputs(")\n", out);
+}
+
+void report_axis_put(const struct report_axis *axis, bool is_shared, FILE *out)
+{
+    put_label(axis, out);
+    fprintf(out, "%sset logscale %c\n", axis->is_log ? "" : "un", axis->letter);
+    if (axis->is_log && axis->low <= axis->high) {
+        put_log_marks(axis, out);
+    }
+    bool has_words = axis->list && isnan(axis->list->values[0].number);
+    if (!axis->is_log && !has_words && (is_shared || axis->letter == 'x') && axis->low <= axis->high) {
+        double margin = axis->high > axis->low ? (axis->high - axis->low) * 0.03 : 1;
+        fprintf(out, "set %crange [%.9g:%.9g]\n", axis->letter, axis->low - margin, axis->high + margin);
+    }
+    if (axis->list && axis->list->value_count <= LIST_MARKS_MAX) {
+        put_list_marks(axis, out);
+    }
+}

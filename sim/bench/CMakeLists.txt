@@ -1,0 +1,17 @@
+# SPDX-License-Identifier: Apache-2.0
+faultline_sources(sim
+    SOURCES
+        checkers.c
+        history.c
+        judged.c
+        raft.c
+        recovery.c
+        world.c
+    HEADERS
+        checkers.h
+        history.h
+        judged.h
+        raft.h
+        recovery.h
+        world.h
+)

@@ -1,0 +1,95 @@
+/* A seed does the same work each time, so the fastest of several rounds is the one that other
+ * work on the machine has disturbed least. Judges change nothing, so the run's digest is
+ * the same without them, which is made sure of. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/bench/checkers.h"
+
+#include "sim/bench/world.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { SEEDS = 9, SEED_S = 20, ROUNDS = 9, WAYS_MAX = CHECK_COUNT + 2, WITH_ALL = 0, WITH_NONE = 1 };
+
+static const uint64_t second_ns = 1000000000;
+
+/* Who is told nothing, way by way: nobody, all, and each room. */
+static uint32_t list_ways(uint64_t *ways)
+{
+    uint32_t count = 2;
+    ways[WITH_ALL] = 0;
+    ways[WITH_NONE] = 0;
+    for (int judge = 0; judge < CHECK_COUNT; judge++) {
+        uint64_t room = check_room((enum check_judge)judge);
+        if (room & ~ways[WITH_NONE]) {
+            ways[count++] = room;
+            ways[WITH_NONE] |= room;
+        }
+    }
+    return count;
+}
+
+static int compare(const void *a, const void *b)
+{
+    double left = *(const double *)a;
+    double right = *(const double *)b;
+    return (left > right) - (left < right);
+}
+
+static struct bench_share share_of(uint64_t judges, double *parts)
+{
+    qsort(parts, SEEDS, sizeof parts[0], compare);
+    return (struct bench_share){.judges = judges,
+                                .middle = parts[SEEDS / 2],
+                                .least = parts[0],
+                                .most = parts[SEEDS - 1]};
+}
+
+/* Every way once. false: one was not the run that it should have been. */
+static bool run_round(struct sim_world **world, uint64_t seed, uint32_t round, const uint64_t *ways,
+                      uint32_t count, uint64_t *least_ns)
+{
+    struct bench_world_options options = {
+        .members = 3, .rate = 100, .has_faults = true, .is_mixed = true, .seed_ns = SEED_S * second_ns};
+    char first[33] = "";
+    for (uint32_t i = 0; i < count; i++) {
+        uint32_t way = (i + round) % count;
+        struct bench_world_result result = {0};
+        char digest[33];
+        options.untold = ways[way];
+        *world = bench_world_seed(*world, &options, seed, &result);
+        sim_recorder_digest(sim_world_recorder(*world), digest);
+        if (result.is_violated || (i > 0 && strcmp(first, digest) != 0)) {
+            return false;
+        }
+        memcpy(first, digest, sizeof first);
+        if (round == 0 || result.cpu_ns < least_ns[way]) {
+            least_ns[way] = result.cpu_ns;
+        }
+    }
+    return true;
+}
+
+void bench_judges(struct bench_judges_result *out)
+{
+    uint64_t ways[WAYS_MAX];
+    double parts[WAYS_MAX][SEEDS];
+    uint32_t count = list_ways(ways);
+    struct sim_world *world = NULL;
+    *out = (struct bench_judges_result){.is_good = true};
+    for (uint32_t seed = 0; seed < SEEDS; seed++) {
+        uint64_t least_ns[WAYS_MAX] = {0};
+        for (uint32_t round = 0; round < ROUNDS && out->is_good; round++) {
+            out->is_good = run_round(&world, seed + 1, round, ways, count, least_ns);
+        }
+        for (uint32_t way = WITH_NONE; out->is_good && way < count; way++) {
+            parts[way][seed] =
+                ((double)least_ns[WITH_ALL] - (double)least_ns[way]) / (double)least_ns[WITH_NONE];
+        }
+    }
+    sim_world_free(world);
+    for (uint32_t way = WITH_NONE; out->is_good && way < count; way++) {
+        out->shares[out->count++] = share_of(ways[way], parts[way]);
+    }
+    out->unmeasured = ~ways[WITH_NONE] & ((UINT64_C(1) << CHECK_COUNT) - 1);
+}

@@ -1,0 +1,325 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/campaign/statistics/expect.h"
+
+#include "sim/campaign/statistics/interval.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+const char *campaign_demand_word(enum campaign_demand_state state)
+{
+    static const char *const words[] = {"met", "unmet", "open", "parts"};
+    return words[state];
+}
+
+/* --- what was found --- */
+
+/* A statistic by its name; NAN: there is none of that name. */
+static double statistic(const struct campaign_metric *metric, const char *stat)
+{
+    struct campaign_quantiles all;
+    campaign_metric_quantiles(metric, &all);
+    const struct {
+        const char *name;
+        double value;
+    } known[] = {
+        {"min", all.min},
+        {"max", all.max},
+        {"mean", all.mean},
+        {"count", (double)metric->count},
+    };
+    for (size_t i = 0; i < sizeof known / sizeof known[0]; i++) {
+        if (strcmp(known[i].name, stat) == 0) {
+            return known[i].value;
+        }
+    }
+    double share = script_quantile_share(stat);
+    return share == share ? campaign_metric_quantile(metric, share) : (double)NAN;
+}
+
+/* The share that a published distribution has up to `value`: straight lines between its points. Of what lies
+ * outside of them it says only that shares do not fall. */
+static void share_at(const struct script_curve *curve, double value, double *low, double *high)
+{
+    uint32_t above = 0;
+    uint32_t end = curve->count;
+    while (above < end) { /* The first point that lies above it. */
+        uint32_t middle = above + (end - above) / 2;
+        if (curve->x[middle] > value) {
+            end = middle;
+        } else {
+            above = middle + 1;
+        }
+    }
+    if (above == 0 || above == curve->count) {
+        *low = above == 0 ? 0 : curve->y[above - 1];
+        *high = above == 0 ? curve->y[0] : curve->x[above - 1] == value ? curve->y[above - 1] : 1;
+        return;
+    }
+    double wide = curve->x[above] - curve->x[above - 1];
+    double part = (value - curve->x[above - 1]) / wide;
+    *low = curve->y[above - 1] + part * (curve->y[above] - curve->y[above - 1]);
+    *high = *low;
+}
+
+/* Kolmogorov and Smirnov's: the largest distance between two distributions. */
+static double distance(const struct campaign_metric *metric, const struct script_curve *curve)
+{
+    double most = 0;
+    double count = (double)metric->count;
+    for (size_t i = 0; i < metric->count; i++) {
+        double low;
+        double high;
+        if (i + 1 < metric->count && metric->values[i + 1] == metric->values[i]) {
+            continue; /* Steps of equal values are one. */
+        }
+        size_t first = i;
+        while (first > 0 && metric->values[first - 1] == metric->values[i]) {
+            first--;
+        }
+        share_at(curve, metric->values[i], &low, &high);
+        most = fmax(most, low - (double)first / count);
+        most = fmax(most, (double)(i + 1) / count - high);
+    }
+    return most;
+}
+
+/* The tally of the point that a relation is also about; NULL: it is not in this campaign. */
+static const struct campaign_tally *other_of(const struct campaign_tally *tally,
+                                             const struct script_expect *expect)
+{
+    for (size_t i = 0; i < tally->all_count; i++) {
+        const struct campaign_tally *other = &tally->all[i];
+        if (strcmp(other->scenario->name, expect->other) == 0 &&
+            strcmp(other->scenario->file, tally->scenario->file) == 0) {
+            return other;
+        }
+    }
+    return NULL;
+}
+
+/* Which tally is measured, and by which. */
+struct pair {
+    const struct campaign_tally *top;
+    const struct campaign_tally *bottom; /* NULL: by none. */
+};
+
+static struct pair pair_of(const struct campaign_tally *tally, const struct script_expect *expect)
+{
+    const struct campaign_tally *other = expect->other ? other_of(tally, expect) : NULL;
+    return (struct pair){.top = expect->is_under ? other : tally, .bottom = expect->is_under ? tally : other};
+}
+
+double campaign_expect_found(const struct campaign_tally *tally, const struct script_expect *expect)
+{
+    struct pair pair = pair_of(tally, expect);
+    const struct campaign_metric *metric = pair.top ? campaign_tally_metric(pair.top, expect->of) : NULL;
+    if (expect->other) {
+        const struct campaign_metric *by =
+            pair.bottom ? campaign_tally_metric(pair.bottom, expect->of) : NULL;
+        return metric && by ? statistic(metric, expect->stat) / statistic(by, expect->stat) : (double)NAN;
+    }
+    if (!metric) {
+        return strcmp(expect->stat, "count") == 0 ? 0 : (double)NAN;
+    }
+    return expect->curve ? distance(metric, expect->curve) : statistic(metric, expect->stat);
+}
+
+/* Where an experiment's statistic lies for all seeds there are, as far as these runs say; few of them may say
+ * nothing, and both ends are infinite. false: no runs could say it of that statistic. */
+static bool find_interval(const struct campaign_tally *tally, const struct script_expect *expect,
+                          struct campaign_interval *out)
+{
+    struct pair pair = pair_of(tally, expect);
+    const struct campaign_metric *metric = pair.top ? campaign_tally_metric(pair.top, expect->of) : NULL;
+    bool is_bounded = tally->scenario->is_experiment && metric;
+    if (is_bounded && expect->curve) {
+        campaign_interval_distance(distance(metric, expect->curve), metric->count, campaign_censored(tally),
+                                   out);
+    } else if (is_bounded && expect->other) {
+        const struct campaign_metric *by =
+            pair.bottom ? campaign_tally_metric(pair.bottom, expect->of) : NULL;
+        is_bounded = by && campaign_interval_ratio(metric, campaign_censored(pair.top), by,
+                                                   campaign_censored(pair.bottom), expect->stat, out);
+    } else if (is_bounded) {
+        is_bounded = campaign_interval(metric, expect->stat, campaign_censored(tally), out);
+    }
+    return is_bounded;
+}
+
+/* --- how it stands --- */
+
+/* Where a value has to lie, both ends included. NAN compares false with everything, so
+ * what is not said does not count. */
+static void bounds(const struct script_expect *expect, double *low, double *high)
+{
+    double slack = expect->near * expect->within;
+    slack = slack < 0 ? -slack : slack;
+    *low = expect->min > (double)-INFINITY ? expect->min : (double)-INFINITY;
+    *high = expect->max < (double)INFINITY ? expect->max : (double)INFINITY;
+    *low = expect->near - slack > *low ? expect->near - slack : *low;
+    *high = expect->near + slack < *high ? expect->near + slack : *high;
+}
+
+/* A value on the wrong side of a bound decides nothing while the other side is as likely. */
+static bool may_be_chance(const struct campaign_tally *tally, const struct script_expect *expect,
+                          bool is_right)
+{
+    struct campaign_interval interval;
+    double low;
+    double high;
+    bounds(expect, &low, &high);
+    if (!find_interval(tally, expect, &interval)) {
+        return false;
+    }
+    return is_right ? interval.low < low || interval.high > high
+                    : interval.low <= high && interval.high >= low;
+}
+
+static bool is_whole(const struct campaign_tally *tally, const struct script_expect *expect)
+{
+    struct pair pair = pair_of(tally, expect);
+    return pair.top && campaign_tally_is_whole(pair.top) &&
+           (!expect->other || (pair.bottom && campaign_tally_is_whole(pair.bottom)));
+}
+
+/* Further runs only add values: the largest and the count of them never fall, the
+ * smallest never rises, and any other statistic may go either way. So one run can break
+ * a bound for good, or keep it. */
+enum campaign_demand_state campaign_expect_state(const struct campaign_tally *tally,
+                                                 const struct script_expect *expect)
+{
+    double value = campaign_expect_found(tally, expect);
+    double low;
+    double high;
+    bounds(expect, &low, &high);
+    bool is_all = is_whole(tally, expect);
+    bool only_rises =
+        !expect->other && (strcmp(expect->stat, "max") == 0 || strcmp(expect->stat, "count") == 0);
+    bool only_falls = !expect->other && strcmp(expect->stat, "min") == 0;
+    bool is_wrong = (value < low && (is_all || only_falls)) || (value > high && (is_all || only_rises)) ||
+                    (value != value && is_all);
+    bool is_right =
+        value >= low && value <= high &&
+        (is_all || (only_rises && high == (double)INFINITY) || (only_falls && low == (double)-INFINITY));
+    if (!is_wrong && !is_right) {
+        return CAMPAIGN_OPEN;
+    }
+    bool is_bad = expect->parts ? is_right : is_wrong;
+    if (is_bad && value == value && !only_rises && !only_falls && may_be_chance(tally, expect, is_right)) {
+        return CAMPAIGN_OPEN;
+    }
+    if (expect->parts && value == value) { /* What was not measured lies nowhere. */
+        return is_right ? CAMPAIGN_UNMET : CAMPAIGN_PARTS;
+    }
+    return is_right ? CAMPAIGN_MET : CAMPAIGN_UNMET;
+}
+
+bool campaign_expect_is_sure(const struct campaign_tally *tally, const struct script_expect *expect)
+{
+    double value = campaign_expect_found(tally, expect);
+    double low;
+    double high;
+    bounds(expect, &low, &high);
+    return campaign_expect_state(tally, expect) != CAMPAIGN_OPEN &&
+           !may_be_chance(tally, expect, value >= low && value <= high);
+}
+
+/* --- in words --- */
+
+struct sentence {
+    char *out;
+    size_t size;
+    size_t used;
+};
+
+static void add(struct sentence *sentence, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
+static void add(struct sentence *sentence, const char *format, ...)
+{
+    size_t left = sentence->size - sentence->used;
+    va_list arguments;
+    va_start(arguments, format);
+    int more = vsnprintf(sentence->out + sentence->used, left, format, arguments);
+    va_end(arguments);
+    sentence->used += more > 0 && (size_t)more < left ? (size_t)more : left - 1;
+}
+
+/* "expect p99 of latency", and what it is measured by. */
+static void add_subject(struct sentence *sentence, const struct campaign_tally *tally,
+                        const struct script_expect *expect)
+{
+    if (expect->curve) {
+        add(sentence, "expect %s of %s from %s: found ", expect->stat, expect->of,
+            expect->curve->title ? expect->curve->title : "the published curve");
+    } else if (expect->other) {
+        const char *top = expect->is_under ? expect->other : tally->scenario->name;
+        const char *bottom = expect->is_under ? tally->scenario->name : expect->other;
+        const char *top_point = strrchr(top, '[');
+        const char *bottom_point = strrchr(bottom, '[');
+        add(sentence, "expect %s of %s at %s over that at %s: found ", expect->stat, expect->of,
+            top_point ? top_point : top, bottom_point ? bottom_point : bottom);
+    } else {
+        add(sentence, "expect %s of %s: found ", expect->stat, expect->of);
+    }
+}
+
+static void add_expected(struct sentence *sentence, const struct script_expect *expect)
+{
+    if (expect->near == expect->near) {
+        add(sentence, ", expected %.12g within %.4g%%%s", expect->near, expect->within * 100,
+            expect->is_published ? " as published" : "");
+    } else if (expect->min == expect->min && expect->max == expect->max) {
+        add(sentence, ", expected %.12g to %.12g", expect->min, expect->max);
+    } else if (expect->min == expect->min) {
+        add(sentence, ", expected at least %.12g", expect->min);
+    } else {
+        add(sentence, ", expected at most %.12g", expect->max);
+    }
+}
+
+/* "; 95 % sure: …", and how many runs say nothing. */
+static void add_interval(struct sentence *sentence, const struct campaign_tally *tally,
+                         const struct script_expect *expect)
+{
+    struct campaign_interval interval;
+    struct pair pair = pair_of(tally, expect);
+    if (!find_interval(tally, expect, &interval) || (isinf(interval.low) && isinf(interval.high))) {
+        return;
+    }
+    uint64_t censored = campaign_censored(pair.top) + (pair.bottom ? campaign_censored(pair.bottom) : 0);
+    if (interval.low == (double)-INFINITY) {
+        add(sentence, "; 95 %% sure: at most %.4g", interval.high);
+    } else if (interval.high == (double)INFINITY) {
+        add(sentence, "; 95 %% sure: at least %.4g", interval.low);
+    } else {
+        add(sentence, "; 95 %% sure: %.4g to %.4g", interval.low, interval.high);
+    }
+    if (censored > 0) {
+        add(sentence, ", whatever %" PRIu64 " failed run%s would have come to", censored,
+            censored == 1 ? "" : "s");
+    }
+}
+
+void campaign_expect_say(const struct campaign_tally *tally, const struct script_expect *expect, char *out,
+                         size_t size)
+{
+    struct sentence sentence = {.out = out, .size = size};
+    double value = campaign_expect_found(tally, expect);
+    add_subject(&sentence, tally, expect);
+    if (value == value) {
+        add(&sentence, "%.12g", value);
+        add_expected(&sentence, expect);
+        add_interval(&sentence, tally, expect);
+        if (expect->parts) {
+            add(&sentence, "; because %s", expect->parts);
+        }
+    } else if (expect->other && !other_of(tally, expect)) {
+        add(&sentence, "no such run, expected both points in the campaign");
+    } else {
+        add(&sentence, "no value");
+    }
+}

@@ -1,0 +1,208 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/campaign/statistics/interval.h"
+
+#include <math.h>
+#include <string.h>
+
+/* How often an end may be missed, and the place of the normal distribution that as much lies above. */
+struct care {
+    double miss;
+    double z;
+};
+
+static const struct care of_one = {.miss = 0.025, .z = 1.959963984540054};
+/* Two intervals that both hold in 95 of 100 campaigns. */
+static const struct care of_two = {.miss = 0.0125, .z = 2.241402727604947};
+
+uint64_t campaign_censored(const struct campaign_tally *tally)
+{
+    return tally->violated + tally->wrong + tally->unjudged + tally->parted;
+}
+
+/* --- quantiles, by order statistics --- */
+
+/* ln of the chance that `hits` of `count` values lie below a quantile that `share` lie below. */
+static double log_chance(double count, double hits, double share)
+{
+    return lgamma(count + 1) - lgamma(hits + 1) - lgamma(count - hits + 1) + hits * log(share) +
+           (count - hits) * log1p(-share);
+}
+
+/* How many values may be taken from one end with a chance of at most `miss` in all. */
+static uint64_t tail(uint64_t count, double share, double miss)
+{
+    double sum = 0;
+    uint64_t hits = 0;
+    while (hits <= count) {
+        sum += exp(log_chance((double)count, (double)hits, share));
+        if (sum > miss) {
+            return hits;
+        }
+        hits++;
+    }
+    return count;
+}
+
+/* The chance that fewer than `low` values lie below the quantile is small, and so is that of more
+ * than count - `high`: it lies between those two, whatever the distribution is. */
+static void of_quantile(const struct campaign_metric *metric, double share, uint64_t censored,
+                        const struct care *care, struct campaign_interval *out)
+{
+    uint64_t count = metric->count + censored;
+    uint64_t low = tail(count, share, care->miss);
+    uint64_t high = tail(count, 1 - share, care->miss);
+    out->low = low > censored ? metric->values[low - censored - 1] : (double)-INFINITY;
+    out->high = high > censored ? metric->values[metric->count - (high - censored)] : (double)INFINITY;
+}
+
+/* --- means --- */
+
+/* Of values that are all 0 or 1: a share (Wilson, 1927). */
+static void of_share(double hits, double count, uint64_t censored, double z, struct campaign_interval *out)
+{
+    double all = count + (double)censored;
+    double wide = z * z / all;
+    for (int end = 0; end < 2; end++) {
+        double share = (end == 0 ? hits : hits + (double)censored) / all;
+        double middle = (share + wide / 2) / (1 + wide);
+        double reach = z * sqrt(share * (1 - share) / all + wide / all / 4) / (1 + wide);
+        *(end == 0 ? &out->low : &out->high) = end == 0 ? fmax(middle - reach, 0) : fmin(middle + reach, 1);
+    }
+}
+
+/* Student's t from the normal one's place (Cornish and Fisher). */
+static double student(double freedom, double z)
+{
+    double z3 = z * z * z;
+    double z5 = z3 * z * z;
+    return z + (z3 + z) / (4 * freedom) + (5 * z5 + 16 * z3 + 3 * z) / (96 * freedom * freedom) +
+           (3 * z5 * z * z + 19 * z5 + 17 * z3 - 15 * z) / (384 * freedom * freedom * freedom);
+}
+
+static void of_mean(const struct campaign_metric *metric, uint64_t censored, double z,
+                    struct campaign_interval *out)
+{
+    double count = (double)metric->count;
+    double sum = 0;
+    double squares = 0;
+    bool is_share = true;
+    for (size_t i = 0; i < metric->count; i++) {
+        sum += metric->values[i];
+        is_share &= metric->values[i] == 0 || metric->values[i] == 1;
+    }
+    if (is_share) {
+        of_share(sum, count, censored, z, out);
+        return;
+    }
+    *out = (struct campaign_interval){.low = (double)-INFINITY, .high = (double)INFINITY};
+    if (metric->count < 3 || censored > 0) { /* One value without a bound moves a mean anywhere. */
+        return;
+    }
+    double mean = sum / count;
+    for (size_t i = 0; i < metric->count; i++) {
+        squares += (metric->values[i] - mean) * (metric->values[i] - mean);
+    }
+    double reach = student(count - 1, z) * sqrt(squares / (count - 1) / count);
+    *out = (struct campaign_interval){.low = mean - reach, .high = mean + reach};
+}
+
+static bool find(const struct campaign_metric *metric, const char *stat, uint64_t censored,
+                 const struct care *care, struct campaign_interval *out)
+{
+    double share = script_quantile_share(stat);
+    if (share == share) {
+        of_quantile(metric, share, censored, care, out);
+        return true;
+    }
+    if (strcmp(stat, "mean") == 0) {
+        of_mean(metric, censored, care->z, out);
+        return true;
+    }
+    return false;
+}
+
+bool campaign_interval(const struct campaign_metric *metric, const char *stat, uint64_t censored,
+                       struct campaign_interval *out)
+{
+    return find(metric, stat, censored, &of_one, out);
+}
+
+/* --- of two together --- */
+
+/* The same seeds on both sides, all of which recorded something? */
+static bool is_paired(const struct campaign_metric *top, const struct campaign_metric *bottom)
+{
+    bool is_same = top->sum_count == bottom->sum_count && top->sum_count > 2;
+    for (size_t i = 0; i < top->sum_count && is_same; i++) {
+        is_same = top->sums[i].seed == bottom->sums[i].seed;
+    }
+    return is_same;
+}
+
+static double mean_of(const struct campaign_metric *metric)
+{
+    double sum = 0;
+    for (size_t i = 0; i < metric->sum_count; i++) {
+        sum += metric->sums[i].sum;
+    }
+    return sum / (double)metric->count;
+}
+
+/* Of means: runs of the same seed drew the same, and what that did to both sides says nothing about their
+ * ratio. It is r where the mean of "top - r * bottom" may be 0 (Fieller, 1954). false: bottom's may be. */
+static bool of_pairs(const struct campaign_metric *top, const struct campaign_metric *bottom,
+                     struct campaign_interval *out)
+{
+    double runs = (double)top->sum_count;
+    double above = mean_of(top);
+    double below = mean_of(bottom);
+    double squares[3] = {0}; /* Of top's distances from its mean, of both together, of bottom's. */
+    for (size_t i = 0; i < top->sum_count; i++) {
+        double up = (top->sums[i].sum - above * top->sums[i].count) * runs / (double)top->count;
+        double down = (bottom->sums[i].sum - below * bottom->sums[i].count) * runs / (double)bottom->count;
+        squares[0] += up * up;
+        squares[1] += up * down;
+        squares[2] += down * down;
+    }
+    double t = student(runs - 1, of_one.z);
+    double reach = t * t / runs / (runs - 1);
+    double a = below * below - reach * squares[2];
+    double b = above * below - reach * squares[1];
+    double c = above * above - reach * squares[0];
+    if (a <= 0) {
+        return false;
+    }
+    double root = sqrt(fmax(b * b - a * c, 0));
+    *out = (struct campaign_interval){.low = (b - root) / a, .high = (b + root) / a};
+    return true;
+}
+
+bool campaign_interval_ratio(const struct campaign_metric *top, uint64_t top_censored,
+                             const struct campaign_metric *bottom, uint64_t bottom_censored, const char *stat,
+                             struct campaign_interval *out)
+{
+    struct campaign_interval above;
+    struct campaign_interval below;
+    if (strcmp(stat, "mean") == 0 && top_censored + bottom_censored == 0 && is_paired(top, bottom) &&
+        of_pairs(top, bottom, out)) {
+        return true;
+    }
+    if (!find(top, stat, top_censored, &of_two, &above) ||
+        !find(bottom, stat, bottom_censored, &of_two, &below)) {
+        return false;
+    }
+    *out = (struct campaign_interval){.low = (double)-INFINITY, .high = (double)INFINITY};
+    if (above.low >= 0 && below.low >= 0) { /* Else its sign is open, and with it everything. */
+        out->low = isfinite(below.high) && below.high > 0 ? above.low / below.high : 0;
+        out->high = below.low > 0 ? above.high / below.low : (double)INFINITY;
+    }
+    return true;
+}
+
+void campaign_interval_distance(double distance, uint64_t count, uint64_t censored,
+                                struct campaign_interval *out)
+{
+    double all = (double)(count + censored);
+    double reach = sqrt(log(1 / of_one.miss) / (2 * all)) + (double)censored / all;
+    *out = (struct campaign_interval){.low = fmax(distance - reach, 0), .high = fmin(distance + reach, 1)};
+}

@@ -1,0 +1,161 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/campaign/timeline/cluster_state.h"
+
+#include "core/raft/types.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+
+static void add_cut(struct campaign_standing *standing, const struct sim_event *event)
+{
+    if (standing->cut_count < CAMPAIGN_CUTS_MAX) {
+        standing->cuts[standing->cut_count].from = (uint32_t)event->fields[0];
+        standing->cuts[standing->cut_count].to = (uint32_t)event->fields[1];
+        standing->cuts[standing->cut_count++].since = event->number;
+    }
+}
+
+static void drop_cut(struct campaign_standing *standing, const struct sim_event *event)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < standing->cut_count; i++) {
+        if (standing->cuts[i].from != event->fields[0] || standing->cuts[i].to != event->fields[1]) {
+            standing->cuts[kept++] = standing->cuts[i];
+        }
+    }
+    standing->cut_count = kept;
+}
+
+static void learn_member(struct campaign_standing *standing, const struct sim_event *event)
+{
+    bool is_start = event->kind == SIM_EVENT_START || event->kind == SIM_EVENT_RESTART;
+    bool is_end = event->kind == SIM_EVENT_CRASH || event->kind == SIM_EVENT_POWER_OFF ||
+                  event->kind == SIM_EVENT_STOPPED;
+    if (is_start || is_end) {
+        standing->members[event->machine].is_down = is_end;
+        standing->members[event->machine].is_paused = false;
+        standing->members[event->machine].is_leader = false;
+        standing->members[event->machine].since = is_end ? event->number : 0;
+    } else if (event->kind == SIM_EVENT_PAUSE || event->kind == SIM_EVENT_RESUME) {
+        bool is_paused = event->kind == SIM_EVENT_PAUSE;
+        standing->members[event->machine].is_paused = is_paused;
+        standing->members[event->machine].since = is_paused ? event->number : 0;
+    } else if (event->kind == SIM_EVENT_ROLE) {
+        standing->members[event->machine].is_leader = event->fields[0] == RAFT_LEADER;
+        standing->members[event->machine].term = event->fields[1];
+    } else {
+        return;
+    }
+    if (event->machine > standing->member_count) {
+        standing->member_count = event->machine;
+    }
+}
+
+void campaign_standing_learn(struct campaign_standing *standing, const struct sim_event *event)
+{
+    if (event->kind == SIM_EVENT_CUT) {
+        drop_cut(standing, event);
+        add_cut(standing, event);
+    } else if (event->kind == SIM_EVENT_HEAL) {
+        drop_cut(standing, event);
+    } else if (event->machine > 0 && event->machine <= SIM_MEMBERS_MAX) {
+        learn_member(standing, event);
+    }
+}
+
+bool campaign_standing_is_in_force(const struct campaign_standing *standing, uint64_t number)
+{
+    for (uint32_t i = 1; i <= standing->member_count; i++) {
+        if (standing->members[i].since == number) {
+            return true;
+        }
+    }
+    for (uint32_t i = 0; i < standing->cut_count; i++) {
+        if (standing->cuts[i].since == number) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct line {
+    char *out;
+    size_t used;
+};
+
+static void put(struct line *line, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
+static void put(struct line *line, const char *format, ...)
+{
+    size_t left = CAMPAIGN_STANDING_TEXT - line->used;
+    va_list arguments;
+    va_start(arguments, format);
+    int size = vsnprintf(line->out + line->used, left, format, arguments);
+    va_end(arguments);
+    line->used += size < (int)left ? (size_t)size : left - 1;
+}
+
+/* "; m2 m4 are down" */
+static void put_members(struct line *line, const struct campaign_standing *standing, bool is_down)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 1; i <= standing->member_count; i++) {
+        bool is_one = is_down ? standing->members[i].is_down : standing->members[i].is_paused;
+        if (is_one) {
+            put(line, "%s m%" PRIu32, count++ == 0 ? ";" : "", i);
+        }
+    }
+    if (count > 0) {
+        put(line, " %s %s", count == 1 ? "is" : "are", is_down ? "down" : "paused");
+    }
+}
+
+static void put_machine(struct line *line, uint32_t number)
+{
+    put(line, " %c%" PRIu32, number > SIM_MEMBERS_MAX ? 'c' : 'm', sim_client_number(number));
+}
+
+/* "; m1 is cut off m2 m3, m2 off m1": what the first sends does not reach the others. */
+static void put_cuts(struct line *line, const struct campaign_standing *standing)
+{
+    bool is_first = true;
+    for (uint32_t i = 0; i < standing->cut_count; i++) {
+        uint32_t from = standing->cuts[i].from;
+        bool is_known = false;
+        for (uint32_t before = 0; before < i; before++) {
+            is_known = is_known || standing->cuts[before].from == from;
+        }
+        if (is_known) {
+            continue;
+        }
+        put(line, is_first ? "; cut:" : ",");
+        put_machine(line, from);
+        put(line, " to");
+        for (uint32_t other = i; other < standing->cut_count; other++) {
+            if (standing->cuts[other].from == from) {
+                put_machine(line, standing->cuts[other].to);
+            }
+        }
+        is_first = false;
+    }
+}
+
+void campaign_standing_print(const struct campaign_standing *standing, char out[CAMPAIGN_STANDING_TEXT])
+{
+    struct line line = {.out = out};
+    uint32_t leaders = 0;
+    put(&line, "now ");
+    for (uint32_t i = 1; i <= standing->member_count; i++) {
+        if (standing->members[i].is_leader) {
+            put(&line, "%sm%" PRIu32 " leads term %" PRIu64, leaders++ > 0 ? ", " : "", i,
+                standing->members[i].term);
+        }
+    }
+    if (leaders == 0) {
+        put(&line, "nobody leads");
+    }
+    put_members(&line, standing, true);
+    put_members(&line, standing, false);
+    put_cuts(&line, standing);
+}

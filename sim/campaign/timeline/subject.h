@@ -1,0 +1,39 @@
+/* Whom and what a finding is about: the members, clients, keys, leases, entries, revisions
+ * and terms that its sentence names. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CAMPAIGN_TIMELINE_SUBJECT_H
+#define SIM_CAMPAIGN_TIMELINE_SUBJECT_H
+
+#include "core/wire/wire.h"
+#include "sim/trace/record.h"
+
+enum { CAMPAIGN_SUBJECTS_MAX = 8, CAMPAIGN_SUBJECT_TEXT = 64 };
+
+struct campaign_numbers {
+    uint64_t items[CAMPAIGN_SUBJECTS_MAX];
+    uint32_t count;
+};
+
+/* Zero-initialised it is about nothing. */
+struct campaign_subject {
+    struct campaign_numbers machines; /* Members and clients. */
+    struct campaign_numbers leases;
+    struct campaign_numbers entries; /* Indexes of the log. */
+    struct campaign_numbers revisions;
+    struct campaign_numbers terms;
+    char keys[CAMPAIGN_SUBJECTS_MAX][CAMPAIGN_SUBJECT_TEXT]; /* All that is quoted. */
+    uint32_t key_count;
+};
+
+void campaign_subject_read(struct campaign_subject *subject, const char *sentence);
+/* `number` is 0 for nobody. */
+void campaign_subject_add_machine(struct campaign_subject *subject, uint64_t number);
+bool campaign_subject_has(const struct campaign_numbers *numbers, uint64_t number);
+/* Is the event about it? What was called is told apart: a call is about it by its key or
+ * its lease. */
+bool campaign_subject_is_of(const struct campaign_subject *subject, const struct sim_event *event);
+/* Do words, such as sim_call_text's, name one of its keys or leases? */
+bool campaign_subject_is_said(const struct campaign_subject *subject, const char *words);
+bool campaign_subject_is_asked(const struct campaign_subject *subject, const struct wire_request *request);
+
+#endif

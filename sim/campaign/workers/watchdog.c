@@ -1,0 +1,170 @@
+/* A tick comes several times in the time that is allowed, at most once a second, and
+ * compares the count of steps and the processor's time with what they were. A process
+ * that neither steps nor computes is stuck as well (in somebody else's core, say): that
+ * only real time can tell, in seconds of which it used next to nothing. One that is kept
+ * waiting by others computes whenever it has its turn. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _XOPEN_SOURCE 700
+#include "sim/campaign/workers/watchdog.h"
+
+#include "sim/campaign/workers/pool.h"
+#include "sim/script/text.h"
+#include "sim/world/world.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <sys/time.h>
+#include <unistd.h>
+
+#define SECOND_NS UINT64_C(1000000000)
+
+enum { EXIT_STEP = 86, EXIT_RUN = 87, EXIT_STILL = 88, TICK_MIN_NS = 10000000, STILL_NS = 1000000 };
+
+volatile uint64_t campaign_worker_steps;
+
+/* The handler's own; processor times are this process's, as `spent_ns` counts them. */
+static struct {
+    struct campaign_watch limits;
+    char step_text[80];
+    char run_text[80];
+    uint64_t tick_ns;
+    uint64_t spent_ns;
+    uint64_t known_ns; /* By the system's count, at the last tick. */
+    uint64_t steps;
+    uint64_t step_began_ns;
+    uint64_t run_began_ns;
+    uint64_t told_ns; /* When it was interrupted; 0: it was not. */
+    uint64_t second_began_ns;
+    uint64_t second_left_ns; /* Real time. */
+    unsigned still_seconds;
+} watch;
+
+static uint64_t step_limit(const struct campaign_watch *limits)
+{
+    return limits->step_ns > 0 ? limits->step_ns : CAMPAIGN_STEP_NS;
+}
+
+void campaign_watch_init(const struct campaign_watch *limits)
+{
+    char text[32];
+    uint64_t shortest_ns = step_limit(limits);
+    watch.limits = *limits;
+    script_text_duration(shortest_ns, text);
+    (void)snprintf(watch.step_text, sizeof watch.step_text, "a step takes longer than %s of processor time",
+                   text);
+    script_text_duration(limits->run_ns, text);
+    (void)snprintf(watch.run_text, sizeof watch.run_text, "the run takes longer than %s of processor time",
+                   text);
+    if (limits->run_ns > 0 && limits->run_ns < shortest_ns) {
+        shortest_ns = limits->run_ns;
+    }
+    uint64_t tick_ns = shortest_ns / 10;
+    watch.tick_ns = tick_ns < TICK_MIN_NS ? TICK_MIN_NS : tick_ns > SECOND_NS ? SECOND_NS : tick_ns;
+}
+
+_Noreturn static void give_up(int status)
+{
+    _exit(watch.limits.status != 0 ? watch.limits.status : status);
+}
+
+static void overdue(uint64_t now_ns, const char *why, int status)
+{
+    if (status == EXIT_STEP) {
+        sim_core_overdue(); /* Nobody else can end what a core on trial has begun. */
+    }
+    if (watch.told_ns == 0 && watch.limits.interrupt) {
+        watch.told_ns = now_ns;
+        watch.limits.interrupt(why);
+    } else if (!watch.limits.interrupt) {
+        give_up(status);
+    } else if (now_ns - watch.told_ns >= 2 * SECOND_NS) {
+        watch.limits.interrupt(why); /* Last words. */
+        give_up(status);
+    }
+}
+
+/* Once a real second: did it do anything? */
+static void look_for_life(uint64_t now_ns)
+{
+    watch.still_seconds = now_ns - watch.second_began_ns < STILL_NS ? watch.still_seconds + 1 : 0;
+    watch.second_began_ns = now_ns;
+    watch.second_left_ns = SECOND_NS;
+    if (watch.still_seconds == CAMPAIGN_STEP_SECONDS && !watch.limits.may_wait) {
+        give_up(EXIT_STILL);
+    }
+}
+
+/* A virtual machine that stood still charges that to whoever had the processor: between two ticks
+ * nobody can have computed for much longer than a tick. */
+static uint64_t spent(void)
+{
+    uint64_t now_ns = campaign_cpu_ns();
+    uint64_t since_ns = now_ns - watch.known_ns;
+    watch.known_ns = now_ns;
+    watch.spent_ns += since_ns < 2 * watch.tick_ns ? since_ns : 2 * watch.tick_ns;
+    return watch.spent_ns;
+}
+
+static void on_tick(int signal)
+{
+    int error = errno;
+    uint64_t now_ns = spent();
+    (void)signal;
+    if (watch.steps != campaign_worker_steps) {
+        watch.steps = campaign_worker_steps;
+        watch.step_began_ns = now_ns;
+        watch.still_seconds = 0;
+    }
+    if (watch.limits.run_ns > 0 && now_ns - watch.run_began_ns >= watch.limits.run_ns) {
+        overdue(now_ns, watch.run_text, EXIT_RUN);
+    } else if (now_ns - watch.step_began_ns >= step_limit(&watch.limits)) {
+        overdue(now_ns, watch.step_text, EXIT_STEP);
+    }
+    watch.second_left_ns -= watch.tick_ns < watch.second_left_ns ? watch.tick_ns : watch.second_left_ns;
+    if (watch.second_left_ns == 0) {
+        look_for_life(now_ns);
+    }
+    errno = error;
+}
+
+static void set_timer(uint64_t tick_ns)
+{
+    struct timeval tick = {.tv_sec = (time_t)(tick_ns / SECOND_NS),
+                           .tv_usec = (suseconds_t)(tick_ns % SECOND_NS / 1000)};
+    (void)setitimer(ITIMER_REAL, &(struct itimerval){.it_interval = tick, .it_value = tick}, NULL);
+}
+
+void campaign_watch_begin(void)
+{
+    struct sigaction action = {.sa_handler = on_tick, .sa_flags = SA_RESTART | SA_NODEFER};
+    set_timer(0);
+    uint64_t now_ns = spent();
+    watch.steps = campaign_worker_steps;
+    watch.step_began_ns = now_ns;
+    watch.run_began_ns = now_ns;
+    watch.told_ns = 0;
+    watch.second_began_ns = now_ns;
+    watch.second_left_ns = SECOND_NS;
+    watch.still_seconds = 0;
+    (void)sigaction(SIGALRM, &action, NULL);
+    set_timer(watch.tick_ns);
+}
+
+void campaign_watch_end(void)
+{
+    set_timer(0);
+}
+
+void campaign_watch_explain(const struct campaign_watch *limits, int status, char *out, size_t size)
+{
+    char text[32];
+    out[0] = '\0';
+    if (status == EXIT_STILL) {
+        (void)snprintf(out, size, "no step in %d s of real time", CAMPAIGN_STEP_SECONDS);
+    } else if (status == EXIT_STEP || status == EXIT_RUN) {
+        script_text_duration(status == EXIT_RUN ? limits->run_ns : step_limit(limits), text);
+        (void)snprintf(out, size, "no %s in %s of processor time", status == EXIT_RUN ? "end" : "step", text);
+    }
+}

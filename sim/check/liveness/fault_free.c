@@ -1,0 +1,283 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/liveness/fault_free.h"
+
+#include "sim/check/state.h"
+
+#include <inttypes.h>
+
+/* What an operator asked for may take a request's time to begin. */
+#define REQUEST_NS UINT64_C(5000000000)
+/* What the longest of many small delays may add to an answer; a heartbeat adds ten times as much. */
+#define SLACK_NS UINT64_C(1000000)
+/* So many at once, and whoever comes soon after, wait for the processor. */
+#define CROWD 20
+#define CROWD_NS UINT64_C(100000000)
+
+void check_calm_release(struct check_calm *calm)
+{
+    check_questions_release(&calm->questions);
+    *calm = (struct check_calm){0};
+}
+
+void check_calm_reset(struct check_calm *calm)
+{
+    check_questions_reset(&calm->questions);
+    calm->is_at_rest = false;
+    calm->moved_ns = 0;
+    calm->asked_ns = 0;
+    calm->crowded_ns = 0;
+    calm->leader = 0;
+}
+
+bool check_calm_since(const struct check *check, uint64_t from_ns)
+{
+    const struct check_calm *calm = &check->calm;
+    uint64_t begun_ns = calm->since_ns > calm->moved_ns ? calm->since_ns : calm->moved_ns;
+    bool is_asked = calm->asked_ns != 0 && from_ns < calm->asked_ns + REQUEST_NS + calm->rest.patience_ns;
+    return calm->is_at_rest && !is_asked && from_ns >= begun_ns + calm->rest.patience_ns;
+}
+
+void check_disturbed(struct check *check)
+{
+    check->calm.is_at_rest = false;
+}
+
+/* --- steady --- */
+
+void check_calm_role(struct check *check, uint64_t now, const struct check_member *member,
+                     enum raft_role role, raft_term term)
+{
+    struct check_calm *calm = &check->calm;
+    bool stands = role == RAFT_CANDIDATE || role == RAFT_PRE_CANDIDATE;
+    bool steps_down = member->role == RAFT_LEADER && role != RAFT_LEADER;
+    if (role == member->role && term == member->term) {
+        /* Its vote has told of the term: whoever stands once more has not followed the leader. */
+        calm->moved_ns = stands ? now : calm->moved_ns;
+        return;
+    }
+    if ((stands || steps_down) && check_calm_since(check, now)) {
+        uint64_t begun_ns = calm->since_ns > calm->moved_ns ? calm->since_ns : calm->moved_ns;
+        check_found(
+            check, member->cluster, CHECK_STEADY, now, member->number,
+            "m%" PRIu32 " %s term %" PRIu64
+            ", but nothing has failed, nobody has asked for it, and one leader has been followed for %s",
+            member->number, stands ? "stands for election after" : "leads no more in", member->term,
+            check_seconds(check, now - begun_ns));
+    }
+    calm->moved_ns = now;
+}
+
+void check_calm_moved(struct check *check, uint64_t now)
+{
+    check->calm.moved_ns = now;
+}
+
+/* --- prompt --- */
+
+/* Does its answer wait for nothing but messages, syncs and processors? */
+static bool is_prompt(const struct check *check, uint64_t now, const struct check_member *member,
+                      const struct wire_request *request)
+{
+    switch (request->kind) {
+    case WIRE_KV:
+    case WIRE_LEASE_GRANT:
+    case WIRE_LEASE_REVOKE:
+    case WIRE_LEASE_LEASES:
+    case WIRE_WATCH_CREATE:
+    case WIRE_MEMBER_LIST:
+    case WIRE_MEMBER_UPDATE:
+    case WIRE_MEMBER_PROMOTE:
+    case WIRE_STATUS:
+        return true;
+    case WIRE_COMPACT:
+        return !request->physical;
+    case WIRE_LEASE_KEEPALIVE:
+    case WIRE_LEASE_TIME_TO_LIVE: /* One that is due is waited for, until it is gone. */
+        return check_lease_lasts(check, now, member->cluster, request->lease, REQUEST_NS / 5) ||
+               check_lease_is_over(now, member->cluster, request->lease, REQUEST_NS / 5);
+    case WIRE_LEASE_CHECKPOINT:
+    case WIRE_WATCH_CANCEL:
+    case WIRE_WATCH_PROGRESS:
+    case WIRE_MEMBER_ADD:
+    case WIRE_MEMBER_REMOVE:
+    case WIRE_MEMBER_PUBLISH:
+    case WIRE_MOVE_LEADER:
+    case WIRE_ALARM:
+    case WIRE_HASH_KV:
+    case WIRE_MEMBER_CHANGE:
+    case WIRE_BACKUP:
+    case WIRE_DEFRAGMENT:
+    case WIRE_REQUEST_KIND_COUNT:
+        return false;
+    }
+    return false;
+}
+
+/* Does it ask for another leader, other members, or a member that does nothing else? */
+static bool is_operation(enum wire_request_kind kind)
+{
+    return kind == WIRE_MOVE_LEADER || kind == WIRE_DEFRAGMENT || kind == WIRE_BACKUP ||
+           kind == WIRE_MEMBER_ADD || kind == WIRE_MEMBER_REMOVE || kind == WIRE_MEMBER_CHANGE;
+}
+
+void check_calm_request(struct check *check, uint64_t now, const struct check_member *member, uint32_t client,
+                        const struct wire_request *request)
+{
+    struct check_calm *calm = &check->calm;
+    if (is_operation(request->kind)) {
+        calm->asked_ns = now;
+    }
+    /* Only what is asked of a cluster at rest can be held to it. */
+    if (!calm->is_at_rest || calm->rest.answer_ns == 0 || !is_prompt(check, now, member, request) ||
+        !check_calm_since(check, now)) {
+        return;
+    }
+    if (calm->questions.count >= CROWD) {
+        calm->crowded_ns = now;
+    }
+    check_questions_add(&calm->questions, &(struct check_question){.member = member->number,
+                                                                   .client = client,
+                                                                   .id = request->id,
+                                                                   .kind = request->kind,
+                                                                   .since_ns = now});
+}
+
+/* Has it waited for longer than it takes, in a cluster that has been at rest all the while? */
+static void judge_wait(struct check *check, uint64_t now, const struct check_question *question,
+                       const char *what)
+{
+    const struct check_calm *calm = &check->calm;
+    uint64_t waited_ns = now - question->since_ns;
+    bool is_crowded = calm->crowded_ns != 0 && question->since_ns < calm->crowded_ns + CROWD_NS;
+    if (is_crowded || !check_calm_since(check, question->since_ns) || calm->rest.answer_ns == 0) {
+        return;
+    }
+    check_arm(check, CHECK_PROMPT);
+    if (waited_ns > calm->rest.answer_ns + SLACK_NS) {
+        check_found(check, check_member(check, question->member)->cluster, CHECK_PROMPT, now,
+                    question->member,
+                    "m%" PRIu32 " %s a request (%s) after %s, but with nothing failing it takes %s at most",
+                    question->member, what, wire_request_text(question->kind),
+                    check_seconds(check, waited_ns), check_seconds(check, calm->rest.answer_ns));
+    }
+}
+
+/* Does it say that the cluster cannot just now? */
+static bool is_unavailable(enum base_status status)
+{
+    switch ((int)status) {
+    case BASE_TIMEOUT:
+    case BASE_TIMEOUT_LEADER_FAIL:
+    case BASE_TIMEOUT_CONNECTION_LOST:
+    case BASE_LEADER_CHANGED:
+    case BASE_NO_LEADER:
+    case BASE_UNAVAILABLE:
+    case BASE_PROPOSAL_DROPPED:
+        return true;
+    default:
+        return false;
+    }
+}
+
+void check_calm_response(struct check *check, uint64_t now, const struct check_member *member,
+                         uint32_t client, const struct wire_response *response)
+{
+    struct check_questions *questions = &check->calm.questions;
+    const struct check_question *question =
+        check_questions_find(questions, member->number, client, response->id);
+    if (question) {
+        judge_wait(check, now, question, "answered");
+        if (is_unavailable(response->status) && check_calm_since(check, question->since_ns)) {
+            check_found(check, member->cluster, CHECK_PROMPT, now, member->number,
+                        "m%" PRIu32 " refused a request (%s) with \"%s\", but nothing fails", member->number,
+                        wire_request_text(question->kind), base_status_text(response->status));
+        }
+        check_questions_take(questions, question);
+    }
+}
+
+void check_unserved(struct check *check, uint64_t now, uint32_t client, const struct wire_request *request,
+                    enum base_status status, uint64_t since_ns)
+{
+    const struct check_calm *calm = &check->calm;
+    bool is_plain = request->kind == WIRE_KV || request->kind == WIRE_LEASE_GRANT ||
+                    request->kind == WIRE_LEASE_LEASES || request->kind == WIRE_MEMBER_LIST;
+    bool is_crowded = calm->crowded_ns != 0 && since_ns < calm->crowded_ns + CROWD_NS;
+    if (!is_plain || is_crowded || calm->rest.answer_ns == 0 || !check_calm_since(check, since_ns) ||
+        !(is_unavailable(status) || status == BASE_NOT_SUPPORTED_FOR_LEARNER)) {
+        return;
+    }
+    check_found(check, NULL, CHECK_PROMPT, now, client,
+                "client %" PRIu32 "'s call (%s) of %s has failed with \"%s\", but nothing fails",
+                check_client_number(client), wire_request_text(request->kind), check_seconds(check, since_ns),
+                base_status_text(status));
+}
+
+void check_calm_forget(struct check *check, uint32_t member, uint32_t client)
+{
+    check_questions_forget(&check->calm.questions, member, client);
+}
+
+/* What was committed at the last look is applied by now: half an election timeout later. */
+static void judge_followers(struct check *check, uint64_t now)
+{
+    const struct check_calm *calm = &check->calm;
+    bool is_due = calm->leader != 0 && check_calm_since(check, calm->look_ns) && calm->rest.answer_ns != 0 &&
+                  now - calm->look_ns > calm->rest.answer_ns + 2 * calm->rest.heartbeat_ns;
+    for (uint32_t number = 1; number < check->member_capacity && is_due; number++) {
+        const struct check_member *member = check->members[number];
+        if (member && member->is_up && member->is_applied_known && member->applied < calm->committed) {
+            check_found(check, member->cluster, CHECK_PROMPT, now, number,
+                        "m%" PRIu32 " has applied entry %" PRIu64 ", but %s ago m%" PRIu32
+                        " had committed %" PRIu64 ", and nothing fails",
+                        number, member->applied, check_seconds(check, now - calm->look_ns), calm->leader,
+                        calm->committed);
+            return;
+        }
+    }
+}
+
+/* The leader's commit, to be looked at again. */
+static void note_commit(struct check *check, uint64_t now)
+{
+    struct check_calm *calm = &check->calm;
+    calm->leader = 0;
+    for (uint32_t number = 1; number < check->member_capacity; number++) {
+        const struct check_member *member = check->members[number];
+        if (member && member->is_up && member->role == RAFT_LEADER) {
+            calm->leader = number;
+            calm->committed = member->commit;
+            calm->look_ns = now;
+        }
+    }
+}
+
+void check_rest(struct check *check, uint64_t now, const struct check_rest *rest)
+{
+    struct check_calm *calm = &check->calm;
+    if (!calm->is_at_rest) {
+        calm->since_ns = now;
+        calm->leader = 0;
+    }
+    calm->is_at_rest = true;
+    calm->rest = *rest;
+    if (check_calm_since(check, now)) {
+        check_arm(check, CHECK_STEADY);
+        for (uint32_t slot = 0; slot < check->cluster_count; slot++) {
+            struct check_cluster *cluster = check->clusters[slot];
+            if (cluster->lease.primary != 0 && cluster->lease.primary == calm->leader) {
+                check_lease_rest(check, now, cluster);
+            }
+        }
+    }
+    for (uint32_t slot = calm->questions.count; slot > 0; slot--) {
+        const struct check_question *question = &calm->questions.list[slot - 1];
+        if (now - question->since_ns > rest->answer_ns) {
+            judge_wait(check, now, question, "has not answered");
+        }
+    }
+    if (calm->leader == 0 || now - calm->look_ns > rest->answer_ns + 2 * rest->heartbeat_ns) {
+        judge_followers(check, now);
+        note_commit(check, now);
+    }
+}

@@ -1,0 +1,312 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/raft/election.h"
+
+#include "sim/check/state.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+void check_election_release(struct check_election *election)
+{
+    free(election->reigns);
+    *election = (struct check_election){0};
+}
+
+void check_election_reset(struct check_election *election)
+{
+    election->count = 0;
+}
+
+/* How many of `half` have voted for `member` in its term. Who has promised much later
+ * terms since is not remembered for this one, and may have. */
+static uint32_t count_votes(const struct check_electorate *half, const struct check_member *member)
+{
+    uint32_t count = 0;
+    for (uint32_t slot = 0; slot < half->count; slot++) {
+        const struct check_vote_record *record = &half->voters[slot]->votes[member->term % CHECK_VOTES_KEPT];
+        count += half->voters[slot] == member->identity || record->term > member->term ||
+                 (record->term == member->term && record->vote == member->identity->id);
+    }
+    return count;
+}
+
+/* §5.2, §6: who leads has the votes of a majority of each half. Where nobody's votes
+ * were told, nothing is known. */
+static void judge_majority(struct check *check, uint64_t now, struct check_member *member)
+{
+    for (uint32_t slot = 0; slot < 2 && check->has_votes; slot++) {
+        const struct check_electorate *half = &member->halves[slot];
+        uint32_t count = count_votes(half, member);
+        if (half->count > 0 && count < half->count / 2 + 1) {
+            check_found(check, member->cluster, CHECK_ELECTION, now, member->number,
+                        "m%" PRIu32 " became leader of term %" PRIu64 " by the %svotes of %" PRIu32
+                        " of %" PRIu32 " voters",
+                        member->number, member->term, check->options.is_foreign ? "durable " : "", count,
+                        half->count);
+        }
+    }
+}
+
+void check_election_won(struct check *check, uint64_t now, struct check_member *member)
+{
+    struct check_election *election = &member->cluster->election;
+    uint32_t slot = election->count;
+    while (slot > 0 && election->reigns[slot - 1].term > member->term) {
+        slot--;
+    }
+    check_arm(check, CHECK_ELECTION);
+    if (slot > 0 && election->reigns[slot - 1].term == member->term) {
+        const struct check_reign *reign = &election->reigns[slot - 1];
+        if (reign->leader != member->identity) {
+            check_found(check, member->cluster, CHECK_ELECTION, now, member->number,
+                        "m%" PRIu32 " became leader of term %" PRIu64 ", but %s has led term %" PRIu64
+                        " since %s",
+                        member->number, member->term, check_name(check, reign->leader), member->term,
+                        check_seconds(check, reign->since_ns));
+        }
+        return;
+    }
+    judge_majority(check, now, member);
+    if (election->count == election->capacity) {
+        election->capacity = check_grown(election->capacity, election->count + 1);
+        election->reigns = check_resize(election->reigns, election->capacity, sizeof election->reigns[0]);
+    }
+    memmove(&election->reigns[slot + 1], &election->reigns[slot],
+            (election->count - slot) * sizeof election->reigns[0]);
+    election->reigns[slot] =
+        (struct check_reign){.term = member->term, .leader = member->identity, .since_ns = now};
+    election->count++;
+}
+
+void check_election_moved(struct check *check, uint64_t now, uint32_t client, struct check_cluster *cluster,
+                          raft_id heir, uint64_t asked_ns)
+{
+    const struct check_election *election = &cluster->election;
+    const struct check_identity *identity = check_identity_of(cluster, heir);
+    bool has_led = identity->machine != 0 && check_member(check, identity->machine)->role == RAFT_LEADER;
+    for (uint32_t slot = election->count; slot > 0 && !has_led; slot--) {
+        const struct check_reign *reign = &election->reigns[slot - 1];
+        has_led = reign->leader == identity;
+        if (reign->since_ns < asked_ns) {
+            break; /* That one led when it was asked. */
+        }
+    }
+    check_arm(check, CHECK_ELECTION);
+    if (!has_led && election->count > 0) {
+        check_found(check, cluster, CHECK_ELECTION, now, client,
+                    "client %" PRIu32 " was told that %s leads, as it had asked for %s before, but it has not led since",
+                    check_client_number(client), check_name_of(check, cluster, heir),
+                    check_seconds(check, now - asked_ns));
+    }
+}
+
+void check_vote_term(struct check *check, uint64_t now, struct check_member *member, raft_term term)
+{
+    if (term < member->term) {
+        check_found(check, member->cluster, CHECK_VOTE, now, member->number,
+                    "m%" PRIu32 " went back to term %" PRIu64 " from term %" PRIu64, member->number, term,
+                    member->term);
+    }
+    member->term = term;
+}
+
+void check_vote_cast(struct check *check, uint64_t now, struct check_member *member, raft_term term,
+                     raft_id vote)
+{
+    check_vote_term(check, now, member, term);
+    if (vote == RAFT_NONE) {
+        return;
+    }
+    check_arm(check, CHECK_VOTE);
+    if (member->voted_term == term && member->voted != RAFT_NONE && member->voted != vote) {
+        check_found(check, member->cluster, CHECK_VOTE, now, member->number,
+                    "m%" PRIu32 " votes for %s in term %" PRIu64 ", but has voted for %s in it",
+                    member->number, check_name_of(check, member->cluster, vote), term,
+                    check_name_of(check, member->cluster, member->voted));
+    }
+    if (member->voted_term != term || member->voted != vote) {
+        member->voted_log = member->log;
+    }
+    member->voted_term = term;
+    member->voted = vote;
+}
+
+static uint32_t weak_slot(const struct check_weak *weak, raft_id id, raft_term term)
+{
+    uint32_t slot = 0;
+    while (slot < CHECK_WEAK && (weak->asked[slot].from != id || weak->asked[slot].term != term)) {
+        slot++;
+    }
+    return slot;
+}
+
+void check_pre_vote_asked(const struct check *check, uint64_t now, struct check_member *member,
+                          const struct raft_message *message)
+{
+    if (message->term < member->term) {
+        return; /* It is refused: a grant that is still to come answers an earlier question. */
+    }
+    struct check_weak *weak = &member->weak;
+    const struct check_tip *log = &member->log;
+    bool is_behind =
+        member->is_log_known && (message->log_term < log->term ||
+                                 (message->log_term == log->term && message->index < log->index));
+    /* Whom it has voted for in this term it may say yes to again, though that one leads by now. */
+    bool is_bound = message->term > member->term && check_sticky_is_bound(check, now, member);
+    uint32_t slot = weak_slot(weak, message->from, message->term);
+    if (slot == CHECK_WEAK) {
+        slot = weak->next++ % CHECK_WEAK;
+        weak->asked[slot].from = message->from;
+        weak->asked[slot].term = message->term;
+        weak->asked[slot].is_weak = is_behind;
+        weak->asked[slot].is_bound = is_bound;
+    }
+    weak->asked[slot].is_weak &= is_behind; /* An answer does not say which question it is for. */
+    weak->asked[slot].is_bound &= is_bound;
+}
+
+void check_pre_vote_granted(struct check *check, uint64_t now, const struct check_member *member,
+                            const struct raft_message *message)
+{
+    uint32_t slot = weak_slot(&member->weak, message->to, message->term);
+    if (slot < CHECK_WEAK && member->weak.asked[slot].is_bound) {
+        check_found(check, member->cluster, CHECK_STICKY, now, member->number,
+                    "m%" PRIu32 " says that %s could win term %" PRIu64 ", but %s when it was asked",
+                    member->number, check_name_of(check, member->cluster, message->to), message->term,
+                    member->role == RAFT_LEADER ? "led, and heard a majority" : "had just heard its leader");
+    }
+    if (slot < CHECK_WEAK && member->weak.asked[slot].is_weak) {
+        check_found(check, member->cluster, CHECK_VOTE, now, member->number,
+                    "m%" PRIu32 " says that %s could win term %" PRIu64
+                    ", whose log lacks what its own has: entries up to %" PRIu64 " of term %" PRIu64,
+                    member->number, check_name_of(check, member->cluster, message->to), message->term,
+                    member->log.index, member->log.term);
+    }
+}
+
+void check_backing_heard(struct check_member *member, const struct raft_message *message)
+{
+    struct check_backing *backing = &member->backing;
+    if (message->type == RAFT_MSG_TIMEOUT_NOW) {
+        backing->handed = message->term + 1;
+    } else if (message->type == RAFT_MSG_PRE_VOTE_RESP && !message->reject && message->term >= backing->term) {
+        if (backing->term < message->term) {
+            backing->term = message->term;
+            backing->count = 0;
+        }
+        uint32_t slot = 0;
+        while (slot < backing->count && backing->by[slot] != message->from) {
+            slot++;
+        }
+        if (slot == backing->count && slot < RAFT_MEMBERS_MAX) {
+            backing->by[backing->count++] = message->from;
+        }
+    }
+}
+
+static uint32_t count_backing(const struct check_electorate *half, const struct check_member *member)
+{
+    const struct check_backing *backing = &member->backing;
+    uint32_t count = 0;
+    for (uint32_t slot = 0; slot < half->count; slot++) {
+        raft_id id = half->voters[slot]->id;
+        bool is_there = id == member->identity->id;
+        for (uint32_t by = 0; by < backing->count && backing->term == member->term && !is_there; by++) {
+            is_there = backing->by[by] == id;
+        }
+        count += is_there;
+    }
+    return count;
+}
+
+void check_backing_needed(struct check *check, uint64_t now, const struct check_member *member)
+{
+    if (!member->backing.is_needed || member->backing.handed == member->term) {
+        return;
+    }
+    for (uint32_t slot = 0; slot < 2; slot++) {
+        const struct check_electorate *half = &member->halves[slot];
+        uint32_t count = count_backing(half, member);
+        if (half->count > 0 && count < half->count / 2 + 1) {
+            check_found(check, member->cluster, CHECK_VOTE, now, member->number,
+                        "m%" PRIu32 " stands for election in term %" PRIu64 ", but only %" PRIu32 " of %" PRIu32
+                        " voters have said that it could win",
+                        member->number, member->term, count, half->count);
+        }
+    }
+}
+
+void check_vote_asked(struct check *check, uint64_t now, struct check_member *member,
+                      const struct raft_message *message)
+{
+    /* Its own vote came first, and its log may have grown while the request waited. */
+    const struct check_tip log = member->voted_log;
+    if (message->term != member->voted_term || member->voted != member->identity->id ||
+        log.index == UINT64_MAX || !member->is_log_known) {
+        return;
+    }
+    check_arm(check, CHECK_VOTE);
+    if (message->index != log.index || message->log_term != log.term) {
+        check_found(check, member->cluster, CHECK_VOTE, now, member->number,
+                    "m%" PRIu32 " asks for votes with a log that ends at entry %" PRIu64 " of term %" PRIu64
+                    ", but it ends at entry %" PRIu64 " of term %" PRIu64,
+                    member->number, message->index, message->log_term, log.index, log.term);
+    }
+}
+
+void check_vote_promised(struct check *check, uint64_t now, struct check_member *member, raft_term term,
+                         raft_id vote)
+{
+    assert(vote != RAFT_NONE);
+    struct check_identity *identity = member->identity;
+    check->has_votes |= vote != identity->id;
+    struct check_vote_record *record = &identity->votes[term % CHECK_VOTES_KEPT];
+    check_arm(check, CHECK_VOTE);
+    if (record->term == term && record->vote != vote) {
+        check_found(check, member->cluster, CHECK_VOTE, now, member->number,
+                    "m%" PRIu32 " gave its vote of term %" PRIu64 " to %s, but had given it to %s",
+                    member->number, term, check_name_of(check, member->cluster, vote),
+                    check_name_of(check, member->cluster, record->vote));
+    } else if (record->term < term) {
+        *record = (struct check_vote_record){.term = term, .vote = vote};
+    }
+    if (identity->promised_term < term) {
+        identity->promised_term = term;
+    }
+}
+
+void check_vote_restarted(struct check *check, uint64_t now, struct check_member *member,
+                          const struct raft_hard_state *state)
+{
+    /* An entry on the disk tells of its term as well as a hard state does. */
+    raft_term durable = member->disk_term;
+    if (durable < member->disk.term) {
+        durable = member->disk.term;
+    }
+    raft_term promised = member->identity->promised_term;
+    check_arm(check, CHECK_VOTE);
+    if (check->has_disk && state->term < durable) {
+        check_found(check, member->cluster, CHECK_VOTE, now, member->number,
+                    "m%" PRIu32 " begins with term %" PRIu64 ", but term %" PRIu64 " was durable on its disk",
+                    member->number, state->term, durable);
+    } else if (state->term < promised) {
+        check_found(check, member->cluster, CHECK_VOTE, now, member->number,
+                    "m%" PRIu32 " begins with term %" PRIu64 ", but had made promises in term %" PRIu64,
+                    member->number, state->term, promised);
+    } else if (state->term == member->disk_term && member->disk_vote != RAFT_NONE &&
+               state->vote != member->disk_vote) {
+        check_found(check, member->cluster, CHECK_VOTE, now, member->number,
+                    "m%" PRIu32 " begins term %" PRIu64 " with a vote for %s, but one for %s was durable",
+                    member->number, state->term, check_name_of(check, member->cluster, state->vote),
+                    check_name_of(check, member->cluster, member->disk_vote));
+    }
+    if (member->is_power_lost) {
+        member->disk_term = state->term; /* Whatever is there after that is on the medium. */
+        member->disk_vote = state->vote;
+    }
+    member->term = state->term;
+    member->voted_term = state->term;
+    member->voted = state->vote;
+    member->voted_log.index = UINT64_MAX;
+}

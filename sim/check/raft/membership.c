@@ -1,0 +1,352 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/raft/membership.h"
+
+#include "core/base/hash.h"
+#include "sim/check/state.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+void check_addresses_release(struct check_addresses *addresses)
+{
+    free(addresses->list);
+    *addresses = (struct check_addresses){0};
+}
+
+/* --- sets of ids --- */
+
+static void put_in(struct raft_id_set *set, raft_id id)
+{
+    if (!check_is_listed(set, id) && set->count < RAFT_MEMBERS_MAX) {
+        set->ids[set->count++] = id;
+    }
+}
+
+static void take_out(struct raft_id_set *set, raft_id id)
+{
+    uint32_t kept = 0;
+    for (uint32_t slot = 0; slot < set->count; slot++) {
+        if (set->ids[slot] != id) {
+            set->ids[kept++] = set->ids[slot];
+        }
+    }
+    set->count = kept;
+}
+
+static bool is_same_set(const struct raft_id_set *a, const struct raft_id_set *b)
+{
+    bool is_same = a->count == b->count;
+    for (uint32_t slot = 0; slot < a->count && is_same; slot++) {
+        is_same = check_is_listed(b, a->ids[slot]);
+    }
+    return is_same;
+}
+
+/* Learners, and those who become one when a joint configuration is left. */
+static struct raft_id_set learners_of(const struct raft_conf_state *state)
+{
+    struct raft_id_set learners = state->learners;
+    for (uint32_t slot = 0; slot < state->learners_next.count; slot++) {
+        put_in(&learners, state->learners_next.ids[slot]);
+    }
+    return learners;
+}
+
+/* --- what was asked for --- */
+
+/* Who is to vote and who to learn. */
+struct seats {
+    struct raft_id_set voters;
+    struct raft_id_set learners;
+};
+
+/* One change; the words for what cannot be, or NULL. */
+static const char *change_seats(struct seats *seats, enum wire_change_kind kind, raft_id id, bool is_learner)
+{
+    bool votes = check_is_listed(&seats->voters, id);
+    bool learns = check_is_listed(&seats->learners, id);
+    switch (kind) {
+    case WIRE_CHANGE_ADD:
+        put_in(is_learner ? &seats->learners : &seats->voters, id);
+        return votes || learns ? "adds a member that is there already" : NULL;
+    case WIRE_CHANGE_REMOVE:
+        take_out(&seats->voters, id);
+        take_out(&seats->learners, id);
+        return votes || learns ? NULL : "removes a member that is not there";
+    case WIRE_CHANGE_PROMOTE:
+        take_out(&seats->learners, id);
+        put_in(&seats->voters, id);
+        return learns ? NULL : "promotes a member that is no learner";
+    case WIRE_CHANGE_DEMOTE:
+        take_out(&seats->voters, id);
+        put_in(&seats->learners, id);
+        return votes ? NULL : "demotes a member that does not vote";
+    case WIRE_CHANGE_UPDATE:
+        return votes || learns ? NULL : "gives an address to a member that is not there";
+    case WIRE_CHANGE_KIND_COUNT:
+        break;
+    }
+    return NULL;
+}
+
+/* The changes that a request asks for; `single` is the room for one. */
+static uint32_t changes_of(const struct wire_request *request, struct wire_change *single,
+                           const struct wire_change **changes)
+{
+    single->member = request->member;
+    *changes = single;
+    switch ((int)request->kind) {
+    case WIRE_MEMBER_ADD:
+        single->kind = WIRE_CHANGE_ADD;
+        return 1;
+    case WIRE_MEMBER_REMOVE:
+        single->kind = WIRE_CHANGE_REMOVE;
+        return 1;
+    case WIRE_MEMBER_PROMOTE:
+        single->kind = WIRE_CHANGE_PROMOTE;
+        return 1;
+    case WIRE_MEMBER_UPDATE:
+        single->kind = WIRE_CHANGE_UPDATE;
+        return 1;
+    case WIRE_MEMBER_CHANGE:
+        *changes = request->changes;
+        return request->change_count;
+    default:
+        return 0;
+    }
+}
+
+static void note_address(struct check_cluster *cluster, raft_index index, const struct wire_member *subject)
+{
+    struct check_addresses *addresses = &cluster->addresses;
+    if (subject->peer_url.size == 0) {
+        return;
+    }
+    if (addresses->count == addresses->capacity) {
+        addresses->capacity = check_grown(addresses->capacity, addresses->count + 1);
+        addresses->list = check_resize(addresses->list, addresses->capacity, sizeof addresses->list[0]);
+    }
+    struct check_address *address = &addresses->list[addresses->count++];
+    *address = (struct check_address){.index = index,
+                                      .id = subject->id,
+                                      .digest = base_hash_bytes(1, subject->peer_url)};
+    size_t size =
+        subject->peer_url.size < sizeof address->url ? subject->peer_url.size : sizeof address->url - 1;
+    memcpy(address->url, subject->peer_url.data, size);
+}
+
+/* --- the verdicts --- */
+
+static void judge(struct check *check, uint64_t now, struct check_member *member, raft_index index,
+                  const struct wire_request *request, const struct raft_conf_state *before,
+                  const struct raft_conf_state *after)
+{
+    struct seats seats = {.voters = before->voters, .learners = learners_of(before)};
+    struct wire_change single = {0};
+    const struct wire_change *changes = NULL;
+    uint32_t count = request ? changes_of(request, &single, &changes) : 0;
+    const char *wrong = NULL;
+    raft_id subject = RAFT_NONE;
+    for (uint32_t i = 0; i < count && !wrong; i++) {
+        subject = changes[i].member.id;
+        wrong = change_seats(&seats, changes[i].kind, subject, changes[i].member.is_learner);
+    }
+    struct raft_id_set learners = learners_of(after);
+    if (wrong) {
+        check_found(check, member->cluster, CHECK_CONFIGURATION, now, member->number,
+                    "entry %" PRIu64 " %s: %s", index, wrong, check_name_of(check, member->cluster, subject));
+    } else if (!is_same_set(&seats.voters, &after->voters) || !is_same_set(&seats.learners, &learners)) {
+        check_found(check, member->cluster, CHECK_CONFIGURATION, now, member->number,
+                    "entry %" PRIu64 " (%s) turns %" PRIu32 " voters and %" PRIu32 " learners into %" PRIu32
+                    " and %" PRIu32 ", but asks for %" PRIu32 " and %" PRIu32,
+                    index, request ? wire_request_text(request->kind) : "no request", before->voters.count,
+                    before->learners.count, after->voters.count, learners.count, seats.voters.count,
+                    seats.learners.count);
+    } else if (learners.count > learners_of(before).count && check->options.learners_max > 0 &&
+               learners.count > check->options.learners_max) {
+        check_found(check, member->cluster, CHECK_CONFIGURATION, now, member->number,
+                    "entry %" PRIu64 " makes %" PRIu32 " learners, and %" PRIu32 " are allowed", index,
+                    learners.count, check->options.learners_max);
+    }
+}
+
+/* Is it a change of the configuration? `*request` is what it carries; NULL: nothing. */
+static bool read_change(const struct raft_entry *entry, struct base_arena *arena,
+                        struct wire_proposal *proposal, const struct wire_request **request)
+{
+    struct raft_conf_change change;
+    const struct base_bytes data = {.data = entry->data, .size = entry->size};
+    if (raft_conf_change_decode(entry->type, data, &change) != RAFT_OK) {
+        return false;
+    }
+    bool has_request =
+        change.context.size > 0 && wire_proposal_decode(change.context, arena, proposal) == BASE_OK;
+    *request = has_request ? &proposal->request : NULL;
+    return true;
+}
+
+/* What a leader has both applied and on its own disk it knows itself to hold. */
+static raft_index held_for_sure(const struct check_member *leader)
+{
+    return leader->applied < leader->disk.index ? leader->applied : leader->disk.index;
+}
+
+void check_membership_proposed(struct check *check, uint64_t now, const struct check_member *leader,
+                               const struct raft_entry *entry)
+{
+    struct wire_proposal proposal;
+    struct base_arena arena;
+    const struct wire_request *request = NULL;
+    base_arena_init(&arena, &check_memory);
+    (void)read_change(entry, &arena, &proposal, &request);
+    struct wire_change single = {0};
+    const struct wire_change *changes = NULL;
+    uint32_t count = request ? changes_of(request, &single, &changes) : 0;
+    raft_index held = held_for_sure(leader);
+    for (uint32_t i = 0; i < count; i++) {
+        const struct check_identity *learner = check_identity_of(leader->cluster, changes[i].member.id);
+        if (changes[i].kind != WIRE_CHANGE_PROMOTE || learner->is_wiped || learner->has_lost) {
+            continue;
+        }
+        const struct check_member *machine = learner->machine ? check_member(check, learner->machine) : NULL;
+        raft_index has = machine ? (machine->is_log_known ? machine->log : machine->disk).index : 0;
+        if (has < held - held / 10) {
+            check_found(check, leader->cluster, CHECK_CONFIGURATION, now, leader->number,
+                        "m%" PRIu32 " leads term %" PRIu64 " and promotes %s by entry %" PRIu64
+                        ", whose log ends at %" PRIu64 " of %" PRIu64,
+                        leader->number, leader->term, check_name(check, learner), entry->index, has, held);
+        }
+    }
+    base_arena_release(&arena);
+}
+
+void check_membership_applied(struct check *check, uint64_t now, struct check_member *member,
+                              const struct raft_entry *entry, enum base_status status,
+                              const struct raft_conf_state *before, const struct raft_conf_state *after)
+{
+    struct wire_proposal proposal;
+    struct base_arena arena;
+    const struct wire_request *request = NULL;
+    base_arena_init(&arena, &check_memory);
+    if (!read_change(entry, &arena, &proposal, &request)) {
+        base_arena_release(&arena);
+        return;
+    }
+    request = status == BASE_OK ? request : NULL;
+    struct wire_change single = {0};
+    const struct wire_change *changes = NULL;
+    uint32_t count = request ? changes_of(request, &single, &changes) : 0;
+    for (uint32_t i = 0; i < count; i++) {
+        if (changes[i].kind == WIRE_CHANGE_ADD || changes[i].kind == WIRE_CHANGE_UPDATE) {
+            note_address(member->cluster, entry->index, &changes[i].member);
+        }
+    }
+    /* The founding entries are in force all at once where they are written. */
+    if (entry->term > 1 && before->voters.count > 0) {
+        judge(check, now, member, entry->index, request, before, after);
+        if (count > 0) {
+            check_history_changed(check, now, member, entry->index, request);
+        }
+    }
+    base_arena_release(&arena);
+}
+
+bool check_membership_is_made(const struct wire_response *response, const struct wire_change *change,
+                              raft_id former)
+{
+    const struct wire_member *found = NULL;
+    for (uint32_t i = 0; i < response->member_count; i++) {
+        const struct wire_member *told = &response->members[i];
+        bool is_it = change->kind == WIRE_CHANGE_ADD
+                         ? base_bytes_equal(told->peer_url, change->member.peer_url) && told->id != former
+                         : told->id == change->member.id;
+        found = is_it ? told : found;
+    }
+    switch (change->kind) {
+    case WIRE_CHANGE_ADD:
+    case WIRE_CHANGE_UPDATE:
+        return found != NULL;
+    case WIRE_CHANGE_REMOVE:
+        return !found;
+    case WIRE_CHANGE_PROMOTE:
+        return found && !found->is_learner;
+    case WIRE_CHANGE_DEMOTE:
+        return found && found->is_learner;
+    case WIRE_CHANGE_KIND_COUNT:
+        break;
+    }
+    return true;
+}
+
+void check_membership_changed(struct check *check, uint64_t now, uint32_t client,
+                              const struct wire_request *request, const struct wire_response *response,
+                              struct check_cluster *cluster)
+{
+    struct wire_change single = {0};
+    const struct wire_change *changes = NULL;
+    uint32_t count = changes_of(request, &single, &changes);
+    for (uint32_t i = 0; i < count; i++) {
+        check_arm(check, CHECK_CONFIGURATION);
+        if (!check_membership_is_made(response, &changes[i], RAFT_NONE)) {
+            check_found(check, cluster, CHECK_CONFIGURATION, now, client,
+                        "client %" PRIu32 " was told by %s that it is done (%s), but not by the %" PRIu32
+                        " members in the same answer",
+                        client, check_name_of(check, cluster, response->member_id),
+                        wire_request_text(request->kind), response->member_count);
+            return;
+        }
+    }
+}
+
+uint64_t check_membership_digest(const struct wire_request *request)
+{
+    struct wire_change single = {0};
+    const struct wire_change *changes = NULL;
+    uint32_t count = changes_of(request, &single, &changes);
+    uint64_t digest = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        const struct wire_member *subject = &changes[i].member;
+        bool joins = changes[i].kind == WIRE_CHANGE_ADD;
+        digest = base_hash_u64(digest, (uint64_t)changes[i].kind << 1 | (joins && subject->is_learner));
+        digest = base_hash_u64(digest, joins ? 0 : subject->id);
+        digest = base_hash_bytes(digest, subject->peer_url);
+    }
+    return digest;
+}
+
+void check_membership_told(struct check *check, uint64_t now, uint32_t client,
+                           const struct wire_response *response, struct check_cluster *cluster,
+                           raft_index known_index)
+{
+    const struct check_addresses *addresses = &cluster->addresses;
+    check_arm(check, CHECK_CONFIGURATION);
+    if (response->applied < known_index) {
+        check_found(check, cluster, CHECK_CONFIGURATION, now, client,
+                    "client %" PRIu32
+                    " asked who the members are, and %s answered what it knows after entry %" PRIu64
+                    ", but somebody had been told before of a change by entry %" PRIu64,
+                    client, check_name_of(check, cluster, response->member_id), response->applied,
+                    known_index);
+        return;
+    }
+    for (uint32_t i = 0; i < response->member_count; i++) {
+        const struct wire_member *told = &response->members[i];
+        const struct check_address *known = NULL;
+        for (uint32_t slot = 0; slot < addresses->count; slot++) {
+            const struct check_address *address = &addresses->list[slot];
+            bool is_later = !known || address->index >= known->index;
+            if (address->id == told->id && address->index <= response->applied && is_later) {
+                known = address;
+            }
+        }
+        if (known && known->digest != base_hash_bytes(1, told->peer_url)) {
+            check_found(check, cluster, CHECK_CONFIGURATION, now, client,
+                        "client %" PRIu32 " was told by %s, after entry %" PRIu64
+                        ", that %s lives at %.*s, but entry %" PRIu64 " says %s",
+                        client, check_name_of(check, cluster, response->member_id), response->applied,
+                        check_name_of(check, cluster, told->id), (int)told->peer_url.size,
+                        (const char *)told->peer_url.data, known->index, known->url);
+            return;
+        }
+    }
+}

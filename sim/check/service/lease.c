@@ -1,0 +1,649 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/service/lease.h"
+
+#include "sim/check/state.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define SECOND_NS UINT64_C(1000000000)
+#define MILLION UINT64_C(1000000)
+#define TTL_MAX_S INT64_C(1000000000) /* What is longer never ends within a run. */
+
+enum {
+    SWEEP_S = 2,
+    SCAN_MS = 500, /* The lessor looks this often, */
+    REVOKED_A_SECOND = 750,
+    REVOKED_AT_ONCE = 16, /* What is due besides waits for its turn, */
+    TURN_S = 5,           /* which is so long on a slow disk. */
+    SLACK_S = 2,          /* and needs so long to get a revocation through, */
+    LOST_ATTEMPTS_S = 21, /* three times lost included. */
+    NOTE_S = 300,         /* What is left of a long lease is written down so often. */
+};
+
+void check_lease_release(struct check_lease *lease)
+{
+    check_table_release(&lease->table);
+    free(lease->records);
+    *lease = (struct check_lease){0};
+}
+
+void check_lease_reset(struct check_lease *lease)
+{
+    check_table_reset(&lease->table);
+    lease->count = 0;
+    lease->promoted_term = 0;
+    lease->promoted_ns = 0;
+    lease->primary = 0;
+    lease->work_ns = 0;
+    lease->revoked_ns = 0;
+    lease->applied_ns = 0;
+    lease->applied_term = 0;
+    lease->awaited = 0;
+    lease->lag_ns = 0;
+    lease->sweep_ns = 0;
+    lease->margin_ns = INT64_MAX;
+}
+
+static struct check_lease_record *find(const struct check_lease *lease, int64_t id)
+{
+    uint32_t slot = check_table_find(&lease->table, (uint64_t)id);
+    return slot == CHECK_TABLE_NONE ? NULL : &lease->records[slot];
+}
+
+static struct check_lease_record *make(struct check_lease *lease, int64_t id)
+{
+    struct check_lease_record *record = find(lease, id);
+    if (record) {
+        return record;
+    }
+    if (lease->count == lease->capacity) {
+        lease->capacity = check_grown(lease->capacity, lease->count + 1);
+        lease->records = check_resize(lease->records, lease->capacity, sizeof lease->records[0]);
+    }
+    check_table_add(&lease->table, (uint64_t)id, lease->count);
+    record = &lease->records[lease->count++];
+    *record =
+        (struct check_lease_record){.id = id, .late_work_ns = UINT64_MAX, .unnoted_work_ns = UINT64_MAX};
+    return record;
+}
+
+static uint64_t ttl_ns(int64_t ttl_s)
+{
+    return (uint64_t)(ttl_s < TTL_MAX_S ? ttl_s : TTL_MAX_S) * SECOND_NS;
+}
+
+/* The least true time in which a member's clock can advance by `local_ns`. */
+static uint64_t soonest(const struct check *check, uint64_t local_ns)
+{
+    uint64_t rate = MILLION + check->options.drift_ppm;
+    return local_ns / rate * MILLION + local_ns % rate * MILLION / rate;
+}
+
+/* The most. */
+static uint64_t latest(const struct check *check, uint64_t local_ns)
+{
+    uint64_t drift = check->options.drift_ppm < MILLION / 2 ? check->options.drift_ppm : MILLION / 2;
+    uint64_t rate = MILLION - drift;
+    return local_ns / rate * MILLION + local_ns % rate * MILLION / rate + 1;
+}
+
+/* The instant before which what was promised must not go. A clock may have been set
+ * to run faster since the promise was made. */
+static uint64_t end_of(const struct check *check, struct check_promise promise)
+{
+    return promise.ttl_ns == 0 ? 0 : promise.from_ns + soonest(check, promise.ttl_ns);
+}
+
+static struct check_promise promise_of(const struct check_lease_record *record)
+{
+    return (struct check_promise){record->promised_ns, record->promised_ttl_ns};
+}
+
+/* etcd's own lessor may fall short by a heartbeat and a tick (core/lease/README.md §3.5). */
+static uint64_t allowance(const struct check *check)
+{
+    return check->options.is_lease_unfenced ? check->options.heartbeat_ns + check->options.tick_ns : 0;
+}
+
+/* Before which instant the lease must not go, by the last renewal that a client
+ * knows of and by the newest primary's promotion, unless renewed since. */
+static uint64_t lower_bound(const struct check *check, const struct check_lease *lease,
+                            const struct check_lease_record *record)
+{
+    uint64_t bound = end_of(check, promise_of(record));
+    if (record->is_extended && record->ttl_s > 0) {
+        int64_t ttl_s = record->extended_s > 0 ? record->extended_s : record->ttl_s;
+        uint64_t extended = lease->promoted_ns + soonest(check, check->options.election_ns + ttl_ns(ttl_s));
+        bound = bound < extended ? extended : bound;
+    }
+    return bound;
+}
+
+bool check_lease_lasts(const struct check *check, uint64_t now, const struct check_cluster *cluster,
+                       int64_t id, uint64_t duration_ns)
+{
+    const struct check_lease_record *record = find(&cluster->lease, id);
+    return record && record->is_present && !record->is_free && record->remaining_s == 0 &&
+           lower_bound(check, &cluster->lease, record) > now + duration_ns;
+}
+
+bool check_lease_is_over(uint64_t now, const struct check_cluster *cluster, int64_t id, uint64_t duration_ns)
+{
+    const struct check_lease_record *record = find(&cluster->lease, id);
+    return record && !record->is_present && record->gone_ns != 0 && record->gone_ns + duration_ns < now;
+}
+
+/* The least TTL there is: etcd's, one and a half elections in whole seconds. */
+static int64_t ttl_least_s(const struct check *check)
+{
+    uint64_t ticks = check->options.tick_ns ? check->options.election_ns / check->options.tick_ns : 0;
+    uint64_t least_ns = ticks * 3 / 2 * check->options.tick_ns;
+    return (int64_t)((least_ns + SECOND_NS - 1) / SECOND_NS);
+}
+
+static void granted(const struct check *check, uint64_t now, struct check_lease *lease, raft_index index,
+                    int64_t id, int64_t ttl_s)
+{
+    struct check_lease_record *record = make(lease, id);
+    int64_t least_s = ttl_least_s(check);
+    *record = (struct check_lease_record){
+        .id = id,
+        .is_present = true,
+        .renewed_ns = now,
+        .known_ns = now,
+        .granted = index,
+        .is_extended = index<lease->promoted, .ttl_s = ttl_s, .ttl_long_s = ttl_s> least_s ? ttl_s : least_s,
+        .late_work_ns = UINT64_MAX,
+        .noted_ns = now,
+        .unnoted_work_ns = UINT64_MAX};
+}
+
+/* The keys of a lease go with it, in the same entry. */
+static void require_no_keys(struct check *check, uint64_t now, struct check_member *member, int64_t id)
+{
+    const struct check_store *store = &member->cluster->store;
+    for (uint32_t slot = 0; slot < store->key_count; slot++) {
+        const struct check_key *key = store->keys[slot];
+        const struct check_change *version = check_store_version(store, key, store->revision, INT64_MAX);
+        if (version && version->lease == id) {
+            check_found(check, member->cluster, CHECK_LEASE, now, member->number,
+                        "lease %" PRIx64 " was revoked, but its key \"%.*s\" of revision %" PRId64 " is left",
+                        (uint64_t)id, (int)(key->name.size < 64 ? key->name.size : 64),
+                        (const char *)key->name.data, version->revision);
+            return;
+        }
+    }
+}
+
+void check_lease_attached(struct check *check, uint64_t now, struct check_member *member, int64_t id,
+                          struct base_bytes key)
+{
+    const struct check_lease_record *record = find(&member->cluster->lease, id);
+    if (member->cluster->store.is_partial || (record && record->is_present)) {
+        return;
+    }
+    check_found(check, member->cluster, CHECK_LEASE, now, member->number,
+                "m%" PRIu32 " put key \"%.*s\" with lease %" PRIx64 ", but there is no such lease",
+                member->number, (int)(key.size < 64 ? key.size : 64), (const char *)key.data, (uint64_t)id);
+}
+
+static void revoked(struct check *check, uint64_t now, struct check_member *member, raft_index index,
+                    int64_t id)
+{
+    struct check_cluster *cluster = member->cluster;
+    struct check_lease *lease = &cluster->lease;
+    struct check_lease_record *record = make(lease, id);
+    record->is_present = false;
+    lease->revoked_ns = now;
+    record->revoked = index;
+    record->gone_ns = now;
+    require_no_keys(check, now, member, id);
+    uint64_t bound = lower_bound(check, lease, record);
+    if (record->is_free || bound == 0) {
+        return;
+    }
+    check_arm(check, CHECK_LEASE);
+    int64_t margin = (int64_t)(now - bound);
+    if (margin < lease->margin_ns) {
+        lease->margin_ns = margin;
+    }
+    if (now + allowance(check) < bound) {
+        check_found(check, cluster, CHECK_LEASE, now, member->number,
+                    "lease %" PRIx64
+                    " was revoked at %s, but was promised until %s (renewed at %s, TTL %" PRId64 " s)",
+                    (uint64_t)id, check_seconds(check, now), check_seconds(check, bound),
+                    check_seconds(check, record->renewed_ns), record->ttl_s);
+    }
+}
+
+/* By when a lease that nobody renews any more is gone, with a working leader. */
+static uint64_t upper_bound(const struct check *check, const struct check_lease *lease,
+                            const struct check_lease_record *record, uint32_t pending)
+{
+    uint64_t from = record->renewed_ns;
+    if (from < lease->promoted_ns + check->options.election_ns) {
+        from = lease->promoted_ns + check->options.election_ns;
+    }
+    /* A promotion that has counted from a checkpoint gives the rest alone. */
+    bool is_rest = record->is_extended && record->extended_s > 0;
+    uint64_t rest = ttl_ns(is_rest ? record->extended_s : record->ttl_long_s) + SCAN_MS * MILLION +
+                    pending * SECOND_NS / REVOKED_A_SECOND + SLACK_S * SECOND_NS;
+    return from + latest(check, rest) + check->frozen_ns;
+}
+
+/* Are more leases due than are revoked at once, and one after the other ends? */
+static bool is_revoking(const struct check *check, uint64_t now, const struct check_lease *lease,
+                        uint32_t pending)
+{
+    uint32_t overdue = 0;
+    if (now > lease->revoked_ns + TURN_S * SECOND_NS) {
+        return false;
+    }
+    for (uint32_t slot = 0; slot < lease->count; slot++) {
+        const struct check_lease_record *record = &lease->records[slot];
+        overdue += record->is_present && now > upper_bound(check, lease, record, pending);
+    }
+    return overdue > REVOKED_AT_ONCE;
+}
+
+/* Every few minutes a primary writes down what is left of a lease that has longer than that to go, or the
+ * next one would give it its whole time again. */
+static void judge_note(struct check *check, uint64_t now, struct check_member *member,
+                       struct check_lease_record *record)
+{
+    const struct check_lease *lease = &member->cluster->lease;
+    uint64_t due =
+        record->noted_ns + latest(check, NOTE_S * SECOND_NS) + SLACK_S * SECOND_NS + check->frozen_ns;
+    bool is_extended = record->is_extended && record->extended_s > 0;
+    uint64_t left_from = record->renewed_ns > lease->promoted_ns ? record->renewed_ns : lease->promoted_ns;
+    uint64_t end = left_from + soonest(check, ttl_ns(is_extended ? record->extended_s : record->ttl_s));
+    if (now <= due || end <= due) {
+        record->unnoted_work_ns = UINT64_MAX;
+    } else if (record->unnoted_work_ns == UINT64_MAX) {
+        record->unnoted_work_ns = lease->work_ns;
+    } else if (lease->work_ns - record->unnoted_work_ns > LOST_ATTEMPTS_S * SECOND_NS) {
+        check_found(check, member->cluster, CHECK_LEASE, now, lease->primary,
+                    "lease %" PRIx64 " has until %s, but nobody has written down since %s what is left of it",
+                    (uint64_t)record->id, check_seconds(check, end), check_seconds(check, record->noted_ns));
+    }
+}
+
+/* A leader that goes on committing for long after a lease was due must revoke it. */
+static void sweep(struct check *check, uint64_t now, struct check_member *member)
+{
+    struct check_lease *lease = &member->cluster->lease;
+    uint32_t pending = 0;
+    if (check->options.is_foreign) {
+        return; /* How long a revocation takes through another core's log is nothing it promises. */
+    }
+    for (uint32_t slot = 0; slot < lease->count; slot++) {
+        pending += lease->records[slot].is_present;
+    }
+    bool is_queueing = is_revoking(check, now, lease, pending);
+    for (uint32_t slot = 0; slot < lease->count; slot++) {
+        struct check_lease_record *record = &lease->records[slot];
+        if (!record->is_present) {
+            continue;
+        }
+        if (check->options.is_lease_noted) {
+            judge_note(check, now, member, record);
+        }
+        uint64_t due = upper_bound(check, lease, record, pending);
+        if (now <= due || is_queueing) {
+            record->late_work_ns = UINT64_MAX;
+        } else if (record->late_work_ns == UINT64_MAX) {
+            record->late_work_ns = lease->work_ns;
+        } else if (lease->work_ns - record->late_work_ns > LOST_ATTEMPTS_S * SECOND_NS) {
+            check_found(check, member->cluster, CHECK_LEASE, now, lease->primary,
+                        "lease %" PRIx64
+                        " is still there at %s, but was due by %s (renewed at %s, TTL %" PRId64 " s)",
+                        (uint64_t)record->id, check_seconds(check, now), check_seconds(check, due),
+                        check_seconds(check, record->renewed_ns), record->ttl_long_s);
+        }
+    }
+}
+
+/* At rest nothing delays a revocation: whatever is due is gone. */
+void check_lease_rest(struct check *check, uint64_t now, struct check_cluster *cluster)
+{
+    struct check_lease *lease = &cluster->lease;
+    uint32_t pending = 0;
+    for (uint32_t slot = 0; slot < lease->count; slot++) {
+        pending += lease->records[slot].is_present;
+    }
+    /* While others end one after the other, its turn is yet to come. */
+    bool is_queueing = pending > REVOKED_AT_ONCE || now <= lease->revoked_ns + SLACK_S * SECOND_NS;
+    /* Nobody can say how long a revocation waits for slow disks. */
+    bool is_prompt = check->calm.rest.answer_ns != 0;
+    if (pending == 0 || is_queueing || lease->primary == 0 || !is_prompt) {
+        return;
+    }
+    for (uint32_t slot = 0; slot < lease->count; slot++) {
+        const struct check_lease_record *record = &lease->records[slot];
+        uint64_t due = record->is_present ? upper_bound(check, lease, record, pending) : UINT64_MAX;
+        if (now > due && check_calm_since(check, due - SLACK_S * SECOND_NS)) {
+            check_found(check, cluster, CHECK_LEASE, now, lease->primary,
+                        "lease %" PRIx64
+                        " is still there at %s, but was due by %s (renewed at %s, TTL %" PRId64
+                        " s), and nothing has failed since",
+                        (uint64_t)record->id, check_seconds(check, now), check_seconds(check, due),
+                        check_seconds(check, record->renewed_ns), record->ttl_long_s);
+            return;
+        }
+    }
+}
+
+/* Does an entry take effect soon after it was written? Behind a jammed link a revocation times out
+ * again and again, as all else does. */
+static bool is_log_prompt(const struct check *check, uint64_t now, struct check_lease *lease,
+                          raft_index index)
+{
+    const struct check_member *primary =
+        lease->primary < check->member_capacity ? check->members[lease->primary] : NULL;
+    if (lease->awaited <= index) {
+        lease->lag_ns = lease->awaited != 0 ? now - lease->awaited_ns : 0;
+        lease->awaited = primary && primary->log.index > index ? primary->log.index : 0;
+        lease->awaited_ns = now;
+    }
+    uint64_t waits_ns = lease->awaited != 0 ? now - lease->awaited_ns : 0;
+    return lease->lag_ns < SLACK_S * SECOND_NS && waits_ns < SLACK_S * SECOND_NS;
+}
+
+static void note_work(struct check *check, uint64_t now, struct check_member *member,
+                      const struct raft_entry *entry)
+{
+    struct check_lease *lease = &member->cluster->lease;
+    raft_term term = entry->term;
+    if (is_log_prompt(check, now, lease, entry->index) && term == lease->applied_term) {
+        uint64_t gap = now - lease->applied_ns;
+        lease->work_ns += gap < SECOND_NS ? gap : SECOND_NS;
+    }
+    lease->applied_term = term;
+    lease->applied_ns = now;
+    if (now >= lease->sweep_ns) {
+        lease->sweep_ns = now + SWEEP_S * SECOND_NS;
+        sweep(check, now, member);
+    }
+}
+
+void check_lease_adopt(struct check_lease *lease, const struct check_lease *parent, raft_index index,
+                       uint64_t now)
+{
+    for (uint32_t slot = 0; slot < parent->count; slot++) {
+        const struct check_lease_record *before = &parent->records[slot];
+        bool was_there = before->granted <= index && (before->is_present || before->revoked > index);
+        if (!was_there) {
+            continue;
+        }
+        struct check_lease_record *record = make(lease, before->id);
+        bool is_shorter = before->remaining_s > 0 && before->remaining_s < before->ttl_s;
+        record->is_present = true;
+        record->is_free |= before->is_free;
+        record->renewed_ns = now;
+        record->noted_ns = now;
+        record->ttl_s = is_shorter ? before->remaining_s : before->ttl_s;
+        record->ttl_long_s = before->ttl_long_s;
+    }
+}
+
+static void written_down(const struct check_lease *lease, uint64_t now, const struct wire_request *request)
+{
+    for (uint32_t slot = 0; slot < request->checkpoint_count; slot++) {
+        struct check_lease_record *record = find(lease, request->checkpoint_leases[slot]);
+        if (record) {
+            record->remaining_s = request->checkpoint_remaining_s[slot];
+            record->noted_ns = now;
+        }
+    }
+}
+
+void check_lease_apply(struct check *check, uint64_t now, struct check_member *member,
+                       const struct raft_entry *entry, const struct wire_proposal *proposal,
+                       enum base_status status)
+{
+    struct check_lease *lease = &member->cluster->lease;
+    note_work(check, now, member, entry);
+    if (!proposal || status != BASE_OK) {
+        return;
+    }
+    const struct wire_request *request = &proposal->request;
+    if (request->kind == WIRE_LEASE_GRANT) {
+        granted(check, now, lease, entry->index, request->lease, request->ttl_s);
+    } else if (request->kind == WIRE_LEASE_REVOKE) {
+        revoked(check, now, member, entry->index, request->lease);
+    } else if (request->kind == WIRE_LEASE_CHECKPOINT) {
+        written_down(lease, now, request);
+    }
+}
+
+void check_lease_inherit(const struct check *check, uint64_t now, struct check_member *member,
+                         const struct raft_entry *entry, const struct wire_proposal *proposal,
+                         enum base_status status)
+{
+    struct check_lease *lease = &member->cluster->lease;
+    if (status != BASE_OK) {
+        return;
+    }
+    const struct wire_request *request = &proposal->request;
+    if (request->kind == WIRE_LEASE_GRANT) {
+        const struct check_lease_record *before = find(&member->cluster->parent->lease, request->lease);
+        granted(check, now, lease, entry->index, request->lease, request->ttl_s);
+        make(lease, request->lease)->is_free = before && before->is_free; /* Its end was asked for. */
+    } else if (request->kind == WIRE_LEASE_REVOKE) {
+        struct check_lease_record *record = make(lease, request->lease);
+        record->is_present = false;
+        record->revoked = entry->index;
+        record->gone_ns = now;
+    } else if (request->kind == WIRE_LEASE_CHECKPOINT) {
+        written_down(lease, now, request);
+    }
+}
+
+void check_lease_applied_late(uint64_t now, struct check_member *member, const struct raft_entry *entry,
+                              const struct wire_proposal *proposal)
+{
+    struct check_lease *lease = &member->cluster->lease;
+    if (!proposal || proposal->request.kind != WIRE_LEASE_GRANT || lease->primary != member->number) {
+        return;
+    }
+    struct check_lease_record *record = find(lease, proposal->request.lease);
+    if (record && record->granted == entry->index) {
+        record->renewed_ns = now;
+    }
+}
+
+void check_lease_promoted(struct check *check, uint64_t now, struct check_member *member, raft_term term)
+{
+    (void)check;
+    struct check_lease *lease = &member->cluster->lease;
+    if (term < lease->promoted_term) {
+        return; /* An old leader's belated promotion. */
+    }
+    lease->promoted_term = term;
+    lease->promoted_ns = now;
+    lease->promoted = member->applied;
+    lease->primary = member->number;
+    for (uint32_t slot = 0; slot < lease->count; slot++) {
+        struct check_lease_record *record = &lease->records[slot];
+        record->late_work_ns = UINT64_MAX;
+        record->noted_ns = now;
+        record->is_extended = record->granted < lease->promoted;
+        record->extended_s = record->remaining_s;
+    }
+}
+
+void check_lease_renewed(struct check *check, uint64_t now, struct check_member *member, int64_t id,
+                         int64_t ttl_s)
+{
+    struct check_lease *lease = &member->cluster->lease;
+    struct check_lease_record *record = find(lease, id);
+    if (!record && !member->cluster->parent && !member->cluster->store.is_partial) {
+        check_found(check, member->cluster, CHECK_LEASE, now, member->number,
+                    "m%" PRIu32 " renewed lease %" PRIx64 ", which nobody was ever granted", member->number,
+                    (uint64_t)id);
+    }
+    if (!record || lease->primary != member->number) {
+        return;
+    }
+    record->renewed_ns = now;
+    record->is_extended = false;
+    record->remaining_s = 0;
+    record->noted_ns = now;
+    record->late_work_ns = UINT64_MAX;
+    if (record->ttl_long_s < ttl_s) {
+        record->ttl_long_s = ttl_s;
+    }
+}
+
+static int64_t named(const struct wire_request *request)
+{
+    return request->kind == WIRE_KV ? request->op.lease : request->lease;
+}
+
+void check_lease_invoke(struct check *check, const struct wire_request *request)
+{
+    if (request->kind != WIRE_LEASE_REVOKE) {
+        return;
+    }
+    for (uint32_t slot = 0; slot < check->cluster_count; slot++) {
+        make(&check->clusters[slot]->lease, request->lease)->is_free = true;
+    }
+}
+
+struct check_promise check_lease_promise(const struct check_cluster *cluster,
+                                         const struct wire_request *request)
+{
+    int64_t id = named(request);
+    const struct check_lease_record *record = id != 0 ? find(&cluster->lease, id) : NULL;
+    return record && !record->is_free ? promise_of(record) : (struct check_promise){0, 0};
+}
+
+void check_lapsed(struct check *check, uint64_t now, uint32_t client, int64_t lease, uint64_t since_ns)
+{
+    if (check->calm.rest.answer_ns == 0 || !check_calm_since(check, since_ns)) {
+        return;
+    }
+    for (uint32_t slot = 0; slot < check->cluster_count; slot++) {
+        const struct check_lease_record *record = find(&check->clusters[slot]->lease, lease);
+        if (record && record->is_free) {
+            return; /* Somebody has revoked it, and its client need not know. */
+        }
+    }
+    check_found(check, NULL, CHECK_LEASE, now, client,
+                "client %" PRIu32 " keeps lease %" PRIx64
+                " alive and had it at %s, but has it no more, and nothing has failed since",
+                check_client_number(client), (uint64_t)lease, check_seconds(check, since_ns));
+}
+
+/* A client was told that the lease lives, for `ttl_s` more from some instant after its
+ * call on. */
+static void promised(struct check *check, uint64_t now, uint32_t client, const struct check_call *call,
+                     struct check_cluster *cluster, int64_t id, int64_t ttl_s)
+{
+    struct check_lease_record *record = make(&cluster->lease, id);
+    const struct check_promise promise = {call->invoke_ns, ttl_ns(ttl_s)};
+    uint64_t bound = end_of(check, promise);
+    if (end_of(check, promise_of(record)) < bound) {
+        record->promised_ns = promise.from_ns;
+        record->promised_ttl_ns = promise.ttl_ns;
+    }
+    if (record->is_free || record->gone_ns == 0) {
+        return;
+    }
+    check_arm(check, CHECK_LEASE);
+    if (record->gone_ns < call->invoke_ns && !check->options.is_lease_unfenced) {
+        check_found(check, cluster, CHECK_LEASE, now, client,
+                    "client %" PRIu32 " renewed lease %" PRIx64 " by a call of %s, but it was gone since %s",
+                    check_client_number(client), (uint64_t)id, check_seconds(check, call->invoke_ns),
+                    check_seconds(check, record->gone_ns));
+    } else if (record->gone_ns >= call->invoke_ns && record->gone_ns + allowance(check) < bound) {
+        check_found(check, cluster, CHECK_LEASE, now, client,
+                    "lease %" PRIx64 " was revoked at %s, but client %" PRIu32 " was promised %s",
+                    (uint64_t)id, check_seconds(check, record->gone_ns), check_client_number(client),
+                    check_seconds(check, bound));
+    }
+}
+
+/* A client was told that there is no such lease. */
+static void denied(struct check *check, uint64_t now, uint32_t client, const struct check_call *call,
+                   struct check_cluster *cluster, int64_t id)
+{
+    const struct check_lease_record *record = find(&cluster->lease, id);
+    /* Without fencing an old leader may not know of it yet. */
+    bool is_certain = !check->options.is_lease_unfenced && record && record->known_ns != 0;
+    if (is_certain && record->is_present && record->known_ns < call->invoke_ns) {
+        check_found(check, cluster, CHECK_LEASE, now, client,
+                    "client %" PRIu32 " was told at %s that there is no lease %" PRIx64
+                    ", but it was granted by entry %" PRIu64 ", and nobody has revoked it",
+                    check_client_number(client), check_seconds(check, now), (uint64_t)id, record->granted);
+        return;
+    }
+    if (!record || record->is_free || call->lease.ttl_ns == 0) {
+        return;
+    }
+    uint64_t bound = end_of(check, call->lease);
+    check_arm(check, CHECK_LEASE);
+    if (now + allowance(check) < bound) {
+        check_found(check, cluster, CHECK_LEASE, now, client,
+                    "client %" PRIu32 " was told at %s that there is no lease %" PRIx64
+                    ", but it was promised until %s",
+                    check_client_number(client), check_seconds(check, now), (uint64_t)id,
+                    check_seconds(check, bound));
+    }
+}
+
+/* Nobody is granted less than was asked for, or than can be renewed across an election. */
+static void judge_grant(struct check *check, uint64_t now, uint32_t client,
+                        const struct wire_request *request, int64_t granted_s, struct check_cluster *cluster)
+{
+    int64_t least_s = ttl_least_s(check);
+    least_s = least_s < request->ttl_s ? request->ttl_s : least_s;
+    if (granted_s < least_s) {
+        check_found(check, cluster, CHECK_LEASE, now, client,
+                    "client %" PRIu32 " was granted a lease of %" PRId64 " s, but asked for %" PRId64
+                    " s and %" PRId64 " s is the least",
+                    check_client_number(client), granted_s, request->ttl_s, least_s);
+    }
+}
+
+/* What is said to be done is done. */
+static void judge_done(struct check *check, uint64_t now, uint32_t client, struct check_cluster *cluster,
+                       enum wire_request_kind kind, int64_t id)
+{
+    const struct check_lease_record *record = find(&cluster->lease, id);
+    bool is_grant = kind == WIRE_LEASE_GRANT;
+    if (is_grant ? !record || record->granted == 0 : record && record->is_present) {
+        check_found(check, cluster, CHECK_LEASE, now, client,
+                    "client %" PRIu32 " was told that lease %" PRIx64 " is %s, but no member has done that",
+                    check_client_number(client), (uint64_t)id, is_grant ? "granted" : "revoked");
+    }
+}
+
+void check_lease_return(struct check *check, uint64_t now, uint32_t client, const struct check_call *call,
+                        const struct wire_request *request, const struct wire_response *response,
+                        struct check_cluster *cluster)
+{
+    bool is_ok = response->status == BASE_OK;
+    int64_t id = named(request);
+    if (id != 0 && response->status == BASE_LEASE_NOT_FOUND) {
+        denied(check, now, client, call, cluster, id);
+    } else if (request->kind == WIRE_LEASE_GRANT && is_ok) {
+        int64_t ttl_s = response->granted_s > 0 ? response->granted_s : response->ttl_s;
+        ttl_s = ttl_s > 0 ? ttl_s : request->ttl_s;
+        judge_grant(check, now, client, request, ttl_s, cluster);
+        judge_done(check, now, client, cluster, request->kind, response->lease ? response->lease : id);
+        promised(check, now, client, call, cluster, response->lease ? response->lease : id, ttl_s);
+    } else if (request->kind == WIRE_LEASE_REVOKE && is_ok) {
+        judge_done(check, now, client, cluster, request->kind, id);
+    } else if (is_ok && response->ttl_s > 0 &&
+               (request->kind == WIRE_LEASE_KEEPALIVE ||
+                (request->kind == WIRE_LEASE_TIME_TO_LIVE && !check->options.is_lease_unfenced))) {
+        /* Without fencing an old leader tells what it believes is left. */
+        promised(check, now, client, call, cluster, id, response->ttl_s);
+    } else if ((request->kind == WIRE_LEASE_KEEPALIVE || request->kind == WIRE_LEASE_TIME_TO_LIVE) && is_ok &&
+               (response->ttl_s < 0 || (response->ttl_s == 0 && request->kind == WIRE_LEASE_KEEPALIVE))) {
+        denied(check, now, client, call, cluster, id);
+    }
+}

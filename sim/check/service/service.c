@@ -1,0 +1,349 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/service/service.h"
+
+#include "core/base/hash.h"
+#include "sim/check/state.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define KIND(name) (UINT32_C(1) << WIRE_##name)
+#define CHANGES                                                                                              \
+    (KIND(MEMBER_ADD) | KIND(MEMBER_REMOVE) | KIND(MEMBER_UPDATE) | KIND(MEMBER_PROMOTE) |                   \
+     KIND(MEMBER_CHANGE))
+#define PROPOSED (KIND(KV) | KIND(COMPACT) | KIND(LEASE_GRANT) | KIND(LEASE_REVOKE) | KIND(ALARM) | CHANGES)
+#define PATIENT                                                                                              \
+    (KIND(KV) | KIND(COMPACT) | KIND(LEASE_GRANT) | KIND(LEASE_REVOKE) | KIND(MEMBER_LIST) | KIND(ALARM))
+#define NOBODY KIND(LEASE_CHECKPOINT) /* No client asks for one. */
+
+enum {
+    ALARMS_MAX = 32,    /* So many are kept at once. */
+    REQUEST_TIME_S = 5, /* A request is given up no sooner (core/member/README.md §2). */
+};
+
+/* The calls that a refusal can be about; 0: any. */
+static const uint32_t subjects[BASE_STATUS_COUNT] = {
+    [BASE_LEADER_CHANGED] = KIND(KV) | KIND(MEMBER_LIST),
+    [BASE_NOT_LEADER] = KIND(MOVE_LEADER),
+    [BASE_UNHEALTHY] = CHANGES,
+    [BASE_REQUEST_TOO_LARGE] = PROPOSED,
+    [BASE_NO_SPACE] = KIND(KV) | KIND(LEASE_GRANT),
+    [BASE_CORRUPT] = KIND(KV) | KIND(COMPACT) | KIND(LEASE_GRANT) | KIND(LEASE_REVOKE),
+    [BASE_COMPACTED] = KIND(KV) | KIND(COMPACT),
+    [BASE_FUTURE_REVISION] = KIND(KV) | KIND(COMPACT),
+    [BASE_EMPTY_KEY] = KIND(KV),
+    [BASE_EMPTY_RANGE] = KIND(WATCH_CREATE),
+    [BASE_KEY_NOT_FOUND] = KIND(KV),
+    [BASE_VALUE_PROVIDED] = KIND(KV),
+    [BASE_LEASE_PROVIDED] = KIND(KV),
+    [BASE_DUPLICATE_KEY] = KIND(KV),
+    [BASE_TOO_MANY_OPERATIONS] = KIND(KV),
+    [BASE_LEASE_NOT_FOUND] = KIND(KV) | KIND(LEASE_REVOKE) | KIND(LEASE_KEEPALIVE) | KIND(LEASE_TIME_TO_LIVE),
+    [BASE_LEASE_EXISTS] = KIND(LEASE_GRANT),
+    [BASE_LEASE_TTL_TOO_LARGE] = KIND(LEASE_GRANT),
+    [BASE_LEASE_FENCED] = NOBODY,
+    [BASE_NOT_PRIMARY] = NOBODY,
+    [BASE_CLUSTER_ID_MISMATCH] = NOBODY,
+    [BASE_MEMBER_REMOVED] = CHANGES,
+    [BASE_MEMBER_EXISTS] = CHANGES,
+    [BASE_PEER_URL_EXISTS] = CHANGES,
+    [BASE_MEMBER_NOT_FOUND] = CHANGES,
+    [BASE_MEMBER_NOT_LEARNER] = CHANGES,
+    [BASE_LEARNER_NOT_READY] = CHANGES,
+    [BASE_TOO_MANY_LEARNERS] = CHANGES,
+    [BASE_NOT_ENOUGH_STARTED_MEMBERS] = CHANGES,
+    [BASE_BAD_LEADER_TRANSFEREE] = KIND(MOVE_LEADER),
+    [BASE_TIMEOUT_LEADER_TRANSFER] = KIND(MOVE_LEADER),
+    [BASE_PROPOSAL_DROPPED] = PROPOSED,
+};
+
+/* --- alarms --- */
+
+void check_alarms_release(struct check_alarms *alarms)
+{
+    free(alarms->list);
+    *alarms = (struct check_alarms){0};
+}
+
+void check_alarms_apply(struct check_cluster *cluster, raft_index index, const struct wire_request *request)
+{
+    struct check_alarms *alarms = &cluster->alarms;
+    if (request->kind != WIRE_ALARM || request->alarm == WIRE_ALARM_LIST) {
+        return;
+    }
+    if (alarms->count == alarms->capacity) {
+        alarms->capacity = check_grown(alarms->capacity, alarms->count + 1);
+        alarms->list = check_resize(alarms->list, alarms->capacity, sizeof alarms->list[0]);
+    }
+    alarms->list[alarms->count++] =
+        (struct check_alarm){.index = index, .alarm = request->alarm, .member = request->member.id};
+}
+
+/* Those that are on after an entry. */
+static uint32_t alarms_at(const struct check_alarms *alarms, raft_index index, struct check_alarm *on)
+{
+    uint32_t count = 0;
+    for (uint32_t at = 0; at < alarms->count && alarms->list[at].index <= index; at++) {
+        const struct check_alarm *change = &alarms->list[at];
+        uint32_t slot = 0;
+        if (change->alarm == WIRE_ALARM_CLEAR) {
+            count = 0;
+            continue;
+        }
+        while (slot < count && (on[slot].alarm != change->alarm || on[slot].member != change->member)) {
+            slot++;
+        }
+        if (slot == count && count < ALARMS_MAX) {
+            on[count++] = *change;
+        }
+    }
+    return count;
+}
+
+static const char *alarm_word(uint64_t alarm)
+{
+    return alarm == WIRE_ALARM_CORRUPT ? "corrupt" : "no space";
+}
+
+static void judge_alarms(struct check *check, uint64_t now, const struct check_member *member,
+                         const struct wire_response *response)
+{
+    struct check_alarm on[ALARMS_MAX];
+    uint32_t count = alarms_at(&member->cluster->alarms, response->applied, on);
+    uint32_t found = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        for (uint32_t slot = 0; slot < response->member_count; slot++) {
+            const struct wire_member *told = &response->members[slot];
+            found += told->id == on[i].member &&
+                     base_bytes_equal(told->name, base_bytes_of(alarm_word(on[i].alarm)));
+        }
+    }
+    if (found != count || response->member_count != count) {
+        check_found(check, member->cluster, CHECK_STORE, now, member->number,
+                    "m%" PRIu32 " told of %" PRIu32 " alarms after entry %" PRIu64 ", but %" PRIu32
+                    " are on by then, %" PRIu32 " of them among those",
+                    member->number, response->member_count, response->applied, count, found);
+    }
+}
+
+static bool is_known_corrupt(const struct check_cluster *cluster, raft_index index)
+{
+    struct check_alarm on[ALARMS_MAX];
+    uint32_t count = alarms_at(&cluster->alarms, index, on);
+    bool is_corrupt = false;
+    for (uint32_t i = 0; i < count; i++) {
+        is_corrupt |= on[i].alarm == WIRE_ALARM_CORRUPT;
+    }
+    return is_corrupt;
+}
+
+/* --- leases --- */
+
+static bool is_granted(const struct check_lease_record *record, raft_index index)
+{
+    return record->granted != 0 && record->granted <= index &&
+           (record->is_present || record->revoked > index);
+}
+
+/* Are as many told as there are, and the same? Thousands may be, so nobody is looked for in the list. */
+static bool is_same_list(const struct check_lease *lease, const struct wire_response *response)
+{
+    uint32_t count = 0;
+    uint64_t rest = 0;
+    for (uint32_t slot = 0; slot < lease->count; slot++) {
+        if (is_granted(&lease->records[slot], response->applied)) {
+            rest += base_hash_i64(0, lease->records[slot].id);
+            count++;
+        }
+    }
+    for (uint32_t at = 0; at < response->lease_count; at++) {
+        rest -= base_hash_i64(0, response->leases[at]);
+    }
+    return count == response->lease_count && rest == 0;
+}
+
+static void judge_leases(struct check *check, uint64_t now, const struct check_member *member,
+                         const struct wire_response *response)
+{
+    const struct check_lease *lease = &member->cluster->lease;
+    if (is_same_list(lease, response)) {
+        return;
+    }
+    uint32_t count = 0;
+    for (uint32_t slot = 0; slot < lease->count; slot++) {
+        const struct check_lease_record *record = &lease->records[slot];
+        bool is_there = is_granted(record, response->applied);
+        uint32_t at = 0;
+        while (is_there && at < response->lease_count && response->leases[at] != record->id) {
+            at++;
+        }
+        count += is_there;
+        if (is_there && at == response->lease_count) {
+            check_found(check, member->cluster, CHECK_LEASE, now, member->number,
+                        "m%" PRIu32 " listed %" PRIu32 " leases after entry %" PRIu64 ", and not %" PRIx64
+                        ", which was granted by entry %" PRIu64,
+                        member->number, response->lease_count, response->applied, (uint64_t)record->id,
+                        record->granted);
+            return;
+        }
+    }
+    if (response->lease_count != count) {
+        check_found(check, member->cluster, CHECK_LEASE, now, member->number,
+                    "m%" PRIu32 " listed %" PRIu32 " leases after entry %" PRIu64 ", but there are %" PRIu32,
+                    member->number, response->lease_count, response->applied, count);
+    }
+}
+
+/* Has the key had the lease all the time since that revision? */
+static bool has_kept(const struct check_store *store, const struct check_key *key, int64_t lease,
+                     int64_t since)
+{
+    const struct check_change *version = check_store_version(store, key, store->revision, INT64_MAX);
+    return version && version->lease == lease && version->revision <= since;
+}
+
+/* Or at any? */
+static bool has_had(const struct check_store *store, const struct check_key *key, int64_t lease,
+                    int64_t since)
+{
+    const struct check_change *version = NULL;
+    for (int64_t revision = store->revision; revision >= since && !(version && version->lease == lease);
+         revision--) {
+        version = check_store_version(store, key, revision, INT64_MAX);
+    }
+    return version && version->lease == lease;
+}
+
+static void found_key(struct check *check, uint64_t now, const struct check_member *member,
+                      const struct check_question *question, struct base_bytes name, const char *what)
+{
+    check_found(check, member->cluster, CHECK_LEASE, now, member->number,
+                "m%" PRIu32 " told which keys lease %" PRIx64 " has, and %s \"%.*s\"", member->number,
+                (uint64_t)question->lease, what, (int)(name.size < 64 ? name.size : 64),
+                (const char *)name.data);
+}
+
+/* Somebody else may have answered, and others may have written meanwhile. */
+static void judge_keys(struct check *check, uint64_t now, const struct check_member *member,
+                       const struct check_question *question, const struct wire_response *response)
+{
+    enum { REVISIONS_MAX = 200 }; /* To look through. */
+    const struct check_store *store = &member->cluster->store;
+    int64_t since = question->newest;
+    uint64_t rest = 0; /* Of those that have it all the while, the ones that were not told. */
+    if (since < store->known_from || store->revision - since > REVISIONS_MAX) {
+        return;
+    }
+    for (uint32_t at = 0; at < response->key_count; at++) {
+        const struct check_key *key = check_store_key(store, response->keys[at]);
+        if (!key || !has_had(store, key, question->lease, since)) {
+            found_key(check, now, member, question, response->keys[at], "named one without it,");
+            return;
+        }
+        rest -= has_kept(store, key, question->lease, since) ? key->hash : 0;
+    }
+    for (uint32_t slot = 0; slot < store->key_count; slot++) {
+        rest += has_kept(store, store->keys[slot], question->lease, since) ? store->keys[slot]->hash : 0;
+    }
+    for (uint32_t slot = 0; slot < store->key_count && rest != 0; slot++) {
+        const struct check_key *key = store->keys[slot];
+        uint32_t at = 0;
+        while (at < response->key_count && !base_bytes_equal(response->keys[at], key->name)) {
+            at++;
+        }
+        if (at == response->key_count && has_kept(store, key, question->lease, since)) {
+            found_key(check, now, member, question, key->name, "left out");
+            return;
+        }
+    }
+}
+
+/* --- refusals --- */
+
+static bool is_voter(const struct check_member *member)
+{
+    const struct check_electorate *voters = &member->halves[0];
+    uint32_t slot = 0;
+    while (slot < voters->count && voters->voters[slot] != member->identity) {
+        slot++;
+    }
+    return slot < voters->count;
+}
+
+/* By its clock, however fast that runs. */
+static bool is_too_soon(const struct check *check, uint64_t waited_ns)
+{
+    return waited_ns / 1000 * (1000000 + check->options.drift_ppm) / 1000000 <
+           REQUEST_TIME_S * UINT64_C(1000000);
+}
+
+/* Why it cannot be so; NULL: it can. */
+static const char *objection(const struct check *check, uint64_t now, const struct check_member *member,
+                             const struct check_question *question, const struct wire_response *response)
+{
+    uint32_t about = subjects[response->status];
+    if (about != 0 && (about >> question->kind & 1) == 0) {
+        return "that is about other calls";
+    }
+    switch ((int)response->status) {
+    case BASE_TIMEOUT:
+    case BASE_TIMEOUT_LEADER_FAIL:
+    case BASE_TIMEOUT_CONNECTION_LOST:
+    case BASE_TIMEOUT_LEADER_TRANSFER:
+        return is_too_soon(check, now - question->since_ns) ? "it has had it for less than 5 s" : NULL;
+    case BASE_NOT_LEADER:
+        return now > question->since_ns ? "it had begun to hand the leadership over" : NULL;
+    case BASE_NO_LEADER: /* Another core may give up what it is told to propose. */
+        return (PATIENT >> question->kind & 1) != 0 && !question->needs_leader && !check->options.is_foreign
+                   ? "it was to wait for one"
+                   : NULL;
+    case BASE_NOT_SUPPORTED_FOR_LEARNER: /* A snapshot tells it who votes, once its disk has that. */
+        return is_voter(member) && member->applied >= member->standing.restored ? "it is no learner" : NULL;
+    case BASE_CORRUPT:
+        return member->cluster->parent || is_known_corrupt(member->cluster, response->applied)
+                   ? NULL
+                   : "nobody has raised that alarm";
+    default:
+        return NULL;
+    }
+}
+
+void check_service_answered(struct check *check, uint64_t now, const struct check_member *member,
+                            const struct check_question *question, const struct wire_response *response)
+{
+    const struct check_cluster *cluster = member->cluster;
+    if (response->status != BASE_OK) {
+        const char *wrong = objection(check, now, member, question, response);
+        check_arm(check, CHECK_REFUSAL);
+        if (wrong) {
+            check_found(check, member->cluster, CHECK_REFUSAL, now, member->number,
+                        "m%" PRIu32 " refused a request (%s) with \"%s\", but %s", member->number,
+                        wire_request_text(question->kind), base_status_text(response->status), wrong);
+        }
+        return;
+    }
+    if (question->kind == WIRE_COMPACT && question->revision > cluster->store.compacted) {
+        check_found(check, member->cluster, CHECK_HISTORY, now, member->number,
+                    "m%" PRIu32 " said that all before revision %" PRId64
+                    " is compacted, but compaction got to %" PRId64,
+                    member->number, question->revision, cluster->store.compacted);
+    }
+    bool is_of_lease = question->kind == WIRE_LEASE_KEEPALIVE || question->kind == WIRE_LEASE_TIME_TO_LIVE;
+    if (is_of_lease && response->lease != question->lease) {
+        check_found(check, member->cluster, CHECK_LEASE, now, member->number,
+                    "m%" PRIu32 " was asked about lease %" PRIx64 " (%s), and answered about %" PRIx64,
+                    member->number, (uint64_t)question->lease, wire_request_text(question->kind),
+                    (uint64_t)response->lease);
+    }
+    if (cluster->parent || cluster->store.is_partial) {
+        return; /* It began with what nobody has told of. */
+    }
+    if (question->kind == WIRE_ALARM && question->alarm == WIRE_ALARM_LIST) {
+        judge_alarms(check, now, member, response);
+    } else if (question->kind == WIRE_LEASE_LEASES) {
+        judge_leases(check, now, member, response);
+    } else if (question->kind == WIRE_LEASE_TIME_TO_LIVE && question->has_keys && response->ttl_s >= 0 &&
+               !check->options.is_lease_unfenced) {
+        judge_keys(check, now, member, question, response);
+    }
+}

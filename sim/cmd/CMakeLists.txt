@@ -1,0 +1,32 @@
+# SPDX-License-Identifier: Apache-2.0
+target_sources(faultline PRIVATE
+    bench.c
+    bench_compare.c
+    bundle.c
+    check.c
+    commit.c
+    completion.c
+    core.c
+    core_checks.c
+    file.c
+    find.c
+    folder.c
+    help.c
+    init.c
+    list.c
+    main.c
+    manual.c
+    pack.c
+    plan.c
+    replay.c
+    report.c
+    request.c
+    run.c
+    shard.c
+    shrink.c
+    skeleton.c
+    trace.c
+    until_sure.c
+    verify.c
+    wal.c
+)

@@ -1,0 +1,21 @@
+/* Benchmarks of this program in turn with those of another build. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CMD_BENCH_COMPARE_H
+#define SIM_CMD_BENCH_COMPARE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum { CMD_PAIRS_MAX = 99 };
+
+struct cmd_against {
+    const char *program; /* The other build. */
+    uint32_t pairs;
+    bool is_json;
+};
+
+/* Run one benchmark in pairs and print a line for each of its figures: ours, and by how much
+ * we are better, pair by pair. Answers an exit status. */
+int cmd_against_run(const struct cmd_against *against, const char *bench);
+
+#endif

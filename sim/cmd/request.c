@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/cmd/request.h"
+
+#include "sim/script/text.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+static void add_if(struct report_words *words, const char *option, const char *value)
+{
+    if (value) {
+        report_words_add(words, option, value);
+    }
+}
+
+void cmd_asked_words(const char *command, const struct campaign_options *options, const char *costs,
+                     struct report_words *out)
+{
+    const struct campaign_plan_options *plan = &options->plan;
+    char text[64];
+    report_words_add(out, "command", command);
+    for (uint32_t i = 0; i < plan->path_count; i++) {
+        report_words_add(out, "", plan->paths[i]);
+    }
+    if (plan->has_seeds) {
+        (void)snprintf(text, sizeof text, "%" PRIu64 "..%" PRIu64, plan->seed_first, plan->seed_last);
+        bool is_one = plan->seed_first == plan->seed_last; /* Of the last seed there is no range. */
+        report_words_add(out, is_one ? "--seed" : "--seeds", is_one ? strstr(text, "..") + 2 : text);
+    }
+    add_if(out, "--filter", plan->filter);
+    add_if(out, "--tag", plan->tag);
+    add_if(out, "--claim", plan->claim);
+    add_if(out, "--scenario", plan->scenario);
+    add_if(out, "--core", plan->core);
+    add_if(out, "--core-options", plan->core_options);
+    for (uint32_t i = 0; i < plan->param_count; i++) {
+        char pair[REPORT_TEXT_MAX];
+        (void)snprintf(pair, sizeof pair, "%s=%s", plan->params[i].name, plan->params[i].value);
+        report_words_add(out, "--param", pair);
+    }
+    if (plan->shard_count > 0) {
+        (void)snprintf(text, sizeof text, "%u/%u", (unsigned)plan->shard, (unsigned)plan->shard_count);
+        report_words_add(out, "--shard", text);
+    }
+    add_if(out, "--costs", costs);
+    if (options->verify) {
+        report_words_add(out, "--verify", "");
+    }
+    if (options->sure_most > 0) {
+        (void)snprintf(text, sizeof text, "%" PRIu64, options->sure_most);
+        report_words_add(out, "--until-sure", text);
+    }
+    if (options->time_ns > 0) {
+        script_text_duration(options->time_ns, text);
+        report_words_add(out, "--time", text);
+    }
+}
+
+/* The next word of this option from `*at` on; NULL: there is none. */
+static const char *next(const struct report_words *words, const char *option, size_t *at)
+{
+    while (*at < words->count) {
+        const struct report_word *word = &words->items[(*at)++];
+        if (strcmp(word->option, option) == 0) {
+            return word->value;
+        }
+    }
+    return NULL;
+}
+
+static bool has(const struct report_words *words, const struct report_word *wanted)
+{
+    size_t at = 0;
+    for (const char *value = next(words, wanted->option, &at); value;
+         value = next(words, wanted->option, &at)) {
+        /* How long it may go on is for whoever lets it. */
+        if (strcmp(value, wanted->value) == 0 || strcmp(wanted->option, "--time") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static size_t count(const struct report_words *words, const char *option)
+{
+    size_t found = 0;
+    for (size_t at = 0; next(words, option, &at);) {
+        found++;
+    }
+    return found;
+}
+
+bool cmd_asked_agree(const struct report_words *given, const struct report_words *asked,
+                     char error[REPORT_TEXT_MAX])
+{
+    for (size_t i = 0; i < given->count; i++) {
+        const struct report_word *word = &given->items[i];
+        if (!has(asked, word)) {
+            size_t at = 0;
+            const char *before = next(asked, word->option, &at);
+            (void)snprintf(error, REPORT_TEXT_MAX,
+                           "%s%sfound \"%.150s\", expected %s%.150s%s as the campaign was begun",
+                           word->option, word->option[0] == '\0' ? "" : ": ", word->value,
+                           before ? "\"" : "nothing", before ? before : "", before ? "\"" : "");
+            return false;
+        }
+    }
+    if (count(given, "") > 0 && count(given, "") != count(asked, "")) {
+        (void)snprintf(error, REPORT_TEXT_MAX, "found %zu paths, expected all %zu, or none, to go on",
+                       count(given, ""), count(asked, ""));
+        return false;
+    }
+    return true;
+}

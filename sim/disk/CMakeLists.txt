@@ -1,0 +1,13 @@
+# SPDX-License-Identifier: Apache-2.0
+faultline_sources(sim
+    SOURCES
+        bytes.c
+        disk.c
+        fault.c
+        file.c
+        name.c
+        torn_write.c
+    HEADERS
+        disk.h
+        state.h
+)

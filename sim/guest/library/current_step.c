@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/guest/library/current_step.h"
+
+#include <stddef.h>
+
+static struct guest_within current;
+static bool is_inside;
+static guest_within_broke on_broken;
+
+void guest_within_enter(const struct guest_within *inside)
+{
+    current = *inside;
+    is_inside = true;
+}
+
+void guest_within_leave(void)
+{
+    is_inside = false;
+}
+
+const struct guest_within *guest_within(void)
+{
+    return is_inside ? &current : NULL;
+}
+
+void guest_within_on_broken(guest_within_broke broke)
+{
+    on_broken = broke;
+}
+
+void guest_within_broken(const char *what)
+{
+    is_inside = false;
+    if (on_broken) {
+        on_broken(what);
+    }
+}

@@ -1,0 +1,340 @@
+/* The C library as a core on trial gets it. The program defines these functions itself, so a
+ * shared object that it loads is linked to them: while a core's step is under way memory, clock
+ * and random numbers are its machine's, and what leads out of the simulation ends the run.
+ * Else they do what they always do.
+ *
+ * Only the program has this file; in a library it would be in everybody's way. A build with
+ * sanitizers goes without, since those have functions of their own in the same places. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _GNU_SOURCE /* RTLD_NEXT, memfd_create */
+#include "sim/guest/library/interpose.h"
+
+#include "sim/guest/library/current_step.h"
+#include "sim/guest/library/memory.h"
+#include "sim/guest/library/source_location.h"
+
+#include <dlfcn.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <malloc.h>
+#include <mimalloc.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/random.h>
+#include <sys/socket.h>
+#include <sys/time.h>
+#include <time.h>
+#include <unistd.h>
+
+bool guest_interposes(void)
+{
+    return true;
+}
+
+/* --- memory --- */
+
+void *malloc(size_t size)
+{
+    const struct guest_within *inside = guest_within();
+    return inside ? guest_memory_take(inside->number, size, 1) : mi_malloc(size);
+}
+
+void free(void *block)
+{
+    if (guest_memory_has(block)) {
+        guest_memory_give(block);
+    } else {
+        mi_free(block);
+    }
+}
+
+void *calloc(size_t count, size_t size)
+{
+    const struct guest_within *inside = guest_within();
+    size_t all = 0;
+    if (!inside) {
+        return mi_calloc(count, size);
+    }
+    if (__builtin_mul_overflow(count, size, &all)) {
+        errno = ENOMEM;
+        return NULL;
+    }
+    void *block = guest_memory_take(inside->number, all, 1);
+    return block ? memset(block, 0, all) : NULL;
+}
+
+void *realloc(void *block, size_t size)
+{
+    const struct guest_within *inside = guest_within();
+    if (!guest_memory_has(block) && !(inside && !block)) {
+        return mi_realloc(block, size);
+    }
+    void *moved = malloc(size);
+    if (moved && block) {
+        size_t before = guest_memory_size(block);
+        memcpy(moved, block, before < size ? before : size);
+        free(block);
+    }
+    return moved;
+}
+
+void *aligned_alloc(size_t alignment, size_t size)
+{
+    const struct guest_within *inside = guest_within();
+    return inside ? guest_memory_take(inside->number, size, alignment) : mi_malloc_aligned(size, alignment);
+}
+
+void *memalign(size_t alignment, size_t size)
+{
+    return aligned_alloc(alignment, size);
+}
+
+int posix_memalign(void **block, size_t alignment, size_t size)
+{
+    *block = aligned_alloc(alignment, size);
+    return *block ? 0 : ENOMEM;
+}
+
+size_t malloc_usable_size(void *block)
+{
+    return guest_memory_has(block) ? guest_memory_size(block) : mi_usable_size(block);
+}
+
+/* --- clock and random numbers --- */
+
+#define NEXT(name) ((__typeof__(&(name)))(uintptr_t)next_of(#name))
+
+static void *next_of(const char *name)
+{
+    void *next = dlsym(RTLD_NEXT, name);
+    if (!next) {
+        abort();
+    }
+    return next;
+}
+
+int clock_gettime(clockid_t clock, struct timespec *out)
+{
+    static int (*next)(clockid_t clock, struct timespec * out);
+    const struct guest_within *inside = guest_within();
+    /* Processor time is asked for by who watches the run, in the middle of a step as well. */
+    if (!inside || clock == CLOCK_PROCESS_CPUTIME_ID) {
+        next = next ? next : NEXT(clock_gettime);
+        return next(clock, out);
+    }
+    out->tv_sec = (time_t)(inside->now_ns / 1000000000);
+    out->tv_nsec = (long)(inside->now_ns % 1000000000);
+    return 0;
+}
+
+int gettimeofday(struct timeval *restrict out, void *restrict zone)
+{
+    struct timespec now;
+    (void)zone;
+    if (clock_gettime(CLOCK_REALTIME, &now) != 0) {
+        return -1;
+    }
+    out->tv_sec = now.tv_sec;
+    out->tv_usec = now.tv_nsec / 1000;
+    return 0;
+}
+
+time_t time(time_t *out)
+{
+    struct timespec now;
+    if (clock_gettime(CLOCK_REALTIME, &now) != 0) {
+        return -1;
+    }
+    if (out) {
+        *out = now.tv_sec;
+    }
+    return now.tv_sec;
+}
+
+int rand(void)
+{
+    static int (*next)(void);
+    const struct guest_within *inside = guest_within();
+    if (!inside) {
+        next = next ? next : NEXT(rand);
+        return next();
+    }
+    return (int)(inside->random(inside->context) & RAND_MAX);
+}
+
+long random(void)
+{
+    static long (*next)(void);
+    const struct guest_within *inside = guest_within();
+    if (!inside) {
+        next = next ? next : NEXT(random);
+        return next();
+    }
+    return (long)(inside->random(inside->context) & RAND_MAX);
+}
+
+static void fill(const struct guest_within *inside, void *bytes, size_t size)
+{
+    for (size_t at = 0; at < size;) {
+        uint64_t random = inside->random(inside->context);
+        size_t part = size - at < sizeof random ? size - at : sizeof random;
+        memcpy((uint8_t *)bytes + at, &random, part);
+        at += part;
+    }
+}
+
+ssize_t getrandom(void *bytes, size_t size, unsigned flags)
+{
+    static ssize_t (*next)(void *bytes, size_t size, unsigned flags);
+    const struct guest_within *inside = guest_within();
+    if (!inside) {
+        next = next ? next : NEXT(getrandom);
+        return next(bytes, size, flags);
+    }
+    fill(inside, bytes, size);
+    return (ssize_t)size;
+}
+
+int getentropy(void *bytes, size_t size)
+{
+    return getrandom(bytes, size, 0) == (ssize_t)size ? 0 : -1;
+}
+
+/* --- ways out --- */
+
+/* The core's step ends here, and why. */
+static void break_off(const char *why, const char *name, const void *caller)
+{
+    char text[300];
+    char place[220];
+    guest_within_leave();
+    guest_place((const char *)caller - 1, place, sizeof place); /* It is where the call returns to. */
+    (void)snprintf(text, sizeof text, "the core %s: %s, called by %s", why, name, place);
+    guest_within_broken(text);
+}
+
+static void refuse(const char *name, const void *caller)
+{
+    break_off("reaches out of the simulation", name, caller);
+}
+
+/* A way out that a core must not take; everybody else's is as it was. A type cannot stand in
+ * parentheses. */
+/* NOLINTBEGIN(bugprone-macro-parentheses) */
+#define WAY_OUT(result, name, parameters, arguments)                                                         \
+    result name parameters                                                                                   \
+    {                                                                                                        \
+        static result(*next) parameters;                                                                     \
+        if (guest_within()) {                                                                                \
+            refuse(#name, __builtin_return_address(0));                                                      \
+        }                                                                                                    \
+        next = next ? next : NEXT(name);                                                                     \
+        return next arguments;                                                                               \
+    }
+/* NOLINTEND(bugprone-macro-parentheses) */
+
+WAY_OUT(int, pthread_create,
+        (pthread_t *restrict thread, const pthread_attr_t *restrict options, void *(*start)(void *),
+         void *restrict argument),
+        (thread, options, start, argument))
+WAY_OUT(pid_t, fork, (void), ())
+WAY_OUT(int, socket, (int domain, int type, int protocol), (domain, type, protocol))
+WAY_OUT(unsigned, sleep, (unsigned seconds), (seconds))
+WAY_OUT(int, usleep, (useconds_t us), (us))
+WAY_OUT(int, nanosleep, (const struct timespec *time, struct timespec *left), (time, left))
+WAY_OUT(int, creat, (const char *path, mode_t mode), (path, mode))
+
+/* The device that everybody reads random numbers from is the machine's; -1: another file. */
+static int open_random(const struct guest_within *inside, const char *path)
+{
+    uint8_t bytes[4096];
+    if (strcmp(path, "/dev/urandom") != 0 && strcmp(path, "/dev/random") != 0) {
+        return -1;
+    }
+    fill(inside, bytes, sizeof bytes);
+    int file = memfd_create("random", MFD_CLOEXEC);
+    if (file >= 0 && (write(file, bytes, sizeof bytes) < 0 || lseek(file, 0, SEEK_SET) < 0)) {
+        (void)close(file);
+        file = -1;
+    }
+    return file;
+}
+
+static int open_file(const char *name, const char *path, int flags, mode_t mode, const void *caller)
+{
+    static int (*next)(const char *path, int flags, ...);
+    const struct guest_within *inside = guest_within();
+    if (inside) {
+        int file = open_random(inside, path);
+        if (file >= 0) {
+            return file;
+        }
+        refuse(name, caller);
+    }
+    if (!next) {
+        next = (int (*)(const char *path, int flags, ...))(uintptr_t)next_of("open");
+    }
+    return next(path, flags, mode);
+}
+
+int open(const char *path, int flags, ...)
+{
+    va_list arguments;
+    va_start(arguments, flags);
+    mode_t mode = va_arg(arguments, mode_t);
+    va_end(arguments);
+    return open_file("open", path, flags, mode, __builtin_return_address(0));
+}
+
+int open64(const char *path, int flags, ...)
+{
+    va_list arguments;
+    va_start(arguments, flags);
+    mode_t mode = va_arg(arguments, mode_t);
+    va_end(arguments);
+    return open_file("open", path, flags, mode, __builtin_return_address(0));
+}
+
+FILE *fopen(const char *restrict path, const char *restrict mode)
+{
+    static FILE *(*next)(const char *restrict path, const char *restrict mode);
+    const struct guest_within *inside = guest_within();
+    if (inside) {
+        int file = open_random(inside, path);
+        if (file >= 0) {
+            return fdopen(file, "r");
+        }
+        refuse("fopen", __builtin_return_address(0));
+    }
+    next = next ? next : NEXT(fopen);
+    return next(path, mode);
+}
+
+/* --- ends --- */
+
+/* A core ends its member's process, not ours. */
+_Noreturn void abort(void)
+{
+    if (guest_within()) {
+        break_off("ends its process", "abort", __builtin_return_address(0));
+    }
+    (void)signal(SIGABRT, SIG_DFL);
+    (void)raise(SIGABRT);
+    _exit(127);
+}
+
+_Noreturn void exit(int status)
+{
+    static void (*next)(int status);
+    if (guest_within()) {
+        break_off("ends its process", "exit", __builtin_return_address(0));
+    }
+    next = next ? next : (void (*)(int))(uintptr_t)next_of("exit");
+    next(status);
+    _exit(status);
+}

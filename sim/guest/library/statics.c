@@ -1,0 +1,191 @@
+/* Few pages of them are ever written: libraft has 130 kB, nearly all of it room for texts that nobody
+ * asks for. So a page is copied from the first time on that it is found changed; before, it is what was
+ * loaded, for everybody. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _GNU_SOURCE /* dl_iterate_phdr */
+#include "sim/guest/library/statics.h"
+
+#include "sim/base/memory.h"
+
+#include <link.h>
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { MACHINES = 65, OBJECTS_MAX = 256, PAGE = 4096 };
+
+/* Up to a page of memory that can be written, of one object. */
+struct part {
+    uint8_t *at;
+    size_t size;
+    const uint8_t *loaded; /* What it held then: in `first`, or `zeros`. */
+    bool is_written;       /* By any member, ever. */
+};
+
+static ElfW(Addr) known[OBJECTS_MAX];
+static uint32_t known_count;
+static struct part *parts;
+static uint32_t part_count, part_capacity;
+static const uint8_t zeros[PAGE]; /* In the processor's first cache, which `first` may not be. */
+static size_t all_bytes;
+static uint8_t *first;            /* As it was loaded. */
+static uint8_t *images[MACHINES]; /* Of members whose turn it is not. */
+static uint32_t owner;            /* Whose variables are in place; 0: nobody's. */
+
+static int remember(struct dl_phdr_info *info, size_t size, void *context)
+{
+    (void)size;
+    (void)context;
+    if (known_count < OBJECTS_MAX) {
+        known[known_count++] = info->dlpi_addr;
+    }
+    return 0;
+}
+
+void guest_statics_before(void)
+{
+    known_count = 0;
+    (void)dl_iterate_phdr(remember, NULL);
+}
+
+/* The languages' own libraries keep what all share, such as the list of open files. */
+static bool is_shared(const char *path)
+{
+    static const char *const names[] = {"libc.so",  "libm.so",       "libstdc++.so", "libgcc_s.so",
+                                        "ld-linux", "libpthread.so", "libdl.so",     "librt.so"};
+    const char *slash = strrchr(path, '/');
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        if (strncmp(slash ? slash + 1 : path, names[i], strlen(names[i])) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* What the loader has sealed once it was done cannot be written any more. */
+static ElfW(Addr) sealed_end(const struct dl_phdr_info *info)
+{
+    for (ElfW(Half) i = 0; i < info->dlpi_phnum; i++) {
+        const ElfW(Phdr) *header = &info->dlpi_phdr[i];
+        if (header->p_type == PT_GNU_RELRO) {
+            return (info->dlpi_addr + header->p_vaddr + header->p_memsz) & ~(ElfW(Addr))(PAGE - 1);
+        }
+    }
+    return 0;
+}
+
+static void add_parts(uint8_t *at, size_t size)
+{
+    for (size_t done = 0; done < size; done += PAGE) {
+        if (part_count == part_capacity) {
+            part_capacity = 2 * part_capacity + 64;
+            parts = sim_resize(parts, part_capacity * sizeof *parts);
+        }
+        parts[part_count++] = (struct part){.at = at + done, .size = size - done < PAGE ? size - done : PAGE};
+    }
+    all_bytes += size;
+}
+
+static int find_parts(struct dl_phdr_info *info, size_t size, void *context)
+{
+    (void)size;
+    (void)context;
+    for (uint32_t i = 0; i < known_count; i++) {
+        if (known[i] == info->dlpi_addr) {
+            return 0;
+        }
+    }
+    ElfW(Addr) sealed = sealed_end(info);
+    for (ElfW(Half) i = 0; i < info->dlpi_phnum && !is_shared(info->dlpi_name); i++) {
+        const ElfW(Phdr) *header = &info->dlpi_phdr[i];
+        ElfW(Addr) at = info->dlpi_addr + header->p_vaddr;
+        ElfW(Addr) end = at + header->p_memsz;
+        at = sealed > at && sealed <= end ? sealed : at;
+        if (header->p_type == PT_LOAD && (header->p_flags & PF_W) != 0 && at < end) {
+            add_parts((uint8_t *)at, end - at);
+        }
+    }
+    return 0;
+}
+
+/* Keep what the member in place has written; what it has left alone is told by a look. */
+static void copy_out(uint8_t *image)
+{
+    for (uint32_t i = 0; i < part_count; i++) {
+        struct part *part = &parts[i];
+        part->is_written = part->is_written || memcmp(part->at, part->loaded, part->size) != 0;
+        if (part->is_written) {
+            memcpy(image, part->at, part->size);
+        }
+        image += part->size;
+    }
+}
+
+static void copy_in(const uint8_t *image)
+{
+    for (uint32_t i = 0; i < part_count; i++) {
+        if (parts[i].is_written) {
+            memcpy(parts[i].at, image, parts[i].size);
+        }
+        image += parts[i].size;
+    }
+}
+
+/* As it was loaded. */
+static void take_first(void)
+{
+    first = sim_resize(first, all_bytes + 1);
+    uint8_t *image = first;
+    for (uint32_t i = 0; i < part_count; i++) {
+        struct part *part = &parts[i];
+        memcpy(image, part->at, part->size);
+        part->loaded = memcmp(image, zeros, part->size) == 0 ? zeros : image;
+        image += part->size;
+    }
+}
+
+void guest_statics_after(void)
+{
+    part_count = 0;
+    all_bytes = 0;
+    owner = 0;
+    (void)dl_iterate_phdr(find_parts, NULL);
+    take_first();
+    for (uint32_t number = 0; number < MACHINES; number++) {
+        free(images[number]);
+        images[number] = NULL;
+    }
+}
+
+static uint8_t *image_of(uint32_t number)
+{
+    if (!images[number]) {
+        images[number] = sim_resize(NULL, all_bytes + 1);
+        memcpy(images[number], first, all_bytes);
+    }
+    return images[number];
+}
+
+void guest_statics_enter(uint32_t number)
+{
+    if (owner != number && all_bytes > 0) {
+        if (owner != 0) {
+            copy_out(image_of(owner));
+        }
+        copy_in(image_of(number));
+        owner = number;
+    }
+}
+
+void guest_statics_renew(uint32_t number)
+{
+    if (all_bytes > 0 && images[number]) {
+        if (owner == number) {
+            copy_out(images[number]); /* To learn what it has written: the next one must not find that. */
+        }
+        memcpy(images[number], first, all_bytes);
+    }
+    if (owner == number) {
+        owner = 0; /* Its variables are those of a life that is over. */
+    }
+}

@@ -1,0 +1,73 @@
+/* Lines of lockstep: events are written, answers are read. Field by field as the contract has
+ * them (scenarios/cores/README.md). */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_GUEST_PROCESS_EVENT_H
+#define SIM_GUEST_PROCESS_EVENT_H
+
+#include "sim/guest/core.h"
+#include "sim/guest/process/json.h"
+
+/* --- events --- */
+
+void guest_event_begin(struct base_buffer *out, const char *event, uint64_t now_ns);
+void guest_event_number(struct base_buffer *out, const char *field, uint64_t value);
+/* A word that needs no escapes. */
+void guest_event_text(struct base_buffer *out, const char *field, const char *value);
+/* The testbed's bytes: base64. */
+void guest_event_bytes(struct base_buffer *out, const char *field, struct fl_bytes value);
+/* The core's own: the text it once gave. */
+void guest_event_raw(struct base_buffer *out, const char *field, struct fl_bytes value);
+void guest_event_start(struct base_buffer *out, uint64_t now_ns, uint64_t random,
+                       const struct fl_start *start);
+void guest_event_end(struct base_buffer *out);
+
+const char *guest_status_word(enum fl_status status);
+const char *guest_role_word(enum fl_role role);
+
+/* --- answers --- */
+
+struct guest_answer {
+    struct guest_json effects, name;
+    bool has_state;
+    struct fl_state state;
+    bool offers_read, offers_change, offers_transfer, offers_leave;
+    bool may_start_again;
+};
+
+/* false: `why` says what no answer holds. */
+bool guest_answer_read(struct base_bytes line, struct guest_answer *out, char *why, size_t why_size);
+
+enum guest_line_kind {
+    GUEST_LINE_SEND,
+    GUEST_LINE_AFTER,
+    GUEST_LINE_SET_VOTE,
+    GUEST_LINE_APPEND,
+    GUEST_LINE_TRUNCATE,
+    GUEST_LINE_SAVE,
+    GUEST_LINE_APPLY,
+    GUEST_LINE_TAKE,
+    GUEST_LINE_RESTORE,
+    GUEST_LINE_ANSWER,
+    GUEST_LINE_LOG,
+    GUEST_LINE_STOP
+};
+
+struct guest_effect_line {
+    enum guest_line_kind kind;
+    struct guest_json done; /* NONE: nobody waits. */
+    uint64_t to, term, index, vote, commit, from, first_kept, delay_ns, request;
+    struct fl_bytes message;
+    char label[64];
+    char text[400]; /* LOG, STOP */
+    enum fl_status status;
+    struct fl_snapshot snapshot;
+    struct fl_entry *entries; /* Owned. */
+    size_t entry_count;
+};
+
+/* One effect; what was base64 is put into `held`, and borrowed. */
+bool guest_effect_read(const struct guest_json *effect, struct base_buffer *held,
+                       struct guest_effect_line *out, char *why, size_t why_size);
+void guest_effect_free(struct guest_effect_line *line);
+
+#endif

@@ -1,0 +1,211 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _GNU_SOURCE /* memfd_create, environ */
+#include "sim/guest/process/process.h"
+
+#include "sim/guest/process/watchdog.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <spawn.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/personality.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+enum { WORDS_MAX = 200 };
+
+struct guest_process {
+    pid_t pid;
+    int in, out, errors;
+    char *read; /* What it has said, from the last line on. */
+    size_t size, capacity, used;
+};
+
+static void shut(int file)
+{
+    if (file >= 0) {
+        (void)close(file);
+    }
+}
+
+static bool spawn(struct guest_process *process, const char *command, int in, int out)
+{
+    char line[8192];
+    if ((size_t)snprintf(line, sizeof line, "exec %s", command) >= sizeof line) {
+        return false;
+    }
+    char shell[] = "sh";
+    char option[] = "-c";
+    char *const words[] = {shell, option, line, NULL};
+    posix_spawn_file_actions_t files;
+    (void)posix_spawn_file_actions_init(&files);
+    (void)posix_spawn_file_actions_adddup2(&files, in, STDIN_FILENO);
+    (void)posix_spawn_file_actions_adddup2(&files, out, STDOUT_FILENO);
+    (void)posix_spawn_file_actions_adddup2(&files, process->errors, STDERR_FILENO);
+    (void)setenv("PYTHONHASHSEED", "0", 1);
+    (void)personality(ADDR_NO_RANDOMIZE); /* Of what is started from here on. */
+    posix_spawnattr_t own_group; /* With all that it starts: a wrapper may not give way to its program. */
+    (void)posix_spawnattr_init(&own_group);
+    (void)posix_spawnattr_setflags(&own_group, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF);
+    sigset_t usual;
+    (void)sigemptyset(&usual);
+    (void)sigaddset(&usual, SIGPIPE);
+    (void)posix_spawnattr_setsigdefault(&own_group, &usual);
+    bool is_good = posix_spawnp(&process->pid, "sh", &files, &own_group, words, environ) == 0;
+    (void)posix_spawnattr_destroy(&own_group);
+    (void)posix_spawn_file_actions_destroy(&files);
+    return is_good;
+}
+
+struct guest_process *guest_process_new(const char *command)
+{
+    int to[2] = {-1, -1};
+    int from[2] = {-1, -1};
+    struct guest_process *process = calloc(1, sizeof *process);
+    if (!process) {
+        abort();
+    }
+    guest_silence_watch();
+    (void)signal(SIGPIPE, SIG_IGN); /* One that died before its first line shows when that is written. */
+    process->errors = memfd_create("errors", MFD_CLOEXEC);
+    bool is_good = process->errors >= 0 && pipe2(to, O_CLOEXEC) == 0 && pipe2(from, O_CLOEXEC) == 0 &&
+                   spawn(process, command, to[0], from[1]);
+    shut(to[0]);
+    shut(from[1]);
+    process->in = to[1];
+    process->out = from[0];
+    if (!is_good) {
+        guest_process_free(process);
+        return NULL;
+    }
+    return process;
+}
+
+void guest_process_free(struct guest_process *process)
+{
+    if (process->pid > 0) {
+        (void)kill(-process->pid, SIGKILL);
+        (void)waitpid(process->pid, NULL, 0);
+    }
+    shut(process->in);
+    shut(process->out);
+    shut(process->errors);
+    free(process->read);
+    free(process);
+}
+
+static bool write_all(int file, struct base_bytes bytes)
+{
+    for (size_t at = 0; at < bytes.size;) {
+        ssize_t done = write(file, bytes.data + at, bytes.size - at);
+        if (done < 0 && errno != EINTR) {
+            return false;
+        }
+        at += done > 0 ? (size_t)done : 0;
+    }
+    return true;
+}
+
+/* False: there is no more. */
+static bool read_more(struct guest_process *process)
+{
+    if (process->capacity - process->size < 4096) {
+        process->capacity = process->capacity == 0 ? 65536 : process->capacity * 2;
+        process->read = realloc(process->read, process->capacity);
+        if (!process->read) {
+            abort();
+        }
+    }
+    ssize_t done = read(process->out, process->read + process->size, process->capacity - process->size);
+    process->size += done > 0 ? (size_t)done : 0;
+    return done > 0 || (done < 0 && errno == EINTR);
+}
+
+static bool read_line(struct guest_process *process, struct base_bytes *line)
+{
+    const char *end = NULL;
+    for (size_t looked = 0; !end; looked = process->size) {
+        if (!read_more(process)) {
+            return false;
+        }
+        end = memchr(process->read + looked, '\n', process->size - looked);
+    }
+    *line =
+        (struct base_bytes){.data = (const uint8_t *)process->read, .size = (size_t)(end - process->read)};
+    return true;
+}
+
+enum guest_process_answer guest_process_ask(struct guest_process *process, struct base_bytes line,
+                                            struct base_bytes *answer)
+{
+    process->size = 0;
+    *answer = (struct base_bytes){0};
+    guest_silence_begin(process->pid);
+    bool is_answered = write_all(process->in, line) && read_line(process, answer);
+    if (guest_silence_end()) {
+        return GUEST_SILENT;
+    }
+    if (!is_answered) {
+        return GUEST_DIED;
+    }
+    return answer->size + 1 == process->size ? GUEST_ANSWERED : GUEST_ANSWERED_TWICE;
+}
+
+/* How it ended, in words. */
+static void ending(struct guest_process *process, char *out, size_t size)
+{
+    int status = 0;
+    /* It has closed its output: what is left of it takes a moment at most. */
+    pid_t gone = 0;
+    for (int i = 0; i < 100 && gone == 0; i++) {
+        gone = waitpid(process->pid, &status, WNOHANG);
+        if (gone == 0) {
+            (void)poll(NULL, 0, 10);
+        }
+    }
+    if (gone != process->pid) {
+        (void)snprintf(out, size, "it closed its standard output");
+        return;
+    }
+    process->pid = 0;
+    if (WIFSIGNALED(status)) {
+        (void)snprintf(out, size, "signal %d", WTERMSIG(status));
+    } else {
+        (void)snprintf(out, size, "exit status %d", WEXITSTATUS(status));
+    }
+}
+
+static void flatten_lines(char *text)
+{
+    for (; *text; text++) {
+        if (*text == '\n') {
+            *text = text[1] ? '/' : '\0';
+        }
+    }
+}
+
+void guest_process_last_words(struct guest_process *process, char *out, size_t size)
+{
+    char how[64];
+    char first[WORDS_MAX + 1];
+    char last[WORDS_MAX + 1];
+    ending(process, how, sizeof how);
+    off_t all = lseek(process->errors, 0, SEEK_END);
+    ssize_t head = pread(process->errors, first, WORDS_MAX, 0);
+    first[head > 0 ? head : 0] = '\0';
+    last[0] = '\0';
+    if (all > WORDS_MAX) {
+        off_t from = all - WORDS_MAX > WORDS_MAX ? all - WORDS_MAX : WORDS_MAX;
+        ssize_t tail = pread(process->errors, last, WORDS_MAX, from);
+        last[tail > 0 ? tail : 0] = '\0';
+    }
+    flatten_lines(first);
+    flatten_lines(last);
+    (void)snprintf(out, size, "%s%s%s%s%s", how, first[0] ? "; it said: " : "", first, last[0] ? " … " : "",
+                   last);
+}

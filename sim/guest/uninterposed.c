@@ -1,9 +1,0 @@
-/* In place of interpose.c in a build with sanitizers: a core's calls into the C library are the
- * process's own. */
-/* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/guest/interpose.h"
-
-bool guest_interposes(void)
-{
-    return false;
-}

@@ -1,0 +1,321 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/diagnostics/operand.h"
+
+#include "sim/base/memory.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Lines are not looked at here. */
+static struct script_scanner scanner_at(struct base_bytes text, size_t start, size_t end)
+{
+    return (struct script_scanner){.text = {.data = text.data, .size = end}, .at = start, .line = 1};
+}
+
+static bool is_comparison(const struct script_token *token)
+{
+    static const char *const marks[] = {"==", "~=", "<", ">", "<=", ">="};
+    for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
+        if (script_token_is(token, marks[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Numbers and units, whatever is done with them, say by themselves what they are. */
+static bool is_plain(const struct script_token *token)
+{
+    bool is_word =
+        script_token_is(token, "true") || script_token_is(token, "false") || script_token_is(token, "nil");
+    bool is_sum = token->kind == SCRIPT_TOKEN_MARK && token->end == token->start + 1 &&
+                  strchr("+-*/()", (char)token->text.data[0]);
+    return is_word || is_sum || token->kind == SCRIPT_TOKEN_NUMBER || token->kind == SCRIPT_TOKEN_STRING ||
+           script_token_is_unit(token);
+}
+
+static enum script_operand_kind kind_of(struct base_bytes text, size_t start, size_t end)
+{
+    struct script_scanner scanner = scanner_at(text, start, end);
+    struct script_token token = script_scan(&scanner);
+    bool is_literal = true;
+    size_t names = 0;
+    size_t others = 0;
+    if (script_token_is(&token, "function") || script_token_is(&token, "{")) {
+        return SCRIPT_OPERAND_OPAQUE;
+    }
+    for (; token.kind != SCRIPT_TOKEN_END; token = script_scan(&scanner)) {
+        bool is_name = token.kind == SCRIPT_TOKEN_NAME && !script_token_is_keyword(&token);
+        names += is_name ? 1 : 0;
+        bool is_bracket = script_token_is(&token, names > 0 ? ")" : "("); /* Around it, no call. */
+        others += !is_name && !is_bracket ? 1 : 0;
+        is_literal = is_literal && is_plain(&token);
+    }
+    if (is_literal) {
+        return SCRIPT_OPERAND_LITERAL;
+    }
+    return names == 1 && others == 0 ? SCRIPT_OPERAND_NAME : SCRIPT_OPERAND_VALUE;
+}
+
+struct operands {
+    struct base_bytes text;
+    struct script_operand *out;
+    size_t count;
+};
+
+static void add_operand(struct operands *operands, size_t start, size_t end, bool is_left, bool is_right)
+{
+    if (operands->count < SCRIPT_OPERANDS_MAX && end > start) {
+        operands->out[operands->count++] =
+            (struct script_operand){.start = start,
+                                    .end = end,
+                                    .kind = kind_of(operands->text, start, end),
+                                    .is_left = is_left,
+                                    .is_right = is_right};
+    }
+}
+
+static void add_conditions(struct operands *operands, size_t start, size_t end);
+
+/* What stands between "and" and "or": one comparison, or a value. */
+static void add_condition(struct operands *operands, size_t start, size_t end)
+{
+    struct script_scanner scanner = scanner_at(operands->text, start, end);
+    struct script_token mark = {.kind = SCRIPT_TOKEN_END};
+    size_t comparisons = 0;
+    size_t left_end = start;
+    size_t value = start; /* Behind each "not". */
+    size_t inside = 0;    /* Of brackets around all of it; 0: there are none. */
+    size_t inside_end = 0;
+    size_t last = start;
+    int depth = 0;
+    for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
+         token = script_scan(&scanner)) {
+        if (depth == 0 && is_comparison(&token)) {
+            comparisons++;
+            mark = token;
+            left_end = last;
+        }
+        if (last == value && script_token_is(&token, "not")) {
+            value = last = token.end;
+            continue;
+        }
+        if (last == value && script_token_is(&token, "(")) {
+            inside = token.end;
+        } else if (depth == 0) {
+            inside = 0;
+        }
+        depth += script_token_nests(&token);
+        if (depth == 0 && inside > 0) {
+            inside_end = token.start;
+        }
+        last = token.end;
+    }
+    if (comparisons == 1 && operands->count + 2 <= SCRIPT_OPERANDS_MAX) {
+        add_operand(operands, start, left_end, true, false);
+        add_operand(operands, mark.end, last, false, true);
+    } else if (comparisons == 0 && inside > 0) {
+        add_conditions(operands, inside, inside_end);
+    } else if (comparisons == 0) {
+        add_operand(operands, value, last, false, false);
+    }
+}
+
+static void add_conditions(struct operands *operands, size_t start, size_t end)
+{
+    struct script_scanner scanner = scanner_at(operands->text, start, end);
+    size_t from = start;
+    int depth = 0;
+    for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
+         token = script_scan(&scanner)) {
+        if (depth == 0 && (script_token_is(&token, "and") || script_token_is(&token, "or"))) {
+            add_condition(operands, from, token.start);
+            from = token.end;
+        }
+        depth += script_token_nests(&token);
+    }
+    add_condition(operands, from, end);
+}
+
+size_t script_operands(struct base_bytes text, size_t start, size_t end,
+                       struct script_operand out[SCRIPT_OPERANDS_MAX])
+{
+    struct operands operands = {.text = text, .out = out};
+    add_conditions(&operands, start, end);
+    /* Behind the blanks before it. */
+    for (size_t i = 0; i < operands.count; i++) {
+        struct script_scanner scanner = scanner_at(text, out[i].start, out[i].end);
+        out[i].start = script_scan(&scanner).start;
+    }
+    return operands.count;
+}
+
+/* --- watching --- */
+
+/* What is put into the text at an offset. */
+struct insertion {
+    size_t at;
+    size_t operand; /* Its start, for "watcher(start, "; SIZE_MAX: its end, for ")". */
+};
+
+struct insertions {
+    struct insertion *items;
+    size_t count;
+    size_t capacity;
+};
+
+static void insert(struct insertions *insertions, size_t at, size_t operand)
+{
+    if (insertions->count == insertions->capacity) {
+        insertions->capacity = insertions->capacity == 0 ? 64 : insertions->capacity * 2;
+        insertions->items = sim_resize(insertions->items, insertions->capacity * sizeof insertions->items[0]);
+    }
+    insertions->items[insertions->count++] = (struct insertion){.at = at, .operand = operand};
+}
+
+static void watch(struct insertions *insertions, struct base_bytes text, size_t start, size_t end)
+{
+    struct script_operand operands[SCRIPT_OPERANDS_MAX];
+    size_t count = script_operands(text, start, end, operands);
+    for (size_t i = 0; i < count; i++) {
+        if (operands[i].kind == SCRIPT_OPERAND_VALUE) {
+            insert(insertions, operands[i].start, operands[i].start);
+            insert(insertions, operands[i].end, SIZE_MAX);
+        }
+    }
+}
+
+/* From behind "return" to the end of its one expression; false: there are several, or
+ * none. */
+static bool returned(struct script_scanner scanner, size_t *start, size_t *end)
+{
+    int depth = 0;
+    *start = scanner.at;
+    *end = scanner.at;
+    for (;;) {
+        struct script_token token = script_scan(&scanner);
+        bool ends = script_token_is(&token, "end") || script_token_is(&token, "else") ||
+                    script_token_is(&token, "elseif") || script_token_is(&token, "until") ||
+                    script_token_is(&token, ";") || token.kind == SCRIPT_TOKEN_END;
+        if (depth == 0 && (ends || script_token_is(&token, ","))) {
+            return ends && *end > *start;
+        }
+        if (token.kind == SCRIPT_TOKEN_END) {
+            return false;
+        }
+        depth += script_token_nests(&token);
+        *end = token.end;
+    }
+}
+
+/* The next expression that a function returns, but not one inside of it. The scanner
+ * stands at "function" first, `depth` and `inner` are 0. */
+static bool next_returned(struct script_scanner *scanner, int *depth, int *inner, size_t *start, size_t *end)
+{
+    do {
+        struct script_token token = script_scan(scanner);
+        if (token.kind == SCRIPT_TOKEN_END) {
+            return false;
+        }
+        if (*depth > 0 && *inner == 0 && script_token_is(&token, "function")) {
+            *inner = *depth; /* How deep another one begins. */
+        }
+        if (*inner == 0 && script_token_is(&token, "return") && returned(*scanner, start, end)) {
+            return true;
+        }
+        *depth += script_token_nests(&token);
+        *inner = *depth <= *inner ? 0 : *inner;
+    } while (*depth > 0);
+    return false;
+}
+
+static void watch_returns(struct insertions *insertions, struct base_bytes text,
+                          struct script_scanner scanner)
+{
+    int depth = 0;
+    int inner = 0;
+    size_t start = 0;
+    size_t end = 0;
+    while (next_returned(&scanner, &depth, &inner, &start, &end)) {
+        watch(insertions, text, start, end);
+    }
+}
+
+bool script_operands_returned(struct base_bytes function, struct base_bytes *out)
+{
+    struct script_scanner scanner = scanner_at(function, 0, function.size);
+    int depth = 0;
+    int inner = 0;
+    size_t start = 0;
+    size_t end = 0;
+    bool has_any = false;
+    while (next_returned(&scanner, &depth, &inner, &start, &end)) {
+        struct script_scanner expression = scanner_at(function, start, end);
+        start = script_scan(&expression).start;
+        *out = (struct base_bytes){.data = function.data + start, .size = end - start};
+        has_any = true;
+    }
+    return has_any;
+}
+
+static void append(struct base_buffer *out, const void *data, size_t size)
+{
+    if (size > 0) {
+        memcpy(base_buffer_extend(out, size), data, size);
+    }
+}
+
+/* The same place never has two beginnings, and of ends one is as good as another. */
+static int compare(const void *a, const void *b)
+{
+    const struct insertion *left = a;
+    const struct insertion *right = b;
+    if (left->at != right->at) {
+        return left->at < right->at ? -1 : 1;
+    }
+    return (left->operand != SIZE_MAX) - (right->operand != SIZE_MAX);
+}
+
+bool script_operands_watch(struct base_bytes text, size_t from, const char *watcher, struct base_buffer *out)
+{
+    struct insertions insertions = {0};
+    struct script_scanner scanner = scanner_at(text, from, text.size);
+    bool is_taken = false;
+    for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
+         token = script_scan(&scanner)) {
+        struct script_scanner ahead = scanner;
+        struct script_token next = script_scan(&ahead);
+        struct script_scanner argument = ahead;
+        is_taken = is_taken || script_token_is(&token, watcher);
+        if (token.kind != SCRIPT_TOKEN_NAME || !script_token_is(&next, "(")) {
+            continue;
+        }
+        if (script_token_is(&token, "expect")) {
+            struct base_bytes expression = script_scan_argument(&ahead);
+            size_t start = (size_t)(expression.data - text.data);
+            watch(&insertions, text, start, start + expression.size);
+        }
+        next = script_scan(&ahead);
+        if ((script_token_is(&token, "eventually") || script_token_is(&token, "always")) &&
+            script_token_is(&next, "function")) {
+            watch_returns(&insertions, text, argument);
+        }
+    }
+    if (insertions.count > 0) {
+        qsort(insertions.items, insertions.count, sizeof insertions.items[0], compare);
+    }
+    for (size_t i = 0; !is_taken && i < insertions.count; i++) {
+        const struct insertion *insertion = &insertions.items[i];
+        char call[64] = ")";
+        if (insertion->operand != SIZE_MAX) {
+            (void)snprintf(call, sizeof call, "%.32s(%zu, ", watcher, insertion->operand);
+        }
+        append(out, text.data + from, insertion->at - from);
+        append(out, call, strlen(call));
+        from = insertion->at;
+    }
+    append(out, text.data + from, text.size - from);
+    free(insertions.items);
+    return !is_taken && insertions.count > 0;
+}

@@ -1,0 +1,294 @@
+/* `figure` of an experiment, one or several: what is drawn, checked before anything runs. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/experiment/figure.h"
+
+#include "sim/base/nearest.h"
+#include "sim/script/diagnostics/source.h"
+#include "sim/script/file.h"
+#include "sim/script/scenario.h"
+
+#include <ctype.h>
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+
+#define COUNT(list) (sizeof(list) / sizeof((list)[0]))
+
+enum { RECORDED_MAX = 256, NAME_MAX_BYTES = 80 };
+
+void script_figure_name(const struct script_figure *figure, uint32_t place, char *out, size_t size)
+{
+    size_t used = 0;
+    if (!figure->name) {
+        out[0] = '\0'; /* The first one has the experiment's own name. */
+        if (place > 0) {
+            (void)snprintf(out, size, "%u", (unsigned)place + 1);
+        }
+        return;
+    }
+    for (const char *at = figure->name; *at != '\0' && used + 1 < size; at++) {
+        out[used++] = isalnum((unsigned char)*at) ? (char)tolower((unsigned char)*at) : '-';
+    }
+    out[used] = '\0';
+}
+
+/* Every name in a figure is that of a list of the grid, but for x of a cdf and y of a line. */
+static void check_figure(lua_State *lua, const struct script_path *path, const struct script_figure *figure,
+                         const struct script_scenario *scenario)
+{
+    static const char *const kinds[] = {"cdf", "line", NULL};
+    static const struct script_key kind_key = {.name = "kind", .type = SCRIPT_CHOICE, .choices = kinds};
+    uint32_t kind = 1;
+    struct script_path inner = script_path_in(path, "kind");
+    if (lua_getfield(lua, -1, "kind") != LUA_TNIL) {
+        script_read_value(lua, -1, &inner, &kind_key, &kind);
+    }
+    lua_pop(lua, 1);
+    bool is_line = kind == 1;
+    const struct {
+        const char *key;
+        const char *name;
+        bool is_needed;
+        bool is_axis;
+    } parts[] = {{"x", figure->x, true, is_line},
+                 {"y", figure->y, is_line, false},
+                 {"by", figure->by, false, true},
+                 {"panels", figure->panels, false, true}};
+    for (size_t i = 0; i < COUNT(parts); i++) {
+        inner = script_path_in(path, parts[i].key);
+        if (!parts[i].name && parts[i].is_needed) {
+            script_path_error(lua, &inner, "found none, expected the name of %s",
+                              parts[i].is_axis ? "one of grid's lists" : "a metric");
+        }
+        if (parts[i].name && parts[i].is_axis && !script_is_axis(scenario, parts[i].name)) {
+            script_path_error(lua, &inner, "found \"%s\", expected the name of one of grid's lists",
+                              parts[i].name);
+        }
+        if (parts[i].name && strcmp(parts[i].key, "y") == 0 && is_line) {
+            script_check_statistic(lua, &inner, parts[i].name);
+        }
+    }
+    inner = script_path_in(path, "panels");
+    if (figure->panels && is_line && strcmp(figure->panels, figure->x) == 0) {
+        script_path_error(lua, &inner, "found the list that x is, expected another one");
+    }
+}
+
+/* What only shows once the whole figure is read. */
+static void check_whole(lua_State *lua, const struct script_path *path, const struct script_figure *figure,
+                        const struct script_scenario *scenario)
+{
+    struct script_path inner = script_path_in(path, "panels");
+    for (uint32_t i = 0; figure->panels && i < figure->where_count; i++) {
+        if (strcmp(figure->where[i].name, figure->panels) == 0) {
+            script_path_error(lua, &inner,
+                              "found \"%s\", of which where shows one value, expected another list",
+                              figure->panels);
+        }
+    }
+    inner = script_path_in(path, "log_x");
+    for (uint32_t i = 0; figure->is_log_x && i < scenario->axis_count; i++) {
+        const struct script_axis *axis = &scenario->axes[i];
+        if (strcmp(figure->kind, "line") == 0 && strcmp(axis->name, figure->x) == 0 &&
+            isnan(axis->values[0].number)) {
+            script_path_error(lua, &inner, "found words along x, expected numbers");
+        }
+    }
+}
+
+/* Files of different figures have different names. */
+static void check_names(lua_State *lua, const struct script_path *path, const struct script_figure *figures,
+                        uint32_t count)
+{
+    char own[NAME_MAX_BYTES];
+    char other[NAME_MAX_BYTES];
+    struct script_path inner = script_path_in(path, "name");
+    script_figure_name(&figures[count - 1], count - 1, own, sizeof own);
+    for (uint32_t i = 0; i + 1 < count; i++) {
+        script_figure_name(&figures[i], i, other, sizeof other);
+        if (strcmp(own, other) == 0) {
+            script_path_error(lua, &inner, "found \"%s\" for two figures, expected a name for each", own);
+        }
+    }
+}
+
+static void read_curves(lua_State *lua, const struct script_path *path, struct base_arena *arena,
+                        const struct script_scenario *scenario, struct script_figure *out)
+{
+    struct script_path inner = script_path_in(path, "curves");
+    if (lua_getfield(lua, -1, "curves") != LUA_TNIL) {
+        size_t count = script_list_size(lua, &inner);
+        struct script_curve *curves = base_arena_alloc(arena, (count + 1) * sizeof *curves);
+        for (size_t i = 0; i < count; i++) {
+            (void)lua_rawgeti(lua, -1, (lua_Integer)i + 1);
+            script_read_curve(lua, &inner, arena, scenario, &curves[i]);
+            lua_pop(lua, 1);
+        }
+        out->curves = curves;
+        out->curve_count = (uint32_t)count;
+    }
+    lua_pop(lua, 1);
+}
+
+/* The one on top of the stack. */
+static void read_figure(lua_State *lua, const struct script_path *path, struct base_arena *arena,
+                        const struct script_scenario *scenario, struct script_figure *out)
+{
+#define FIGURE(key, kind, member)                                                                            \
+    {                                                                                                        \
+        key, kind, offsetof(struct script_figure, member), 0, 0, NULL                                        \
+    }
+#define LATER(key)                                                                                           \
+    {                                                                                                        \
+        key, SCRIPT_TABLE, 0, 0, 0, NULL                                                                     \
+    }
+    static const struct script_key keys[] = {
+        FIGURE("name", SCRIPT_TEXT, name),
+        FIGURE("kind", SCRIPT_TEXT, kind),
+        FIGURE("x", SCRIPT_TEXT, x),
+        FIGURE("y", SCRIPT_TEXT, y),
+        FIGURE("by", SCRIPT_TEXT, by),
+        FIGURE("by_label", SCRIPT_TEXT, by_label),
+        FIGURE("panels", SCRIPT_TEXT, panels),
+        FIGURE("title", SCRIPT_TEXT, title),
+        FIGURE("log_x", SCRIPT_BOOL, is_log_x),
+        FIGURE("log_y", SCRIPT_BOOL, is_log_y),
+        FIGURE("x_label", SCRIPT_TEXT, x_label),
+        FIGURE("y_label", SCRIPT_TEXT, y_label),
+        FIGURE("x_unit", SCRIPT_TEXT, x_unit),
+        FIGURE("y_unit", SCRIPT_TEXT, y_unit),
+        LATER("where"),
+        LATER("curves"),
+    };
+#undef FIGURE
+#undef LATER
+    *out = (struct script_figure){.kind = "line"};
+    script_read_table(lua, -1, path, keys, COUNT(keys), out);
+    check_figure(lua, path, out, scenario);
+    const char **const texts[] = {&out->name,    &out->kind,     &out->x,      &out->y,
+                                  &out->by,      &out->by_label, &out->panels, &out->title,
+                                  &out->x_label, &out->y_label,  &out->x_unit, &out->y_unit};
+    for (size_t i = 0; i < COUNT(texts); i++) {
+        *texts[i] = script_keep(arena, *texts[i]);
+    }
+    out->where_count = script_read_where(lua, path, "where", arena, scenario, &out->where);
+    check_whole(lua, path, out, scenario);
+    read_curves(lua, path, arena, scenario, out);
+}
+
+void script_read_figures(lua_State *lua, const struct script_path *path, struct base_arena *arena,
+                         struct script_scenario *out)
+{
+    struct script_path inner = script_path_in(path, "figure");
+    if (lua_getfield(lua, 2, "figure") != LUA_TNIL) {
+        bool is_list = lua_rawlen(lua, -1) > 0;
+        size_t count = is_list ? script_list_size(lua, &inner) : 1;
+        struct script_figure *figures = base_arena_alloc(arena, count * sizeof *figures);
+        for (size_t i = 0; i < count; i++) {
+            if (is_list && lua_rawgeti(lua, -1, (lua_Integer)i + 1) != LUA_TTABLE) {
+                script_path_error(lua, &inner, "found something else in the list, expected tables");
+            }
+            read_figure(lua, &inner, arena, out, &figures[i]);
+            check_names(lua, &inner, figures, (uint32_t)i + 1);
+            lua_pop(lua, is_list ? 1 : 0);
+        }
+        out->figures = figures;
+        out->figure_count = (uint32_t)count;
+    }
+    lua_pop(lua, 1);
+}
+
+/* --- metrics that nothing records --- */
+
+struct recorded {
+    char names[RECORDED_MAX][64];
+    const char *list[RECORDED_MAX];
+    size_t count;
+    bool is_certain; /* Every record() says its name as it is. */
+};
+
+/* record("name", …): take the name. */
+static void take_name(struct recorded *all, struct script_scanner ahead)
+{
+    struct script_token token = script_scan(&ahead);
+    bool is_call = script_token_is(&token, "(");
+    token = is_call ? script_scan(&ahead) : token;
+    struct script_token next = script_scan(&ahead);
+    if (!is_call || token.kind != SCRIPT_TOKEN_STRING || !script_token_is(&next, ",") ||
+        token.text.size >= sizeof all->names[0] || all->count == RECORDED_MAX ||
+        memchr(token.text.data, '\\', token.text.size)) {
+        all->is_certain = false;
+        return;
+    }
+    all->list[all->count] = all->names[all->count];
+    (void)snprintf(all->names[all->count++], sizeof all->names[0], "%.*s", (int)token.text.size,
+                   (const char *)token.text.data);
+}
+
+static void gather(const struct script_sources *sources, struct recorded *all)
+{
+    static const char *const ways_around[] = {"load", "_G", "_ENV"};
+    all->is_certain = true;
+    for (uint32_t i = 0; i < sources->count; i++) {
+        struct script_scanner scanner;
+        struct script_token before = {.kind = SCRIPT_TOKEN_END};
+        script_scanner_init(&scanner, base_buffer_view(&sources->items[i].text));
+        for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
+             token = script_scan(&scanner)) {
+            bool is_member = script_token_is(&before, ":") || script_token_is(&before, ".");
+            if (script_token_is(&token, "record") && !is_member) {
+                take_name(all, scanner);
+            }
+            for (size_t way = 0; way < COUNT(ways_around); way++) {
+                all->is_certain =
+                    all->is_certain && (is_member || !script_token_is(&token, ways_around[way]));
+            }
+            before = token;
+        }
+    }
+}
+
+static bool is_recorded(const struct recorded *all, const char *name)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        if (strcmp(all->names[i], name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool script_figures_check(const struct script_file *file, char error[SCRIPT_TEXT_MAX])
+{
+    struct recorded *all = base_zalloc(&script_memory, sizeof *all);
+    bool is_good = true;
+    bool is_known = false;
+    for (uint32_t i = 0; i < file->count && is_good; i++) {
+        const struct script_scenario *scenario = &file->scenarios[i];
+        for (uint32_t j = 0; j < scenario->figure_count && is_good; j++) {
+            const struct script_figure *figure = &scenario->figures[j];
+            bool is_cdf = strcmp(figure->kind, "cdf") == 0;
+            const char *metric = is_cdf ? figure->x : figure->y;
+            const char *of = is_cdf ? NULL : strstr(metric, " of ");
+            metric = of ? of + 4 : metric;
+            if (!is_known) {
+                gather(file->sources, all);
+                is_known = true;
+            }
+            is_good = !all->is_certain || is_recorded(all, metric);
+            if (!is_good) {
+                const char *const keys[] = {"figure", is_cdf ? "x" : "y"};
+                const char *nearest = sim_nearest(metric, all->list, (uint32_t)all->count);
+                uint32_t line =
+                    script_key_line(base_buffer_view(&file->sources->items[0].text), scenario->line, keys, 2);
+                (void)snprintf(
+                    error, SCRIPT_TEXT_MAX,
+                    "%.500s:%u: experiment.figure.%s: found \"%.100s\", which nothing records%s%.100s%s",
+                    scenario->file, (unsigned)line, keys[1], metric, nearest ? "; did you mean \"" : "",
+                    nearest ? nearest : "", nearest ? "\"?" : "");
+            }
+        }
+    }
+    base_free(&script_memory, all, sizeof *all);
+    return is_good;
+}

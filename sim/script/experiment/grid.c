@@ -1,0 +1,64 @@
+/* The points of an experiment's grid. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/script.h"
+
+#include <assert.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+const struct script_value *script_point_value(const struct script_scenario *scenario, uint32_t point,
+                                              uint32_t axis)
+{
+    assert(axis < scenario->axis_count && point < scenario->point_count);
+    for (uint32_t i = scenario->axis_count; i-- > axis + 1;) {
+        point /= scenario->axes[i].value_count;
+    }
+    return &scenario->axes[axis].values[point % scenario->axes[axis].value_count];
+}
+
+bool script_value_equal(const struct script_value *a, const struct script_value *b)
+{
+    bool is_number = a->number == a->number && b->number == b->number;
+    return is_number ? a->number == b->number : strcmp(a->text, b->text) == 0;
+}
+
+double script_quantile_share(const char *stat)
+{
+    char *end = NULL;
+    if (strcmp(stat, "median") == 0) {
+        return 0.5;
+    }
+    double percent = stat[0] == 'p' && stat[1] >= '0' && stat[1] <= '9' ? strtod(stat + 1, &end) : 0;
+    return percent > 0 && percent < 100 && *end == '\0' ? percent / 100 : (double)NAN;
+}
+
+double script_unit_size(const char *unit)
+{
+    static const struct {
+        const char *name;
+        double size;
+    } units[] = {{"us", 1e-6}, {"ms", 1e-3}, {"min", 60}, {"hour", 3600}, {"%", 0.01}};
+    for (size_t i = 0; unit && i < sizeof units / sizeof units[0]; i++) {
+        if (strcmp(units[i].name, unit) == 0) {
+            return units[i].size;
+        }
+    }
+    return 1;
+}
+
+bool script_point_fits(const struct script_scenario *scenario, uint32_t point,
+                       const struct script_value *where, uint32_t where_count)
+{
+    for (uint32_t i = 0; i < where_count; i++) {
+        uint32_t axis = 0;
+        while (axis < scenario->axis_count && strcmp(scenario->axes[axis].name, where[i].name) != 0) {
+            axis++;
+        }
+        if (axis == scenario->axis_count ||
+            !script_value_equal(script_point_value(scenario, point, axis), &where[i])) {
+            return false;
+        }
+    }
+    return true;
+}

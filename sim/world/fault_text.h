@@ -1,0 +1,22 @@
+/* What was done to a disk or a clock, in words. The event that tells of it is of few words,
+ * for it belongs to the run's digest; these are for whoever reads along. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_WORLD_FAULT_TEXT_H
+#define SIM_WORLD_FAULT_TEXT_H
+
+#include "sim/disk/disk.h"
+
+enum { SIM_FAULT_WORDS = 240 };
+
+/* "disk lies about sync from now on": what is different between the two. */
+void sim_disk_words(const struct sim_disk_behaviour *before, const struct sim_disk_behaviour *after,
+                    char out[SIM_FAULT_WORDS]);
+/* "fsync 0.8 ms", "write 0.1 ms: no room" */
+void sim_disk_done_words(const struct sim_disk_done *done, char out[SIM_FAULT_WORDS]);
+
+/* "clock runs 200 ppm fast", "clock is right again" */
+void sim_drift_words(int64_t drift_ppm, char out[SIM_FAULT_WORDS]);
+/* "wall clock jumps by -2 s", by `what` it does. */
+void sim_shift_words(const char *what, int64_t shift_ns, char out[SIM_FAULT_WORDS]);
+
+#endif

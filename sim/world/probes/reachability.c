@@ -1,0 +1,227 @@
+/* Who can catch up? Looked at every half election timeout; what a judge may hold a
+ * member to depends on it (sim/check/liveness/catchup.c).
+ *
+ * A member and its leader can talk when both run at their usual pace on sound disks, know
+ * each other's address, no fault stands on the ways between them, and neither they nor
+ * the ways have more waiting than they get done. How long it may take: 30 election
+ * timeouts and 10 s; 50 times the way there and back and a sync; four times what the leader's
+ * state and log need on the link; what the state takes in pieces; and for each entry eight times what it costs a
+ * processor and four times its share of a full window's round. Entries that come meanwhile
+ * add as much: where they use a quarter of what there is, the bound runs ahead of time, and
+ * nothing is demanded. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/member/database.h"
+#include "core/member/self.h"
+#include "core/raft/conf_change.h"
+#include "sim/world/inside.h"
+
+enum { WAITING_MAX = 256, BOUND_ELECTIONS = 30, DRIFT_PPM = 10000 };
+
+#define SECOND_NS UINT64_C(1000000000)
+
+void sim_disturb(struct sim_machine *machine, uint64_t until_ns)
+{
+    if (machine->disturbed_ns < until_ns) {
+        machine->disturbed_ns = until_ns;
+    }
+    if (!machine->is_client) {
+        check_disturbed(machine->world->check);
+    }
+}
+
+static bool is_same_dist(const struct sim_dist *a, const struct sim_dist *b)
+{
+    return a->kind == b->kind && a->a_ns == b->a_ns && a->b == b->b && a->points == b->points &&
+           a->point_count == b->point_count;
+}
+
+static bool is_disk_sound(const struct sim_machine *machine)
+{
+    const struct sim_disk_behaviour *disk = sim_disk_behaviour(machine->disk);
+    const struct sim_disk_options *usual = &machine->world->options.disk;
+    return !machine->is_harmed && disk->read_error_ppm == 0 && disk->write_error_ppm == 0 &&
+           disk->sync_error_ppm == 0 && disk->misdirect_ppm == 0 && disk->full_bytes == 0 &&
+           !disk->is_lying && is_same_dist(&disk->write, &usual->write) &&
+           is_same_dist(&disk->sync, &usual->sync);
+}
+
+static bool runs_well(const struct sim_machine *machine)
+{
+    return machine->is_alive && !machine->is_paused && !machine->is_booting &&
+           machine->slow_thousandths == SIM_USUAL_PACE && machine->slow_stages == 0 &&
+           machine->work_count <= WAITING_MAX && is_disk_sound(machine);
+}
+
+bool sim_reach_is_sound(const struct sim_machine *machine)
+{
+    return !machine->is_leaving && runs_well(machine);
+}
+
+static bool is_left_alone(const struct sim_machine *machine)
+{
+    int64_t drift_ppm = machine->clock.drift_ppm;
+    return machine->disturbed_ns <= machine->world->now_ns && drift_ppm <= DRIFT_PPM &&
+           drift_ppm >= -DRIFT_PPM;
+}
+
+bool sim_reach_is_undisturbed(const struct sim_machine *machine)
+{
+    return sim_reach_is_sound(machine) && is_left_alone(machine);
+}
+
+bool sim_reach_holds_back(const struct sim_machine *machine)
+{
+    return machine->options.backoff > 1 && machine->station == SIM_CANDIDATE;
+}
+
+bool sim_reach_is_known(const struct sim_machine *from, const struct sim_machine *to, bool must_be)
+{
+    for (uint32_t i = 0; i < from->peer_count; i++) {
+        if (from->peers[i].id == to->member_id) {
+            return from->peers[i].number == to->number && sim_host_knows(from, to);
+        }
+    }
+    return !must_be;
+}
+
+static const struct sim_link_options *way_options(const struct sim_machine *from,
+                                                  const struct sim_machine *to)
+{
+    return sim_options_of(from->world, &from->out[to->number]);
+}
+
+static bool is_way_sound(const struct sim_machine *from, const struct sim_machine *to)
+{
+    const struct sim_world *world = from->world;
+    const struct sim_link *link = &from->out[to->number];
+    const struct sim_link_options *options = way_options(from, to);
+    return !link->is_cut && !link->is_held && options->loss_ppm == 0 && options->duplicate_ppm == 0 &&
+           options->reorder_ppm == 0 && options->corrupt_ppm == 0 &&
+           link->free_ns <= world->now_ns + 5 * SECOND_NS;
+}
+
+uint64_t sim_reach_longest(const struct sim_dist *dist)
+{
+    return sim_dist_at(dist, UINT64_MAX - (UINT64_MAX >> 16));
+}
+
+/* What a newcomer is sent at most; adding it up costs more than all else here. */
+static uint64_t whole_bytes(const struct sim_machine *leader)
+{
+    struct member_status status;
+    member_get_status(leader->member, &status);
+    return status.state_bytes + status.log_bytes;
+}
+
+/* What `bytes` take on the link, four times. */
+static uint64_t carriage_ns(const struct sim_link_options *there, uint64_t bytes)
+{
+    return there->bandwidth_bytes == 0 ? 0 : bytes * 4000 / there->bandwidth_bytes * (SECOND_NS / 1000);
+}
+
+uint64_t sim_reach_state_ns(const struct sim_machine *leader, uint64_t round_ns)
+{
+    /* A piece goes once the one before it has arrived, which is looked for every 5 ms
+     * (core/member/snapshot.h): twice a round and a look. */
+    enum { PIECE_BYTES = 64 * 1024, LOOK_NS = 5000000 };
+    return (1 + member_store_bytes(leader->member) / PIECE_BYTES) * 2 * (round_ns + LOOK_NS);
+}
+
+static struct check_way way_of(const struct sim_machine *leader, const struct sim_machine *member)
+{
+    const struct sim_world *world = leader->world;
+    const struct sim_cpu_options *cpu = &world->options.cpu;
+    const struct sim_link_options *there = way_options(leader, member);
+    const struct sim_link_options *back = way_options(member, leader);
+    struct raft_status_report report;
+    member_get_report(leader->member, &report);
+    raft_index applied = member_applied(member->member);
+    uint64_t round_ns = sim_reach_longest(&there->latency) + sim_reach_longest(&back->latency) +
+                        sim_reach_longest(&world->options.disk.write) +
+                        sim_reach_longest(&world->options.disk.sync);
+    uint64_t entry_ns = 8 * (cpu->message_ns + cpu->entry_ns) + 4 * round_ns / leader->options.max_inflight;
+    uint64_t missing = report.last_index > applied ? report.last_index - applied : 0;
+    uint64_t since_ns =
+        leader->disturbed_ns > member->disturbed_ns ? leader->disturbed_ns : member->disturbed_ns;
+    return (struct check_way){
+        .leader = leader->number,
+        .term = report.hard_state.term,
+        .since_ns = since_ns > world->disturbed_ns ? since_ns : world->disturbed_ns,
+        .bound_ns = BOUND_ELECTIONS * world->options.cluster.election_ns + 10 * SECOND_NS + 50 * round_ns +
+                    (there->bandwidth_bytes == 0 ? 0 : carriage_ns(there, whole_bytes(leader))) +
+                    sim_reach_state_ns(leader, round_ns) + missing * entry_ns,
+        .work_ns = carriage_ns(there, leader->appended_bytes) + leader->appended * entry_ns,
+    };
+}
+
+const struct sim_machine *sim_reach_leader(const struct sim_world *world, const struct sim_machine *member)
+{
+    const struct sim_machine *leader = NULL;
+    raft_term term = 0;
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        const struct sim_machine *machine = world->machines[number];
+        if (!machine->is_alive || machine->station != SIM_LEADER ||
+            machine->cluster_id != member->cluster_id) {
+            continue;
+        }
+        struct raft_status_report report;
+        member_get_report(machine->member, &report);
+        if (report.hard_state.term > term) {
+            leader = machine;
+            term = report.hard_state.term;
+        }
+    }
+    return leader;
+}
+
+static bool can_talk(const struct sim_machine *leader, const struct sim_machine *member)
+{
+    const struct raft_conf_state *configuration = member_configuration(leader->member);
+    return sim_reach_is_sound(leader) && configuration && raft_conf_has(configuration, member->member_id) &&
+           sim_reach_is_known(leader, member, true) && sim_reach_is_known(member, leader, false) &&
+           is_way_sound(leader, member) && is_way_sound(member, leader);
+}
+
+/* How long a request may take a member that works, by its own clock; 0: it does not, or does nothing else. */
+static uint64_t patience_of(const struct sim_machine *machine)
+{
+    if (!runs_well(machine) || !is_left_alone(machine) || member_is_defragmenting(machine->member)) {
+        return 0;
+    }
+    return member_request_timeout(machine->member) + machine->options.election_ns + SECOND_NS;
+}
+
+void sim_reach_look(struct sim_world *world)
+{
+    uint64_t untold = world->options.checks_untold;
+    const struct sim_machine *leader = NULL;
+    world->reach_look_ns = world->now_ns + world->options.cluster.election_ns / 2 + 1;
+    if ((untold >> CHECK_STEADY & 1) == 0) {
+        sim_calm_look(world);
+        for (uint32_t number = 1; number <= world->member_count; number++) {
+            const struct sim_machine *machine = world->machines[number];
+            uint64_t patience_ns = patience_of(machine);
+            check_working(world->check, world->now_ns, number, machine->is_leaving ? 0 : patience_ns);
+            check_leaving(world->check, world->now_ns, number, machine->is_leaving ? patience_ns : 0);
+        }
+    }
+    if (untold >> CHECK_CATCH_UP & 1) {
+        return;
+    }
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        const struct sim_machine *member = world->machines[number];
+        if (member->station == SIM_LEADER || sim_reach_holds_back(member) || !sim_reach_is_sound(member)) {
+            check_unreachable(world->check, number);
+            continue;
+        }
+        if (!leader || leader->cluster_id != member->cluster_id) {
+            leader = sim_reach_leader(world, member);
+        }
+        if (leader && leader != member && can_talk(leader, member)) {
+            const struct check_way way = way_of(leader, member);
+            check_reachable(world->check, world->now_ns, number, &way);
+        } else {
+            check_unreachable(world->check, number);
+        }
+    }
+}
