@@ -1,8 +1,7 @@
--- "A cluster bootstrap is only successful if all required members successfully start.
--- If any failure happens during bootstrapping, remove the data directories on all
--- members and re-bootstrap the cluster with a new cluster-token or new discovery
--- token." Of a static bootstrap the sentence is stricter than etcd is: a quorum
--- serves, and who comes late completes it (README.md S26).
+-- Static bootstrap with missing, crashing or misconfigured members, and a second attempt
+-- with empty directories and a fresh token. etcd documents that every member has to start;
+-- in practice a quorum serves and late members join it (README.md S26).
+-- See https://etcd.io/docs/v3.5/op-guide/failures/
 
 scenario "a member is missing: the quorum serves, the late one completes it" {
   claims = { "bootstrap.all" },

@@ -1,6 +1,6 @@
--- "If the cluster loses a majority of its members permanently, it needs an operator":
--- a backup that was taken in time, or the survivor that knows most
--- (README.md S3, S17b, S18; core/member/README.md §4.5, §4.6).
+-- Permanent loss of quorum. An operator rebuilds the cluster from a backup or from the
+-- most up-to-date survivor (README.md S3, S17b, S18; core/member/README.md §4.5, §4.6).
+-- See https://etcd.io/docs/v3.5/op-guide/recovery/
 
 local function lose_majority(c)
   local survivors, order = {}, shuffle(c:members())

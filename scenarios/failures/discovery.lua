@@ -1,6 +1,7 @@
--- "Re-bootstrap with a new cluster token or new discovery token": members that find each
--- other through a registry (core/member/README.md §4.4). Unlike a static bootstrap nobody starts
--- before as many have registered as the token is for.
+-- Bootstrap through a discovery service (core/member/README.md §4.4). Unlike in a static
+-- bootstrap, no member starts until the expected number have registered. A second attempt
+-- needs a fresh discovery token.
+-- See https://etcd.io/docs/v3.5/op-guide/failures/
 
 scenario "discovery: nobody starts before its size has registered" {
   claims = { "bootstrap.all" },

@@ -1,6 +1,7 @@
--- etcd's tuning guide, "Disk": a slow disk can make a leader miss its heartbeats, and a
--- follower's election timeout then ends in an election. One loop of a member ticks, sends
--- and syncs, so what its disk takes its heartbeats wait. Of a follower nobody waits for it.
+-- Slow and stalled disks. One loop in each member ticks, sends and syncs, so a slow disk
+-- delays a leader's heartbeats and can cause an election. A slow follower delays no other
+-- member.
+-- See https://etcd.io/docs/v3.5/tuning/
 
 local common = require "common"
 local H, E = common.H, common.E

@@ -1,15 +1,7 @@
--- "When a leader fails, the etcd cluster automatically elects a new leader. The
--- election does not happen instantly once the leader fails. It takes about an
--- election timeout to elect a new leader […]. During the leader election the
--- cluster cannot process any writes. Writes sent during the election are queued for
--- processing until a new leader is elected. Writes already sent to the old leader but
--- not yet committed may be lost. The new leader has the power to rewrite any
--- uncommitted entries from the previous leader. From the user perspective, some write
--- requests might time out after a new leader election. However, no committed writes
--- are ever lost. The new leader extends timeouts automatically for all leases. This
--- mechanism ensures a lease will not expire before the granted TTL even if it was
--- granted by the old leader." What that comes to, sentence by sentence; the leases
--- are in leader_lease.lua.
+-- Leader failure. A successor takes over after roughly one election timeout, and nothing
+-- commits in between. Committed writes survive; a write in flight may be delayed, time out
+-- or be overwritten. leader_lease.lua covers leases.
+-- See https://etcd.io/docs/v3.5/op-guide/failures/
 
 local common = require "common"
 local H, E, REQUEST_TIMEOUT = common.H, common.E, common.REQUEST_TIMEOUT

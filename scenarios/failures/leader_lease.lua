@@ -1,8 +1,8 @@
--- "The new leader extends timeouts automatically for all leases. This mechanism
--- ensures a lease will not expire before the granted TTL even if it was granted by
--- the old leader." The lease judge holds every run to it in true time: no key goes
--- before the invocation of its lease's last renewal + TTL, nor, unless renewed since,
--- before the leader's promotion + E + TTL. The scenarios see to it that it matters.
+-- Leases across a leader change: a failover must not shorten a lease. The lease checker
+-- enforces two bounds in true time. No key is deleted before the invocation of the last
+-- renewal + TTL, nor, unless the lease was renewed since, before the leader's promotion +
+-- E + TTL. These scenarios bring leases close to both bounds.
+-- See https://etcd.io/docs/v3.5/op-guide/failures/
 
 local common = require "common"
 local E = common.E

@@ -1,10 +1,7 @@
--- "When the majority members of the cluster fail, the etcd cluster fails and cannot
--- accept more writes. The etcd cluster can only recover from a majority failure once
--- the majority of members become available. If a majority of members cannot come back
--- online, then the operator must start disaster recovery to recover the cluster. Once
--- a majority of members works, the etcd cluster elects a new leader automatically and
--- returns to a healthy state. The new leader extends timeouts automatically for all
--- leases. This mechanism ensures no lease expires due to server side unavailability."
+-- Temporary loss of quorum. Nothing commits during the outage. When a quorum is back,
+-- service resumes without an operator and the outage does not count against any lease.
+-- disaster.lua covers permanent loss.
+-- See https://etcd.io/docs/v3.5/op-guide/failures/
 
 local common = require "common"
 local E, REQUEST_TIMEOUT = common.E, common.REQUEST_TIMEOUT

@@ -1,10 +1,7 @@
--- "When fewer than half of the followers fail, the etcd cluster can still accept
--- requests and make progress without any major disruption. For example, two
--- follower failures do not affect a five member etcd cluster's operation. However,
--- clients lose connectivity to the failed members. Client libraries should hide
--- these interruptions from users for read requests by automatically reconnecting
--- to other members. Operators should expect the system load on the other members
--- to increase during a minor follower failure."
+-- Follower failures that leave a quorum. Writes continue without an election, only the
+-- clients of the failed members are disconnected, reads are retried elsewhere, and the
+-- survivors absorb the load.
+-- See https://etcd.io/docs/v3.5/op-guide/failures/
 
 local common = require "common"
 local E = common.E

@@ -1,12 +1,6 @@
--- "A network partition divides the etcd cluster into two parts; one with a member
--- majority and the other with a member minority. The majority side becomes the
--- available cluster and the minority side is unavailable; there is no "split-brain"
--- in etcd. If the leader is on the majority side, then from the majority point of view
--- the failure is a minority follower failure. If the leader is on the minority side,
--- then it is a leader failure. The leader on the minority side steps down and the
--- majority side elects a new leader. Once the network partition clears, the minority
--- side automatically recognizes the leader from the majority side and recovers its
--- state."
+-- Network partitions. Only a side with a quorum commits. A leader without one steps down
+-- and is replaced, and the smaller side catches up when the partition heals.
+-- See https://etcd.io/docs/v3.5/op-guide/failures/
 
 local common = require "common"
 local H, E = common.H, common.E

@@ -1,7 +1,6 @@
--- "If any failure happens during bootstrapping … re-bootstrap the cluster": a failed
--- bootstrap can be recovered like a running cluster, "but it almost always takes more
--- time and resources to recover the cluster than bootstrapping a new one"
--- (README.md S26, S28, S29).
+-- Compares two responses to a failed bootstrap: repairing the cluster, and wiping it and
+-- starting again. etcd recommends the second as cheaper (README.md S26, S28, S29).
+-- See https://etcd.io/docs/v3.5/op-guide/failures/
 
 -- Every wrong configuration has its own error, and does no harm to the others.
 local wrongs = {

@@ -1,6 +1,6 @@
--- "The cluster can be subject to several failures at once": machines, power and
--- network, together and one after another. What was acknowledged is there after all of
--- it, and as long as the disks are whole nobody has to help.
+-- Process, power and network failures, combined and in sequence. Acknowledged writes
+-- survive, and the cluster recovers without an operator as long as its disks are intact.
+-- See https://etcd.io/docs/v3.5/op-guide/failures/
 
 local common = require "common"
 
