@@ -21,6 +21,7 @@ set(CMAKE_CXX_STANDARD 17)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_VERIFY_INTERFACE_HEADER_SETS ON)
+set(CMAKE_EXPORT_COMPILE_COMMANDS ON) # Read by the linters and the mutation tests.
 
 # Asserts stay in every build, and -O2 is as fast as -O3 here.
 foreach(language C CXX)

@@ -14,7 +14,7 @@ trap 'rm -f "${TMPDIR:-/tmp}/claims.$$"' EXIT
 
 # is_planted CLAIM MECHANISM: does a planted bug take it out?
 is_planted() {
-    for mutant in tests/mutants/*.mutant; do
+    for mutant in $(grep -l '^claims: ' tests/mutants/*/*.mutant); do
         case " $(sed -n 's/^claims: //p' "$mutant") " in *" $1 "*) ;; *) continue ;; esac
         case ", $(sed -n 's/^without: //p' "$mutant"), " in *", $2, "*) return 0 ;; esac
     done
@@ -26,7 +26,7 @@ while read -r first rest; do
     if [ "$first $(echo "$rest" | cut -d: -f1)" != "falls without" ]; then
         claim=$first
         grep -qx "$claim" "${TMPDIR:-/tmp}/claims.$$" || {
-            echo "claims: $claim: found no scenario that carries it"
+            echo "claims: $claim: no scenario tests this claim"
             status=1
         }
         continue
@@ -35,7 +35,7 @@ while read -r first rest; do
     while [ -n "$mechanisms" ]; do
         mechanism=${mechanisms%%,*}
         is_planted "$claim" "$mechanism" || {
-            echo "claims: $claim: found no planted bug that takes out: $mechanism"
+            echo "claims: $claim: no mutant removes this mechanism: $mechanism"
             status=1
         }
         case $mechanisms in *,*) mechanisms=${mechanisms#*,} ;; *) mechanisms= ;; esac
@@ -45,9 +45,9 @@ $("$program" list --claims)
 LIST
 
 # A planted bug names claims that there are.
-for claim in $(sed -n 's/^claims: //p' tests/mutants/*.mutant | tr ' ' '\n' | sort -u); do
+for claim in $(sed -n 's/^claims: //p' tests/mutants/*/*.mutant | tr ' ' '\n' | sort -u); do
     "$program" list --claims | grep -q "^$claim " || {
-        echo "claims: found $claim in a planted bug, expected one of faultline list --claims"
+        echo "claims: found $claim in a mutant, expected one of faultline list --claims"
         status=1
     }
 done

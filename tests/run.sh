@@ -143,7 +143,7 @@ fi
 few=
 if [ "$depth" != deep ]; then
     # shellcheck disable=SC2013
-    for id in $(sed -n 's/^id: //p' tests/mutants/*.mutant | sort | awk '!seen[substr($1, 1, 1)]++'); do
+    for id in $(sed -n 's/^id: //p' tests/mutants/*/*.mutant | sort | awk '!seen[substr($1, 1, 1)]++'); do
         few="$few --only $id"
     done
 fi

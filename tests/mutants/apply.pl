@@ -3,6 +3,7 @@
 # apply.pl MUTANT TREE: apply one planted bug to a copy of the tree, or say why
 # not. Each text to find must stand in its file exactly once, to the letter.
 # apply.pl --get KEY MUTANT: print one of its header lines.
+# apply.pl --check TREE MUTANT…: verify that all apply and are distinct; writes nothing.
 use strict;
 use warnings;
 
@@ -50,20 +51,61 @@ if (@ARGV == 3 && $ARGV[0] eq '--get') {
     print $head->{$ARGV[1]} // '', "\n";
     exit 0;
 }
-die "usage: apply.pl MUTANT TREE | apply.pl --get KEY MUTANT\n" unless @ARGV == 2;
+
+sub patched {
+    my ($mutant, $text, $head, @pairs) = @_;
+    for my $pair (@pairs) {
+        my $find = $pair->{find};
+        die "$mutant: a find section is empty\n" if $find eq '';
+        my $count = 0;
+        for (my $at = index($text, $find); $at >= 0; $at = index($text, $find, $at + 1)) {
+            $count++;
+        }
+        die "$mutant: its text occurs $count times in $head->{file}, expected exactly once\n" unless $count == 1;
+        substr($text, index($text, $find), length($find)) = $pair->{replace};
+    }
+    return $text;
+}
+
+# Results are compared instead of patches, because one edit can be written with different context.
+sub code_of {
+    my ($text) = @_;
+    return $text =~ s{/\*.*?\*/}{}gsr =~ tr/ \t\n//dr;
+}
+
+sub check {
+    my ($tree, $mutant, $edits, $ids) = @_;
+    my ($head, @pairs) = parse($mutant);
+    my $place = (split(m{/}, $head->{file}))[1] . "/$head->{id}.mutant";
+    my $original = slurp("$tree/$head->{file}");
+    my $code = code_of(patched($mutant, $original, $head, @pairs));
+    die "$mutant: expected the path tests/mutants/$place\n" unless $mutant =~ m{(^|/)\Q$place\E$};
+    die "$mutant: changes nothing\n" if $code eq code_of($original);
+    die "$mutant: is the same edit as $edits->{$code}\n" if $edits->{$code};
+    $edits->{$code} = $mutant;
+    for my $id ($head->{id}, split(' ', $head->{merged} // '')) {
+        die "$mutant: the id $id is already used\n" if $ids->{$id}++;
+    }
+    return 1;
+}
+
+if (@ARGV >= 3 && $ARGV[0] eq '--check') {
+    my (undef, $tree, @mutants) = @ARGV;
+    my (%edits, %ids);
+    my $failed = 0;
+    for my $mutant (@mutants) {
+        next if eval { check($tree, $mutant, \%edits, \%ids) };
+        print STDERR $@;
+        $failed++;
+    }
+    printf "%d apply, %d do not\n", @mutants - $failed, $failed;
+    exit($failed > 0 ? 1 : 0);
+}
+die "usage: apply.pl MUTANT TREE | --get KEY MUTANT | --check TREE MUTANT…\n" unless @ARGV == 2;
 my ($mutant, $tree) = @ARGV;
 my ($head, @pairs) = parse($mutant);
 my $path = "$tree/$head->{file}";
-my $text = slurp($path);
-for my $pair (@pairs) {
-    my $find = $pair->{find};
-    my $count = 0;
-    for (my $at = index($text, $find); $at >= 0; $at = index($text, $find, $at + 1)) {
-        $count++;
-    }
-    die "$mutant: its text stands $count times in $head->{file}, expected exactly once\n" unless $count == 1;
-    substr($text, index($text, $find), length($find)) = $pair->{replace};
-}
+my $text = patched($mutant, slurp($path), $head, @pairs);
 open(my $out, '>:raw', $path) or die "$path: cannot be written: $!\n";
 print $out $text;
 close($out) or die "$path: cannot be written: $!\n";

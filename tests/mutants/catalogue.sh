@@ -1,0 +1,29 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# catalogue.sh: every mutant applies, is distinct and is filed under its module, and the scores
+# agree with their summary. Compiles nothing.
+set -eu
+cd "$(dirname "$0")"
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+find . -name '*.mutant' -exec perl apply.pl --check ../.. {} +
+sh summary.sh | diff SCORES.md -
+tail -n +2 scores.csv | while IFS=, read -r id module _; do
+    [ -f "$module/$id.mutant" ] || { echo "scores.csv: $id has no mutant file"; exit 1; }
+done
+
+# rejected MESSAGE SED-SCRIPT: the check refuses an edited copy of a mutant.
+rejected() {
+    sed -e 's/^id: .*/id: copy/' -e '/^merged:/d' -e "$2" kv/N278.mutant >"$work/kv/copy.mutant"
+    if perl apply.pl --check ../.. kv/N278.mutant "$work/kv/copy.mutant" >"$work/out" 2>&1 ||
+        ! grep -q "$1" "$work/out"; then
+        echo "a mutant edited with $2 was not rejected with \"$1\""
+        exit 1
+    fi
+}
+mkdir "$work/kv"
+rejected 'same edit as' 's|from) : 0;|from)  :  0; /* A comment. */|'
+rejected 'occurs 0 times' 's/from - 1/from - 2/'
+rejected 'changes nothing' 's/from) :/from - 1) :/'
+rejected 'expected the path' 's/^id: .*/id: other/'
