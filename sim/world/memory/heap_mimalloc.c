@@ -19,7 +19,12 @@ struct sim_heap {
  * Before main, because what is allocated by then keeps the manners it began with. */
 __attribute__((constructor)) static void keep_pages(void)
 {
+    /* Releases 1.8.2 and 2.1.2 replaced the decommit options with purging. */
+#if MI_MALLOC_VERSION >= 212 || (MI_MALLOC_VERSION >= 182 && MI_MALLOC_VERSION < 200)
+    mi_option_set_default(mi_option_purge_delay, -1);
+#elif MI_MALLOC_VERSION >= 200
     mi_option_set_enabled_default(mi_option_allow_decommit, false);
+#endif
     mi_option_set_enabled_default(mi_option_large_os_pages, true);
 }
 
