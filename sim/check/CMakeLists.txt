@@ -28,6 +28,14 @@ faultline_sources(sim
         liveness/reply.c
         liveness/retry_rate.c
         liveness/survival.c
+        observe/clients.c
+        observe/end.c
+        observe/identity.c
+        observe/messages.c
+        observe/process.c
+        observe/raft.c
+        observe/store.c
+        plan.c
         raft/bootstrap.c
         raft/configuration.c
         raft/disk_loss.c

@@ -20,9 +20,46 @@ enum check_judge {
     CHECK_COUNT
 };
 
+/* Sets of checkers are bit masks. */
+#define CHECK_BIT(name) (UINT64_C(1) << CHECK_##name)
+#define CHECK_ALL (CHECK_BIT(COUNT) - 1)
+
+enum check_class {
+    CHECK_CLASS_SAFETY,
+    CHECK_CLASS_LIVENESS,
+    CHECK_CLASS_TIMING, /* A heuristic whose bounds come from the built-in model. */
+    CHECK_CLASS_COUNT
+};
+
+/* What a target lets the checkers observe. */
+enum check_observation {
+    CHECK_SEES_CLIENTS = 1 << 0,      /* Requests and replies at the clients. */
+    CHECK_SEES_PROCESS = 1 << 1,      /* Starts, crashes and exits. */
+    CHECK_SEES_EXIT_REASON = 1 << 2,  /* Why a member exited. */
+    CHECK_SEES_PEER_TRAFFIC = 1 << 3, /* Raft messages decoded from sockets: late and reordered. */
+    CHECK_SEES_RAFT_STATE = 1 << 4,   /* Role, term, vote and log, as they change. */
+    CHECK_SEES_DISK = 1 << 5,         /* Which records are durable. */
+    CHECK_SEES_APPLY = 1 << 6,        /* Applied entries and their effects on keys and leases. */
+    CHECK_SEES_REQUESTS = 1 << 7,     /* Requests and replies at the members. */
+    CHECK_SEES_MESSAGES = 1 << 8,     /* Raft messages, in step with the sender's state. */
+    CHECK_SEES_MEMBERSHIP = 1 << 9,   /* When each membership change takes effect. */
+    CHECK_SEES_TIMING = 1 << 10,      /* The built-in model's timers and costs. */
+    CHECK_SEES_CONTRACT = 1 << 11,    /* Calls across faultline/core.h. */
+
+    CHECK_SEES_BLACK_BOX = CHECK_SEES_CLIENTS | CHECK_SEES_PROCESS,
+    CHECK_SEES_INTERNALS = CHECK_SEES_RAFT_STATE | CHECK_SEES_DISK | CHECK_SEES_APPLY | CHECK_SEES_REQUESTS,
+    CHECK_SEES_SERVER = CHECK_SEES_BLACK_BOX | CHECK_SEES_EXIT_REASON,
+    CHECK_SEES_EXTERNAL_CORE = CHECK_SEES_BLACK_BOX | CHECK_SEES_INTERNALS | CHECK_SEES_CONTRACT,
+    CHECK_SEES_BUILT_IN = CHECK_SEES_SERVER | CHECK_SEES_INTERNALS | CHECK_SEES_MESSAGES |
+                          CHECK_SEES_MEMBERSHIP | CHECK_SEES_TIMING,
+};
+
 struct check_info {
     const char *name;
     const char *promise;
+    enum check_class kind;
+    uint32_t needs;    /* enum check_observation */
+    uint32_t fallback; /* What its black-box variant needs; 0 if it has none. */
 };
 const struct check_info *check_info(enum check_judge judge);
 
@@ -43,12 +80,23 @@ struct check_options {
     bool is_patient;        /* No member has a shorter election timeout than the cluster. */
     bool is_lease_unfenced; /* etcd's own lease behaviour. */
     bool is_lease_noted;    /* What is left of long leases is written to the log. */
-    bool is_foreign;        /* Another core's messages are not told: what is on its disks is. */
+    bool is_foreign;        /* Deprecated: makes `observations` default to CHECK_SEES_EXTERNAL_CORE. */
     uint64_t off;           /* Bits: judges that say nothing. */
     uint64_t shown;         /* Bits: judges whose findings are what the scenario is about. */
     uint64_t untold;        /* Bits: whole rooms (check_room) that are told nothing, to measure what they
                              * cost. No judge finds anything then. */
+    uint32_t observations;  /* enum check_observation: what the target provides; 0 is CHECK_SEES_BUILT_IN. */
+    uint64_t guarantees;    /* Checkers whose properties the target claims; 0 is all of them. */
+    uint64_t client_side;   /* Checkers that use their client-side variant even where internals are visible. */
 };
+
+/* Which checkers run. One that is neither running nor unsupported was disabled. */
+struct check_plan {
+    uint64_t running;
+    uint64_t black_box;   /* Those of `running` that use only client or peer traffic. */
+    uint64_t unsupported; /* The target lacks an observation, or does not claim the property. */
+};
+struct check_plan check_plan_for(const struct check_options *options);
 
 struct check_violation {
     enum check_judge judge;
@@ -63,6 +111,11 @@ void check_free(struct check *check);
 void check_reset(struct check *check, const struct check_options *options);
 /* The first violation, or NULL. */
 const struct check_violation *check_first(const struct check *check);
+/* Why a checker could not reach a verdict, or NULL. Such a run has not passed. */
+const char *check_inconclusive(const struct check *check);
+struct check_plan check_plan_of(const struct check *check);
+/* Whether all of `observations` are available and in use in this run. */
+bool check_observes(const struct check *check, uint32_t observations);
 /* How often each judge's premise was true. */
 uint64_t check_armed(const struct check *check, enum check_judge judge);
 /* A finding from outside the judges (the world's progress, a stop for a bug). */
@@ -170,6 +223,18 @@ void check_return(struct check *check, uint64_t now, uint32_t client, uint64_t c
                   const struct wire_request *request, const struct wire_response *response, bool is_unknown);
 void check_watched(struct check *check, uint64_t now, uint32_t client, uint64_t watch,
                    const struct wire_watch *batch);
+
+/* A client library sends a frame to a member, or receives one. Unlike calls, frames include each retry,
+ * keepalive and watch creation. */
+void check_client_sent(struct check *check, uint64_t now, uint32_t client, uint32_t member,
+                       uint64_t connection, const struct wire_message *message);
+void check_client_received(struct check *check, uint64_t now, uint32_t client,
+                           const struct wire_message *message);
+/* A client whose traffic is invisible starts or ends. It may write, compact and revoke leases. */
+void check_unobserved_client(struct check *check, uint64_t now, bool is_running);
+/* `member` wrote a Raft message to a socket. Entry data is opaque; `cluster_id` is 0 if unknown. */
+void check_peer_message(struct check *check, uint64_t now, uint32_t member, uint64_t cluster_id,
+                        const struct raft_message *message);
 
 /* A client holds a lock from here on, and until there, by its own belief: a hold
  * ends with the unlock, or when its deadline passes on the client's own clock.

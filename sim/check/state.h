@@ -80,7 +80,7 @@ struct check_cluster {
     uint64_t id;
     uint32_t slot;
     uint32_t settled_count;             /* Members whose end was told. */
-    bool is_changing; /* check_options.is_foreign: who votes is not known any more. */
+    bool is_changing; /* Without CHECK_SEES_MEMBERSHIP: who votes is not known any more. */
     bool is_damaged;                    /* Something synced was lost: in a lossy world anything may follow. */
     struct check_identity **identities; /* By id. */
     uint32_t identity_count;
@@ -181,6 +181,11 @@ struct check {
     struct check_watch watch;
     char texts[CHECK_TEXTS][32];
     uint32_t text;
+    struct check_plan plan;
+    const char *inconclusive;
+    struct check_generations *generations; /* These three are NULL unless black-box checkers run. */
+    struct check_clients *clients;
+    struct check_peers *peers;
 };
 
 /* The member on machine `number`, made known. */

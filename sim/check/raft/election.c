@@ -42,7 +42,7 @@ static void judge_majority(struct check *check, uint64_t now, struct check_membe
             check_found(check, member->cluster, CHECK_ELECTION, now, member->number,
                         "m%" PRIu32 " became leader of term %" PRIu64 " by the %svotes of %" PRIu32
                         " of %" PRIu32 " voters",
-                        member->number, member->term, check->options.is_foreign ? "durable " : "", count,
+                        member->number, member->term, !check_observes(check, CHECK_SEES_MESSAGES) ? "durable " : "", count,
                         half->count);
         }
     }

@@ -92,7 +92,7 @@ void check_history_invoke(struct check *check, uint64_t now, uint64_t call,
     if (is_write) {
         begun.digest = check_op_digest(&request->op);
     } else if (request->kind != WIRE_KV &&
-               !check->options.is_foreign) { /* Another core's changes of members are not told. */
+               check_observes(check, CHECK_SEES_MEMBERSHIP)) { /* Another core's changes of members are not told. */
         begun.digest = check_membership_digest(request);
     }
     if (begun.digest != 0) {

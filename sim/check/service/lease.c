@@ -275,7 +275,7 @@ static void sweep(struct check *check, uint64_t now, struct check_member *member
 {
     struct check_lease *lease = &member->cluster->lease;
     uint32_t pending = 0;
-    if (check->options.is_foreign) {
+    if (!check_observes(check, CHECK_SEES_TIMING)) {
         return; /* How long a revocation takes through another core's log is nothing it promises. */
     }
     for (uint32_t slot = 0; slot < lease->count; slot++) {

@@ -25,7 +25,7 @@ void check_overheard_request(struct check *check, uint64_t now, struct check_mem
         .id = request->id,
         .kind = request->kind,
         .since_ns = now,
-        .turns = check->options.is_foreign ? 0 : check_reply_turns(request),
+        .turns = !check_observes(check, CHECK_SEES_TIMING) ? 0 : check_reply_turns(request),
         .has_keys = request->keys,
         .needs_leader = request->require_leader,
         .alarm = request->alarm,

@@ -294,7 +294,7 @@ static const char *objection(const struct check *check, uint64_t now, const stru
     case BASE_NOT_LEADER:
         return now > question->since_ns ? "it had begun to hand the leadership over" : NULL;
     case BASE_NO_LEADER: /* Another core may give up what it is told to propose. */
-        return (PATIENT >> question->kind & 1) != 0 && !question->needs_leader && !check->options.is_foreign
+        return (PATIENT >> question->kind & 1) != 0 && !question->needs_leader && check_observes(check, CHECK_SEES_TIMING)
                    ? "it was to wait for one"
                    : NULL;
     case BASE_NOT_SUPPORTED_FOR_LEARNER: /* A snapshot tells it who votes, once its disk has that. */

@@ -90,7 +90,7 @@ static const struct sim_machine *common_leader(const struct sim_world *world)
 static bool is_at_rest(const struct sim_world *world, struct pace *pace)
 {
     const struct sim_machine *leader = common_leader(world);
-    if (!leader || sim_core()) {
+    if (!leader || !check_observes(world->check, CHECK_SEES_TIMING)) {
         return false;
     }
     const struct raft_conf_state *state = member_configuration(leader->member);

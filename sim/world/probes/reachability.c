@@ -196,6 +196,9 @@ void sim_reach_look(struct sim_world *world)
     uint64_t untold = world->options.checks_untold;
     const struct sim_machine *leader = NULL;
     world->reach_look_ns = world->now_ns + world->options.cluster.election_ns / 2 + 1;
+    if (!check_observes(world->check, CHECK_SEES_INTERNALS)) {
+        return;
+    }
     if ((untold >> CHECK_STEADY & 1) == 0) {
         sim_calm_look(world);
         for (uint32_t number = 1; number <= world->member_count; number++) {

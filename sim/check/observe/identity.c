@@ -1,0 +1,104 @@
+/* Tracks which cluster each member belongs to, across joins, restores and forced restarts. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/observe/filter.h"
+
+void check_identity(struct check *check, uint64_t now, uint32_t number, uint64_t cluster_id, raft_id id)
+{
+    (void)now;
+    struct check_member *member = check_member(check, number);
+    bool is_known = member->cluster && member->cluster->id == cluster_id;
+    check_identify(member, is_known ? member->cluster : check_cluster(check, cluster_id), id);
+}
+
+void check_joined(struct check *check, uint64_t now, uint32_t number)
+{
+    if (!sees(check, CHECK_SEES_MEMBERSHIP)) {
+        return;
+    }
+    check_configuration_joined(check, now, check_member_known(check, number));
+}
+
+/* Is somebody else of its cluster at work? */
+static bool has_company(const struct check *check, const struct check_member *member)
+{
+    for (uint32_t number = 0; number < check->member_capacity; number++) {
+        const struct check_member *other = check->members[number];
+        if (other && other != member && other->is_up && other->cluster == member->cluster) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void check_restoring(struct check *check, uint32_t number)
+{
+    if (!sees(check, CHECK_SEES_APPLY)) {
+        return;
+    }
+    struct check_member *member = check_member_known(check, number);
+    const struct check_cluster *cluster = member->cluster;
+    bool is_used = cluster->is_restored ? member->identity->is_restored : cluster->founders.count > 0;
+    if (is_used && !has_company(check, member)) {
+        raft_id id = member->identity->id;
+        member->identity->machine = 0;
+        member->identity = NULL;
+        check_identify(member, check_cluster_make(check, cluster->id), id);
+    }
+    member->identity->is_restored = true;
+    member->cluster->is_restored = true;
+}
+
+/* The newest of that id that was there before `cluster`. */
+static struct check_cluster *cluster_before(const struct check *check, const struct check_cluster *cluster,
+                                            uint64_t id)
+{
+    for (uint32_t slot = cluster->slot; slot-- > 0;) {
+        if (check->clusters[slot]->id == id) {
+            return check->clusters[slot];
+        }
+    }
+    return NULL;
+}
+
+void check_restored(struct check *check, uint64_t now, uint32_t number, const struct check_restored *restored)
+{
+    if (!sees(check, CHECK_SEES_APPLY)) {
+        return;
+    }
+    struct check_member *member = check_member_known(check, number);
+    struct check_cluster *cluster = member->cluster;
+    if (cluster->parent || cluster->store.applied > 0) {
+        return; /* Another member of it was first. */
+    }
+    cluster->parent = cluster_before(check, cluster, restored->cluster_id);
+    cluster->begun_revision = restored->revision;
+    cluster->store.compacted = restored->revision + restored->bump; /* At most. */
+    if (cluster->parent) {
+        check_store_adopt(&cluster->store, &cluster->parent->store, restored);
+        check_lease_adopt(&cluster->lease, &cluster->parent->lease, restored->index, now);
+    }
+}
+
+void check_forced(struct check *check, uint64_t now, uint32_t number)
+{
+    if (!sees(check, CHECK_SEES_APPLY)) {
+        return;
+    }
+    struct check_member *member = check_member_known(check, number);
+    struct check_cluster *parent = member->cluster;
+    raft_id id = member->identity->id;
+    struct check_cluster *cluster = check_cluster_make(check, parent->id);
+    cluster->parent = parent;
+    cluster->is_inheriting = true;
+    cluster->begun_ns = now;
+    member->identity->machine = 0;
+    member->identity = NULL;
+    check_identify(member, cluster, id);
+    cluster->founders = (struct check_electorate){.count = 1}; /* It goes on alone. */
+    cluster->founders.voters[0] = member->identity;
+    /* What is beyond the commit it gives up: its disk holds what it says it does. */
+    member->disk = (struct check_tip){0};
+    member->disk_cut = 0;
+    member->disk_term = 0;
+    member->disk_vote = RAFT_NONE;
+}

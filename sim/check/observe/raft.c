@@ -1,0 +1,222 @@
+/* Passes changes of a member's Raft state and durable records to the checkers. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/observe/filter.h"
+#include "sim/check/raft/log.h"
+#include "sim/check/raft/persisted.h"
+
+void check_role(struct check *check, uint64_t now, uint32_t number, enum raft_role role, raft_term term,
+                raft_id leader)
+{
+    if (!sees(check, CHECK_SEES_RAFT_STATE)) {
+        return;
+    }
+    struct check_member *member = check_member_known(check, number);
+    /* Who leads on in another term has yet to win that one. */
+    bool is_won = role == RAFT_LEADER && (member->role != RAFT_LEADER || member->led_term != term);
+    check_calm_role(check, now, member, role, term);
+    check_leading_role(check, now, member, role, term);
+    if (role == RAFT_CANDIDATE || role == RAFT_PRE_CANDIDATE) {
+        check_sticky_stands(check, now, member, role == RAFT_CANDIDATE ? term : term + 1);
+    }
+    check_vote_term(check, now, member, term);
+    member->role = role;
+    member->moved_ns = now;
+    if (role == RAFT_CANDIDATE || role == RAFT_PRE_CANDIDATE) {
+        member->heard.leader_ns = 0;
+        check_configuration_stands(check, now, member);
+    }
+    if (role == RAFT_CANDIDATE) {
+        check_backing_needed(check, now, member);
+    }
+    if (is_won) {
+        member->led_term = term;
+        check_election_won(check, now, member);
+        check_persisted_won(check, now, member);
+        check_log_complete(check, now, member);
+    } else if (leader != RAFT_NONE && leader != member->identity->id) {
+        check_bootstrap_moved(check, now, member, leader, "follows a leader");
+    }
+}
+
+void check_vote(struct check *check, uint64_t now, uint32_t number, raft_term term, raft_id vote)
+{
+    if (!sees(check, CHECK_SEES_RAFT_STATE)) {
+        return;
+    }
+    struct check_member *member = check_member_known(check, number);
+    check_vote_cast(check, now, member, term, vote);
+    check_sticky_voted(check, now, member, term, vote);
+    if (vote != RAFT_NONE && vote != member->identity->id) {
+        check_bootstrap_moved(check, now, member, vote, "voted");
+    }
+}
+
+void check_append(struct check *check, uint64_t now, uint32_t number, const struct raft_entry *entry)
+{
+    if (!sees(check, CHECK_SEES_RAFT_STATE)) {
+        return;
+    }
+    struct check_member *member = check_member_known(check, number);
+    if (member->role != RAFT_LEADER) {
+        check_bootstrap_moved(check, now, member, RAFT_NONE, "appended an entry");
+    }
+    check_configuration_append(check, now, member, entry);
+    if (member->role == RAFT_LEADER && entry->type != RAFT_ENTRY_NORMAL &&
+        sees(check, CHECK_SEES_MEMBERSHIP)) {
+        check_membership_proposed(check, now, member, entry);
+    }
+    if (is_told(check, CHECK_LOG_MATCHING)) {
+        check_log_append(check, now, member, entry);
+    }
+}
+
+void check_truncate(struct check *check, uint64_t now, uint32_t number, raft_index index)
+{
+    if (!sees(check, CHECK_SEES_RAFT_STATE)) {
+        return;
+    }
+    struct check_member *member = check_member_known(check, number);
+    check_configuration_truncate(member, index);
+    check_log_truncate(check, now, member, index);
+}
+
+void check_commit(struct check *check, uint64_t now, uint32_t number, raft_index index)
+{
+    if (!sees(check, CHECK_SEES_RAFT_STATE)) {
+        return;
+    }
+    struct check_member *member = check_member_known(check, number);
+    if (member->role != RAFT_LEADER) {
+        check_bootstrap_moved(check, now, member, RAFT_NONE, "committed");
+    }
+    if (is_told(check, CHECK_LOG_MATCHING)) {
+        check_log_commit(check, now, member, index);
+    }
+}
+
+void check_restore(struct check *check, uint64_t now, uint32_t number, const struct raft_snapshot *snapshot)
+{
+    if (!sees(check, CHECK_SEES_RAFT_STATE)) {
+        return;
+    }
+    struct check_member *member = check_member_known(check, number);
+    check_bootstrap_moved(check, now, member, RAFT_NONE, "restored a snapshot");
+    member->standing.restored = snapshot->index;
+    check_log_restore(check, now, member, snapshot->index, snapshot->term);
+}
+
+static void resolve(struct check_cluster *cluster, struct check_electorate *half,
+                    const struct raft_id_set *ids)
+{
+    half->count = ids->count;
+    for (uint32_t slot = 0; slot < ids->count; slot++) {
+        half->voters[slot] = check_identity_of(cluster, ids->ids[slot]);
+    }
+}
+
+/* Another core changes who votes, and only it knows when that is in force: majorities of this
+ * cluster are not counted from here on. */
+static void forget_voters(struct check *check, struct check_cluster *cluster)
+{
+    cluster->is_changing = true;
+    for (uint32_t number = 0; number < check->member_capacity; number++) {
+        struct check_member *member = check->members[number];
+        if (member && member->cluster == cluster) {
+            member->halves[0].count = 0;
+            member->halves[1].count = 0;
+        }
+    }
+}
+
+static bool is_in(const struct raft_conf_state *configuration, raft_id id)
+{
+    return check_is_listed(&configuration->voters, id) ||
+           check_is_listed(&configuration->voters_outgoing, id) ||
+           check_is_listed(&configuration->learners, id);
+}
+
+void check_configuration(struct check *check, uint64_t now, uint32_t number,
+                         const struct raft_conf_state *configuration)
+{
+    if (!sees(check, CHECK_SEES_RAFT_STATE)) {
+        return;
+    }
+    struct check_member *member = check_member_known(check, number);
+    struct check_cluster *cluster = member->cluster;
+    if (!sees(check, CHECK_SEES_MEMBERSHIP) && (configuration->voters.count == 0 || cluster->is_changing)) {
+        forget_voters(check, cluster);
+        return;
+    }
+    check_configuration_state(member, configuration);
+    resolve(cluster, &member->halves[0], &configuration->voters);
+    resolve(cluster, &member->halves[1], &configuration->voters_outgoing);
+    bool is_out = member->role == RAFT_LEADER && !is_in(configuration, member->identity->id);
+    member->resigned_ns = is_out ? member->moved_ns : 0;
+    if (cluster->founders.count == 0) {
+        cluster->founders = member->halves[0];
+    }
+    if (member->role != RAFT_LEADER) {
+        return;
+    }
+    check_leading_joined(now, member);
+    /* Who leaves and comes back is replicated to from the beginning. */
+    for (uint32_t slot = 0; slot < cluster->identity_count; slot++) {
+        struct check_identity *identity = cluster->identities[slot];
+        if (!is_in(configuration, identity->id)) {
+            identity->match = 0;
+        }
+    }
+}
+
+void check_match(struct check *check, uint64_t now, uint32_t number, raft_id peer, raft_index match)
+{
+    if (!sees(check, CHECK_SEES_RAFT_STATE)) {
+        return;
+    }
+    if (is_told(check, CHECK_LOG_MATCHING)) {
+        check_log_match(check, now, check_member_known(check, number), peer, match);
+    }
+}
+
+void check_restarted(struct check *check, uint64_t now, uint32_t number,
+                     const struct raft_status_report *status)
+{
+    if (!sees(check, CHECK_SEES_RAFT_STATE)) {
+        return;
+    }
+    struct check_member *member = check_member_known(check, number);
+    if (member->cluster->is_inheriting) {
+        member->cluster->is_inheriting = false;
+        member->cluster->inherited = status->hard_state.commit;
+        check_lease_adopt(&member->cluster->lease, &member->cluster->parent->lease, status->applied, now);
+        if (status->applied > 0) { /* Its snapshot may be of after a compaction. */
+            member->cluster->store.compacted = member->cluster->parent->store.compacted;
+        }
+    }
+    check_vote_restarted(check, now, member, &status->hard_state);
+    check_log_restarted(check, now, member, status);
+    member->is_power_lost = false;
+}
+
+void check_written(struct check *check, uint64_t now, uint32_t number, const struct disk_tag *tag)
+{
+    (void)now;
+    (void)number;
+    (void)tag;
+    check->has_disk = true;
+}
+
+void check_durable(struct check *check, uint64_t now, uint32_t number, const struct disk_tag *tag)
+{
+    if (!sees(check, CHECK_SEES_DISK)) {
+        return;
+    }
+    struct check_member *member = check_member_known(check, number);
+    if (is_told(check, CHECK_PERSISTED)) {
+        check_persisted_durable(check, member, tag);
+    }
+    if (!sees(check, CHECK_SEES_MESSAGES) && tag->record == DISK_HARD_STATE && tag->vote != RAFT_NONE) {
+        check_vote_promised(check, now, member, tag->term, tag->vote);
+        check->has_votes = true; /* Whoever writes down its own writes down those it gives. */
+    }
+}
