@@ -22,6 +22,7 @@ faultline_library(sim
     TABLES
         check/judges.def
         script/api.def
+        target/capabilities.def
         trace/events.def
         world/coverage.def
         world/options.def
@@ -36,6 +37,7 @@ add_subdirectory(disk)
 add_subdirectory(guest)
 add_subdirectory(script)
 add_subdirectory(shrink)
+add_subdirectory(target)
 add_subdirectory(trace)
 add_subdirectory(world)
 

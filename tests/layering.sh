@@ -38,10 +38,13 @@ BEGIN {
     allow("sim/disk", "core/base/ core/disk.h sim/base/")
     allow("sim/guest", "core/ sim/base/")
     allow("sim/trace", "core/ sim/base/ sim/check/utf8.h sim/world/options.h")
-    allow("sim/world", "core/ sim/base/ sim/check/check.h sim/disk/disk.h sim/guest/ sim/trace/")
-    allow("sim/script", "core/ sim/base/ sim/check/check.h sim/trace/record.h sim/world/")
-    allow("sim/campaign", "core/ sim/base/ sim/check/check.h sim/check/judges.def sim/script/ sim/trace/call_text.h sim/trace/events.def sim/trace/record.h sim/world/")
-    allow("sim/shrink", "core/ sim/base/ sim/campaign/ sim/check/check.h sim/script/ sim/trace/record.h sim/world/")
+    allow("sim/world", "core/ sim/base/ sim/check/check.h sim/disk/disk.h sim/guest/ sim/trace/ sim/target/target.h")
+    allow("sim/target", "core/ sim/base/ sim/guest/ sim/world/")
+    allow("sim/server", "core/ sim/base/ sim/check/check.h sim/linux/linux.h sim/target/ sim/world/")
+    allow("sim/compat", "core/ sim/ reports/")
+    allow("sim/script", "core/ sim/base/ sim/check/check.h sim/trace/record.h sim/world/ sim/target/target.h sim/target/capabilities.def")
+    allow("sim/campaign", "core/ sim/base/ sim/check/check.h sim/check/judges.def sim/script/ sim/trace/call_text.h sim/trace/events.def sim/trace/record.h sim/world/ sim/target/target.h")
+    allow("sim/shrink", "core/ sim/base/ sim/campaign/ sim/check/check.h sim/script/ sim/trace/record.h sim/world/ sim/target/target.h")
     allow("sim/bench", "core/ sim/")
     allow("sim/cmd", "core/ sim/ reports/")
     allow("reports", "core/ sim/")
@@ -88,7 +91,9 @@ function fits(target, pattern) {
 {
     folder = folder_of($1)
     good = folder_of($2) == folder
-    if (!good && $2 ~ /\/(state|inside)\.h$/) {
+    # Targets implement the machines of a world, so they see its inside.
+    is_friend = folder ~ /^sim\/(target|server|compat)$/ && $2 == "sim/world/inside.h"
+    if (!good && !is_friend && $2 ~ /\/(state|inside)\.h$/) {
         printf "%s: found include \"%s\", expected no other folder to see the inside of that one\n", $1, $2
         status = 1
     }

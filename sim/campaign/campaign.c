@@ -6,6 +6,7 @@
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/campaign/workers/worker.h"
+#include "sim/target/target.h"
 #include "sim/world/memory/heap.h"
 #include "sim/world/world.h"
 
@@ -60,12 +61,12 @@ static void run_task(void *context, uint64_t number, struct base_buffer *result)
     struct script_outcome outcome = {0};
     struct script_outcome again = {0};
     if (campaign->options->verify) {
-        sim_core_repeat(false);
+        sim_target_repeat(plan->target, false);
     }
     script_run(at->file, at->scenario->number, &options, &worker_worlds, &outcome);
     if (campaign->options->verify) {
         campaign_watch_begin();
-        sim_core_repeat(true);
+        sim_target_repeat(plan->target, true);
         script_run(at->file, at->scenario->number, &options, &worker_worlds, &again);
     }
     campaign_result_put(result, &outcome, again.digest);

@@ -9,6 +9,7 @@
 #include "sim/campaign/workers/stop.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/workers/watchdog.h"
+#include "sim/target/target.h"
 
 #include <inttypes.h>
 #include <signal.h>
@@ -70,7 +71,7 @@ static void start(struct side *side, const struct script_file *file, uint32_t nu
     struct script_worlds *worlds = NULL;
     if (is_used) {
         run_once(file, number, options, &worlds);
-        sim_core_repeat(true);
+        sim_target_repeat(script_file_target(file), true);
     }
     FILE *out = fdopen(ends[1], "wb");
     struct sim_sink sink = {.context = out, .event = write_event};

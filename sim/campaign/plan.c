@@ -89,7 +89,8 @@ static void add_scenario(struct campaign_plan *plan, const struct script_file *f
 static bool add_file(struct campaign_plan *plan, const char *path, bool is_named,
                      const struct campaign_plan_options *options, char error[SCRIPT_TEXT_MAX])
 {
-    struct script_file *file = script_open(path, options->params, options->param_count, error);
+    struct script_file *file =
+        script_open_for(options->target, path, options->params, options->param_count, error);
     if (!file) {
         return false;
     }

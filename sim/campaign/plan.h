@@ -43,6 +43,7 @@ struct campaign_plan_options {
     uint32_t shard_count; /* 0: all is ours. */
     const struct campaign_cost *costs; /* Of an earlier campaign; a scenario without one counts as dear. */
     size_t cost_count;                 /* 0: scenarios are dealt as they come. */
+    const struct sim_target *target;   /* Borrowed. NULL: the built-in core. */
 };
 
 /* One scenario and its seeds, both ends included. */

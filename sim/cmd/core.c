@@ -8,6 +8,7 @@
 #include "sim/cmd/skeleton.h"
 #include "sim/guest/library/interpose.h"
 #include "sim/guest/load.h"
+#include "sim/target/target.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -88,7 +89,8 @@ static int check(struct core *core, const char *path)
         fprintf(stderr, "faultline core: %s\n", why);
         return CMD_WRONG;
     }
-    sim_core_use(guest);
+    struct sim_target *target = sim_target_guest(guest);
+    plan->target = target;
     print_core(guest_table(guest));
     if (guest_is_object(guest) && !guest_interposes()) {
         puts("This program is built with sanitizers, and cannot watch the core's calls into the C library: a "
@@ -97,7 +99,7 @@ static int check(struct core *core, const char *path)
              "unnoticed.");
     }
     int status = cmd_ladder_climb(plan, guest_table(guest));
-    sim_core_use(NULL);
+    sim_target_close(target);
     guest_close(guest);
     return status;
 }

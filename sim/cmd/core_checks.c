@@ -14,6 +14,7 @@
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/embedded.h"
 #include "sim/guest/process/journal.h"
+#include "sim/target/target.h"
 #include "sim/trace/trace.h"
 #include "sim/world/world.h"
 
@@ -145,15 +146,15 @@ static void run_twice(const struct ladder *ladder, const struct script_scenario 
 {
     struct script_outcome again = {0};
     struct sim_trace_bytes traces[2];
-    sim_core_repeat(false);
+    sim_target_repeat(ladder->plan->target, false);
     traces[0] = run_with_trace(ladder, check, seed, outcome);
     campaign_watch_begin();
-    sim_core_repeat(true);
+    sim_target_repeat(ladder->plan->target, true);
     traces[1] = run_with_trace(ladder, check, seed, &again);
     if (strcmp(outcome->digest, again.digest) != 0) {
         tell_difference(traces, difference, size);
     }
-    sim_core_repeat(false);
+    sim_target_repeat(ladder->plan->target, false);
     script_outcome_release(&again);
     sim_trace_bytes_release(&traces[0]);
     sim_trace_bytes_release(&traces[1]);
@@ -319,7 +320,7 @@ int cmd_ladder_climb(const struct campaign_plan_options *plan, const struct fl_c
 {
     char error[SCRIPT_TEXT_MAX];
     struct ladder ladder = {.plan = plan, .seeds = plan->seed_last - plan->seed_first + 1};
-    ladder.file = script_open_text(file_name, cmd_embedded(file_name), error);
+    ladder.file = script_open_text_for(plan->target, file_name, cmd_embedded(file_name), error);
     if (!ladder.file) {
         fprintf(stderr, "faultline core: %s\n", error);
         return CMD_UNJUDGED;

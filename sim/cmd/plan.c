@@ -5,7 +5,7 @@
 #include "sim/cmd/shard.h"
 #include "sim/guest/load.h"
 #include "sim/script/diagnostics/warnings.h"
-#include "sim/world/world.h"
+#include "sim/target/target.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -90,8 +90,9 @@ bool cmd_plan_set_core_options(void *target, const char *value)
     return true;
 }
 
-bool cmd_plan_use_core(const struct cmd_plan *plan, const char *command)
+bool cmd_plan_use_core(struct cmd_plan *plan, const char *command)
 {
+    static const struct sim_target *volatile opened; /* Reachable until the process exits. */
     char why[1000];
     if (!plan->options.core) {
         return true;
@@ -101,7 +102,8 @@ bool cmd_plan_use_core(const struct cmd_plan *plan, const char *command)
         fprintf(stderr, "faultline %s: --core: %s\n", command, why);
         return false;
     }
-    sim_core_use(core);
+    opened = sim_target_guest(core);
+    plan->options.target = opened;
     return true;
 }
 

@@ -53,7 +53,7 @@ bool cmd_plan_set_core(void *target, const char *value);
 bool cmd_plan_set_core_options(void *target, const char *value);
 /* Members run on the core that was named, if one was. false: it cannot, and standard error says
  * why. */
-bool cmd_plan_use_core(const struct cmd_plan *plan, const char *command);
+bool cmd_plan_use_core(struct cmd_plan *plan, const char *command);
 bool cmd_plan_set_shard(void *target, const char *value);
 bool cmd_plan_set_costs(void *target, const char *value);
 /* Learn which shard this is and how they are dealt, where that was left to the environment and a

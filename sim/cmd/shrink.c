@@ -240,14 +240,15 @@ static int shrink(struct shrinking *shrinking)
 {
     struct campaign_plan plan;
     char error[SCRIPT_TEXT_MAX];
+    if (!cmd_plan_use_core(&shrinking->plan, "shrink")) {
+        return CMD_WRONG;
+    }
     if (!campaign_plan_init(&plan, &shrinking->plan.options, error)) {
         fprintf(stderr, "faultline shrink: %s\n", error);
         return CMD_WRONG;
     }
     int status = CMD_WRONG;
-    if (!cmd_plan_use_core(&shrinking->plan, "shrink")) {
-        status = CMD_WRONG;
-    } else if (plan.unit_count != 1) {
+    if (plan.unit_count != 1) {
         fprintf(stderr, "faultline shrink: found %zu scenarios, expected one: say which with --scenario\n",
                 plan.unit_count);
     } else if (shrinking->output && !can_be_written(shrinking->output)) {

@@ -6,6 +6,7 @@
 #include "sim/script/api.h"
 #include "sim/script/experiment/figure.h"
 #include "sim/script/scenario.h"
+#include "sim/target/target.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -104,8 +105,16 @@ static struct script_file *read_scenarios(struct script_file *file, struct scrip
 struct script_file *script_open(const char *path, const struct script_param *params, uint32_t param_count,
                                 char error[SCRIPT_TEXT_MAX])
 {
+    return script_open_for(NULL, path, params, param_count, error);
+}
+
+struct script_file *script_open_for(const struct sim_target *target, const char *path,
+                                    const struct script_param *params, uint32_t param_count,
+                                    char error[SCRIPT_TEXT_MAX])
+{
     void *before = script_locale_enter();
     struct script_file *file = file_new();
+    file->sources->target = target;
     error[0] = '\0';
     struct script_source *source = script_source_add(file->sources, path, NULL, error);
     file = read_scenarios(file, source, params, param_count, error);
@@ -115,13 +124,25 @@ struct script_file *script_open(const char *path, const struct script_param *par
 
 struct script_file *script_open_text(const char *path, struct base_bytes text, char error[SCRIPT_TEXT_MAX])
 {
+    return script_open_text_for(NULL, path, text, error);
+}
+
+struct script_file *script_open_text_for(const struct sim_target *target, const char *path,
+                                         struct base_bytes text, char error[SCRIPT_TEXT_MAX])
+{
     void *before = script_locale_enter();
     struct script_file *file = file_new();
+    file->sources->target = target;
     error[0] = '\0';
     struct script_source *source = script_source_add_text(file->sources, path, text);
     file = read_scenarios(file, source, NULL, 0, error);
     script_locale_leave(before);
     return file;
+}
+
+const struct sim_target *script_file_target(const struct script_file *file)
+{
+    return sim_target_or_default(file->sources->target);
 }
 
 void script_close(struct script_file *file)

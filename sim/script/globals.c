@@ -132,7 +132,7 @@ static int call_offers(lua_State *lua)
     const struct script_path path = {.call = "offers"};
     uint32_t offer = 0;
     script_read_value(lua, 1, &path, &key, &offer);
-    lua_pushboolean(lua, script_is_offered(offer));
+    lua_pushboolean(lua, sim_target_can(script_target(lua), (enum sim_capability)offer));
     return 1;
 }
 

@@ -3,58 +3,58 @@
 
 #include <string.h>
 
-enum offer { CHANGE, JOINT, LEARNERS, TRANSFER, OURS, OFFER_COUNT };
-
 const char *const script_offers[] = {
-    [CHANGE] = "change",     [JOINT] = "joint", [LEARNERS] = "learners",
-    [TRANSFER] = "transfer", [OURS] = "server", [OFFER_COUNT] = NULL,
+#define CAPABILITY(name, lua, text) lua,
+#include "sim/target/capabilities.def"
 };
 
-/* How a sentence names them. */
 static const char *const texts[] = {
-    [CHANGE] = "changes of the membership",     [JOINT] = "several changes of the membership at once",
-    [LEARNERS] = "learners from the beginning", [TRANSFER] = "handing leadership over",
-    [OURS] = "the built-in core's own server",
+#define CAPABILITY(name, lua, text) text,
+#include "sim/target/capabilities.def"
 };
 
 static const struct {
     const char *class;
-    const char *method;
-    enum offer need;
+    const char *name; /* Of a method or a field. */
+    enum sim_capability capability;
 } needs[] = {
-    {"cluster", "add_member", CHANGE},
-    {"cluster", "remove_member", CHANGE},
-    {"cluster", "replace_member", CHANGE},
-    {"cluster", "promote", CHANGE},
-    {"cluster", "change_members", JOINT},
-    {"cluster", "move_leader", TRANSFER},
-    {"cluster", "backup", OURS},
-    {"cluster", "restore", OURS},
-    {"cluster", "force_new_cluster", OURS},
-    {"cluster", "bootstrap", OURS},
-    {"cluster", "discovery", OURS},
+    {"cluster", "add_member", SIM_CAN_CHANGE},
+    {"cluster", "remove_member", SIM_CAN_CHANGE},
+    {"cluster", "replace_member", SIM_CAN_CHANGE},
+    {"cluster", "promote", SIM_CAN_CHANGE},
+    {"cluster", "change_members", SIM_CAN_JOINT},
+    {"cluster", "move_leader", SIM_CAN_TRANSFER},
+    {"cluster", "backup", SIM_CAN_BACKUP},
+    {"cluster", "restore", SIM_CAN_BACKUP},
+    {"cluster", "force_new_cluster", SIM_CAN_BACKUP},
+    {"cluster", "bootstrap", SIM_CAN_BOOTSTRAP},
+    {"cluster", "discovery", SIM_CAN_DISCOVERY},
+    {"member", "stall", SIM_CAN_INTERNALS},
+    {"member", "memory", SIM_CAN_INTERNALS},
+    {"backup", "hash", SIM_CAN_INTERNALS},
 };
 
-bool script_is_offered(size_t offer)
+const struct sim_target *script_target(lua_State *lua)
 {
-    if (!sim_core()) {
-        return true;
-    }
-    return (offer == CHANGE && sim_core_can_change()) || (offer == TRANSFER && sim_core_can_transfer());
+    return sim_target_or_default(script_state_of(lua)->sources->target);
 }
 
-static void need(lua_State *lua, enum offer offer)
+void script_need(lua_State *lua, enum sim_capability capability)
 {
-    if (!script_is_offered(offer)) {
-        script_doom(lua, SCRIPT_INAPPLICABLE, "needs %s, which this core does not offer", texts[offer]);
+    const struct sim_target *target = script_target(lua);
+    if (!sim_target_can(target, capability)) {
+        script_doom(lua, SCRIPT_INAPPLICABLE, "needs %s, which %s does not offer", texts[capability],
+                    target->name);
     }
 }
 
 void script_need_method(lua_State *lua, const char *class, const char *method)
 {
+    const struct sim_target *target = script_target(lua);
     for (size_t i = 0; i < sizeof needs / sizeof needs[0]; i++) {
-        if (strcmp(needs[i].class, class) == 0 && strcmp(needs[i].method, method) == 0) {
-            need(lua, needs[i].need);
+        if (!sim_target_can(target, needs[i].capability) && strcmp(needs[i].name, method) == 0 &&
+            strcmp(needs[i].class, class) == 0) {
+            script_need(lua, needs[i].capability);
         }
     }
 }
@@ -62,16 +62,16 @@ void script_need_method(lua_State *lua, const char *class, const char *method)
 void script_need_world(lua_State *lua, const struct sim_options *options, const char *const *names)
 {
     for (; names && *names; names++) {
-        for (size_t i = 0; i < OFFER_COUNT; i++) {
+        for (size_t i = 0; script_offers[i]; i++) {
             if (strcmp(script_offers[i], *names) == 0) {
-                need(lua, (enum offer)i);
+                script_need(lua, (enum sim_capability)i);
             }
         }
     }
     if (options->cluster.learners > 0) {
-        need(lua, LEARNERS);
+        script_need(lua, SIM_CAN_LEARNERS);
     }
     if (options->cluster.start_none) {
-        need(lua, OURS); /* Its members are told how to begin. */
+        script_need(lua, SIM_CAN_BOOTSTRAP);
     }
 }

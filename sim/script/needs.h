@@ -1,18 +1,22 @@
-/* What scenarios ask of a core on trial beyond taking commands. A run that needs what the core
- * does not offer ends there: it says nothing about the core. */
+/* Capabilities that a scenario needs from the system under test. A run that needs a missing one
+ * ends as "not applicable". */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_NEEDS_H
 #define SIM_SCRIPT_NEEDS_H
 
 #include "sim/script/state.h"
+#include "sim/target/target.h"
 
-/* Offers by the names that `offers(name)` takes, NULL-terminated. */
+/* The names that `offers(name)` takes, by enum sim_capability, NULL-terminated. */
 extern const char *const script_offers[];
+/* Deprecated: describes the default target only. */
 bool script_is_offered(size_t offer);
 
-/* The script is about to use this method. */
+const struct sim_target *script_target(lua_State *lua);
+void script_need(lua_State *lua, enum sim_capability capability);
+/* The script is about to use this method or field. */
 void script_need_method(lua_State *lua, const char *class, const char *method);
-/* And this world, and the offers of that list; NULL: none. */
+/* The scenario has these options and this `needs` list, which may be NULL. */
 void script_need_world(lua_State *lua, const struct sim_options *options, const char *const *names);
 
 #endif

@@ -106,10 +106,10 @@ static int on_index(lua_State *lua)
     const void *object = lua_touserdata(lua, 1);
     lua_pushvalue(lua, 2);
     int type = lua_rawget(lua, lua_upvalueindex(2));
+    if (type != LUA_TNIL && !sim_target_can(script_target(lua), SIM_CAN_MODEL)) {
+        script_need_method(lua, class->name, lua_tostring(lua, 2));
+    }
     if (type == LUA_TFUNCTION) {
-        if (sim_core()) {
-            script_need_method(lua, class->name, lua_tostring(lua, 2));
-        }
         return 1;
     }
     if (type == LUA_TNUMBER) {

@@ -387,7 +387,7 @@ static void loop(struct script_run *run, const struct script_run_options *option
             (*options->steps)++;
         }
         bool has_stepped = sim_world_step(run->world);
-        if (is_violated(run)) {
+        if (is_violated(run) || (!has_stepped && sim_world_halted(run->world, NULL))) {
             return;
         }
         bool is_late = sim_world_now(run->world) - healed_ns > limit_ns;
@@ -448,6 +448,7 @@ static int set_up(lua_State *lua)
     struct script_reading *reading = setup->reading;
     run->start = reading->place;
     script_need_world(lua, &worlds->options, reading->needs);
+    worlds->options.target = script_target(lua);
     if (worlds->world) {
         sim_world_reset(worlds->world, &worlds->options, setup->options->seed);
     } else {
@@ -478,10 +479,27 @@ static int set_up(lua_State *lua)
     return 0;
 }
 
+/* A halt outranks a violation: the target has said that this run proves nothing. */
+static void take_halt(const struct script_run *run, struct script_outcome *out)
+{
+    static const enum script_verdict verdicts[] = {[SIM_HALT_UNJUDGED] = SCRIPT_UNJUDGED,
+                                                   [SIM_HALT_INAPPLICABLE] = SCRIPT_INAPPLICABLE,
+                                                   [SIM_HALT_USAGE] = SCRIPT_WRONG};
+    const char *reason = NULL;
+    enum sim_halt halt = sim_world_halted(run->world, &reason);
+    if (halt != SIM_HALT_NONE) {
+        out->verdict = verdicts[halt];
+        (void)snprintf(out->error, sizeof out->error, "%.400s:%u: %s", run->start.source->path,
+                       (unsigned)run->start.line, reason);
+    }
+}
+
 static void fill_outcome(const struct script_run *run, struct script_outcome *out)
 {
     struct sim_world *world = run->world;
     const struct check *check = sim_world_check(world);
+    sim_world_conclude(world);
+    take_halt(run, out);
     const struct check_violation *violation = check_first(check);
     if (violation && out->verdict == SCRIPT_HELD) {
         out->verdict = SCRIPT_VIOLATED;

@@ -122,6 +122,13 @@ struct script_file *script_open(const char *path, const struct script_param *par
                                 char error[SCRIPT_TEXT_MAX]);
 /* The same of a text that is in no file; `path` is what errors call it. */
 struct script_file *script_open_text(const char *path, struct base_bytes text, char error[SCRIPT_TEXT_MAX]);
+/* Both for a system under test, which is borrowed: `offers` describes it and every run uses it. */
+struct script_file *script_open_for(const struct sim_target *target, const char *path,
+                                    const struct script_param *params, uint32_t param_count,
+                                    char error[SCRIPT_TEXT_MAX]);
+struct script_file *script_open_text_for(const struct sim_target *target, const char *path,
+                                         struct base_bytes text, char error[SCRIPT_TEXT_MAX]);
+const struct sim_target *script_file_target(const struct script_file *file);
 void script_close(struct script_file *file);
 /* A number for its text and that of all it requires when it is opened. */
 uint64_t script_digest(const struct script_file *file);

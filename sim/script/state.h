@@ -36,6 +36,7 @@ struct script_sources {
     uint32_t count;
     struct script_source tables[SCRIPT_SOURCES_MAX]; /* Published figures (CSV). */
     uint32_t table_count;
+    const struct sim_target *target; /* NULL: the default. */
 };
 
 /* A place in a script. */

@@ -588,6 +588,7 @@ void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_
                             .trials = {.judge = shrink->violation.judge,
                                        .seed = options->seed,
                                        .jobs = options->jobs,
+                                       .target = script_file_target(options->file),
                                        .stop_ns = UINT64_MAX,
                                        .slack_ns = UINT64_C(60000000000)}};
     search.trials.slack_ns += time_ns > end_ns ? 2 * (time_ns - end_ns) : 0;

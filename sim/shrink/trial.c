@@ -91,7 +91,8 @@ static void work(void *context, uint64_t task, struct base_buffer *result)
     struct base_buffer text = {0};
     base_buffer_init(&text, &campaign_memory);
     campaign_schedule_print(&schedule, "shrunk", round->is_lenient, &text);
-    struct script_file *file = script_open_text("shrunk.lua", base_buffer_view(&text), error);
+    struct script_file *file =
+        script_open_text_for(round->trials->target, "shrunk.lua", base_buffer_view(&text), error);
     if (file) {
         struct script_outcome outcome = {0};
         const struct script_run_options options = {.seed = seed,

@@ -18,6 +18,7 @@ struct campaign_trials {
     uint64_t stop_ns; /* Of real time: no trial begins later. */
     uint64_t run_count;
     bool is_late; /* One that was asked for was not made. */
+    const struct sim_target *target;
 };
 
 /* What a schedule that breaks the promise came to. */

@@ -7,11 +7,11 @@ faultline_sources(sim
         client/session.c
         clock.c
         coverage.c
+        delivery.c
         disaster.c
         export.c
         fault_text.c
         faults.c
-        guests.c
         host.c
         link_hold.c
         machine.c
@@ -24,6 +24,7 @@ faultline_sources(sim
         probes/fault_free.c
         probes/log_retention.c
         probes/reachability.c
+        process_exit.c
         queue.c
         registry.c
         settle.c

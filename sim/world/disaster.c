@@ -61,7 +61,7 @@ void sim_disaster_started(const struct sim_machine *machine)
     if (!machine->restore) {
         return;
     }
-    enum base_status status = member_backup_read(machine->restore->file, &info);
+    enum base_status status = world->target->read_backup(world, machine->restore->file, &info);
     struct check_restored restored = {.bump = (int64_t)machine->restore->bump_revision,
                                       .is_compacted = machine->restore->mark_compacted};
     if (status == BASE_OK) {

@@ -24,6 +24,7 @@ static void power_off(struct sim_machine *machine)
     struct sim_world *world = machine->world;
     sim_cover(machine, SIM_FAULT_POWER_OFF);
     sim_emit(world, SIM_EVENT_POWER_OFF, machine->number, (uint64_t[]){machine->life});
+    sim_machine_changed(machine, SIM_CHANGE_POWER_OFF);
     if (machine->is_alive) {
         sim_machine_end(machine, SIM_DOOM_POWER_OFF, true);
     }
@@ -91,11 +92,7 @@ const char *sim_member_stop(struct sim_world *world, sim_machine_number member)
     machine->is_leaving = true;
     sim_cover(machine, SIM_FAULT_STOP);
     machine->is_in_step = true;
-    if (machine->guest) {
-        guest_leave(machine->guest, sim_machine_now(machine));
-    } else {
-        member_leave(machine->member, sim_machine_now(machine));
-    }
+    world->target->stop(machine);
     machine->is_in_step = false;
     sim_machine_begin(machine);
     return NULL;
@@ -127,6 +124,7 @@ const char *sim_member_pause(struct sim_world *world, sim_machine_number member)
     sim_cover(machine, SIM_FAULT_PAUSE);
     machine->paused_local_ns = begin_gap(machine);
     machine->is_paused = true;
+    sim_machine_changed(machine, SIM_CHANGE_PAUSE);
     return NULL;
 }
 
@@ -175,9 +173,12 @@ const char *sim_member_resume(struct sim_world *world, sim_machine_number member
     sim_disturb(machine, world->now_ns);
     machine->is_paused = false;
     machine->busy_until_ns = world->now_ns;
-    sim_stages_look(machine);
-    end_gap(machine, machine->paused_local_ns);
-    sim_machine_begin(machine);
+    sim_machine_changed(machine, SIM_CHANGE_PAUSE);
+    if (sim_world_can(world, SIM_CAN_INTERNALS)) {
+        sim_stages_look(machine);
+        end_gap(machine, machine->paused_local_ns);
+        sim_machine_begin(machine);
+    }
     return NULL;
 }
 
@@ -198,6 +199,7 @@ const char *sim_member_wipe(struct sim_world *world, sim_machine_number member)
     world->cost.operator_actions++;
     sim_emit(world, SIM_EVENT_WIPE, member, NULL);
     sim_cover(machine, SIM_FAULT_WIPE);
+    sim_machine_changed(machine, SIM_CHANGE_WIPE);
     sim_disk_wipe(machine->disk);
     machine->is_wiped = true;
     machine->has_forgotten = true;
@@ -282,14 +284,16 @@ uint32_t sim_member_rot(struct sim_world *world, sim_machine_number member, uint
     static const char *const texts[] = {"bits rot", "bits of its newest snapshot rot",
                                         "bits of each of its snapshots rot"};
     struct sim_machine *machine = sim_machine_at(world, member);
-    struct sim_disk_files snapshots = {.directory = "snap",
+    struct sim_disk_files snapshots = {.directory = world->target->snapshot_directory,
                                        .ending = ".snap",
                                        .is_each = where == SIM_ROT_EACH_SNAPSHOT};
     sim_emit_text(world, SIM_EVENT_FAULT, member, NULL, base_bytes_of(texts[where]));
     sim_cover(machine, SIM_FAULT_ROT);
     machine->is_harmed = true;
-    return sim_disk_rot(machine->disk, &machine->random_power, bit_count,
-                        where == SIM_ROT_ANYWHERE ? NULL : &snapshots);
+    uint32_t flipped = sim_disk_rot(machine->disk, &machine->random_power, bit_count,
+                                    where == SIM_ROT_ANYWHERE ? NULL : &snapshots);
+    sim_machine_changed(machine, SIM_CHANGE_FILES);
+    return flipped;
 }
 
 uint32_t sim_member_image(struct sim_world *world, sim_machine_number member)
@@ -310,6 +314,7 @@ const char *sim_member_restart_from(struct sim_world *world, sim_machine_number 
                           world->image_count);
     }
     sim_emit_text(world, SIM_EVENT_FAULT, member, NULL, base_bytes_of("directory put back"));
+    sim_machine_changed(machine, SIM_CHANGE_WIPE);
     sim_disk_restore(machine->disk, world->images[image - 1]);
     machine->has_forgotten = true;
     machine->survivor_count = 0;
@@ -328,6 +333,7 @@ const char *sim_member_slow(struct sim_world *world, sim_machine_number member, 
     }
     if (is_all) {
         machine->slow_thousandths = thousandths;
+        sim_machine_changed(machine, SIM_CHANGE_SPEED);
     } else {
         sim_stage_set(machine, (enum host_stage)stage, thousandths);
     }
@@ -348,7 +354,9 @@ static void clock_changed(struct sim_machine *machine, const char *words)
     struct sim_world *world = machine->world;
     sim_emit_words(world, SIM_EVENT_CLOCK, machine->number, NULL, "", words);
     sim_cover(machine, SIM_FAULT_CLOCK);
-    if (machine->is_alive && !machine->is_paused) {
+    sim_machine_changed(machine, SIM_CHANGE_CLOCK);
+    bool has_timers = machine->is_client || sim_world_can(world, SIM_CAN_INTERNALS);
+    if (has_timers && machine->is_alive && !machine->is_paused) {
         if (!machine->is_client) {
             sim_timer_set(machine, &machine->tick_timer, SIM_ITEM_TICK, world->now_ns);
         }

@@ -8,6 +8,7 @@
 #include "core/member/member.h"
 #include "sim/disk/disk.h"
 #include "sim/guest/guest.h"
+#include "sim/target/target.h"
 #include "sim/world/clock.h"
 #include "sim/world/memory/heap.h"
 #include "sim/world/client/hold.h"
@@ -25,7 +26,8 @@ enum sim_item_kind {
     SIM_ITEM_CPU,   /* its processor is free again */
     SIM_ITEM_DISK,  /* its disk may have finished something */
     SIM_ITEM_TIMER, /* data: struct sim_timer of a script or a load */
-    SIM_ITEM_STAGE  /* a slow stage of `machine` may take its next turn */
+    SIM_ITEM_STAGE, /* a slow stage of `machine` may take its next turn */
+    SIM_ITEM_WAKE   /* the target asked to run on `machine` */
 };
 
 /* What travels: one block of the pool, the message flattened behind it. */
@@ -42,6 +44,7 @@ struct sim_frame {
     bool is_waiting;              /* Counted among those its link has under way, */
     bool is_windowed;             /* and its bytes in its link's window. */
     uint8_t attempts;             /* Times it found a machine without power. */
+    bool is_packet;               /* Opaque bytes follow in place of a message. */
     struct wire_message *message; /* NULL for a reset. */
 };
 
@@ -144,6 +147,9 @@ enum { SIM_UNSYNCED_FILES = 16, SIM_ASKED_MAX = 32 };
  * above it, that of the process. */
 enum { SIM_QUESTION_BITS = 24, SIM_LIFE_MASK = 0xffff };
 
+/* The connection number that a member sees has the sender's machine number in its top bits. */
+enum { SIM_SENDER_SHIFT = 40 };
+
 /* An operation asked of the disk, for the point after it. */
 struct sim_asked {
     uint64_t token;
@@ -235,6 +241,7 @@ struct sim_machine {
     struct host_observer observer;
     struct guest *guest; /* On another core: what its member stands on; else NULL. */
     struct member *member;
+    void *target_state; /* Owned by the target. */
     uint64_t member_id;
     uint64_t cluster_id;
     uint32_t address; /* How often it has moved. */
@@ -288,6 +295,10 @@ struct sim_id {
 
 struct sim_world {
     struct sim_options options;
+    const struct sim_target *target;
+    void *target_state; /* Owned by the target. */
+    enum sim_halt halt;
+    char halt_reason[512];
     uint64_t seed;
     uint64_t now_ns;
     struct sim_queue *queue;
@@ -350,7 +361,22 @@ struct sim_world {
     char text[256];        /* Of a refusal. */
 };
 
+static inline bool sim_world_can(const struct sim_world *world, enum sim_capability capability)
+{
+    return sim_target_can(world->target, capability);
+}
+
+static inline void sim_machine_changed(struct sim_machine *machine, enum sim_change change)
+{
+    if (machine->world->target->changed) {
+        machine->world->target->changed(machine, change);
+    }
+}
+
 /* world.c */
+/* Ends the run without a verdict on the system under test. The first reason counts. */
+void sim_world_halt(struct sim_world *world, enum sim_halt halt, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
 struct sim_machine *sim_machine_at(const struct sim_world *world, uint32_t number);
 struct sim_machine *sim_machine_add(struct sim_world *world, bool is_client);
 void sim_emit(struct sim_world *world, enum sim_event_kind kind, uint32_t machine, const uint64_t *fields);
@@ -365,9 +391,9 @@ void sim_cover(struct sim_machine *machine, enum sim_fault fault);
 /* A client asks a member. */
 void sim_cover_asked(struct sim_machine *machine, const struct wire_request *request);
 enum sim_station sim_station_of(const struct sim_machine *machine);
-/* guests.c: the process begins on the core that is on trial. */
+/* sim/target/guest.c: starts a member on an external core. */
 void sim_guest_begin(struct sim_machine *machine, const struct member_config *config, uint64_t local_ns);
-/* A new run, for that core. */
+/* Deprecated: has no effect. */
 void sim_guests_reset(uint64_t seed);
 /* reach.c: up to `until_ns` something is done to it: nothing is demanded of it meanwhile. */
 void sim_disturb(struct sim_machine *machine, uint64_t until_ns);
@@ -407,6 +433,7 @@ void sim_machine_cpu(struct sim_machine *machine);
 void sim_machine_stage(struct sim_machine *machine);
 void sim_machine_timer(struct sim_machine *machine, enum sim_item_kind kind);
 void sim_machine_arrive(struct sim_machine *machine, struct sim_frame *frame);
+void sim_machine_receive(struct sim_machine *machine, struct sim_frame *frame, uint64_t local_ns);
 /* Put work behind what waits, for when the step under way is over. */
 void sim_machine_later(struct sim_machine *machine, const struct sim_work *work);
 /* Forget everything that waits for the processor. */
@@ -460,6 +487,9 @@ void sim_machine_unstall(struct sim_machine *machine);
 void sim_network_send(struct sim_world *world, struct sim_frame *frame);
 struct sim_frame *sim_frame_new(struct sim_world *world, uint32_t from, uint32_t to, uint64_t connection,
                                 const struct wire_message *message);
+/* Sends opaque bytes as a datagram; the target's own transport makes streams of them. */
+void sim_packet_send(struct sim_world *world, uint32_t from, uint32_t to, struct base_bytes bytes);
+struct base_bytes sim_packet_bytes(const struct sim_frame *frame);
 void sim_frame_free(struct sim_world *world, struct sim_frame *frame);
 /* Count its bytes as under way, from now until it is freed. */
 void sim_frame_window(struct sim_world *world, struct sim_frame *frame);

@@ -60,8 +60,8 @@ struct sim_frame *sim_frame_new(struct sim_world *world, uint32_t from, uint32_t
     };
     if (message) {
         frame->message = wire_flatten(message, (unsigned char *)frame + head);
-        /* What another core sends comes in order or not at all. */
-        frame->is_datagram = !sim_core() && sim_coverage_is_datagram(sim_coverage_message(message));
+        frame->is_datagram =
+            sim_world_can(world, SIM_CAN_DATAGRAMS) && sim_coverage_is_datagram(sim_coverage_message(message));
     }
     return frame;
 }
@@ -89,10 +89,32 @@ bool sim_stream_is_full(const struct sim_world *world, uint32_t from, uint32_t t
     return link->window >= sim_options_of(world, link)->window_bytes;
 }
 
-/* A message between cores on trial: what it promises is their own business. */
-static bool is_foreign(const struct wire_message *message)
+static struct sim_frame *packet_new(struct sim_world *world, uint32_t from, uint32_t to,
+                                    struct base_bytes bytes)
 {
-    return sim_core() && message->kind == WIRE_RAFT;
+    size_t size = sizeof(struct sim_frame) + bytes.size;
+    struct sim_frame *frame = sim_pool_take(world->pool, size);
+    *frame = (struct sim_frame){
+        .size_bytes = (uint32_t)size, .from = from, .to = to, .is_datagram = true, .is_packet = true};
+    memcpy(frame + 1, bytes.data, bytes.size);
+    return frame;
+}
+
+struct base_bytes sim_packet_bytes(const struct sim_frame *frame)
+{
+    return (struct base_bytes){(const uint8_t *)(frame + 1), frame->size_bytes - sizeof *frame};
+}
+
+void sim_packet_send(struct sim_world *world, uint32_t from, uint32_t to, struct base_bytes bytes)
+{
+    world->cost.bytes += bytes.size;
+    sim_network_send(world, packet_new(world, from, to, bytes));
+}
+
+/* Checkers cannot interpret the fields of every target's peer messages. */
+static bool is_opaque(const struct sim_world *world, const struct wire_message *message)
+{
+    return message->kind == WIRE_RAFT && !sim_world_can(world, SIM_CAN_RAFT_MESSAGES);
 }
 
 static void emit_send(struct sim_world *world, const struct sim_frame *frame)
@@ -117,8 +139,10 @@ static void befall(struct sim_world *world, enum sim_frame_fault fault, const st
 
 static void lose(struct sim_world *world, struct sim_frame *frame)
 {
-    sim_emit(world, SIM_EVENT_LOSE, frame->from,
-             (uint64_t[]){frame->to, frame->message ? (uint64_t)frame->message->kind : WIRE_KIND_COUNT});
+    if (!frame->is_packet) { /* TCP retransmits, so a lost packet is not a lost message. */
+        sim_emit(world, SIM_EVENT_LOSE, frame->from,
+                 (uint64_t[]){frame->to, frame->message ? (uint64_t)frame->message->kind : WIRE_KIND_COUNT});
+    }
     sim_frame_free(world, frame);
 }
 
@@ -130,7 +154,7 @@ static bool ppm_of(uint64_t draw, uint32_t shift, uint32_t ppm)
 
 static bool is_counted(const struct sim_frame *frame)
 {
-    return frame->message && frame->message->kind != WIRE_SNAPSHOT_CHUNK;
+    return frame->message ? frame->message->kind != WIRE_SNAPSHOT_CHUNK : frame->is_packet;
 }
 
 static void push(struct sim_world *world, struct sim_link *link, struct sim_frame *frame, uint64_t arrival_ns,
@@ -176,6 +200,10 @@ static void flip(struct sim_random *random, struct base_buffer *bytes)
 /* The frame with some of its bits flipped, as its receiver's decoder will find it. */
 static struct sim_frame *corrupted(struct sim_world *world, struct sim_frame *frame)
 {
+    if (frame->is_packet) {
+        frame->is_corrupt = true;
+        return frame;
+    }
     struct base_buffer bytes = encoded(world, frame->message);
     struct base_arena arena = {0};
     struct wire_message altered;
@@ -201,10 +229,10 @@ static struct sim_frame *corrupted(struct sim_world *world, struct sim_frame *fr
 static uint64_t leave(struct sim_world *world, struct sim_link *link, const struct sim_frame *frame,
                       uint64_t bandwidth_bytes)
 {
-    if (bandwidth_bytes == 0 || !frame->message) {
+    if (bandwidth_bytes == 0 || frame->is_reset) {
         return world->now_ns;
     }
-    uint64_t size = wire_encoded_size(frame->message);
+    uint64_t size = frame->is_packet ? sim_packet_bytes(frame).size : wire_encoded_size(frame->message);
     uint64_t from_ns = link->free_ns > world->now_ns ? link->free_ns : world->now_ns;
     link->free_ns =
         from_ns + size / bandwidth_bytes * 1000000000 + size % bandwidth_bytes * 1000000000 / bandwidth_bytes;
@@ -266,10 +294,12 @@ void sim_network_travel(struct sim_world *world, struct sim_link *link, struct s
     struct sim_frame *twin = NULL;
     if (is_doubled) {
         befall(world, SIM_FRAME_DOUBLE, frame);
-        twin = sim_frame_new(world, frame->from, frame->to, frame->connection, frame->message);
+        twin = frame->is_packet
+                   ? packet_new(world, frame->from, frame->to, sim_packet_bytes(frame))
+                   : sim_frame_new(world, frame->from, frame->to, frame->connection, frame->message);
         twin->cuts = frame->cuts;
     }
-    if (options->corrupt_ppm > 0 && frame->message &&
+    if (options->corrupt_ppm > 0 && !frame->is_reset &&
         sim_random_ppm(&world->machines[frame->from]->random_corrupt, options->corrupt_ppm)) {
         befall(world, SIM_FRAME_CORRUPT, frame);
         frame = corrupted(world, frame);
@@ -291,7 +321,7 @@ void sim_network_send(struct sim_world *world, struct sim_frame *frame)
     if (frame->message) {
         world->cost.bytes += wire_encoded_size(frame->message);
         emit_send(world, frame);
-        if (!sender->is_client && !is_foreign(frame->message)) {
+        if (!sender->is_client && !is_opaque(world, frame->message)) {
             check_send(world->check, world->now_ns, frame->from, frame->to, frame->message);
         }
     }

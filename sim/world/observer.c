@@ -127,7 +127,7 @@ static void on_configuration(void *context, const struct raft_conf_state *config
     }
     struct sim_world *world = machine->world;
     world->recorder.configuration = configuration;
-    if (!machine->guest || configuration->voters.count > 0) { /* A core on trial keeps it to itself. */
+    if (sim_world_can(world, SIM_CAN_CONFIGURATION) || configuration->voters.count > 0) {
         sim_emit(world, SIM_EVENT_CONFIGURATION, machine->number,
                  (uint64_t[]){configuration->voters.count, configuration->learners.count});
     }

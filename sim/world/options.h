@@ -60,6 +60,8 @@ struct sim_cpu_options {
     uint64_t request_ns;
 };
 
+struct sim_target;
+
 struct sim_options {
     struct sim_cluster_options cluster;
     struct sim_cluster_options member[SIM_MEMBERS_MAX + 1]; /* By number, where has_member. */
@@ -74,6 +76,7 @@ struct sim_options {
     uint64_t checks_off;    /* Bits of enum check_judge. */
     uint64_t checks_shown;  /* The same: a hazard, whose findings are what is wanted. */
     uint64_t checks_untold; /* check_options.untold */
+    const struct sim_target *target; /* Borrowed. NULL: the built-in core. */
 };
 
 void sim_options_init(struct sim_options *options);

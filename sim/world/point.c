@@ -103,6 +103,7 @@ static const struct verb_info verbs[SIM_VERB_COUNT] = {
     [SIM_VERB_COMMIT] = {"commit", true, no_kinds},
     [SIM_VERB_SNAPSHOT] = {"snapshot", true, no_kinds},
     [SIM_VERB_BOOTSTRAP] = {"bootstrap", true, step_kinds},
+    [SIM_VERB_SYSCALL] = {"syscall", false, no_kinds},
 };
 
 uint64_t sim_point_record(uint32_t disk_record, const char *file_name)
@@ -190,7 +191,7 @@ static void refuse_verb(const char *text, const char *word, size_t length, char 
 {
     static const char grammar[] =
         "[before:|after:] append write read sync rename remove syncdir send receive "
-        "apply, or role:… promote demote commit snapshot bootstrap:…";
+        "apply syscall, or role:… promote demote commit snapshot bootstrap:…";
     const char *names[SIM_VERB_COUNT + 2] = {"before", "after"};
     char found[64];
     for (uint32_t i = 0; i < SIM_VERB_COUNT; i++) {
@@ -237,6 +238,21 @@ static bool notice_parse(const struct verb_info *verb, const char *rest, struct 
     return true;
 }
 
+/* "fdatasync wal": a call's name and a part of a path, both optional. */
+static bool syscall_parse(const char *text, struct sim_point_match *out, char *error, size_t size)
+{
+    size_t length = strcspn(text, " ");
+    const char *path = text + length + strspn(text + length, " ");
+    if (length >= sizeof out->call || strlen(path) >= sizeof out->path) {
+        snprintf(error, size, "found '%.200s', expected a system call and a path of at most %zu bytes", text,
+                 sizeof out->path - 1);
+        return false;
+    }
+    memcpy(out->call, text, length);
+    memcpy(out->path, path, strlen(path));
+    return true;
+}
+
 bool sim_point_parse(const char *text, struct sim_point_match *out, char *error, size_t size)
 {
     *out = (struct sim_point_match){.when = SIM_POINT_BEFORE};
@@ -266,6 +282,9 @@ bool sim_point_parse(const char *text, struct sim_point_match *out, char *error,
         return notice_parse(verb, at, out, error, size);
     }
     at += strspn(at, " ");
+    if (out->verb == SIM_VERB_SYSCALL) {
+        return syscall_parse(at, out, error, size);
+    }
     if (*at != '\0' && !kind_parse(verb, at, &out->kinds)) {
         refuse_kind(verb, "kind", at, error, size);
         return false;
@@ -275,6 +294,10 @@ bool sim_point_parse(const char *text, struct sim_point_match *out, char *error,
 
 bool sim_point_matches(const struct sim_point_match *match, const struct sim_point *point)
 {
+    if (point->verb == SIM_VERB_SYSCALL &&
+        ((match->call[0] && strcmp(match->call, point->word) != 0) || !strstr(point->path, match->path))) {
+        return false;
+    }
     return match->when == point->when && match->verb == point->verb &&
            (match->kinds == 0 || (match->kinds & point->kinds) != 0);
 }
@@ -287,6 +310,9 @@ const char *sim_point_line(uint32_t number, char *text, size_t size)
     const struct verb_info *verb = &verbs[number];
     char kinds[512];
     list_kinds(verb, kinds, sizeof kinds);
+    if (number == SIM_VERB_SYSCALL) {
+        snprintf(kinds, sizeof kinds, "[NAME [PART OF A PATH]], with --server");
+    }
     if (!verb->is_bare) {
         snprintf(text, size, "[before:|after:]%-10s %s", verb->name, kinds);
     } else if (number == SIM_VERB_BOOTSTRAP) {

@@ -28,6 +28,7 @@ enum sim_point_verb {
     SIM_VERB_COMMIT,
     SIM_VERB_SNAPSHOT,
     SIM_VERB_BOOTSTRAP,
+    SIM_VERB_SYSCALL,
     SIM_VERB_COUNT
 };
 
@@ -38,11 +39,12 @@ struct sim_point {
     enum sim_point_when when;
     enum sim_point_verb verb;
     uint64_t kinds;
-    const char *word; /* SIM_VERB_BOOTSTRAP: the step. */
+    const char *word; /* SIM_VERB_BOOTSTRAP: the step. SIM_VERB_SYSCALL: the call. */
     uint32_t machine;
     uint32_t peer; /* SEND, RECEIVE; else 0. */
     uint64_t term; /* Where they mean something; else 0. */
     uint64_t index;
+    const char *path; /* SIM_VERB_SYSCALL: the file that the call acts on, or "". */
 };
 
 /* What a scenario waits for. */
@@ -50,6 +52,8 @@ struct sim_point_match {
     enum sim_point_when when;
     enum sim_point_verb verb;
     uint64_t kinds; /* 0: any. */
+    char call[32];  /* SIM_VERB_SYSCALL: the call's name; "" matches any. */
+    char path[96];  /* A part of its file's path; "" matches any. */
 };
 
 /* Read a point's text; false: `error` says what was found and what was expected. A

@@ -76,6 +76,7 @@ void sim_world_heal_all(struct sim_world *world)
             continue;
         }
         machine->slow_thousandths = SIM_USUAL_PACE;
+        sim_machine_changed(machine, SIM_CHANGE_SPEED);
         for (uint32_t stage = 0; stage < HOST_STAGE_COUNT; stage++) {
             sim_stage_set(machine, (enum host_stage)stage, SIM_USUAL_PACE);
         }
@@ -111,7 +112,7 @@ struct cluster_view {
 
 static const struct raft_conf_state *configuration_of(const struct sim_world *world, uint32_t number)
 {
-    return member_configuration(world->machines[number]->member);
+    return world->target->configuration(world->machines[number]);
 }
 
 /* Of those in `ids`, how many live? */
@@ -164,9 +165,9 @@ static void view_add(struct sim_world *world, struct cluster_view *view, uint32_
 {
     struct member_status status;
     struct member_status newest = {0};
-    member_get_status(world->machines[number]->member, &status);
+    world->target->status(world->machines[number], &status);
     if (view->live > 0) {
-        member_get_status(world->machines[view->newest]->member, &newest);
+        world->target->status(world->machines[view->newest], &newest);
     }
     if (view->live == 0 || status.applied > newest.applied) {
         view->newest = number;
@@ -181,9 +182,9 @@ static void view_measure(struct sim_world *world, struct cluster_view *view)
     for (uint32_t i = 0; i < view->live && newest; i++) {
         struct sim_machine *machine = world->machines[view->members[i]];
         struct member_status status;
-        member_get_status(machine->member, &status);
+        world->target->status(machine, &status);
         if (!raft_conf_has(newest, machine->member_id)) {
-            if (!machine->guest) { /* Raft alone tells nobody that it was removed. */
+            if (sim_world_can(world, SIM_CAN_REMOVAL_NOTICE)) {
                 view->stranger = machine->number;
             }
             continue;
@@ -197,7 +198,7 @@ static void view_measure(struct sim_world *world, struct cluster_view *view)
         view->applied_sum += status.applied;
         /* A core that does not tell who leads names itself: whether writes are answered will show. */
         bool leads = status.raft.role == RAFT_LEADER;
-        view->has_leader |= leads || (machine->guest && status.raft.leader == machine->member_id);
+        view->has_leader |= leads || (!sim_world_can(world, SIM_CAN_ROLE) && status.raft.leader == machine->member_id);
         view->belonging++;
     }
 }

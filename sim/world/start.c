@@ -62,8 +62,8 @@ uint64_t sim_voters(struct sim_world *world)
             continue;
         }
         struct member_status status;
-        member_get_status(machine->member, &status);
-        const struct raft_conf_state *own = member_configuration(machine->member);
+        world->target->status(machine, &status);
+        const struct raft_conf_state *own = world->target->configuration(machine);
         if (own && own->voters.count > 0 && status.applied >= highest) {
             highest = status.applied;
             newest = own;
@@ -95,61 +95,6 @@ void sim_member_url(const struct sim_world *world, sim_machine_number member, ch
     }
 }
 
-/* Peers are those it was told of, or all members there were to be at first. */
-static uint32_t peers_of(const struct sim_machine *machine, struct member_peer *peers, char urls[][32],
-                         char names[][16])
-{
-    const struct sim_boot *boot = &machine->boot;
-    const struct sim_cluster_options *cluster = &machine->world->options.cluster;
-    /* Another core is told of the founders in every life, and learns of others from its log. */
-    if (boot->has_peers && !sim_core()) {
-        for (uint32_t i = 0; i < boot->peer_count; i++) {
-            peers[i] = (struct member_peer){.name = boot->peer_names[i], .url = boot->peer_urls[i]};
-        }
-        return boot->peer_count;
-    }
-    uint32_t count = boot->discovery ? 0 : cluster->members + cluster->learners;
-    for (uint32_t i = 0; i < count; i++) {
-        sim_member_first_url(i + 1, urls[i]);
-        snprintf(names[i], 16, "m%" PRIu32, i + 1);
-        peers[i] =
-            (struct member_peer){.name = names[i], .url = urls[i], .is_learner = i >= cluster->members};
-    }
-    return count;
-}
-
-/* In whole ticks, at least one where there is any. */
-static uint32_t ticks_of(const struct sim_machine *machine, uint64_t time_ns)
-{
-    return (uint32_t)((time_ns + machine->options.tick_ns - 1) / machine->options.tick_ns);
-}
-
-static struct member_config config_of(const struct sim_machine *machine)
-{
-    const struct sim_cluster_options *options = &machine->options;
-    const struct sim_boot *boot = &machine->boot;
-    const struct sim_dist *candidate = &options->candidate_timeout;
-    bool is_range = candidate->kind == SIM_DIST_UNIFORM && candidate->b > candidate->a_ns;
-    return (struct member_config){
-        .name = boot->name ? boot->name : machine->name,
-        .state = boot->state,
-        .token = boot->token ? boot->token : options->token,
-        .discovery = boot->discovery,
-        .discovery_url = SIM_REGISTRY_URL,
-        .tick_ns = options->tick_ns,
-        .heartbeat_ticks = (uint32_t)(options->heartbeat_ns / options->tick_ns),
-        .election_ticks = (uint32_t)(options->election_ns / options->tick_ns),
-        .election_spread_ticks = ticks_of(machine, options->election_spread_ns),
-        .candidate_ticks = ticks_of(machine, candidate->a_ns),
-        .candidate_spread_ticks = is_range ? ticks_of(machine, candidate->b - candidate->a_ns) : 0,
-        .inflight_count_max = options->max_inflight,
-        .message_bytes_max = options->max_message_bytes,
-        .request_bytes_max = options->max_request_bytes,
-#define CORE_OPTION(name, type, field, value, least, most, text) .field = options->field,
-#include "sim/world/options.def"
-    };
-}
-
 /* The first tick comes after a part of a tick from the machine's own stream. */
 static void ticks_begin(struct sim_machine *machine, uint64_t local_ns)
 {
@@ -167,10 +112,6 @@ static void ticks_begin(struct sim_machine *machine, uint64_t local_ns)
 static void begin(struct sim_machine *machine)
 {
     struct sim_world *world = machine->world;
-    struct member_peer peers[SIM_MEMBERS_MAX];
-    char urls[SIM_MEMBERS_MAX][32];
-    char names[SIM_MEMBERS_MAX][16];
-    char own_url[32];
     sim_announce(world);
     machine->life++;
     sim_disturb(machine, world->now_ns);
@@ -194,23 +135,11 @@ static void begin(struct sim_machine *machine)
     sim_emit(world, machine->life == 1 ? SIM_EVENT_START : SIM_EVENT_RESTART, machine->number,
              (uint64_t[]){machine->life});
     check_start(world->check, world->now_ns, machine->number, machine->life);
-    if (machine->options.pre_vote && !sim_core()) {
+    if (machine->options.pre_vote && sim_world_can(world, SIM_CAN_RAFT_OPTIONS)) {
         check_asks_first(world->check, machine->number);
     }
-    struct member_config config = config_of(machine);
-    sim_member_url(world, machine->number, own_url);
-    config.url = machine->boot.url ? machine->boot.url : own_url;
-    config.peers = peers;
-    config.peer_count = peers_of(machine, peers, urls, names);
-    sim_disaster_configure(machine, &config);
     machine->is_in_step = true;
-    if (sim_core()) {
-        sim_guest_begin(machine, &config, local_ns);
-    } else {
-        machine->member = member_new(&config, sim_heap_allocator(machine->heap), &machine->host,
-                                     &machine->platter, &machine->observer);
-        member_start(machine->member, local_ns);
-    }
+    world->target->start(machine);
     machine->is_in_step = false;
     machine->survivor_count = 0;
     world->has_changed = true;

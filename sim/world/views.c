@@ -28,7 +28,7 @@ void sim_member_view(struct sim_world *world, sim_machine_number member, bool wi
     struct sim_machine *machine = sim_machine_at(world, member);
     struct member_status status = machine->last;
     if (machine->is_alive) {
-        member_get_status(machine->member, &status);
+        world->target->status(machine, &status);
     }
     /* Begun anew after its directory was emptied, it has yet to find out where it belongs. An operator
      * still names it by the id that it had. */
@@ -62,8 +62,8 @@ void sim_member_view(struct sim_world *world, sim_machine_number member, bool wi
         .wall_ns = sim_clock_wall(&machine->clock, world->now_ns),
     };
     if (with_hash) {
-        out->state_hash = machine->is_alive ? member_state_hash(machine->member) : 0;
-        out->store_hash = machine->is_alive ? member_store_hash(machine->member) : machine->last_hash;
+        out->state_hash = machine->is_alive ? world->target->hash(machine, true) : 0;
+        out->store_hash = machine->is_alive ? world->target->hash(machine, false) : machine->last_hash;
     }
 }
 
@@ -71,13 +71,13 @@ const struct wire_member *sim_member_list(struct sim_world *world, sim_machine_n
 {
     const struct sim_machine *machine = sim_machine_at(world, member);
     *count = 0;
-    return machine->is_alive && !machine->is_paused ? member_list(machine->member, count) : NULL;
+    return machine->is_alive && !machine->is_paused ? world->target->members(machine, count) : NULL;
 }
 
 bool sim_member_term_at(struct sim_world *world, sim_machine_number member, uint64_t index, uint64_t *term)
 {
     struct sim_machine *machine = sim_machine_at(world, member);
-    return machine->is_alive && member_term_at(machine->member, index, term) == RAFT_OK;
+    return machine->is_alive && world->target->term_at(machine, index, term);
 }
 
 bool sim_member_is_current(const struct sim_world *world, sim_machine_number member)
@@ -102,7 +102,7 @@ sim_machine_number sim_leader(struct sim_world *world)
             continue;
         }
         struct member_status status;
-        member_get_status(machine->member, &status);
+        world->target->status(machine, &status);
         uint64_t own = status.raft.hard_state.term;
         highest = own > highest ? own : highest;
         if (status.raft.role == RAFT_LEADER && !machine->is_paused && own > term) {

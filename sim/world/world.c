@@ -6,6 +6,7 @@
 #include "sim/world/fault_text.h"
 
 #include <assert.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -357,14 +358,14 @@ static void check_make(struct sim_world *world)
         .election_ns = cluster->election_ns,
         .tick_ns = cluster->tick_ns,
         .drift_ppm = world->options.drift_ppm,
-        .learners_max = sim_core() ? 0 : learners_max(&world->options),
+        .learners_max = sim_world_can(world, SIM_CAN_RAFT_OPTIONS) ? learners_max(&world->options) : 0,
         .is_exceeded = world->options.tolerance_exceeded,
         .is_lossy = world->options.tolerance_lossy,
         .is_sticky = is_sticky(&world->options),
         .is_patient = is_patient(&world->options),
         .is_lease_unfenced = !cluster->lease_fencing,
         .is_lease_noted = is_lease_noted(&world->options),
-        .is_foreign = sim_core() != NULL,
+        .is_foreign = !sim_world_can(world, SIM_CAN_RAFT_MESSAGES),
         .off = world->options.checks_off,
         .shown = world->options.checks_shown,
         .untold = world->options.checks_untold,
@@ -393,7 +394,10 @@ static void populate(struct sim_world *world, const struct sim_options *options,
         options_fill(&world->options.member[number]);
     }
     world->seed = seed;
-    sim_guests_reset(seed);
+    world->target = sim_target_or_default(options->target);
+    if (world->target->begin_run) {
+        world->target->begin_run(world);
+    }
     world->now_ns = 0;
     world->machine_count = SIM_MEMBERS_MAX;
     world->member_count = 0;
@@ -425,6 +429,9 @@ struct sim_world *sim_world_new(const struct sim_options *options, uint64_t seed
 /* Take back what a run has used; memory stays for the next. */
 static void depopulate(struct sim_world *world)
 {
+    if (world->target->end_run) {
+        world->target->end_run(world);
+    }
     sim_loads_drop(world);
     world->holds = NULL;
     struct sim_item item;
@@ -449,11 +456,9 @@ static void depopulate(struct sim_world *world)
         if (machine->is_client) {
             sim_client_drop(machine);
         }
-        if (machine->guest) {
-            guest_end(machine->guest);
+        if (machine->is_alive && !machine->is_client) {
+            world->target->kill(machine);
         }
-        machine->guest = NULL;
-        machine->member = NULL;
         if (machine->heap) {
             sim_heap_reset(machine->heap);
         }
@@ -577,7 +582,9 @@ static void disk_event(struct sim_machine *machine)
     struct sim_disk_done done;
     while (sim_disk_take(machine->disk, &done)) {
         tell_disk_done(machine, &done);
-        if (machine->is_alive) {
+        if (sim_world_can(machine->world, SIM_CAN_PROCESSES)) {
+            machine->world->target->disk_done(machine, done.token, done.status);
+        } else if (machine->is_alive) {
             struct sim_work work = {.kind = SIM_WORK_DISK, .value = done.status, .token = done.token};
             sim_machine_input(machine, &work);
         }
@@ -622,6 +629,9 @@ static void dispatch(struct sim_world *world, const struct sim_item *item)
             sim_machine_stage(machine);
         }
         break;
+    case SIM_ITEM_WAKE:
+        world->target->wake(machine);
+        break;
     case SIM_ITEM_DISK:
         disk_event(machine);
         break;
@@ -631,9 +641,38 @@ static void dispatch(struct sim_world *world, const struct sim_item *item)
     }
 }
 
+void sim_world_halt(struct sim_world *world, enum sim_halt halt, const char *format, ...)
+{
+    if (world->halt == SIM_HALT_NONE) {
+        va_list arguments;
+        va_start(arguments, format);
+        vsnprintf(world->halt_reason, sizeof world->halt_reason, format, arguments);
+        va_end(arguments);
+        world->halt = halt;
+    }
+}
+
+enum sim_halt sim_world_halted(const struct sim_world *world, const char **reason)
+{
+    if (reason) {
+        *reason = world->halt_reason;
+    }
+    return world->halt;
+}
+
+void sim_world_conclude(struct sim_world *world)
+{
+    if (world->target->conclude) {
+        world->target->conclude(world);
+    }
+}
+
 bool sim_world_step(struct sim_world *world)
 {
     struct sim_item item;
+    if (world->halt != SIM_HALT_NONE) {
+        return false;
+    }
     if (!sim_queue_pop(world->queue, &item)) {
         /* A core that has set no timer has nothing more to do, and is judged by that. */
         bool is_waiting = world->is_healed && !world->is_settled && world->now_ns < world->settle_deadline_ns;
@@ -644,7 +683,7 @@ bool sim_world_step(struct sim_world *world)
     world->now_ns = item.time_ns;
     world->event_count++;
     dispatch(world, &item);
-    if (world->now_ns >= world->reach_look_ns) {
+    if (world->now_ns >= world->reach_look_ns && sim_world_can(world, SIM_CAN_INTERNALS)) {
         sim_reach_look(world);
     }
     return true;

@@ -66,8 +66,20 @@ void sim_world_cost(const struct sim_world *world, struct sim_cost *out);
 uint64_t sim_world_events(const struct sim_world *world);
 const struct sim_coverage *sim_world_coverage(const struct sim_world *world);
 
-/* The core that members run on, of all worlds in this process (sim/guest/load.h). NULL: ours.
- * Borrowed. */
+/* Why a target has ended a run early. */
+enum sim_halt {
+    SIM_HALT_NONE,
+    SIM_HALT_UNJUDGED,     /* The emulation cannot be trusted for this run. */
+    SIM_HALT_INAPPLICABLE, /* The scenario needs something that the target lacks. */
+    SIM_HALT_USAGE         /* The scenario or the command line is wrong. */
+};
+/* Call once, before the verdict and the digest are read. */
+void sim_world_conclude(struct sim_world *world);
+/* `reason` may be NULL. A halted world takes no further step. */
+enum sim_halt sim_world_halted(const struct sim_world *world, const char **reason);
+
+/* Deprecated: set sim_options.target. Selects an external core (sim/guest/load.h) for all worlds
+ * without a target; NULL selects the built-in one. Borrowed. */
 struct guest_core;
 void sim_core_use(struct guest_core *core);
 struct guest_core *sim_core(void);
@@ -196,6 +208,17 @@ const char *sim_machine_freeze(struct sim_world *world, sim_machine_number machi
 const char *sim_machine_skew(struct sim_world *world, sim_machine_number machine, int64_t skew_ns);
 const char *sim_machine_jump(struct sim_world *world, sim_machine_number machine, int64_t jump_ns);
 uint64_t sim_machine_local(struct sim_world *world, sim_machine_number machine);
+
+/* An auxiliary program of a server, such as etcdctl, for sim_target.execute. */
+struct sim_command {
+    const char *const *arguments; /* The program's name first; NULL-terminated. */
+    sim_machine_number machine;   /* 0: the operator's machine. */
+    struct base_bytes input;
+    uint64_t within_ns; /* The program is killed after this time. */
+    /* `status` is the exit status, or 128 plus a signal's number. */
+    void (*done)(void *context, int status, struct base_bytes output, struct base_bytes errors);
+    void *context;
+};
 
 /* --- disasters --- */
 

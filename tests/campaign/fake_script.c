@@ -8,6 +8,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/memory.h"
 #include "sim/script/script.h"
+#include "sim/target/target.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -68,9 +69,17 @@ static void add(struct script_file *file, const char *line, uint32_t number)
     };
 }
 
-struct script_file *script_open(const char *path, const struct script_param *params, uint32_t param_count,
-                                char error[SCRIPT_TEXT_MAX])
+const struct sim_target *script_file_target(const struct script_file *file)
 {
+    (void)file;
+    return &sim_target_builtin;
+}
+
+struct script_file *script_open_for(const struct sim_target *target, const char *path,
+                                    const struct script_param *params, uint32_t param_count,
+                                    char error[SCRIPT_TEXT_MAX])
+{
+    (void)target;
     (void)params;
     (void)param_count;
     FILE *in = fopen(path, "r");

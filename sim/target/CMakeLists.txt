@@ -1,0 +1,11 @@
+# SPDX-License-Identifier: Apache-2.0
+faultline_sources(sim
+    SOURCES
+        ../compat/default_core.c
+        builtin.c
+        guest.c
+        member_config.c
+        target.c
+    HEADERS
+        target.h
+)

@@ -1,0 +1,104 @@
+/* The system under test, behind one table: the built-in core, an external core or a server
+ * binary. Callers ask for a capability, never for the kind of target. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_TARGET_TARGET_H
+#define SIM_TARGET_TARGET_H
+
+#include "core/member/backup.h"
+#include "core/member/member.h"
+
+struct guest_core;
+struct sim_command;
+struct sim_machine;
+struct sim_point_match;
+struct sim_world;
+
+enum sim_capability {
+#define CAPABILITY(name, lua, text) SIM_CAN_##name,
+#include "sim/target/capabilities.def"
+    SIM_CAPABILITY_COUNT
+};
+
+#define SIM_CAN(name) (UINT64_C(1) << SIM_CAN_##name)
+
+/* A fault has changed this part of a machine's state. */
+enum sim_change {
+    SIM_CHANGE_PAUSE,
+    SIM_CHANGE_CLOCK,
+    SIM_CHANGE_SPEED,
+    SIM_CHANGE_FILES,
+    SIM_CHANGE_WIPE,
+    SIM_CHANGE_POWER_OFF /* Reported before the process is killed and before the disk loses data. */
+};
+
+/* Entries marked "optional" may be NULL. */
+struct sim_target {
+    const char *name; /* For messages: "the built-in core", "etcd 3.5.16". */
+    void *context;
+    uint64_t capabilities;          /* SIM_CAN bits. */
+    const char *snapshot_directory; /* On a member's disk. */
+
+    /* Runs; all optional. */
+    void (*begin_run)(struct sim_world *world);
+    /* The verdict is about to be read. The target may still record events or halt the run. */
+    void (*conclude)(struct sim_world *world);
+    void (*end_run)(struct sim_world *world);
+    /* Says whether the next run repeats the previous seed, to test determinism. */
+    void (*repeat)(const struct sim_target *target, bool is_repeat);
+    void (*close)(struct sim_target *target);
+
+    /* Lifecycle of a member. */
+    void (*start)(struct sim_machine *machine);
+    void (*stop)(struct sim_machine *machine); /* Requests a graceful exit. */
+    void (*kill)(struct sim_machine *machine);
+    void (*changed)(struct sim_machine *machine, enum sim_change change); /* Optional; clients too. */
+
+    /* Steps on the world's processor model, with SIM_CAN_INTERNALS. Times are local. */
+    void (*receive)(struct sim_machine *machine, uint64_t now_ns, uint64_t connection,
+                    const struct wire_message *message);
+    void (*unreachable)(struct sim_machine *machine, uint64_t now_ns, raft_id peer);
+    void (*due)(struct sim_machine *machine, uint64_t now_ns);
+    void (*stage)(struct sim_machine *machine, uint64_t now_ns, enum host_stage stage);
+    /* Optional. While it returns true, the member takes only disk completions. */
+    bool (*is_blocked)(const struct sim_machine *machine);
+
+    /* Steps of a target that schedules itself, with SIM_CAN_PROCESSES. */
+    void (*wake)(struct sim_machine *machine);
+    void (*packet)(struct sim_machine *machine, struct base_bytes bytes);
+    /* Starts an auxiliary program. Returns NULL, or why it cannot. */
+    const char *(*execute)(struct sim_world *world, const struct sim_command *command);
+
+    void (*disk_done)(struct sim_machine *machine, uint64_t token, enum disk_status status);
+
+    /* A client opens a connection (WIRE_HELLO), invokes or cancels an operation (WIRE_REQUEST) or
+     * closes the connection (WIRE_GOODBYE). Replies reach the client's machine as frames. */
+    void (*client_send)(struct sim_machine *client, uint32_t member, uint64_t connection,
+                        const struct wire_message *message);
+
+    /* Status of a live member. What is unknown is zero or NULL. */
+    void (*status)(const struct sim_machine *machine, struct member_status *out);
+    const struct raft_conf_state *(*configuration)(const struct sim_machine *machine);
+    const struct wire_member *(*members)(const struct sim_machine *machine, uint32_t *count);
+    bool (*term_at)(const struct sim_machine *machine, raft_index index, raft_term *term);
+    uint64_t (*hash)(const struct sim_machine *machine, bool with_membership);
+    enum base_status (*read_backup)(const struct sim_world *world, struct base_bytes file,
+                                    struct member_backup_info *out);
+    /* A scenario wants this injection point. Returns false if the target never passes it. */
+    bool (*enable_point)(struct sim_world *world, const struct sim_point_match *match);
+};
+
+static inline bool sim_target_can(const struct sim_target *target, enum sim_capability capability)
+{
+    return (target->capabilities >> capability & 1) != 0;
+}
+
+extern const struct sim_target sim_target_builtin;
+/* An external core inside the built-in server. `core` is borrowed. */
+struct sim_target *sim_target_guest(struct guest_core *core);
+void sim_target_close(struct sim_target *target);
+
+/* NULL stands for the built-in core, unless a program has called the deprecated sim_core_use. */
+const struct sim_target *sim_target_or_default(const struct sim_target *target);
+void sim_target_repeat(const struct sim_target *target, bool is_repeat);
+
+#endif
