@@ -1,5 +1,5 @@
 /* The reference of the language in Markdown, from the table that bindings, help and
- * editors' definitions come from. scenarios/README.md has it between two marks. */
+ * editors' definitions come from. scenarios/manual/reference.md has it between two marks. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/reference.h"
 

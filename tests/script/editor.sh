@@ -1,8 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # What editors and readers are told of the language is true: scenarios/faultline.d.lua is
-# what `faultline help lua` writes, with a type for everything; the end of scenarios/README.md
-# is `faultline help reference`, and every error code has its row there; every option that a table takes is in `faultline help
+# what `faultline help lua` writes, with a type for everything; scenarios/manual/reference.md
+# is `faultline help reference`, and every error code is in the manual; every option that a table takes is in `faultline help
 # api`, and the scenarios pass luacheck where it is installed. REWRITE=1 writes the
 # definitions anew.
 set -eu
@@ -21,7 +21,7 @@ elif ! diff "$root/scenarios/faultline.d.lua" "$work/faultline.d.lua"; then
 fi
 
 # The reference stands between two comments of the page.
-page=$root/scenarios/README.md
+page=$root/scenarios/manual/reference.md
 first=$(grep -n '^<!-- `faultline help reference`' "$page" | cut -d: -f1)
 last=$(grep -n '^<!-- the end of it -->' "$page" | cut -d: -f1)
 {
@@ -32,11 +32,12 @@ last=$(grep -n '^<!-- the end of it -->' "$page" | cut -d: -f1)
 if [ "${REWRITE:-}" = 1 ]; then
     cp "$work/page" "$page"
 elif ! diff "$page" "$work/page"; then
-    echo "scenarios/README.md is not what faultline help reference writes: REWRITE=1 sh tests/script/editor.sh PROGRAM"
+    echo "scenarios/manual/reference.md is not what faultline help reference writes: REWRITE=1 sh tests/script/editor.sh PROGRAM"
     failed=1
 fi
 sed -n 's/^STATUS([A-Z_]*, "\(.*\)")$/\1/p' "$root/core/base/status.def" | while read -r code; do
-    [ "$code" = ok ] || grep -qF "\`$code\`" "$page" || echo "scenarios/README.md: error code $code has no row"
+    [ "$code" = ok ] || grep -qF "\`$code\`" "$root/scenarios/manual/scenarios.md" ||
+        echo "scenarios/manual/scenarios.md: error code $code has no row"
 done >"$work/codes"
 [ ! -s "$work/codes" ] || { cat "$work/codes"; failed=1; }
 

@@ -1,0 +1,20 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Regenerate run-page.png, the picture in the top-level README. Needs chromium.
+# usage: sh scenarios/manual/screenshot.sh PROGRAM [REPLAY-ARGUMENT...]
+# Run it from the source directory. The default run is the libraft failure, whose adapter must be built.
+set -eu
+program=${1:?usage: screenshot.sh PROGRAM [REPLAY-ARGUMENT...]}
+shift
+[ $# -gt 0 ] || set -- scenarios/cores/raft.lua --seed 1 --core scenarios/cores/libraft/libraft.so \
+    --scenario 'what a client was told stays, though an old leader comes back'
+here=$(cd "$(dirname "$0")" && pwd)
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+# Status 1 is the violation that the picture shows.
+"$program" replay "$@" --html "$work/run.html" >/dev/null || [ $? = 1 ]
+# Chromium cannot use its sandbox as root or in most containers; it opens only the page written above.
+chromium --headless --no-sandbox --disable-gpu --disable-background-networking --hide-scrollbars --log-level=3 \
+    --user-data-dir="$work/profile" --window-size="${SIZE:-1400,800}" --virtual-time-budget=2000 \
+    --screenshot="$here/run-page.png" "file://$work/run.html"

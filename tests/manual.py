@@ -1,0 +1,156 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Run the examples of the README and the manual: manual.py PROGRAM [PAGE...]
+
+Each page runs top to bottom in its own temporary directory, which has a copy of scenarios/
+without the build scripts. PROGRAM is both `faultline` and `build/faultline` there. The words
+after a code block's opening fence say what to do with it:
+
+  sh               run with `sh -e`
+  lua              run on two seeds, as a scenario file or as the body of run(c)
+  LANG run=COMMAND run with this interpreter, if it is installed
+  LANG file=NAME   save for later blocks
+  text output      must equal the standard output of the block before
+  text from=CMD    must equal the standard output of CMD
+
+and, for blocks that run:
+
+  exit=N           the expected exit status (default 0)
+  if=CMD           run only if CMD succeeds, for optional dependencies
+  deep             run only with FAULTLINE_DEEP=1
+  skip=REASON      never run
+
+Quote values as in a shell. Other blocks are ignored. In shell blocks that do not run, the
+flags of faultline commands are still checked against --help. The index must link to every
+page. REWRITE=1 updates `output` and `from` blocks; review the prose around them afterwards.
+"""
+import difflib
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parent.parent
+MANUAL = ROOT / "scenarios/manual"
+BLOCK = re.compile(r"^( *)```([^\n]*)\n(.*?)^\1```$", re.M | re.S)
+ATTRIBUTES = {"run", "file", "output", "from", "exit", "if", "deep", "skip"}
+
+
+class Failure(Exception):
+    pass
+
+
+class Session:
+    """The working directory of one page, and the output of its latest example."""
+
+    def __init__(self, program: Path, work: Path) -> None:
+        self.work = work
+        self.output: str | None = None
+        self.executed = self.skipped = 0
+        shutil.copytree(ROOT / "scenarios", work / "scenarios")
+        for script in (work / "scenarios").glob("*.sh"):
+            script.unlink()
+        (work / "sim").symlink_to(ROOT / "sim")  # The adapters' Makefiles read the contract header.
+        (work / "build").mkdir()
+        (work / "build/faultline").symlink_to(program)
+        self.environment = {**os.environ, "PATH": f"{work}/build:{os.environ['PATH']}"}
+        for name in ("GITHUB_ACTIONS", "MAKEFLAGS", "MAKELEVEL"):  # These add lines to the output.
+            self.environment.pop(name, None)
+
+    def shell(self, command: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run(["sh", "-ec", command], cwd=self.work, env=self.environment, check=False,
+                              stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", errors="replace")
+
+    def run(self, command: str, status: int = 0) -> str:
+        if re.search(r"\b(sudo|apt|apt-get|dpkg)\s", command):
+            raise Failure("an example that installs packages needs skip=REASON")
+        result = self.shell(command)
+        if result.returncode != status:
+            raise Failure(f"exit status {result.returncode}, expected {status}\n{result.stdout}{result.stderr}")
+        self.executed += 1
+        return result.stdout
+
+    def check_flags(self, script: str) -> None:
+        for command, rest in re.findall(r"^(?:build/)?faultline ([a-z]+)([^#|\n]*)", script, re.M):
+            usage = self.shell(f"faultline help {command}")
+            unknown = set(re.findall(r" (--[a-z-]+)", rest)) - set(re.findall(r"--[a-z-]+", usage.stdout))
+            if usage.returncode != 0 or unknown:
+                raise Failure(f"unknown command or flag: faultline {command} {' '.join(sorted(unknown))}")
+
+    def is_enabled(self, options: dict[str, str]) -> bool:
+        return ("skip" not in options
+                and ("deep" not in options or os.environ.get("FAULTLINE_DEEP") == "1")
+                and ("run" not in options or shutil.which(options["run"]) is not None)
+                and ("if" not in options or self.shell(options["if"]).returncode == 0))
+
+    def command_for(self, language: str, options: dict[str, str], body: str) -> str:
+        if language == "sh":
+            return body
+        if language == "lua" and not re.search(r"^\s*(scenario|experiment)\b", body, re.M):
+            body = f'scenario "example" {{ run = function(c) {body} end }}'
+        (self.work / f"example.{language}").write_text(body, encoding="utf-8")
+        return f"{options.get('run', 'faultline run --seeds 2')} example.{language}"
+
+    def evaluate(self, fence: str, body: str) -> str:
+        """Process one block and return the text that it should contain."""
+        language, *words = shlex.split(fence) or [""]
+        options = dict(word.partition("=")[::2] for word in words)
+        if options.keys() - ATTRIBUTES:
+            raise Failure(f"unknown attribute in: {fence}")
+        if "from" in options:
+            return self.run(options["from"])
+        if "output" in options:
+            return body if self.output is None else self.output
+        if "file" in options:
+            (self.work / options["file"]).write_text(body, encoding="utf-8")
+        elif language in ("sh", "lua") or "run" in options:
+            self.output = None
+            if self.is_enabled(options):
+                self.output = self.run(self.command_for(language, options, body), int(options.get("exit", 0)))
+            else:
+                self.skipped += 1
+                self.check_flags(body)
+        return body
+
+
+def check_page(page: Path, session: Session) -> list[str]:
+    text, errors = page.read_text(encoding="utf-8"), []
+
+    def visit(block: re.Match[str]) -> str:
+        indent, fence, body = block.groups()
+        try:
+            actual = session.evaluate(fence, body)
+            if actual != body and os.environ.get("REWRITE") != "1":
+                difference = difflib.unified_diff(body.splitlines(True), actual.splitlines(True), "page", "program")
+                raise Failure("stale output; REWRITE=1 updates it\n" + "".join(difference))
+            return f"{indent}```{fence}\n{actual}{indent}```"
+        except Failure as failure:
+            line = text.count("\n", 0, block.start()) + 1
+            errors.append(f"{page}:{line}: {failure}")
+            return block[0]
+
+    updated = BLOCK.sub(visit, text)
+    if updated != text:
+        page.write_text(updated, encoding="utf-8")
+    return errors
+
+
+def main() -> int:
+    program, *pages = (Path(argument).resolve() for argument in sys.argv[1:])
+    index, errors = MANUAL / "README.md", []
+    for page in pages or [ROOT / "README.md", *sorted(MANUAL.glob("*.md"))]:
+        if page.parent == MANUAL and page != index and f"]({page.name})" not in index.read_text(encoding="utf-8"):
+            errors.append(f"{index}: no link to {page.name}")
+        with tempfile.TemporaryDirectory() as work:
+            session = Session(program, Path(work))
+            errors += check_page(page, session)
+        print(f"{page.name}: {session.executed} examples passed, {session.skipped} not run")
+    print(*errors, sep="\n")
+    return 1 if errors else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
