@@ -12,6 +12,6 @@ scenario "example: a failed leader is replaced" {
     local new = c:await_leader { other_than = old, within = 10*s }
 
     expect(new.term > old.term, "a new leader has a higher term")
-    expect(cli:get("answer") == "42", "an acknowledged write outlives its leader")
+    expect(cli:get("answer") == "42", "an acknowledged write survives a leader crash")
   end,
 }

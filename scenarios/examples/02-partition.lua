@@ -12,7 +12,7 @@ scenario "example: the smaller side of a partition stands still" {
     local revision, err = few:put("k", "few")
     expect(not revision, "a minority commits nothing")
     note("the minority says " .. err.code)
-    expect(many:put("k", "many"), "a majority goes on")
+    expect(many:put("k", "many"), "the majority accepts writes")
 
     c:heal()
     eventually(function() return few:get("k") == "many" end, { within = 10*s })

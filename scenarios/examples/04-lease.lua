@@ -12,7 +12,7 @@ scenario "example: a key lives as long as its owner" {
     local gone = now()
     owner:pause()
     eventually(function() return other:get("here") == nil end, { within = 15*s })
-    expect(now() - gone > 1*s, "not before what was left of its time")
+    expect(now() - gone > 1*s, "the lease does not expire early")
     owner:resume()
   end,
 }

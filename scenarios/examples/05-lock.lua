@@ -9,7 +9,7 @@ scenario "example: a lock goes from hand to hand" {
         local cli = c:client()
         local lock = cli:lock("the lock")
         holders = holders + 1
-        expect(holders == 1, "one at a time")
+        expect(holders == 1, "the lock has one holder")
         tokens[#tokens + 1] = lock.revision
         sleep(200*ms)
         holders = holders - 1
@@ -17,6 +17,6 @@ scenario "example: a lock goes from hand to hand" {
       end)
     end
     eventually(function() return #tokens == 4 end, { within = 30*s })
-    for i = 2, 4 do expect(tokens[i] > tokens[i - 1], "tokens grow") end
+    for i = 2, 4 do expect(tokens[i] > tokens[i - 1], "fencing tokens increase") end
   end,
 }

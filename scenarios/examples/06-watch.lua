@@ -21,8 +21,8 @@ scenario "example: a watch loses nothing" {
     local last = 0
     while last < 20 do
       local event = watch:next { within = 30*s }
-      expect(event, "the watch goes on")
-      expect(tonumber(event.value) >= last, "in order")
+      expect(event, "the watch resumes")
+      expect(tonumber(event.value) >= last, "events arrive in order")
       last = tonumber(event.value)
     end
     watch:cancel()

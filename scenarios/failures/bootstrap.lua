@@ -17,13 +17,13 @@ scenario "a member is missing: the quorum serves, the late one completes it" {
     local t = now()
     c:await_leader { within = 10*s }
     local cli = c:client { endpoints = first }
-    expect(cli:put("k", "1"), "two of three are enough to serve")
+    expect(cli:put("k", "1"), "two of three members accept writes")
     record("serving_after", now() - t)
     sleep(random() * 10*s)
     c:start(c[late])
     eventually(function() return c[late].applied >= c:leader().commit end, { within = 10*s })
-    expect(c[late].cluster_id == c:leader().cluster_id, "one cluster")
-    expect(c:client { endpoints = { late } }:get("k") == "1", "and it serves what the others hold")
+    expect(c[late].cluster_id == c:leader().cluster_id, "the late member joins the same cluster")
+    expect(c:client { endpoints = { late } }:get("k") == "1", "the late member serves earlier writes")
   end,
 }
 
@@ -35,15 +35,16 @@ scenario "a quorum is missing: nobody serves, nothing is lost by waiting" {
     local order = shuffle { 1, 2, 3, 4, 5 }
     c:bootstrap { only = { order[1], order[2] } }
     sleep(choose { 5*s, 30*s })
-    expect(c:leader() == nil, "two of five elect nobody")
+    expect(c:leader() == nil, "two of five members elect no leader")
     local cli = c:client { endpoints = { order[1], order[2] }, timeout = 5*s }
-    expect(cli:put("k", "1") == false, "nor do they answer")
-    expect(c[order[1]].alive and c[order[2]].alive, "they wait")
+    expect(cli:put("k", "1") == false, "two of five members accept no write")
+    expect(c[order[1]].alive and c[order[2]].alive, "members without a quorum keep running")
     local t = now()
     c:start(c[order[3]])
     c:await_leader { within = 10*s }
     record("elected_after_third", now() - t)
-    expect(c:client { endpoints = { order[1], order[2], order[3] } }:put("k", "2"), "the third makes a quorum")
+    expect(c:client { endpoints = { order[1], order[2], order[3] } }:put("k", "2"),
+      "the third member completes the quorum")
     c:start(c[order[4]])
     c:start(c[order[5]])
     c:await_healthy { within = 10*s }
@@ -75,13 +76,14 @@ scenario "wipe all and start anew with a new token" {
     end
     c:await_leader { within = 10*s }
     local cli = c:client { endpoints = stale and { 1, 3 } or { 1, 2, 3 } }
-    expect(cli:put("k", "1"), "the new cluster serves")
+    expect(cli:put("k", "1"), "the new cluster accepts writes")
     eventually(function() return c[1].cluster_id ~= old end, { within = 10*s })
     if stale then
       local before = c[2].commit
       sleep(5*s)
-      expect(c[2].cluster_id == old and c[2].role ~= "leader", "who was forgotten belongs to nobody's cluster")
-      expect(c[2].commit == before, "and does no harm")
+      expect(c[2].cluster_id == old and c[2].role ~= "leader",
+        "the unwiped member keeps the old cluster id and does not lead")
+      expect(c[2].commit == before, "the unwiped member commits nothing")
       c[2]:crash()
       c[2]:wipe()
       c:bootstrap { token = "second", only = { 2 } }
@@ -100,11 +102,11 @@ scenario "a member with another token is refused" {
     c:bootstrap { member = { [3] = { token = "elsewhere" } } }
     c:await_leader { within = 10*s }
     sleep(5*s)
-    expect(c[3].alive, "it is up")
-    expect(c[3].leader == nil, "but has no leader")
-    expect(c[3].commit <= 3, "and nothing of the others' log")
-    expect(c[3].cluster_id ~= c[1].cluster_id, "for it is of another cluster")
-    expect(c:client { endpoints = { 1, 2 } }:put("k", "1"), "the two serve without it")
+    expect(c[3].alive, "the misconfigured member is running")
+    expect(c[3].leader == nil, "the misconfigured member has no leader")
+    expect(c[3].commit <= 3, "the misconfigured member receives no entries")
+    expect(c[3].cluster_id ~= c[1].cluster_id, "the misconfigured member has a different cluster id")
+    expect(c:client { endpoints = { 1, 2 } }:put("k", "1"), "the other two members accept writes")
   end,
 }
 
@@ -121,9 +123,10 @@ scenario "a member with another list of peers is refused" {
     for _, other in ipairs(c:members()) do
       if other ~= m then others[#others + 1] = other end
     end
-    expect(c:client { endpoints = others }:put("k", "1"), "the two serve")
+    expect(c:client { endpoints = others }:put("k", "1"), "the other two members accept writes")
     sleep(10*s)
-    expect(m.alive and m.leader == nil, "it is up, and follows nobody")
-    expect(m.commit <= 4 and m.cluster_id ~= others[1].cluster_id, "for it is of another cluster")
+    expect(m.alive and m.leader == nil, "the member is running without a leader")
+    expect(m.commit <= 4 and m.cluster_id ~= others[1].cluster_id,
+      "the misconfigured member has a different cluster id")
   end,
 }

@@ -25,32 +25,32 @@ for _, n in ipairs { 3, 5, 7 } do
     tolerance = "lossy",
     run = function(c)
       local cli = c:client()
-      expect(cli:put("before", "there"), "the cluster serves")
+      expect(cli:put("before", "there"), "the cluster accepts writes")
       local load = c:load { clients = 8, rate = 200, mix = { put = 1, get = 1 } }
       sleep(random() * 3*s)
       local backup = c:backup(choose(c:members()))
-      expect(backup, "any member gives a backup under load")
+      expect(backup, "a backup succeeds under load")
       sleep(random() * 2*s)
       local old = c[1].cluster_id
       local survivors = lose_majority(c)
       load:stop()
       sleep(2*s)
       for _, m in ipairs(survivors) do
-        expect(m.role ~= "leader", "who is left leads nobody")
+        expect(m.role ~= "leader", "no survivor is leader")
       end
 
       local t = now()
       local members = c:restore(backup)
-      expect(members and #members == n, "a new cluster, as large as the old one")
+      expect(members and #members == n, "the restored cluster has the original size")
       record("restored_in", now() - t)
       record("lost_revisions", c:lost())
       local new = c:client { endpoints = members }
-      expect(new:get("before") == "there", "what was in the backup is there")
+      expect(new:get("before") == "there", "the restored cluster has the backed-up data")
       local revision = new:put("after", "written")
-      expect(revision, "and it takes writes")
-      expect(revision > backup.revision, "which go on from the backup's revision")
+      expect(revision, "the restored cluster accepts writes")
+      expect(revision > backup.revision, "revisions continue from the backup")
       for _, m in ipairs(members) do
-        expect(m.cluster_id ~= old, "under new ids")
+        expect(m.cluster_id ~= old, "the restored cluster has a new id")
       end
 
       -- The survivors are of another cluster: refused, and harmless.
@@ -58,8 +58,8 @@ for _, n in ipairs { 3, 5, 7 } do
       for i, m in ipairs(survivors) do frozen[i] = m.commit end
       sleep(5*s)
       for i, m in ipairs(survivors) do
-        expect(m.cluster_id == old and m.leader == nil, "a survivor of the old cluster follows nobody")
-        expect(m.commit == frozen[i], "and learns nothing of the new one")
+        expect(m.cluster_id == old and m.leader == nil, "a survivor of the old cluster has no leader")
+        expect(m.commit == frozen[i], "a survivor commits nothing from the new cluster")
       end
       c:await_healthy { within = 20*s }
     end,
@@ -75,7 +75,7 @@ scenario "a majority is lost for good: the most advanced survivor goes on alone"
   run = function(c)
     local cli = c:client()
     local load = c:load { clients = 8, rate = 200, mix = { put = 1, get = 1 } }
-    expect(cli:put("before", "there"), "the cluster serves")
+    expect(cli:put("before", "there"), "the cluster accepts writes")
     sleep(1*s + random() * 3*s)
     local survivors = lose_majority(c)
     load:stop()
@@ -92,17 +92,17 @@ scenario "a majority is lost for good: the most advanced survivor goes on alone"
     end
     local old = best.cluster_id
     local t = now()
-    expect(c:force_new_cluster(best), "it goes on alone")
+    expect(c:force_new_cluster(best), "the survivor forms a new cluster")
     record("forced_in", now() - t)
     record("lost_revisions", c:lost())
-    expect(best.cluster_id == old, "under its old ids")
+    expect(best.cluster_id == old, "the forced cluster keeps its id")
     local alone = c:client { endpoints = { best } }
-    expect(alone:put("after", "written"), "and takes writes")
-    expect(alone:get("before") == "there", "with what it had")
-    expect(#alone:members() == 1, "as the only member")
+    expect(alone:put("after", "written"), "the forced cluster accepts writes")
+    expect(alone:get("before") == "there", "the forced cluster keeps its data")
+    expect(#alone:members() == 1, "the forced cluster has one member")
     best:power_off()
     best:restart()
-    expect(alone:get("after") == "written", "and stays so over a restart")
+    expect(alone:get("after") == "written", "the forced cluster survives a restart")
   end,
 }
 
@@ -115,20 +115,20 @@ scenario "restored under the old token: survivors are refused all the same" {
   tolerance = "lossy",
   run = function(c)
     local cli = c:client()
-    expect(cli:put("k", "1"), "the cluster serves")
+    expect(cli:put("k", "1"), "the cluster accepts writes")
     local backup = c:backup(1)
     for i = 1, 3 do
       c[i]:power_off()
       c[i]:wipe()
     end
     local members = c:restore(backup, { members = { 1, 2, 3 }, token = "old" })
-    expect(members, "the three that lost their disks are restored")
+    expect(members, "the three wiped members are restored")
     local new = c:client { endpoints = members }
-    expect(new:put("k", "2"), "and serve")
+    expect(new:put("k", "2"), "the restored members accept writes")
     sleep(10*s)
     for i = 4, 5 do
-      expect(c[i].alive and c[i].leader == nil, "a survivor follows nobody")
-      expect(c[i].cluster_id ~= c[1].cluster_id, "for it is of another cluster")
+      expect(c[i].alive and c[i].leader == nil, "a survivor of the old cluster has no leader")
+      expect(c[i].cluster_id ~= c[1].cluster_id, "the misconfigured member has a different cluster id")
     end
     c:await_healthy { within = 20*s }
   end,
@@ -146,7 +146,7 @@ scenario "a backup under load and faults restores to what its member had" {
     local leases = {}
     for i = 1, 3 do
       leases[i] = cli:grant(60)
-      expect(leases[i] and cli:put("leased/" .. i, "x", { lease = leases[i] }), "leases with keys")
+      expect(leases[i] and cli:put("leased/" .. i, "x", { lease = leases[i] }), "the leased key is written")
     end
     local load = c:load { clients = 8, rate = 300, mix = { put = 3, get = 2, delete = 1, txn = 1 }, value = 500 }
     spawn(function() c:nemesis { kinds = { "crash", "isolate", "pause" }, every = exponential(2*s), during = 6*s } end)
@@ -165,19 +165,19 @@ scenario "a backup under load and faults restores to what its member had" {
     load:stop()
     c:heal()
     local members = c:restore(backup, { token = "elsewhere" })
-    expect(members, "restored")
+    expect(members, "the restore succeeds")
     local new = c:client { endpoints = members }
     for i = 1, 3 do
-      expect(new:get("leased/" .. i, { serializable = true }) == "x", "keys with leases are there")
+      expect(new:get("leased/" .. i, { serializable = true }) == "x", "leased keys are restored")
     end
-    expect(#new:leases() == 3, "and their leases")
+    expect(#new:leases() == 3, "leases are restored")
     local count = new:range("\1", "\0", { count_only = true, rev = backup.revision })
     expect(count, "the backup's revision can be read")
     local t = now()
     -- Nobody keeps them alive: each has its whole TTL again, from the new cluster's
     -- first leader on, and no more than etcd gives it.
     eventually(function() return new:get("leased/1") == nil end, { within = 80*s, every = 1*s })
-    expect(now() - t > 55*s, "with the whole of their TTL")
+    expect(now() - t > 55*s, "restored leases get their full TTL")
     c:await_healthy { within = 20*s }
   end,
 }
@@ -194,11 +194,11 @@ scenario "a restored cluster equals the source by hash" {
     c:await_converged { within = 20*s }
     local hash = c[1].store_hash
     local backup = c:backup(choose(c:members()))
-    expect(backup.hash == hash, "the backup says so itself")
+    expect(backup.hash == hash, "the backup records the store's hash")
     local members = c:restore(backup)
-    expect(members, "restored on machines of their own")
+    expect(members, "the restore onto new machines succeeds")
     for _, m in ipairs(members) do
-      expect(m.store_hash == hash, "the same store, lease for lease")
+      expect(m.store_hash == hash, "the restored store and leases match the original")
     end
   end,
 }
@@ -219,11 +219,11 @@ scenario "a restored cluster need not go back in time" {
     local members = c:restore(backup, { bump_revision = 1000, mark_compacted = true })
     local new = c:client { endpoints = members }
     local revision = new:put("k", "new")
-    expect(revision == backup.revision + 1001, "writes go on beyond the bump")
-    expect(revision > seen, "and beyond what anybody has seen")
+    expect(revision == backup.revision + 1001, "revisions continue after the bump")
+    expect(revision > seen, "new revisions exceed all that clients have seen")
     local value, err = new:get("k", { rev = backup.revision })
     expect(value == false and err.code == "compacted", "older revisions are compacted")
-    expect(new:get("k") == "new", "the newest is there")
+    expect(new:get("k") == "new", "the latest value is readable")
   end,
 }
 
@@ -238,14 +238,14 @@ scenario "a damaged, truncated or foreign backup is refused" {
     local backup = c:backup(choose(c:members()))
     local before = #c:members()
     local damaged, err = c:restore(backup:copy():flip(random(backup.size) - 1))
-    expect(damaged == false, "one flipped bit is enough")
-    expect(err.code == "backup is damaged" or err.code == "not a backup", "and is said")
+    expect(damaged == false, "a backup with one flipped bit is rejected")
+    expect(err.code == "backup is damaged" or err.code == "not a backup", "the error reports an invalid backup")
     damaged, err = c:restore(backup:copy():truncate(random(backup.size) - 1))
-    expect(damaged == false, "as is a missing end")
-    expect(err.code == "backup is damaged" or err.code == "not a backup", "and is said")
+    expect(damaged == false, "a truncated backup is rejected")
+    expect(err.code == "backup is damaged" or err.code == "not a backup", "the error reports an invalid backup")
     damaged, err = c:restore(choose { "", "hello", ("x"):rep(5000) })
-    expect(damaged == false and err.code == "not a backup", "and what never was a backup")
-    expect(#c:members() == before, "nothing was touched for it")
-    expect(c:restore(backup), "the whole one restores")
+    expect(damaged == false and err.code == "not a backup", "arbitrary data is rejected as a backup")
+    expect(#c:members() == before, "a rejected restore adds no members")
+    expect(c:restore(backup), "the intact backup is restored")
   end,
 }

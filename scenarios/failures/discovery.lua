@@ -11,11 +11,11 @@ scenario "discovery: nobody starts before its size has registered" {
     local order = shuffle { 1, 2, 3 }
     c:bootstrap { discovery = "token", only = { order[1], order[2] } }
     sleep(2*s + random() * 20*s)
-    expect(c:leader() == nil and c[order[1]].cluster_id == nil, "two of three registered: nobody starts")
-    expect(c:discovery():registered("token") == 2, "both are registered")
+    expect(c:leader() == nil and c[order[1]].cluster_id == nil, "no member starts until all three have registered")
+    expect(c:discovery():registered("token") == 2, "both members are registered")
     c:start(order[3])
     c:await_leader { within = 20*s }
-    expect(c:client():put("k", "1"), "the third makes it a cluster")
+    expect(c:client():put("k", "1"), "the cluster starts after the third registration")
     c:await_healthy { within = 20*s }
   end,
 }
@@ -29,15 +29,16 @@ scenario "discovery: a token that is used up refuses the next one" {
     c:await_leader { within = 20*s }
     c:bootstrap { discovery = "token", only = { 4 } }
     sleep(1*s)
-    expect(c[4].exit and c[4].exit:find("cluster is full", 1, true), "the cluster is full")
-    expect(c[4].exit:find("generate a new token", 1, true), "and a new token is what it takes")
+    expect(c[4].exit and c[4].exit:find("cluster is full", 1, true),
+      "the extra member exits because the cluster is full")
+    expect(c[4].exit:find("generate a new token", 1, true), "the error asks for a new token")
     -- One that lost its disk and comes back under the token is known to the others.
     c[3]:crash()
     c[3]:wipe()
     c:bootstrap { discovery = "token", only = { 3 } }
     sleep(8*s)
-    expect(c[3].exit and c[3].exit:find("has already been bootstrapped", 1, true), "it is not new any more")
-    expect(c:client { endpoints = { 1, 2 } }:put("k", "1"), "the cluster serves on")
+    expect(c[3].exit and c[3].exit:find("has already been bootstrapped", 1, true), "the member cannot bootstrap twice")
+    expect(c:client { endpoints = { 1, 2 } }:put("k", "1"), "the other members still accept writes")
   end,
 }
 
@@ -51,7 +52,7 @@ scenario "discovery: a size that is missing or no number" {
     sleep(1*s)
     for _, m in ipairs(c:members()) do
       local why = size == false and "size key not found" or "size key is bad"
-      expect(m.exit and m.exit:find(why, 1, true), "it says so: " .. tostring(m.exit))
+      expect(m.exit and m.exit:find(why, 1, true), "the member exits with: " .. tostring(m.exit))
     end
   end,
 }
@@ -76,7 +77,7 @@ scenario "discovery: a registry that cannot be reached is asked again and again"
     c:start(2)
     c:start(3)
     sleep(random() * 60*s)
-    expect(trouble == 4 or c:leader() == nil, "without it nobody starts")
+    expect(trouble == 4 or c:leader() == nil, "no member starts while discovery is unavailable")
     if trouble == 1 then
       registry:restart()
     elseif trouble == 2 then
@@ -85,7 +86,7 @@ scenario "discovery: a registry that cannot be reached is asked again and again"
       c:heal()
     end
     c:await_leader { within = 300*s }
-    expect(c:client():put("k", "1"), "with it they do")
+    expect(c:client():put("k", "1"), "the cluster starts once discovery is available")
     c:await_healthy { within = 300*s }
   end,
 }
@@ -108,7 +109,7 @@ for _, step in ipairs { "configured", "size", "registered", "complete", "probed"
       c[victim]:restart()
       c:await_leader { within = 60*s }
       c:await_healthy { within = 60*s }
-      expect(c:client():put("k", "1"), "it registers again under the same id, and all come up")
+      expect(c:client():put("k", "1"), "the cluster starts after the member registers again")
     end,
   }
 end
@@ -128,8 +129,8 @@ scenario "discovery: all wiped, a new token, and new ids throughout" {
     end
     c:bootstrap { discovery = "second" }
     c:await_leader { within = 20*s }
-    expect(c:client():put("k", "1"), "the new cluster serves")
-    expect(c:discovery():registered("first") < 3, "the first token never got so far")
+    expect(c:client():put("k", "1"), "the new cluster accepts writes")
+    expect(c:discovery():registered("first") < 3, "registration under the first token is incomplete")
     c:await_healthy { within = 20*s }
   end,
 }

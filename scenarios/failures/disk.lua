@@ -21,8 +21,8 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("the leader's disk hangs, n=" .. n) {
     claims = { "disk.slow-leader" },
     measures = { ["disk.slow-leader"] = figures },
-    note = "a hang shorter than an election timeout costs nobody his leadership; with async_storage no hang does, "
-      .. "and the others acknowledge what the leader's disk does not have yet",
+    note = "a stall shorter than the election timeout causes no leader change; with async_storage no stall does, and "
+      .. "followers acknowledge entries before the leader has synced them",
     seeds = 140,
     cluster = { members = n },
     run = function(c)
@@ -41,13 +41,13 @@ for _, n in ipairs { 3, 5, 7 } do
       sleep(math.max(stall, 4*s))
       record("replaced after " .. stall .. " s", new and 1 or 0)
       if verdict(stall) == "never" then
-        expect(not new and c:leader() == old and old.term == term, "the leader leads on")
-        expect(l.failed + l.unknown == 0, "and all that was asked is answered")
+        expect(not new and c:leader() == old and old.term == term, "the leader and term are unchanged")
+        expect(l.failed + l.unknown == 0, "every request succeeds")
       elseif verdict(stall) == "always" then
         eventually(function() return new end, { within = 60*s })
       end
       c:await_healthy { within = 30*s }
-      expect(not new or old.term > term, "who was replaced follows")
+      expect(not new or old.term > term, "the replaced leader adopts the new term")
     end,
   }
 
@@ -55,7 +55,7 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("a follower's disk hangs, n=" .. n) {
     claims = { "disk.slow-follower" },
     measures = { ["disk.slow-follower"] = { "served", "latency_p99_before", "latency_p99_during" } },
-    note = "clients of that member wait: what it is asked to write stays with it until its disk answers",
+    note = "writes sent through the slow follower wait for its disk",
     seeds = 50,
     cluster = { members = n },
     run = function(c)
@@ -75,10 +75,10 @@ for _, n in ipairs { 3, 5, 7 } do
       during:stop()
       record("served", during.ok / during.offered)
       record("latency_p99_during", during:latency(0.99))
-      expect(during.failed + during.unknown == 0, "nothing that is sent to the others fails")
-      expect(during.ok >= 0.95 * during.offered, "and what is offered is served")
-      expect(during:latency(0.99) < 5 * before:latency(0.99), "nor is anybody kept waiting")
-      expect(elections == 0 and c:leader() == leader and leader.term == term, "the leader leads on")
+      expect(during.failed + during.unknown == 0, "no request to the other members fails")
+      expect(during.ok >= 0.95 * during.offered, "throughput keeps up with the offered load")
+      expect(during:latency(0.99) < 5 * before:latency(0.99), "p99 latency stays within five times the baseline")
+      expect(elections == 0 and c:leader() == leader and leader.term == term, "the leader and term are unchanged")
     end,
   }
 
@@ -100,9 +100,9 @@ for _, n in ipairs { 3, 5, 7 } do
         if victims[i] then victims[i]:disk { stall = 10*s } end
       end
       sleep(5*s)
-      expect(down and down - t <= 2*E + 2*H, "a leader that no quorum answers steps down")
+      expect(down and down - t <= 2*E + 2*H, "a leader without a responsive quorum steps down")
       record("step_down_time", down - t)
-      expect(not c:leader(), "and there is no other")
+      expect(not c:leader(), "no other leader is elected")
       sleep(5*s)
       c:await_healthy { within = 30*s }
     end,
@@ -125,7 +125,7 @@ for _, sync in ipairs { 50*ms, 400*ms, 3*s } do
       sleep(10*s)
       local changed = not old.alive or old.role ~= "leader" or old.term ~= term
       record("replaced at " .. sync .. " s a sync", changed and 1 or 0)
-      expect(changed == (sync > 2*E + 2*H), "it leads on as long as its heartbeats come in time")
+      expect(changed == (sync > 2*E + 2*H), "the leader changes only if syncs delay its heartbeats too long")
       old:disk { sync = 1*ms }
       c:await_healthy { within = 60*s }
     end,

@@ -72,12 +72,12 @@ local function grant_leases(c, cli)
 end
 
 local function check_leases(c, cli, kinds, granted)
-  expect(cli:get("revoked") == nil, "what was revoked remains so")
+  expect(cli:get("revoked") == nil, "the revoked lease's key stays deleted")
   eventually(function() return cli:get("short") == nil end, { within = 4*s + 3*E + 30*s, every = 50*ms })
   record("short_lease_lasted", now() - granted)
-  expect(now() - granted >= 4*s, "none goes before its time")
-  expect(cli:get("long") == "held", "and a long one is still there")
-  expect(kinds.long:revoke() and cli:get("long") == nil, "until it is revoked")
+  expect(now() - granted >= 4*s, "no lease expires early")
+  expect(cli:get("long") == "held", "the long lease's key still exists")
+  expect(kinds.long:revoke() and cli:get("long") == nil, "revoking the long lease deletes its key")
 end
 
 for _, failure in ipairs { "stop", "black-hole", "delay", "random delay" } do
@@ -142,10 +142,10 @@ for _, target in ipairs { "one follower", "leader" } do
         sleep(100*ms) -- what it had promised arrives before anybody has changed a disk
         failed:wipe()
         c:await_leader { within = 60*s }
-        expect(c:remove_member(failed), "two of three can let the third go")
+        expect(c:remove_member(failed), "two of three members can remove the third")
         lengths[length](c, { failed })
         local t = now()
-        expect(c:add_member { on = failed }, "and take it in again, as another")
+        expect(c:add_member { on = failed }, "the machine rejoins as a new member")
         c:await_healthy { within = 60*s }
         record("healthy_after", now() - t)
         check_leases(c, cli, kinds, granted)
@@ -178,7 +178,7 @@ for _, target in ipairs { "quorum", "all" } do
         m:wipe()
       end
       lengths["plain"](c)
-      expect(c:leader() == nil, "without a quorum nobody leads")
+      expect(c:leader() == nil, "there is no leader without a quorum")
       for _, m in ipairs(c:members()) do
         if m.alive then m:crash() end
       end
@@ -188,10 +188,10 @@ for _, target in ipairs { "quorum", "all" } do
       c:await_healthy { within = 60*s }
       record("healthy_after", now() - t)
       local anew = c:client()
-      expect(anew:get("revoked") == nil, "what was revoked remains so")
+      expect(anew:get("revoked") == nil, "the revoked lease's key stays deleted")
       eventually(function() return anew:get("short") == nil end, { within = 1*min, every = 50*ms })
-      expect(now() - promoted >= 4*s + E, "the others come back with their whole TTL")
-      expect(anew:get("long") == "held", "and a long one is still there")
+      expect(now() - promoted >= 4*s + E, "restored leases get their full TTL")
+      expect(anew:get("long") == "held", "the long lease's key still exists")
       c:await_converged { within = 30*s }
     end,
   }

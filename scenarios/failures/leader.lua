@@ -52,15 +52,15 @@ for _, n in ipairs { 3, 5, 7 } do
       local new = c:await_leader { other_than = old, within = 60*s }
       record("election_time", now() - t)
       expect(new.term > term, "a new leader has a higher term")
-      expect(new:term_at(committed) == term, "and all that was committed")
+      expect(new:term_at(committed) == term, "the new leader has all committed entries")
       eventually(function() return first_commit and first_ack end, { within = 10*s })
       record("commit_gap", first_commit - gap_from)
       expect(not early, "nothing is committed between the two leaders")
-      expect(first_ack >= first_commit, "nor acknowledged")
+      expect(first_ack >= first_commit, "no write is acknowledged before the new leader commits")
       sleep(1*s)
-      expect(#leaders == 1, "exactly one has come to lead")
+      expect(#leaders == 1, "exactly one new leader is elected")
       for _, m in ipairs(common.others(c, { old })) do
-        expect(m.leader == new, "whom everybody else follows")
+        expect(m.leader == new, "all other members follow the new leader")
       end
       for _, name in ipairs { "crash", "power", "pause", "isolate" } do sometimes(name, how == name) end
       common.restore(c, old, how)
@@ -86,8 +86,8 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("about an election timeout, n=" .. n) {
     claims = { "leader.election-time" },
     measures = { ["leader.election-time"] = { "election_time", "since_last_heartbeat", "timer_least", "terms" } },
-    note = "a follower hears a heartbeat as much as one interval before the failure, so that an election can begin "
-      .. "E - 2H after it; in the mean it takes E + (E - H)/(m + 1) with m survivors; split votes have no upper bound",
+    note = "the last heartbeat can precede the failure by one interval, so an election can start E - 2H after it; "
+      .. "the mean with m survivors is E + (E - H)/(m + 1), and split votes leave no upper bound",
     seeds = 1000,
     cluster = { members = n },
     run = function(c)
@@ -104,7 +104,7 @@ for _, n in ipairs { 3, 5, 7 } do
       record("terms", new.term - term)
       if timers.least() then
         record("timer_least", timers.least())
-        expect(timers.least() >= E - H - 1*us, "nobody stands for election before its timeout")
+        expect(timers.least() >= E - H - 1*us, "no member campaigns before its timeout")
       end
       if n > 3 then sometimes("two stand at once", stood > 1) end
     end,
@@ -125,7 +125,7 @@ for _, n in ipairs { 3, 5, 7 } do
       old:stop()
       c:await_leader { other_than = old, within = 5*s }
       record("handover_time", now() - t)
-      expect(now() - t < 200*ms, "a round trip or two, not an election timeout")
+      expect(now() - t < 200*ms, "a leadership transfer does not wait for an election timeout")
     end,
   }
 
@@ -135,8 +135,8 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("writes sent during the election wait for the new leader, n=" .. n) {
     claims = { "leader.queued" },
     measures = { ["leader.queued"] = { "queued_for", "forwarded_error_after", "forwarded_present" } },
-    note = "only what a member takes while it knows of no leader waits for the next one; what it forwards to the dead "
-      .. "leader before it notices ends in a timeout (5 s + 2E) that leaves the outcome unknown",
+    note = "a write is queued only if its member knows that there is no leader; a write forwarded to the dead leader "
+      .. "times out after 5 s + 2E with an unknown outcome",
     seeds = 100,
     cluster = { members = n },
     run = function(c)
@@ -169,22 +169,23 @@ for _, n in ipairs { 3, 5, 7 } do
       if late then
         expect(late:await(), "a write that was queued is processed after the election")
         local value, found = cli:get("late")
-        expect(found.version == 1, "exactly once")
+        expect(found.version == 1, "the queued write is applied exactly once")
       end
       if candidate then
         local ok, err = candidate:await()
         local value, found = cli:get("candidate")
-        expect(ok and found.version == 1 or not ok and err.unknown, "so is one at a candidate, or its caller is told")
+        expect(ok and found.version == 1 or not ok and err.unknown,
+          "a write to a candidate is applied once or has an unknown outcome")
       end
       local ok, err = early:await()
       local value, found = cli:get("early")
       expect(value == nil or found.version == 1, "a forwarded write is present once or not at all")
       record("forwarded_present", value and 1 or 0)
       if not ok then
-        expect(err.code:find("timeout") or err.code:find("timed out"), "its caller gets a timeout")
-        expect(err.unknown, "that says the outcome is not known")
+        expect(err.code:find("timeout") or err.code:find("timed out"), "the forwarded write times out")
+        expect(err.unknown, "the timeout reports an unknown outcome")
         record("forwarded_error_after", now() - t)
-        expect(now() - t <= REQUEST_TIMEOUT + 100*ms, "no later than a member works on a request")
+        expect(now() - t <= REQUEST_TIMEOUT + 100*ms, "the error arrives within the request timeout")
       end
       -- (d) while leadership is being transferred nothing is taken.
       local leader = c:leader()
@@ -201,7 +202,7 @@ for _, n in ipairs { 3, 5, 7 } do
         local done, why = handles[i]:await()
         local moved, kept = cli:get("moving" .. i)
         expect(moved == nil or kept.version == 1, "a write during a transfer happens once or not at all")
-        expect(not done or moved, "and happened, if that was said")
+        expect(not done or moved, "a write acknowledged during a transfer is applied")
         sometimes("a write is dropped during a transfer", not done)
       end
       old:restart()
@@ -213,7 +214,7 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("uncommitted writes of a lost leader vanish whole, or stay whole, n=" .. n) {
     claims = { "leader.uncommitted" },
     measures = { ["leader.uncommitted"] = { "uncommitted_present" } },
-    note = "an uncommitted write that reached the next leader is committed by it, though its caller was told of a timeout",
+    note = "the next leader commits any uncommitted write in its log, even if the client saw a timeout",
     seeds = 100,
     cluster = { members = n },
     run = function(c)
@@ -245,14 +246,16 @@ for _, n in ipairs { 3, 5, 7 } do
       c:heal()
       old:restart()
       eventually(function() return old.leader == c:leader() end, { within = 10*s })
-      for i = 1, 10 do expect(cli:get("kept" .. i) == "yes", "what was acknowledged is there") end
+      for i = 1, 10 do expect(cli:get("kept" .. i) == "yes", "acknowledged writes survive") end
       local present = 0
       for i = 1, 15 do
         local ok, err = lost[i]:await()
         local value, found = cli:get("lost" .. i)
-        expect(ok and value or not ok and err.unknown, "what was said to have happened has; of the rest nobody knows")
-        expect(value == nil or value == "perhaps" and found.version == 1, "whole or not at all")
-        expect(i <= 10 or not ok, "what the leader alone had was not acknowledged")
+        expect(ok and value or not ok and err.unknown,
+          "each write is either acknowledged and present, or has an unknown outcome")
+        expect(value == nil or value == "perhaps" and found.version == 1,
+          "an uncommitted write is applied once or not at all")
+        expect(i <= 10 or not ok, "an unreplicated write is not acknowledged")
         if value and not ok then present = present + 1 end
         sometimes("an uncommitted write is lost", not value)
       end

@@ -42,7 +42,8 @@ for _, k in ipairs { 1, 999, 1000, 5000 } do
   scenario("a new leader extends every lease, k=" .. k) {
     claims = { "leader.lease-extended" },
     measures = { ["leader.lease-extended"] = { "first_gone_after_promotion", "all_gone_after_promotion", "busiest_second", "lease_margin" } },
-    note = "every lease gets its whole TTL anew, and an election timeout more; a thousand that would end together are spread",
+    note = "every lease gets its full TTL plus one election timeout; if a thousand would expire together, their "
+      .. "expiry is spread out",
     seeds = k < 5000 and 30 or 10,
     cluster = { members = 3 },
     run = function(c)
@@ -62,12 +63,12 @@ for _, k in ipairs { 1, 999, 1000, 5000 } do
       local new = take_over(c, old, how)
       eventually(function() return promoted end, { within = 5*s })
       local there = c:client { endpoints = { new } }
-      expect(#there:leases() == k, "none is lost")
+      expect(#there:leases() == k, "no lease is lost")
       local rest = leases[k]:ttl()
-      expect(not rest or rest >= promoted + E + ttl(k) - now() - 1*s, "and each has its whole TTL before it")
+      expect(not rest or rest >= promoted + E + ttl(k) - now() - 1*s, "each lease has its full TTL left")
       -- Each goes in the end, none before P + E + TTL, and not all at once.
       eventually(function() return #there:leases() == 0 end, { within = 1*min + k / 500, every = 500*ms })
-      expect(gone[1] >= promoted + E + least, "none goes before promotion + E + TTL")
+      expect(gone[1] >= promoted + E + least, "no lease expires before promotion + E + TTL")
       record("first_gone_after_promotion", gone[1] - promoted)
       record("all_gone_after_promotion", gone[#gone] - promoted)
       -- Five hundred are taken every half second; how long each batch takes to be
@@ -78,9 +79,9 @@ for _, k in ipairs { 1, 999, 1000, 5000 } do
         busiest = math.max(busiest, i - from + 1)
       end
       record("busiest_second", busiest)
-      expect(busiest <= 1000, "at most a thousand in any second")
+      expect(busiest <= 1000, "at most 1000 leases expire per second")
       if k > 1000 then
-        expect(gone[#gone] - gone[1] >= (k - 1000) / 750, "spread at 750 a second")
+        expect(gone[#gone] - gone[1] >= (k - 1000) / 750, "expiry is spread at 750 leases per second")
       end
       record("lease_margin", c:lease_margin())
       for _, name in ipairs { "crash", "pause", "isolate", "transfer" } do sometimes(name, how == name) end
@@ -95,7 +96,7 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("no lease ends before its time, whoever leads, n=" .. n) {
     claims = { "leader.lease-kept", "leader.lease-extended" },
     measures = { ["leader.lease-kept"] = { "lease_margin", "renewals" }, ["leader.lease-extended"] = { "lease_margin" } },
-    note = "in true time a TTL is as short as the fastest clock makes it: TTL/(1 + drift)",
+    note = "a fast clock shortens a lease to TTL/(1 + drift) in true time",
     seeds = 100,
     cluster = { members = n },
     clock = { drift = 0.001 },

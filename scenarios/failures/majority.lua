@@ -23,7 +23,7 @@ for _, n in ipairs { 3, 5, 7 } do
       ["majority.no-writes"] = { "write_error_after", "step_down_time" },
       ["majority.recovers"] = { "recovery_time", "commits_after", "outage" },
     },
-    note = "what was in the logs of a quorum by then is still committed, in the acknowledgements under way",
+    note = "entries that a quorum already held can still commit through acknowledgements in flight",
     seeds = 100,
     cluster = { members = n },
     run = function(c)
@@ -43,15 +43,15 @@ for _, n in ipairs { 3, 5, 7 } do
       local alone = c:client { endpoints = { survivor }, timeout = 2*REQUEST_TIMEOUT }
       local write, at_once = alone:async("put", "during", "x"), now()
       local ok, err = c:client { endpoints = { survivor }, timeout = 3*s }:get("k1")
-      expect(ok == false, "a linearizable read needs a quorum too")
+      expect(ok == false, "a linearizable read fails without a quorum")
       local value, why = alone:get("k1", { serializable = true })
-      expect(value ~= false, "a serializable one is answered from the member's own store")
+      expect(value ~= false, "a serializable read succeeds without a quorum")
       ok, err = write:await()
-      expect(ok == false, "a write finds no quorum")
-      expect(now() - at_once <= REQUEST_TIMEOUT + 100*ms, "and its caller is told within the request timeout")
+      expect(ok == false, "a write fails without a quorum")
+      expect(now() - at_once <= REQUEST_TIMEOUT + 100*ms, "the error arrives within the request timeout")
       record("write_error_after", now() - at_once)
       if not with_leader then
-        expect(stepped_down and stepped_down - t <= 2*E + 10*ms, "who led steps down")
+        expect(stepped_down and stepped_down - t <= 2*E + 10*ms, "the leader steps down within 2E")
         record("step_down_time", stepped_down - t)
       end
       l:stop()
@@ -60,8 +60,8 @@ for _, n in ipairs { 3, 5, 7 } do
       local outage = choose { 1*s, 10*s, 1*min, 10*min, 1*hour }
       record("outage", outage)
       sleep(outage)
-      expect(c:leader() == nil, "nobody leads")
-      for _, m in ipairs(left) do expect(m.commit <= last, "and nothing that came later commits") end
+      expect(c:leader() == nil, "there is no leader")
+      for _, m in ipairs(left) do expect(m.commit <= last, "no later entry commits") end
 
       -- The q-th member brings it back, by itself; the others come in any order.
       local back = shuffle(down)
@@ -99,8 +99,8 @@ for _, n in ipairs { 3, 5, 7 } do
       local last = 0
       for _, m in ipairs(c:members()) do last = math.max(last, m.last_index) end
       sleep(choose { 3*s, 10*s, 30*s })
-      for _, m in ipairs(left) do expect(m.commit <= last, "nothing that came later commits") end
-      expect(c:leader() == nil, "nobody leads")
+      for _, m in ipairs(left) do expect(m.commit <= last, "no later entry commits") end
+      expect(c:leader() == nil, "there is no leader")
       l:stop()
       for _, m in ipairs(shuffle(down)) do m:resume() end
       local t = now()
@@ -113,8 +113,8 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("no lease expires while there is no majority, n=" .. n) {
     claims = { "majority.lease-kept" },
     measures = { ["majority.lease-kept"] = { "left_gone_after_promotion", "lease_margin" } },
-    note = "a client library gives up on its lease at its own deadline, though the servers keep it; and a dead "
-      .. "client's lease is kept as well, by each outage anew",
+    note = "a client abandons its lease at its own deadline even though the servers keep it; each outage also "
+      .. "extends the leases of dead clients",
     seeds = 50,
     cluster = { members = n },
     run = function(c)
@@ -142,9 +142,9 @@ for _, n in ipairs { 3, 5, 7 } do
       end
       local watcher = c:client { endpoints = { choose(common.others(c, down)) } }
       sleep(10 * ttl + random() * 10*s)
-      expect(revoked == 0, "no lease goes")
-      expect(watcher:get("kept", { serializable = true }) == "1", "this one is still there")
-      expect(watcher:get("left", { serializable = true }) == "1", "that one as well")
+      expect(revoked == 0, "no lease is revoked during the outage")
+      expect(watcher:get("kept", { serializable = true }) == "1", "the renewed lease's key still exists")
+      expect(watcher:get("left", { serializable = true }) == "1", "the abandoned lease's key still exists")
       at("promote", {}, function() promoted = now() end)
       for _, m in ipairs(shuffle(down)) do
         if m.paused then m:resume() else m:restart() end
@@ -154,8 +154,8 @@ for _, n in ipairs { 3, 5, 7 } do
       -- Everybody's store knows at once; a client may have to find somebody who answers.
       eventually(function() return cli:get("left") == nil end, { within = 3 * ttl + 30*s, every = 50*ms })
       record("left_gone_after_promotion", now() - promoted)
-      expect(now() - promoted >= E + ttl, "the new leader gave it its whole TTL, and E more")
-      expect(cli:get("kept") == "1", "and the one that is kept alive lives")
+      expect(now() - promoted >= E + ttl, "the new leader extends the lease by TTL + E")
+      expect(cli:get("kept") == "1", "the renewed lease survives")
       record("lease_margin", c:lease_margin())
       stop = true
     end,
@@ -168,8 +168,8 @@ end
 scenario("a leader that hangs with its quorum extends nothing") {
   claims = { "majority.lease-kept" },
   measures = { ["majority.lease-kept"] = { "gone_after_hanging" } },
-  note = "a leader that hangs together with a quorum and goes on before it was replaced is no new leader: leases "
-    .. "whose TTL has passed on its clock go, though nobody could have renewed them",
+  note = "if the leader pauses together with a quorum and resumes in the same term, leases are not extended: they "
+    .. "expire although no client could renew them",
   seeds = 50,
   cluster = { members = 5 },
   run = function(c)
@@ -184,12 +184,12 @@ scenario("a leader that hangs with its quorum extends nothing") {
     local down = victims(c, true)
     for _, m in ipairs(down) do m:pause() end
     sleep(10*s + random() * 10*s)
-    expect(not revoked, "during it, no lease goes")
+    expect(not revoked, "no lease is revoked during the pause")
     for _, m in ipairs(down) do m:resume() end
     local t = now()
     eventually(function() return revoked end, { within = 30*s, every = 10*ms })
     record("gone_after_hanging", now() - t)
-    expect(not promoted or now() - t >= E + 3*s, "who was replaced has extended it")
+    expect(not promoted or now() - t >= E + 3*s, "a new leader extends the lease")
     sometimes("the lease goes at once, by the leader that hung", not promoted)
   end,
 }

@@ -10,8 +10,8 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("a minority of followers fails, n=" .. n) {
     claims = { "minority.progress" },
     measures = { ["minority.progress"] = { "served", "latency_p99_before", "latency_p99_after", "step_down_time" } },
-    note = "\"fewer than half of the followers\" is stricter than need be: any n - q followers may fail, "
-      .. "two of the four in a cluster of five, one of the two in a cluster of three",
+    note = "the documented bound is too strict: any n - q followers may fail, which is two of four in a cluster of "
+      .. "five and one of two in a cluster of three",
     seeds = 100,
     cluster = { members = n },
     run = function(c)
@@ -34,13 +34,13 @@ for _, n in ipairs { 3, 5, 7 } do
         if pace == "one by one" then sleep(random() * 500*ms) end
       end
       sleep(5*s)
-      expect(l.failed + l.unknown == 0, "nothing that is sent to a survivor fails")
-      expect(l.ok >= 0.95 * l.offered, "and what is offered is served")
-      expect(elections == 0, "nobody even thinks of an election")
-      expect(c:leader() == leader and leader.term == term, "the leader leads on")
+      expect(l.failed + l.unknown == 0, "no request to a survivor fails")
+      expect(l.ok >= 0.95 * l.offered, "throughput keeps up with the offered load")
+      expect(elections == 0, "no member starts an election")
+      expect(c:leader() == leader and leader.term == term, "the leader and term are unchanged")
       record("served", l.ok / l.offered)
       record("latency_p99_after", l:latency(0.99))
-      expect(l:latency(0.99) < 5 * before:latency(0.99), "nor is anybody kept waiting")
+      expect(l:latency(0.99) < 5 * before:latency(0.99), "p99 latency stays within five times the baseline")
       sometimes("all fail at once", pace == "at once")
       sometimes("they fail one by one", pace == "one by one")
 
@@ -51,8 +51,8 @@ for _, n in ipairs { 3, 5, 7 } do
       when(function(m) return m == leader and m.role ~= "leader" end, function() down = down or now() end)
       common.fail(c, extra, choose { "crash", "pause" })
       sleep(4*E)
-      expect(down and down - t <= 2*E + 10*ms, "with one more the leader steps down")
-      expect(leader.commit <= last, "and nothing that was not in its log by then commits")
+      expect(down and down - t <= 2*E + 10*ms, "the leader steps down after losing its quorum")
+      expect(leader.commit <= last, "no entry appended after the loss of quorum commits")
       record("step_down_time", down - t)
       for _, m in ipairs(c:members()) do
         if m.paused then m:resume() elseif not m.alive then m:restart() end
@@ -69,8 +69,8 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("clients of the failed member lose it, the others do not, n=" .. n) {
     claims = { "minority.disconnect" },
     measures = { ["minority.disconnect"] = { "noticed_after crash", "noticed_after pause with keepalive" } },
-    note = "a member that hangs is noticed by pings, which etcd's client sends every 10 s at most: with a timeout of "
-      .. "3 s after 13 s, unless a call's deadline comes first; without pings by a deadline only",
+    note = "etcd's client pings at most every 10 s, so with a 3 s ping timeout it detects a hung member after 13 s; "
+      .. "without pings, only the request deadline does",
     seeds = 50,
     cluster = { members = n },
     run = function(c)
@@ -98,19 +98,19 @@ for _, n in ipairs { 3, 5, 7 } do
       sleep(15*s)
       for _, m in ipairs(c:members()) do
         if m ~= victim then
-          expect(noticed[m.name].ok and noticed[m.name].after < 200*ms, "who asks another member notices nothing")
+          expect(noticed[m.name].ok and noticed[m.name].after < 200*ms, "clients of other members are unaffected")
         end
       end
       local silent, asking = noticed[victim.name], noticed.pinging
-      expect(not silent.ok and not asking.ok, "the failed member's own clients are cut off")
+      expect(not silent.ok and not asking.ok, "requests to the failed member fail")
       record("noticed_after " .. how, silent.after)
       record("noticed_after " .. how .. " with keepalive", asking.after)
       if how == "pause" then
-        expect(silent.after >= 3*s - 1*ms, "a hang is noticed by the deadline")
-        expect(asking.after > 12*s and asking.after <= 13*s + 1*ms, "or by a ping: after ten seconds, and three more")
-        expect(asking.err.unknown, "and nobody knows what became of the write")
+        expect(silent.after >= 3*s - 1*ms, "without pings, the deadline detects a hang")
+        expect(asking.after > 12*s and asking.after <= 13*s + 1*ms, "a ping detects a hang after 10 s + 3 s")
+        expect(asking.err.unknown, "the write has an unknown outcome")
       else
-        expect(silent.after < 100*ms and asking.after < 100*ms, "a crash is noticed by the reset")
+        expect(silent.after < 100*ms and asking.after < 100*ms, "a connection reset reveals a crash immediately")
       end
       common.restore(c, victim, how)
       -- Fourteen seconds of attempts to connect: the next comes within ten more.
@@ -124,8 +124,8 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("reads outlive the followers they were sent to, n=" .. n) {
     claims = { "minority.reads-hidden" },
     measures = { ["minority.reads-hidden"] = { "slowest_read", "reads_hidden" } },
-    note = "reads only: a write that was sent is not repeated, its caller is told that nobody knows what became of it; "
-      .. "and hidden is not quick: a read that a machine had taken when it lost its power waits ten seconds, for a ping",
+    note = "only reads are retried: a sent write returns an unknown outcome; a read in flight to a machine that "
+      .. "loses power waits 10 s for a ping",
     seeds = 50,
     cluster = { members = n },
     run = function(c)
@@ -144,7 +144,7 @@ for _, n in ipairs { 3, 5, 7 } do
           expect(value ~= false, "no read error reaches the caller")
           -- Who has just come back may not know yet what was committed: a serializable
           -- read is not an error for being old.
-          expect(value == "v" or options.serializable, "nor does an old value, unless asked for so")
+          expect(value == "v" or options.serializable, "only serializable reads may be stale")
           reads = reads + 1
           if now() - t > 50*ms then hidden = hidden + 1 end
           slowest = math.max(slowest, now() - t)
@@ -160,7 +160,7 @@ for _, n in ipairs { 3, 5, 7 } do
           if stop then return end
           local ok, err = cli:put("write" .. i, "once")
           if not ok then
-            expect(err.unknown, "a write that was sent may have happened")
+            expect(err.unknown, "a failed write has an unknown outcome")
             lost[#lost + 1] = "write" .. i
           end
           sleep(5*ms)
@@ -183,7 +183,7 @@ for _, n in ipairs { 3, 5, 7 } do
       sometimes("a write was not", #lost > 0)
       for _, key in ipairs(lost) do
         local value, found = cli:get(key)
-        expect(value == nil or found.version == 1, "such a write is there once or not at all")
+        expect(value == nil or found.version == 1, "a write with an unknown outcome is applied at most once")
       end
     end,
   }
@@ -195,7 +195,8 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("load on the survivors rises, n=" .. n) {
     claims = { "minority.load-shift" },
     measures = { ["minority.load-shift"] = { "load_ratio", "load_ratio_of_one" } },
-    note = "requests move, connections do not: a client holds one to each member it knows; one that knows a single member stays with it",
+    note = "requests move but connections do not: a client connects to every endpoint it knows, and one with a "
+      .. "single endpoint cannot fail over",
     seeds = 30,
     cluster = { members = n },
     run = function(c)
@@ -220,7 +221,7 @@ for _, n in ipairs { 3, 5, 7 } do
       local before, after = 0, 0
       for i = 1, #survivors do
         before, after = before + t1[i] - t0[i], after + t3[i] - t2[i]
-        expect(t1[i] > t0[i] and t3[i] - t2[i] > t1[i] - t0[i], "each survivor serves more")
+        expect(t1[i] > t0[i] and t3[i] - t2[i] > t1[i] - t0[i], "each survivor serves more requests")
         record("load_ratio_of_one", (t3[i] - t2[i]) / (t1[i] - t0[i]))
       end
       record("load_ratio", after / before)

@@ -19,7 +19,8 @@ for _, n in ipairs { 3, 5, 7 } do
       ["partition.majority-side"] = { "served", "latency_p99" },
       ["partition.heal"] = { "adopted_after", "caught_up_after" },
     },
-    note = "who still hears the leader goes on applying what is committed; it is cut off for its clients all the same",
+    note = "in a one-way partition, a member that still receives from the leader applies committed entries but "
+      .. "cannot serve its clients",
     seeds = 100,
     cluster = { members = n },
     run = function(c)
@@ -46,21 +47,21 @@ for _, n in ipairs { 3, 5, 7 } do
       for _, m in ipairs(small) do
         asked[m] = c:client { endpoints = { m }, timeout = 4*s }
         spawn(function()
-          expect(asked[m]:get("k1") == false, "the small side serves no linearizable read")
+          expect(asked[m]:get("k1") == false, "the minority serves no linearizable read")
         end)
         spawn(function()
-          expect(asked[m]:put("small", "x") == false, "and takes no write")
+          expect(asked[m]:put("small", "x") == false, "the minority accepts no write")
         end)
-        expect(asked[m]:get("k1", { serializable = true }) ~= false, "a serializable read it answers")
+        expect(asked[m]:get("k1", { serializable = true }) ~= false, "the minority serves serializable reads")
       end
       sleep(choose { 5*s, 10*s, 30*s })
-      expect(l.failed + l.unknown == 0 and l.ok >= 0.99 * l.offered, "the majority's clients notice nothing")
+      expect(l.failed + l.unknown == 0 and l.ok >= 0.99 * l.offered, "the majority's clients are unaffected")
       record("served", l.ok / l.offered)
       record("latency_p99", l:latency(0.99))
-      expect(c:leader() == leader and leader.term == term, "its leader leads on")
+      expect(c:leader() == leader and leader.term == term, "the leader and term are unchanged")
       for _, m in ipairs(small) do
-        expect(shape == "is not heard" or m.commit == committed[m], "the small side commits nothing")
-        expect(m.term == term, "and its term does not grow")
+        expect(shape == "is not heard" or m.commit == committed[m], "the minority commits nothing")
+        expect(m.term == term, "the minority's term does not increase")
       end
       local candidates = 0
       c:heal()
@@ -73,7 +74,7 @@ for _, n in ipairs { 3, 5, 7 } do
         return true
       end, { within = 2*s })
       record("adopted_after", now() - t)
-      expect(now() - t <= H + 20*ms, "one heartbeat, and the small side follows")
+      expect(now() - t <= H + 20*ms, "the minority follows the leader within one heartbeat")
       l:stop()
       eventually(function()
         for _, m in ipairs(small) do
@@ -82,7 +83,7 @@ for _, n in ipairs { 3, 5, 7 } do
         return true
       end, { within = 10*s })
       record("caught_up_after", now() - t)
-      expect(candidates == 0 and c:leader() == leader and leader.term == term, "healing costs no election")
+      expect(candidates == 0 and c:leader() == leader and leader.term == term, "healing causes no election")
       c:await_converged { within = 20*s }
       for _, name in ipairs { "both ways", "hears nothing", "is not heard" } do sometimes(name, shape == name) end
     end,
@@ -94,8 +95,8 @@ for _, n in ipairs { 3, 5, 7 } do
       ["partition.minority-side"] = { "step_down_time", "election_time", "two_leaders_for" },
       ["partition.heal"] = { "adopted_after" },
     },
-    note = "for as long as 2E there may be two leaders, of different terms; the old one commits nothing, reads nothing, "
-      .. "renews nothing and revokes nothing",
+    note = "two leaders of different terms can coexist for up to 2E; the old one cannot commit, serve linearizable "
+      .. "reads, or renew or revoke leases",
     seeds = 200,
     cluster = { members = n },
     run = function(c)
@@ -147,13 +148,13 @@ for _, n in ipairs { 3, 5, 7 } do
       record("two_leaders_for", math.max(0, down - elected))
       sometimes("two lead at once", down > elected)
       -- CheckQuorum asks every E whether a quorum answered since it last asked.
-      expect(down - t >= E - H - 10*ms, "it does not step down before it can know")
-      expect(down - t <= 2*E + 10*ms, "and within two election timeouts it does")
-      expect(not read, "the old leader answers no linearizable read")
-      expect(not renewed, "and renews no lease")
-      expect(old.commit <= committed, "nor does it commit")
+      expect(down - t >= E - H - 10*ms, "the leader does not step down before E - H")
+      expect(down - t <= 2*E + 10*ms, "the leader steps down within 2E")
+      expect(not read, "the old leader serves no linearizable read")
+      expect(not renewed, "the old leader renews no lease")
+      expect(old.commit <= committed, "the old leader commits nothing")
       local ok = write:await()
-      expect(ok == false, "a write that it took is not acknowledged")
+      expect(ok == false, "the old leader acknowledges no write")
       stop = true
       sleep(choose { 1*s, 10*s })
       local term = c:leader().term
@@ -162,10 +163,10 @@ for _, n in ipairs { 3, 5, 7 } do
       eventually(function() return old.leader == c:leader() end, { within = 1*s })
       record("adopted_after", now() - healed)
       sleep(1*s)
-      expect(c:leader().term == term, "healing costs no election")
+      expect(c:leader().term == term, "healing causes no election")
       c:await_converged { within = 20*s }
       local value = outside:get("minority")
-      expect(value == nil or value == "never", "what it took alone is gone, or there whole")
+      expect(value == nil or value == "never", "the old leader's write is discarded or applied intact")
     end,
   }
 
@@ -210,18 +211,18 @@ for _, n in ipairs { 3, 5, 7 } do
       end, { within = 30*s })
       record("caught_up_after", now() - t)
       record("behind", behind)
-      expect(c:leader() == leader and leader.term == term, "healing costs no election and no term")
+      expect(c:leader() == leader and leader.term == term, "healing changes neither leader nor term")
       sometimes("caught up by the log", behind > 0 and snapshots == 0)
       sometimes("caught up by a snapshot", snapshots > 0)
       sometimes("a tail was cut", tail > 0)
       c:await_converged { within = 20*s }
       for _, m in ipairs(c:members()) do
-        expect(m.store_hash == leader.store_hash and m.revision == leader.revision, "all hold the same")
+        expect(m.store_hash == leader.store_hash and m.revision == leader.revision, "all stores are identical")
       end
       local cli = c:client()
       for i = 1, tail do
         local value, found = cli:get("tail" .. i)
-        expect(value == nil or found.version == 1, "the tail is gone, or each of it there once")
+        expect(value == nil or found.version == 1, "each uncommitted write is applied at most once")
       end
     end,
   }
@@ -242,7 +243,7 @@ scenario "an even split has no leader anywhere" {
     local last = 0
     for _, m in ipairs(c:members()) do last = math.max(last, m.last_index) end
     sleep(2*E + 500*ms)
-    for _, m in ipairs(c:members()) do expect(m.role ~= "leader", "two of four are no quorum") end
+    for _, m in ipairs(c:members()) do expect(m.role ~= "leader", "two of four members elect no leader") end
     sleep(10*s)
     for _, m in ipairs(c:members()) do expect(m.commit <= last, "nothing commits") end
     c:heal()
@@ -340,9 +341,9 @@ for _, name in ipairs { "quorum loss", "constrained election", "chain", "ring", 
       record("longest_gap", longest)
       record("leaders", leaders)
       if shape.progress then
-        expect(longest < 15*E, "there is progress")
+        expect(longest < 15*E, "the cluster makes progress")
       else
-        expect(now() - last > 25*s, "there is none, as published")
+        expect(now() - last > 25*s, "the cluster makes no progress, as published")
       end
       c:heal()
       c:await_leader { within = 30*s }
@@ -408,7 +409,7 @@ for _, n in ipairs { 3, 5 } do
       sometimes("the majority changes its members", done)
       sleep(random() * 3*s)
       local ok = mine:await()
-      expect(ok == false, "the minority decides nothing")
+      expect(ok == false, "the minority cannot change the membership")
       c:heal()
       c:await_leader { within = 30*s }
       sleep(2*s)

@@ -29,10 +29,11 @@ for _, wrong in ipairs(wrongs) do
     run = function(c)
       local m = choose(c:members())
       c:bootstrap { member = { [m.id] = wrong[2](m) } }
-      expect(not m.alive, "it does not start")
-      expect(m.exit:find("bootstrap: ", 1, true) == 1 and m.exit:find(wrong[1], 1, true), "and says why: " .. m.exit)
+      expect(not m.alive, "the misconfigured member exits")
+      expect(m.exit:find("bootstrap: ", 1, true) == 1 and m.exit:find(wrong[1], 1, true),
+        "the member exits with: " .. m.exit)
       c:await_leader { within = 20*s }
-      expect(c:client():put("k", "1"), "the others are a quorum without it")
+      expect(c:client():put("k", "1"), "the other members form a quorum")
       c:bootstrap { only = { m } } -- Put right, it completes the cluster.
       c:await_healthy { within = 20*s }
     end,
@@ -49,9 +50,9 @@ for name, timing in pairs { ["at least as 5 times"] = { heartbeat = 300*ms, elec
                 member = { [2] = { heartbeat = timing.heartbeat, election = timing.election, tick = timing.heartbeat } } },
     run = function(c)
       c:bootstrap {}
-      expect(c[2].exit and c[2].exit:find(name, 1, true), "it says what is wrong")
+      expect(c[2].exit and c[2].exit:find(name, 1, true), "the exit reason names the mistake")
       c:await_leader { within = 20*s }
-      expect(c:client():put("k", "1"), "the others serve")
+      expect(c:client():put("k", "1"), "the other members accept writes")
     end,
   }
 end
@@ -69,16 +70,16 @@ scenario "members start one after the other, in any order" {
       started[i] = number
       if i < 3 then
         sleep(random() * 6*s)
-        expect(c:leader() == nil, "below a quorum nobody leads")
-        expect(c[number].alive, "but waits")
+        expect(c:leader() == nil, "there is no leader without a quorum")
+        expect(c[number].alive, "a member without a quorum keeps running")
       else
         c:await_leader { within = 30*s }
-        expect(c:client { endpoints = started, timeout = 20*s }:put("k" .. i, "1"), "with one they serve")
+        expect(c:client { endpoints = started, timeout = 20*s }:put("k" .. i, "1"), "a quorum accepts writes")
       end
     end
     c:await_healthy { within = 30*s }
     for _, m in ipairs(c:members()) do
-      expect(m.cluster_id == c[1].cluster_id, "one cluster")
+      expect(m.cluster_id == c[1].cluster_id, "the late member joins the same cluster")
     end
   end,
 }
@@ -101,11 +102,11 @@ for _, step in ipairs { "configured", "probed", "ids", "log", "raft" } do
       eventually(function() return died == #victims end, { within = 10*s })
       sleep(random() * 2*s)
       for _, number in ipairs(victims) do
-        expect(not c[number].alive, "dead")
+        expect(not c[number].alive, "the member has crashed")
         c[number]:restart()
       end
       c:await_leader { within = 30*s }
-      expect(c:client():put("k", "1"), "and the cluster comes up all the same")
+      expect(c:client():put("k", "1"), "the cluster starts despite the crash")
       c:await_healthy { within = 30*s }
     end,
   }
@@ -133,7 +134,7 @@ scenario "power fails while the first log is written" {
       if not m.alive then m:restart() end
     end
     c:await_leader { within = 40*s }
-    expect(c:client():put("k", "1"), "a log is there whole, or not at all")
+    expect(c:client():put("k", "1"), "the initial log is created atomically")
     c:await_healthy { within = 40*s }
   end,
 }
@@ -148,21 +149,21 @@ scenario "as a live etcd: who serves, and which error" {
     c:bootstrap { only = { 1 } }
     local one = c:client { endpoints = { 1 }, timeout = 5*s }
     local value, err = one:put("k", "1")
-    expect(value == false and err, "one of three answers nothing")
-    expect(one:get("k", { serializable = true }) == false, "not even a read that asks nobody")
+    expect(value == false and err, "one of three members serves no request")
+    expect(one:get("k", { serializable = true }) == false, "serializable reads fail before bootstrap completes")
     sleep(25*s)
-    expect(c[1].alive, "and waits for ever")
+    expect(c[1].alive, "the member keeps waiting for a quorum")
     -- The second makes a quorum: first write within a second of its start-up.
     local t = now()
     c:start(2)
-    expect(c:client { endpoints = { 1, 2 } }:put("k", "1"), "two of three serve")
+    expect(c:client { endpoints = { 1, 2 } }:put("k", "1"), "two of three members accept writes")
     record("second_started_to_first_write", now() - t)
     -- Another token: up, never serves; the others do not mind.
     c:bootstrap { only = { 3 }, member = { [3] = { token = "other" } } }
     sleep(8*s)
-    expect(c[3].alive and c[3].leader == nil, "another token: up, and never serves")
-    expect(c:client { endpoints = { 3 }, timeout = 5*s }:put("k", "3") == false, "a write there times out")
-    expect(c:client { endpoints = { 1, 2 } }:put("k", "2"), "the others serve")
+    expect(c[3].alive and c[3].leader == nil, "a member with a different token runs without a leader")
+    expect(c:client { endpoints = { 3 }, timeout = 5*s }:put("k", "3") == false, "a write to that member fails")
+    expect(c:client { endpoints = { 1, 2 } }:put("k", "2"), "the other members accept writes")
     -- Its own data under another token: the flag is ignored.
     c[3]:crash()
     c[3]:wipe()
@@ -171,7 +172,7 @@ scenario "as a live etcd: who serves, and which error" {
     c[3]:crash()
     c:bootstrap { only = { 3 }, member = { [3] = { token = "other" } } }
     c:await_healthy { within = 20*s }
-    expect(c[3].cluster_id == c[1].cluster_id, "with a log, flags are ignored")
+    expect(c[3].cluster_id == c[1].cluster_id, "a member with a log ignores bootstrap flags")
     -- A wiped directory, state new: refused by those who know it.
     c[3]:crash()
     c[3]:wipe()
@@ -179,7 +180,7 @@ scenario "as a live etcd: who serves, and which error" {
     sleep(5*s)
     expect(not c[3].alive and c[3].exit:find("has already been bootstrapped", 1, true),
       "a wiped member does not start as new")
-    expect(c[3].exit:find(c[3].member_id, 1, true), "and is called by its id")
+    expect(c[3].exit:find(c[3].member_id, 1, true), "the exit reason names the member id")
   end,
 }
 
@@ -193,7 +194,7 @@ scenario "as a live etcd: a directory from yesterday, a wiped one, and a member 
     c:await_leader { within = 10*s }
     local cli = c:client()
     local function write(from, to)
-      for i = from, to do expect(cli:put("a" .. i, "1"), "the cluster serves") end
+      for i = from, to do expect(cli:put("a" .. i, "1"), "the cluster accepts writes") end
     end
     write(0, 10)
     sleep(1*s)
@@ -205,8 +206,9 @@ scenario "as a live etcd: a directory from yesterday, a wiped one, and a member 
     m:crash()
     m:restart { image = image }
     sleep(2*s)
-    expect(not m.alive and m.exit:find("out of range", 1, true), "rolled back: it stops and says why")
-    expect(c:client { endpoints = { m }, timeout = 5*s }:put("k", "1") == false, "and serves nobody")
+    expect(not m.alive and m.exit:find("out of range", 1, true), "a rolled-back member exits with an error")
+    expect(c:client { endpoints = { m }, timeout = 5*s }:put("k", "1") == false,
+      "a rolled-back member accepts no write")
     -- Wiped and told to join what exists, under a leader that knows nothing of it yet.
     local old = c:leader()
     m:wipe()
@@ -214,20 +216,21 @@ scenario "as a live etcd: a directory from yesterday, a wiped one, and a member 
     sleep(100*ms) -- What it had sent is heard by nobody any more.
     c:bootstrap { only = { m }, member = { [m.id] = { state = "existing" } } }
     local new = c:await_leader { other_than = old, within = 20*s }
-    expect(new ~= m, "who remembers leads")
+    expect(new ~= m, "the member that lost data is not elected")
     eventually(function() return (c:client { endpoints = { m } }:put("k", "1")) end, { within = 20*s })
-    expect(c:client { endpoints = { m } }:get("a60") == "1", "it is taken in, and has caught up")
+    expect(c:client { endpoints = { m } }:get("a60") == "1", "the member rejoins and catches up")
     old:restart()
     c:await_healthy { within = 20*s }
     sleep(5*s)
     -- A member too many: told that it is removed, it goes by itself.
     local gone, t = choose(c:followers()), now()
-    expect(c:remove_member(gone), "two are left")
+    expect(c:remove_member(gone), "the member is removed")
     eventually(function() return gone.exit end, { within = 5*s, every = 1*ms })
     record("removed_to_exit", now() - t)
-    expect(gone.exit == "removed", "it stops of its own accord")
-    expect(c:client { endpoints = { gone }, timeout = 5*s }:put("k", "1") == false, "and serves nobody")
-    expect(cli:put("k", "2"), "the two serve")
+    expect(gone.exit == "removed", "a removed member exits")
+    expect(c:client { endpoints = { gone }, timeout = 5*s }:put("k", "1") == false,
+      "a rolled-back member accepts no write")
+    expect(cli:put("k", "2"), "the other two members accept writes")
   end,
 }
 
@@ -239,7 +242,7 @@ local function fail_bootstrap(c)
   -- It is noticed late: those who came up have served for a while.
   local cli = c:client { endpoints = { 1, 2 } }
   for i = 1, 50 do
-    expect(cli:put("seed/" .. i, ("x"):rep(500)), "two of three serve")
+    expect(cli:put("seed/" .. i, ("x"):rep(500)), "two of three members accept writes")
   end
 end
 
@@ -253,7 +256,7 @@ end
 scenario "what recovering a failed bootstrap costs, and what beginning anew" {
   claims = { "bootstrap.costlier" },
   measures = { ["bootstrap.costlier"] = { "costlier", "recover_actions", "anew_actions", "recover_bytes", "anew_bytes" } },
-  note = "the exception: when the missing member only has to be started, recovering is the cheapest",
+  note = "recovery is cheapest when the missing member only needs to be started",
   seeds = 100,
   cluster = { members = 3, start = "none", token = "first" },
   tolerance = "lossy",
@@ -266,7 +269,7 @@ scenario "what recovering a failed bootstrap costs, and what beginning anew" {
     c[1]:crash()
     c[2]:crash()
     local members = c:restore(backup, { members = { 1, 2, 3 } })
-    expect(members, "recovered")
+    expect(members, "recovery succeeds")
     c:await_healthy { within = 30*s }
     local recover = spent(c, before)
     -- Anew: wipe all, another token.
@@ -298,6 +301,6 @@ scenario "what recovering a failed bootstrap costs, and what beginning anew" {
       worse = worse + (recover[name] >= anew[name] and 1 or 0)
     end
     record("costlier", worse >= 3 and 1 or 0)
-    expect(start.operator_actions < anew.operator_actions, "simply starting the missing one is cheapest")
+    expect(start.operator_actions < anew.operator_actions, "starting the missing member takes the fewest actions")
   end,
 }

@@ -38,7 +38,7 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("anything at any time, n=" .. n) {
     claims = { "several.at-once", "partition.shapes" },
     measures = { ["several.at-once"] = { "served", "recovery_time" }, ["partition.shapes"] = {} },
-    note = "while more has failed than the cluster tolerates it does not serve; it never lies, and it recovers by itself",
+    note = "beyond its fault tolerance the cluster is unavailable but stays safe, and it recovers without an operator",
     seeds = 100,
     cluster = { members = n, snapshot_entries = 500, catchup_entries = 200 },
     run = function(c)

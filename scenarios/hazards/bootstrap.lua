@@ -17,7 +17,7 @@ scenario "hazard: the old token after a partial wipe" {
     c:bootstrap { only = { 1, 2 } }
     c:await_leader { within = 10*s }
     local cli = c:client { endpoints = { 1, 2 } }
-    expect(cli:put("k", "acknowledged"), "two of three serve")
+    expect(cli:put("k", "acknowledged"), "two of three members accept writes")
     for i = 1, 2 do c[i]:crash() end
     c[2]:wipe()
     -- Two of three again; only the one that is down knows of the write.
@@ -25,7 +25,7 @@ scenario "hazard: the old token after a partial wipe" {
     c:start(3)
     c:await_leader { within = 10*s }
     local value = c:client { endpoints = { 2, 3 }, timeout = 5*s }:get("k")
-    expect(value == "acknowledged", "a quorum remembers")
+    expect(value == "acknowledged", "the acknowledged write survives")
   end,
 }
 
@@ -41,17 +41,17 @@ scenario "no hazard: a new token after a partial wipe" {
     c:bootstrap { only = { 1, 2 }, token = "first" }
     c:await_leader { within = 10*s }
     local old = c[1].cluster_id
-    expect(c:client { endpoints = { 1, 2 } }:put("k", "acknowledged"), "two of three serve")
+    expect(c:client { endpoints = { 1, 2 } }:put("k", "acknowledged"), "two of three members accept writes")
     for i = 1, 2 do c[i]:crash() end
     c[2]:wipe()
     c:bootstrap { only = { 2, 3 }, token = "second" }
     c:await_leader { within = 10*s }
-    expect(c:client { endpoints = { 2, 3 } }:put("k", "anew"), "the new cluster serves")
+    expect(c:client { endpoints = { 2, 3 } }:put("k", "anew"), "the new cluster accepts writes")
     c[1]:restart()
     sleep(10*s)
-    expect(c[1].cluster_id == old and c[1].role ~= "leader", "the old member leads nobody")
-    expect(c[2].cluster_id == c[3].cluster_id and c[2].cluster_id ~= old, "two clusters, not one")
-    expect(c:client { endpoints = { 2, 3 } }:get("k") == "anew", "and they do not mix")
+    expect(c[1].cluster_id == old and c[1].role ~= "leader", "the old member keeps its cluster id and does not lead")
+    expect(c[2].cluster_id == c[3].cluster_id and c[2].cluster_id ~= old, "the new cluster has a different id")
+    expect(c:client { endpoints = { 2, 3 } }:get("k") == "anew", "the new cluster keeps its own data")
     c[1]:crash()
     c[1]:wipe()
     c:bootstrap { only = { 1 }, token = "second" }

@@ -10,9 +10,9 @@ scenario "client: a lease that was granted late is kept alive" {
     local cli = c:client()
     local lease = cli:grant(2)
     lease:auto(true)
-    expect(cli:put("k", "v", { lease = lease }), "it is there")
+    expect(cli:put("k", "v", { lease = lease }), "the leased key is written")
     sleep(10*s)
-    expect(cli:get("k") == "v", "its client lives and keeps it")
+    expect(cli:get("k") == "v", "the client keeps its lease")
   end,
 }
 
@@ -56,14 +56,14 @@ scenario "client: pings notice a member that hangs after ten seconds" {
       follower:pause()
       local began = now()
       local ok, err = cli:put("a", "2")
-      expect(not ok and err.unknown, "nobody knows what became of the write")
+      expect(not ok and err.unknown, "the write has an unknown outcome")
       follower:resume()
       return now() - began
     end
-    expect(noticed(5*s) >= 5*s - 1*ms, "a call's own deadline comes first")
+    expect(noticed(5*s) >= 5*s - 1*ms, "a short request deadline expires before the ping")
     local after = noticed(60*s)
-    expect(after > 9*s and after < 11*s, "else the ping does it")
-    expect(noticed(60*s, 300*ms) < 1*s, "a client without that rule would know soon")
+    expect(after > 9*s and after < 11*s, "the ping detects the hang after 10 s")
+    expect(noticed(60*s, 300*ms) < 1*s, "a shorter ping interval detects the hang sooner")
   end,
 }
 
@@ -76,17 +76,17 @@ scenario "client: a member that was away for long is found late" {
     local follower = c:followers()[1]
     local usual = c:client { endpoints = { follower }, timeout = 10*min }
     local eager = c:client { endpoints = { follower }, timeout = 10*min, reconnect = 5*s }
-    expect(usual:put("a", "1") and eager:put("b", "1"), "both are connected")
+    expect(usual:put("a", "1") and eager:put("b", "1"), "both clients are connected")
     follower:crash()
     sleep(78*s)
     follower:restart()
     local began = now()
     local late = usual:async("put", "a", "2")
-    expect(eager:put("b", "2"), "a shorter limit finds it")
-    expect(now() - began < 10*s, "within that limit")
-    expect(late:await(), "the other one finds it as well")
+    expect(eager:put("b", "2"), "the client with a short backoff reconnects")
+    expect(now() - began < 10*s, "the client reconnects within its backoff limit")
+    expect(late:await(), "the client with the default backoff reconnects")
     record("found_after", now() - began)
-    expect(now() - began < 75*s, "when its pause is over")
+    expect(now() - began < 75*s, "the client reconnects when its backoff ends")
   end,
 }
 
@@ -103,17 +103,17 @@ scenario "client: a watch may ask for a leader" {
     c:isolate(follower)
     local began = now()
     local event, err = careful:next { within = 20*s }
-    expect(event == false and err.code == "no leader", "it is told that there is nothing to hear")
-    expect(now() - began >= 3*E and now() - began <= 5*E, "after three looks, one an election timeout")
-    expect(c:client { endpoints = { c:leader() } }:put("k", "2"), "while the others go on")
+    expect(event == false and err.code == "no leader", "a watch that requires a leader is canceled")
+    expect(now() - began >= 3*E and now() - began <= 5*E, "the watch is canceled after three election timeouts")
+    expect(c:client { endpoints = { c:leader() } }:put("k", "2"), "the majority accepts writes")
     event, err = silent:next { within = 20*s }
-    expect(event == false and err.code == "timeout", "this one waits on")
+    expect(event == false and err.code == "timeout", "an ordinary watch stays open")
     local refused = cli:watch("k", { require_leader = true })
     event, err = refused:next { within = 1*s }
-    expect(event == false and err.code == "no leader", "nor is another begun there")
+    expect(event == false and err.code == "no leader", "a new watch that requires a leader is rejected")
     c:heal()
     event = silent:next { within = 20*s }
-    expect(event and event.value == "2", "until the cut ends")
+    expect(event and event.value == "2", "the watch delivers after healing")
   end,
 }
 
@@ -132,12 +132,12 @@ scenario "client: a write that was dropped is reported, and not made" {
     spawn(function() c:move_leader(follower) end)
     sleep(300*ms)
     local ok, err = cli:put("x", "1")
-    expect(not ok and err.code == "raft proposal dropped" and not err.unknown, "said at once, for sure")
+    expect(not ok and err.code == "raft proposal dropped" and not err.unknown, "the write fails with a definite error")
     ok, err = cli:grant(5)
-    expect(not ok and err.code == "raft proposal dropped", "nor is a grant repeated")
+    expect(not ok and err.code == "raft proposal dropped", "a dropped grant is not retried")
     follower:resume()
     c:await_leader { within = 10*s }
-    expect(cli:get("x") == nil, "it never happened")
+    expect(cli:get("x") == nil, "the dropped write has no effect")
   end,
 }
 
@@ -150,17 +150,17 @@ scenario "client: endpoints follow the membership" {
     c:await_healthy { within = 10*s }
     local before = c:members()
     local left, synced = c:client { timeout = 5*s }, c:client()
-    expect(left:put("k", "1") and synced:put("k", "1"), "both can write")
+    expect(left:put("k", "1") and synced:put("k", "1"), "both clients can write")
     for _, m in ipairs(before) do
       sleep(6*s)
-      expect(c:add_member {}, "a new one comes")
+      expect(c:add_member {}, "a member is added")
       sleep(6*s)
-      expect(c:remove_member(m), "an old one goes")
+      expect(c:remove_member(m), "an initial member is removed")
       sleep(2*s)
-      expect(#synced:sync() == 3, "three are listed")
+      expect(#synced:sync() == 3, "sync returns three endpoints")
     end
-    expect(synced:put("k", "2"), "whoever looked can write")
-    expect(not left:put("k", "2"), "the other one knows nobody any more")
+    expect(synced:put("k", "2"), "the client with updated endpoints can write")
+    expect(not left:put("k", "2"), "the client with stale endpoints cannot write")
   end,
 }
 
@@ -175,19 +175,19 @@ scenario "client: a member returns at another address" {
     local m = c:followers()[1]
     local pinned = c:client { endpoints = { m }, timeout = 5*s }
     local cli = c:client()
-    expect(pinned:put("a", "1"), "it is where it was")
+    expect(pinned:put("a", "1"), "the member is reachable before it moves")
     m:crash()
     for i = 1, 200 do cli:put("k" .. i % 5, "v") end
     local url = m:move()
-    expect(url ~= "http://" .. m.name .. ":2380", "it lives elsewhere")
+    expect(url ~= "http://" .. m.name .. ":2380", "the member has a new URL")
     sleep(5*s)
-    expect(m.applied < c:leader().applied, "the snapshot it needs goes to the old address")
-    expect(not pinned:put("a", "2"), "as does its client")
-    expect(c:update_member(m), "the others are told")
+    expect(m.applied < c:leader().applied, "snapshots sent to the old address do not arrive")
+    expect(not pinned:put("a", "2"), "a client using the old address fails")
+    expect(c:update_member(m), "the member's URL is updated")
     c:await_converged { within = 1*min }
     local there = c:client()
     there:sync()
-    expect(there:status(m), "and so is whoever asks the cluster")
+    expect(there:status(m), "a client reaches the new address")
   end,
 }
 
@@ -203,11 +203,11 @@ scenario "network: messages that were held arrive after an election" {
     sleep(50*ms)
     local commit = old.commit
     local new = c:await_leader { other_than = old, within = 20*s }
-    expect(old.commit <= commit + 200, "nobody acknowledges what nobody has heard")
+    expect(old.commit <= commit + 200, "held entries do not commit")
     sleep(random() * 3*s)
     c:release(old, others)
     sleep(2*s)
-    expect(new.term >= old.term and load.ok > 0, "old news changes nothing")
+    expect(new.term >= old.term and load.ok > 0, "delayed messages do not disrupt the new leader")
   end,
 }
 
@@ -239,7 +239,7 @@ scenario "election: one leads, and whoever comes next has a later revision" {
     sleep(random(1.0, 3.0))
     c:leader():crash()
     sleep(30*s)
-    for i = 2, #terms do expect(terms[i] > terms[i - 1], "revisions of leaders grow") end
+    for i = 2, #terms do expect(terms[i] > terms[i - 1], "fencing tokens increase") end
     sometimes("somebody led", leading > 0)
   end,
 }
@@ -250,20 +250,23 @@ scenario "election: what the leader says can be read and changed" {
   run = function(c)
     c:await_leader { within = 10*s }
     local first, second, reader = c:client(), c:client(), c:client()
-    expect(reader:elected("office") == nil, "nobody leads yet")
+    expect(reader:elected("office") == nil, "the election has no leader yet")
     local election = first:elect("office", { value = "first" })
     local value, record = reader:elected("office")
-    expect(value == "first" and record.create_revision == election.revision, "its token is its key's revision")
-    expect(first:proclaim(election, "still first") and reader:elected("office") == "still first", "it may say more")
+    expect(value == "first" and record.create_revision == election.revision,
+      "the fencing token is the key's create revision")
+    expect(first:proclaim(election, "still first") and reader:elected("office") == "still first",
+      "the leader can update its value")
     local _, err = second:elect("office", { value = "second", within = 2*s })
-    expect(err.code == "timeout", "there is one at a time")
+    expect(err.code == "timeout", "a second candidate waits")
     local waiting = second:async("elect", "office", { value = "second" })
     sleep(1*s)
-    expect(first:resign(election), "it gives the office up")
+    expect(first:resign(election), "the leader resigns")
     local next_one = waiting:await()
-    expect(next_one.revision > election.revision and reader:elected("office") == "second", "and the next one leads")
+    expect(next_one.revision > election.revision and reader:elected("office") == "second",
+      "the next candidate is elected")
     local ok
     ok, err = first:proclaim(election, "again")
-    expect(not ok and err.code == "election: not leader", "whoever has resigned has nothing to say")
+    expect(not ok and err.code == "election: not leader", "a resigned leader cannot proclaim")
   end,
 }

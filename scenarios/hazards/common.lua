@@ -17,7 +17,7 @@ end
 
 -- Take a member out of the cluster, and its data off its machine.
 function common.clear_out(c, m)
-  expect(c:remove_member(m), "removed")
+  expect(c:remove_member(m), "the member is removed")
   eventually(function() return m.exit == "removed" end, { within = 20*s })
   m:wipe()
 end

@@ -108,13 +108,13 @@ scenario "disk: syncs fail on one member" {
     local victim = choose(c:members())
     victim:disk { error = { sync = 20000*ppm } }
     eventually(function() return not victim.alive end, { within = 60*s })
-    expect(victim.exit:find("disk"), "the member says that its disk made it stop")
+    expect(victim.exit:find("disk"), "the member exits with a disk error")
     local rest = c:await_leader { other_than = victim, within = 10*s }
-    expect(rest.alive, "the others go on")
+    expect(rest.alive, "the other members keep running")
     victim:disk { error = { sync = 0 } }
     victim:restart()
     sleep(2*s)
-    expect(victim.alive, "with a disk that works it serves again")
+    expect(victim.alive, "the member restarts on a working disk")
   end,
 }
 
@@ -128,7 +128,7 @@ scenario "disk: one disk is full" {
     local victim = choose(c:members())
     victim:disk { full = victim.disk_used + 2*KiB }
     eventually(function() return not victim.alive end, { within = 60*s })
-    expect(victim.exit:find("disk"), "the member says that its disk made it stop")
+    expect(victim.exit:find("disk"), "the member exits with a disk error")
     sleep(3*s)
     c:await_leader { within = 30*s } -- The others go on.
     victim:disk { full = 1024*MiB }
@@ -149,7 +149,7 @@ scenario "disk: one disk is full, with room held ahead" {
     local victim = choose(c:members())
     victim:disk { full = victim.disk_used + 2*KiB }
     eventually(function() return not victim.alive end, { within = 60*s })
-    expect(victim.exit:find("allocate: found the disk is full"), "found when room was asked for")
+    expect(victim.exit:find("allocate: found the disk is full"), "preallocation detects the full disk")
     sleep(3*s)
     c:await_leader { within = 30*s }
     victim:disk { full = 1024*MiB }
@@ -173,7 +173,7 @@ scenario "disk: bits rot on one member" {
     sleep(3*s)
     record("refused", victim.alive and 0 or 1)
     if not victim.alive then
-      expect(victim.exit:find("disk"), "the member says what is wrong with its disk")
+      expect(victim.exit:find("disk"), "the member exits with a disk error")
     end
     c:await_leader { within = 30*s } -- The others go on.
   end,
@@ -328,13 +328,13 @@ for _, part in ipairs { "log", "data" } do
         answered = now() - t
       end)
       if part == "log" then c:await_leader { other_than = leader, within = 4*s } end
-      expect(there:put("there", "1") and now() - t < 4*s, "the others answer")
+      expect(there:put("there", "1") and now() - t < 4*s, "the other members accept writes")
       sleep(5*s)
       if part == "data" then
-        expect(c:leader() == leader and leader.term == term, "it leads on")
-        expect(answered and answered > 3*s, "and answers when its data disk does")
+        expect(c:leader() == leader and leader.term == term, "the leader and term are unchanged")
+        expect(answered and answered > 3*s, "the leader responds once its data disk recovers")
       else
-        expect(leader.term > term, "another one leads")
+        expect(leader.term > term, "a new leader is elected")
       end
     end,
   }

@@ -17,7 +17,7 @@ for _, rule in ipairs { "asked", "granted" } do
       c:await_healthy { within = 10*s }
       local away = c:followers()[1]
       c:isolate(away)
-      expect(c:client { endpoints = { c:leader() } }:put("k", "v"), "the others go on")
+      expect(c:client { endpoints = { c:leader() } }:put("k", "v"), "the other members keep running")
       sleep(5*s)
       local began, leads = now(), nil
       c:heal()

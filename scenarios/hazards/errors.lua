@@ -6,8 +6,8 @@ scenario "errors: each has its own" {
     c:await_leader { within = 10*s }
     local cli = c:client()
     local function refused(code, ok, err)
-      expect(ok == false and err.code == code, "refused as it should be: " .. code)
-      expect(not err.unknown, "and for sure")
+      expect(ok == false and err.code == code, "the request fails with: " .. code)
+      expect(not err.unknown, "the error is definite")
     end
     refused("request too large", cli:put("k", string.rep("x", 10*MiB)))
     refused("key is not provided", cli:put("", "v"))
@@ -21,11 +21,11 @@ scenario "errors: each has its own" {
     refused("lease is provided", cli:put("k", "v", { ignore_lease = true, lease = 1 }))
     refused("future revision", cli:get("k", { rev = 10000 }))
     for i = 1, 5 do cli:put("k", tostring(i)) end
-    expect(cli:compact(4), "once")
+    expect(cli:compact(4), "the first compaction succeeds")
     refused("compacted", cli:get("k", { rev = 3 }))
     refused("compacted", cli:compact(4))
     refused("future revision", cli:compact(99999))
-    expect(cli:get("k", { rev = 4 }) == "3", "the revision itself is there")
+    expect(cli:get("k", { rev = 4 }) == "3", "the compaction revision is still readable")
     local ops = {}
     for i = 1, 129 do ops[i] = { "put", "k" .. i, "v" } end
     refused("too many operations in txn request", cli:txn { success = ops })
@@ -36,16 +36,16 @@ scenario "errors: each has its own" {
       compare = { { "k", "version", ">", 0 } },
       success = { { "txn", { compare = { { "none", "create", "=", 0 } }, success = { { "put", "inner", "1" } } } } },
     }
-    expect(nested.succeeded and cli:get("inner") == "1", "transactions stand in transactions")
+    expect(nested.succeeded and cli:get("inner") == "1", "nested transactions execute")
     local function all_of(first, last)
       return cli:txn { compare = { { first, "version", ">", 0, last } } }.succeeded
     end
-    expect(all_of("inner", "l"), "a comparison of a range holds when it does for every key")
-    expect(not all_of("x", "z"), "and one without any is that of an absent key")
+    expect(all_of("inner", "l"), "a range comparison succeeds if every key matches")
+    expect(not all_of("x", "z"), "an empty range compares like an absent key")
     refused("too large lease ttl", cli:grant(1e10))
     local least = cli:grant(0)
-    expect(least:ttl() >= 1, "too short is raised to the least")
-    expect(cli:grant(-5), "whatever is too short")
+    expect(least:ttl() >= 1, "a short TTL is raised to the minimum")
+    expect(cli:grant(-5), "a negative TTL is raised to the minimum")
     local watch = cli:watch("k", { rev = 2 })
     local event, err = watch:next { within = 5*s }
     refused("compacted", event, err)
@@ -71,7 +71,7 @@ scenario "errors: too many requests" {
       sleep(400*ms)
     end
     local ok, err = cli:put("k", "v")
-    expect(not ok and err.code == "too many requests", "said before it is taken")
+    expect(not ok and err.code == "too many requests", "an overloaded member rejects the request")
     leader:slow(1, "apply")
   end,
 }

@@ -157,7 +157,7 @@ scenario "lease: a long lease is renewed after it was written down" {
     sleep(random(6, 14) * min)
     for i = 1, 4 do
       local ttl = leases[i]:keepalive()
-      expect(ttl == 20*min, "the whole of it")
+      expect(ttl == 20*min, "the renewal returns the full TTL")
     end
     sleep(random(0, 4) * min)
     leases[5]:ttl() -- What it says is a promise.
@@ -166,7 +166,7 @@ scenario "lease: a long lease is renewed after it was written down" {
     c:await_leader { within = 10*s, other_than = old }
     old:restart()
     local left = leases[choose { 1, 2, 3, 4 }]:ttl()
-    expect(left and left > 15*min, "nobody has taken the rest from before for what is left")
+    expect(left and left > 15*min, "a stale checkpoint does not shorten the lease")
     sleep(25*min)
   end,
 }
@@ -218,7 +218,7 @@ scenario "lease: many of all lengths" {
       old:restart()
     end
     sleep(65*s)
-    expect(#cli:leases() < 20, "all but those of the load are gone")
+    expect(#cli:leases() < 20, "only the workload's leases remain")
   end,
 }
 
@@ -252,7 +252,7 @@ scenario "lease: revocations are lost on their way" {
     leader:slow(1, "apply")
     c:load { clients = 1, rate = 5, mix = { put = 1 } }
     sleep(40*s)
-    expect(#cli:leases() == 0, "each goes in the end")
+    expect(#cli:leases() == 0, "every lease eventually expires")
   end,
 }
 
@@ -264,7 +264,7 @@ scenario "lease: a short one gets the least there is" {
     c:await_leader { within = 30*s }
     local cli = c:client()
     local lease = cli:grant(1*s)
-    expect(lease:ttl() >= 4, "one and a half elections, in whole seconds")
+    expect(lease:ttl() >= 4, "the minimum TTL is 1.5 election timeouts, rounded up")
     lease:auto(true)
     cli:put("kept", "v", { lease = lease })
     local old, t = c:leader(), now()
@@ -275,8 +275,8 @@ scenario "lease: a short one gets the least there is" {
     sometimes("the next leader comes in time", is_in_time)
     sleep(20*s)
     if is_in_time then
-      expect(cli:get("kept") == "v", "its keeper came in time")
-      expect(lease:alive(), "and knows it")
+      expect(cli:get("kept") == "v", "the lease is renewed in time")
+      expect(lease:alive(), "the client considers the lease alive")
     end
     old:restart()
   end,
@@ -342,13 +342,13 @@ scenario "lease: it tells which keys it has" {
     cli:put("c", "v", { lease = other })
     cli:put("d", "v", { ignore_lease = true })
     local left, keys = lease:ttl { keys = true }
-    expect(left and left >= 55, "it has as long as it was granted for")
-    expect(table.concat(keys, " ") == "a d", "a key has the lease of its last change")
+    expect(left and left >= 55, "the lease has its granted TTL")
+    expect(table.concat(keys, " ") == "a d", "a key belongs to the lease of its latest put")
     cli:delete("a")
     left, keys = lease:ttl { keys = true }
-    expect(left and #keys == 1 and keys[1] == "d", "and none when it is gone")
-    expect(lease:revoke(), "revoked")
+    expect(left and #keys == 1 and keys[1] == "d", "a deleted key is detached from its lease")
+    expect(lease:revoke(), "the lease is revoked")
     left, keys = lease:ttl { keys = true }
-    expect(left == nil and keys == nil, "nothing is left of it")
+    expect(left == nil and keys == nil, "a revoked lease has no TTL or keys")
   end,
 }

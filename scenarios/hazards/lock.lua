@@ -143,7 +143,7 @@ scenario "lock: only a fencing token keeps a sleeper out" {
       compare = { { lock.key, "create", "=", lock.revision } },
       success = { { "put", "fenced", "sleeper's" } },
     }
-    expect(done and not done.succeeded, "its token is too old")
-    expect(other:get("fenced") == "other's", "what is fenced is the holder's")
+    expect(done and not done.succeeded, "a stale fencing token is rejected")
+    expect(other:get("fenced") == "other's", "the fenced key has the current holder's value")
   end,
 }

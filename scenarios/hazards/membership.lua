@@ -29,33 +29,34 @@ scenario "members come and go under load" {
     c:load { clients = 4, rate = 100, mix = { put = 1, get = 1 } }
     common.settle()
     local fourth = c:add_member {}
-    expect(fourth and fourth.name == "m4", "a new member on a new machine")
+    expect(fourth and fourth.name == "m4", "a member is added on a new machine")
     local learner = c:add_member { learner = true }
-    expect(learner and learner.role == "learner", "a learner")
+    expect(learner and learner.role == "learner", "a learner is added")
     local known, count = names(cli)
-    expect(known and count == 5, "everybody is listed")
-    expect(known[learner.member_id].learner and not known[fourth.member_id].learner, "as what they are")
+    expect(known and count == 5, "all members are listed")
+    expect(known[learner.member_id].learner and not known[fourth.member_id].learner,
+      "the list distinguishes learners from voters")
     eventually(function() return c:promote(learner) end, { within = 20*s })
     known = names(cli)
-    expect(known and not known[learner.member_id].learner, "promoted")
+    expect(known and not known[learner.member_id].learner, "the learner is promoted")
 
     local old = c:leader()
     local gone = c:followers()[1]
-    expect(c:remove_member(gone), "a follower goes")
-    expect(c:remove_member(old), "the leader goes")
+    expect(c:remove_member(gone), "a follower is removed")
+    expect(c:remove_member(old), "the leader is removed")
     c:await_leader { other_than = { gone, old }, within = 20*s }
     eventually(function() return gone.exit == "removed" and old.exit == "removed" end, { within = 20*s })
     known, count = names(cli)
-    expect(known and count == 3 and not known[old.member_id], "who is removed is not listed")
+    expect(known and count == 3 and not known[old.member_id], "a removed member is not listed")
     local ok, err = c:remove_member(old)
-    expect(not ok and err.code == "member not found", "nor known any more")
-    expect(c:move_leader(learner), "leadership goes to a member of late")
-    expect(c:leader() == learner, "there it is")
+    expect(not ok and err.code == "member not found", "a removed member is unknown")
+    expect(c:move_leader(learner), "leadership transfers to the added member")
+    expect(c:leader() == learner, "the transfer target is leader")
     sleep(2*s)
     learner:stop()
     local t = now()
     c:await_leader { other_than = learner, within = 10*s }
-    expect(now() - t < 1*s, "who stops gracefully hands over first")
+    expect(now() - t < 1*s, "a graceful stop transfers leadership")
     record("handover", now() - t)
   end,
 }
@@ -84,7 +85,7 @@ scenario "what does not fit is refused" {
     refused("peer url exists", c:update_member(first, "http://" .. second.name .. ":2380"))
     local lost = c:client { endpoints = learner }
     refused("not supported for learner", lost:put("a", "2"))
-    expect(lost:get("a", { serializable = true }) == "1", "a learner answers from its store")
+    expect(lost:get("a", { serializable = true }) == "1", "a learner serves serializable reads")
     c:isolate(learner)
     for i = 1, 60 do cli:put("k" .. i, "v") end
     refused("learner not ready", c:promote(learner))
@@ -100,14 +101,14 @@ scenario "the leader of two is removed" {
   run = function(c)
     local cli = common.settled(c)
     local old = c:leader()
-    expect(c:remove_member(old), "removed")
+    expect(c:remove_member(old), "the member is removed")
     local new = c:await_leader { other_than = old, within = 10*s }
-    expect(cli:get("a") == "1" and cli:put("a", "2"), "the other one goes on alone")
+    expect(cli:get("a") == "1" and cli:put("a", "2"), "the remaining member serves requests")
     eventually(function() return old.exit == "removed" end, { within = 5*s })
     local ok, err = c:remove_member(new)
-    expect(not ok and err.code == "not enough started members", "somebody must stay")
+    expect(not ok and err.code == "not enough started members", "the last member cannot be removed")
     local back = c:add_member {}
-    expect(back and c:move_leader(back), "and it may grow again")
+    expect(back and c:move_leader(back), "a one-member cluster can grow")
   end,
 }
 
@@ -188,7 +189,7 @@ scenario "joint changes break in the middle" {
     c:load { clients = 2, rate = 60, mix = { put = 1 } }
     common.settle()
     local fresh = c:change_members { add = 2 }
-    expect(fresh and #fresh == 2, "two at once")
+    expect(fresh and #fresh == 2, "one change adds two members")
     for round = 1, 3 do
       local victims = shuffle(c:followers())
       local point = choose { "after:apply ConfChange", "before:apply ConfChange", "after:send MsgApp", "snapshot" }
@@ -260,7 +261,7 @@ scenario "a crash at every point of a change" {
     sometimes("something was struck", struck ~= nil)
     sleep(4*s)
     c:await_leader { within = 20*s }
-    expect(cli:get("a") == "1", "what was acknowledged is there")
+    expect(cli:get("a") == "1", "the acknowledged write survives")
   end,
 }
 
@@ -284,7 +285,7 @@ scenario "changes on both sides of a partition" {
     c:load { clients = 2, rate = 50, mix = { put = 1, get = 1 } }
     spawn(function() c:remove_member(others[1]) end)
     sleep(1*s)
-    expect(old.commit < new.commit or old.role ~= "leader", "the smaller side commits nothing")
+    expect(old.commit < new.commit or old.role ~= "leader", "the minority commits nothing")
     sleep(8*s)
     c:heal()
     c:await_leader { within = 20*s }
@@ -305,10 +306,10 @@ scenario "a wiped machine returns to its address" {
     for i = 1, 20 do cli:put("k" .. i, "v") end
     common.clear_out(c, m)
     local back = c:add_member { on = m, learner = random() < 0.5 }
-    expect(back == m and m.alive, "the machine is back")
-    expect(m.member_id ~= id, "as somebody else")
+    expect(back == m and m.alive, "the machine rejoins")
+    expect(m.member_id ~= id, "the re-added member has a new id")
     local ok, err = cli:members()
-    expect(ok and #ok == 3, "three again")
+    expect(ok and #ok == 3, "the cluster has three members again")
   end,
 }
 
@@ -323,10 +324,10 @@ scenario "who is removed while away" {
     c:isolate(voter)
     c:isolate(learner)
     sleep(1*s)
-    expect(c:remove_member(voter), "a voter that cannot be told")
-    expect(c:remove_member(learner), "a learner that cannot be told")
+    expect(c:remove_member(voter), "an unreachable voter is removed")
+    expect(c:remove_member(learner), "an unreachable learner is removed")
     sleep(3*s)
-    expect(voter.alive and learner.alive, "they do not know")
+    expect(voter.alive and learner.alive, "members unaware of their removal keep running")
     c:heal()
     eventually(function() return voter.exit == "removed" and learner.exit == "removed" end, { within = 10*s })
     voter:restart()

@@ -56,7 +56,7 @@ scenario "network: a narrow link takes its time and stays in order" {
     local cli, began = c:client(), now()
     expect(cli:put("big", string.rep("x", 512*KiB)))
     -- To the member and on to a follower: half a second each.
-    expect(now() - began > 500*ms and now() - began < 3*s, "512 KiB take half a second a link")
+    expect(now() - began > 500*ms and now() - began < 3*s, "512 KiB take half a second per link")
     expect(cli:get("big") == string.rep("x", 512*KiB))
     work(c)
     sleep(5*s)
@@ -81,7 +81,7 @@ scenario "network: a watch knows when its stream was cut" {
     c:heal()
     writer:put("k", 6)
     for i = 1, 6 do
-      expect(watch:next { within = 20*s }.value == tostring(i), "what the cut has lost is told again")
+      expect(watch:next { within = 20*s }.value == tostring(i), "the watch delivers events missed during the cut")
     end
   end,
 }

@@ -2,7 +2,7 @@
 -- the alarm; everything else goes on. What counts is the file: compaction leaves gaps in
 -- it, and only defragmentation, member by member, makes it smaller.
 local function defragment(c)
-  for _, m in ipairs(c:members()) do expect(m:defrag(), "defragmented") end
+  for _, m in ipairs(c:members()) do expect(m:defrag(), "defragmentation succeeds") end
 end
 
 scenario "quota: full is said, reads and deletions go on, room is made" {
@@ -17,38 +17,38 @@ scenario "quota: full is said, reads and deletions go on, room is made" {
       count = count + 1
       ok, err = cli:put("k" .. count, string.rep("v", 1000))
     until not ok or count > 200
-    expect(not ok and err.code == "no space", "the quota is held")
-    expect(err.unknown, "and nobody knows whether the write is made: those under way together may be")
+    expect(not ok and err.code == "no space", "the quota is enforced")
+    expect(err.unknown, "a quota error has an unknown outcome")
     eventually(function() return #cli:alarms() > 0 end, { within = 5*s })
-    expect(cli:alarms()[1].alarm == "no space", "the alarm says which")
+    expect(cli:alarms()[1].alarm == "no space", "the quota alarm is raised")
     -- While it is on nothing is added, however small and whoever is asked.
     for _, m in ipairs(c:members()) do
       local there = c:client { endpoints = { m } }
       local done, why = there:put("small", "")
-      expect(not done and why.code == "no space", "nobody takes more")
+      expect(not done and why.code == "no space", "every member rejects puts")
       done, why = there:txn { success = { { "put", "a", "b" } } }
-      expect(not done and why.code == "no space", "nor in a transaction")
+      expect(not done and why.code == "no space", "every member rejects writing transactions")
       done, why = there:grant(5*s)
-      expect(not done and why.code == "no space", "nor a lease")
+      expect(not done and why.code == "no space", "every member rejects lease grants")
       expect(there:get("k1") ~= nil, "reads are served")
-      expect(there:txn { success = { { "get", "k1" } } }, "transactions that only read as well")
+      expect(there:txn { success = { { "get", "k1" } } }, "read-only transactions are served")
     end
-    expect(lease:keepalive(), "leases are kept alive")
+    expect(lease:keepalive(), "leases can be renewed")
     -- An alarm outlives a change of leader, a crash and a snapshot.
     local old = c:leader()
     old:crash()
     c:await_leader { other_than = old, within = 20*s }
     old:restart()
-    expect(#cli:alarms() > 0, "the next leader knows")
+    expect(#cli:alarms() > 0, "the alarm survives a leader change")
     local revision = cli:delete("k", "l")
-    expect(revision, "deletions are made")
-    expect(cli:compact(revision), "and compaction")
+    expect(revision, "deletes succeed during the alarm")
+    expect(cli:compact(revision), "compaction succeeds during the alarm")
     sleep(500*ms)
-    expect(cli:disarm(), "cleared")
+    expect(cli:disarm(), "the alarm is cleared")
     local done, why = cli:put("again", "v")
-    expect(not done and why.code == "no space", "the files are as large as before")
+    expect(not done and why.code == "no space", "compaction alone frees no space")
     defragment(c)
-    expect(cli:disarm(), "cleared once more")
+    expect(cli:disarm(), "the alarm is cleared again")
     eventually(function() return cli:put("again", "v") end, { within = 10*s })
     expect(#cli:alarms() == 0, "no alarm is left")
   end,
@@ -71,19 +71,19 @@ scenario "quota: an alarm comes with a snapshot" {
     until not ok or count > 200
     eventually(function() return #cli:alarms() > 0 end, { within = 5*s })
     for i = 1, count do cli:delete("k" .. i) end
-    expect(cli:compact(cli:delete("k")), "room is made")
+    expect(cli:compact(cli:delete("k")), "delete and compaction succeed")
     sleep(1*s)
     c:heal()
     c:await_converged { within = 20*s }
     local there = c:client { endpoints = { m } }
-    expect(#there:alarms() > 0, "it knows")
+    expect(#there:alarms() > 0, "the member reports the alarm")
     for _, each in ipairs { cli, there } do
       local done, err = each:put("small", "v")
-      expect(not done and err.code == "no space", "nobody takes more")
+      expect(not done and err.code == "no space", "every member rejects puts")
     end
     sleep(1*s)
     defragment(c)
-    expect(cli:disarm() and cli:put("again", "v"), "cleared")
+    expect(cli:disarm() and cli:put("again", "v"), "the alarm is cleared")
   end,
 }
 
@@ -104,7 +104,7 @@ scenario "quota: stores are compared under load and found equal" {
       local revision = cli:status(c:await_leader { within = 20*s })
       if revision then cli:compact(revision.revision - random(0, 20)) end
     end
-    expect(#cli:alarms() == 0, "nobody differs")
+    expect(#cli:alarms() == 0, "identical stores raise no alarm")
   end,
 }
 
@@ -119,7 +119,7 @@ scenario "quota: members would find a difference by themselves" {
     local cli = c:client()
     for round = 1, 5 do
       sleep(1*s)
-      expect(#cli:alarms() == 0, "nobody differs")
+      expect(#cli:alarms() == 0, "identical stores raise no alarm")
     end
   end,
 }
@@ -139,7 +139,7 @@ scenario "quota: a member restored from another backup is found out" {
     local new = c:backup(c[1])
     for _, m in ipairs(c:members()) do m:crash() end
     local odd = random(3)
-    expect(c:restore(new, { members = { 1, 2, 3 }, member = { [odd] = old } }), "restored")
+    expect(c:restore(new, { members = { 1, 2, 3 }, member = { [odd] = old } }), "the restore succeeds")
     local there = c:client()
     local alarms
     eventually(function()
@@ -147,11 +147,11 @@ scenario "quota: a member restored from another backup is found out" {
       alarms = there:alarms()
       return alarms and #alarms > 0
     end, { within = 20*s })
-    expect(alarms[1].alarm == "corrupt", "the alarm says which")
+    expect(alarms[1].alarm == "corrupt", "the quota alarm is raised")
     local done, why = there:put("k", "v")
-    expect(not done and why.code == "corrupt cluster", "no key is written")
+    expect(not done and why.code == "corrupt cluster", "writes fail during a corruption alarm")
     expect(there:get("k1"), "reads are served")
-    expect(there:disarm(), "an operator may clear it")
+    expect(there:disarm(), "an operator can clear the alarm")
   end,
 }
 
@@ -170,7 +170,7 @@ scenario "quota: what was refused for want of space is there" {
     for i = 1, 40 do
       local ok, err = calls[i]:await()
       if not ok then
-        expect(err.code == "no space" and err.unknown, "nobody knows")
+        expect(err.code == "no space" and err.unknown, "a quota error has an unknown outcome")
         refused = refused + 1
         if cli:get("k" .. i) then there = there + 1 end
       end
@@ -199,16 +199,16 @@ scenario "quota: a member that is defragmented answers nobody until it is done" 
       cli:get("k1", { serializable = true })
       read_after = now() - t
     end)
-    expect(leader:defrag(), "done")
+    expect(leader:defrag(), "defragmentation succeeds")
     local took = now() - t
     sleep(100*ms)
     record("defragmentation", took)
     record("database_before", before)
     record("database_after", leader.database)
-    expect(leader.database < before / 4, "what was compacted is gone")
-    expect(read_after and read_after > 0.9 * took, "a read waits for the end")
-    expect(c:leader() == leader and leader.term == term, "the leader leads on")
-    expect(cli:put("k", "v"), "and writes")
+    expect(leader.database < before / 4, "defragmentation reclaims compacted space")
+    expect(read_after and read_after > 0.9 * took, "a read waits for defragmentation")
+    expect(c:leader() == leader and leader.term == term, "the leader and term are unchanged")
+    expect(cli:put("k", "v"), "writes succeed after defragmentation")
   end,
 }
 
@@ -238,8 +238,8 @@ for name, mode in pairs { ["by time"] = { compact_period = 1*min }, ["by number"
       end
       local newest = cli:status(c[1]).revision
       local value, err = cli:get("k", { rev = early - 50 })
-      expect(value == false and err.code == "compacted", "what is older is gone")
-      expect(cli:get("k", { rev = newest - (mode.compact_revisions and 90 or 5) }), "what is newer is there")
+      expect(value == false and err.code == "compacted", "old revisions are compacted")
+      expect(cli:get("k", { rev = newest - (mode.compact_revisions and 90 or 5) }), "recent revisions are readable")
     end,
   }
 end
@@ -261,14 +261,15 @@ for name, check in pairs { ["at its start"] = { initial_corrupt_check = true }, 
       local new = c:backup(c[1])
       for _, m in ipairs(c:members()) do m:crash() end
       local odd = random(3)
-      expect(c:restore(new, { members = { 1, 2, 3 }, member = { [odd] = old } }), "restored")
+      expect(c:restore(new, { members = { 1, 2, 3 }, member = { [odd] = old } }), "the restore succeeds")
       local there = c:client()
       for i = 1, 20 do there:put("more", tostring(i)) end
       if check.initial_corrupt_check then
         c[odd]:crash()
         c[odd]:restart()
         eventually(function() return not c[odd].alive end, { within = 20*s })
-        expect(c[odd].exit:find("data inconsistency", 1, true), "it says why it stops: " .. c[odd].exit)
+        expect(c[odd].exit:find("data inconsistency", 1, true),
+          "the member exits with a data inconsistency: " .. c[odd].exit)
         return
       end
       there:compact(there:status(c[odd]).revision) -- A revision that all have: the odd one has fewer.
@@ -277,7 +278,8 @@ for name, check in pairs { ["at its start"] = { initial_corrupt_check = true }, 
         alarms = there:alarms()
         return alarms and #alarms > 0
       end, { within = 30*s })
-      expect(#alarms == 1 and alarms[1].alarm == "corrupt" and alarms[1].id == c[odd].member_id, "the odd one is named")
+      expect(#alarms == 1 and alarms[1].alarm == "corrupt" and alarms[1].id == c[odd].member_id,
+        "the alarm names the divergent member")
     end,
   }
 end

@@ -138,7 +138,7 @@ scenario "raft: whole windows of appends are lost" {
     -- Healed, everybody is at the same place within a second.
     sleep(1*s)
     for _, m in ipairs(c:members()) do
-      expect(m.applied + 50 >= c:leader().commit, "nobody is left behind for good")
+      expect(m.applied + 50 >= c:leader().commit, "every member catches up")
     end
   end,
 }
@@ -155,7 +155,7 @@ scenario "raft: who alone has lost the leader does not bring it down" {
     c:cut(leader, m)
     c:cut(m, leader)
     sleep(10 * 500*ms)
-    expect(leader.role == "leader" and leader.term == term, "it leads as before")
+    expect(leader.role == "leader" and leader.term == term, "the leader and term are unchanged")
   end,
 }
 
@@ -168,7 +168,7 @@ scenario "raft: a term that nobody has heard of" {
     local old = c:await_leader { within = 10*s }
     local secret, other = table.unpack(c:followers())
     local cli = c:client { endpoints = { old, other }, timeout = 3*s }
-    expect(cli:put("a", "1"), "the cluster serves")
+    expect(cli:put("a", "1"), "the cluster accepts writes")
     sleep(1*s)
     local term = secret.term
     -- Its pre-votes are granted, its requests for votes are lost.
@@ -183,11 +183,11 @@ scenario "raft: a term that nobody has heard of" {
     c:cut(secret, old)
     sleep(random(3.0, 6.0))
     c:isolate(secret)
-    for i = 1, 5 do expect(cli:put("a", "later " .. i), "the others go on") end
+    for i = 1, 5 do expect(cli:put("a", "later " .. i), "the other members keep running") end
     old:crash()
     c:heal()
     c:link(secret, other, { loss = 0 })
     c:await_leader { within = 10*s }
-    expect(cli:get("a") == "later 5", "with what was written meanwhile")
+    expect(cli:get("a") == "later 5", "the latest write is visible")
   end,
 }

@@ -139,7 +139,7 @@ for _, check_quorum in ipairs { true, false } do
         local old = c:await_leader { within = 10*s }
         c:partition({ old, c[4], c[5] }, voters(old))
         sleep(random(2.0, 3.0))
-        expect(not check_quorum or old.role ~= "leader", "it leads nobody who votes")
+        expect(not check_quorum or old.role ~= "leader", "a leader that reaches only learners steps down")
         c:heal()
       end
     end,
@@ -155,7 +155,7 @@ scenario "read: a question that was lost is asked again" {
     local leader = c:await_leader { within = 10*s }
     local m = choose(c:followers())
     local cli = c:client { endpoints = { m }, timeout = 20*s }
-    expect(cli:put("a", "1"), "the cluster serves")
+    expect(cli:put("a", "1"), "the cluster accepts writes")
     for _ = 1, 10 do
       local from, to = leader, m
       if random(2) == 1 then from, to = m, leader end
@@ -167,6 +167,6 @@ scenario "read: a question that was lost is asked again" {
       eventually(function() return done end, { within = 2*s })
       sleep(random(0.0, 0.5))
     end
-    expect(c:leader() == leader, "it led all the while")
+    expect(c:leader() == leader, "the leader is unchanged")
   end,
 }

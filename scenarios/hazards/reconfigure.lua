@@ -22,9 +22,9 @@ scenario "the last word of a removed leader is lost at first" {
         end)
       end
     end)
-    expect(c:remove_member(old), "removed")
+    expect(c:remove_member(old), "the member is removed")
     c:await_leader { other_than = old, within = 15*s }
-    expect(cli:get("a") == "1" and cli:put("a", "2"), "the other one goes on alone")
+    expect(cli:get("a") == "1" and cli:put("a", "2"), "the remaining member serves requests")
   end,
 }
 
@@ -37,8 +37,8 @@ scenario "a joint change in a quiet cluster" {
     common.settle()
     local t = now()
     local done, err = c:change_members { remove = { c:followers()[1] } }
-    expect(done, "made, and the joint configuration is left")
-    expect(now() - t < 2*s, "at once")
+    expect(done, "the joint change completes")
+    expect(now() - t < 2*s, "the change completes without delay")
     common.settle()
     local old = c:leader()
     expect(c:change_members { demote = { old } }, "the leader becomes a learner")
@@ -58,7 +58,7 @@ scenario "the outgoing half is away" {
     common.settle()
     local first, second = c:followers()[1], c:followers()[2]
     local fresh = c:change_members { learners = 2 }
-    expect(fresh, "two learners")
+    expect(fresh, "two learners are added")
     eventually(function() return fresh[1].role == "learner" and fresh[2].role == "learner" end, { within = 20*s })
     sleep(6*s)
     local leader = c:leader()
@@ -74,7 +74,7 @@ scenario "the outgoing half is away" {
     local frozen = leader.commit
     cli:put("a", "1")
     sleep(5*s)
-    expect(leader.commit == frozen or not leader.alive, "one half alone commits nothing")
+    expect(leader.commit == frozen or not leader.alive, "one half of a joint configuration cannot commit")
     c:heal()
     c:await_leader { within = 30*s }
     sleep(5*s)
@@ -90,7 +90,7 @@ scenario "the outgoing half goes its own way" {
   run = function(c)
     common.settle()
     local fresh = c:change_members { learners = 2 }
-    expect(fresh, "two learners")
+    expect(fresh, "two learners are added")
     eventually(function() return fresh[1].role == "learner" and fresh[2].role == "learner" end, { within = 20*s })
     sleep(6*s)
     local leader, first, second = c:leader(), table.unpack(c:followers())
@@ -187,8 +187,8 @@ scenario "a machine comes and goes" {
       seen[m.member_id] = true
       for i = 1, 10 do cli:put("k" .. i, "v" .. round) end
       common.clear_out(c, m)
-      expect(c:add_member { on = m }, "back")
-      expect(not seen[m.member_id], "as somebody else")
+      expect(c:add_member { on = m }, "the machine rejoins")
+      expect(not seen[m.member_id], "the re-added member has a new id")
       sleep(6*s)
     end
   end,
@@ -203,14 +203,14 @@ scenario "learners from the beginning" {
     -- Not before: while nobody served yet, a client may have reached the learners only,
     -- and until it dials the voters again a put can use up its 100 attempts there.
     local cli = c:client()
-    expect(cli:put("a", "1"), "three vote")
-    expect(#c:followers() == 2 and #c:minority() == 1, "learners are no voters")
-    expect(c[4].role == "learner" and c[5].role == "learner", "learners")
+    expect(cli:put("a", "1"), "the three voters accept writes")
+    expect(#c:followers() == 2 and #c:minority() == 1, "learners are not counted as followers")
+    expect(c[4].role == "learner" and c[5].role == "learner", "the extra members are learners")
     c:await_applied(c:leader().commit, { within = 10*s })
     c[1]:crash()
     c[2]:crash()
     local ok = c:client { timeout = 5*s }:put("a", "2")
-    expect(not ok, "one voter and two learners are no quorum")
+    expect(not ok, "one voter and two learners are not a quorum")
     c[1]:restart()
     c:await_leader { within = 20*s }
     eventually(function() return c:promote(c[4]) end, { within = 30*s })
@@ -229,14 +229,16 @@ scenario "ways to join wrongly" {
     sleep(1*s)
     c:bootstrap { only = { 4 }, member = { [4] = { peers = { 1, 2, 3, 4 }, state = "existing" } } }
     eventually(function() return c[4].exit ~= nil end, { within = 15*s })
-    expect(c[4].exit == "bootstrap: error validating peerURLs: member count is unequal", "nobody has added it")
+    expect(c[4].exit == "bootstrap: error validating peerURLs: member count is unequal",
+      "a member that was never added cannot join")
     sleep(6*s)
     local m = c:add_member { on = c[4], start = false }
-    expect(m, "added")
+    expect(m, "the member is added")
     c:isolate(m)
     c:start(m)
     eventually(function() return m.exit ~= nil end, { within = 15*s })
-    expect(m.exit:find("bootstrap: cannot fetch cluster info from peer urls", 1, true) == 1, "nobody to ask")
+    expect(m.exit:find("bootstrap: cannot fetch cluster info from peer urls", 1, true) == 1,
+      "joining fails without a reachable peer")
     c:heal()
     c:start(m)
     eventually(function() return m.role == "follower" and m.applied > 0 end, { within = 20*s })
@@ -255,7 +257,7 @@ scenario "whoever was promoted votes before it knows" {
     common.settle()
     local old, other = c:leader(), c:followers()[1]
     local m = c:add_member { learner = true }
-    expect(m, "a learner")
+    expect(m, "a learner is added")
     eventually(function() return m.role == "learner" and m.applied >= old.commit end, { within = 20*s })
     common.settle()
     local fired = false
@@ -282,7 +284,7 @@ scenario "whoever has just joined votes without a log" {
   cluster = { members = 1, election = 300*ms, heartbeat = 50*ms },
   run = function(c)
     local cli = c:client { timeout = 3*s }
-    expect(cli:put("a", "1"), "one alone serves")
+    expect(cli:put("a", "1"), "a single member accepts writes")
     local first, fired = c:leader(), false
     at("after:receive PeerAnswer", {}, function(m)
       if fired or m == first then return end

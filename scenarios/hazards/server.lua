@@ -15,10 +15,11 @@ scenario "server: who starts again without a quorum serves nobody" {
     local m, rest = c[1], { c[2], c[3] }
     m:restart()
     sleep(5*s)
-    expect(m.alive, "it runs")
+    expect(m.alive, "the member is running")
     local there = c:client { endpoints = { m }, timeout = 5*s }
-    expect(there:get("a", { serializable = true }) == false, "no read is answered, however old it might be")
-    expect(there:status(m) == false, "nor how it is")
+    expect(there:get("a", { serializable = true }) == false,
+      "serializable reads fail until the member has published itself")
+    expect(there:status(m) == false, "status requests fail until the member has published itself")
     choose(rest):restart()
     eventually(function() return there:get("a", { serializable = true }) == "1" end, { within = 20*s })
   end,
@@ -47,7 +48,7 @@ scenario "server: what a timeout is called" {
     for _, m in ipairs(c:members()) do
       if m ~= leader then
         expect(answers[m] == nil or answers[m] == (m == new and "timeout, leader failed" or "timeout"),
-          "it was " .. tostring(answers[m]) .. " at " .. (m == new and "the new leader" or "its follower"))
+          "the timeout names its cause; got " .. tostring(answers[m]) .. " at " .. (m == new and "the new leader" or "its follower"))
       end
     end
     sometimes("the new leader says that a leader failed", answers[new] == "timeout, leader failed")
@@ -56,8 +57,8 @@ scenario "server: what a timeout is called" {
     -- Without a leader it is a timeout like any other.
     local lonely = c:leader()
     for _, m in ipairs(c:followers()) do m:crash() end
-    expect(ask(lonely) == "timeout", "nobody leads")
-    expect(not c:client { endpoints = { lonely } }:alarms(), "and alarms are asked for through the log")
+    expect(ask(lonely) == "timeout", "a leaderless member returns a plain timeout")
+    expect(not c:client { endpoints = { lonely } }:alarms(), "listing alarms needs a quorum")
   end,
 }
 
@@ -75,10 +76,10 @@ scenario "server: transactions that are as old as their member" {
     c:isolate(m)
     expect(cli:put("k", "new"))
     local answer = there:txn { compare = { { "k", "value", "=", "old" } } }
-    expect(answer and answer.succeeded, "it compares with what it knows")
+    expect(answer and answer.succeeded, "a compare-only transaction is served locally")
     answer = there:txn { success = { { "get", "k", { serializable = true } } } }
-    expect(answer and answer.succeeded, "and reads that")
-    expect(not there:txn { success = { { "get", "k" } } }, "a read that must be new needs a quorum")
+    expect(answer and answer.succeeded, "a serializable transaction is served locally")
+    expect(not there:txn { success = { { "get", "k" } } }, "a linearizable transaction needs a quorum")
     c:heal()
   end,
 }
@@ -98,10 +99,10 @@ scenario "server: a write is dropped while leadership is handed over" {
     spawn(function() c:move_leader(to) end)
     sleep(300*ms)
     local ok, err = cli:put("x", "1")
-    expect(not ok and err.code == "raft proposal dropped" and not err.unknown, "said at once, and for sure")
+    expect(not ok and err.code == "raft proposal dropped" and not err.unknown, "the write fails with a definite error")
     to:resume()
     sleep(3*s)
-    expect(c:client():get("x") == nil, "it was not made")
+    expect(c:client():get("x") == nil, "the dropped write has no effect")
   end,
 }
 
@@ -122,7 +123,7 @@ scenario "server: nobody is added while one of three is down" {
     end
     down:restart()
     sleep(7*s)
-    expect(c:add_member { learner = true }, "with all of them it is")
+    expect(c:add_member { learner = true }, "a healthy cluster accepts a learner")
   end,
 }
 
@@ -145,7 +146,7 @@ scenario "server: many leases end at once" {
       return count == 0
     end, { within = 60*s, every = 50*ms })
     record("revoked_in", now() - first)
-    expect(now() - first > 237 // 16 * 100*ms, "not all at once")
+    expect(now() - first > 237 // 16 * 100*ms, "revocations are rate-limited")
   end,
 }
 
@@ -165,7 +166,7 @@ scenario "server: a member that lags refuses writes alone" {
       return why and why.code == "too many requests"
     end, { within = 20*s })
     expect(there:get("k", { serializable = true }) ~= false, "a serializable read is served")
-    expect(there:status(m), "and how it is")
+    expect(there:status(m), "a status request is served")
     m:slow(1, "apply")
   end,
 }

@@ -225,7 +225,7 @@ scenario "watch: bookmarks of quiet watches" {
     local cli = c:client()
     cli:put("k1", "v")
     local all = cli:watch("", { ["end"] = "\0", rev = 1 })
-    expect(all:next { within = 5*s }.key == "k1", "without a key: all there are")
+    expect(all:next { within = 5*s }.key == "k1", "an empty key watches all keys")
     all:cancel()
     local quiet = cli:watch("z", { progress = true })
     local asked = cli:watch("y")
@@ -248,8 +248,8 @@ scenario "watch: bookmarks of quiet watches" {
     c:await_healthy { within = 20*s }
     cli:put("z", "v")
     cli:put("y", "v")
-    expect(quiet:next { within = 20*s }, "it goes on from its bookmark")
-    expect(asked:next { within = 20*s }, "and so does one that asked")
+    expect(quiet:next { within = 20*s }, "the watch resumes from its progress notification")
+    expect(asked:next { within = 20*s }, "the watch resumes from requested progress")
   end,
 }
 
@@ -266,12 +266,12 @@ scenario "watch: a quiet cluster tells all the same" {
     for i = 1, 5 do cli:put("k", tostring(i)) end
     for i = 0, 5 do
       local event = now_on:next { within = 2*s }
-      expect(event and event.value == tostring(i), "what came after the watch")
+      expect(event and event.value == tostring(i), "the watch delivers later events")
     end
     local past = cli:watch("k", { rev = first })
     for i = 0, 5 do
       local event = past:next { within = 2*s }
-      expect(event and event.value == tostring(i), "what was before the watch")
+      expect(event and event.value == tostring(i), "the watch delivers past events")
     end
     local others = {}
     for _, other in ipairs(c:members()) do
@@ -282,12 +282,12 @@ scenario "watch: a quiet cluster tells all the same" {
       end
     end
     local writer = c:client { endpoints = others }
-    for i = 6, 20 do expect(writer:put("k", tostring(i)), "written by the others") end
-    for _ = 1, 30 do expect(writer:grant(60*s), "what no watch is told of") end
+    for i = 6, 20 do expect(writer:put("k", tostring(i)), "the other members accept writes") end
+    for _ = 1, 30 do expect(writer:grant(60*s), "a lease is granted") end
     c:heal()
     for i = 6, 20 do
       local event = now_on:next { within = 10*s }
-      expect(event and event.value == tostring(i), "what a snapshot has brought")
+      expect(event and event.value == tostring(i), "the watch delivers events received in a snapshot")
     end
   end,
 }
@@ -303,14 +303,14 @@ scenario "watch: from far back, in more than one batch" {
     for i = 1, 450 do
       local puts = {}
       for k = 1, random(1, 7) do puts[k] = { "put", "k" .. k, tostring(i) } end
-      expect(cli:txn { success = puts }, "written")
+      expect(cli:txn { success = puts }, "the transaction succeeds")
     end
     local last = cli:put("k", "1")
     local watch = cli:watch("k", { rev = first, ["end"] = "l" })
     local seen = 0
     while seen < last do
       local event = watch:next { within = 2*s }
-      expect(event and event.mod_revision >= seen, "the next one")
+      expect(event and event.mod_revision >= seen, "the next event arrives in order")
       seen = event.mod_revision
       if random(200) == 1 then cli:disconnect() end
     end

@@ -15,10 +15,11 @@ scenario "alarms: a member that is cut off does not deny one" {
       local ok, err = cli:put("k" .. now(), ("x"):rep(8*KiB))
       return not ok and err.code == "no space"
     end, { within = 20*s })
-    expect(#cli:alarms() == 1, "raised before it was refused")
+    expect(#cli:alarms() == 1, "the alarm is raised before the write is rejected")
     local there = c:client { endpoints = { alone } }
     local list, err = there:alarms()
-    expect(not list and err.code:find "timeout" or not list and err.code == "no leader", "it cannot know")
+    expect(not list and err.code:find "timeout" or not list and err.code == "no leader",
+      "listing alarms fails without a quorum")
     c:heal()
     eventually(function()
       list = there:alarms()

@@ -16,7 +16,7 @@ scenario "bootstrap: nobody has a name before it has a log" {
     slow:restart()
     eventually(function() return slow.commit > 3 end, { within = 30*s })
     c:await_healthy { within = 1*min }
-    expect(slow.alive, "and stays")
+    expect(slow.alive, "the slow member keeps running")
   end,
 }
 
@@ -52,7 +52,7 @@ scenario "bootstrap: who has just begun gives a leader that it hears all of its 
     at("role:candidate", { member = late, nth = 1 }, function() stood = now() end)
     sleep(4*s)
     sometimes("it hears its leader first", heard)
-    expect(not heard or not stood or stood - heard > 0.9 * E, "it waits for as long as any other")
+    expect(not heard or not stood or stood - heard > 0.9 * E, "the member waits a full election timeout")
     c:heal()
   end,
 }
@@ -71,7 +71,7 @@ scenario "bootstrap: whoever begins anew is of no cluster before it has found on
     c:isolate(m)
     c:bootstrap { only = { m } }
     expect(m.alive and not m.cluster_id)
-    expect(m.member_id == known, "an operator still knows whom to take out")
+    expect(m.member_id == known, "the member id remains available for removal")
     c:heal()
     eventually(function() return not m.alive end, { within = 30*s }) -- Refused: the others know its name.
   end,

@@ -8,7 +8,7 @@ scenario "cost: a joint change of the membership is an operator's action" {
     sleep(6*s) -- Connected for long enough that their number may change.
     local before = c:cost().operator_actions
     expect(c:change_members { add = 1, remove = { c:followers()[1] } })
-    expect(c:cost().operator_actions == before + 2, "one command, and a member is started")
+    expect(c:cost().operator_actions == before + 2, "the command and the start count as two actions")
   end,
 }
 

@@ -7,12 +7,12 @@ scenario "disaster: a learner is backed up" {
     c:load { clients = 3, rate = 100, mix = { put = 1, lease = 1 } }
     sleep(3*s)
     local backup = c:backup(c[4])
-    expect(backup and backup.revision > 0, "it answers with what it has")
+    expect(backup and backup.revision > 0, "the member returns a backup of its local state")
     for _, m in ipairs(c:members()) do
       m:power_off()
       m:wipe()
     end
-    expect(c:restore(backup, { members = { 1, 2, 3 } }), "and that restores")
+    expect(c:restore(backup, { members = { 1, 2, 3 } }), "the backup can be restored")
     c:await_healthy { within = 30*s }
   end,
 }
@@ -35,7 +35,7 @@ scenario "disaster: clients go on over two restores" {
         m:wipe()
       end
       local bump = random(2) == 1 and 100 or 0
-      expect(c:restore(backup, { members = { 1, 2, 3 }, bump_revision = bump }), "restored")
+      expect(c:restore(backup, { members = { 1, 2, 3 }, bump_revision = bump }), "the restore succeeds")
       c:await_healthy { within = 30*s }
     end
   end,
@@ -53,8 +53,8 @@ scenario "disaster: clients go on with a survivor" {
     for _, m in ipairs(c:members()) do m:power_off() end
     c[2]:wipe()
     c[3]:wipe()
-    expect(c:force_new_cluster(c[1]), "forced")
-    expect(c:add_member { on = c[2], within = 20*s }, "and grows")
+    expect(c:force_new_cluster(c[1]), "a new cluster is forced")
+    expect(c:add_member { on = c[2], within = 20*s }, "the forced cluster can grow")
     sleep(3*s)
   end,
 }
@@ -69,7 +69,7 @@ local function go_on_alone(c, m)
     end
   end
   m:crash()
-  expect(c:force_new_cluster(m), "forced")
+  expect(c:force_new_cluster(m), "a new cluster is forced")
   return c:client { endpoints = { m } }
 end
 
@@ -79,11 +79,12 @@ scenario "a learner is forced to go on alone" {
   cluster = { members = 3, learners = 1 },
   run = function(c)
     c:await_healthy { within = 20*s }
-    expect(c:client():put("before", "there"), "the cluster serves")
+    expect(c:client():put("before", "there"), "the cluster accepts writes")
     local alone = go_on_alone(c, c[4])
-    expect(alone:put("after", "written") and alone:get("before") == "there", "it serves with what it had")
+    expect(alone:put("after", "written") and alone:get("before") == "there",
+      "the forced cluster keeps its data and accepts writes")
     local members = alone:members()
-    expect(#members == 1 and not members[1].learner, "as the only member, who votes")
+    expect(#members == 1 and not members[1].learner, "the survivor is the only member and a voter")
   end,
 }
 
@@ -96,12 +97,12 @@ scenario "a forced cluster goes through the leases of the one before" {
     local cli = c:client()
     for i = 1, 3 do
       local lease = cli:grant(60*s)
-      expect(lease and cli:put("leased/" .. i, "x", { lease = lease }), "leases with keys")
-      if i < 3 then expect(lease:revoke(), "some of them end") end
+      expect(lease and cli:put("leased/" .. i, "x", { lease = lease }), "the leased key is written")
+      if i < 3 then expect(lease:revoke(), "the lease is revoked") end
     end
     local alone = go_on_alone(c, c[3])
-    expect(alone:get("leased/1") == nil and alone:get("leased/3") == "x", "what was left is left")
-    expect(#alone:leases() == 1, "with its lease")
+    expect(alone:get("leased/1") == nil and alone:get("leased/3") == "x", "only the keys of unrevoked leases remain")
+    expect(#alone:leases() == 1, "the unrevoked lease remains")
   end,
 }
 

@@ -34,9 +34,9 @@ scenario "a late leader overwrites an entry that others have committed since" {
     sleep(9*s)
     local last = old.commit - 1
     local committed = old:term_at(last)
-    expect(late.last_index >= last and late:term_at(last) == committed, "it holds what was committed meanwhile")
+    expect(late.last_index >= last and late:term_at(last) == committed, "the late member has the committed entries")
     sleep(3*s)
-    expect(late:term_at(last) ~= committed, "it has taken over the late leader's log")
+    expect(late:term_at(last) ~= committed, "the committed entry has been replaced")
   end,
 }
 
@@ -261,7 +261,7 @@ scenario "judges: a cluster that is restored under its old token is another one"
         m:wipe()
       end
       members = c:restore(backup, { token = "old" })
-      expect(members, "it is restored")
+      expect(members, "the restore succeeds")
     end
   end,
 }

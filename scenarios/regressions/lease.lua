@@ -14,13 +14,13 @@ scenario "lease: what is not confirmed in time is not answered" {
     for i = 1, 10 do cli:put("k" .. i, "v") end
     sleep(6*s) -- It has begun with these, and comes to nothing else for long.
     local lease = cli:grant(60*s) -- By the other member.
-    expect(lease, "granted")
+    expect(lease, "the lease is granted")
     c:heal()
     sleep(3*s)
     other:crash() -- From now on only the leader can be asked.
     local ttl = lease:ttl()
-    expect(ttl ~= nil, "nobody may say that there is no such lease")
-    expect(ttl == false or ttl > 0, "it lives, or nobody knows")
+    expect(ttl ~= nil, "a live lease is not reported as missing")
+    expect(ttl == false or ttl > 0, "the TTL is positive, or the request fails")
   end,
 }
 
@@ -42,9 +42,9 @@ scenario "lease: a refused change of the membership promotes nobody" {
       spawn(function() c:add_member { learner = true, start = false } end)
     end
     sleep(10*s)
-    expect(c:leader() == leader, "nobody else was elected")
-    expect(promoted[leader.term] == 1, "one promotion in a term")
-    expect(not lease:alive(), "the lease went in its time")
+    expect(c:leader() == leader, "the leader is unchanged")
+    expect(promoted[leader.term] == 1, "the lessor is promoted once per term")
+    expect(not lease:alive(), "the lease expires on time")
   end,
 }
 
@@ -115,8 +115,8 @@ local function granted_late(c, cli, ttl)
   end
   local asked = now()
   local lease = cli:grant(ttl)
-  expect(lease and now() - asked > ttl, "granted late")
-  expect(lease:alive(), "and it lives")
+  expect(lease and now() - asked > ttl, "the grant returns after its TTL")
+  expect(lease:alive(), "the client considers the lease alive")
   return lease
 end
 
@@ -129,8 +129,8 @@ scenario "lease: granted late, it is kept all the same" {
     lease:auto(true)
     expect(cli:put("k", "v", { lease = lease }))
     sleep(10*s)
-    expect(cli:get("k") == "v", "its client lives and keeps it")
-    expect(lease:alive(), "and knows it")
+    expect(cli:get("k") == "v", "the client keeps its lease")
+    expect(lease:alive(), "the client considers the lease alive")
   end,
 }
 
@@ -141,11 +141,11 @@ scenario "lease: granted late, a lock is held by it for its time" {
     local cli, other = c:client { timeout = 1*min }, c:client()
     local lease = granted_late(c, cli, 2*s)
     local lock = cli:lock("door", { lease = lease })
-    expect(lock, "nobody else wants it")
+    expect(lock, "an uncontended lock is acquired")
     local t = now()
-    expect(other:lock("door").revision > lock.revision, "a greater token")
-    expect(now() - t > 1.9*s, "when the lease has run out, not before")
-    expect(not lease:alive(), "and its client knows that it has")
+    expect(other:lock("door").revision > lock.revision, "the next holder has a greater token")
+    expect(now() - t > 1.9*s, "the lock is held until its lease expires")
+    expect(not lease:alive(), "the client considers the lease expired")
   end,
 }
 
@@ -162,7 +162,7 @@ scenario "hundreds of leases expire at once on slow disks" {
       spawn(function() clients[i % #clients + 1]:grant(10) end)
     end
     sleep(75*s)
-    expect(#clients[1]:leases() == 0, "all have ended")
+    expect(#clients[1]:leases() == 0, "all leases have expired")
   end,
 }
 
@@ -176,14 +176,14 @@ scenario "lease: who fails to hand over revokes soon after" {
     local heir = c:followers()[1]
     local cli = c:client { endpoints = leader }
     local lease = cli:grant(5)
-    expect(cli:put("k", "v", { lease = lease }), "written")
+    expect(cli:put("k", "v", { lease = lease }), "the transaction succeeds")
     sleep(4.5*s)
     c:cut(leader, heir)
     cli:async("put", "other", "v") -- The heir lacks this.
     sleep(random(0.0, 0.4))
     spawn(function() c:move_leader(heir) end) -- An election timeout later it is given up; the lease has ended by then.
     sleep(3*s)
-    expect(#cli:range("k", "l") == 0, "revoked")
+    expect(#cli:range("k", "l") == 0, "the lease is revoked")
   end,
 }
 
@@ -197,7 +197,7 @@ scenario "lease: a renewal is answered though nothing is committed" {
     for _, m in ipairs(c:followers()) do m:disk { stall = 90*s } end
     sleep(8*s)
     local done, err = lease:keepalive()
-    expect(not done and err.code == "timeout", "it is told that it took too long")
+    expect(not done and err.code == "timeout", "the request times out")
   end,
 }
 
@@ -214,19 +214,21 @@ scenario "lease: an operator revokes a lease that its client keeps" {
     end
     sleep(10*s)
     local lease = operator:lease(kept[2].id)
-    expect(not lease:alive(), "nobody has told of it yet")
-    expect(lease:ttl() >= 2, "it can be asked about")
-    expect(lease:keepalive() == 3 and lease:alive() and lease:revoke(), "renewed and revoked")
+    expect(not lease:alive(), "a lease looked up by id is not yet considered alive")
+    expect(lease:ttl() >= 2, "a lease looked up by id reports its TTL")
+    expect(lease:keepalive() == 3 and lease:alive() and lease:revoke(),
+      "a lease looked up by id can be renewed and revoked")
     sleep(10*s)
     local left = operator:leases()
-    expect(#left == 2 and kept[1]:ttl() and kept[3]:ttl(), "the others live on")
-    expect(not operator:lease(4711):revoke(), "one that never was is not there")
+    expect(#left == 2 and kept[1]:ttl() and kept[3]:ttl(), "the other leases survive")
+    expect(not operator:lease(4711):revoke(), "revoking an unknown lease fails")
     local other = operator:lease(kept[1].id)
     other:auto(true)
     kept[1]:auto(false)
     sleep(10*s)
-    expect(other:ttl(), "who else keeps it keeps it alive")
+    expect(other:ttl(), "another client can keep the lease alive")
     local lock = operator:lock("door", { lease = other, within = 5*s })
-    expect(lock and not cli:lock("door", { within = 1*s }) and operator:unlock(lock), "and may hold a lock by it")
+    expect(lock and not cli:lock("door", { within = 1*s }) and operator:unlock(lock),
+      "another client can lock with the lease")
   end,
 }

@@ -19,8 +19,8 @@ scenario "lock: a try that gives up leaves the lock to the next one with its lea
     sleep(1*s - 60*ms + random() * 80*ms)
     x:unlock(held)
     local third = z:lock("door", { within = 3*s })
-    expect(again, "who goes on waiting gets it")
-    expect(not third, "and nobody else")
+    expect(again, "the remaining attempt acquires the lock")
+    expect(not third, "no other client acquires the lock")
   end,
 }
 
@@ -33,8 +33,8 @@ scenario "lock: a later try that gives up first takes nothing with it" {
     spawn(function() first, why = y:lock("door", { lease = lease }) end)
     sleep(500*ms)
     local later, err = choose { y, z }:lock("door", { lease = lease.id, within = 1*s })
-    expect(not later and err.code == "timeout", "x has it")
-    expect(why == nil, "the first still waits")
+    expect(not later and err.code == "timeout", "the lock is still held by x")
+    expect(why == nil, "the first attempt is still waiting")
     x:unlock(held)
     eventually(function() return first end, { within = 5*s })
   end,
@@ -50,6 +50,6 @@ scenario "lock: who gives up leaves no key in the way of others" {
     end
     sleep(2*s)
     x:unlock(held)
-    expect(z:lock("door", { within = 1*s }), "nobody stands before it")
+    expect(z:lock("door", { within = 1*s }), "no abandoned waiter blocks the lock")
   end,
 }

@@ -6,11 +6,11 @@ scenario "membership: the second member joins behind a snapshot" {
   cluster = { members = 1, snapshot_entries = 10, catchup_entries = 2 },
   run = function(c)
     local cli = c:client()
-    for i = 1, 25 + random(10) do expect(cli:put("k" .. i, "v"), "one serves alone") end
+    for i = 1, 25 + random(10) do expect(cli:put("k" .. i, "v"), "a single member accepts writes") end
     local two = c:add_member { within = 30*s }
-    expect(two, "the second is taken in")
+    expect(two, "the second member is added")
     eventually(function() return two.applied >= c:leader().commit end, { within = 10*s })
-    expect(c:client():put("k", "both"), "and both serve")
+    expect(c:client():put("k", "both"), "the two members accept writes")
   end,
 }
 
@@ -26,7 +26,7 @@ scenario "membership: learners of a new cluster start again" {
       m:restart()
     end
     c:await_healthy { within = 20*s }
-    expect(c:client():put("k", "v"), "and serve")
+    expect(c:client():put("k", "v"), "the cluster accepts writes")
   end,
 }
 
@@ -37,13 +37,13 @@ scenario "membership: a member's new address is nobody's" {
   run = function(c)
     c:await_leader { within = 10*s }
     local m = choose(c:followers())
-    expect(c:update_member(m, "http://nowhere:1"), "the operator errs")
+    expect(c:update_member(m, "http://nowhere:1"), "an update to a wrong URL is accepted")
     sleep(3*s)
     local others = {}
     for _, other in ipairs(c:members()) do
       if other ~= m then others[#others + 1] = other end
     end
-    expect(c:client { endpoints = others }:put("k", "v"), "two of three go on")
+    expect(c:client { endpoints = others }:put("k", "v"), "two of three members accept writes")
     -- Whoever asks the one that nobody reaches is not answered: ask again.
     local is_right = false
     while not is_right do is_right = c:update_member(m, "http://m" .. m.id .. ":2380") end
@@ -57,14 +57,14 @@ scenario "membership: who leaves needs no snapshot" {
   cluster = { members = 4, snapshot_entries = 50, catchup_entries = 5 },
   run = function(c)
     local cli = c:client()
-    for i = 1, 60 do expect(cli:put("k" .. i, "v"), "put") end
+    for i = 1, 60 do expect(cli:put("k" .. i, "v"), "the write succeeds") end
     sleep(6*s)
     local made = 0
     at("snapshot", function() made = made + 1 end)
-    expect(c:remove_member(c:followers()[1]), "one goes")
+    expect(c:remove_member(c:followers()[1]), "a follower is removed")
     sleep(2*s)
-    expect(made == 0, "nobody needs one for that")
-    expect(c:add_member { within = 20*s }, "one comes, whom no snapshot names")
+    expect(made == 0, "a removal triggers no snapshot")
+    expect(c:add_member { within = 20*s }, "a member absent from every snapshot can join")
     sometimes("one was made for it", made > 0)
   end,
 }
@@ -88,7 +88,7 @@ scenario "membership: the second member of a cluster whose first died before it 
       end)
     end)
     eventually(function() return two end, { within = 5*min })
-    expect(c:client():put("k", "both"), "and both serve")
+    expect(c:client():put("k", "both"), "the two members accept writes")
   end,
 }
 
@@ -106,7 +106,7 @@ scenario "membership: a replaced machine asks a leader of the past" {
       if other ~= old and other ~= new then m = other end
     end
     sleep(6*s)
-    expect(c:remove_member(m), "out")
+    expect(c:remove_member(m), "the member is removed")
     eventually(function() return not m.alive end, { within = 20*s })
     m:wipe()
     spawn(function()
@@ -115,7 +115,7 @@ scenario "membership: a replaced machine asks a leader of the past" {
     end)
     repeat sleep(10*ms) until c:add_member { on = m }
     sleep(1*s)
-    expect(m.alive, "it serves")
+    expect(m.alive, "the member is running")
   end,
 }
 
@@ -125,10 +125,10 @@ scenario "membership: two join two at once" {
   cluster = { members = 2, strict_reconfig = false },
   run = function(c)
     c:await_healthy { within = 10*s }
-    expect(c:change_members { add = 2 }, "the change is made")
+    expect(c:change_members { add = 2 }, "the change succeeds")
     c:await_healthy { within = 10*s }
-    expect(#c:members() == 4, "four are members")
-    expect(c:client():put("k", "v"), "and serve")
+    expect(#c:members() == 4, "the cluster has four members")
+    expect(c:client():put("k", "v"), "the cluster accepts writes")
   end,
 }
 
@@ -160,8 +160,8 @@ scenario "membership: a leader that has moved is told where it lives" {
     c:await_healthy { within = 20*s }
     if c:leader() ~= m then eventually(function() return c:move_leader(m) end, { within = 20*s }) end
     local began = now()
-    expect(c:update_member(m), "whomever the operator asks")
-    expect(now() - began < 1*s, "at once")
+    expect(c:update_member(m), "the URL update succeeds through any member")
+    expect(now() - began < 1*s, "the change completes without delay")
   end,
 }
 
@@ -181,11 +181,11 @@ scenario "membership: a learner that is away is not promoted by a leader that la
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     local m = c:add_member { learner = true }
-    expect(m, "added")
+    expect(m, "the member is added")
     m:crash()
     lag(c, leader)
     local done, err = c:promote(m)
-    expect(not done and err.code == "learner not ready", "it may not vote yet")
+    expect(not done and err.code == "learner not ready", "a lagging learner is not promoted")
   end,
 }
 
@@ -200,7 +200,7 @@ scenario "membership: a leader that lags adds nobody while a member is away" {
     sleep(2*s)
     lag(c, leader)
     local done, err = c:add_member { within = 100*ms }
-    expect(not done and err.code == "unhealthy cluster", "who comes could not be missed")
+    expect(not done and err.code == "unhealthy cluster", "an addition that endangers the quorum is rejected")
   end,
 }
 
@@ -260,7 +260,7 @@ scenario "membership: a learner that has slept does not say who is a member" {
     c:cut({ second, learner }, first)
     c:start(second)
     sleep(20*s)
-    expect(second.member_id ~= old or not second.alive, "nobody runs under an id that was removed")
+    expect(second.member_id ~= old or not second.alive, "no member runs under a removed id")
   end,
 }
 
@@ -288,6 +288,6 @@ scenario "membership: a leader that is told to stop again stops no later" {
       if not leader.alive then break end
       leader:stop()
     end
-    expect(not leader.alive, "its time is over")
+    expect(not leader.alive, "the leader stops by its deadline")
   end,
 }

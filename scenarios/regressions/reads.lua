@@ -27,7 +27,7 @@ scenario "reads: an answer to an earlier life confirms nothing" {
     -- Just before it comes: a write that the follower has not seen yet, and a question.
     expect(writer:put("k", "new"))
     local value = reader:get("k")
-    expect(not value or value == "new", "a read sees what was answered before it")
+    expect(not value or value == "new", "a read sees earlier acknowledged writes")
   end,
 }
 
@@ -45,9 +45,9 @@ scenario "reads: what comes during a defragmentation is answered after it" {
       sleep(50*ms)
       try = cli:async("get", "k1")
     end)
-    expect(leader:defrag(), "defragmented")
+    expect(leader:defrag(), "defragmentation succeeds")
     local ended = now()
-    expect(try and try:await(), "answered")
-    expect(now() - ended < 100*ms, "at once")
+    expect(try and try:await(), "the read succeeds")
+    expect(now() - ended < 100*ms, "the change completes without delay")
   end,
 }

@@ -12,7 +12,8 @@ scenario "snapshot: nobody waits for one of a leader that is deposed" {
   },
   run = function(c)
     local cli, stale, behind = c:client { endpoints = { 1, 2 } }, c[1], c[3]
-    if c:await_leader { within = 10*s } ~= stale then expect(c:move_leader(stale), "the first one leads") end
+    if c:await_leader { within = 10*s } ~= stale then expect(c:move_leader(stale),
+      "leadership transfers to the first member") end
     expect(cli:put("k", "0"))
     c:isolate(behind)
     for i = 1, 50 do expect(cli:put("k", "1")) end
@@ -32,7 +33,7 @@ scenario "snapshot: nobody waits for one of a leader that is deposed" {
     local other = c:client { endpoints = { new, behind } }
     for _ = 1, 60 do expect(other:put("k", "2")) end
     sleep(1*s)
-    expect(made > 0, "it makes snapshots of its own")
+    expect(made > 0, "the member takes its own snapshots")
   end,
 }
 
@@ -49,7 +50,7 @@ scenario "snapshot: larger than a link's queue" {
     for i = 1, 50 do expect(cli:put("k" .. i, ("x"):rep(64*KiB))) end
     behind:restart()
     eventually(function() return behind.alive and behind.applied >= c:leader().commit end, { within = 20*s })
-    expect(behind.revision == c:leader().revision, "it has all of it")
+    expect(behind.revision == c:leader().revision, "the lagging member catches up")
   end,
 }
 
@@ -78,7 +79,7 @@ scenario "snapshot: slower to send than the next ones are made" {
     at("receive MsgSnap", { member = behind }, function() announced = announced + 1 end)
     behind:restart()
     eventually(function() return behind.alive and behind.applied + 50 >= c:leader().commit end, { within = 20*s })
-    expect(announced == 1, "by the first snapshot")
+    expect(announced == 1, "one snapshot is enough")
   end,
 }
 
@@ -106,7 +107,7 @@ scenario "snapshot: slow to take in" {
     at("receive MsgSnap", { member = behind }, function() announced = announced + 1 end)
     behind:restart()
     eventually(function() return behind.alive and behind.applied + 150 >= c:leader().commit end, { within = 60*s })
-    expect(announced == 1, "by the first snapshot")
+    expect(announced == 1, "one snapshot is enough")
   end,
 }
 
@@ -129,7 +130,7 @@ scenario "snapshot: pieces are lost on the way" {
     end)
     behind:restart()
     eventually(function() return behind.alive and behind.applied + 50 >= c:leader().commit end, { within = 20*s })
-    expect(cut, "one was cut off")
+    expect(cut, "a snapshot transfer was interrupted")
   end,
 }
 
@@ -149,7 +150,7 @@ scenario "snapshot: more is written than is held" {
     local function write(count)
       for _ = 1, count do
         local revision = cli:put("k", large)
-        expect(revision and cli:compact(revision), "it is written")
+        expect(revision and cli:compact(revision), "the write and compaction succeed")
       end
     end
     write(12)
@@ -160,7 +161,7 @@ scenario "snapshot: more is written than is held" {
     eventually(function() return announced > 0 end, { within = 10*s })
     write(80)
     eventually(function() return behind.alive and behind.applied >= c:leader().commit end, { within = 60*s })
-    expect(announced > 1, "the first one did not do")
+    expect(announced > 1, "a second snapshot is sent")
   end,
 }
 

@@ -10,7 +10,7 @@ scenario "watch: a write after cli:watch() is told" {
     writer:get("k")
     local watch = reader:watch("k")
     expect(writer:put("k", "v"))
-    expect(watch:next { within = 10*s }, "the watch tells")
+    expect(watch:next { within = 10*s }, "the watch delivers an event")
   end,
 }
 
@@ -24,9 +24,9 @@ scenario "watch: a member that is away is watched when it returns" {
     away:crash()
     local t = now()
     local watch = c:client { endpoints = { away }, timeout = 3*s }:watch("k")
-    expect(now() - t < 3.1*s, "no longer than a call")
+    expect(now() - t < 3.1*s, "creating a watch respects the client timeout")
     local event, err = watch:next { within = 1*s }
-    expect(not event and err.code == "timeout", "nobody has it yet")
+    expect(not event and err.code == "timeout", "a watch that is not established delivers nothing")
     away:restart()
     local writer = c:client()
     eventually(function()
