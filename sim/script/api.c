@@ -56,17 +56,17 @@ const struct script_api_line *script_api_options(uint32_t *count)
 void script_api_hint_global(const char *name, char *out, size_t size)
 {
     static const char *const left_out[][2] = {
-        {"os", "now() tells the time"},
-        {"io", "print and note write into the trace"},
+        {"os", "use now() for the time"},
+        {"io", "use print or note to write to the trace"},
         {"debug", NULL},
-        {"package", "require reads from the scenario's folder"},
+        {"package", "use require to load files from the scenario's folder"},
         {"collectgarbage", NULL},
-        {"dofile", "require reads from the scenario's folder"},
-        {"loadfile", "require reads from the scenario's folder"},
+        {"dofile", "use require to load files from the scenario's folder"},
+        {"loadfile", "use require to load files from the scenario's folder"},
     };
     for (size_t i = 0; i < sizeof left_out / sizeof left_out[0]; i++) {
         if (strcmp(left_out[i][0], name) == 0) {
-            (void)snprintf(out, size, ": the sandbox has none%s%s", left_out[i][1] ? "; " : "",
+            (void)snprintf(out, size, ": not available in the sandbox%s%s", left_out[i][1] ? "; " : "",
                            left_out[i][1] ? left_out[i][1] : "");
             return;
         }

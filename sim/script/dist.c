@@ -116,7 +116,7 @@ int script_dist_make(lua_State *lua, enum sim_dist_kind kind)
         dist.b = check_shape(lua, call);
     }
     if (kind == SIM_DIST_UNIFORM && dist.b < dist.a_ns) {
-        script_argument_error(lua, 2, call, "an upper end not below the lower one");
+        script_argument_error(lua, 2, call, "an upper bound of at least the lower bound");
     }
     struct sim_dist *made = lua_newuserdatauv(lua, sizeof *made, 0);
     *made = dist;

@@ -28,7 +28,7 @@ int script_call_expect(lua_State *lua)
         script_argument_error(lua, 1, "expect(cond, text)", "a condition");
     }
     if (lua_type(lua, 1) == LUA_TSTRING && lua_isboolean(lua, 2)) { /* It would always hold. */
-        script_error(lua, "expect(cond, text): found the text first, expected the condition");
+        script_error(lua, "expect(cond, text): the condition must come before the message");
     }
     if (lua_toboolean(lua, 1)) {
         script_found_forget(lua);
@@ -48,7 +48,7 @@ int script_call_expect(lua_State *lua)
             .place = &place, .expression = expression, .record = &record, .is_said = error[0] != '\0'};
         script_found_print(lua, &found, values, sizeof values);
     }
-    script_fail(lua, "expected %s%s%s%s%s%s", written[0] ? written : "what is not so", text[0] ? ": " : "",
+    script_fail(lua, "expected %s%s%s%s%s%s", written[0] ? written : "a true condition", text[0] ? ": " : "",
                 text, values[0] ? " (found " : "", values, values[0] ? ")" : "");
 }
 
@@ -89,9 +89,10 @@ static _Noreturn void fail_poll(lua_State *lua, const struct poll *poll)
         char since[32];
         uint64_t start_ns = poll->deadline_ns - poll->limit_ns;
         script_text_duration(sim_world_now(run->world) - start_ns, since);
-        script_fail(lua, "always: found it false after %s, expected it to hold for %s%s", since, limit, last);
+        script_fail(lua, "always: the condition became false after %s, expected it to hold for %s%s", since,
+                    limit, last);
     }
-    script_fail(lua, "eventually: found it false all the time, expected it to be true within %s%s", limit, last);
+    script_fail(lua, "eventually: the condition did not become true within %s%s", limit, last);
 }
 
 /* fn was asked; its answer is on top. */
@@ -152,7 +153,7 @@ static int begin_poll(lua_State *lua, bool is_always)
     script_read_table(lua, 2, &path, keys[is_always], 2, &options);
     if (options.limit_ns == UINT64_MAX) {
         if (is_always) {
-            script_error(lua, "%s: found no during, expected a duration", call);
+            script_error(lua, "%s: the option during is required", call);
         }
         options.limit_ns = 30 * sim_world_options(run->world)->cluster.election_ns;
     }

@@ -86,8 +86,7 @@ static struct script_file *read_scenarios(struct script_file *file, struct scrip
         is_good = script_source_run(state, source, error);
         if (is_good && reading.open_line != 0) {
             is_good = false;
-            (void)snprintf(error, SCRIPT_TEXT_MAX,
-                           "%.600s:%" PRIu32 ": \"%s\": found nothing behind the name, expected {…}",
+            (void)snprintf(error, SCRIPT_TEXT_MAX, "%.600s:%" PRIu32 ": \"%s\": expected {…} after the name",
                            source->path, reading.open_line, reading.open_name);
         }
         script_state_free(state);
@@ -230,7 +229,7 @@ static int define(lua_State *lua, bool is_experiment)
     struct script_reading *reading = script_state_of(lua)->reading;
     const char *call = is_experiment ? "experiment \"name\" {…}" : "scenario \"name\" {…}";
     if (!reading) {
-        script_error(lua, "%s: found inside of a run, expected at the top of a file", call);
+        script_error(lua, "%s: must be declared at the top level of a file, not inside run", call);
     }
     (void)script_check_text(lua, 1, call);
     if (!lua_istable(lua, 2)) {
@@ -268,7 +267,7 @@ static int begin_define(lua_State *lua, bool is_experiment)
         script_check_text(lua, 1, is_experiment ? "experiment \"name\" {…}" : "scenario \"name\" {…}");
     struct script_reading *reading = script_state_of(lua)->reading;
     if (reading && reading->open_line != 0) {
-        script_error(lua, "\"%s\": found nothing behind the name before this, expected {…}",
+        script_error(lua, "\"%s\": expected {…} after the name in the previous declaration",
                      reading->open_name);
     }
     if (reading) {

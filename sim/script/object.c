@@ -76,11 +76,12 @@ _Noreturn void script_class_refuse(lua_State *lua, const struct script_class *cl
     const char *nearest = is_among(own, names, count) ? own : NULL;
     const char *elsewhere = nearest ? NULL : written_elsewhere(own);
     if (elsewhere) {
-        script_error(lua, "found \"%.60s\" of a %s, did you mean %s?", name, class->name, elsewhere);
+        script_error(lua, "unknown field \"%.60s\" of a %s, did you mean %s?", name, class->name, elsewhere);
     }
     nearest = nearest ? nearest : sim_nearest(name, names, count);
     if (nearest) {
-        script_error(lua, "found \"%.60s\" of a %s, did you mean \"%s\"?", name, class->name, nearest);
+        script_error(lua, "unknown field \"%.60s\" of a %s, did you mean \"%s\"?", name, class->name,
+                     nearest);
     }
     char known[700];
     size_t used = 0;
@@ -92,7 +93,7 @@ _Noreturn void script_class_refuse(lua_State *lua, const struct script_class *cl
         memcpy(known + used, names[i], size + 1);
         used += size;
     }
-    script_error(lua, "found \"%.60s\" of a %s, expected one of: %s", name, class->name, known);
+    script_error(lua, "unknown field \"%.60s\" of a %s, expected one of: %s", name, class->name, known);
 }
 
 static const struct script_class *class_of(lua_State *lua)
@@ -132,8 +133,7 @@ static int on_newindex(lua_State *lua)
 {
     char found[96];
     script_describe(lua, 2, found);
-    script_error(lua, "found an assignment to %s of a %s, expected none: its fields are only read", found,
-                 class_of(lua)->name);
+    script_error(lua, "cannot assign to %s of a %s: its fields are read-only", found, class_of(lua)->name);
 }
 
 static int on_tostring(lua_State *lua)

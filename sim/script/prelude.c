@@ -126,11 +126,11 @@ static int check_nemesis(lua_State *lua)
     }
     script_read_table(lua, 1, &path, keys, 4, &reading);
     if (reading.during_ns == 0) {
-        script_error(lua, "c:nemesis: found no during, expected a duration");
+        script_error(lua, "c:nemesis: the option during is required");
     }
     if (is_always_now(&reading.every)) {
         struct script_path every = script_path_in(&path, "every");
-        script_path_error(lua, &every, "found 0 and nothing else, expected some time from one fault to the next");
+        script_path_error(lua, &every, "found 0, expected a positive interval between faults");
     }
     if (lua_getfield(lua, 1, "kinds") != LUA_TNIL) {
         lua_Integer count = (lua_Integer)lua_rawlen(lua, -1);

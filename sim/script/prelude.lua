@@ -42,7 +42,7 @@ end
 
 function client.unlock(cli, lock)
   if type(lock) ~= "table" or type(lock.key) ~= "string" or type(lock.name) ~= "string" then
-    native.wrong("cli:unlock(lock)", lock, "what cli:lock returned")
+    native.wrong("cli:unlock(lock)", lock, "a lock from cli:lock")
   end
   native.release(cli, lock.name)
   local revision, err = cli:delete(lock.key)
@@ -117,7 +117,7 @@ end
 
 local function check_election(call, election)
   if type(election) ~= "table" or type(election.key) ~= "string" or not number_type(election.revision) then
-    native.wrong(call, election, "what cli:elect returned")
+    native.wrong(call, election, "an election from cli:elect")
   end
 end
 

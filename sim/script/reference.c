@@ -48,7 +48,7 @@ static void print_calls(FILE *out)
         if (!of || strcmp(lines[i].of, of) != 0) {
             of = lines[i].of;
             print_heading(of, out);
-            fprintf(out, "\n| written | what it does, or answers |\n| --- | --- |\n");
+            fprintf(out, "\n| Usage | Description |\n|---|---|\n");
         }
         print_code(lines[i].written, out);
         print_text(lines[i].text, out);
@@ -64,7 +64,7 @@ static void print_options(FILE *out)
         if (strcmp(lines[i].of, of) != 0) {
             of = lines[i].of;
             fprintf(out, "\n### Options of `%s`\n", of);
-            fprintf(out, "\n| with its default | type | what it does |\n| --- | --- | --- |\n");
+            fprintf(out, "\n| Option and default | Type | Description |\n|---|---|---|\n");
         }
         print_code(lines[i].written, out);
         print_code(lines[i].type, out);

@@ -27,7 +27,7 @@ struct script_run *script_run_check(lua_State *lua, const char *call)
 {
     struct script_run *run = script_state_of(lua)->run;
     if (!run) {
-        script_error(lua, "%s: found at the top of a file, expected inside of a scenario's run", call);
+        script_error(lua, "%s: must be called inside a scenario's run function, not at the top level", call);
     }
     return run;
 }
@@ -102,11 +102,10 @@ struct script_wait *script_wait_begin(lua_State *lua, const char *what)
 {
     struct script_run *run = script_run_check(lua, what);
     if (!lua_isyieldable(lua) || !run->current) {
-        script_error(
-            lua,
-            "%s: found where nothing may wait (a callback of at or when, a comparison, a metamethod); "
-            "expected inside of run or of what it spawns",
-            what);
+        script_error(lua,
+                     "%s: cannot block inside an at or when callback, a comparison or a metamethod; call it "
+                     "from run or a spawned function",
+                     what);
     }
     struct script_wait *wait = &run->current->wait;
     assert(!wait->is_waiting);
@@ -395,9 +394,9 @@ static void loop(struct script_run *run, const struct script_run_options *option
             char limit[32];
             char why[96];
             script_text_duration(limit_ns, limit);
-            (void)snprintf(why, sizeof why, "%s longer than its limit of %s",
-                           is_healed ? "settling takes" : "the run is", limit);
-            give_up(run, has_stepped ? why : "nothing is left that could happen");
+            (void)snprintf(why, sizeof why, "%s exceeded the time limit of %s",
+                           is_healed ? "the final recovery" : "the run", limit);
+            give_up(run, has_stepped ? why : "deadlock: no events are pending");
             return;
         }
         if (!has_stepped) {
@@ -534,7 +533,8 @@ static bool read_scenario(const struct setup *setup, struct script_outcome *out)
     bool is_good = script_source_run(state, &state->sources->items[0], out->error);
     state->reading = NULL;
     if (is_good && !reading->is_found) {
-        (void)snprintf(out->error, sizeof out->error, "%.700s: found no scenario number %u when run",
+        (void)snprintf(out->error, sizeof out->error,
+                       "%.700s: scenario number %u was not declared when the file was reloaded",
                        state->sources->items[0].path, (unsigned)reading->wanted);
     }
     return is_good && reading->is_found;
@@ -584,7 +584,7 @@ static void report_trap(struct script_run *run, const struct sim_trap *trap, str
     fill_outcome(run, out);
     if (out->verdict == SCRIPT_HELD) {
         out->verdict = SCRIPT_UNJUDGED; /* The judge is switched off. */
-        (void)snprintf(out->error, sizeof out->error, "the core ran into %s", what);
+        (void)snprintf(out->error, sizeof out->error, "the core failed with %s", what);
     }
 }
 

@@ -66,7 +66,7 @@ size_t script_list_size(lua_State *lua, const struct script_path *path)
         count++;
     }
     if (count != size) {
-        script_path_error(lua, path, "found keys that are no places in a list, expected a list");
+        script_path_error(lua, path, "found a table with non-sequential keys, expected a list");
     }
     return size;
 }
@@ -145,7 +145,7 @@ static const char *const *read_measures(lua_State *lua, const struct script_path
                 lua_pop(lua, 2);
             }
             if (!is_list) {
-                script_path_error(lua, &own, "found no list of names, expected metrics that the scenario records");
+                script_path_error(lua, &own, "expected a list of metric names that the scenario records");
             }
             if (size == 0) {
                 measures[count++] = script_keep(arena, lua_pushfstring(lua, "%s ", *claim));
@@ -155,7 +155,7 @@ static const char *const *read_measures(lua_State *lua, const struct script_path
         lua_pop(lua, 1);
     }
     if (used > 0) {
-        script_path_error(lua, &inner, "found a key that is none of its claims, expected those only");
+        script_path_error(lua, &inner, "every key must be one of the scenario's claims");
     }
     measures[count] = NULL;
     lua_pop(lua, 1);
@@ -192,7 +192,7 @@ static size_t sorted_keys(lua_State *lua, const struct script_path *path, const 
     while (lua_next(lua, -2) != 0) {
         lua_pop(lua, 1);
         if (lua_type(lua, -1) != LUA_TSTRING || count == AXES_MAX) {
-            script_path_error(lua, path, "found a key that is no string, or more than %d", AXES_MAX);
+            script_path_error(lua, path, "expected string keys, at most %d", AXES_MAX);
         }
         const char *name = lua_tostring(lua, -1);
         size_t at = count++;
@@ -221,7 +221,8 @@ static void read_grid(lua_State *lua, const struct script_path *path, struct bas
         (void)lua_getfield(lua, -1, names[i]);
         lua_Integer size = lua_istable(lua, -1) ? (lua_Integer)lua_rawlen(lua, -1) : 0;
         if (size < 1 || (uint64_t)size * out->point_count > POINTS_MAX) {
-            script_path_error(lua, &axis, "found no list of values, or more than %d combinations", POINTS_MAX);
+            script_path_error(lua, &axis, "expected lists of values with at most %d combinations",
+                              POINTS_MAX);
         }
         struct script_value *values = base_arena_alloc(arena, (size_t)size * sizeof *values);
         axes[i] = (struct script_axis){
@@ -333,13 +334,15 @@ static void read_distribution(lua_State *lua, const struct script_path *path, st
         for (uint32_t i = 0; i < curve->count; i++) {
             bool falls = i > 0 && (curve->x[i] < curve->x[i - 1] || curve->y[i] < curve->y[i - 1]);
             if (falls || curve->y[i] < 0 || curve->y[i] > 1) {
-                script_path_error(lua, &inner, "found %.6g at %.6g, expected shares from 0 to 1 that never fall",
+                script_path_error(lua, &inner,
+                                  "found %.6g at %.6g, expected non-decreasing fractions from 0 to 1",
                                   curve->y[i], curve->x[i]);
             }
         }
         if (isnan(out->max) || !isnan(out->near) || !isnan(out->min) || out->over_count > 0) {
-            script_path_error(lua, path, "found a curve without max, or with near, min or over, expected max: the "
-                                         "largest distance, from 0 to 1");
+            script_path_error(lua, path,
+                              "a curve needs max, the largest allowed distance from 0 to 1, and cannot have "
+                              "near, min or over");
         }
         out->curve = curve;
         out->stat = "distance";
@@ -358,8 +361,8 @@ static void check_over(lua_State *lua, const struct script_path *path, const str
             own = strcmp(expect->where[j].name, other->name) == 0 ? &expect->where[j] : own;
         }
         if (!own || script_value_equal(own, other)) {
-            script_path_error(lua, &inner, "found %s = %s, expected where to have another %s", other->name,
-                              other->text, other->name);
+            script_path_error(lua, &inner, "found %s = %s, expected where to select a different %s",
+                              other->name, other->text, other->name);
         }
     }
 }
@@ -380,11 +383,11 @@ static void read_expect(lua_State *lua, const struct script_path *path, struct b
     *out = (struct script_expect){.near = NAN, .within = NAN, .min = NAN, .max = NAN};
     script_read_table(lua, -1, path, keys, COUNT(keys), out);
     if (!out->of) {
-        script_path_error(lua, path, "found a row without of, expected the name of a metric");
+        script_path_error(lua, path, "each row needs the option of, the name of a metric");
     }
     bool has_near = !isnan(out->near);
     if (!has_near && isnan(out->min) && isnan(out->max)) {
-        script_path_error(lua, path, "found a row without near, min and max, expected one of them at least");
+        script_path_error(lua, path, "each row needs at least one of near, min and max");
     }
     out->within = has_near && isnan(out->within) ? 0.1 : out->within;
     out->stat = script_keep(arena, read_stat(lua, path, arena));

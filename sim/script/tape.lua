@@ -47,11 +47,11 @@ end
 -- Keys in order: first the list, then the rest.
 local function write_table(x, depth)
   if depth > 20 then
-    native.fail "found a table in itself"
+    native.fail "cannot serialize a table that contains itself"
     return "nil"
   end
   if not pcall(pairs, x) then
-    native.fail "found a table with a key that cannot be written down"
+    native.fail "found a table key that cannot be serialized"
     return "nil"
   end
   local parts, size = {}, #x
@@ -72,7 +72,7 @@ function write(x, depth)
   if names[x] then return names[x] end
   if kind == "table" then return write_table(x, depth or 0) end
   local text = kind == "userdata" and native.written(x)
-  if not text then native.fail("found a " .. kind .. " that cannot be written down") end
+  if not text then native.fail("found a " .. kind .. " that cannot be serialized") end
   return text or "nil"
 end
 
@@ -182,7 +182,7 @@ local function quote(call, ...)
     local text = is_global and name or write(value)
     if text ~= name then left[#left + 1], right[#right + 1] = name, text end
   end
-  if not is_live then native.fail "it demands something of what the script has made itself" end
+  if not is_live then native.fail "an assertion depends on a value computed by the script" end
   local rest = {}
   for i = 1, select("#", ...) do rest[i] = ", " .. write((select(i, ...))) end
   local head = #left > 0 and "local " .. concat(left, ", ") .. " = " .. concat(right, ", ") .. "; " or ""

@@ -56,7 +56,7 @@ static void put_operation(struct line *line, const struct kv_op *op)
     put(line, "%s ", verbs[op->kind]);
     put_quoted(line, op->key, KEY_MAX);
     if (op->range_end.size == 1 && op->range_end.data[0] == 0) {
-        put(line, " and all after it");
+        put(line, " and all later keys");
     } else if (op->range_end.size > 0) {
         put(line, " to ");
         put_quoted(line, op->range_end, KEY_MAX);
@@ -80,7 +80,7 @@ static void put_transaction(struct line *line, const struct kv_txn *txn)
     if (txn->compare_count > 0) {
         put(line, " if ");
         put_quoted(line, txn->compares[0].key, KEY_MAX);
-        put(line, txn->compare_count > 1 ? " and others are as expected" : " is as expected");
+        put(line, txn->compare_count > 1 ? " and other keys match" : " matches");
     }
     if (txn->success_count == 0) {
         return;
@@ -104,11 +104,11 @@ static void put_request(struct line *line, const struct wire_request *request)
         [WIRE_LEASE_GRANT] = "grant a lease",
         [WIRE_LEASE_REVOKE] = "revoke lease",
         [WIRE_LEASE_KEEPALIVE] = "renew lease",
-        [WIRE_LEASE_TIME_TO_LIVE] = "ask after lease",
+        [WIRE_LEASE_TIME_TO_LIVE] = "get TTL of lease",
         [WIRE_LEASE_LEASES] = "list leases",
         [WIRE_WATCH_CREATE] = "watch",
-        [WIRE_WATCH_CANCEL] = "end a watch",
-        [WIRE_WATCH_PROGRESS] = "ask for a watch's progress",
+        [WIRE_WATCH_CANCEL] = "cancel a watch",
+        [WIRE_WATCH_PROGRESS] = "request watch progress",
         [WIRE_MEMBER_LIST] = "list members",
         [WIRE_MEMBER_ADD] = "add a member",
         [WIRE_MEMBER_REMOVE] = "remove a member",
@@ -116,8 +116,8 @@ static void put_request(struct line *line, const struct wire_request *request)
         [WIRE_MEMBER_PUBLISH] = "publish a member",
         [WIRE_MEMBER_PROMOTE] = "promote a learner",
         [WIRE_MEMBER_CHANGE] = "change members",
-        [WIRE_MOVE_LEADER] = "move the leader",
-        [WIRE_STATUS] = "ask for status",
+        [WIRE_MOVE_LEADER] = "transfer leadership",
+        [WIRE_STATUS] = "get status",
         [WIRE_ALARM] = "alarm",
         [WIRE_HASH_KV] = "hash the store",
         [WIRE_BACKUP] = "back up",
@@ -170,7 +170,7 @@ static void put_found(struct line *line, const struct wire_request *request,
             put(line, " and %" PRIu32 " more", result->record_count - 1);
         }
     } else if (is_plain && request->op.kind == KV_RANGE && result->count == 0) {
-        put(line, ", nothing there");
+        put(line, ", not found");
     } else if (is_plain && request->op.kind == KV_RANGE) {
         put(line, ", %" PRId64 " keys", result->count);
     }

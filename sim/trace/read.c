@@ -186,7 +186,7 @@ struct sim_trace *sim_trace_open(struct base_bytes bytes, char *error, size_t si
     }
     char version = (char)bytes.data[TRACE_MAGIC_BYTES - 1];
     if (version < '1' || version > trace_version) {
-        (void)snprintf(error, size, "found version %u, expected one up to %c: a later faultline may read it",
+        (void)snprintf(error, size, "found version %u, expected at most %c: upgrade faultline to read it",
                        (unsigned)(uint8_t)version - '0', trace_version);
         return NULL;
     }
@@ -204,7 +204,7 @@ struct sim_trace *sim_trace_open(struct base_bytes bytes, char *error, size_t si
         return NULL;
     }
     if (!take_header(trace, (struct base_bytes){bytes.data + start, header_size}, &place)) {
-        (void)snprintf(error, size, "at byte %llu: found a damaged header, expected a trace's",
+        (void)snprintf(error, size, "at byte %llu: the trace header is corrupt",
                        (unsigned long long)(start + place));
         sim_trace_close(trace);
         return NULL;
@@ -260,11 +260,11 @@ static bool look_at_block(struct sim_trace *trace, struct block *block)
     block->digest[1] = base_get_u64(&reader);
     block->packed = trace->bytes.data + trace->block_next + TRACE_BLOCK_HEAD_BYTES;
     if (block->packed_size > left - TRACE_BLOCK_HEAD_BYTES) {
-        fail(trace, "the end of the file", "a whole block");
+        fail(trace, "the end of the file", "a complete block");
         return false;
     }
     if (block->raw_size > TRACE_RAW_MAX) {
-        fail(trace, "a block of impossible size", "less than 64 MiB");
+        fail(trace, "an invalid block size", "less than 64 MiB");
         return false;
     }
     return true;
@@ -297,11 +297,11 @@ static bool has_verified(struct sim_trace *trace, const struct block *next)
     }
     if (!is_first && (trace->raw_at < trace->raw_size ||
                       memcmp(trace->chained, trace->digest, sizeof trace->digest) != 0)) {
-        fail_at(trace, trace->block_at, "a damaged block", "events that fit its digest");
+        fail_at(trace, trace->block_at, "a damaged block", "events that match its digest");
         return false;
     }
     if (next->number != trace->number || next->time_ns != trace->time_ns) {
-        fail(trace, "a block that does not follow the one before", "the next one");
+        fail(trace, "a block out of sequence", "the next block");
         return false;
     }
     if (next->packed_size > 0) {
@@ -313,7 +313,7 @@ static bool has_verified(struct sim_trace *trace, const struct block *next)
         return false;
     }
     if (trace->bytes.size - trace->block_next > TRACE_BLOCK_HEAD_BYTES) {
-        fail_at(trace, trace->block_next + TRACE_BLOCK_HEAD_BYTES, "more bytes behind the end mark",
+        fail_at(trace, trace->block_next + TRACE_BLOCK_HEAD_BYTES, "data after the end mark",
                 "the end of the file");
         return false;
     }
@@ -334,13 +334,13 @@ static bool open_block(struct sim_trace *trace)
         return false;
     }
     if (ZSTD_getFrameContentSize(block.packed, block.packed_size) != block.raw_size) {
-        fail(trace, "a block that zstd does not know", "its frame");
+        fail(trace, "an unrecognized compressed block", "a zstd frame");
         return false;
     }
     reserve_raw(trace, block.raw_size);
     size_t size = ZSTD_decompress(trace->raw, trace->raw_capacity, block.packed, block.packed_size);
     if (ZSTD_isError(size) || size != block.raw_size) {
-        fail(trace, "a damaged block", "one that zstd can decompress");
+        fail(trace, "a damaged block", "valid zstd data");
         return false;
     }
     trace->raw_size = size;

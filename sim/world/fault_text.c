@@ -38,7 +38,7 @@ static void add_share(struct list *list, uint32_t before_ppm, uint32_t after_ppm
         return;
     }
     if (after_ppm == 0) {
-        add(list, "%s no more %s", verb, whats);
+        add(list, "no longer %s %s", verb, whats);
         return;
     }
     char decimals[8];
@@ -61,7 +61,7 @@ static void add_pace(struct list *list, const struct sim_dist *before, const str
     char median[SIM_SPAN_TEXT];
     if (!are_same(before, after)) {
         sim_span_text(sim_dist_at(after, UINT64_C(1) << 63), median);
-        add(list, "takes %s for a %s", median, what);
+        add(list, "takes %s per %s", median, what);
     }
 }
 
@@ -70,12 +70,12 @@ void sim_disk_words(const struct sim_disk_behaviour *before, const struct sim_di
 {
     struct list list = {.out = out};
     if (before->is_lying != after->is_lying) {
-        add(&list, after->is_lying ? "lies about sync from now on" : "syncs honestly again");
+        add(&list, after->is_lying ? "starts ignoring syncs" : "stops ignoring syncs");
     }
     if (before->full_bytes != after->full_bytes && after->full_bytes > 0) {
-        add(&list, "has room for %" PRIu64 " bytes", after->full_bytes);
+        add(&list, "is limited to %" PRIu64 " bytes", after->full_bytes);
     } else if (before->full_bytes != after->full_bytes) {
-        add(&list, "has room again");
+        add(&list, "is no longer limited in size");
     }
     add_share(&list, before->read_error_ppm, after->read_error_ppm, "fails", "reads");
     add_share(&list, before->write_error_ppm, after->write_error_ppm, "fails", "writes");
@@ -84,7 +84,7 @@ void sim_disk_words(const struct sim_disk_behaviour *before, const struct sim_di
     add_pace(&list, &before->write, &after->write, "write");
     add_pace(&list, &before->sync, &after->sync, "sync");
     if (list.used == 0) {
-        add(&list, "behaves as before");
+        add(&list, "is unchanged");
     }
 }
 
@@ -92,8 +92,8 @@ void sim_disk_done_words(const struct sim_disk_done *done, char out[SIM_FAULT_WO
 {
     static const char *const texts[] = {[DISK_OK] = "",
                                         [DISK_NOT_FOUND] = ": not found",
-                                        [DISK_EXISTS] = ": exists already",
-                                        [DISK_FULL] = ": no room",
+                                        [DISK_EXISTS] = ": already exists",
+                                        [DISK_FULL] = ": disk full",
                                         [DISK_IO_ERROR] = ": failed"};
     char span[SIM_SPAN_TEXT] = "";
     if (done->took_ns > 0) {
@@ -106,7 +106,7 @@ void sim_disk_done_words(const struct sim_disk_done *done, char out[SIM_FAULT_WO
 void sim_drift_words(int64_t drift_ppm, char out[SIM_FAULT_WORDS])
 {
     if (drift_ppm == 0) {
-        (void)snprintf(out, SIM_FAULT_WORDS, "clock runs at the right pace");
+        (void)snprintf(out, SIM_FAULT_WORDS, "clock stops drifting");
         return;
     }
     (void)snprintf(out, SIM_FAULT_WORDS, "clock runs %" PRId64 " ppm %s",

@@ -8,10 +8,10 @@
 
 enum { SIM_FAULT_WORDS = 240 };
 
-/* "disk lies about sync from now on": what is different between the two. */
+/* "disk starts ignoring syncs": what is different between the two. */
 void sim_disk_words(const struct sim_disk_behaviour *before, const struct sim_disk_behaviour *after,
                     char out[SIM_FAULT_WORDS]);
-/* "fsync 0.8 ms", "write 0.1 ms: no room" */
+/* "fsync 0.8 ms", "write 0.1 ms: disk full" */
 void sim_disk_done_words(const struct sim_disk_done *done, char out[SIM_FAULT_WORDS]);
 
 /* "clock runs 200 ppm fast", "clock is right again" */

@@ -58,15 +58,15 @@ mistaken() {
     ends 2 "$3" sweep typo.lua -o none
     [ ! -e none/lags.csv ] || wrong "found runs"
 }
-mistaken 'y = "median of wait"' 'y = "median of wiat"' 'typo.lua:11: experiment.figure.y: found "wiat", which nothing records; did you mean "wait"?'
-mistaken 'panels = "mode"' 'panels = "mood"' 'figure.panels: found "mood", expected the name of one of grid'
-mistaken 'panels = "mode"' 'panels = "mode", where = { mode = "a" }' 'of which where shows one value'
-mistaken 'name = "by lag"' 'name = ""' 'found "" for two figures, expected a name for each'
+mistaken 'y = "median of wait"' 'y = "median of wiat"' 'typo.lua:11: experiment.figure.y: the metric "wiat" is never recorded; did you mean "wait"?'
+mistaken 'panels = "mode"' 'panels = "mood"' 'figure.panels: found "mood", expected the name of a grid axis'
+mistaken 'panels = "mode"' 'panels = "mode", where = { mode = "a" }' 'which where restricts to one value'
+mistaken 'name = "by lag"' 'name = ""' 'two figures are named "", expected unique names'
 mistaken 'log_y = true' 'logy = true' 'found "logy", did you mean "log_y"?'
 mistaken 'x = "at"' 'x = "time"' 'found "time", expected a column of curves.csv: at half value share who'
-mistaken 'over = { lag = 100 }' 'over = { size = 5 }' 'expected where to have another size'
+mistaken 'over = { lag = 100 }' 'over = { size = 5 }' 'expected where to select a different size'
 mistaken 'file = "curves.csv"' 'file = "..\/curves.csv"' "expected one in the scenario's folder"
-mistaken 'rows = { who = "me" }, title = "Nobody" ' 'title = "Nobody"' 'expected shares from 0 to 1'
+mistaken 'rows = { who = "me" }, title = "Nobody" ' 'title = "Nobody"' 'expected non-decreasing fractions from 0 to 1'
 sed 's/1.2,1,0/soon,1,0/' curves.csv >late.csv
 mistaken 'curves.csv", x = "at"' 'late.csv", x = "at"' 'late.csv:3: found "soon", expected a number'
 

@@ -96,10 +96,10 @@ with 020 1423 # The number of the first event.
 ends 2 trace "$work/damaged.trace"
 cat "$old" "$old" >"$work/two.trace"
 ends 2 trace "$work/two.trace"
-says "at byte $size: found more bytes behind the end mark, expected the end of the file"
+says "at byte $size: found data after the end mark, expected the end of the file"
 printf 'FAULTTR9 and what a later program makes of it' >"$work/later.trace"
 ends 2 trace "$work/later.trace"
-says "later.trace: found version 9, expected one up to 2"
+says "later.trace: found version 9, expected at most 2"
 ends 2 trace held.lua
 says "held.lua: found no FAULTTR at the beginning, expected a trace"
 ends 2 trace "$work"

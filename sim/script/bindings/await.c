@@ -155,7 +155,7 @@ static int end_converged(lua_State *lua, int status, lua_KContext context)
     struct script_wait *wait = (struct script_wait *)context;
     (void)status;
     if (wait->is_late && !has_converged(script_state_of(lua)->run, wait)) {
-        fail_late(lua, wait, "one applied index and one hash on all live members");
+        fail_late(lua, wait, "the same applied index and store hash on all live members");
     }
     return 0;
 }

@@ -27,7 +27,7 @@ static void add_peer(lua_State *lua, struct sim_boot *boot, const char *name, co
 {
     static const char call[] = "c:bootstrap: peers";
     if (boot->peer_count == SIM_MEMBERS_MAX) {
-        script_error(lua, "%s: found more than %d of them", call, SIM_MEMBERS_MAX);
+        script_error(lua, "%s: found more than %d entries", call, SIM_MEMBERS_MAX);
     }
     uint32_t slot = boot->peer_count++;
     for (; slot > 0 && strcmp(boot->peer_names[slot - 1], name) > 0; slot--) {

@@ -118,7 +118,7 @@ static int call_flip(lua_State *lua)
 {
     struct backup_object *backup = self(lua, "flip");
     if (backup->size == 0) {
-        script_error(lua, "backup:flip(offset): there is nothing left of it");
+        script_error(lua, "backup:flip(offset): the backup is empty");
     }
     int64_t offset = script_check_whole(lua, 2, "backup:flip(offset)", 0, (int64_t)backup->size - 1);
     backup->bytes[offset] ^= 1;
@@ -237,7 +237,7 @@ static uint64_t choose_vacant(lua_State *lua, struct sim_world *world, int64_t c
     for (int64_t i = 0; i < count; i++) {
         sim_machine_number member = sim_member_vacant(world, members);
         if (member == 0) {
-            script_error(lua, "c:restore: members: found no machine left for number %d of them", (int)i + 1);
+            script_error(lua, "c:restore: members: no machine is available for member %d", (int)i + 1);
         }
         members |= script_member_bit(member);
     }

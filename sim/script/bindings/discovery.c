@@ -16,7 +16,7 @@ int script_cluster_discovery(lua_State *lua)
 {
     struct script_run *run = script_cluster_self(lua, "discovery");
     if (sim_registry(run->world) == 0) {
-        script_error(lua, "c:discovery(): there is none before c:bootstrap{discovery=}");
+        script_error(lua, "c:discovery(): call c:bootstrap{discovery=} first to start the service");
     }
     (void)script_object_new(lua, &script_discovery_class, 1);
     return 1;

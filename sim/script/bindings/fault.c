@@ -73,7 +73,7 @@ int script_push_image(lua_State *lua, sim_machine_number member)
     uint32_t *image = lua_newuserdatauv(lua, sizeof *image, 0);
     *image = sim_member_image(script_run_check(lua, "m:image()")->world, member);
     if (*image == 0) {
-        script_error(lua, "m:image(): there is nothing to copy");
+        script_error(lua, "m:image(): the member has no data directory to copy");
     }
     if (luaL_newmetatable(lua, image_name) != 0) {
         lua_pushboolean(lua, 0);
@@ -94,7 +94,7 @@ const char *script_restart_image(lua_State *lua, int index, sim_machine_number m
     struct sim_world *world = script_run_check(lua, call)->world;
     const uint32_t *image = luaL_testudata(lua, index, image_name);
     if (!image) {
-        script_argument_error(lua, index, call, "what m:image() returned");
+        script_argument_error(lua, index, call, "an image from m:image()");
     }
     return sim_member_restart_from(world, member, *image);
 }

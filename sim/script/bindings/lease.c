@@ -48,7 +48,7 @@ int64_t script_check_lease(lua_State *lua, int index, const char *call)
         return (int64_t)object->head.number;
     }
     if (lua_type(lua, index) != LUA_TNUMBER) {
-        script_argument_error(lua, index, call, "a lease or its number");
+        script_argument_error(lua, index, call, "a lease or a lease id");
     }
     return script_check_whole(lua, index, call, INT64_MIN, INT64_MAX);
 }

@@ -84,7 +84,8 @@ static sim_machine_number member_at(lua_State *lua, int index, const char *call)
         if (!is_whole || number < 1 || number > (lua_Integer)count) {
             char found[96];
             script_describe(lua, index, found);
-            script_error(lua, "%s: found member %s, there are members 1 to %u", call, found, (unsigned)count);
+            script_error(lua, "%s: found member %s, but members are numbered 1 to %u", call, found,
+                         (unsigned)count);
         }
         return (sim_machine_number)number;
     }

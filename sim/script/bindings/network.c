@@ -71,7 +71,7 @@ static int each_link(lua_State *lua, const char *call, struct sim_world *world,
                 script_error(lua, "%s: found the same machine twice", call);
             }
             if (!sim_has_link(world, from, to)) {
-                script_error(lua, "%s: found two clients, which never talk to each other", call);
+                script_error(lua, "%s: found two clients, but clients have no link to each other", call);
             }
             act(world, from, to);
         }

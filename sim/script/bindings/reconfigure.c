@@ -227,7 +227,7 @@ int script_reconfigure_machine(lua_State *lua)
     }
     sim_machine_number member = sim_member_new(run->world);
     if (member == 0) {
-        script_error(lua, "%s: found %d members, there cannot be more", call, SIM_MEMBERS_MAX);
+        script_error(lua, "%s: the cluster already has the maximum of %d members", call, SIM_MEMBERS_MAX);
     }
     script_push_member(lua, member);
     return 1;

@@ -214,7 +214,7 @@ void script_hint(const struct script_state *state, const struct script_place *pl
     }
     if (is_false) {
         const struct script_refusal *refusal = refusal_of(state->run, suspect.name);
-        (void)snprintf(out + used, size - used, ": %s answered false, \"%s\"%s", refusal->call, refusal->code,
+        (void)snprintf(out + used, size - used, ": %s returned false, \"%s\"%s", refusal->call, refusal->code,
                        refusal->is_unknown ? ", outcome unknown" : "");
         return;
     }

@@ -155,8 +155,8 @@ static void doubt_names(const struct script_file *file, FILE *out)
             (void)lua_pushlstring(state->lua, (const char *)one->text.data, one->text.size);
             char hint[128];
             script_api_hint_global(lua_tostring(state->lua, -1), hint, sizeof hint);
-            fprintf(out, "%s:%" PRIu32 ": warning: found \"%s\", which nothing defines%s\n", source->path,
-                    one->line, lua_tostring(state->lua, -1), hint);
+            fprintf(out, "%s:%" PRIu32 ": warning: \"%s\" is not defined%s\n", source->path, one->line,
+                    lua_tostring(state->lua, -1), hint);
             lua_pop(state->lua, 1);
             doubts++;
         }
@@ -218,8 +218,8 @@ static void doubt_scenarios(const struct script_file *file, FILE *out)
         for (uint32_t before = 0; before < i; before++) {
             if (strcmp(file->scenarios[i].name, file->scenarios[before].name) == 0) {
                 fprintf(out,
-                        "%s:%" PRIu32 ": warning: \"%s\" is also the name of the scenario in line %" PRIu32
-                        ": --scenario cannot tell them apart\n",
+                        "%s:%" PRIu32 ": warning: duplicate scenario name \"%s\" (also on line %" PRIu32
+                        "): --scenario cannot distinguish them\n",
                         file->scenarios[i].file, file->scenarios[i].line, file->scenarios[i].name,
                         file->scenarios[before].line);
                 break;

@@ -57,12 +57,11 @@ static void check_figure(lua_State *lua, const struct script_path *path, const s
     for (size_t i = 0; i < COUNT(parts); i++) {
         inner = script_path_in(path, parts[i].key);
         if (!parts[i].name && parts[i].is_needed) {
-            script_path_error(lua, &inner, "found none, expected the name of %s",
-                              parts[i].is_axis ? "one of grid's lists" : "a metric");
+            script_path_error(lua, &inner, "missing value, expected the name of %s",
+                              parts[i].is_axis ? "a grid axis" : "a metric");
         }
         if (parts[i].name && parts[i].is_axis && !script_is_axis(scenario, parts[i].name)) {
-            script_path_error(lua, &inner, "found \"%s\", expected the name of one of grid's lists",
-                              parts[i].name);
+            script_path_error(lua, &inner, "found \"%s\", expected the name of a grid axis", parts[i].name);
         }
         if (parts[i].name && strcmp(parts[i].key, "y") == 0 && is_line) {
             script_check_statistic(lua, &inner, parts[i].name);
@@ -70,7 +69,7 @@ static void check_figure(lua_State *lua, const struct script_path *path, const s
     }
     inner = script_path_in(path, "panels");
     if (figure->panels && is_line && strcmp(figure->panels, figure->x) == 0) {
-        script_path_error(lua, &inner, "found the list that x is, expected another one");
+        script_path_error(lua, &inner, "found the same axis as x, expected a different one");
     }
 }
 
@@ -82,7 +81,7 @@ static void check_whole(lua_State *lua, const struct script_path *path, const st
     for (uint32_t i = 0; figure->panels && i < figure->where_count; i++) {
         if (strcmp(figure->where[i].name, figure->panels) == 0) {
             script_path_error(lua, &inner,
-                              "found \"%s\", of which where shows one value, expected another list",
+                              "found \"%s\", which where restricts to one value, expected a different axis",
                               figure->panels);
         }
     }
@@ -91,7 +90,7 @@ static void check_whole(lua_State *lua, const struct script_path *path, const st
         const struct script_axis *axis = &scenario->axes[i];
         if (strcmp(figure->kind, "line") == 0 && strcmp(axis->name, figure->x) == 0 &&
             isnan(axis->values[0].number)) {
-            script_path_error(lua, &inner, "found words along x, expected numbers");
+            script_path_error(lua, &inner, "found strings on the x axis, expected numbers");
         }
     }
 }
@@ -107,7 +106,7 @@ static void check_names(lua_State *lua, const struct script_path *path, const st
     for (uint32_t i = 0; i + 1 < count; i++) {
         script_figure_name(&figures[i], i, other, sizeof other);
         if (strcmp(own, other) == 0) {
-            script_path_error(lua, &inner, "found \"%s\" for two figures, expected a name for each", own);
+            script_path_error(lua, &inner, "two figures are named \"%s\", expected unique names", own);
         }
     }
 }
@@ -186,7 +185,7 @@ void script_read_figures(lua_State *lua, const struct script_path *path, struct 
         struct script_figure *figures = base_arena_alloc(arena, count * sizeof *figures);
         for (size_t i = 0; i < count; i++) {
             if (is_list && lua_rawgeti(lua, -1, (lua_Integer)i + 1) != LUA_TTABLE) {
-                script_path_error(lua, &inner, "found something else in the list, expected tables");
+                script_path_error(lua, &inner, "every item of the list must be a table");
             }
             read_figure(lua, &inner, arena, out, &figures[i]);
             check_names(lua, &inner, figures, (uint32_t)i + 1);
@@ -283,7 +282,7 @@ bool script_figures_check(const struct script_file *file, char error[SCRIPT_TEXT
                     script_key_line(base_buffer_view(&file->sources->items[0].text), scenario->line, keys, 2);
                 (void)snprintf(
                     error, SCRIPT_TEXT_MAX,
-                    "%.500s:%u: experiment.figure.%s: found \"%.100s\", which nothing records%s%.100s%s",
+                    "%.500s:%u: experiment.figure.%s: the metric \"%.100s\" is never recorded%s%.100s%s",
                     scenario->file, (unsigned)line, keys[1], metric, nearest ? "; did you mean \"" : "",
                     nearest ? nearest : "", nearest ? "\"?" : "");
             }

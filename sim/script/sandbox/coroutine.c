@@ -28,7 +28,7 @@ static int go_on(lua_State *lua, int status, lua_KContext kind)
         }
         bool is_good = status == LUA_OK || status == LUA_YIELD;
         if (!lua_checkstack(lua, results + 1)) {
-            script_error(lua, "found too many results of a coroutine");
+            script_error(lua, "the coroutine returned too many results");
         }
         lua_xmove(inner, lua, is_good ? results : 1);
     }
@@ -75,8 +75,7 @@ static int call_yield(lua_State *lua)
 {
     const struct script_state *state = script_state_of(lua);
     if (lua == state->lua || lua == state->top || (state->run && script_run_is_task(state->run, lua))) {
-        script_error(lua,
-                     "coroutine.yield: found no coroutine around it, expected sleep or another wait here");
+        script_error(lua, "coroutine.yield: called outside a coroutine; use sleep or another blocking call");
     }
     return lua_yield(lua, lua_gettop(lua));
 }

@@ -98,8 +98,8 @@ static void read_key(lua_State *lua, int index, struct key *out)
             char found[96];
             script_describe(lua, index, found);
             script_error(lua,
-                         "pairs: found %s as a key, which has no order; expected numbers, strings, booleans, "
-                         "members, clients or leases",
+                         "pairs: cannot order %s as a key; expected numbers, strings, booleans, members, "
+                         "clients or leases",
                          found);
         }
         out->rank = 3 + rank;
@@ -260,7 +260,7 @@ static int call_next(lua_State *lua)
     }
     lua_Integer at = is_first ? 0 : find_key(lua);
     if (at == 0 && !is_first) {
-        script_error(lua, "next: found a key that the table has not got");
+        script_error(lua, "next: the key is not in the table");
     }
     for (;;) {
         at++;

@@ -102,7 +102,7 @@ static int call_require(lua_State *lua)
     lua_pushvalue(lua, 1);
     int type = lua_rawget(lua, lua_upvalueindex(1));
     if (type == LUA_TBOOLEAN && !lua_toboolean(lua, -1)) {
-        script_error(lua, "require(\"%s\"): found a file that requires itself", name);
+        script_error(lua, "require(\"%s\"): circular dependency", name);
     }
     if (type != LUA_TNIL) {
         return 1;

@@ -26,7 +26,7 @@ static int call_setmetatable(lua_State *lua)
         for (size_t i = 0; i < 2; i++) {
             (void)lua_pushstring(lua, refused[i]);
             if (lua_rawget(lua, 2) != LUA_TNIL) {
-                script_error(lua, "setmetatable: found %s, which a scenario has not got", refused[i]);
+                script_error(lua, "setmetatable: %s is not available in the sandbox", refused[i]);
             }
             lua_pop(lua, 1);
         }
