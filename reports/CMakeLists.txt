@@ -51,6 +51,8 @@ faultline_sources(reports
         text.c
         trend.c
         trend_write.c
+        version.c
+        write_error.c
         xml.c
     HEADERS
         bundle.h

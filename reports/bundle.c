@@ -57,6 +57,30 @@ static bool read_file(const char *path, struct base_buffer *out)
     return is_good;
 }
 
+/* As sha256sum writes it: a leading backslash marks a line whose name is escaped. */
+static void put_sum(const char *digits, const char *name, FILE *sums)
+{
+    fprintf(sums, "%s%s  ", strpbrk(name, "\\\n\r") ? "\\" : "", digits);
+    for (; *name != '\0'; name++) {
+        fputs(strchr("\\\n\r", *name) ? "\\" : "", sums);
+        fputc(*name == '\n' ? 'n' : *name == '\r' ? 'r' : *name, sums);
+    }
+    fputc('\n', sums);
+}
+
+static void unescape_sum(char *line)
+{
+    if (line[0] != '\\') {
+        return;
+    }
+    for (const char *at = line + 1; *at != '\0'; at++) {
+        bool is_escape = at[0] == '\\' && at[1] != '\0';
+        at += is_escape;
+        *line++ = (char)(is_escape && *at == 'n' ? '\n' : is_escape && *at == 'r' ? '\r' : *at);
+    }
+    *line = '\0';
+}
+
 /* Write a file of the bundle, with the folders above it, and its line of the sums. */
 static bool put_file(const char *to, const char *name, struct base_bytes bytes, FILE *sums)
 {
@@ -76,7 +100,7 @@ static bool put_file(const char *to, const char *name, struct base_bytes bytes, 
     bool is_good = file && (bytes.size == 0 || fwrite(bytes.data, bytes.size, 1, file) == 1);
     is_good = file && fclose(file) == 0 && is_good;
     report_sha256(bytes, digits);
-    fprintf(sums, "%s  %s\n", digits, name);
+    put_sum(digits, name, sums);
     return is_good;
 }
 
@@ -217,6 +241,7 @@ bool report_bundle_is_whole(const char *folder, char error[REPORT_TEXT_MAX])
         char digits[REPORT_SHA256_MAX];
         struct base_buffer text;
         line[strcspn(line, "\r\n")] = '\0';
+        unescape_sum(line);
         const char *name = strlen(line) > REPORT_SHA256_MAX + 1 ? line + REPORT_SHA256_MAX + 1 : "";
         bool is_there = name[0] != '\0' && join(folder, name, path) && read_file(path, &text);
         if (is_there) {

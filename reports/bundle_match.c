@@ -3,8 +3,10 @@
 #define _POSIX_C_SOURCE 200809L
 #include "reports/bundle.h"
 
+#include "reports/db/db_request.h"
 #include "reports/db/db_state.h"
 #include "reports/origin.h"
+#include "reports/text.h"
 #include "sim/campaign/memory.h"
 
 #include <inttypes.h>
@@ -23,13 +25,27 @@ static void add_word(struct report_command *command, const char *word)
     command->words[command->count++] = campaign_text_copy(word);
 }
 
-static struct report_command read_command(const json_t *made)
+/* JSON cannot hold arbitrary bytes, so take the exact spelling from the table `asked`. */
+static const char *exact_word(const char *word, const struct report_command *last)
+{
+    for (size_t i = 0; i < last->count; i++) {
+        char *clean = report_text_clean(last->words[i]);
+        bool is_same = strcmp(clean, word) == 0;
+        free(clean);
+        if (is_same) {
+            return last->words[i];
+        }
+    }
+    return word;
+}
+
+static struct report_command read_command(const json_t *made, const struct report_command *last)
 {
     const json_t *words = json_object_get(made, "command");
     struct report_command command = {.count = 0};
     for (size_t i = 1; i < json_array_size(words); i++) { /* The first is the program. */
         const char *word = json_string_value(json_array_get(words, i));
-        add_word(&command, word ? word : "");
+        add_word(&command, word ? exact_word(word, last) : "");
     }
     return command;
 }
@@ -57,7 +73,7 @@ static struct report_command last_command(sqlite3 *db)
         if (option[0] == '-') {
             add_word(&command, option);
         }
-        if (option[0] != '-' || value[0] != '\0') {
+        if (report_option_has_value(option)) {
             add_word(&command, value);
         }
     }
@@ -85,7 +101,7 @@ struct report_command *report_commands_of(const char *path, size_t *count, char 
     json_t *all = made ? json_loads(made, 0, NULL) : NULL;
     struct report_command last = last_command(db);
     for (size_t i = 0; i < json_array_size(all); i++) {
-        struct report_command command = read_command(json_array_get(all, i));
+        struct report_command command = read_command(json_array_get(all, i), &last);
         bool is_known = command.count == 0 || strcmp(command.words[0], "sweep") != 0;
         for (size_t j = 0; j < *count; j++) { /* Another commit may have gone on with the same. */
             is_known = is_known || is_same_command(&commands[j], &command);

@@ -115,7 +115,7 @@ static json_t *command_of(const struct report_words *words)
         if (!is_part && is_option) {
             json_array_append_new(all, json_string(word->option));
         }
-        if (!is_part && (!is_option || word->value[0] != '\0')) {
+        if (!is_part && report_option_has_value(word->option)) {
             json_array_append_new(all, text_of(word->value));
         }
     }

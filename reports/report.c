@@ -1,16 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/report.h"
 
-/* Both are said once, to the build. */
-const char *report_version(void)
-{
-    return FAULTLINE_VERSION;
-}
-
-const char *report_build(void)
-{
-    return FAULTLINE_BUILD;
-}
+#include <errno.h>
 
 /* `write` NULL: the page, which may compare. */
 static bool write_file(const char *path, void (*write)(const struct campaign *campaign, FILE *out),
@@ -49,13 +40,16 @@ uint32_t report_write(const struct report_files *files, const struct campaign *c
         void (*write)(const struct campaign *campaign, FILE *out);
     } all[REPORT_FILES_MAX] = {{files->json, report_json}, {files->html, NULL}, {files->junit, report_junit}};
     uint32_t count = 0;
+    int error = 0;
     if (files->tap) {
         report_tap(campaign, stdout);
     }
     for (size_t i = 0; i < REPORT_FILES_MAX; i++) {
         if (all[i].path && !write_file(all[i].path, all[i].write, campaign, files)) {
             failed[count++] = all[i].path;
+            error = errno;
         }
     }
+    errno = error;
     return count;
 }

@@ -20,10 +20,11 @@ char *report_text_clean(const char *text)
     for (const unsigned char *at = (const unsigned char *)text; at < end;) {
         size_t size = check_utf8_size(at, (size_t)(end - at));
         bool is_control = (*at < 0x20 && *at != '\t' && *at != '\n') || *at == 0x7f;
-        if (size == 0 || is_control) {
+        bool is_noncharacter = size == 3 && at[0] == 0xef && at[1] == 0xbf && at[2] >= 0xbe; /* Not XML. */
+        if (size == 0 || is_control || is_noncharacter) {
             memcpy(to, replacement, sizeof replacement - 1);
             to += sizeof replacement - 1;
-            at++;
+            at += is_noncharacter ? size : 1;
         } else {
             memcpy(to, at, size);
             to += size;
@@ -65,7 +66,7 @@ void report_text_markdown(FILE *out, const char *text)
 {
     char *clean = report_text_clean(text);
     for (const char *at = clean; *at != '\0'; at++) {
-        if (strchr("\\`*_[]<>#|~&", *at)) {
+        if (strchr("\\`*_[]<>#|~&$@", *at)) {
             fputc('\\', out);
         }
         fputc(*at == '\n' ? ' ' : *at, out);

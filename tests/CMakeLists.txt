@@ -107,7 +107,7 @@ faultline_test(core wal SOURCES log_twin.c model_disk.c test_crash.c test_create
     test_wal.c)
 faultline_test(core wire SOURCES equal.c messages.c test_wire.c)
 
-faultline_test(campaign . SOURCES fake_script.c fixture.c test_campaign.c test_interval.c test_pool.c test_reduce.c test_story.c test_text.c)
+faultline_test(campaign . SOURCES fake_script.c fixture.c test_campaign.c test_cpu_count.c test_interval.c test_pool.c test_reduce.c test_story.c test_text.c)
 faultline_test(reports . SOURCES ../campaign/fake_script.c ../campaign/fixture.c page_read.c test_db.c test_flight.c
     test_page.c test_perfetto.c test_reports.c tiny.c NEEDS PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_XML)
 target_compile_definitions(test_reports PRIVATE GOLDEN_FOLDER="${CMAKE_CURRENT_SOURCE_DIR}/reports")
@@ -152,6 +152,9 @@ faultline_test_script(sweep "campaign;reports" campaign/sweep.sh $<TARGET_FILE:f
 faultline_test_script(origin "campaign;reports" campaign/origin.sh $<TARGET_FILE:faultline>)
 faultline_test_script(bundle "campaign;reports" campaign/bundle.sh $<TARGET_FILE:faultline>)
 faultline_test_script(figures "campaign;reports" campaign/figures.sh $<TARGET_FILE:faultline>)
+foreach(name defaults identity incomplete names storage)
+    faultline_test_script(campaign_${name} "campaign;reports" campaign/${name}.sh $<TARGET_FILE:faultline>)
+endforeach()
 faultline_test_script(sure "campaign" campaign/sure.sh $<TARGET_FILE:faultline>)
 faultline_test_script(resume "campaign;reports" campaign/resume.sh $<TARGET_FILE:faultline>)
 faultline_test_script(results "campaign;reports" campaign/results.sh $<TARGET_FILE:faultline>)

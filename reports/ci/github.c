@@ -117,11 +117,14 @@ static void put_story(const struct campaign *campaign, const struct campaign_tal
 static void put_summary(const struct campaign *campaign, FILE *out)
 {
     size_t bad = 0;
+    size_t held = 0;
     for (size_t i = 0; i < campaign->tally_count; i++) {
-        bad += is_bad(&campaign->tallies[i]);
+        const struct campaign_tally *tally = &campaign->tallies[i];
+        bad += is_bad(tally);
+        held += campaign_verdict_of(tally) == CAMPAIGN_VERDICT_HELD && !tally->is_incomplete;
     }
-    fprintf(out, "### Faultline: %zu of %zu scenarios held\n\n%" PRIu64 " runs\n",
-            campaign->tally_count - bad, campaign->tally_count, campaign->tallied);
+    fprintf(out, "### Faultline: %zu of %zu scenarios held%s\n\n%" PRIu64 " runs\n", held,
+            campaign->tally_count, campaign->gap_count > 0 ? " (incomplete)" : "", campaign->tallied);
     for (size_t i = 0; i < report_text_unfinished_count(campaign); i++) {
         char *line = report_text_unfinished(campaign, i);
         fputs("\n- not judged: ", out);
@@ -164,6 +167,11 @@ bool report_github(const struct campaign *campaign, FILE *log)
             put_mark(campaign, &campaign->tallies[i], log);
             marks++;
         }
+    }
+    if (marks == 0 && campaign->gap_count > 0) {
+        fputs("::error title=Incomplete campaign::", log);
+        put_escaped(campaign->gaps[0], false, log);
+        fputc('\n', log);
     }
     if (!summary || summary[0] == '\0') {
         return true;

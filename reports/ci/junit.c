@@ -3,6 +3,7 @@
 #include "reports/report.h"
 #include "reports/text.h"
 #include "reports/xml.h"
+#include "sim/campaign/verdict.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -88,6 +89,12 @@ static void write_figures(struct report_xml *writer, const struct campaign_tally
     report_xml_close(writer);
 }
 
+/* It has no failure so far, but its remaining seeds might have had one. */
+static bool is_cut_short(const struct campaign_tally *tally)
+{
+    return tally->is_incomplete && campaign_verdict_of(tally) == CAMPAIGN_VERDICT_HELD;
+}
+
 static void write_case(struct report_xml *writer, const struct campaign *campaign,
                        const struct campaign_tally *tally)
 {
@@ -105,6 +112,12 @@ static void write_case(struct report_xml *writer, const struct campaign *campaig
         }
     }
     write_unmet(writer, tally);
+    if (is_cut_short(tally)) {
+        report_xml_open(writer, "error");
+        report_xml_attribute(writer, "message", "the campaign ended before all seeds had run");
+        report_xml_attribute(writer, "type", "not judged");
+        report_xml_close(writer);
+    }
     write_figures(writer, tally);
     report_xml_close(writer);
 }
@@ -181,7 +194,7 @@ static size_t write_suite(struct report_xml *writer, const struct campaign *camp
     const char *file = tallies[first].scenario->file;
     for (; end < campaign->tally_count && strcmp(tallies[end].scenario->file, file) == 0; end++) {
         failures += is_failed(&tallies[end]);
-        errors += is_error(&tallies[end]);
+        errors += is_error(&tallies[end]) || is_cut_short(&tallies[end]);
         skipped += tallies[end].runs == tallies[end].inapplicable;
         time_ns += tallies[end].time_ns;
         runs += tallies[end].runs;

@@ -64,18 +64,23 @@ static void print_failure(FILE *out, const struct campaign *campaign, const stru
             free(what);
         }
     }
+    if (tally->is_incomplete) {
+        print_string(out, "incomplete", "the campaign ended before all seeds had run");
+    }
     fprintf(out, "  ...\n");
 }
 
 void report_tap(const struct campaign *campaign, FILE *out)
 {
+    bool has_failure = false;
     fprintf(out, "TAP version 13\n1..%zu\n", campaign->tally_count);
     for (size_t i = 0; i < campaign->tally_count; i++) {
         const struct campaign_tally *tally = &campaign->tallies[i];
         enum campaign_verdict verdict = campaign_verdict_of(tally);
         bool is_foreign = verdict == CAMPAIGN_VERDICT_NOT_FIT;
-        bool is_skipped = verdict == CAMPAIGN_VERDICT_NOT_RUN || is_foreign;
-        bool is_good = is_skipped || verdict == CAMPAIGN_VERDICT_HELD;
+        bool is_skipped = (verdict == CAMPAIGN_VERDICT_NOT_RUN && !tally->is_incomplete) || is_foreign;
+        bool is_good = is_skipped || (verdict == CAMPAIGN_VERDICT_HELD && !tally->is_incomplete);
+        has_failure = has_failure || !is_good;
         fprintf(out, "%s %zu - ", is_good ? "ok" : "not ok", i + 1);
         print_description(out, tally->scenario->file);
         fprintf(out, ": ");
@@ -86,5 +91,10 @@ void report_tap(const struct campaign *campaign, FILE *out)
         if (!is_good) {
             print_failure(out, campaign, tally);
         }
+    }
+    if (!has_failure && campaign->gap_count > 0) {
+        fputs("Bail out! ", out);
+        print_description(out, campaign->gaps[0]);
+        fputc('\n', out);
     }
 }

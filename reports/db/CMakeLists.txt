@@ -2,16 +2,19 @@
 faultline_sources(reports
     SOURCES
         db.c
+        db_conflicts.c
         db_costs.c
         db_coverage.c
         db_file.c
         db_gaps.c
         db_load.c
+        db_lock.c
         db_merge.c
         db_origin.c
         db_read.c
         db_request.c
         db_scenario.c
+        db_settings.c
         db_views.c
     HEADERS
         db.h

@@ -8,11 +8,13 @@
 #include "reports/db/db_schema.h"
 #include "reports/db/db_state.h"
 #include "reports/report.h"
+#include "reports/write_error.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/statistics/grid.h"
 #include "sim/campaign/workers/pool.h"
 
 #include <assert.h>
+#include <errno.h>
 #include <inttypes.h>
 #include <math.h>
 #include <stdarg.h>
@@ -33,9 +35,42 @@ static const char *const statements[DB_STATEMENTS] = {
     [DB_FIND_SCENARIO] = "SELECT id FROM scenario WHERE file = ? AND name = ?",
 };
 
+void report_db_check(struct report_db *db, int status)
+{
+    int recent = errno;
+    if (db->has_failed || status == SQLITE_OK || status == SQLITE_DONE || status == SQLITE_ROW) {
+        return;
+    }
+    db->has_failed = true;
+    if (status == SQLITE_FULL) {
+        db->cause = ENOSPC;
+    } else if (status == SQLITE_BUSY) {
+        db->cause = EBUSY;
+    } else if (status == SQLITE_IOERR || status == SQLITE_CANTOPEN) {
+        /* SQLite does not keep errno for a failed commit. */
+        db->cause = report_is_storage_error(recent) ? recent : sqlite3_system_errno(db->handle);
+    }
+    (void)snprintf(db->message, sizeof db->message, "%s",
+                   db->cause != 0 ? report_write_error_text(db->cause) : sqlite3_errmsg(db->handle));
+}
+
+int report_db_explain(const struct report_db *db, char error[REPORT_TEXT_MAX])
+{
+    (void)snprintf(error, REPORT_TEXT_MAX, "%.300s: cannot be written: %s",
+                   db->target ? db->target : db->path, db->message);
+    return db->cause;
+}
+
+bool report_db_has_failed(const struct report_db *db)
+{
+    return db->has_failed;
+}
+
 void report_db_execute(struct report_db *db, const char *text)
 {
-    db->has_failed = sqlite3_exec(db->handle, text, NULL, NULL, NULL) != SQLITE_OK || db->has_failed;
+    if (!db->has_failed) {
+        report_db_check(db, sqlite3_exec(db->handle, text, NULL, NULL, NULL));
+    }
 }
 
 void report_db_begin(struct report_db *db)
@@ -48,9 +83,15 @@ void report_db_begin(struct report_db *db)
 
 void report_db_commit(struct report_db *db)
 {
-    if (db->is_open) {
-        report_db_execute(db, "COMMIT");
-        db->is_open = false;
+    if (db->is_open && !db->has_failed) {
+        /* Without WAL a reader blocks the commit. A campaign then continues and retries later. */
+        bool may_defer = db->part[0] != '\0';
+        (void)sqlite3_busy_timeout(db->handle,
+                                   may_defer ? REPORT_DB_READER_WAIT_MS : REPORT_DB_WRITER_WAIT_MS);
+        int status = sqlite3_exec(db->handle, "COMMIT", NULL, NULL, NULL);
+        db->is_open = may_defer && status == SQLITE_BUSY;
+        report_db_check(db, db->is_open ? SQLITE_OK : status);
+        (void)sqlite3_busy_timeout(db->handle, REPORT_DB_WRITER_WAIT_MS);
     }
     db->kept_ns = campaign_real_ns();
 }
@@ -74,15 +115,16 @@ void report_db_bind_number(sqlite3_stmt *statement, int place, uint64_t number)
 
 void report_db_step(struct report_db *db, sqlite3_stmt *statement)
 {
-    db->has_failed = sqlite3_step(statement) != SQLITE_DONE || db->has_failed;
+    if (!db->has_failed) { /* After a rollback, a later statement would store part of a run. */
+        report_db_check(db, sqlite3_step(statement));
+    }
     (void)sqlite3_reset(statement);
 }
 
 sqlite3_stmt *report_db_prepare(struct report_db *db, const char *text)
 {
     sqlite3_stmt *statement = NULL;
-    db->has_failed =
-        sqlite3_prepare_v2(db->handle, text, -1, &statement, NULL) != SQLITE_OK || db->has_failed;
+    report_db_check(db, sqlite3_prepare_v2(db->handle, text, -1, &statement, NULL));
     return statement;
 }
 
@@ -146,8 +188,9 @@ struct report_db *report_db_new(const char *path, char error[REPORT_TEXT_MAX])
         prepare_all(db);
     }
     if (db->has_failed) {
-        (void)snprintf(error, REPORT_TEXT_MAX, "%s: %s", path, sqlite3_errmsg(db->handle));
+        int cause = report_db_explain(db, error);
         report_db_drop(db);
+        errno = cause;
         return NULL;
     }
     return db;
@@ -161,7 +204,7 @@ struct report_db *report_db_open(char *take_path, char *take_target, char error[
     report_db_open_file(db);
     prepare_all(db);
     if (db->has_failed) {
-        (void)snprintf(error, REPORT_TEXT_MAX, "%s: %s", db->path, sqlite3_errmsg(db->handle));
+        (void)report_db_explain(db, error);
         (void)report_db_end(db);
         return NULL;
     }
@@ -186,16 +229,17 @@ static void release(struct report_db *db)
 
 bool report_db_end(struct report_db *db)
 {
-    if (!db->has_failed) {
-        report_db_commit(db);
-        report_db_reader_reset(&db->reader);
-        db->has_failed = !report_db_unshare(db) && db->target; /* Else the log keeps its name. */
+    char *copy = NULL;
+    report_db_commit(db);
+    report_db_reader_reset(&db->reader);
+    if (!db->has_failed && (db->is_open || !report_db_unshare(db))) {
+        copy = report_db_write_copy(db); /* A reader has the file open, and keeps the old inode. */
     }
-    bool is_good = close_file(db);
-    if (is_good && db->target) {
-        is_good = rename(db->path, db->target) == 0;
-    }
+    bool is_good = close_file(db) && report_db_publish(db, copy);
+    int cause = db->cause;
+    free(copy);
     release(db);
+    errno = cause;
     return is_good;
 }
 

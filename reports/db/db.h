@@ -22,7 +22,9 @@ void report_db_put_run(struct report_db *db, const struct script_scenario *scena
 void report_db_put_events(struct report_db *db, const struct campaign_tally *tally);
 /* Call it several times a second: what a killed campaign leaves is no older than a second. */
 void report_db_keep(struct report_db *db);
-/* Finish and free it. false: something could not be written. */
+/* True once a write has failed; later runs would be lost. */
+bool report_db_has_failed(const struct report_db *db);
+/* Finish and free it. false: something could not be written, and errno gives the cause. */
 bool report_db_end(struct report_db *db);
 /* Free it and leave nothing behind. */
 void report_db_drop(struct report_db *db);

@@ -3,6 +3,7 @@
 #include "reports/db/db_request.h"
 
 #include "reports/db/db_read.h"
+#include "reports/db/db_state.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 
@@ -20,6 +21,7 @@ struct part {
     uint64_t shard; /* From 1. */
     uint64_t shards;
     bool is_missing;
+    bool needs_repeat; /* With --verify, a seed that ran only once is still missing. */
 };
 
 struct range {
@@ -40,8 +42,11 @@ static bool is_of(const struct part *part, const struct range *range, uint64_t p
 /* Name the seeds of a range that have no run. Answers how many there are. */
 static uint64_t tell_seeds(sqlite3 *handle, const struct part *part, const struct range *range, FILE *out)
 {
-    sqlite3_stmt *row =
-        report_db_query(handle, "SELECT 1 FROM run WHERE scenario = ? AND seed = ?", range->scenario, 0);
+    sqlite3_stmt *row = report_db_query(handle,
+                                        "SELECT 1 FROM run WHERE scenario = ? AND seed = ?"
+                                        " AND (NOT ? OR verdict <> 0 OR digest_again <> '')",
+                                        range->scenario, 0);
+    (void)sqlite3_bind_int(row, 3, part->needs_repeat);
     uint64_t size = range->last - range->first + 1;
     uint64_t place = 0;
     uint64_t step = 1; /* A shard's places are as far apart as its first two. */
@@ -71,7 +76,7 @@ static uint64_t tell_seeds(sqlite3 *handle, const struct part *part, const struc
 }
 
 /* What is missing of a part, scenario by scenario; "": nothing is. For free(). */
-static char *tell_part(sqlite3 *handle, const struct part *part)
+static char *tell_part(sqlite3 *handle, const struct part *part, struct campaign *campaign)
 {
     char *text = NULL;
     size_t size = 0;
@@ -98,6 +103,9 @@ static char *tell_part(sqlite3 *handle, const struct part *part)
         uint64_t count = is_endless ? 1 : tell_seeds(handle, part, &range, list);
         (void)fclose(list);
         lacking += count > 0;
+        for (size_t i = 0; count > 0 && i < campaign->tally_count; i++) {
+            campaign->tallies[i].is_incomplete |= campaign->tallies[i].scenario->number == range.scenario;
+        }
         if (count > 0 && lacking <= SCENARIOS_NAMED) {
             fprintf(out, "%s%s%s of \"%s\"", lacking == 1 ? ": " : "; ",
                     is_endless ? "further seeds" : "seeds", seeds, (const char *)sqlite3_column_text(row, 5));
@@ -130,7 +138,7 @@ static void tell_command(sqlite3 *handle, const struct part *part, FILE *out)
         }
         bool is_option = option[0] == '-';
         fprintf(out, "%s%s", is_option ? " " : "", is_option ? option : "");
-        if (!is_option || value[0] != '\0') {
+        if (report_option_has_value(option)) {
             fprintf(out, " ");
             campaign_print_quoted(out, value);
         }
@@ -168,30 +176,37 @@ static const char parts[] =
     "WITH RECURSIVE number(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM number WHERE n <"
     " (SELECT max(shards) FROM part)),"
     " whole AS (SELECT campaign, shards, min(id) AS id FROM part GROUP BY campaign, shards)"
-    " SELECT coalesce(part.id, whole.id), n, whole.shards, part.id IS NULL"
+    " SELECT coalesce(part.id, whole.id), n, whole.shards, part.id IS NULL,"
+    " EXISTS (SELECT 1 FROM asked WHERE asked.part = whole.id AND option = '--verify')"
     " FROM whole JOIN number ON n <= whole.shards"
     " LEFT JOIN part ON part.campaign = whole.campaign AND part.shards = whole.shards AND part.shard = n"
     " WHERE coalesce(part.state, '') NOT IN ('done', 'late') AND (part.id IS NOT NULL OR"
     " EXISTS (SELECT 1 FROM about WHERE name = 'merged')) ORDER BY whole.campaign, n";
 
-char **report_db_gaps(sqlite3 *handle, size_t *count)
+void report_db_find_gaps(sqlite3 *handle, struct campaign *campaign)
 {
-    char **gaps = NULL;
     sqlite3_stmt *row = NULL;
-    *count = 0;
     (void)sqlite3_prepare_v2(handle, parts, -1, &row, NULL);
     while (report_db_next(row)) {
         struct part part = {.id = report_db_text(row, 0),
                             .shard = report_db_number(row, 1),
                             .shards = report_db_number(row, 2),
-                            .is_missing = sqlite3_column_int(row, 3) != 0};
-        char *seeds = tell_part(handle, &part);
+                            .is_missing = sqlite3_column_int(row, 3) != 0,
+                            .needs_repeat = sqlite3_column_int(row, 4) != 0};
+        char *seeds = tell_part(handle, &part, campaign);
         if (seeds && seeds[0] != '\0') {
-            gaps = add_gap(handle, gaps, count, &part, seeds);
+            campaign->gaps = add_gap(handle, campaign->gaps, &campaign->gap_count, &part, seeds);
         }
         free(seeds);
         free(part.id);
     }
     (void)sqlite3_finalize(row);
-    return gaps;
+}
+
+char **report_db_gaps(sqlite3 *handle, size_t *count)
+{
+    struct campaign campaign = {0};
+    report_db_find_gaps(handle, &campaign);
+    *count = campaign.gap_count;
+    return campaign.gaps;
 }

@@ -2,9 +2,10 @@
 #define _POSIX_C_SOURCE 200809L
 #include "reports/db/db.h"
 
-#include "reports/db/db_request.h"
 #include "reports/db/db_coverage.h"
 #include "reports/db/db_read.h"
+#include "reports/db/db_request.h"
+#include "reports/db/db_settings.h"
 #include "reports/db/db_state.h"
 #include "reports/origin.h"
 #include "reports/scripts.h"
@@ -32,8 +33,6 @@ struct report_loaded {
     struct loaded_scenario *scenarios;
     size_t count;
     struct report_scripts scripts;
-    char *core; /* NULL: ours. */
-    char *core_options;
     sqlite3 *handle;
 };
 
@@ -185,23 +184,6 @@ static void load_events(sqlite3 *handle, sqlite3_int64 id, struct campaign_failu
     (void)sqlite3_finalize(row);
 }
 
-/* What all campaigns in the file were asked for by this option, for free(); NULL: nothing, or not the same. */
-static char *load_option(sqlite3 *handle, const char *option)
-{
-    char *value = NULL;
-    sqlite3_stmt *row = NULL;
-    (void)sqlite3_prepare_v2(handle,
-                             "SELECT min(value) FROM asked WHERE option = ? HAVING count(DISTINCT value) = 1"
-                             " AND count(*) = (SELECT count(*) FROM part)",
-                             -1, &row, NULL);
-    report_db_bind_text(row, 1, option);
-    if (report_db_next(row)) {
-        value = report_db_text(row, 0);
-    }
-    (void)sqlite3_finalize(row);
-    return value;
-}
-
 /* Parameters in the order in which they were given, as far as the file knows it. */
 static void load_params(struct report_loaded *all)
 {
@@ -222,10 +204,6 @@ static void load_params(struct report_loaded *all)
     }
     (void)sqlite3_finalize(row);
     plan->params = all->params;
-    all->core = load_option(all->handle, "--core");
-    all->core_options = load_option(all->handle, "--core-options");
-    plan->core = all->core;
-    plan->core_options = all->core_options;
 }
 
 static void load_tally(struct report_loaded *all, struct report_db_reader *reader, size_t slot)
@@ -258,6 +236,14 @@ struct report_loaded *report_db_load(const char *path, char error[REPORT_TEXT_MA
         free(all);
         return NULL;
     }
+    /* One snapshot, in case a campaign is writing. A damaged page would hide the runs on it. */
+    (void)sqlite3_exec(all->handle, "BEGIN", NULL, NULL, NULL);
+    if (!report_db_has_row(all->handle, "SELECT 1 FROM pragma_quick_check WHERE quick_check = 'ok'")) {
+        (void)snprintf(error, REPORT_TEXT_MAX, "%s: the results file is damaged", path);
+        (void)sqlite3_close(all->handle);
+        free(all);
+        return NULL;
+    }
     all->campaign.options = &all->options;
     load_params(all);
     all->made = report_db_made(all->handle);
@@ -278,7 +264,8 @@ struct report_loaded *report_db_load(const char *path, char error[REPORT_TEXT_MA
         load_tally(all, &reader, i);
     }
     report_db_reader_release(&reader);
-    all->campaign.gaps = report_db_gaps(all->handle, &all->campaign.gap_count);
+    report_db_load_settings(all->handle, &all->campaign, &all->options.plan);
+    report_db_find_gaps(all->handle, &all->campaign);
     (void)sqlite3_close(all->handle);
     all->handle = NULL;
     return all;
@@ -335,8 +322,7 @@ void report_loaded_free(struct report_loaded *loaded)
     }
     free(loaded->params);
     free(loaded->made);
-    free(loaded->core);
-    free(loaded->core_options);
+    report_db_release_settings(&loaded->options.plan);
     free(loaded->scenarios);
     campaign_release(&loaded->campaign);
     free(loaded);

@@ -2,19 +2,44 @@
 #define _POSIX_C_SOURCE 200809L
 #include "reports/db/db.h"
 
+#include "reports/db/db_conflicts.h"
 #include "reports/db/db_state.h"
+#include "reports/write_error.h"
 #include "sim/campaign/look.h"
 
+#include <errno.h>
 #include <stdio.h>
+
+static const char matching[] = "DROP TABLE IF EXISTS temp.same;"
+                               "CREATE TEMP TABLE same AS SELECT theirs.id AS old, ours.id AS new"
+                               " FROM other.scenario AS theirs JOIN main.scenario AS ours USING(file, name);";
+
+/* Of two records of one run, keep the one that says more: a violation, then nondeterminism, then a
+ * run that was repeated, then any other verdict, and last a run that was not judged. */
+#define RANK(run)                                                                                            \
+    "(" run ".verdict = 1, " run ".digest_again NOT IN ('', " run ".digest) AND " run ".verdict <> 3, " run  \
+    ".verdict <> 3, " run ".digest_again <> '')"
+static const char superseding[] =
+    "CREATE TEMP TABLE superseded AS SELECT new, ours.seed FROM same"
+    " CROSS JOIN other.run AS theirs ON theirs.scenario = old"
+    " CROSS JOIN main.run AS ours ON ours.scenario = new AND ours.seed = theirs.seed"
+    " WHERE " RANK("theirs") " > " RANK(
+        "ours") ";"
+                "DELETE FROM main.run WHERE (scenario, seed) IN superseded;"
+                "DELETE FROM main.metric WHERE (scenario, seed) IN superseded;"
+                "DELETE FROM main.sometimes WHERE (scenario, seed) IN superseded;"
+                "DELETE FROM main.event WHERE (scenario, seed) IN superseded;"
+                "DELETE FROM main.drawn WHERE (scenario, seed) IN superseded;"
+                "DELETE FROM main.coverage WHERE (scenario, seed) IN superseded;"
+                "DROP TABLE superseded;";
 
 /* Scenarios are matched by file and name; what is there already is left alone: a seed
  * comes to the same wherever it was run. */
 static const char merging[] =
-    "INSERT OR IGNORE INTO scenario(file, name, line, seeds)"
-    " SELECT file, name, line, seeds FROM other.scenario ORDER BY id;"
     "INSERT OR IGNORE INTO about SELECT name, value FROM other.about;"
-    "CREATE TEMP TABLE same AS SELECT theirs.id AS old, ours.id AS new"
-    " FROM other.scenario AS theirs JOIN main.scenario AS ours USING(file, name);"
+    "INSERT INTO setting SELECT new, place, option, value, sha256 FROM their_setting JOIN same ON scenario = "
+    "old"
+    " WHERE new NOT IN (SELECT scenario FROM main.setting);"
     "INSERT OR IGNORE INTO word SELECT new, kind, place, word FROM other.word JOIN same ON scenario = old;"
     "INSERT OR IGNORE INTO expectation SELECT new, place, stat, of, near, within, min, max, published, parts"
     " FROM other.expectation JOIN same ON scenario = old;"
@@ -93,8 +118,27 @@ void report_db_settle(struct report_db *db)
     report_db_execute(db, "COMMIT");
 }
 
+/* Files without the table `setting` record their parameters and their core elsewhere. */
+static void read_their_settings(struct report_db *db)
+{
+    report_db_execute(db, "CREATE TEMP TABLE their_setting AS SELECT * FROM main.setting WHERE false");
+    if (report_db_has_row(db->handle, "SELECT 1 FROM other.setting")) {
+        report_db_execute(db, "INSERT INTO their_setting SELECT * FROM other.setting");
+        return;
+    }
+    report_db_execute(db, "INSERT INTO their_setting SELECT id, 1 + row_number() OVER (PARTITION BY id"
+                          " ORDER BY a.name), '--param', substr(a.name, 7) || '=' || value, NULL"
+                          " FROM other.scenario, other.about AS a WHERE a.name LIKE 'param:%'");
+    if (report_db_has_row(db->handle, "SELECT 1 FROM other.asked")) {
+        report_db_execute(db, "INSERT INTO their_setting SELECT scenario, option <> '--core', option,"
+                              " min(value), NULL FROM other.range JOIN other.asked USING(part)"
+                              " WHERE option IN ('--core', '--core-options') GROUP BY scenario, option");
+    }
+}
+
 bool report_db_merge(struct report_db *db, const char *path, char error[REPORT_TEXT_MAX])
 {
+    static const char finishing[] = "DROP TABLE same; DROP TABLE their_setting; COMMIT; DETACH other";
     sqlite3 *other = NULL;
     if (!report_db_open_for_reading(path, &other, error)) {
         return false;
@@ -103,12 +147,24 @@ bool report_db_merge(struct report_db *db, const char *path, char error[REPORT_T
     report_db_commit(db);
     /* Half a merge is dropped; seeds of all parts go all over the file. */
     report_db_execute(db, "PRAGMA main.journal_mode = OFF; PRAGMA main.cache_size = -65536");
+    report_db_execute(db, "PRAGMA cache_spill = ON; PRAGMA main.synchronous = OFF");
     sqlite3_stmt *attach = NULL;
     (void)sqlite3_prepare_v2(db->handle, "ATTACH ? AS other", -1, &attach, NULL);
     (void)sqlite3_bind_text(attach, 1, path, -1, SQLITE_TRANSIENT);
-    db->has_failed = sqlite3_step(attach) != SQLITE_DONE || db->has_failed;
+    report_db_step(db, attach);
     (void)sqlite3_finalize(attach);
     report_db_execute(db, "BEGIN");
+    read_their_settings(db);
+    report_db_execute(db, matching);
+    if (report_db_find_conflict(db, path, error)) {
+        report_db_execute(db, finishing);
+        errno = 0;
+        return false;
+    }
+    report_db_execute(db, superseding);
+    report_db_execute(db, "INSERT OR IGNORE INTO scenario(file, name, line, seeds)"
+                          " SELECT file, name, line, seeds FROM other.scenario ORDER BY id");
+    report_db_execute(db, matching);
     report_db_execute(db, merging);
     for (size_t i = 0; i < sizeof merging_more / sizeof merging_more[0]; i++) {
         if (sqlite3_table_column_metadata(db->handle, "other", merging_more[i].table, NULL, NULL, NULL, NULL,
@@ -116,10 +172,11 @@ bool report_db_merge(struct report_db *db, const char *path, char error[REPORT_T
             report_db_execute(db, merging_more[i].text);
         }
     }
-    if (db->has_failed) {
-        (void)snprintf(error, REPORT_TEXT_MAX, "%s: %s", path, sqlite3_errmsg(db->handle));
-        return false;
+    report_db_execute(db, finishing);
+    if (report_is_storage_error(db->cause)) {
+        errno = report_db_explain(db, error);
+    } else if (db->has_failed) {
+        (void)snprintf(error, REPORT_TEXT_MAX, "%.300s: %s", path, db->message);
     }
-    report_db_execute(db, "DROP TABLE same; COMMIT; DETACH other");
     return !db->has_failed;
 }

@@ -48,6 +48,14 @@ bool report_db_next(sqlite3_stmt *row)
     return row && sqlite3_step(row) == SQLITE_ROW;
 }
 
+bool report_db_has_row(sqlite3 *handle, const char *query)
+{
+    sqlite3_stmt *row = prepare(handle, query);
+    bool has_row = report_db_next(row);
+    (void)sqlite3_finalize(row);
+    return has_row;
+}
+
 void report_db_reader_init(struct report_db_reader *reader, sqlite3 *handle)
 {
     static const char *const lists[DB_LISTS] = {

@@ -17,6 +17,8 @@ void report_db_copy(sqlite3_stmt *row, int column, char *out, size_t size);
 sqlite3_stmt *report_db_query(sqlite3 *handle, const char *text, sqlite3_int64 scenario, uint64_t seed);
 /* Is there a next row? */
 bool report_db_next(sqlite3_stmt *row);
+/* False also if the file lacks a table of the query. */
+bool report_db_has_row(sqlite3 *handle, const char *query);
 
 /* The tables of what a run has several of; each is read along with the runs. */
 enum report_db_list { DB_METRICS, DB_SOMETIMES, DB_DRAWN, DB_COVERAGE, DB_LISTS };

@@ -3,6 +3,7 @@
 #include "reports/db/db_request.h"
 
 #include "core/base/hash.h"
+#include "reports/db/db_settings.h"
 #include "reports/db/db_state.h"
 #include "reports/origin.h"
 #include "reports/report.h"
@@ -21,6 +22,11 @@ void report_words_add(struct report_words *words, const char *option, const char
     words->items = campaign_grow(words->items, words->count, sizeof words->items[0]);
     words->items[words->count++] =
         (struct report_word){.option = campaign_text_copy(option), .value = campaign_text_copy(value)};
+}
+
+bool report_option_has_value(const char *option)
+{
+    return strcmp(option, "--verify") != 0;
 }
 
 void report_words_release(struct report_words *words)
@@ -44,6 +50,21 @@ static bool find_file(const char *path, char **file, char **target)
         free(beside);
     }
     return access(*file, F_OK) == 0;
+}
+
+bool report_db_has_begun(const char *path)
+{
+    char *file;
+    char *target;
+    sqlite3 *handle = NULL;
+    bool has_begun = find_file(path, &file, &target);
+    if (has_begun && sqlite3_open_v2(file, &handle, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK) {
+        has_begun = !report_db_has_row(handle, "SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM sqlite_schema)");
+    }
+    (void)sqlite3_close(handle);
+    free(file);
+    free(target);
+    return has_begun;
 }
 
 bool report_db_has_later(const char *path)
@@ -87,6 +108,7 @@ bool report_db_asked(const char *path, struct report_words *out, char error[REPO
     bool is_there = find_file(path, &file, &target);
     /* For writing: what was under way when the campaign was killed is undone first. */
     bool is_ours = is_there && sqlite3_open_v2(file, &handle, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK &&
+                   sqlite3_busy_timeout(handle, REPORT_DB_WRITER_WAIT_MS) == SQLITE_OK &&
                    report_db_is_known(handle);
     if (!is_ours) {
         (void)snprintf(error, REPORT_TEXT_MAX,
@@ -132,6 +154,9 @@ static void campaign_key(const struct campaign_plan *plan, const struct report_w
             hash = base_hash_bytes(hash, base_bytes_of(word->option));
             bool is_time = strcmp(word->option, "--time") == 0; /* It may be given more. */
             hash = base_hash_bytes(hash, base_bytes_of(is_time ? "" : word->value));
+            char sha256[REPORT_SHA256_MAX];
+            report_setting_sha256(word, sha256);
+            hash = sha256[0] != '\0' ? base_hash_bytes(hash, base_bytes_of(sha256)) : hash;
         }
     }
     for (size_t i = 0; i < plan->file_count; i++) {
@@ -181,6 +206,7 @@ void report_db_put_plan(struct report_db *db, const struct campaign_plan *plan,
                       words->items[i].option, words->items[i].value, NULL);
     }
     put_ranges(db, plan);
+    report_db_put_settings(db, plan, words);
     report_db_put_origin(db, plan, words);
     report_db_put_views(db);
     report_db_commit(db);
@@ -204,11 +230,10 @@ struct report_db *report_db_resume(const char *path, const struct campaign_plan 
     campaign_key(plan, words, campaign);
     bool is_good = read_part(db->handle, id, begun, program, path, error);
     if (is_good && strcmp(begun, campaign) != 0) {
-        (void)snprintf(
-            error, REPORT_TEXT_MAX,
-            "%s: the scenarios are not what they were when it was begun; expected the same files, or a "
-            "new results file",
-            path);
+        (void)snprintf(error, REPORT_TEXT_MAX,
+                       "%s: belongs to another campaign: the scripts or the system under test have changed; "
+                       "restore them or use a new results file",
+                       path);
         is_good = false;
     }
     if (!is_good) {

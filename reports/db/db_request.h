@@ -20,12 +20,16 @@ struct report_words {
 };
 void report_words_add(struct report_words *words, const char *option, const char *value);
 void report_words_release(struct report_words *words);
+/* False for a flag. The value of any other option may be empty. */
+bool report_option_has_value(const char *option);
 
 /* What the campaign of this file was asked for. false: `error` says why it cannot go on. */
 bool report_db_asked(const char *path, struct report_words *out, char error[REPORT_TEXT_MAX]);
 
 /* Is there a later campaign of this name that has not come to its end? */
 bool report_db_has_later(const char *path);
+/* False if the file is missing, or its campaign was killed before the first commit. */
+bool report_db_has_begun(const char *path);
 
 /* Enter the plan, before anything has run. */
 void report_db_put_plan(struct report_db *db, const struct campaign_plan *plan,

@@ -32,7 +32,7 @@ static const char report_db_tables[] =
 /* `origin` has what made the runs (origin.h), `script` the files they were made of. `comparison`
  * has what a row of `expectation` holds a metric against: another point, or the points of a curve. `point` has the
  * axes of an experiment's point, `drawn` is what a run that did not hold had drawn, `coverage` as
- * db_coverage.h has it.
+ * db_coverage.h has it. `setting` is described in db_settings.h.
  * A campaign is all its shards; a part is one of them. Of a range of seeds the one in place
  * i (from 0) belongs to shard (start + i * stride) % shards + 1. */
 static const char report_db_more_tables[] =
@@ -54,6 +54,9 @@ static const char report_db_more_tables[] =
     " title TEXT, curve TEXT, PRIMARY KEY(scenario, place)) WITHOUT ROWID;"
     "CREATE TABLE IF NOT EXISTS point(scenario INTEGER, axis TEXT, value, PRIMARY KEY(scenario, axis))"
     " WITHOUT ROWID;"
+    "CREATE TABLE IF NOT EXISTS setting(scenario INTEGER, place INTEGER, option TEXT, value TEXT, sha256 "
+    "TEXT,"
+    " PRIMARY KEY(scenario, place)) WITHOUT ROWID;"
     "CREATE INDEX IF NOT EXISTS not_held ON run(verdict, scenario, seed) WHERE verdict <> 0;";
 
 #endif

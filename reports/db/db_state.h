@@ -8,6 +8,9 @@
 
 #include <sqlite3.h>
 
+/* How long to wait for another process's write, and for a reader. */
+enum { REPORT_DB_WRITER_WAIT_MS = 60000, REPORT_DB_READER_WAIT_MS = 100 };
+
 /* Statements kept for as long as the file is open. */
 enum report_db_statement {
     DB_PUT_RUN,
@@ -24,6 +27,8 @@ struct report_db {
     sqlite3 *handle;
     sqlite3_stmt *statements[DB_STATEMENTS];
     bool has_failed;
+    int cause;         /* The errno value of the first failure; 0 if only SQLite knows the cause. */
+    char message[128]; /* The first failure, as text. */
     bool is_open;                   /* A transaction is. */
     uint64_t kept_ns;               /* Real time of the last one's end. */
     char *path;                     /* The file that is written. */
@@ -39,6 +44,10 @@ void report_db_commit(struct report_db *db);
 /* A transaction is open from now on. */
 void report_db_begin(struct report_db *db);
 void report_db_execute(struct report_db *db, const char *text);
+/* Records the first failure, given the status of an SQLite call. */
+void report_db_check(struct report_db *db, int status);
+/* Describes that failure in `error` and returns its errno value. */
+int report_db_explain(const struct report_db *db, char error[REPORT_TEXT_MAX]);
 /* A statement for one use, its texts bound in order; NULL ends them. */
 void report_db_put(struct report_db *db, const char *statement, ...);
 /* The same in steps, for sqlite3_finalize(). */
@@ -65,6 +74,10 @@ void report_db_remove(const char *path);
 void report_db_share(struct report_db *db);
 /* One file again, which can be renamed and copied. false: somebody reads it and does not end. */
 bool report_db_unshare(struct report_db *db);
+/* Writes a self-contained copy, including the open transaction. Returns its path, for free(). */
+char *report_db_write_copy(struct report_db *db);
+/* Renames the closed file, or `copy` if there is one, to its final name. */
+bool report_db_publish(struct report_db *db, const char *copy);
 /* Open a file that is there already. NULL: `error` says why not. */
 struct report_db *report_db_open(char *take_path, char *take_target, char error[REPORT_TEXT_MAX]);
 /* Is it a results file of ours? */
@@ -79,5 +92,7 @@ bool report_db_open_for_reading(const char *path, sqlite3 **handle, char error[R
 sqlite3_int64 report_db_scenario(struct report_db *db, const struct script_scenario *scenario);
 /* Make the views anew, for the scenarios that are in it. */
 void report_db_put_views(struct report_db *db);
+/* Sets the campaign's gaps, and marks the tallies whose seeds are missing. */
+void report_db_find_gaps(sqlite3 *handle, struct campaign *campaign);
 
 #endif

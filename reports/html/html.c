@@ -115,7 +115,9 @@ static void write_verdict(const struct campaign *campaign, size_t held, size_t f
     char time[32];
     campaign_text_time(campaign->time_ns, time);
     fputs("<header>\n<p class=\"brand\">Faultline</p>\n", out);
-    if (failed == 0 && held == campaign->tally_count) {
+    if (failed == 0 && campaign->gap_count > 0) {
+        fputs("<h1><span class=\"open\">Incomplete campaign</span></h1>\n", out);
+    } else if (failed == 0 && held == campaign->tally_count) {
         fprintf(out, "<h1><span class=\"good\">%s held</span>: %zu scenario%s</h1>\n",
                 held == 1 ? "It" : "All", held, held == 1 ? "" : "s");
     } else {

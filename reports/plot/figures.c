@@ -4,9 +4,10 @@
 
 #include "reports/plot/draw.h"
 #include "reports/plot/figures_origin.h"
+#include "reports/write_error.h"
 #include "sim/campaign/demand.h"
-#include "sim/campaign/statistics/interval.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/statistics/interval.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -16,7 +17,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-enum { PATH_MAX_BYTES = 4096, SLUG_MAX = 80 };
+enum { PATH_MAX_BYTES = 4096, SLUG_MAX = 84 };
 
 struct report_figures {
     char folder[PATH_MAX_BYTES / 2];
@@ -28,6 +29,7 @@ struct report_figures {
     const struct script_scenario **wholes; /* and to which experiments. */
     size_t slug_count;
     char failed[PATH_MAX_BYTES]; /* The first file that could not be written; "" none. */
+    int cause;                   /* Its errno value. */
 };
 
 /* The experiment that a point is of. */
@@ -39,11 +41,21 @@ static const struct script_scenario *whole_of(const struct script_file *file,
 
 /* --- files --- */
 
+static bool is_taken(const struct report_figures *figures, const char *slug)
+{
+    for (size_t i = 0; i < figures->slug_count; i++) {
+        if (strcmp(figures->slugs[i], slug) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* "Time without a leader" → "time-without-a-leader", another one than those before. */
 static const char *new_slug(struct report_figures *figures, const struct script_scenario *whole)
 {
     const char *name = whole->name;
-    char slug[SLUG_MAX - 8] = "";
+    char slug[SLUG_MAX - 12] = "";
     size_t used = 0;
     for (const char *at = name; *at != '\0' && used < sizeof slug - 1; at++) {
         bool is_word = isalnum((unsigned char)*at) != 0;
@@ -55,21 +67,15 @@ static const char *new_slug(struct report_figures *figures, const struct script_
         used--;
     }
     slug[used] = '\0';
-    unsigned copies = 0;
-    for (size_t i = 0; i < figures->slug_count; i++) {
-        size_t size = strlen(slug);
-        const char *rest = strncmp(figures->slugs[i], slug, size) == 0 ? figures->slugs[i] + size : "?";
-        copies += rest[0] == '\0' || (rest[0] == '-' && strspn(rest + 1, "0123456789") == strlen(rest + 1));
-    }
     figures->slugs = campaign_grow(figures->slugs, figures->slug_count, sizeof figures->slugs[0]);
     figures->wholes = campaign_grow(figures->wholes, figures->slug_count, sizeof figures->wholes[0]);
     figures->wholes[figures->slug_count] = whole;
-    char *out = figures->slugs[figures->slug_count++];
-    if (copies > 0 || used == 0) {
-        (void)snprintf(out, SLUG_MAX, "%s-%u", used == 0 ? "experiment" : slug, copies + 1);
-    } else {
-        (void)snprintf(out, SLUG_MAX, "%s", slug);
+    char *out = figures->slugs[figures->slug_count];
+    (void)snprintf(out, SLUG_MAX, "%s", used == 0 ? "experiment-1" : slug);
+    for (unsigned number = 2; is_taken(figures, out); number++) {
+        (void)snprintf(out, SLUG_MAX, "%s-%u", used == 0 ? "experiment" : slug, number);
     }
+    figures->slug_count++;
     return out;
 }
 
@@ -87,6 +93,7 @@ static const char *find_slug(const struct report_figures *figures, const struct 
 static void fail(struct report_figures *figures, const char *path)
 {
     if (figures->failed[0] == '\0') {
+        figures->cause = errno;
         (void)snprintf(figures->failed, sizeof figures->failed, "%s", path);
     }
 }
@@ -105,7 +112,8 @@ static FILE *open_file(struct report_figures *figures, const char *slug, const c
 
 static void close_file(struct report_figures *figures, FILE *file, const char *slug)
 {
-    if (file && (ferror(file) != 0 || fclose(file) != 0)) {
+    bool has_error = file && ferror(file) != 0;
+    if (file && (fclose(file) != 0 || has_error)) {
         char path[PATH_MAX_BYTES];
         (void)snprintf(path, sizeof path, "%s/%s", figures->folder, slug);
         fail(figures, path);
@@ -132,7 +140,9 @@ struct report_figures *report_figures_new(const char *folder, bool has_figures, 
 {
     struct report_figures *figures = campaign_alloc(sizeof *figures);
     if (strlen(folder) >= sizeof figures->folder || !make_folder(folder)) {
-        (void)snprintf(error, REPORT_TEXT_MAX, "%.300s: cannot be made, expected a folder", folder);
+        (void)snprintf(error, REPORT_TEXT_MAX, "%.300s: cannot create the folder: %s", folder,
+                       report_write_error_text(strlen(folder) >= sizeof figures->folder ? ENAMETOOLONG
+                                                                                        : errno));
         free(figures);
         return NULL;
     }
@@ -215,6 +225,14 @@ void report_figures_put_run(struct report_figures *figures, const struct campaig
         put_text(figures->values, metric->name, ',');
         put_number(figures->values, metric->value, '\n');
     }
+    if (figures->values && ferror(figures->values) != 0) {
+        fail(figures, figures->folder);
+    }
+}
+
+bool report_figures_has_failed(const struct report_figures *figures)
+{
+    return figures->failed[0] != '\0';
 }
 
 /* A row for each metric at each point. */
@@ -353,7 +371,8 @@ enum report_figures_status report_figures_end(struct report_figures *figures, co
     }
     if (figures->failed[0] != '\0') {
         status = REPORT_FIGURES_UNWRITTEN;
-        (void)snprintf(error, REPORT_TEXT_MAX, "%.400s: cannot be written", figures->failed);
+        (void)snprintf(error, REPORT_TEXT_MAX, "%.400s: cannot be written: %s", figures->failed,
+                       report_write_error_text(figures->cause));
     }
     figures->values = NULL;
     report_figures_free(figures);

@@ -22,6 +22,8 @@ const char *report_figures_db(const struct report_figures *figures);
 /* A run of one of the plan's points; they come point by point. */
 void report_figures_put_run(struct report_figures *figures, const struct campaign_unit *unit, uint64_t seed,
                             const struct campaign_result *result);
+/* True once a table could not be written. */
+bool report_figures_has_failed(const struct report_figures *figures);
 /* Write what is left, draw, and free it. `error` says what went wrong. */
 enum report_figures_status report_figures_end(struct report_figures *figures, const struct campaign *campaign,
                                               char error[REPORT_TEXT_MAX]);

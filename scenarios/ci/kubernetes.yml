@@ -1,6 +1,6 @@
-# One campaign over many machines as an Indexed Job of Kubernetes: kubectl apply -f kubernetes.yml
-# Put in your image with faultline in it, your scenarios, and a volume that all machines can write.
-# Once it is complete, `faultline merge part-*.db -o all.db` there tells the verdict, and what is missing.
+# Runs one campaign as a Kubernetes Indexed Job: kubectl apply -f kubernetes.yml
+# Fill in an image that contains faultline, your scenarios, and a ReadWriteMany volume with POSIX locks.
+# Afterwards, `faultline merge part-*.db -o all.db` on that volume gives the verdict and any missing shards.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -20,9 +20,12 @@ metadata:
   name: faultline
 spec:
   completionMode: Indexed
-  completions: 64 # As behind "auto/".
+  completions: 64 # Must match the number after "auto/".
   parallelism: 64
   backoffLimit: 64
+  # Replace a pod only after it has terminated, so that two pods never share a shard's file.
+  # Faultline also locks the file: a duplicate pod fails and is retried.
+  podReplacementPolicy: Failed
   template:
     spec:
       restartPolicy: Never
@@ -30,18 +33,16 @@ spec:
         - name: faultline
           image: registry.example/faultline:latest
           workingDir: /results
-          # A part that was killed with its machine goes on where it was. Exit status 1: something was
-          # found, which is for the merge to tell.
+          env:
+            - name: FAULTLINE_SHARED_FS # SQLite's WAL mode is unsafe on a shared volume.
+              value: "1"
+          # A replacement pod resumes the shard. Status 1 is a violation, which the merge reports.
           command:
             - sh
             - -c
             - |
-              file=part-$JOB_COMPLETION_INDEX.db
-              if [ -s "$file" ]; then
-                faultline run --db "$file" --resume -q || [ $? = 1 ]
-              else
-                faultline run /scenarios --seeds 100000 --shard auto/64 --db "$file" --jobs 1 -q || [ $? = 1 ]
-              fi
+              faultline run /scenarios --seeds 100000 --shard auto/64 --jobs 1 -q \
+                --db "part-$JOB_COMPLETION_INDEX.db" --resume-or-start || [ $? = 1 ]
           resources:
             requests:
               cpu: "1"

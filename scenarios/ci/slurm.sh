@@ -3,18 +3,16 @@
 #SBATCH --array=1-64
 #SBATCH --cpus-per-task=1
 #SBATCH --requeue
-# One campaign over many machines as a job array of Slurm's, in a folder that all of them see:
+# Runs one campaign as a Slurm job array, in a folder that all nodes share:
 #     sbatch slurm.sh scenarios --seeds 100000
-#     faultline merge part-*.db -o all.db         once all are done: the verdict, and what is missing
-# A task that was killed with its machine is run again by Slurm, and goes on where it was.
+#     faultline merge part-*.db -o all.db         afterwards: the verdict, and any missing shards
+# A requeued task resumes its shard. A task refuses the file of a different campaign, so use one
+# folder per campaign.
 set -eu
-parts=${PARTS:-64} # As many as --array says: for a task that is run again alone, Slurm does not know.
-file=part-$SLURM_ARRAY_TASK_ID.db
+parts=${PARTS:-64} # Must match --array: Slurm does not give the total to a task that is rerun alone.
+export FAULTLINE_SHARED_FS=1 # No SQLite WAL, even on the node that exports the folder.
 status=0
-if [ -s "$file" ]; then
-    faultline run --db "$file" --resume -q || status=$?
-else
-    faultline run "$@" --shard "auto/$parts" --db "$file" --jobs "${SLURM_CPUS_PER_TASK:-1}" -q || status=$?
-fi
-# 1: something was found, which is for the merge to tell.
+faultline run --shard "auto/$parts" --db "part-$SLURM_ARRAY_TASK_ID.db" --resume-or-start \
+    --jobs "${SLURM_CPUS_PER_TASK:-1}" -q "$@" || status=$?
+# Status 1 is a violation, which the merge reports.
 [ "$status" -le 1 ] || exit "$status"

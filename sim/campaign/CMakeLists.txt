@@ -4,6 +4,7 @@ faultline_sources(sim
         arguments.c
         campaign.c
         claims.c
+        command_line.c
         coverage.c
         demand.c
         files.c
@@ -15,10 +16,12 @@ faultline_sources(sim
         print.c
         progress.c
         result.c
+        run_options.c
         sharding.c
         statistics/expect.c
         statistics/grid.c
         statistics/interval.c
+        statistics/student.c
         statistics/tally.c
         text.c
         timeline/causes.c
@@ -28,6 +31,7 @@ faultline_sources(sim
         timeline/subject.c
         timeline/timeline.c
         verdict.c
+        workers/cpu_count.c
         workers/pool.c
         workers/stop.c
         workers/watchdog.c

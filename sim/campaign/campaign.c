@@ -10,6 +10,7 @@
 #include "sim/world/memory/heap.h"
 #include "sim/world/world.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -193,12 +194,17 @@ static uint64_t now(const struct campaign_options *options)
     return options->clock ? options->clock(options->context) : campaign_real_ns();
 }
 
+static bool must_stop(const struct campaign_options *options)
+{
+    return options->must_stop && options->must_stop(options->context);
+}
+
 static bool is_over(void *context)
 {
     struct campaign *campaign = context;
     const struct campaign_options *options = campaign->options;
     campaign->stopped = campaign_stop_signal();
-    return campaign->stopped != 0 ||
+    return campaign->stopped != 0 || must_stop(options) ||
            (options->time_ns > 0 && now(options) - campaign->began_ns >= options->time_ns);
 }
 
@@ -219,6 +225,47 @@ static void look_around(void *context, uint64_t finished)
     struct campaign *campaign = context;
     campaign->finished = finished + campaign->options->known_count;
     campaign->options->progress(campaign->options->context, campaign);
+}
+
+/* Why the campaign ended early, or NULL. Using up --time is a normal end once a run has finished. */
+static const char *early_end(const struct campaign *campaign)
+{
+    if (campaign->stopped != 0) {
+        return campaign_stop_name(campaign->stopped);
+    }
+    if (must_stop(campaign->options)) {
+        return "a write error";
+    }
+    if (campaign->tallied == campaign->plan.task_count) {
+        return NULL;
+    }
+    if (campaign->is_enough) {
+        return "--fail-fast";
+    }
+    if (campaign->options->time_ns > 0) {
+        return campaign->tallied == 0 ? "--time" : NULL;
+    }
+    return "a worker failure";
+}
+
+/* Record an early end, so that no report presents part of the runs as all of them. */
+static void note_early_end(struct campaign *campaign)
+{
+    const struct campaign_plan *plan = &campaign->plan;
+    const char *cause = early_end(campaign);
+    char sentence[128];
+    if (!cause) {
+        return;
+    }
+    for (size_t i = 0; i < plan->unit_count; i++) {
+        uint64_t end = i + 1 < plan->unit_count ? plan->units[i + 1].before : plan->task_count;
+        campaign->tallies[i].is_incomplete =
+            plan->is_by_seed || campaign->tallies[i].runs < end - plan->units[i].before;
+    }
+    (void)snprintf(sentence, sizeof sentence, "the campaign was stopped by %s after %" PRIu64 " run%s", cause,
+                   campaign->tallied, campaign->tallied == 1 ? "" : "s");
+    campaign->gaps = campaign_grow(campaign->gaps, campaign->gap_count, sizeof campaign->gaps[0]);
+    campaign->gaps[campaign->gap_count++] = campaign_text_copy(sentence);
 }
 
 bool campaign_run(struct campaign *campaign, const struct campaign_options *options,
@@ -258,6 +305,7 @@ bool campaign_run(struct campaign *campaign, const struct campaign_options *opti
     if (!campaign->is_enough) {
         (void)recall(campaign, UINT64_MAX);
     }
+    note_early_end(campaign);
     while (campaign->closed < campaign->tally_count) {
         close_tally(campaign);
     }

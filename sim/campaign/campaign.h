@@ -39,6 +39,8 @@ struct campaign_options {
     void (*scenario_done)(void *context, const struct campaign *campaign, const struct campaign_tally *tally);
     /* Several times a second. NULL: never. */
     void (*progress)(void *context, const struct campaign *campaign);
+    /* Polled while runs are in flight; true ends the campaign as incomplete. May be NULL. */
+    bool (*must_stop)(void *context);
 };
 
 /* A run that had begun when the campaign was ended from outside. */

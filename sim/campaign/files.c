@@ -5,6 +5,7 @@
 #include "sim/campaign/memory.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -38,18 +39,19 @@ static int compare_names(const void *a, const void *b)
 }
 
 /* The names in a folder but those with a leading dot, sorted by bytes. */
-static char **names_in(const char *folder, size_t *count)
+static char **names_in(const char *folder, size_t *count, int *error)
 {
     char **names = NULL;
     *count = 0;
     DIR *handle = opendir(folder);
     struct dirent *entry;
-    while (handle && (entry = readdir(handle)) != NULL) {
+    while (handle && (errno = 0, entry = readdir(handle)) != NULL) {
         if (entry->d_name[0] != '.') {
             names = campaign_grow(names, *count, sizeof names[0]);
             names[(*count)++] = campaign_text_copy(entry->d_name);
         }
     }
+    *error = errno;
     if (handle) {
         (void)closedir(handle);
     }
@@ -65,28 +67,40 @@ static bool is_script(const char *name)
     return size > 4 && strcmp(name + size - 4, ".lua") == 0;
 }
 
-static void add_folder(struct campaign_files *files, const char *folder)
+/* Returns 0 or an errno value: skipping an unreadable folder would pass scenarios that never ran. */
+static int add_folder(struct campaign_files *files, const char *folder)
 {
     size_t count = 0;
-    char **names = names_in(folder, &count);
+    int error = 0;
+    char **names = names_in(folder, &count, &error);
+    if (error != 0) {
+        (void)snprintf(files->unreadable, sizeof files->unreadable, "%s", folder);
+    }
     size_t folder_size = strlen(folder);
     while (folder_size > 1 && folder[folder_size - 1] == '/') {
         folder_size--;
     }
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < count && error == 0; i++) {
         size_t size = folder_size + strlen(names[i]) + 2;
         char *path = campaign_alloc(size);
         (void)snprintf(path, size, "%.*s/%s", (int)folder_size, folder, names[i]);
         struct stat facts;
-        if (stat(path, &facts) == 0 && S_ISDIR(facts.st_mode)) {
-            add_folder(files, path);
+        bool exists = stat(path, &facts) == 0;
+        if (!exists && errno != ENOENT && errno != ELOOP) {
+            error = errno;
+            (void)snprintf(files->unreadable, sizeof files->unreadable, "%s", path);
+        } else if (exists && S_ISDIR(facts.st_mode)) {
+            error = add_folder(files, path);
         } else if (is_script(names[i])) {
             add(files, path, false);
         }
         free(path);
+    }
+    for (size_t i = 0; i < count; i++) {
         free(names[i]);
     }
     free(names);
+    return error;
 }
 
 const char *campaign_files_init(struct campaign_files *files, const char *const *paths, uint32_t path_count)
@@ -99,7 +113,14 @@ const char *campaign_files_init(struct campaign_files *files, const char *const 
             return paths[i];
         }
         if (S_ISDIR(facts.st_mode)) {
-            add_folder(files, paths[i]);
+            int error = add_folder(files, paths[i]);
+            if (error != 0) {
+                struct campaign_files failed = *files;
+                campaign_files_release(files);
+                memcpy(files->unreadable, failed.unreadable, sizeof files->unreadable);
+                errno = error;
+                return files->unreadable;
+            }
         } else {
             add(files, paths[i], true);
         }

@@ -12,10 +12,12 @@ struct campaign_files {
     char **paths;
     bool *is_named; /* Given as such, not found in a folder. */
     size_t count;
+    char unreadable[512]; /* After a failure: the path below a folder that cannot be read. */
 };
 
 /* A file stands for itself, a folder for all *.lua below it in order of their
- * bytes. A path given twice counts once. Answers NULL, or the path that is neither. */
+ * bytes. A path given twice counts once. Answers NULL, or the path that is neither
+ * or cannot be read; errno then gives the cause. */
 const char *campaign_files_init(struct campaign_files *files, const char *const *paths, uint32_t path_count);
 void campaign_files_release(struct campaign_files *files);
 

@@ -8,6 +8,7 @@
 #include "sim/campaign/memory.h"
 
 #include <assert.h>
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -185,7 +186,9 @@ bool campaign_plan_init(struct campaign_plan *plan, const struct campaign_plan_o
     struct campaign_files files;
     const char *missing = campaign_files_init(&files, options->paths, options->path_count);
     if (missing) {
-        (void)snprintf(error, SCRIPT_TEXT_MAX, "%s: no such file or folder", missing);
+        (void)snprintf(error, SCRIPT_TEXT_MAX, "%s: %s%s", missing,
+                       errno == ENOENT ? "no such file or folder" : "cannot be read: ",
+                       errno == ENOENT ? "" : strerror(errno));
         return false;
     }
     bool is_good = true;

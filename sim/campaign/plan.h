@@ -44,6 +44,9 @@ struct campaign_plan_options {
     const struct campaign_cost *costs; /* Of an earlier campaign; a scenario without one counts as dear. */
     size_t cost_count;                 /* 0: scenarios are dealt as they come. */
     const struct sim_target *target;   /* Borrowed. NULL: the built-in core. */
+    /* Loaded from a results file: the options of each scenario, identified by paths[0] and `scenario`. */
+    const struct campaign_plan_options *by_scenario;
+    size_t by_scenario_count;
 };
 
 /* One scenario and its seeds, both ends included. */

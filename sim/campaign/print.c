@@ -40,56 +40,6 @@ static void print_verdict(const struct campaign_printer *printer, enum campaign_
     }
 }
 
-void campaign_print_quoted(FILE *out, const char *text)
-{
-    static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-+./:=,@%";
-    if (text[0] != '\0' && strspn(text, plain) == strlen(text)) {
-        fputs(text, out);
-        return;
-    }
-    fputc('\'', out);
-    for (const char *at = text; *at != '\0'; at++) {
-        if (*at == '\'') {
-            fputs("'\\''", out);
-        } else {
-            fputc(*at, out);
-        }
-    }
-    fputc('\'', out);
-}
-
-static void print_option(FILE *out, const char *option, const char *value)
-{
-    if (value) {
-        fputs(option, out);
-        campaign_print_quoted(out, value);
-    }
-}
-
-void campaign_print_core(FILE *out, const struct campaign_plan_options *plan)
-{
-    print_option(out, " --core ", plan->core);
-    print_option(out, " --core-options ", plan->core_options);
-}
-
-void campaign_print_replay(FILE *out, const struct campaign_plan_options *plan,
-                           const struct script_scenario *scenario, uint64_t seed)
-{
-    fprintf(out, "faultline replay ");
-    campaign_print_quoted(out, scenario->file);
-    fprintf(out, " --seed %" PRIu64 " --scenario ", seed);
-    campaign_print_quoted(out, scenario->name);
-    campaign_print_core(out, plan);
-    for (uint32_t i = 0; i < plan->param_count; i++) {
-        fprintf(out, " --param ");
-        size_t size = strlen(plan->params[i].name) + strlen(plan->params[i].value) + 2;
-        char *pair = campaign_alloc(size);
-        (void)snprintf(pair, size, "%s=%s", plan->params[i].name, plan->params[i].value);
-        campaign_print_quoted(out, pair);
-        free(pair);
-    }
-}
-
 /* The line that names what was broken, or why nothing was judged. */
 static void print_what(FILE *out, const struct campaign_failure *failure)
 {

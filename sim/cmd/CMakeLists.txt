@@ -28,5 +28,6 @@ target_sources(faultline PRIVATE
     trace.c
     until_sure.c
     verify.c
+    verify_command.c
     wal.c
 )

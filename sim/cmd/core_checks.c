@@ -10,6 +10,7 @@
 #include "sim/campaign/print.h"
 #include "sim/campaign/result.h"
 #include "sim/campaign/text.h"
+#include "sim/campaign/workers/cpu_count.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/embedded.h"
@@ -310,12 +311,6 @@ static bool take_loss(void *context, uint64_t task, const char *why)
     return go_on(ladder, task);
 }
 
-static uint32_t processors(void)
-{
-    long count = sysconf(_SC_NPROCESSORS_ONLN);
-    return count < 1 ? 1 : count > 256 ? 256 : (uint32_t)count;
-}
-
 int cmd_ladder_climb(const struct campaign_plan_options *plan, const struct fl_core *core)
 {
     char error[SCRIPT_TEXT_MAX];
@@ -333,7 +328,7 @@ int cmd_ladder_climb(const struct campaign_plan_options *plan, const struct fl_c
     }
     const struct campaign_pool pool = {
         .context = &ladder,
-        .workers = processors(),
+        .workers = campaign_cpu_count(),
         .tasks = ladder.check_count * ladder.seeds,
         .work = work,
         .watch = {.step_ns = STEP_NS, .run_ns = CAMPAIGN_SEED_NS, .interrupt = script_interrupt},

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/arguments.h"
+#include "sim/campaign/command_line.h"
 #include "sim/campaign/memory.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/embedded.h"
@@ -108,7 +109,11 @@ static int begin(const struct init *init, const char *folder)
             return CMD_WRONG;
         }
     }
-    printf("%s/%s  a first scenario: faultline run %s/scenarios\n", folder, files[0].to, folder);
+    printf("%s/%s  a first scenario: ", folder, files[0].to);
+    campaign_print_program(stdout);
+    fputs(" run ", stdout);
+    campaign_print_path(stdout, folder);
+    puts("/scenarios");
     printf("%s/%s  tells the Lua language server of an editor about %s\n", folder, files[1].to, files[2].to);
     printf("%s/%s  runs the scenarios in CI; its head says what to set there\n", folder, files[3].to);
     return CMD_HELD;
@@ -118,7 +123,7 @@ int cmd_init(int argc, char **argv)
 {
     struct init init = {.ci = {"scenarios/ci/github.yml", ".github/workflows/faultline.yml"}};
     struct campaign_arguments arguments = {.command = "init",
-                                           .usage = "FOLDER [options]",
+                                           .usage = "[FOLDER] [options]",
                                            .known = known,
                                            .known_count = sizeof known / sizeof known[0],
                                            .target = &init};
@@ -129,11 +134,11 @@ int cmd_init(int argc, char **argv)
     } else if (arguments.wants_help) {
         campaign_arguments_help(&arguments, stdout);
         status = CMD_HELD;
-    } else if (arguments.word_count != 1 || arguments.words[0][0] == '\0') {
-        fprintf(stderr, "faultline init: found %s, expected one FOLDER: . is this one\n",
-                arguments.word_count > 1 ? "several" : "none");
+    } else if (arguments.word_count > 1 || (arguments.word_count == 1 && arguments.words[0][0] == '\0')) {
+        fprintf(stderr, "faultline init: found %s, expected at most one FOLDER\n",
+                arguments.word_count > 1 ? "several folders" : "an empty name");
     } else {
-        status = begin(&init, arguments.words[0]);
+        status = begin(&init, arguments.word_count == 1 ? arguments.words[0] : ".");
     }
     free(arguments.words);
     return status;

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/base/nearest.h"
+#include "sim/campaign/command_line.h"
 #include "sim/campaign/text.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/commit.h"
 
 #include <fcntl.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -69,9 +71,18 @@ static int check_output(int status)
     return status == CMD_HELD ? CMD_UNJUDGED : status;
 }
 
+/* With a handler, a write beyond `ulimit -f` fails and is reported. Unlike SIG_IGN, a handler is not
+ * inherited by the programs under test. */
+static void on_file_limit(int number)
+{
+    (void)number;
+}
+
 int main(int argc, char **argv)
 {
     keep_streams();
+    (void)sigaction(SIGXFSZ, &(struct sigaction){.sa_handler = on_file_limit}, NULL);
+    campaign_program_started_as(argv[0]);
     report_origin_commit(cmd_commit);
     if (argc < 2) {
         char help[] = "help";

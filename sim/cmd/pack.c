@@ -18,8 +18,11 @@ enum { OPEN_MAX_FOLDERS = 32 };
 bool cmd_pack_folder(char out[CMD_PATH_MAX])
 {
     const char *above = getenv("TMPDIR");
-    int size = snprintf(out, CMD_PATH_MAX, "%s/faultline.XXXXXX", above && above[0] != '\0' ? above : "/tmp");
-    return size > 0 && size < CMD_PATH_MAX && mkdtemp(out) != NULL;
+    char name[CMD_PATH_MAX];
+    int size =
+        snprintf(name, CMD_PATH_MAX, "%s/faultline.XXXXXX", above && above[0] != '\0' ? above : "/tmp");
+    /* The path must stay valid after cmd_pack_run changes directory. */
+    return size > 0 && size < CMD_PATH_MAX && mkdtemp(name) != NULL && realpath(name, out) != NULL;
 }
 
 static int remove_one(const char *path, const struct stat *facts, int kind, struct FTW *place)
@@ -73,6 +76,7 @@ bool cmd_pack_write(const char *folder, const char *name, const char *file)
                                  "--mode=u+rwX,go+rX,go-w",
                                  "--format=gnu",
                                  "--force-local",
+                                 "--no-unquote",
                                  from,
                                  to,
                                  rename_to,
@@ -87,9 +91,16 @@ bool cmd_pack_read(const char *file, const char *folder)
     char to[CMD_PATH_MAX + 16];
     (void)snprintf(from, sizeof from, "--file=%s", file);
     (void)snprintf(to, sizeof to, "--directory=%s", folder);
-    const char *const words[] = {
-        "tar", "--extract", "--gzip", "--strip-components=1", "--no-same-owner", "--force-local",
-        from,  to,          NULL};
+    const char *const words[] = {"tar",
+                                 "--extract",
+                                 "--gzip",
+                                 "--strip-components=1",
+                                 "--no-same-owner",
+                                 "--force-local",
+                                 "--no-unquote",
+                                 from,
+                                 to,
+                                 NULL};
     return run_tar(words);
 }
 

@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/export/export.h"
-#include "reports/markdown.h"
-#include "reports/html/page.h"
 #include "reports/export/perfetto.h"
+#include "reports/html/page.h"
+#include "reports/markdown.h"
 #include "reports/report.h"
+#include "reports/write_error.h"
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
+#include "sim/campaign/text.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/timeline/timeline.h"
-#include "sim/campaign/text.h"
 #include "sim/campaign/workers/watchdog.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/file.h"
@@ -19,6 +20,7 @@
 #include "sim/trace/format.h"
 #include "sim/trace/trace.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -396,12 +398,12 @@ static const char *write_views(struct replay *replay, const struct campaign_unit
     return failed;
 }
 
-/* All files that were asked for; false after a complaint. */
-static bool write_files(struct replay *replay, const struct campaign_plan *plan)
+/* Write all requested files. Returns the exit status. */
+static int write_files(struct replay *replay, const struct campaign_plan *plan)
 {
     bool wants_views = replay->perfetto || replay->html || replay->export_count > 0;
     if (!wants_views && !replay->trace) {
-        return true;
+        return CMD_HELD;
     }
     if (plan->unit_count != 1) {
         fprintf(stderr,
@@ -411,7 +413,7 @@ static bool write_files(struct replay *replay, const struct campaign_plan *plan)
                 : replay->html     ? "html"
                                    : "export",
                 plan->unit_count);
-        return false;
+        return CMD_WRONG;
     }
     const char *failed = NULL;
     if (replay->trace && !write_trace(replay, &plan->units[0])) {
@@ -420,9 +422,9 @@ static bool write_files(struct replay *replay, const struct campaign_plan *plan)
         failed = write_views(replay, &plan->units[0]);
     }
     if (failed && failed[0] != '\0') {
-        fprintf(stderr, "faultline replay: %s: cannot be written\n", failed);
+        return report_write_error("replay", failed, errno);
     }
-    return !failed;
+    return failed ? CMD_WRONG : CMD_HELD;
 }
 
 /* The run once more, with the last events of some groups kept. */
@@ -545,7 +547,7 @@ static int replay_all(struct replay *replay)
         return CMD_WRONG;
     }
     cmd_plan_doubt(&replay->plan, &plan);
-    int status = write_files(replay, &plan) ? CMD_HELD : CMD_WRONG;
+    int status = write_files(replay, &plan);
     for (size_t i = 0; status != CMD_WRONG && i < plan.unit_count; i++) {
         status = graver(status, replay_unit(replay, &plan.units[i]));
     }

@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/report.h"
 #include "reports/ci/github.h"
+#include "reports/db/db_lock.h"
 #include "reports/db/db_request.h"
 #include "reports/trend.h"
+#include "reports/write_error.h"
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/cmd/cmd.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,6 +21,8 @@ struct target {
     struct report_files files; /* The reports. */
     struct report_trend_paths against;
     struct report_trend trend; /* Since those. */
+    bool is_outdated;
+    struct report_db_lock lock;
 };
 
 static bool ends_with(const char *text, const char *end)
@@ -96,13 +101,14 @@ static int judge(const struct campaign *campaign)
     return status;
 }
 
-/* Who reads a file should know that it is not the last word. */
-static void tell_later(const char *command, const char *path)
+/* A newer campaign that was killed leaves the old file in place. Its verdict must not pass for the new one. */
+static void check_outdated(const char *command, const char *path, struct target *target)
 {
     if (report_db_has_later(path)) {
         fprintf(stderr,
-                "faultline %s: %s: is of an earlier campaign; the later one did not finish (%s.new)\n",
+                "faultline %s: %s: holds an earlier campaign; the later one did not finish (%s.new)\n",
                 command, path, path);
+        target->is_outdated = true;
     }
 }
 
@@ -112,7 +118,7 @@ static bool prepare(const char *command, struct target *target)
     char error[REPORT_TEXT_MAX];
     const char *unwritable = report_check(&target->files);
     if (unwritable) {
-        fprintf(stderr, "faultline %s: %s: cannot be written\n", command, unwritable);
+        (void)report_write_error(command, unwritable, errno);
         return false;
     }
     if (target->against.count > 0 && !report_trend_init(&target->trend, &target->against, error)) {
@@ -147,14 +153,19 @@ static int tell(const char *command, const char *db, struct target *target, bool
         failed[count++] = "GITHUB_STEP_SUMMARY";
     }
     for (uint32_t i = 0; i < count; i++) {
-        fprintf(stderr, "faultline %s: %s: cannot be written\n", command, failed[i]);
+        (void)report_write_error(command, failed[i], errno);
         status = status == CMD_HELD ? CMD_UNJUDGED : status;
     }
     report_loaded_free(loaded);
-    return status;
+    return status == CMD_HELD && target->is_outdated ? CMD_UNJUDGED : status;
 }
 
-static int merge(const char *const *paths, uint32_t count, struct target *target)
+static int compare_paths(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+static int merge(const char **paths, uint32_t count, struct target *target)
 {
     const char *output = target->output;
     char error[REPORT_TEXT_MAX];
@@ -168,12 +179,15 @@ static int merge(const char *const *paths, uint32_t count, struct target *target
     if (!prepare("merge", target)) {
         return CMD_WRONG;
     }
-    struct report_db *db = report_db_new(output, error);
+    qsort(paths, count, sizeof paths[0], compare_paths); /* The result must not depend on their order. */
+    struct report_db *db =
+        report_db_lock_take(&target->lock, output, error) ? report_db_new(output, error) : NULL;
     bool is_good = db != NULL;
     for (uint32_t i = 0; is_good && i < count; i++) {
-        tell_later("merge", paths[i]);
+        check_outdated("merge", paths[i], target);
         is_good = report_db_merge(db, paths[i], error);
     }
+    int failure = report_is_storage_error(errno) ? CMD_UNJUDGED : CMD_WRONG;
     if (is_good) {
         report_db_settle(db);
     } else {
@@ -182,10 +196,10 @@ static int merge(const char *const *paths, uint32_t count, struct target *target
     if (db && !is_good) {
         report_db_drop(db); /* Half a merge is none. */
     } else if (db && !report_db_end(db)) {
-        fprintf(stderr, "faultline merge: %s: cannot be written\n", output);
+        (void)report_write_error("merge", output, errno);
         return CMD_UNJUDGED;
     }
-    return is_good ? tell("merge", output, target, true) : CMD_WRONG;
+    return is_good ? tell("merge", output, target, true) : failure;
 }
 
 static int run(struct campaign_arguments *arguments, int argc, char **argv, uint32_t words_max)
@@ -206,12 +220,13 @@ static int run(struct campaign_arguments *arguments, int argc, char **argv, uint
                 arguments->word_count, arguments->word_count == 1 ? "" : "s", is_output ? "-o" : "no -o",
                 arguments->usage);
     } else if (words_max == 1) {
-        tell_later("report", arguments->words[0]);
+        check_outdated("report", arguments->words[0], &target);
         status = prepare("report", &target) ? tell("report", arguments->words[0], &target, false) : CMD_WRONG;
     } else {
         status = merge(arguments->words, arguments->word_count, &target);
     }
     report_trend_release(&target.trend);
+    report_db_lock_release(&target.lock);
     free(arguments->words);
     return status;
 }

@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/request.h"
 
+#include "sim/campaign/memory.h"
+#include "sim/campaign/run_options.h"
 #include "sim/script/text.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 static void add_if(struct report_words *words, const char *option, const char *value)
@@ -32,12 +35,17 @@ void cmd_asked_words(const char *command, const struct campaign_options *options
     add_if(out, "--tag", plan->tag);
     add_if(out, "--claim", plan->claim);
     add_if(out, "--scenario", plan->scenario);
-    add_if(out, "--core", plan->core);
-    add_if(out, "--core-options", plan->core_options);
+    for (const struct campaign_run_option *option = campaign_run_options; option->name; option++) {
+        for (size_t i = 0; i < option->capacity; i++) {
+            add_if(out, option->name, campaign_run_option_value(option, plan, i));
+        }
+    }
     for (uint32_t i = 0; i < plan->param_count; i++) {
-        char pair[REPORT_TEXT_MAX];
-        (void)snprintf(pair, sizeof pair, "%s=%s", plan->params[i].name, plan->params[i].value);
+        size_t size = strlen(plan->params[i].name) + strlen(plan->params[i].value) + 2;
+        char *pair = campaign_alloc(size);
+        (void)snprintf(pair, size, "%s=%s", plan->params[i].name, plan->params[i].value);
         report_words_add(out, "--param", pair);
+        free(pair);
     }
     if (plan->shard_count > 0) {
         (void)snprintf(text, sizeof text, "%u/%u", (unsigned)plan->shard, (unsigned)plan->shard_count);
@@ -99,10 +107,11 @@ bool cmd_asked_agree(const struct report_words *given, const struct report_words
         if (!has(asked, word)) {
             size_t at = 0;
             const char *before = next(asked, word->option, &at);
-            (void)snprintf(error, REPORT_TEXT_MAX,
-                           "%s%sfound \"%.150s\", expected %s%.150s%s as the campaign was begun",
-                           word->option, word->option[0] == '\0' ? "" : ": ", word->value,
-                           before ? "\"" : "nothing", before ? before : "", before ? "\"" : "");
+            (void)snprintf(
+                error, REPORT_TEXT_MAX,
+                "%s%sfound \"%.150s\", expected %s%.150s%s: the results file belongs to another campaign",
+                word->option, word->option[0] == '\0' ? "" : ": ", word->value, before ? "\"" : "nothing",
+                before ? before : "", before ? "\"" : "");
             return false;
         }
     }
@@ -110,6 +119,21 @@ bool cmd_asked_agree(const struct report_words *given, const struct report_words
         (void)snprintf(error, REPORT_TEXT_MAX, "found %zu paths, expected all %zu, or none, to go on",
                        count(given, ""), count(asked, ""));
         return false;
+    }
+    return true;
+}
+
+bool cmd_asked_is_complete(const struct report_words *given, const struct report_words *asked,
+                           char error[REPORT_TEXT_MAX])
+{
+    for (size_t i = 0; i < asked->count; i++) {
+        const struct report_word *word = &asked->items[i];
+        if (!has(given, word)) {
+            (void)snprintf(error, REPORT_TEXT_MAX,
+                           "the campaign in the results file was started with %s%s%.300s", word->option,
+                           word->option[0] != '\0' && word->value[0] != '\0' ? " " : "", word->value);
+            return false;
+        }
     }
     return true;
 }

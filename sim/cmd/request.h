@@ -14,5 +14,8 @@ void cmd_asked_words(const char *command, const struct campaign_options *options
  * was. false: `error` says what differs. */
 bool cmd_asked_agree(const struct report_words *given, const struct report_words *asked,
                      char error[REPORT_TEXT_MAX]);
+/* Does `given` repeat every stored option? If not, `error` names the first that is missing. */
+bool cmd_asked_is_complete(const struct report_words *given, const struct report_words *asked,
+                           char error[REPORT_TEXT_MAX]);
 
 #endif

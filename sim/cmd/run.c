@@ -1,17 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "reports/ci/github.h"
+#include "reports/db/db_lock.h"
 #include "reports/db/db_request.h"
 #include "reports/origin.h"
 #include "reports/plot/figures.h"
 #include "reports/report.h"
 #include "reports/trend.h"
+#include "reports/write_error.h"
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/campaign.h"
+#include "sim/campaign/command_line.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/progress.h"
+#include "sim/campaign/run_options.h"
 #include "sim/campaign/text.h"
+#include "sim/campaign/workers/cpu_count.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/cmd/cmd.h"
@@ -21,6 +26,7 @@
 #include "sim/cmd/request.h"
 #include "sim/cmd/until_sure.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -62,6 +68,11 @@ struct run {
     const char *figures_path;       /* The folder for what an experiment found. */
     struct report_figures *figures; /* NULL: not asked for. */
     const struct command *command;
+    bool may_start; /* --resume-or-start */
+    bool has_planned;
+    bool has_storage_error;
+    struct report_db_lock db_lock;
+    struct report_db_lock folder_lock;
 };
 
 static bool set_jobs(void *target, const char *value)
@@ -169,6 +180,13 @@ static bool set_resume(void *target, const char *value)
     return true;
 }
 
+static bool set_resume_or_start(void *target, const char *value)
+{
+    struct run *run = target;
+    run->may_start = true;
+    return set_resume(target, value);
+}
+
 static bool set_tap(void *target, const char *value)
 {
     (void)value;
@@ -232,6 +250,9 @@ static const struct campaign_argument known[] = {
     {"--db", "FILE", "put every run into an SQLite file", set_db, "a file's name"},
     {"--resume", NULL, "go on with the campaign of the --db file, which knows what was asked for", set_resume,
      NULL},
+    {"--resume-or-start", NULL,
+     "resume if the results file holds exactly this campaign; start if there is none", set_resume_or_start,
+     NULL},
     {"--html", "FILE", "write a report for people, one page", set_html, "a file's name"},
     {"--against", "DB", REPORT_TREND_HELP, set_against, REPORT_TREND_EXPECTED},
     {"--junit", "FILE", "write a report as JUnit's XML", set_junit, "a file's name"},
@@ -270,6 +291,9 @@ static const struct campaign_argument known_to_sweep[] = {
     {"--json", "FILE", "write a report for programs", set_json, "a file's name"},
     {"--db", "FILE", "put every run into an SQLite file", set_db, "a file's name"},
     {"--resume", NULL, "go on with the campaign of the --db file, or of -o", set_resume, NULL},
+    {"--resume-or-start", NULL,
+     "resume if the results file holds exactly this campaign; start if there is none", set_resume_or_start,
+     NULL},
     {"--html", "FILE", "write a report for people, one page", set_html, "a file's name"},
     {"--junit", "FILE", "write a report as JUnit's XML", set_junit, "a file's name"},
     {"-q", NULL, "only what failed", set_quiet, NULL},
@@ -314,6 +338,7 @@ static bool open_db(struct run *run, const struct campaign_plan *plan, char erro
         run->db = report_db_new(run->db_path, error);
     }
     if (!run->db) {
+        run->has_storage_error = report_is_storage_error(errno);
         return false;
     }
     if (is_grown) {
@@ -329,11 +354,37 @@ static bool open_db(struct run *run, const struct campaign_plan *plan, char erro
     return true;
 }
 
+static void warn_without_gnuplot(const struct campaign_plan *plan)
+{
+    bool has_figure = false;
+    for (size_t i = 0; i < plan->unit_count; i++) {
+        has_figure |= script_get(plan->units[i].file, plan->units[i].scenario->number)->figure_count > 0;
+    }
+    char *gnuplot = campaign_program_find("gnuplot");
+    if (has_figure && !gnuplot) {
+        fputs("faultline sweep: warning: found no gnuplot, so no figures will be drawn; install it (Debian: "
+              "gnuplot-nox) or pass --tables\n",
+              stderr);
+    }
+    free(gnuplot);
+}
+
+static bool must_stop(void *context)
+{
+    const struct run *run = context;
+    return (run->db && report_db_has_failed(run->db)) ||
+           (run->figures && report_figures_has_failed(run->figures));
+}
+
 /* The old results file stays until all that could be wrong with a command line is known. */
 static bool on_plan(void *context, const struct campaign_plan *plan, char error[SCRIPT_TEXT_MAX])
 {
     struct run *run = context;
     cmd_plan_doubt(&run->plan, plan);
+    if (run->figures && !run->has_tables_only && !run->has_planned) {
+        warn_without_gnuplot(plan);
+    }
+    run->has_planned = true;
     if (run->db_path && !open_db(run, plan, error)) {
         return false;
     }
@@ -390,8 +441,7 @@ static void prepare(struct run *run, const struct campaign_arguments *arguments)
     run->plan.options.kind = run->command->kind;
     run->campaign.plan = run->plan.options;
     if (run->campaign.jobs == 0) {
-        long processors = sysconf(_SC_NPROCESSORS_ONLN);
-        run->campaign.jobs = processors < 1 ? 1 : processors > 256 ? 256 : (uint32_t)processors;
+        run->campaign.jobs = campaign_cpu_count();
     }
     run->printer.out = stdout;
     run->printer.has_colour = campaign_wants_colour(stdout);
@@ -403,6 +453,7 @@ static void prepare(struct run *run, const struct campaign_arguments *arguments)
     run->campaign.progress = on_progress;
     run->campaign.planned = on_plan;
     run->campaign.recall = on_recall;
+    run->campaign.must_stop = must_stop;
     if (run->words.count == 0) {
         cmd_asked_words(run->command->name, &run->campaign, run->plan.costs_path, &run->words);
     }
@@ -419,8 +470,18 @@ static void explain_stop(const struct run *run, const struct campaign *campaign)
     }
     fprintf(stderr, "\n");
     if (run->db) {
-        fprintf(stderr, "go on with: faultline %s %s %s --resume\n", run->command->name,
-                run->figures_path ? "-o" : "--db", run->figures_path ? run->figures_path : run->db_path);
+        fputs("resume with: ", stderr);
+        campaign_print_program(stderr);
+        fprintf(stderr, " %s", run->command->name);
+        if (run->figures_path) {
+            fputs(run->has_tables_only ? " --tables -o " : " -o ", stderr);
+            campaign_print_quoted(stderr, run->figures_path);
+        }
+        if (!run->figures || strcmp(run->db_path, report_figures_db(run->figures)) != 0) {
+            fputs(" --db ", stderr);
+            campaign_print_quoted(stderr, run->db_path);
+        }
+        fputs(" --resume\n", stderr);
     }
 }
 
@@ -444,19 +505,20 @@ static void explain_nothing(const struct run *run)
 /* Write all that was asked for. false: something is missing, and was named. */
 static bool write_reports(struct run *run, const struct campaign *campaign)
 {
-    const char *failed[REPORT_FILES_MAX + 1];
+    const char *failed[REPORT_FILES_MAX];
     uint32_t count = report_write(&run->files, campaign, failed);
+    for (uint32_t i = 0; i < count; i++) {
+        (void)report_write_error(run->command->name, failed[i], errno);
+    }
     if (run->db) {
-        bool is_whole = campaign->is_enough || campaign->tallied == campaign->plan.task_count;
-        report_db_put_end(run->db, campaign->stopped != 0 ? REPORT_DB_STOPPED
-                                   : is_whole             ? REPORT_DB_DONE
-                                                          : REPORT_DB_LATE);
+        bool is_whole = campaign->tallied == campaign->plan.task_count;
+        report_db_put_end(run->db, campaign->gap_count > 0 ? REPORT_DB_STOPPED
+                                   : is_whole              ? REPORT_DB_DONE
+                                                           : REPORT_DB_LATE);
     }
     if (run->db && !report_db_end(run->db)) {
-        failed[count++] = run->db_path;
-    }
-    for (uint32_t i = 0; i < count; i++) {
-        fprintf(stderr, "faultline %s: %s: cannot be written\n", run->command->name, failed[i]);
+        (void)report_write_error(run->command->name, run->db_path, errno);
+        count++;
     }
     if (!report_github(campaign, stderr)) {
         fprintf(stderr, "faultline %s: GITHUB_STEP_SUMMARY: cannot be written\n", run->command->name);
@@ -477,7 +539,7 @@ static int finish(struct run *run, const struct campaign *campaign)
     if (campaign->stopped != 0) {
         explain_stop(run, campaign);
     }
-    if (campaign->tallied == 0) {
+    if (campaign->tallied == 0 && !must_stop(run)) {
         explain_nothing(run);
     }
     if (!run->files.tap) {
@@ -508,13 +570,15 @@ static bool open_stores(struct run *run, char error[SCRIPT_TEXT_MAX])
 {
     if (run->figures_path) {
         run->figures = report_figures_new(run->figures_path, !run->has_tables_only, error);
-        if (!run->figures) {
+        if (!run->figures ||
+            !report_db_lock_take(&run->folder_lock, report_figures_db(run->figures), error)) {
             return false;
         }
         run->db_path = run->db_path ? run->db_path : report_figures_db(run->figures);
     }
     run->campaign.run_done = run->db_path || run->figures ? on_run : NULL;
-    return true;
+    bool is_locked = run->figures && strcmp(run->db_path, report_figures_db(run->figures)) == 0;
+    return !run->db_path || is_locked || report_db_lock_take(&run->db_lock, run->db_path, error);
 }
 
 /* Make runs until every row is sure, or its points have as many as they may; the campaign that is told of
@@ -539,10 +603,12 @@ static bool make_sure(struct run *run, char error[SCRIPT_TEXT_MAX])
         }
         has_more = cmd_sure_grow(&run->sure, &campaign);
         run->campaign.plan.trials = run->sure.trials;
-        report_db_put_end(run->db, campaign.stopped != 0 ? REPORT_DB_STOPPED : REPORT_DB_DONE);
+        report_db_put_end(run->db, campaign.gap_count > 0 ? REPORT_DB_STOPPED : REPORT_DB_DONE);
         campaign_release(&campaign);
         if (!report_db_end(run->db)) {
-            (void)snprintf(error, SCRIPT_TEXT_MAX, "%.900s: cannot be written", run->db_path);
+            run->has_storage_error = true;
+            (void)snprintf(error, SCRIPT_TEXT_MAX, "%.900s: cannot be written: %s", run->db_path,
+                           report_write_error_text(errno));
             return false;
         }
         run->resumes = true;
@@ -559,7 +625,7 @@ static int refuse(struct run *run, const char *error)
     fprintf(stderr, "faultline %s: %s\n", run->command->name, error);
     report_figures_free(run->figures);
     run->figures = NULL;
-    return CMD_WRONG;
+    return run->has_storage_error ? CMD_UNJUDGED : CMD_WRONG;
 }
 
 static int run_campaign(struct run *run)
@@ -568,8 +634,7 @@ static int run_campaign(struct run *run)
     char error[SCRIPT_TEXT_MAX];
     const char *unwritable = report_check(&run->files);
     if (unwritable) {
-        fprintf(stderr, "faultline %s: %s: cannot be written\n", run->command->name, unwritable);
-        return CMD_WRONG;
+        return report_write_error(run->command->name, unwritable, errno);
     }
     char why[REPORT_TEXT_MAX];
     if (run->against.count > 0 && !report_trend_init(&run->trend, &run->against, why)) {
@@ -577,6 +642,7 @@ static int run_campaign(struct run *run)
         return CMD_WRONG;
     }
     if (!open_stores(run, error)) {
+        run->has_storage_error = report_is_storage_error(errno);
         return refuse(run, error);
     }
     campaign_stop_catch();
@@ -603,12 +669,27 @@ static bool take_asked(struct run *run, struct campaign_arguments *arguments)
         (void)snprintf(run->sweep_db, sizeof run->sweep_db, "%s/results.db", run->figures_path);
         run->db_path = run->sweep_db;
     }
+    if (run->may_start && run->db_path && !report_db_has_begun(run->db_path)) {
+        run->resumes = false;
+        return true;
+    }
+    if (run->may_start && arguments->word_count == 0 && command->folder) {
+        arguments->words[arguments->word_count++] = cmd_find_scenarios(command->folder);
+    }
     run->campaign.plan = run->plan.options;
     run->campaign.plan.paths = arguments->words;
     run->campaign.plan.path_count = arguments->word_count;
     cmd_asked_words(command->name, &run->campaign, run->plan.costs_path, &given);
     bool is_good = run->db_path && report_db_asked(run->db_path, &run->words, error) &&
                    cmd_asked_agree(&given, &run->words, error);
+    /* --resume inherits omitted options. That may surprise a user who typed a whole command. */
+    if (is_good && (run->may_start || arguments->word_count > 0) &&
+        !cmd_asked_is_complete(&given, &run->words, error)) {
+        is_good = !run->may_start;
+        if (is_good) {
+            fprintf(stderr, "faultline %s: warning: %s, which still applies\n", command->name, error);
+        }
+    }
     report_words_release(&given);
     if (!is_good) {
         fprintf(stderr, "faultline %s: %s\n", command->name, error);
@@ -618,6 +699,7 @@ static bool take_asked(struct run *run, struct campaign_arguments *arguments)
     arguments->words = campaign_resize(arguments->words, (run->words.count + 1) * sizeof arguments->words[0]);
     arguments->word_count = 0;
     run->plan.options.param_count = 0;
+    campaign_run_options_clear(&run->plan.options);
     for (size_t i = 0; i < run->words.count; i++) {
         const struct report_word *word = &run->words.items[i];
         if (word->option[0] == '\0') {
@@ -664,6 +746,8 @@ static int campaign_command(int argc, char **argv, const struct command *command
         prepare(run, &arguments);
         status = cmd_plan_use_core(&run->plan, command->name) ? run_campaign(run) : CMD_WRONG;
     }
+    report_db_lock_release(&run->db_lock);
+    report_db_lock_release(&run->folder_lock);
     report_words_release(&run->words);
     report_costs_release(&run->plan.costs);
     free(run->known);

@@ -1,16 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
+#include "sim/shrink/shrink.h"
+#include "reports/write_error.h"
 #include "sim/campaign/arguments.h"
+#include "sim/campaign/command_line.h"
 #include "sim/campaign/memory.h"
-#include "sim/campaign/workers/pool.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/text.h"
+#include "sim/campaign/workers/cpu_count.h"
+#include "sim/campaign/workers/pool.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/plan.h"
 #include "sim/shrink/pins.h"
-#include "sim/shrink/shrink.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -74,12 +78,20 @@ static void print_figures(const struct campaign_shrink *shrink, uint64_t real_ns
     }
 }
 
+static void print_lost(const char *prefix, uint64_t count, FILE *out)
+{
+    if (count > 0) {
+        fprintf(out, "%s%" PRIu64 " trial%s lost to a crash or timeout, so the result may not be minimal.\n",
+                prefix, count, count == 1 ? " was" : "s were");
+    }
+}
+
 /* A sentence as lines of a comment. */
 static void print_comment(const char *text, FILE *out)
 {
     enum { WIDTH = 92 };
     while (*text) {
-        size_t size = strlen(text);
+        size_t size = strcspn(text, "\r\n");
         size_t end = size;
         if (size > WIDTH) {
             for (end = WIDTH; end > WIDTH / 2 && text[end] != ' ';) {
@@ -87,7 +99,7 @@ static void print_comment(const char *text, FILE *out)
             }
         }
         fprintf(out, "-- %.*s\n", (int)end, text);
-        text += end + (text[end] == ' ');
+        text += end + (text[end] == ' ' || text[end] == '\r' || text[end] == '\n');
     }
 }
 
@@ -108,8 +120,10 @@ static void print_scenario(const struct shrinking *shrinking, const struct scrip
     print_figures(shrink, 0, out);
     fprintf(out, ".\n-- %zu of %zu other seeds break it, too.\n", shrink->seeds_breaking,
             shrink->seeds_tried);
-    fprintf(out, "--\n--   faultline run %s --seed %" PRIu64, shrinking->output ? shrinking->output : "FILE",
-            shrinking->plan.options.seed_first);
+    print_lost("-- ", shrink->lost_count, out);
+    fputs("--\n--   faultline run ", out);
+    campaign_print_path(out, shrinking->output ? shrinking->output : "FILE");
+    fprintf(out, " --seed %" PRIu64, shrinking->plan.options.seed_first);
     campaign_print_core(out, &shrinking->plan.options);
     fprintf(out, "\n\n");
     (void)snprintf(text, sizeof text, "shrunk: %.900s", scenario->name);
@@ -131,8 +145,7 @@ static bool write_scenario(const struct shrinking *shrinking, const struct scrip
         is_good = (out == stdout ? fflush(out) : fclose(out)) == 0 && is_good;
     }
     if (!is_good) {
-        fprintf(stderr, "faultline shrink: %s: cannot be written\n",
-                shrinking->output ? shrinking->output : "standard output");
+        (void)report_write_error("shrink", shrinking->output ? shrinking->output : "standard output", errno);
     }
     return is_good;
 }
@@ -182,6 +195,7 @@ static void print_smaller(const struct shrinking *shrinking, const struct campai
                 pins.events_after, pins.run_count, (double)(campaign_real_ns() - began_ns) / 1e9,
                 pins.is_late ? ", stopped by --time" : "");
     }
+    print_lost("faultline shrink: warning: ", pins.lost_count, stderr);
     campaign_pins_release(&pins);
 }
 
@@ -214,10 +228,11 @@ static int shrink_unit(const struct shrinking *shrinking, const struct campaign_
         print_smaller(shrinking, &options, &shrink);
     }
     if (shrink.end == CAMPAIGN_SHRUNK) {
-        status = write_scenario(shrinking, unit->scenario, &shrink) ? status : CMD_WRONG;
+        status = write_scenario(shrinking, unit->scenario, &shrink) ? status : CMD_UNJUDGED;
         print_figures(&shrink, real_ns, stderr);
         fprintf(stderr, "\n");
     }
+    print_lost("faultline shrink: warning: ", shrink.lost_count, stderr);
     campaign_shrink_release(&shrink);
     return status;
 }
@@ -252,7 +267,7 @@ static int shrink(struct shrinking *shrinking)
         fprintf(stderr, "faultline shrink: found %zu scenarios, expected one: say which with --scenario\n",
                 plan.unit_count);
     } else if (shrinking->output && !can_be_written(shrinking->output)) {
-        fprintf(stderr, "faultline shrink: %s: cannot be written\n", shrinking->output);
+        status = report_write_error("shrink", shrinking->output, errno);
     } else {
         status = shrink_unit(shrinking, &plan.units[0]);
     }
@@ -270,10 +285,7 @@ int cmd_shrink(int argc, char **argv)
                                            .target = shrinking};
     arguments.words = campaign_alloc((size_t)argc * sizeof arguments.words[0]);
     int status = CMD_WRONG;
-    long processors = sysconf(_SC_NPROCESSORS_ONLN);
-    shrinking->jobs = processors < 1                      ? 1
-                      : processors > CAMPAIGN_WORKERS_MAX ? CAMPAIGN_WORKERS_MAX
-                                                          : (uint32_t)processors;
+    shrinking->jobs = campaign_cpu_count();
     shrinking->limit_ns = UINT64_C(60000000000);
     if (!campaign_arguments_read(&arguments, argc - 1, argv + 1, stderr)) {
         status = CMD_WRONG;

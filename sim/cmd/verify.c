@@ -8,6 +8,8 @@
 #include "sim/campaign/text.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/pack.h"
+#include "sim/cmd/plan.h"
+#include "sim/cmd/verify_command.h"
 
 #include <dirent.h>
 #include <inttypes.h>
@@ -18,9 +20,9 @@
 #include <unistd.h>
 
 struct verify {
+    struct cmd_plan plan; /* First, for the shared setters. Holds the programs that the user named. */
     const char *sample; /* "1/20"; NULL: all. */
     const char *jobs;
-    const char *core;
     char room[CMD_PATH_MAX];
     char bundle[CMD_PATH_MAX]; /* The folder that it is in. */
     char again[CMD_PATH_MAX];  /* Where runs are made. */
@@ -43,19 +45,12 @@ static bool set_jobs(void *target, const char *value)
     return campaign_text_u64(value, &jobs) && jobs > 0;
 }
 
-static bool set_core(void *target, const char *value)
-{
-    struct verify *verify = target;
-    verify->core = value;
-    return value[0] != '\0';
-}
-
 static const struct campaign_argument known[] = {
     {"--sample", "K/N", "make one run in N again, spread over all points, from the K-th on; all unless said",
      set_sample, "a part such as 1/20"},
     {"--jobs", "N", "worker processes; as many as processors unless said", set_jobs, "a number from 1 on"},
-    {"--core", "FILE", "where the core is now, if the results are of one with --core", set_core,
-     "a file's name"},
+    {"--core", "FILE|exec:COMMAND", "the external core to run; required if the bundle was made with --core",
+     cmd_plan_set_core, "a shared object or exec:COMMAND"},
 };
 
 /* The bundle as a folder. false: it was complained about. */
@@ -84,44 +79,24 @@ static bool open_bundle(struct verify *verify, const char *path)
     return true;
 }
 
-/* One command line of the bundle, with its paths where they are now. */
-static int run_again(const struct verify *verify, const struct report_command *command)
+static void add_option(struct report_command *command, const char *option, const char *value)
 {
-    char **words = campaign_alloc((command->count + 12) * sizeof words[0]);
-    char place[REPORT_PATH_MAX];
+    if (value) {
+        cmd_verify_add_word(command, option);
+        cmd_verify_add_word(command, value);
+    }
+}
+
+static int run_again(const struct verify *verify, struct report_command *command)
+{
     char scripts[CMD_PATH_MAX];
-    int count = 0;
-    bool has_options = false;
-    for (size_t i = 0; i < command->count; i++) {
-        has_options = has_options || command->words[i][0] == '-'; /* Paths come first. */
-        bool is_path = i > 0 && !has_options;
-        bool is_core = i > 0 && strcmp(command->words[i - 1], "--core") == 0;
-        report_bundle_place(command->words[i], place);
-        words[count++] = campaign_text_copy(is_path                   ? place
-                                            : is_core && verify->core ? verify->core
-                                                                      : command->words[i]);
-    }
-    const char *const more[][2] = {{"-o", verify->again},
-                                   {"--tables", NULL},
-                                   {"-q", NULL},
-                                   {"--shard", verify->sample},
-                                   {"--jobs", verify->jobs}};
-    for (size_t i = 0; i < sizeof more / sizeof more[0]; i++) {
-        bool is_alone = i == 1 || i == 2;
-        if (is_alone || more[i][1]) {
-            words[count++] = campaign_text_copy(more[i][0]);
-        }
-        if (more[i][1]) {
-            words[count++] = campaign_text_copy(more[i][1]);
-        }
-    }
+    add_option(command, "-o", verify->again);
+    add_option(command, "--shard", verify->sample);
+    add_option(command, "--jobs", verify->jobs);
+    cmd_verify_add_word(command, "--tables");
+    cmd_verify_add_word(command, "-q");
     (void)snprintf(scripts, sizeof scripts, "%.4000s/scripts", verify->bundle);
-    int status = cmd_pack_run(scripts, cmd_sweep, count, words);
-    for (int i = 0; i < count; i++) {
-        free(words[i]);
-    }
-    free(words);
-    return status;
+    return cmd_pack_run(scripts, cmd_sweep, (int)command->count, command->words);
 }
 
 /* Tables are made of the runs: they are compared byte by byte. Answers how many differ. */
@@ -176,11 +151,20 @@ static int run_all(const struct verify *verify, const char *path)
         fprintf(stderr, "faultline verify: %s: %s\n", path, error);
         return CMD_WRONG;
     }
-    int status = CMD_HELD;
-    for (size_t i = 0; i < count && status != CMD_WRONG; i++) {
-        status = run_again(verify, &commands[i]);
+    struct report_command *checked = campaign_alloc(count * sizeof *checked);
+    bool is_safe = true;
+    for (size_t i = 0; i < count && is_safe; i++) {
+        is_safe = cmd_verify_command(&commands[i], &verify->plan.options, &checked[i]);
     }
+    int status = is_safe ? CMD_HELD : CMD_WRONG;
+    for (size_t i = 0; i < count && status != CMD_WRONG; i++) {
+        status = run_again(verify, &checked[i]);
+    }
+    report_commands_free(checked, count);
     report_commands_free(commands, count);
+    if (!is_safe) {
+        return CMD_WRONG;
+    }
     struct report_match match = {0};
     if (status == CMD_WRONG || !report_bundle_compare(earlier, again, &match, stdout, error)) {
         fprintf(stderr, "faultline verify: %s: could not be run again%s%s\n", path,
@@ -200,10 +184,6 @@ static int run_all(const struct verify *verify, const char *path)
 
 static int verify_bundle(struct verify *verify, const char *path)
 {
-    char core[CMD_PATH_MAX];
-    if (verify->core && strchr(verify->core, ':') == NULL && realpath(verify->core, core)) {
-        verify->core = core; /* Runs are made in another folder. */
-    }
     if (!cmd_pack_folder(verify->room)) {
         fprintf(stderr, "faultline verify: found no room for a while, expected some below $TMPDIR or /tmp\n");
         return CMD_UNJUDGED;

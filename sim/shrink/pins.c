@@ -83,6 +83,7 @@ static void work(void *context, uint64_t task, struct base_buffer *result)
     search->pins->count--;
     base_put_u8(result, campaign_trial_breaks(&search->trials, &outcome));
     base_put_u64(result, outcome.events);
+    base_put_u8(result, outcome.verdict == SCRIPT_UNJUDGED);
     script_outcome_release(&outcome);
 }
 
@@ -99,6 +100,7 @@ static bool done(void *context, uint64_t task, struct base_bytes result)
     base_reader_init(&reader, result);
     bool breaks = base_get_u8(&reader) != 0;
     uint64_t events = base_get_u64(&reader);
+    search->pins->lost_count += base_get_u8(&reader);
     /* A pin that changes next to nothing would only be in the way. */
     if (breaks && events + events / 50 < search->pins->events_after) {
         search->found = search->start + task;
@@ -112,6 +114,7 @@ static bool lost(void *context, uint64_t task, const char *why)
     struct search *search = context;
     (void)task;
     (void)why;
+    search->pins->lost_count++;
     search->pins->run_count++;
     return true;
 }

@@ -15,6 +15,7 @@ struct campaign_pins {
     uint64_t run_count;
     bool is_late;
     struct base_arena texts;
+    uint64_t lost_count; /* Trials without a verdict. */
 };
 
 /* `judge` has spoken in the run of these options, and said `sentence`. */

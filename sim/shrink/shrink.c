@@ -515,16 +515,20 @@ static void finish(struct search *search)
 {
     struct campaign_shrink *shrink = search->shrink;
     struct campaign_trial trial = {.time_ns = 0};
-    shrink->is_late = search->trials.is_late;
+    uint64_t stop_ns = search->trials.stop_ns;
     search->trials.stop_ns = UINT64_MAX;
     campaign_schedule_renumber(&shrink->schedule, &shrink->texts);
     shrink->is_lenient = campaign_trial_first(&search->trials, 1, make_same, search, false, &trial) != 0;
     campaign_trial_release(&trial);
-    search->trials.stop_ns = campaign_real_ns() + CAMPAIGN_SHRINK_SEEDS_NS;
-    uint64_t run_count = search->trials.run_count;
+    /* Only --time may limit these trials, or the output would depend on the machine's load. */
+    uint64_t grace_ns = campaign_real_ns() + CAMPAIGN_SHRINK_SEEDS_NS;
+    search->trials.stop_ns = stop_ns > grace_ns ? stop_ns : grace_ns;
+    uint64_t checked = search->trials.run_count - search->trials.lost_count;
     shrink->seeds_breaking = campaign_trial_count(&search->trials, CAMPAIGN_SHRINK_SEEDS, make_with_seed,
                                                   search, shrink->is_lenient);
-    shrink->seeds_tried = (size_t)(search->trials.run_count - run_count);
+    shrink->seeds_tried = (size_t)(search->trials.run_count - search->trials.lost_count - checked);
+    shrink->lost_count = search->trials.lost_count;
+    shrink->is_late = search->trials.is_late;
     shrink->run_count += search->trials.run_count;
     shrink->after.acts = shrink->schedule.act_count;
     shrink->after.members = shrink->schedule.members;
@@ -595,6 +599,7 @@ void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_
     campaign_trial_demand(shrink->violation.sentence, search.trials.demand);
     if (try_row(&search, 1, make_same) != 0) {
         shrink->end = CAMPAIGN_SHRINK_UNTOLD;
+        shrink->lost_count = search.trials.lost_count;
         (void)snprintf(shrink->why, sizeof shrink->why, "%s",
                        untold[0] ? untold : "what the script does is not all there is to it");
         return;

@@ -9,7 +9,7 @@
 
 enum {
     CAMPAIGN_SHRINK_SEEDS = 20,          /* Other seeds that are tried in the end, */
-    CAMPAIGN_SHRINK_SEEDS_NS = 500000000 /* or as many as there is time for. */
+    CAMPAIGN_SHRINK_SEEDS_NS = 500000000 /* for this long if --time is used up. */
 };
 
 struct campaign_shrink_options {
@@ -52,6 +52,7 @@ struct campaign_shrink {
     size_t seeds_breaking; /* Of so many other ones. */
     size_t seeds_tried;
     struct base_arena texts;
+    uint64_t lost_count; /* Trials without a verdict; not counted in `seeds_tried`. */
 };
 
 void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_shrink_options *options);

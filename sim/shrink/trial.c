@@ -8,6 +8,9 @@
 #include <assert.h>
 #include <stdlib.h>
 
+/* The first byte of a result. */
+enum { TRIAL_PASSED, TRIAL_FAILED, TRIAL_LOST };
+
 struct round {
     struct campaign_trials *trials;
     campaign_trial_make make;
@@ -68,7 +71,10 @@ bool campaign_trial_breaks(const struct campaign_trials *trials, const struct sc
 static void put_outcome(const struct round *round, const struct script_outcome *outcome, uint64_t seed,
                         struct base_buffer *result)
 {
-    base_put_u8(result, campaign_trial_breaks(round->trials, outcome));
+    bool fails = campaign_trial_breaks(round->trials, outcome);
+    base_put_u8(result, outcome->verdict == SCRIPT_UNJUDGED ? TRIAL_LOST
+                        : fails                             ? TRIAL_FAILED
+                                                            : TRIAL_PASSED);
     base_put_u64(result, seed);
     base_put_u64(result, outcome->violation.time_ns);
     base_put_bytes(result, base_bytes_of(outcome->violation.sentence));
@@ -114,7 +120,8 @@ static bool done(void *context, uint64_t task, struct base_bytes result)
     struct round *round = context;
     struct base_reader reader;
     round->trials->run_count += result.size > 0;
-    if (result.size == 0 || result.data[0] == 0) {
+    round->trials->lost_count += result.size > 0 && result.data[0] == TRIAL_LOST;
+    if (result.size == 0 || result.data[0] != TRIAL_FAILED) {
         return true;
     }
     round->breaking++;
@@ -139,13 +146,14 @@ static bool done(void *context, uint64_t task, struct base_bytes result)
     return round->wants_all;
 }
 
-/* The world ran into something that ended the process: no answer is an answer. */
+/* The search skips the candidate, and the loss is reported. */
 static bool lost(void *context, uint64_t task, const char *why)
 {
     struct round *round = context;
     (void)task;
     (void)why;
     round->trials->run_count++;
+    round->trials->lost_count++;
     return true;
 }
 

@@ -18,6 +18,7 @@ struct campaign_trials {
     uint64_t stop_ns; /* Of real time: no trial begins later. */
     uint64_t run_count;
     bool is_late; /* One that was asked for was not made. */
+    uint64_t lost_count; /* Trials without a verdict: the worker died, or the run timed out. */
     const struct sim_target *target;
 };
 

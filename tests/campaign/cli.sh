@@ -8,6 +8,9 @@ here=$(cd "$(dirname "$0")" && pwd)
 cd "$here"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
+# Replay lines say "faultline" only if that name finds this program.
+ln -s "$program" "$work/faultline"
+PATH=$work:$PATH
 
 # try WORD…: what the program says to standard output and error, and its status.
 try() {
@@ -67,7 +70,7 @@ shape() {
     try core --language rust
     try core one.so other.so
     try core --help
-    try init
+    try init one two
     try init new --ci jenkins
     try init --help
     try bench wrold

@@ -86,7 +86,7 @@ cp "$work/whole.db" "$work/kill.db"
 cut KILL $run --db "$work/kill.db"
 same "the older results file" "$work/whole.db" "$work/kill.db"
 ends 1 report "$work/kill.db" -o "$work/older.html"
-says "is of an earlier campaign; the later one did not finish"
+says "holds an earlier campaign; the later one did not finish"
 ends 1 $run --db "$work/kill.db" --resume --json "$work/kill.json"
 same "the JSON after SIGKILL" "$work/whole.json" "$work/kill.json"
 ends 1 report "$work/kill.db" -o "$work/kill-report.json"
@@ -103,7 +103,7 @@ done
 
 # Only the same campaign can go on.
 ends 2 $run --db "$work/term.db" --resume --seeds 5
-says "--seeds: found \"1..5\", expected nothing as the campaign was begun"
+says "--seeds: found \"1..5\", expected nothing: the results file belongs to another campaign"
 ends 2 run held.lua --db "$work/term.db" --resume
 ends 2 run --db "$work/none.db" --resume
 ends 2 run --resume
@@ -111,5 +111,5 @@ cp long.lua "$work/changed.lua"
 ends 1 run "$work/changed.lua" --scenario "at once" --db "$work/changed.db"
 echo "-- changed" >>"$work/changed.lua"
 ends 2 run --db "$work/changed.db" --resume
-says "the scenarios are not what they were"
+says "the scripts or the system under test have changed"
 exit $failed

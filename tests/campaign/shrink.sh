@@ -54,7 +54,7 @@ shrunk persisted 2 3 lies.lua --scenario "three disks lie" --param rate=10
 status 3 shrink counted.lua --seed 1
 grep -q 'its schedule alone does not' "$work/said" || complain "found no reason, expected why there is no schedule"
 grep -q -- '--param members=1 --param writes=1$' "$work/said" || complain "found no smaller world: $(cat "$work/said")"
-line=$(sed -n 's/^  faultline //p' "$work/said")
+line=$(sed -n 's/^  .*faultline.\{0,1\} replay /replay /p' "$work/said")
 eval "status 1 $line"
 status 3 shrink counted.lua --seed 1 --param writes=1 --param members=1
 ! grep -q 'smaller world' "$work/said" || complain "found a smaller world, expected none"

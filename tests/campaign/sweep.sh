@@ -43,7 +43,7 @@ for slug in $one $two; do
         cmp -s "$out/$slug.$kind" "$work/again/$slug.$kind" || is "$slug.$kind" "the same bytes" "others"
     done
 done
-grep -q '^2,minus,square,mean,8,0,-3.95,-3.9946' "$out/$one.intervals.csv" || is "intervals" "a mean's" "$(cat "$out/$one.intervals.csv")"
+grep -q '^2,minus,square,mean,8,0,-3.95,-3.95,-3.95$' "$out/$one.intervals.csv" || is "intervals" "a mean's" "$(cat "$out/$one.intervals.csv")"
 # More of the same is added, something else leaves the earlier results whole.
 ends 1 sweep grid.lua -o "$work/again" --trials 12 # Its count is another one.
 is "more trials" 145 "$(wc -l <"$work/again/$one.csv")"

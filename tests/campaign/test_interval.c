@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/statistics/interval.h"
+#include "sim/campaign/statistics/student.h"
 
 #include <criterion/criterion.h>
 #include <math.h>
@@ -108,5 +109,65 @@ Test(campaign_interval, means_of_two_points_seed_by_seed)
         }
         double deviation = sqrt((squares - sum * sum / 10) / 9);
         cr_assert_float_eq(fabs(sum / 10) / (deviation / sqrt(10)), 2.262, 2e-3);
+    }
+}
+
+Test(campaign_interval, t_quantiles_are_exact)
+{
+    const double table[][2] = {{1, 12.7062047}, {2, 4.3026527},    {3, 3.1824463},
+                               {10, 2.2281389}, {1000, 1.9623391}, {1001, 1.9623367}};
+    for (size_t i = 0; i < sizeof table / sizeof table[0]; i++) {
+        cr_assert_float_eq(campaign_student((uint64_t)table[i][0], 1.959963984540054), table[i][1], 1e-6);
+    }
+}
+
+static double uniform(uint64_t *state)
+{
+    *state = *state * 6364136223846793005U + 1442695040888963407U;
+    return (double)(*state >> 11) / 9007199254740992.0;
+}
+
+/* Of 400 samples of 30 runs, how many have `truth` in their interval. Values are uniform, and each
+ * repeats its run's level with probability `alike`. */
+static int covered(const char *stat, double truth, double alike, bool is_share)
+{
+    static double unsorted[30 * 40];
+    struct campaign_run_sum sums[30];
+    uint64_t state = 1;
+    int count = 0;
+    for (int repeat = 0; repeat < 400; repeat++) {
+        struct campaign_metric metric = {.values = values,
+                                         .unsorted = unsorted,
+                                         .sums = sums,
+                                         .sum_count = 30};
+        struct campaign_interval found;
+        for (size_t run = 0; run < 30; run++) {
+            double level = uniform(&state);
+            sums[run] = (struct campaign_run_sum){.seed = run, .count = (double)(10 + run)};
+            for (size_t i = 0; i < 10 + run; i++) {
+                double value = uniform(&state) < alike ? level : uniform(&state);
+                value = is_share ? value < truth : value;
+                sums[run].sum += value;
+                unsorted[metric.count] = value;
+                values[metric.count++] = value;
+            }
+        }
+        campaign_metric_sort(&metric);
+        cr_assert(campaign_interval(&metric, stat, 0, &found));
+        count += found.low <= truth && truth <= found.high;
+    }
+    return count;
+}
+
+/* 380 are expected, with a standard deviation of 4.4. The upper bound catches useless intervals. */
+Test(campaign_interval, coverage_holds_when_a_runs_values_are_correlated)
+{
+    for (int half = 0; half <= 2; half++) {
+        const int counts[] = {covered("mean", 0.5, half / 2.0, false),
+                              covered("median", 0.5, half / 2.0, false),
+                              covered("p90", 0.9, half / 2.0, false), covered("mean", 0.3, half / 2.0, true)};
+        for (size_t i = 0; i < sizeof counts / sizeof counts[0]; i++) {
+            cr_expect(counts[i] >= 364 && counts[i] <= 398, "case %d/%zu: %d of 400", half, i, counts[i]);
+        }
     }
 }

@@ -137,8 +137,10 @@ static bool find_interval(const struct campaign_tally *tally, const struct scrip
     const struct campaign_metric *metric = pair.top ? campaign_tally_metric(pair.top, expect->of) : NULL;
     bool is_bounded = tally->scenario->is_experiment && metric;
     if (is_bounded && expect->curve) {
-        campaign_interval_distance(distance(metric, expect->curve), metric->count, campaign_censored(tally),
-                                   out);
+        uint64_t size = campaign_interval_sample_size(metric);
+        uint64_t runs = metric->sum_count > 0 ? metric->sum_count : metric->count;
+        campaign_interval_distance(distance(metric, expect->curve), size,
+                                   (campaign_censored(tally) * size + runs - 1) / runs, out);
     } else if (is_bounded && expect->other) {
         const struct campaign_metric *by =
             pair.bottom ? campaign_tally_metric(pair.bottom, expect->of) : NULL;
@@ -205,6 +207,10 @@ enum campaign_demand_state campaign_expect_state(const struct campaign_tally *ta
     bool is_right =
         value >= low && value <= high &&
         (is_all || (only_rises && high == (double)INFINITY) || (only_falls && low == (double)-INFINITY));
+    struct campaign_interval interval;
+    if (!is_all && find_interval(tally, expect, &interval)) { /* The interval accounts for missing trials. */
+        is_wrong = interval.high < low || interval.low > high;
+    }
     if (!is_wrong && !is_right) {
         return CAMPAIGN_OPEN;
     }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/statistics/interval.h"
 
+#include "sim/campaign/statistics/student.h"
+
 #include <math.h>
 #include <string.h>
 
@@ -17,6 +19,79 @@ static const struct care of_two = {.miss = 0.0125, .z = 2.241402727604947};
 uint64_t campaign_censored(const struct campaign_tally *tally)
 {
     return tally->violated + tally->wrong + tally->unjudged + tally->parted;
+}
+
+/* --- runs as the sampling unit --- */
+
+/* Runs are independent; the values within one run are not. */
+static bool is_clustered(const struct campaign_metric *metric)
+{
+    return metric->sum_count > 0 && metric->sum_count < metric->count;
+}
+
+static double run_count(const struct campaign_metric *metric)
+{
+    return (double)(is_clustered(metric) ? metric->sum_count : metric->count);
+}
+
+/* The sample size if all values of each run were equal, which is the worst case (Kish). */
+static double least_size(const struct campaign_metric *metric)
+{
+    double squares = 0;
+    for (size_t i = 0; i < metric->sum_count; i++) {
+        squares += metric->sums[i].count * metric->sums[i].count;
+    }
+    return (double)metric->count * (double)metric->count / squares;
+}
+
+/* The effective sample size for the share of values up to `limit`, from how that share varies between
+ * runs, reduced for few degrees of freedom (Korn and Graubard). */
+static double effective_size(const struct campaign_metric *metric, double limit, const struct care *care)
+{
+    double count = (double)metric->count;
+    double runs = run_count(metric);
+    if (!is_clustered(metric)) {
+        return count;
+    }
+    if (limit == metric->values[metric->count - 1]) {
+        limit = nextafter(limit, (double)-INFINITY); /* A share of 1 has no variance to estimate. */
+    }
+    size_t below = 0;
+    while (below < metric->count && metric->values[below] <= limit) {
+        below++;
+    }
+    if (below == 0 || runs < 2 || !metric->unsorted) {
+        return least_size(metric);
+    }
+    double share = (double)below / count;
+    double squares = 0;
+    const double *value = metric->unsorted;
+    for (size_t i = 0; i < metric->sum_count; i++) {
+        double residual = -share * metric->sums[i].count;
+        for (size_t left = (size_t)metric->sums[i].count; left > 0; left--) {
+            residual += *value++ <= limit;
+        }
+        squares += residual * residual;
+    }
+    double variance = squares * runs / (runs - 1) / (count * count);
+    double size = variance > 0 ? fmin(share * (1 - share) / variance, count) : count;
+    double ratio = care->z / campaign_student(metric->sum_count - 1, care->z);
+    return fmax(size * ratio * ratio, least_size(metric));
+}
+
+/* How many values `censored` runs stand for in a sample of effective size `size`. */
+static uint64_t censored_values(const struct campaign_metric *metric, double size, uint64_t censored)
+{
+    return (uint64_t)ceil((double)censored * size / run_count(metric));
+}
+
+uint64_t campaign_interval_sample_size(const struct campaign_metric *metric)
+{
+    double size = (double)metric->count;
+    for (int decile = 1; decile < 10; decile++) {
+        size = fmin(size, effective_size(metric, campaign_metric_quantile(metric, decile / 10.0), &of_one));
+    }
+    return (uint64_t)size;
 }
 
 /* --- quantiles, by order statistics --- */
@@ -48,11 +123,19 @@ static uint64_t tail(uint64_t count, double share, double miss)
 static void of_quantile(const struct campaign_metric *metric, double share, uint64_t censored,
                         const struct care *care, struct campaign_interval *out)
 {
-    uint64_t count = metric->count + censored;
+    double size = floor(effective_size(metric, campaign_metric_quantile(metric, share), care));
+    double step = (double)metric->count / size; /* Values per effective value. */
+    censored = censored_values(metric, size, censored);
+    uint64_t count = (uint64_t)size + censored;
     uint64_t low = tail(count, share, care->miss);
     uint64_t high = tail(count, 1 - share, care->miss);
-    out->low = low > censored ? metric->values[low - censored - 1] : (double)-INFINITY;
-    out->high = high > censored ? metric->values[metric->count - (high - censored)] : (double)INFINITY;
+    *out = (struct campaign_interval){.low = (double)-INFINITY, .high = (double)INFINITY};
+    if (low > censored) {
+        out->low = metric->values[(size_t)(((double)(low - censored) - 0.5) * step)];
+    }
+    if (high > censored) {
+        out->high = metric->values[metric->count - 1 - (size_t)(((double)(high - censored) - 0.5) * step)];
+    }
 }
 
 /* --- means --- */
@@ -70,19 +153,11 @@ static void of_share(double hits, double count, uint64_t censored, double z, str
     }
 }
 
-/* Student's t from the normal one's place (Cornish and Fisher). */
-static double student(double freedom, double z)
-{
-    double z3 = z * z * z;
-    double z5 = z3 * z * z;
-    return z + (z3 + z) / (4 * freedom) + (5 * z5 + 16 * z3 + 3 * z) / (96 * freedom * freedom) +
-           (3 * z5 * z * z + 19 * z5 + 17 * z3 - 15 * z) / (384 * freedom * freedom * freedom);
-}
-
-static void of_mean(const struct campaign_metric *metric, uint64_t censored, double z,
+static void of_mean(const struct campaign_metric *metric, uint64_t censored, const struct care *care,
                     struct campaign_interval *out)
 {
     double count = (double)metric->count;
+    double runs = run_count(metric);
     double sum = 0;
     double squares = 0;
     bool is_share = true;
@@ -91,18 +166,23 @@ static void of_mean(const struct campaign_metric *metric, uint64_t censored, dou
         is_share &= metric->values[i] == 0 || metric->values[i] == 1;
     }
     if (is_share) {
-        of_share(sum, count, censored, z, out);
+        double size = effective_size(metric, 0, care);
+        of_share(sum * size / count, size, censored_values(metric, size, censored), care->z, out);
         return;
     }
     *out = (struct campaign_interval){.low = (double)-INFINITY, .high = (double)INFINITY};
-    if (metric->count < 3 || censored > 0) { /* One value without a bound moves a mean anywhere. */
+    if (runs < 2 || censored > 0) { /* One value without a bound moves a mean anywhere. */
         return;
     }
     double mean = sum / count;
-    for (size_t i = 0; i < metric->count; i++) {
-        squares += (metric->values[i] - mean) * (metric->values[i] - mean);
+    for (size_t i = 0; i < (size_t)runs; i++) {
+        double residual = is_clustered(metric) ? metric->sums[i].sum - mean * metric->sums[i].count
+                                               : metric->values[i] - mean;
+        /* A run with many values pulls the mean towards itself, which shrinks its residual. */
+        double weight = (is_clustered(metric) ? metric->sums[i].count : 1) / count;
+        squares += residual * residual / (1 - weight);
     }
-    double reach = student(count - 1, z) * sqrt(squares / (count - 1) / count);
+    double reach = campaign_student((uint64_t)runs - 1, care->z) * sqrt(squares) / count;
     *out = (struct campaign_interval){.low = mean - reach, .high = mean + reach};
 }
 
@@ -115,7 +195,7 @@ static bool find(const struct campaign_metric *metric, const char *stat, uint64_
         return true;
     }
     if (strcmp(stat, "mean") == 0) {
-        of_mean(metric, censored, care->z, out);
+        of_mean(metric, censored, care, out);
         return true;
     }
     return false;
@@ -164,7 +244,7 @@ static bool of_pairs(const struct campaign_metric *top, const struct campaign_me
         squares[1] += up * down;
         squares[2] += down * down;
     }
-    double t = student(runs - 1, of_one.z);
+    double t = campaign_student(top->sum_count - 1, of_one.z);
     double reach = t * t / runs / (runs - 1);
     double a = below * below - reach * squares[2];
     double b = above * below - reach * squares[1];

@@ -22,6 +22,8 @@ bool campaign_interval(const struct campaign_metric *metric, const char *stat, u
 bool campaign_interval_ratio(const struct campaign_metric *top, uint64_t top_censored,
                              const struct campaign_metric *bottom, uint64_t bottom_censored, const char *stat,
                              struct campaign_interval *out);
+/* How many independent values would say as much about the metric's distribution as its runs do. */
+uint64_t campaign_interval_sample_size(const struct campaign_metric *metric);
 /* Around the largest distance of a sample's distribution from one that is given (Dvoretzky, Kiefer and
  * Wolfowitz). */
 void campaign_interval_distance(double distance, uint64_t count, uint64_t censored,

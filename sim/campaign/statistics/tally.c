@@ -32,6 +32,7 @@ void campaign_tally_release(struct campaign_tally *tally)
         free(tally->metrics[i].values);
         free(tally->metrics[i].points);
         free(tally->metrics[i].sums);
+        free(tally->metrics[i].unsorted);
     }
     for (size_t i = 0; i < tally->sometimes_count; i++) {
         free(tally->sometimes[i].name);
@@ -100,6 +101,8 @@ static void add_to_run(struct campaign_metric *metric, uint64_t seed, double val
     }
     metric->sums[metric->sum_count - 1].sum += value;
     metric->sums[metric->sum_count - 1].count++;
+    metric->unsorted = campaign_grow(metric->unsorted, metric->count - 1, sizeof value);
+    metric->unsorted[metric->count - 1] = value;
 }
 
 static void add_lists(struct campaign_tally *tally, uint64_t seed, const struct script_outcome *outcome)

@@ -37,6 +37,7 @@ struct campaign_metric {
     struct campaign_run_sum
         *sums; /* Of each run of an experiment, by seed: points are compared seed by seed. */
     size_t sum_count;
+    double *unsorted; /* An experiment's values, grouped by run in the order of `sums`. */
 };
 
 struct campaign_quantiles {
@@ -134,6 +135,7 @@ struct campaign_tally {
     size_t failure_count;
     uint64_t *failed_seeds; /* Of all that is not held, the first CAMPAIGN_SEEDS_MAX. */
     size_t failed_seed_count;
+    bool is_incomplete; /* The campaign ended before all planned seeds had run. */
 };
 
 void campaign_tally_init(struct campaign_tally *tally, const struct campaign_unit *unit);

@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/db/db_conflicts.h"
+
+#include "reports/db/db_state.h"
+
+#include <stdio.h>
+
+/* Order matters only between values of the same option or parameter. */
+#define KEYED(table)                                                                                         \
+    "(SELECT *, row_number() OVER (PARTITION BY scenario, key ORDER BY place) AS nth FROM (SELECT *,"        \
+    " iif(option = '--param', substr(value, 1, instr(value, '=')), option) AS key FROM " table "))"
+#define OURS KEYED("main.setting")
+#define THEIRS KEYED("their_setting")
+
+/* Each query returns a description of the first difference that it finds. */
+static const struct {
+    const char *table; /* Older files may lack it. */
+    const char *query;
+} checks[] = {
+    {"scenario",
+     "WITH both AS (SELECT new AS id, key, nth, option, value, sha256 FROM same JOIN " OURS
+     " ON scenario = new"
+     " UNION ALL SELECT new, key, nth, option, value, sha256 FROM same JOIN " THEIRS " ON scenario = old)"
+     " SELECT printf('\"%.100s\" ran with %s %.100s in one file and %s in another', name, option, min(value),"
+     " CASE WHEN count(*) = 1 THEN 'without it' WHEN min(value) = max(value) THEN 'with a different build of "
+     "it'"
+     " ELSE printf('with %.100s', max(value)) END)"
+     " FROM both JOIN main.scenario USING(id) GROUP BY id, key, nth HAVING count(*) = 1"
+     " OR iif(count(sha256) = 2, min(sha256) <> max(sha256), min(value) <> max(value))"},
+    {"script", "SELECT printf('the script %.200s differs between the files', file) FROM other.script"
+               " WHERE file IN (SELECT file FROM main.script)"
+               " AND (file, sha256) NOT IN (SELECT file, sha256 FROM main.script)"},
+    /* The built-in core is part of the program. Builds of one clean commit give the same runs. */
+    {"origin", "SELECT 'the shards were run by different builds of faultline' FROM main.part AS ours"
+               " JOIN other.part AS theirs USING(campaign) WHERE ours.program <> theirs.program"
+               " AND min(ours.shards, theirs.shards) > 1"
+               " AND (SELECT count(DISTINCT json_extract(text, '$.commit')) <> 1"
+               " OR max(json_extract(text, '$.tree') NOT IN ('clean', 'archive'))"
+               " FROM (SELECT text FROM main.origin UNION SELECT text FROM other.origin))"},
+    /* Verdict 3 is "not judged": such a run has no result to contradict. */
+    {"run",
+     "SELECT printf('seed %u of \"%.100s\" has different results in two files', ours.seed, name)"
+     " FROM same JOIN main.scenario ON id = new CROSS JOIN other.run AS theirs ON theirs.scenario = old"
+     " CROSS JOIN main.run AS ours ON ours.scenario = new AND ours.seed = theirs.seed"
+     " WHERE 3 NOT IN (ours.verdict, theirs.verdict)"
+     " AND (ours.verdict, ours.judge, ours.digest) <> (theirs.verdict, theirs.judge, theirs.digest)"},
+};
+
+bool report_db_find_conflict(struct report_db *db, const char *path, char error[REPORT_TEXT_MAX])
+{
+    bool is_found = false;
+    for (size_t i = 0; i < sizeof checks / sizeof checks[0] && !is_found; i++) {
+        if (sqlite3_table_column_metadata(db->handle, "other", checks[i].table, NULL, NULL, NULL, NULL, NULL,
+                                          NULL) != SQLITE_OK) {
+            continue;
+        }
+        sqlite3_stmt *row = report_db_prepare(db, checks[i].query);
+        is_found = report_db_next(row);
+        if (is_found) {
+            (void)snprintf(error, REPORT_TEXT_MAX, "%.120s: belongs to another campaign: %s", path,
+                           (const char *)sqlite3_column_text(row, 0));
+        }
+        report_db_check(db, sqlite3_finalize(row));
+    }
+    return is_found;
+}

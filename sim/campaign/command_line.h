@@ -1,0 +1,18 @@
+/* Command lines that can be pasted into a POSIX shell. print.h declares the released functions. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CAMPAIGN_COMMAND_LINE_H
+#define SIM_CAMPAIGN_COMMAND_LINE_H
+
+#include <stdio.h>
+
+/* Records how this program was started. `name` is argv[0], and is borrowed. */
+void campaign_program_started_as(const char *name);
+/* On standard output or error, the word that starts this program. Files get "faultline", because
+ * their bytes must not depend on where the program is installed. */
+void campaign_print_program(FILE *out);
+/* Quotes a path so that it cannot be mistaken for an option. */
+void campaign_print_path(FILE *out, const char *path);
+/* Returns the path of the executable that PATH gives for `name`, for free(), or NULL. */
+char *campaign_program_find(const char *name);
+
+#endif

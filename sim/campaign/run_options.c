@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/campaign/run_options.h"
+
+#include <stddef.h>
+#include <string.h>
+
+#define FIELD(name) offsetof(struct campaign_plan_options, name)
+
+const struct campaign_run_option campaign_run_options[] = {
+    {"--core", CAMPAIGN_OPTION_PROGRAM, FIELD(core), 1},
+    {"--core-options", CAMPAIGN_OPTION_TEXT, FIELD(core_options), 1},
+    {.name = NULL},
+};
+
+const struct campaign_run_option *campaign_run_option_named(const char *name)
+{
+    for (const struct campaign_run_option *option = campaign_run_options; option->name; option++) {
+        if (strcmp(option->name, name) == 0) {
+            return option;
+        }
+    }
+    return NULL;
+}
+
+const char *campaign_run_option_value(const struct campaign_run_option *option,
+                                      const struct campaign_plan_options *plan, size_t slot)
+{
+    const char *const *values = (const void *)((const char *)plan + option->offset);
+    return slot < option->capacity ? values[slot] : NULL;
+}
+
+bool campaign_run_option_add(const struct campaign_run_option *option, struct campaign_plan_options *plan,
+                             const char *value)
+{
+    const char **values = (void *)((char *)plan + option->offset);
+    for (size_t slot = 0; slot < option->capacity; slot++) {
+        if (!values[slot]) {
+            values[slot] = value;
+            return true;
+        }
+    }
+    return false;
+}
+
+void campaign_run_options_clear(struct campaign_plan_options *plan)
+{
+    for (const struct campaign_run_option *option = campaign_run_options; option->name; option++) {
+        memset((char *)plan + option->offset, 0, option->capacity * sizeof(const char *));
+    }
+}
+
+const struct campaign_plan_options *campaign_run_options_of(const struct campaign_plan_options *plan,
+                                                            const struct script_scenario *scenario)
+{
+    for (size_t i = 0; i < plan->by_scenario_count; i++) {
+        const struct campaign_plan_options *own = &plan->by_scenario[i];
+        if (strcmp(own->scenario, scenario->name) == 0 && strcmp(own->paths[0], scenario->file) == 0) {
+            return own;
+        }
+    }
+    return plan;
+}

@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "sim/cmd/verify_command.h"
+
+#include "sim/campaign/memory.h"
+#include "sim/campaign/print.h"
+#include "sim/campaign/run_options.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+void cmd_verify_add_word(struct report_command *command, const char *word)
+{
+    command->words = campaign_grow(command->words, command->count, sizeof command->words[0]);
+    command->words[command->count++] = campaign_text_copy(word);
+}
+
+static bool is_safe(const char *name)
+{
+    static const char *const selecting[] = {"--seed",     "--seeds", "--filter",    "--tag",
+                                            "--scenario", "--param", "--until-sure"};
+    const struct campaign_run_option *option = campaign_run_option_named(name);
+    for (size_t i = 0; i < sizeof selecting / sizeof selecting[0]; i++) {
+        if (strcmp(name, selecting[i]) == 0) {
+            return true;
+        }
+    }
+    return option && option->kind == CAMPAIGN_OPTION_TEXT;
+}
+
+/* The sweep runs inside the bundle, where a relative name would select the bundle's own file. */
+static void add_user_value(struct report_command *command, const struct campaign_run_option *option,
+                           const char *value, const char *folder)
+{
+    char *text = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&text, &size);
+    if (!out) {
+        abort();
+    }
+    bool is_program = option->kind == CAMPAIGN_OPTION_PROGRAM;
+    if (is_program && strncmp(value, "exec:", 5) == 0) {
+        fputs("exec:sh -c 'cd \"$0\" && eval \"exec $1\"' ", out);
+        campaign_print_quoted(out, folder);
+        fputc(' ', out);
+        campaign_print_quoted(out, value + 5);
+    } else if (is_program && value[0] != '/') {
+        fprintf(out, "%s/%s", folder, value);
+    } else {
+        fputs(value, out);
+    }
+    (void)fclose(out);
+    cmd_verify_add_word(command, option->name);
+    cmd_verify_add_word(command, text);
+    free(text);
+}
+
+static bool add_user_option(struct report_command *command, const struct campaign_run_option *option,
+                            const struct campaign_plan_options *user, const char *stored)
+{
+    char folder[REPORT_PATH_MAX];
+    const char *value;
+    if (!campaign_run_option_value(option, user, 0)) {
+        fprintf(stderr, "faultline verify: the bundle was made with %s ", option->name);
+        campaign_print_quoted(stderr, stored);
+        fprintf(stderr, "\nThis runs code on your machine. If you trust it, pass %s yourself.\n",
+                option->name);
+        return false;
+    }
+    if (!getcwd(folder, sizeof folder)) {
+        perror("faultline verify: current folder");
+        return false;
+    }
+    for (size_t i = 0; (value = campaign_run_option_value(option, user, i)) != NULL; i++) {
+        add_user_value(command, option, value, folder);
+    }
+    return true;
+}
+
+bool cmd_verify_command(const struct report_command *stored, const struct campaign_plan_options *user,
+                        struct report_command *out)
+{
+    const struct campaign_run_option *previous = NULL;
+    size_t at = 1;
+    cmd_verify_add_word(out, "sweep");
+    for (; at < stored->count && strncmp(stored->words[at], "--", 2) != 0; at++) {
+        char path[REPORT_PATH_MAX + 2] = "./";
+        report_bundle_place(stored->words[at], path + 2);
+        cmd_verify_add_word(out, path[2] == '-' ? path : path + 2);
+    }
+    for (; at < stored->count; at += 2) {
+        const char *name = stored->words[at];
+        const char *value = at + 1 < stored->count ? stored->words[at + 1] : "";
+        const struct campaign_run_option *option = campaign_run_option_named(name);
+        if (is_safe(name)) {
+            cmd_verify_add_word(out, name);
+            cmd_verify_add_word(out, value);
+        } else if (!option) {
+            fputs("faultline verify: found ", stderr);
+            campaign_print_quoted(stderr, name);
+            fputs(" in the bundle's command, expected only options that select runs\n", stderr);
+            return false;
+        } else if (option != previous && !add_user_option(out, option, user, value)) {
+            return false;
+        }
+        previous = option;
+    }
+    return true;
+}

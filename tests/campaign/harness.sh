@@ -1,0 +1,72 @@
+# shellcheck shell=sh
+# SPDX-License-Identifier: Apache-2.0
+# Sourced by tests whose first argument is the program. Moves to an empty folder that holds three
+# small scenario files, and puts the program on PATH.
+set -eu
+program=$(realpath -e "$1")
+# shellcheck disable=SC2034 # Used by the tests.
+root=$(cd "$(dirname "$0")/../.." && pwd)
+work=$(mktemp -d)
+campaign=
+trap '[ -z "$campaign" ] || kill "$campaign" 2>/dev/null || true; rm -rf "$work"' EXIT
+cd "$work"
+mkdir bin
+ln -s "$program" bin/faultline
+PATH=$work/bin:$PATH
+unset GITHUB_ACTIONS
+
+fail() {
+    echo "$(basename "$0"): $*"
+    exit 1
+}
+
+# equal EXPECTED FOUND
+equal() {
+    [ "$1" = "$2" ] || fail "found \"$2\", expected \"$1\""
+}
+
+# exits STATUS COMMAND…: leaves the command's output in the file `output`.
+exits() {
+    wanted=$1 status=0
+    shift
+    "$@" >output 2>&1 || status=$?
+    [ "$status" = "$wanted" ] || fail "$*: found status $status, expected $wanted: $(cat output)"
+}
+
+# contains TEXT [FILE]
+contains() {
+    grep -aqF -e "$1" "${2:-output}" || fail "found no \"$1\" in: $(cat "${2:-output}")"
+}
+
+# await COMMAND…: polls until it succeeds.
+await() {
+    tries=0
+    until "$@" >/dev/null 2>&1; do
+        tries=$((tries + 1))
+        [ "$tries" -lt 600 ] || fail "timed out waiting for: $*"
+        sleep 0.1
+    done
+}
+
+has_runs() {
+    [ "$(sqlite3 -readonly "$1" 'SELECT count(*) FROM run')" -gt 0 ]
+}
+
+# stop STATUS: terminates the background process $campaign.
+stop() {
+    kill "$campaign"
+    exits "$1" wait "$campaign"
+    campaign=
+}
+
+cat >param.lua <<'LUA'
+scenario "param" { cluster = { members = 1 }, run = function() expect(param("good", 1) == 1) end }
+LUA
+cat >two.lua <<'LUA'
+scenario "holds" { run = function(c) c:await_leader(); sleep(1*min) end }
+scenario "fails" { run = function() expect(false, "always fails") end }
+LUA
+cat >experiment.lua <<'LUA'
+experiment "e" { grid = { n = { 1 } }, trials = 2, cluster = { members = 1 },
+  run = function() record("v", random()) end, figure = { kind = "cdf", x = "v" } }
+LUA
