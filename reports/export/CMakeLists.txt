@@ -7,6 +7,7 @@ faultline_sources(reports
         export_raft.c
         export_shiviz.c
         perfetto.c
+        raft_trace.c
         sequence.c
     HEADERS
         export.h

@@ -3,9 +3,9 @@
 
 #include "reports/export/export_forms.h"
 #include "reports/export/sequence.h"
-#include "reports/text.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/timeline/relevant.h"
+#include "sim/check/utf8.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -18,6 +18,7 @@ struct report_export {
     void *state;
     struct report_sequence *sequence;
     FILE *out;
+    bool is_finished;
 };
 
 static const struct report_form *const forms[] = {&report_form_csv, &report_form_edn, &report_form_raft,
@@ -47,25 +48,21 @@ bool report_export_knows(const char *path)
 
 void report_export_quoted(struct base_bytes text, FILE *out)
 {
-    char *copy = campaign_alloc(text.size + 1);
-    for (size_t i = 0; i < text.size; i++) {
-        copy[i] = text.data[i] != 0 ? (char)text.data[i] : '\x01'; /* What stands for it stands for 0 too. */
-    }
-    char *clean = report_text_clean(copy);
     fputc('"', out);
-    for (const char *at = clean; *at != '\0'; at++) {
-        if (*at == '"' || *at == '\\') {
-            fputc('\\', out);
-        }
-        if (*at == '\n' || *at == '\t') {
-            fputs(*at == '\n' ? "\\n" : "\\t", out);
+    for (size_t at = 0; at < text.size;) {
+        unsigned byte = text.data[at];
+        size_t size = byte < 0x80 ? 1 : check_utf8_size(text.data + at, text.size - at);
+        if (byte == '\n' || byte == '\t') {
+            fputs(byte == '\n' ? "\\n" : "\\t", out);
+        } else if (size == 0 || byte < 0x20 || byte == 0x7f) {
+            fprintf(out, "\\u%04x", size == 0 ? 0xdc00 + byte : byte);
         } else {
-            fputc(*at, out);
+            fputs(byte == '"' || byte == '\\' ? "\\" : "", out);
+            (void)fwrite(text.data + at, 1, size, out);
         }
+        at += size > 0 ? size : 1;
     }
     fputc('"', out);
-    free(clean);
-    free(copy);
 }
 
 static void take(void *context, const struct sim_event *event)
@@ -111,8 +108,16 @@ struct sim_sink *report_export_sink(struct report_export *export)
     return export->sequence ? report_sequence_sink(export->sequence) : &export->sink;
 }
 
+const char *report_export_finish(struct report_export *export)
+{
+    bool is_due = !export->is_finished && export->form && export->form->finish;
+    export->is_finished = true;
+    return is_due ? export->form->finish(export->state, export->out) : NULL;
+}
+
 void report_export_end(struct report_export *export)
 {
+    (void)report_export_finish(export);
     if (export->sequence) {
         report_sequence_print(export->sequence, export->out);
         report_sequence_free(export->sequence);

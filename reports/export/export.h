@@ -24,6 +24,8 @@ struct report_export *report_export_new(const struct report_run *run, const char
 struct sim_sink *report_export_first(struct report_export *export);
 /* For the same seed again. */
 struct sim_sink *report_export_sink(struct report_export *export);
+/* Completes the file. Returns a warning for the user, valid until report_export_end, or NULL. */
+const char *report_export_finish(struct report_export *export);
 void report_export_end(struct report_export *export);
 
 #endif

@@ -23,6 +23,7 @@ struct state {
     struct process *processes;
     size_t count;
     uint64_t index;
+    bool has_hidden_writes;
 };
 
 static size_t begin_call(struct state *state, const struct sim_event *event)
@@ -102,6 +103,9 @@ static void put_operation(struct state *state, const struct sim_event *event, co
         fprintf(out, ":type :info, :process :nemesis, :f :%s, :value nil}\n", function_of(recorder->asked));
         return;
     }
+    const struct wire_request *request = recorder->asked;
+    state->has_hidden_writes |=
+        request->kind != WIRE_KV || request->op.kind == KV_TXN || !is_of_one_key(&request->op);
     fprintf(out, ":type :%s, :process %zu, :f :%s, :value ", type, process, function_of(recorder->asked));
     put_value(recorder->asked, recorder->answer, out);
     if (recorder->answer && recorder->answer->status != BASE_OK) {
@@ -134,6 +138,18 @@ static void put_event(void *context, const struct sim_event *event, const struct
     state->processes[slot].is_gone = is_unknown;
 }
 
+static const char *finish(void *context, FILE *out)
+{
+    static const char warning[] = "register checkers cannot check this history: it uses leases, transactions "
+                                  "or range deletes, whose writes are not exported";
+    const struct state *state = context;
+    if (!state->has_hidden_writes) {
+        return NULL;
+    }
+    fprintf(out, "; %s\n", warning);
+    return warning;
+}
+
 static void release(void *context)
 {
     struct state *state = context;
@@ -143,4 +159,5 @@ static void release(void *context)
 const struct report_form report_form_edn = {.end = ".edn",
                                             .state_size = sizeof(struct state),
                                             .event = put_event,
+                                            .finish = finish,
                                             .release = release};

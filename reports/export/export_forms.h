@@ -15,6 +15,8 @@ struct report_form {
     /* `recorder` tells of the event now; `names` have learnt it. */
     void (*event)(void *state, const struct sim_event *event, const struct sim_recorder *recorder,
                   const struct campaign_names *names, FILE *out);
+    /* Optional. Returns a warning about what the file cannot express, or NULL. */
+    const char *(*finish)(void *state, FILE *out);
     void (*release)(void *state); /* NULL: it has no memory. */
 };
 
@@ -23,7 +25,8 @@ extern const struct report_form report_form_edn;
 extern const struct report_form report_form_raft;
 extern const struct report_form report_form_shiviz;
 
-/* A text in double quotes, as JSON and EDN have it; what is no UTF-8 becomes U+FFFD. */
+/* An EDN string. Different bytes give different strings: a byte that is not UTF-8 becomes the
+ * unpaired surrogate U+DC00 + byte. */
 void report_export_quoted(struct base_bytes text, FILE *out);
 
 #endif

@@ -83,6 +83,13 @@ static void learn(struct state *state, uint32_t machine, uint64_t number)
     sent->clock = NULL;
 }
 
+/* An uploaded file starts with the expression that parses it and the one that separates executions. */
+static void begin(void *state, FILE *out)
+{
+    (void)state;
+    fputs("(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)\n\n", out);
+}
+
 static void put_event(void *context, const struct sim_event *event, const struct sim_recorder *recorder,
                       const struct campaign_names *names, FILE *out)
 {
@@ -142,5 +149,6 @@ static void release(void *context)
 
 const struct report_form report_form_shiviz = {.end = ".shiviz",
                                                .state_size = sizeof(struct state),
+                                               .begin = begin,
                                                .event = put_event,
                                                .release = release};

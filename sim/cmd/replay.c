@@ -324,6 +324,10 @@ static bool write_export(struct replay *replay, const struct campaign_unit *unit
     }
     run(replay, unit, report_export_sink(export), &outcome);
     script_outcome_release(&outcome);
+    const char *warning = report_export_finish(export);
+    if (warning) {
+        fprintf(stderr, "faultline replay: %s: warning: %s\n", path, warning);
+    }
     report_export_end(export);
     bool is_good = ferror(file) == 0;
     return fclose(file) == 0 && is_good;

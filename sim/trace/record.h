@@ -75,6 +75,16 @@ struct sim_sink {
     struct sim_recorder *recorder; /* Whom it was added to. */
 };
 
+/* The Raft state of the member that started last. It is not an event, so digests ignore it. */
+struct sim_recovered {
+    uint64_t count; /* Of starts so far. */
+    uint64_t term;
+    uint64_t vote;
+    uint64_t commit;
+    uint64_t last_index;
+    uint32_t machine;
+};
+
 struct sim_recorder {
     uint64_t digest[2];
     uint64_t count;
@@ -92,6 +102,8 @@ struct sim_recorder {
      * also for the time that sinks hear of it, else 0 and NULL. A trace's reader knows the first. */
     uint64_t took_ns;
     const char *words;
+    const struct raft_entry *entry; /* Of an APPEND; else stale. */
+    struct sim_recovered recovered;
 };
 
 void sim_recorder_init(struct sim_recorder *recorder, uint64_t seed);

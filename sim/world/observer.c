@@ -79,6 +79,7 @@ static void on_append(void *context, const struct raft_entry *entry)
     world->cost.entries++;
     machine->appended++;
     machine->appended_bytes += entry->size;
+    world->recorder.entry = entry;
     sim_emit(world, SIM_EVENT_APPEND, machine->number, (uint64_t[]){entry->index, entry->term, entry->size});
     check_append(world->check, world->now_ns, machine->number, entry);
 }
@@ -193,6 +194,13 @@ static void on_started(void *context, const struct raft_status_report *status)
     if (is_over(machine)) {
         return;
     }
+    struct sim_recovered *recovered = &machine->world->recorder.recovered;
+    *recovered = (struct sim_recovered){.count = recovered->count + 1,
+                                        .term = status->hard_state.term,
+                                        .vote = status->hard_state.vote,
+                                        .commit = status->hard_state.commit,
+                                        .last_index = status->last_index,
+                                        .machine = machine->number};
     sim_disaster_started(machine);
     check_restarted(machine->world->check, machine->world->now_ns, machine->number, status);
     tell_survivors(machine, status);

@@ -82,7 +82,11 @@ for my $line (split /\n/, slurp($ndjson)) {
     is("NDJSON: more committed than there is on $node", $state->{commit} <= $event->{log} ? 1 : 0, 1);
     $state{$node} = $state;
     $names{ $event->{name} }++;
+    is("NDJSON: the vote of leader $node for itself", $names{"$node votes in $state->{term}"} // 0, 1)
+        if $event->{name} eq 'BecomeLeader';
     my $message = $event->{msg} or next;
+    $names{"$node votes in $state->{term}"} = 1
+        if $event->{name} eq 'ReceiveRequestVoteResponse' && $message->{from} eq $node;
     my $key = JSON::PP->new->canonical->encode($message);
     is("NDJSON: who has it", $event->{name} =~ /^Send/ ? $message->{from} : $message->{to}, $node);
     if ($event->{name} =~ /^Send/) { $sent{$key}++ }
@@ -94,7 +98,9 @@ is("NDJSON: $_", $names{$_} ? 1 : 0, 1)
 
 # ShiViz: by the expression that it begins with. A host's own clock counts its events, and
 # nobody knows more of another than there was.
-my $log = slurp($shiviz);
+my ($parser, $delimiter, $log) = split /\n/, slurp($shiviz), 3;
+is('ShiViz: parser', $parser, '(?<host>\S*) (?<clock>{.*})\n(?<event>.*)');
+is('ShiViz: delimiter', $delimiter, '');
 my (%clock, $hosts);
 while ($log =~ /\G(\S*) (\{.*\})\n(.*)\n/gc) {
     my ($host, $clock) = ($1, decode_json($2));

@@ -51,6 +51,20 @@ LUA
 "$program" replay aside.lua --seed 1 --export aside.edn >said || fail "$(cat said)"
 "$program" check aside.edn --model kv >judged 2>&1 || fail "calls aside: $(cat judged)"
 
+sort -c -t: -k3 run.ndjson || fail "etcd's validate.sh would reorder the trace"
+cat >binary.lua <<'LUA'
+scenario "binary keys" { run = function(c)
+  local cli, keys = c:client(), { "k\0", "k\1", "k\r", "k\254", "k\255", "k\u{FF}", "k\u{FFFD}", "k\u{DCFF}", "k\\u0001" }
+  for i, key in ipairs(keys) do cli:put(key, "v" .. i) end
+  for _, key in ipairs(keys) do cli:get(key) end
+end }
+LUA
+"$program" replay binary.lua --seed 1 --export binary.edn >said || fail "$(cat said)"
+"$program" check binary.edn --model kv >judged 2>&1 || fail "binary keys were merged: $(cat judged)"
+"$program" replay "$root/scenarios/examples/04-lease.lua" --seed 1 --export lease.edn >said 2>&1
+for file in said lease.edn; do
+    grep -q "checkers cannot check this history" $file || fail "found no warning about leases in $file"
+done
 status=0
 "$program" replay "$root/tests/campaign/held.lua" --seed 1 --export run.txt 2>said || status=$?
 if [ "$status" != 2 ] || ! grep -q "expected a name that ends in .csv" said; then
