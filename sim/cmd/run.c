@@ -743,8 +743,10 @@ static int campaign_command(int argc, char **argv, const struct command *command
         if (arguments.word_count == 0) {
             arguments.words[arguments.word_count++] = cmd_find_scenarios(command->folder);
         }
-        prepare(run, &arguments);
-        status = cmd_plan_use_core(&run->plan, command->name) ? run_campaign(run) : CMD_WRONG;
+        if (cmd_plan_use_core(&run->plan, command->name)) {
+            prepare(run, &arguments);
+            status = run_campaign(run);
+        }
     }
     report_db_lock_release(&run->db_lock);
     report_db_lock_release(&run->folder_lock);
