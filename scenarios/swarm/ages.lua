@@ -1,5 +1,4 @@
--- Leases that outlive their leaders: long ones, whose rest is written down again and again, and a crowd
--- that ends together.
+-- Lease profiles: long leases that are checkpointed across leader changes, and mass expiry.
 
 local ages = { long = { members = { 2, 5 } }, crowd = { members = { 1, 5 } } }
 
@@ -16,7 +15,7 @@ local function change_leader(c)
   end
 end
 
--- It takes minutes before something is written down: heartbeats must be few.
+-- Checkpoints are minutes apart, so frequent heartbeats would make the run too expensive.
 function ages.long.suits(world) return offers("transfer") and world.cluster.heartbeat >= 100*ms end
 
 function ages.long.shape(world) world.cluster.lease_checkpoint = true end
@@ -37,10 +36,10 @@ function ages.long.run(c, world)
     if random(2) == 1 then sleep(random(0, 300) * s) end
     change_leader(c)
     c:await_leader(within)
-    if lease and random(2) == 1 then lease:ttl() end -- What it says is a promise.
+    if lease and random(2) == 1 then lease:ttl() end -- The lease checker treats the reported TTL as a guarantee.
     if lease and random(2) == 1 then
       sleep(random(0, 100) * s)
-      lease:keepalive() -- Whoever led before knows nothing of it.
+      lease:keepalive() -- The previous leader does not see this renewal.
     end
   end
   sleep(random(0, 1000) * s)
@@ -50,7 +49,7 @@ function ages.crowd.suits(world)
   return world.network.bandwidth == 0 and world.cluster.max_message > 512
 end
 
--- Thousands would end together under a new leader, and all other writes wait behind.
+-- A new leader must spread out the expiry of thousands of leases, or their revocations delay all other writes.
 function ages.crowd.run(c, world)
   local E, count = world.cluster.election, random(4500, 6000)
   c:network { latency = { E / 2000, E / 400 }, loss = 0, duplicate = 0, reorder = 0, corrupt = 0 }
@@ -67,7 +66,7 @@ function ages.crowd.run(c, world)
   local first, last = nil, 0
   at("apply Revoke", {}, function() first, last = first or now(), now() end)
   sleep(80*s + 2 * E)
-  expect(first and last - first >= (granted - 1000) / 750, "leases that end together are spread")
+  expect(first and last - first >= (granted - 1000) / 750, "mass lease expiry is spread out")
 end
 
 return ages

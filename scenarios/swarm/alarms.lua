@@ -1,11 +1,10 @@
--- Stores that are full, and a store that differs: who raises the alarm, who knows of it, what is refused
--- meanwhile, and what clears it.
+-- Alarm profiles: raising, replicating, enforcing and clearing the quota and corruption alarms.
 
 local staging = require "staging"
 
 local alarms = { full = { members = { 1, 5 } }, odd = { members = { 3, 5 } } }
 
--- Whatever adds to a store counts, in each way that it can be written.
+-- Every form of write must count against the quota.
 local ways = {
   function(cli, key, value) return cli:put(key, value) end,
   function(cli, key, value) return cli:txn { success = { { "put", key, value } } } end,
@@ -14,20 +13,20 @@ local ways = {
   end,
 }
 
--- Each member there is refuses, however small the write is.
+-- Every live voter must reject even the smallest write.
 local function expect_refused(c, code)
   for _, m in ipairs(c:members()) do
     if m.alive and m.role ~= "learner" then
       local cli, write, done, err = c:client { endpoints = { m }, timeout = 5*s }, choose(ways), nil, nil
-      eventually(function() -- It may be about to lose its leader.
+      eventually(function() -- Retry: the member may be losing its leader.
         done, err = write(cli, "small", "")
         return done or err.code == code
       end, { within = 60*s })
-      expect(not done, "nobody takes more")
+      expect(not done, "every member rejects writes during the alarm")
       eventually(function() return #(cli:alarms() or {}) > 0 end, { within = 60*s })
-      expect(cli:get("small") == nil, "and reads are served")
+      expect(cli:get("small") == nil, "reads succeed during the alarm")
       local read, why = cli:txn { success = { { "get", "small" } } }
-      expect(read or why.code ~= code, "in a transaction, too")
+      expect(read or why.code ~= code, "read-only transactions succeed during the alarm")
     end
   end
 end
@@ -38,7 +37,7 @@ local function fill(cli, quota)
     local ok, err = write(cli, "full/" .. i, ("v"):rep(quota // 100 + random(1000)))
     if not ok and err.code == "no space" then return end
   end
-  expect(false, "a store of that size is full by now")
+  expect(false, "the store reaches its quota")
 end
 
 local function disturb(c, world)
@@ -52,14 +51,14 @@ local function disturb(c, world)
   end
 end
 
--- What gives room back is taken, in each way that it can be written.
+-- Deletes must work during the alarm, also inside a transaction.
 local function erase(cli)
   if random(2) == 1 then return (cli:delete("full/", "full0")) end
   local done = cli:txn { success = { { "delete", "full/", "full0" } } }
   return done and done.revision
 end
 
--- What was written goes, and then the gaps that it has left in the files. `late` is away.
+-- Delete, compact, defragment and clear the alarm. `late` is a member that is down.
 local function make_room(c, cli, late)
   eventually(function()
     local revision = erase(cli)
@@ -79,13 +78,13 @@ local function make_room(c, cli, late)
     raised = cli:alarms()
     return raised
   end, { within = 60*s, every = 100*ms })
-  expect(#raised > 0, "an alarm stays until somebody clears it")
+  expect(#raised > 0, "an alarm persists until it is cleared")
   eventually(function()
     return cli:disarm() and cli:alarms() and cli:put("room", "x")
   end, { within = 60*s, every = 500*ms })
 end
 
--- One learns by a snapshot alone that there is room again.
+-- `late` learns only from a snapshot that the alarm was cleared.
 local function make_room_without(c, late, count)
   late:crash()
   local cli = c:client { endpoints = staging.others(c:members(), late), timeout = 5*s }
@@ -96,7 +95,7 @@ local function make_room_without(c, late, count)
   local own = c:client { endpoints = { late }, timeout = 5*s }
   eventually(function()
     if own:put("room", "too") then return true end
-    late:defrag() -- The log may have brought all of it, and left the gaps.
+    late:defrag() -- If it caught up from the log instead, its file is still full.
     if #(cli:alarms() or {}) > 0 then cli:disarm() end
   end, { within = 60*s, every = 100*ms })
 end
@@ -116,7 +115,7 @@ function alarms.full.run(c, world)
     local is_away = random(3) > 1 and m ~= leader and world.cluster.members > 2
     if is_away then c:isolate(m) end
     fill(writer, world.cluster.quota)
-    if is_away and random(2) == 1 then -- It has room itself, and learns of the alarm by a snapshot.
+    if is_away and random(2) == 1 then -- The isolated member stays below quota and gets the alarm in a snapshot.
       for i = 1, 100 do writer:delete("full/" .. i) end
       local revision = writer:delete("full/", "full0")
       if revision then writer:compact(revision) end
@@ -125,7 +124,7 @@ function alarms.full.run(c, world)
     c:heal()
     disturb(c, world)
     c:await_leader(within)
-    eventually(function() -- Whoever raised it may have lost its term first: the next write raises it again.
+    eventually(function() -- A leader change can drop the alarm proposal; the next write raises it again.
       cli:put("full/0", ("v"):rep(world.cluster.quota // 100 + 1000))
       return #(cli:alarms() or {}) > 0
     end, { within = 30*s, every = 100*ms })
@@ -140,15 +139,15 @@ function alarms.full.run(c, world)
   end
 end
 
--- An operator gives one member another backup than the rest: nothing in the log says so.
+-- One member is restored from an older backup, a divergence that the log does not reveal.
 function alarms.odd.suits() return offers("server") end
 
 function alarms.odd.shape(world)
-  local is_compacted = random(2) == 1 -- Who asks: the leader in the log, or the leader after a compaction.
+  local is_compacted = random(2) == 1 -- Use either the compaction hash check or the periodic check.
   world.cluster.learners, world.cluster.corrupt_check = 0, not is_compacted and 500*ms or nil
   world.cluster.initial_corrupt_check, world.cluster.compact_hash_check = false, is_compacted and 500*ms or nil
-  world.cluster.compact_period = nil -- What the odd one has yet to write would be compacted by the others alone.
-  -- Whoever lagged would be sent the whole store, and that may be the odd one.
+  world.cluster.compact_period = nil -- Automatic compaction would fail on the divergent member alone.
+  -- Avoid snapshots, which could copy the divergent store to another member.
   world.cluster.snapshot_entries, world.cluster.catchup_entries = 10000, 5000
 end
 
@@ -159,7 +158,7 @@ function alarms.odd.run(c, world)
       eventually(function() return (cli:put("odd/" .. random(9), tostring(i))) end, { within = 60*s, every = 100*ms })
     end
   end
-  local function backup(least) -- A frame that is refused breaks it off, and whoever is asked may lag.
+  local function backup(least) -- Retry: a corrupt frame aborts a backup, and the member may lag.
     local taken
     eventually(function()
       taken = c:backup(c:leader() or c[1])
@@ -173,23 +172,23 @@ function alarms.odd.run(c, world)
   local new = backup(old.revision)
   for _, m in ipairs(c:members()) do m:crash() end
   local odd = choose(c:members())
-  expect(c:restore(new, { members = c:members(), member = { [odd.id] = old } }), "restored")
+  expect(c:restore(new, { members = c:members(), member = { [odd.id] = old } }), "the restore succeeds")
   local raised, is_compacted = nil, world.cluster.compact_hash_check
   eventually(function()
     cli:put("more", "x")
-    -- What all have: what one has still to write is compacted by the others alone.
+    -- Compact at a revision that every member has reached.
     if is_compacted and odd.alive and odd.revision > new.revision then cli:compact(odd.revision) end
     raised = cli:alarms()
     return #(raised or {}) > 0
   end, { within = 60*s + 30 * E, every = 100*ms })
-  expect(raised[1].alarm == "corrupt", "who differs is found out")
-  for _, alarm in ipairs(is_compacted and raised or {}) do -- Where too few have answered, nobody is named.
-    expect(alarm.id == odd.member_id or not alarm.id:find("[^0]"), "and nobody else is accused")
+  expect(raised[1].alarm == "corrupt", "a divergent store raises the corruption alarm")
+  for _, alarm in ipairs(is_compacted and raised or {}) do -- Without a quorum of responses, the alarm has id 0.
+    expect(alarm.id == odd.member_id or not alarm.id:find("[^0]"), "the alarm names only the divergent member")
   end
   expect_refused(c, "corrupt cluster")
   eventually(function()
     local done, err = c:remove_member(odd)
-    return done or err.code == "member not found" -- An earlier call was carried out, and its answer lost.
+    return done or err.code == "member not found" -- An earlier attempt succeeded, but its response was lost.
   end, { within = 60*s + 30 * E, every = 100*ms })
   eventually(function() return not odd.alive end, { within = 60*s })
   odd:wipe()

@@ -1,9 +1,8 @@
--- Faults that lie in wait for a step of a member's own work: what goes wrong only between two
--- of its steps is hardly ever met by a clock.
+-- Faults triggered at injection points. A randomly timed fault rarely lands between two particular steps.
 
 local ambush = {}
 
--- Where protocols are thin, and how many times a member may pass there before it is struck.
+-- Sensitive protocol steps, each with the largest occurrence number on which to fire.
 local places = {
   { "role:pre-candidate", 2 }, { "role:candidate", 2 }, { "role:candidate", 1 }, { "role:leader", 1 },
   { "role:leader", 2 }, { "promote", 1 }, { "demote", 1 }, { "snapshot", 2 }, { "commit", 20 },
@@ -18,14 +17,13 @@ local places = {
   { "after:receive PeerAnswer", 2 }, { "after:send LeaseForward", 3 }, { "after:receive ChangeForward", 1 },
 }
 
--- The member that got there, the one it spoke with, or whoever leads.
+-- Choose the member at the injection point, its peer, or the leader.
 local function struck(swarm, m, event)
   local who = random(6)
   return who > 3 and event.peer or who == 3 and swarm.c:leader() or m
 end
 
--- Wait at a place for whoever passes first, and call `strike(m)` there, once or twice. Not when
--- the cluster has been healed meanwhile.
+-- Call `inject` once or twice when a member reaches a random point, unless the cluster has been healed by then.
 function ambush.lay(swarm, strike)
   local place, is_double = choose(places), random(3) == 1
   local round, is_over = swarm.round, false

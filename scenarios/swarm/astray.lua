@@ -1,5 +1,5 @@
--- One disk of a minority puts sectors where they do not belong, and behaves again before anybody needs what it has:
--- what was synced after that bears witness, so that it is found out at the next start. Others go on.
+-- Profile: one disk misdirects writes for a while. Records synced afterwards let the member detect the damage at
+-- its next start, and the other members keep serving.
 
 local astray = { members = { 3, 5 } }
 
@@ -22,7 +22,7 @@ function astray.run(c, world)
   sleep(2*s)
   for _ = 1, random(3) do
     if victim.alive then victim:crash() end
-    if victim.exit ~= "crashed" then break end -- It does not trust its disk any more.
+    if victim.exit ~= "crashed" then break end -- The member detected the corruption.
     victim:restart()
     sleep(random() * E)
     local other = choose(c:members())

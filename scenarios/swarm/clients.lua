@@ -58,7 +58,7 @@ local function follow(swarm, cli)
     while now() < until_ and not swarm.is_over do
       local event, err = watch:next { within = 500*ms }
       if event then
-        expect(event.mod_revision >= last, "revisions of a watch do not go back")
+        expect(event.mod_revision >= last, "watch revisions never decrease")
         last = event.mod_revision
       elseif err and err.code ~= "timeout" then
         break -- What it was to go on from is compacted, or its member has no leader.

@@ -1,18 +1,17 @@
--- Drills about who leads: logs that part, terms that run ahead, leadership that is handed over.
+-- Election sequences: divergent logs, inflated terms and leadership transfer.
 
 local pieces = require "pieces"
 local staging = require "staging"
 
 local elections = {}
 
--- A member is elected by nobody, for its requests are lost, and its term runs ahead of all others.
--- Then it takes part in a majority that has no one to spare.
+-- A candidate's vote requests are lost until its term exceeds all others. It is then needed for a quorum.
 function elections.unheard(swarm, leader, m, prober)
   local c, E = swarm.c, swarm.world.cluster.election
-  if swarm.world.cluster.check_quorum then return false end -- Nobody would grant it a vote.
+  if swarm.world.cluster.check_quorum then return false end -- CheckQuorum makes the other members ignore its requests.
   local term, is_over = m.term, false
-  staging.hush(swarm) -- Who lacks an entry is granted no pre-vote.
-  sleep(7*s + E) -- All leases have ended, too.
+  staging.hush(swarm) -- A member with a shorter log would get no pre-vote.
+  sleep(7*s + E) -- Let all leases expire too.
   at("role:candidate", { member = m, every = 1 }, function()
     if is_over then return end
     c:isolate(m)
@@ -34,8 +33,8 @@ function elections.unheard(swarm, leader, m, prober)
   swarm.load = c:load(swarm.world.work)
 end
 
--- An old leader has more entries than all others, none of them committed, and they have compacted
--- what it would have to begin with.
+-- A deposed leader has the longest log, with an uncommitted tail, and the others have compacted past the point of
+-- divergence.
 function elections.overgrown(swarm, leader, _, prober)
   local c, E, count = swarm.c, swarm.world.cluster.election, staging.renewing(swarm)
   if not count then return false end
@@ -49,8 +48,8 @@ function elections.overgrown(swarm, leader, _, prober)
   if new and new ~= leader then staging.fell(swarm, prober, new, leader) end
 end
 
--- A leader keeps its learners and too few voters. The others go on without it, and are written to while
--- it is read from.
+-- The leader is partitioned with the learners and a minority of voters. Clients read from it while writing to the
+-- majority.
 function elections.deposed(swarm, leader)
   local c, cluster = swarm.c, swarm.world.cluster
   if #staging.voters(c) < 3 then return false end
@@ -69,36 +68,36 @@ function elections.deposed(swarm, leader)
   c:partition(near, far)
   local rest = staging.contradict(c, far, { leader })
   sleep(2 * cluster.election + 3 * cluster.heartbeat)
-  if cluster.check_quorum then -- Its timer may have been stalled before, for ten elections at most.
+  if cluster.check_quorum then -- An earlier timer stall lasts at most ten election timeouts.
     eventually(function() return leader.role ~= "leader" end, { within = 10 * cluster.election })
   end
   sleep(random(0.0, 3.0) * cluster.election)
   rest()
 end
 
--- Leadership goes to a member that lacks what was just written: it is sent that first, and leads then.
+-- A transfer to a lagging follower must bring it up to date and then succeed.
 function elections.heir(swarm, leader, m)
   if not offers("transfer") then return false end
   local c, E = swarm.c, swarm.world.cluster.election
   local writer, has_led, term = c:client { endpoints = leader, timeout = 2*s }, false, leader.term
   staging.clear(swarm)
   c:link(leader, m, { latency = E / 50 })
-  for _ = 1, 3 do -- A disk that takes its time may hold up one of them.
+  for _ = 1, 3 do -- A slow disk can make an attempt time out.
     if not staging.leads(leader, term) then break end
     for i = 1, 3 do writer:async("put", "heir", tostring(i)) end
     sleep(E / 100)
     if not leader.alive or not m.alive then break end
     local done, err = c:move_leader(m)
-    has_led = done or err.code == "bad leader transferee" -- It has yet to hear that it has lost its vote.
+    has_led = done or err.code == "bad leader transferee" -- The target does not know yet that it was demoted.
     if has_led then break end
     sleep(E)
   end
-  expect(has_led or not staging.leads(leader, term) or not m.alive, "who is to lead, and can, leads")
+  expect(has_led or not staging.leads(leader, term) or not m.alive, "a transfer to a reachable voter succeeds")
   staging.weather(swarm, swarm.world.network)
   pieces.bend(swarm, leader, m)
 end
 
--- The member that is to lead cannot be reached any more just then: the old leader goes on.
+-- The transfer target becomes unreachable, so the leader must abort the transfer and resume.
 function elections.absent(swarm, leader, m)
   local c, E = swarm.c, swarm.world.cluster.election
   local up = #staging.voters(c)
@@ -107,20 +106,20 @@ function elections.absent(swarm, leader, m)
   staging.clear(swarm)
   writer:put("absent", "before")
   c:cut(leader, m)
-  writer:async("put", "absent", "meanwhile") -- It lacks this, so it cannot lead yet.
+  writer:async("put", "absent", "meanwhile") -- The target misses this entry and cannot take over.
   sleep(E / 20)
   spawn(function() c:move_leader(m) end)
-  eventually(function() -- Whoever asked for it asks again for as long as a call may take.
+  eventually(function() -- The operator retries the transfer until its request deadline.
     if not staging.leads(leader, term) then return true end
     local done, err = writer:put("absent", "after")
     local is_told = done or err.code ~= "timeout"
-    expect(is_told or not staging.leads(leader, term), "what is refused meanwhile is refused at once")
+    expect(is_told or not staging.leads(leader, term), "a write during a transfer fails without timing out")
     return done
   end, { within = 10*s + 10*E, every = E / 4 })
   c:network(swarm.world.network)
 end
 
--- Of two that are left one has more entries, the other a later one: they need each other's votes.
+-- One survivor has the longer log, the other the later term, and a quorum needs both.
 function elections.overtaken(swarm, leader, _, prober)
   local c, E = swarm.c, swarm.world.cluster.election
   c:isolate(leader)
@@ -132,15 +131,14 @@ function elections.overtaken(swarm, leader, _, prober)
   staging.fell(swarm, prober, new, leader)
 end
 
--- A leader that is elected once more knows nothing of the others that held before: one of them had its entries, has
--- replaced them since, and lacks the latest.
+-- A re-elected leader must discard its old match indexes: a follower has since overwritten those entries.
 function elections.again(swarm, leader, m)
   local c, E = swarm.c, swarm.world.cluster.election
   local up = staging.voters(c)
   if #up < 4 or not offers("transfer") or swarm.operators > 0 then return false end
   local rest = staging.others(c:members(), leader, m)
   c:partition({ leader, m }, rest)
-  pieces.lonely_writes(c, leader, random(3, 10)) -- They reach the one that is with it.
+  pieces.lonely_writes(c, leader, random(3, 10)) -- These replicate only to m.
   sleep(2 * E + 1*s)
   local new = c:leader()
   if not new or new == leader or new == m then return end
@@ -157,7 +155,7 @@ function elections.again(swarm, leader, m)
   eventually(function() return not m.alive or m.applied >= commit end, { within = 60*s + 30 * E })
 end
 
--- What a follower passes on to its leader goes to the next one when that is gone.
+-- Requests that a follower forwarded to a failed leader must be resent to the next one.
 function elections.orphans(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
   if #staging.voters(c) < 3 or #staging.voters(c) ~= #c:members() then return false end
@@ -172,29 +170,29 @@ function elections.orphans(swarm, _, m)
       left, waited[what] = left - 1, now() - asked
     end)
   end
-  c:cut(m, leader) -- It goes on hearing the leader that does not hear it.
+  c:cut(m, leader) -- One-way: m still receives heartbeats.
   ask("get", function() cli:get("orphan") end)
   ask("members", function() cli:members() end)
   ask("ttl", function() lease:ttl() end)
   sleep(random() * E / 10)
   if leader.alive then leader:crash() end
   c:await_leader { within = 30 * E + 10*s }
-  local is_soon = now() - asked < 3*s -- A member gives up after 5 s and two elections, and is asked again.
+  local is_soon = now() - asked < 3*s -- After 5 s + 2E the client's own retry would hide the bug.
   eventually(function() return left == 0 end, { within = 30*s + 30 * E })
   for what, time in pairs(waited) do
-    expect(time < 5*s or not is_soon or not m.alive, "the next leader answers at once: " .. what)
+    expect(time < 5*s or not is_soon or not m.alive, "the new leader responds promptly to " .. what)
   end
   staging.stir(swarm)
 end
 
--- Whatever is asked for while nobody leads is done by the next leader.
+-- Requests issued during an election must complete under the next leader.
 function elections.between(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
   if #staging.voters(c) < 3 or #staging.voters(c) ~= #c:members() then return false end
   local leader = staging.calm(swarm)
-  if m == leader or #staging.voters(c) < 3 then return staging.stir(swarm) end -- Somebody was leaving.
+  if m == leader or #staging.voters(c) < 3 then return staging.stir(swarm) end -- A member was shutting down.
   local cli = c:client { endpoints = m, timeout = 20*s + 20 * E }
-  cli:get("between", { serializable = true }) -- It is connected.
+  cli:get("between", { serializable = true }) -- Establish the connection.
   if leader.alive then leader:crash() end
   local latest = now() + 10 * E + 10*s
   while m.leader == leader and now() < latest do sleep(1*ms) end
@@ -204,7 +202,7 @@ function elections.between(swarm, _, m)
   sleep(2*s + E)
   local is_well = staging.leads(new, term) and m.alive and m.role ~= "learner" and m.term == term
   is_well = is_well and elected - asked < 3*s
-  expect(put.done and put.value and grant.done and grant.value or not is_well, "what has waited for a leader is done")
+  expect(put.done and put.value and grant.done and grant.value or not is_well, "queued requests complete")
   staging.stir(swarm)
 end
 

@@ -1,5 +1,5 @@
--- What a load does not ask for: each call of the language now and then, in the ways that
--- programs use it. Answers are the judges' business.
+-- Workload for the API calls that c:load does not make, in realistic patterns. The checkers validate the
+-- responses.
 
 local mistakes = require "mistakes"
 local requests = require "requests"
@@ -8,7 +8,7 @@ local errands = {}
 
 local keys = requests.keys
 
--- A lease has several keys, one of which passes on to another lease, or to none.
+-- Attach several keys to a lease, then move one to another lease or detach it.
 local function leases(cli)
   local lease, other = cli:grant(random(2, 5)), cli:grant(random(2, 5))
   if not lease or not other then return end
@@ -19,7 +19,7 @@ local function leases(cli)
   if random(3) == 1 then lease:revoke() end
 end
 
--- It writes and reads at once, the past too, on a condition that holds as often as not.
+-- A read-write transaction that can take either branch, followed by a historical read.
 local function transaction(cli)
   local key, other = choose(keys), choose(keys)
   local _, record = cli:get(key)
@@ -32,9 +32,9 @@ local function transaction(cli)
   if revision > 1 then cli:get(key, { rev = revision - random(0, 1) }) end
 end
 
-local behind_all = { "~a", "~b", "~c" } -- What has no end and begins there is about no other keys.
+local behind_all = { "~a", "~b", "~c" } -- Open-ended ranges from these cover no other keys.
 
--- Writes of one transaction must not meet: those that do are refused, whichever side they stand on.
+-- Overlapping writes must be rejected in either branch of a transaction.
 local function overlapping(cli)
   local function write()
     local key = choose(behind_all)
@@ -45,7 +45,7 @@ local function overlapping(cli)
   cli:txn { success = { write(), write(), random(3) == 1 and nested or nil }, failure = { write(), write() } }
 end
 
--- What one member acknowledged all others know.
+-- A write acknowledged by one member must be visible through any other.
 local function elsewhere(cli, c)
   local key = choose(keys)
   if not cli:put(key, tostring(now())) then return end
@@ -66,7 +66,7 @@ local function questions(cli, c)
   if random(4) == 1 and cli:disarm() then cli:alarms() end
 end
 
--- What a compaction leaves: its own revision and all later ones, for readers and for watches.
+-- The compaction revision itself must stay available to reads and watches.
 local function edges(cli)
   local key = choose(keys)
   cli:put(key, "before")
@@ -80,7 +80,7 @@ local function edges(cli)
   watch:cancel()
 end
 
--- What an operator does to a cluster that is well, or seems so; who votes stays as it is.
+-- Maintenance requests that leave the set of voters unchanged.
 local function upkeep(cli, c, swarm)
   local m, how = choose(c:members()), random(6)
   if not m.alive or m.paused or not m.member_id then return end
@@ -88,24 +88,25 @@ local function upkeep(cli, c, swarm)
     c:backup(m)
   elseif how == 2 then
     local before, revision = m.database, m.revision
-    if m:defrag() and before > 256*KiB and m.revision < revision + 20 then -- It may have had to wait.
-      expect(m.database < 1.5 * before, "what is written anew takes no more room")
+    -- The store may have grown while the request waited.
+    if m:defrag() and before > 256*KiB and m.revision < revision + 20 then
+      expect(m.database < 1.5 * before, "defragmentation does not grow the store")
     end
   elseif how == 3 and offers("transfer") then
     c:move_leader(m)
   elseif how == 4 and m.revision > 2 then
     cli:compact(random(m.revision - 1))
   elseif how == 5 and offers("change") and m.id <= swarm.world.cluster.members then
-    c:promote(m) -- It has a vote.
+    c:promote(m) -- Already a voter.
   elseif how == 6 and offers("change") and swarm.moves == 0 then
-    c:update_member(m) -- It lives there.
+    c:update_member(m) -- The address is unchanged.
   end
 end
 
--- One revision with more in it than a message takes: whoever watches gets it in parts.
+-- Create one revision larger than a message, which watchers receive in fragments.
 local function bulk(cli, _, swarm)
   local most = swarm.world.cluster.max_request
-  if most > 32*KiB then return end -- As many bytes would cost more than they show.
+  if most > 32*KiB then return end -- Larger messages cost too much CPU time.
   for i = 1, 8 do cli:put("bulk/" .. i, ("v"):rep(most // 3)) end
   cli:delete("bulk/", "bulk0")
 end
@@ -117,7 +118,7 @@ local kinds = {
   overlapping, elsewhere, questions, edges, bulk, upkeep, wrong,
 }
 
--- Until `swarm.is_over`.
+-- Issue requests until `swarm.is_over`.
 function errands.run(swarm, cli)
   while not swarm.is_over do
     choose(kinds)(cli, swarm.c, swarm)
@@ -125,10 +126,10 @@ function errands.run(swarm, cli)
   end
 end
 
--- What a member can be asked at once, in no order.
+-- Independent requests that need no arguments.
 local at_once = { "leases", "members", "alarms", "disarm" }
 
--- Who stands for election does so for a moment only, and is hardly ever asked by chance.
+-- Send requests to candidates. The role is too brief for random requests to hit it.
 function errands.pester(swarm)
   local c, is_busy = swarm.c, false
   local function ask(m)

@@ -1,6 +1,5 @@
--- How a cluster begins: its members start one after the other, from a list or through a registry, and die
--- on the way; it is given up and begun anew while somebody is left over; a directory is emptied, and its
--- machine takes itself for new.
+-- Bootstrap profile: staggered starts with crashes, static or through discovery; a second attempt with a leftover
+-- member; and a wiped member that tries to bootstrap again.
 
 local clients = require "clients"
 local faults = require "faults"
@@ -13,7 +12,7 @@ local writes = {
   "before:syncdir", "after:syncdir",
 }
 
--- Its disk takes nothing for so long that it dies with an empty one.
+-- Stall the disk so that the member crashes before writing anything.
 local function die_empty(m)
   m:disk { stall = 20*s }
   sleep(random(2.0, 10.0))
@@ -24,7 +23,7 @@ local function die_empty(m)
   end
 end
 
--- Some die at a step of their beginning, or of what their disks do for it. Answers what ends that.
+-- Crash members at bootstrap steps and disk operations. Returns a function that ends the faults.
 local function strike(c)
   local is_over, left, pending = false, random(0, 3), 0
   for _ = 1, left do
@@ -42,7 +41,7 @@ local function strike(c)
       pending = 0
     end)
   end
-  if random(3) == 1 then -- It hears the others, and its first words are lost.
+  if random(3) == 1 then -- Drop one member's outgoing messages.
     local m = choose(c:members())
     for _, other in ipairs(c:members()) do
       if other ~= m then c:cut(m, other) end
@@ -55,7 +54,7 @@ local function strike(c)
   end
 end
 
--- How they find each other, the same for all: a token and a list, or a token of the registry.
+-- Choose static or discovery bootstrap. Returns a function from a member to its c:bootstrap options.
 local function way(name)
   local is_listed = random(3) > 1
   return function(m)
@@ -63,7 +62,7 @@ local function way(name)
   end
 end
 
--- Who died on the way is started again; who was never told to start is left alone.
+-- Restart crashed members, but not those that were never started.
 local function revive(members)
   for _, m in ipairs(members) do
     if not m.alive and (m.exit == "crashed" or m.exit == "powered off") then m:restart() end
@@ -78,22 +77,22 @@ local function begin(c, members, told)
   end
   sleep(random(0.0, 5.0))
   rest()
-  -- Not c:leader(): somebody of another cluster may stand in a term of its own, for ever.
+  -- c:leader() is unreliable here: a member of the abandoned cluster may have a higher term.
   local cli, over = c:client { endpoints = members, timeout = 2*s }, now() + 5*min
   repeat
     revive(members)
     sleep(100*ms)
-  until cli:put("begun", "x") or now() > over -- The registry is asked again after 2 s, 4 s … 256 s.
-  expect(now() < over, "the cluster begins")
+  until cli:put("begun", "x") or now() > over -- Discovery retries back off from 2 s to 256 s.
+  expect(now() < over, "bootstrap completes")
   revive(members)
   for _, m in ipairs(members) do
     local exit = m.exit or ""
-    expect(not exit:find("has already been bootstrapped", 1, true), "whoever dies as it begins may begin again")
+    expect(not exit:find("has already been bootstrapped", 1, true), "an interrupted bootstrap can be retried")
   end
 end
 
--- It was begun under another token, or with a list that has one more, and came to nothing. All directories
--- are emptied, but one may be forgotten: that member runs on, and belongs to nobody's cluster.
+-- Start a bootstrap with a different token or member list, abandon it, and wipe the members. Returns the member,
+-- if any, that was overlooked and keeps running.
 local function give_up(c)
   local order, told, peers = shuffle(c:members()), way("given up"), { "m" .. #c + 1 }
   for i = 1, #c do peers[#peers + 1] = i end
@@ -112,26 +111,25 @@ local function give_up(c)
   return left
 end
 
--- Its directory is gone. Told to start as before it would forget what it has promised: it is refused, and
--- the right way is to take it out and in again.
+-- A wiped member has lost its votes and log, so it must not bootstrap again. It has to be removed and re-added.
 local function empty(c, told, prober)
   local m, listed = choose(c:followers()), prober:members()
   local is_known = false
   for _, member in ipairs(listed or {}) do is_known = is_known or (member.id == m.member_id and member.name ~= "") end
   if not is_known then return end
   c:network { latency = 1*ms, loss = 0, corrupt = 0, reorder = 0 }
-  c:await_applied(c:leader().commit, { within = 20*s }) -- Whoever is asked has heard its name.
+  c:await_applied(c:leader().commit, { within = 20*s }) -- Every peer must know that m has started.
   m:crash()
   m:wipe()
   c:bootstrap(told(m))
   eventually(function() return not m.alive end, { within = 30*s })
-  expect(m.exit:find("has already been bootstrapped", 1, true), "who has served does not begin anew")
+  expect(m.exit:find("has already been bootstrapped", 1, true), "a wiped member cannot bootstrap again")
   eventually(function() return (c:remove_member(m)) end, { within = 60*s })
   eventually(function() return m.alive or (c:add_member { on = m }) end, { within = 60*s })
 end
 
--- More begin by one token than it is for, all at once. The first to register are the cluster, each of them knows so,
--- and whoever is too many is told.
+-- More members register than the discovery token allows. The first form the cluster, and the rest exit with an
+-- error.
 local function crowd(c, world)
   local size, refused, members = #c - random(1, #c // 2), {}, {}
   c:network { latency = { 0, world.cluster.election / 20 }, loss = 0, corrupt = 0 }
@@ -145,18 +143,18 @@ local function crowd(c, world)
     return #members <= size
   end, { within = 5*min, every = 100*ms })
   for _, m in ipairs(refused) do
-    expect(m.exit:find("cluster is full", 1, true), "who comes too late is told why")
+    expect(m.exit:find("cluster is full", 1, true), "a surplus member exits because the cluster is full")
   end
   local cli = c:client { endpoints = members, timeout = 2*s }
   eventually(function() return (cli:put("begun", "x")) end, { within = 1*min, every = 100*ms })
-  expect(#cli:members() == size, "a cluster is as large as its token says")
+  expect(#cli:members() == size, "the cluster has the discovery token's size")
   c:network(world.network)
   c:add_member { on = choose(refused) }
 end
 
 function founding.suits() return offers("server") end
 
--- Whoever waits for its disk tells nobody anything meanwhile: hardly anybody should.
+-- Prefer asynchronous storage: otherwise a member sends nothing while its disk is stalled.
 function founding.shape(world)
   world.cluster.start, world.cluster.learners, world.cluster.backoff = "none", 0, 1
   world.cluster.async_storage = world.cluster.async_storage or random(3) > 1
@@ -169,14 +167,15 @@ function founding.run(c, world)
   for _, m in ipairs(c:members()) do
     if m ~= left then members[#members + 1] = m end
   end
-  if left then told = function(m) return { only = { m }, token = "begun" } end end -- One will never register.
+  -- Discovery would wait for the leftover member forever.
+  if left then told = function(m) return { only = { m }, token = "begun" } end end
   begin(c, members, told)
   if left then
     local is_apart = left.role ~= "leader"
-    for _, m in ipairs(members) do -- Who is of no cluster yet shares none.
+    for _, m in ipairs(members) do -- The leftover member may have no cluster id yet.
       is_apart = is_apart and (not left.cluster_id or left.cluster_id ~= m.cluster_id)
     end
-    expect(is_apart, "who was forgotten is of another cluster")
+    expect(is_apart, "the leftover member stays outside the new cluster")
     sleep(random(0.0, 5.0))
     if left.alive then left:crash() end
     left:wipe()

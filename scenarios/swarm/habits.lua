@@ -1,11 +1,11 @@
--- Drills in a quiet cluster: what it does by itself, and what it says of itself when it is asked.
+-- Sequences for an idle cluster: background work, status reports and resource cleanup.
 
 local mistakes = require "mistakes"
 local staging = require "staging"
 
 local habits = {}
 
--- Each member knows who leads, and how far it is itself.
+-- Every member must report the current leader and its own progress.
 function habits.status(swarm)
   local c, E = swarm.c, swarm.world.cluster.election
   local leader = staging.calm(swarm)
@@ -15,15 +15,15 @@ function habits.status(swarm)
   for _, m in ipairs(c:members()) do
     local said = m.alive and m.member_id and c:client { endpoints = m, timeout = 5*s }:status(m)
     if said and revision and staging.leads(leader, term) and m.term == term and m.applied >= leader.commit then
-      expect(said.member_id == m.member_id and said.cluster_id == m.cluster_id, "it says who it is")
-      expect(said.leader == leader.member_id and said.term == term, "and who leads")
-      expect(said.revision >= revision and said.applied <= m.applied, "and how far it is")
+      expect(said.member_id == m.member_id and said.cluster_id == m.cluster_id, "status reports the member's ids")
+      expect(said.leader == leader.member_id and said.term == term, "status reports the leader and term")
+      expect(said.revision >= revision and said.applied <= m.applied, "status reports the member's progress")
     end
   end
   staging.stir(swarm)
 end
 
--- Whoever watches what hardly ever changes may ask how far it has seen everything.
+-- An idle watch must advance when it requests progress.
 function habits.progress(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
   local leader = staging.calm(swarm)
@@ -35,13 +35,13 @@ function habits.progress(swarm, _, m)
     watch:progress()
     sleep(E + 1*s)
     expect(watch.revision >= revision or not staging.leads(leader, term) or not m.alive or m.role == "learner",
-      "a watch is told how far it is")
+      "a progress request advances the watch")
     watch:cancel()
   end
   staging.stir(swarm)
 end
 
--- What is older than the period is compacted, whether or not anybody writes.
+-- Periodic compaction must run without further writes.
 function habits.compaction(swarm)
   local c, E, period = swarm.c, swarm.world.cluster.election, swarm.world.cluster.compact_period
   if not period then return false end
@@ -51,16 +51,16 @@ function habits.compaction(swarm)
   cli:put("habit", "new")
   sleep(3 * period + 2 * E)
   local value = revision and cli:get("habit", { rev = revision })
-  expect(value ~= "old" or not staging.leads(leader, term), "old revisions go by themselves")
+  expect(value ~= "old" or not staging.leads(leader, term), "old revisions are compacted automatically")
   staging.stir(swarm)
 end
 
--- Whoever starts again counts on towards its next snapshot. The judge thrift looks.
+-- A restart must not postpone the next snapshot. The `thrift` checker verifies this.
 function habits.restarted(swarm, _, m)
   local c, E, every = swarm.c, swarm.world.cluster.election, swarm.world.cluster.snapshot_entries
   if every < 50 or every > 100 then return false end
   staging.calm(swarm)
-  if not m.alive then return staging.stir(swarm) end -- It was on its way out.
+  if not m.alive then return staging.stir(swarm) end -- The member was shutting down.
   m:crash()
   m:restart()
   sleep(2 * E)
@@ -72,7 +72,7 @@ function habits.restarted(swarm, _, m)
   staging.stir(swarm)
 end
 
--- A client that has tried in vain for long, and found its member, finds it as soon the next time.
+-- A successful connection must reset the client's reconnect backoff.
 function habits.found(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
   staging.calm(swarm)
@@ -83,15 +83,15 @@ function habits.found(swarm, _, m)
     m:crash()
     sleep(length)
     m:restart()
-    sleep(2 * E + 1*s) -- It serves.
+    sleep(2 * E + 1*s) -- Let the member start serving.
     local asked, _, err = now(), cli:get("habit")
     local is_found = now() - asked < 5*s and not (err and err.code == "timeout")
-    expect(is_found or length > 1*s or not m.alive, "whoever is back is found")
+    expect(is_found or length > 1*s or not m.alive, "the client reconnects promptly after a short outage")
   end
   staging.stir(swarm)
 end
 
--- A client that takes nothing does not keep others from what they watch.
+-- A blocked watcher must not delay other watchers.
 function habits.crowding(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
   staging.calm(swarm)
@@ -104,13 +104,13 @@ function habits.crowding(swarm, _, m)
     if writer:put("habit/" .. i, value) then written = written + 1 end
   end
   while heard and told < written and heard:next { within = E + 5*s } do told = told + 1 end
-  expect(not heard or told >= written or not m.alive or m.role == "learner", "who listens hears all")
+  expect(not heard or told >= written or not m.alive or m.role == "learner", "an active watcher gets every event")
   lazy:resume()
   if held then held:cancel() end
   staging.stir(swarm)
 end
 
--- What is refused takes nothing from the same program: neither its watches nor its leases.
+-- Rejected requests must not affect the client's watches or leases.
 function habits.refused(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
   staging.calm(swarm)
@@ -124,13 +124,13 @@ function habits.refused(swarm, _, m)
     if not event or event.mod_revision >= revision then break end
   end
   local is_away = not m.alive or m.role == "learner"
-  expect(event or not watch or not revision or is_away, "a watch stays when something else is refused")
-  expect(not revision or lease:ttl() or is_away, "and so does a lease")
+  expect(event or not watch or not revision or is_away, "a watch survives rejected requests")
+  expect(not revision or lease:ttl() or is_away, "a lease survives rejected requests")
   if watch then watch:cancel() end
   staging.stir(swarm)
 end
 
--- A machine that loses its power says nothing to those who watch there: they find out, and go on when it is back.
+-- A power loss sends no reset, so a watcher must detect it by ping and resume after the restart.
 function habits.silent(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
   staging.calm(swarm)
@@ -145,16 +145,15 @@ function habits.silent(swarm, _, m)
     sleep(2 * E + 15*s)
     local written = c:client { timeout = 5*s }:put("habit/silent", "x")
     local event, err = watch:next { within = 5*s + E }
-    local is_over = err and err.code == "compacted" -- What it was to go on from.
+    local is_over = err and err.code == "compacted" -- The resume revision is gone.
     local is_away = not m.alive or m.role == "learner"
-    expect(event or is_over or not written or is_away, "whoever watched there hears of it")
+    expect(event or is_over or not written or is_away, "a watch resumes after a power loss")
     watch:cancel()
   end
   staging.stir(swarm)
 end
 
--- A leader that nobody takes over from, for the word to do so gets lost, waits for an heir, but no longer for being
--- told to stop again and again.
+-- MsgTimeoutNow is lost during a graceful stop. Repeated stop requests must not extend the leader's deadline.
 function habits.leaving(swarm)
   local E = swarm.world.cluster.election
   if not offers("transfer") then return false end
@@ -173,12 +172,12 @@ function habits.leaving(swarm)
     sleep(0.5*s)
   end
   is_over = true
-  expect(not leader.alive, "who is told to stop stops")
+  expect(not leader.alive, "a graceful stop meets its deadline")
   if not leader.alive then leader:restart() end
   staging.stir(swarm)
 end
 
--- All that programs may leave half done; each of them is over in the end.
+-- One short client session, which may abandon its watch.
 local function use(c, m, name)
   local cli = c:client { endpoints = m, timeout = 5*s }
   local watch, lease = cli:watch(name, { ["end"] = name .. "0", prev_kv = true }), cli:grant(random(100, 200))
@@ -188,20 +187,20 @@ local function use(c, m, name)
   if lease then lease:revoke() end
   if watch and random(2) == 1 then watch:cancel() end
   cli:disconnect()
-  cli:pause() -- It does not come back.
+  cli:pause() -- Prevent reconnection.
 end
 
--- What is over takes no room any more: the same, again and again, takes no more memory each time.
+-- Repeating identical client sessions must not keep increasing memory use.
 function habits.tidy(swarm, _, m)
   local c = swarm.c
-  if not staging.renewing(swarm) then return false end -- Else its log grows.
+  if not staging.renewing(swarm) then return false end -- Without frequent compaction the log grows.
   local leader = staging.calm(swarm)
   local term, writer, growth = leader.term, c:client { timeout = 5*s }, {}
   local before = {}
   for round = 1, 9 do
     local began = now()
     for _ = 1, 20 do use(c, m, "tidy") end
-    if now() - began > 3*s then break end -- Too slow a world for this.
+    if now() - began > 3*s then break end -- This configuration is too slow.
     local revision = writer:put("tidy", "x")
     if revision then writer:compact(revision) end
     sleep(5*s)
@@ -213,7 +212,7 @@ function habits.tidy(swarm, _, m)
   end
   for other, times in pairs(growth) do
     local is_well = other.alive and staging.leads(leader, term) and m.alive
-    expect(times < 4 or not is_well, "what is over takes no room")
+    expect(times < 4 or not is_well, "finished sessions release their memory")
   end
   staging.stir(swarm)
 end

@@ -1,11 +1,11 @@
--- Drills about leases: who keeps them, and when they end.
+-- Lease sequences: renewal and expiry under faults.
 
 local pieces = require "pieces"
 local staging = require "staging"
 
 local leases = {}
 
--- Leases that nobody keeps end as their leader is cut off again and again.
+-- Abandoned leases expire while the leader is repeatedly isolated.
 function leases.expiring(swarm)
   local c, E = swarm.c, swarm.world.cluster.election
   local cli = c:client { timeout = 2*s }
@@ -17,7 +17,7 @@ function leases.expiring(swarm)
     sleep(random() * 0.6 * E)
     c:heal()
   end
-  -- One that applies too late to be confirmed gives up what it has found, and finds it again.
+  -- Slow apply makes the leader's confirmation time out, so it must find the expired leases again.
   for _ = 1, 6 do cli:grant(random(2, 6)) end
   local leader = c:leader()
   if leader then
@@ -28,35 +28,34 @@ function leases.expiring(swarm)
   sleep(20*s)
 end
 
--- The member that a lease is renewed at has no leader any more, or is down: its client goes elsewhere, and keeps the
--- lease.
+-- The member that serves renewals crashes or loses its leader. The client must fail over in time.
 function leases.stranded(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
   if #staging.voters(c) < 3 or #staging.voters(c) ~= #c:members() then return false end
   local leader = staging.calm(swarm)
-  -- It would lead on for itself, and keep the stream of renewals open.
+  -- Without CheckQuorum, an isolated leader keeps the renewal stream open.
   local leads_on = m == leader and not swarm.world.cluster.check_quorum
   if leads_on or #staging.voters(c) < 3 then return staging.stir(swarm) end
   local cli, ttl = c:client { endpoints = m, timeout = 5*s, reconnect = 1*s }, math.ceil(9 * E + 2*s)
   local lease = cli:grant(ttl)
   if not lease then return staging.stir(swarm) end
   lease:auto(true)
-  sleep(ttl / 2 + random() * ttl / 3) -- It is renewed where it was granted.
+  sleep(ttl / 2 + random() * ttl / 3) -- Let renewals start on m.
   cli:sync()
   if m ~= leader and m.alive and random(2) == 1 then
     m:crash()
   else
-    c:partition({ m }, staging.others(c:members(), m)) -- Clients reach them all.
+    c:partition({ m }, staging.others(c:members(), m)) -- Clients can still reach every member.
   end
   sleep(1.5 * ttl)
   local left = c:client { endpoints = staging.others(staging.voters(c), m), timeout = 5*s }:leases()
-  expect(staging.has(left, lease.id) or not left, "a lease that is renewed in time does not end")
+  expect(staging.has(left, lease.id) or not left, "a lease survives the failure of its endpoint")
   c:heal()
   pieces.revive { m }
   staging.stir(swarm)
 end
 
--- A lease that was kept until now is still there, if there is a leader to ask.
+-- Check that the lease still exists, if there is a leader to ask, and revoke it.
 local function give_up(swarm, lease, leader, what)
   local left = leader and swarm.c:client { endpoints = leader, timeout = 5*s }:leases()
   expect(not left or staging.has(left, lease.id), what)
@@ -64,7 +63,7 @@ local function give_up(swarm, lease, leader, what)
   lease:revoke()
 end
 
--- Renewals fail for a while, as a member cannot pass them on, or a learner was asked: the client goes on trying.
+-- The client must keep retrying renewals that a follower cannot forward or a learner rejects.
 function leases.denied(swarm, _, m)
   local c, E, ttl = swarm.c, swarm.world.cluster.election, math.ceil(9 * swarm.world.cluster.election + 30*s)
   if #staging.voters(c) < 3 then return false end
@@ -75,16 +74,16 @@ function leases.denied(swarm, _, m)
   if lease then
     lease:auto(true)
     sleep(ttl / 3 - 1*s)
-    c:cut(m, leader) -- It hears who leads, and is not heard.
+    c:cut(m, leader) -- One-way: m still receives heartbeats.
     sleep(9*s + 3 * E)
     c:heal()
     sleep(ttl + 2 * E + 3*s)
-    give_up(swarm, lease, m.alive and staging.leads(leader, term) and leader, "a lease outlives renewals that fail")
+    give_up(swarm, lease, m.alive and staging.leads(leader, term) and leader, "a lease survives failed renewals")
   end
   staging.stir(swarm)
 end
 
--- A client is so far away that it renews its lease again before it has heard of the last time.
+-- Latency is so high that the client sends a renewal before the previous response arrives.
 function leases.distant(swarm, _, m)
   local c, ttl = swarm.c, math.ceil(20*s + 3 * swarm.world.cluster.election)
   local leader = staging.calm(swarm)
@@ -93,18 +92,18 @@ function leases.distant(swarm, _, m)
   local lease = cli:grant(ttl)
   if lease then
     lease:auto(true)
-    sleep(2.3 * ttl) -- The last time that it asks may be as late as its end.
-    give_up(swarm, lease, m.alive and staging.leads(leader, term) and leader, "a lease is kept from far away")
+    sleep(2.3 * ttl) -- Outlast a final renewal sent just before expiry.
+    give_up(swarm, lease, m.alive and staging.leads(leader, term) and leader, "a lease survives high latency")
   end
   staging.stir(swarm)
 end
 
--- The leader is cut off just as it writes down how long a lease has left: that counts for nobody, also when it leads
--- again.
+-- The leader is isolated as it proposes a checkpoint. The uncommitted checkpoint must have no effect, even after
+-- that member is re-elected.
 function leases.noted(swarm)
   local c, E = swarm.c, swarm.world.cluster.election
   if not swarm.world.cluster.lease_checkpoint or not offers("transfer") then return false end
-  if #staging.voters(c) < 3 or now() > 90*s then return false end -- It takes most of the time there is.
+  if #staging.voters(c) < 3 or now() > 90*s then return false end -- This takes most of the run's time limit.
   local leader, cli, is_over = staging.calm(swarm), c:client { timeout = 5*s }, false
   local lease = cli:grant(400)
   sleep(5*min - 1*s)
@@ -114,11 +113,11 @@ function leases.noted(swarm)
   c:heal()
   local held = lease and lease:keepalive()
   c:move_leader(leader)
-  if held then sleep(110*s) end -- The judge lease looks.
+  if held then sleep(110*s) end -- The `lease` checker detects early expiry.
   staging.stir(swarm)
 end
 
--- One of several leases of a client ends while it is still kept: the others live on.
+-- Revoking one of a client's leases must not stop renewal of the others.
 function leases.several(swarm, _, m)
   local c, E, all = swarm.c, swarm.world.cluster.election, {}
   local leader = staging.calm(swarm)
@@ -131,13 +130,13 @@ function leases.several(swarm, _, m)
     end
   end
   local gone = #all > 1 and table.remove(all, random(#all))
-  -- An operator does it, and its client does not know.
+  -- Revoke through another client, without the owner's knowledge.
   if gone and c:client { timeout = 5*s }:lease(gone.id):revoke() then
     sleep(2 * ttl)
     local left = c:client { timeout = 5*s }:leases()
     for _, lease in ipairs(all) do
       local is_away = not left or not m.alive or not staging.leads(leader, term)
-      expect(staging.has(left, lease.id) or is_away, "a lease that is kept lives on without another one")
+      expect(staging.has(left, lease.id) or is_away, "revoking one lease does not affect the others")
     end
   end
   for _, lease in ipairs(all) do
@@ -147,10 +146,10 @@ function leases.several(swarm, _, m)
   staging.stir(swarm)
 end
 
--- Leases end while leadership is being handed over in vain: they are revoked soon after.
+-- Leases that expire during a failing leadership transfer must be revoked soon after it.
 function leases.vain(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
-  local up = #staging.voters(c) -- One can be spared.
+  local up = #staging.voters(c) -- The cluster must tolerate one unreachable member.
   if not offers("transfer") or E > 1*s or up < 3 or up ~= #c:members() then return false end
   local leader = staging.calm(swarm)
   if m == leader or #staging.voters(c) < 3 then return staging.stir(swarm) end
@@ -160,16 +159,16 @@ function leases.vain(swarm, _, m)
     if not lease or not m.alive then break end
     sleep(ttl - random() * E / 2)
     c:cut(leader, m)
-    cli:async("put", "between", "x") -- It lacks this, and cannot lead.
+    cli:async("put", "between", "x") -- m misses this entry and cannot take over.
     spawn(function()
-      for _ = 1, times do -- Whoever asked for it is told much later that it came to nothing.
+      for _ = 1, times do -- Do not wait: a failed transfer is reported much later.
         spawn(function() c:move_leader(m) end)
         sleep(E)
       end
     end)
     sleep(times * E + 2*s)
     local is_late = now() - began > ttl + (times - 1) * E + 2*s and staging.has(cli:leases(), lease.id)
-    expect(not is_late or not staging.leads(leader, term), "a lease ends soon after its time")
+    expect(not is_late or not staging.leads(leader, term), "a lease expires despite a failed transfer")
     c:heal()
     sleep(E)
     if not staging.leads(leader, term) then break end
@@ -177,12 +176,12 @@ function leases.vain(swarm, _, m)
   staging.stir(swarm)
 end
 
--- Many leases of any length, some of them given back: each of the others ends in its own time.
+-- Leases with mixed TTLs must each expire on time, even when others are revoked.
 function leases.many(swarm, _, m)
   local c, E, ends = swarm.c, swarm.world.cluster.election, {}
   local leader = staging.calm(swarm)
   local term, cli = leader.term, c:client { endpoints = m, timeout = 5*s }
-  local least = math.ceil(E) + 1 -- Shorter ones are made longer.
+  local least = math.ceil(E) + 1 -- The server raises shorter TTLs.
   for _ = 1, 12 do
     local ttl = random(least, least + 12)
     local lease = cli:grant(ttl)
@@ -200,7 +199,7 @@ function leases.many(swarm, _, m)
     for lease, time in pairs(ends) do
       if now() > time + E + 2*s and staging.has(left, lease.id) then late = late + 1 end
     end
-    expect(late == 0 or not staging.leads(leader, term) or not m.alive, "each lease ends in its time")
+    expect(late == 0 or not staging.leads(leader, term) or not m.alive, "each lease expires on time")
   end
   staging.stir(swarm)
 end

@@ -1,4 +1,4 @@
--- What programs ask for by mistake, or too late: each is refused, and changes nothing else.
+-- Invalid requests, which must be rejected without side effects.
 
 local mistakes = {}
 
@@ -8,7 +8,7 @@ local function puts(count)
   return list
 end
 
--- Each is given a client and a lease that has ended.
+-- Each function takes a client and a revoked lease.
 local all = {
   function(cli) cli:watch("mistake/b", { ["end"] = "mistake/a" }):next { within = 200*ms } end,
   function(cli) cli:grant(10000000000) end,
@@ -26,7 +26,7 @@ local all = {
   function(_, gone) gone:ttl { keys = true } end,
 }
 
--- So many of them, in any order.
+-- Issue up to `count` different invalid requests in random order.
 function mistakes.make(cli, count)
   local gone = cli:grant(5)
   if not gone or not gone:revoke() then return end

@@ -1,9 +1,9 @@
--- One member at a time is away, and whoever knows the others notices nothing: reads are answered, leases
--- are kept. A leader that is away itself knows it in time.
+-- Profile: one member at a time is down. Clients with other endpoints must keep reading and renewing, and an
+-- isolated leader must step down in time.
 
 local outage = { members = { 3, 5 } }
 
--- A call that has found one of them away may come to the next: answers whether this one has.
+-- A request may fail if it overlaps two outages. Returns a function that tests for this.
 local function unlucky(swarm)
   local before = swarm.is_away and swarm.outages - 1 or swarm.outages
   return function() return swarm.outages > before + 1 end
@@ -13,29 +13,29 @@ local function read_on(swarm, cli)
   while not swarm.is_over do
     local is_unlucky = unlucky(swarm)
     local value = cli:get("outage", { serializable = random(4) == 1 })
-    expect(value ~= false or is_unlucky(), "no read fails for want of one member")
+    expect(value ~= false or is_unlucky(), "reads succeed with one member down")
     sleep(random(0.0, 0.1))
   end
 end
 
--- Who asks each member in turn keeps what it has, even if one does not answer.
+-- A client that rotates its renewals must keep its lease while one member is unresponsive.
 local function hold_on(swarm, cli, ttl)
   local lease, is_unlucky, asked
-  repeat -- One that was answered late may have ended by then.
+  repeat -- A slow grant may already have expired.
     is_unlucky, asked = unlucky(swarm), now()
     lease = cli:grant(ttl or random(4, 8))
-    expect(lease or is_unlucky(), "granted")
+    expect(lease or is_unlucky(), "a grant succeeds with one member down")
   until lease and now() - asked < 1*s or swarm.is_over
   if not lease or now() - asked >= 1*s then return end
   lease:auto(true)
   while not swarm.is_over do
-    expect(lease:alive(), "whoever renews keeps its lease")
+    expect(lease:alive(), "a renewed lease survives one member's outage")
     sleep(100*ms)
   end
   lease:auto(false)
 end
 
--- One of its leases ends while a client sleeps. That is no reason to let the others go.
+-- One lease expires while the client is paused. It must keep renewing the other.
 local function doze(cli)
   local short, long = cli:grant(3), cli:grant(15)
   if not short or not long then return end
@@ -48,13 +48,12 @@ local function doze(cli)
   local stop = now() + 20*s
   while now() < stop do
     sleep(100*ms)
-    expect(long:alive(), "whoever has lost one lease keeps the others")
+    expect(long:alive(), "a client keeps renewing after one of its leases expires")
   end
   long:auto(false)
 end
 
--- A member that hears from no other still hears its clients, and cannot renew their leases: they ask somebody else
--- as soon as it says so.
+-- An isolated member cannot renew leases, so its clients must fail over when it reports that.
 local function strand(c)
   local leases, m = {}, choose(c:followers())
   for i = 1, 4 do
@@ -64,7 +63,7 @@ local function strand(c)
   sleep(1*s)
   c:isolate(m)
   sleep(45*s)
-  for _, lease in pairs(leases) do expect(not lease or lease:alive(), "a client leaves who cannot renew its lease") end
+  for _, lease in pairs(leases) do expect(not lease or lease:alive(), "renewals leave an isolated member") end
   c:heal()
 end
 
@@ -83,11 +82,11 @@ function outage.run(c, world)
   c:network { latency = { E / 2000, E / 400 }, loss = 0, duplicate = 0, reorder = 0, corrupt = 0 }
   c:await_healthy { within = 30 * E + 30*s }
   local load = c:load(world.work)
-  for _ = 1, random(2, 4) do -- A call outlives the ping that finds its connection dead.
+  for _ = 1, random(2, 4) do -- The deadline leaves time for a ping to detect a dead connection.
     spawn(read_on, swarm, c:client { timeout = 15*s, keepalive = { every = 10*s, timeout = 1*s } })
   end
   local keeper = c:client { renew = "turn", timeout = 15*s, keepalive = { every = 10*s, timeout = 1*s } }
-  local ttl = choose { false, 3, 3 } -- Those of one pace ask together, round after round.
+  local ttl = choose { false, 3, 3 } -- Leases with equal TTLs renew in lockstep.
   for _ = 1, choose { 1, 5, 10, 15 } do spawn(hold_on, swarm, keeper, ttl) end
   if random(2) == 1 then spawn(doze, c:client { renew = "turn" }) end
   for _ = 1, random(1, 4) do
@@ -102,18 +101,18 @@ function outage.run(c, world)
   end
   swarm.is_over = true
   load:stop()
-  swarm.outages = swarm.outages + 2 -- Those that follow, too, may meet a call from before.
+  swarm.outages = swarm.outages + 2 -- Requests still in flight may overlap the faults below.
   if random(2) == 1 then
     strand(c)
     c:await_healthy { within = 30 * E + 30*s }
   end
-  if random(2) == 1 then -- Who starts again where it hears from nobody cannot know whether it still belongs to them.
+  if random(2) == 1 then -- A member that restarts in isolation cannot know whether it was removed.
     local m = choose(c:followers())
     c:isolate(m)
     m:crash()
     m:restart()
     local value = c:client { endpoints = m, timeout = 2*s }:get("outage", { serializable = true })
-    expect(value == false, "who has heard from nobody since its start serves nobody")
+    expect(value == false, "a member restarted in isolation serves no reads")
     c:heal()
     c:await_healthy { within = 30 * E + 30*s }
   end
@@ -125,11 +124,11 @@ function outage.run(c, world)
     sleep(random(2.0, 8.0) * E)
     c:heal()
     sleep(3 * E)
-    expect(leader.role == "leader" and leader.term == term, "who comes back costs no election")
+    expect(leader.role == "leader" and leader.term == term, "a rejoining member causes no election")
   end
   c:isolate(leader)
   sleep(2 * E + 3 * world.cluster.heartbeat)
-  expect(leader.role ~= "leader", "who hears from no majority leads no more")
+  expect(leader.role ~= "leader", "an isolated leader steps down")
   c:heal()
 end
 

@@ -1,24 +1,23 @@
--- Short plays of several faults, one after the other, that chance alone hardly ever stages: a
--- tail that only one log has, a term that nobody has heard of, a snapshot that arrives as all
--- others fall. Each answers what ends it.
+-- Compound faults: short combinations that independent random faults rarely produce. They run alongside other
+-- faults, and each may return a function that undoes it.
 
 local pieces = {}
 
--- Whoever was killed runs again.
+-- Restart the members that crashed or lost power.
 function pieces.revive(members)
   for _, m in ipairs(members) do
     if not m.alive and (m.exit == "crashed" or m.exit == "powered off") then m:restart() end
   end
 end
 
--- Writes that go to one member alone, at once, and need not come back.
+-- Send writes to one member without waiting for responses.
 function pieces.lonely_writes(c, m, count)
   local cli = c:client { endpoints = { m }, timeout = 3*s }
   for i = 1, count do cli:async("put", "lonely/" .. random(4), m.id .. " alone " .. i) end
 end
 
--- A leader is cut off with writes of its own, and perhaps the next one too: logs part, the longest
--- is not the latest, and what an old leader has must not win by itself.
+-- Isolate one or two successive leaders with uncommitted writes, so that the longest log is not the most up to
+-- date.
 function pieces.tail(swarm)
   local c, E = swarm.c, swarm.world.cluster.election
   local round = swarm.round
@@ -40,8 +39,7 @@ function pieces.tail(swarm)
   end
 end
 
--- It stands again and again where nobody hears it; meanwhile the others go on in a lower term.
--- Then their leader falls.
+-- An isolated candidate raises its term while the others commit in a lower one. Then their leader crashes.
 function pieces.secret(swarm, m)
   local c, E = swarm.c, swarm.world.cluster.election
   local round, leader = swarm.round, c:leader()
@@ -66,7 +64,7 @@ function pieces.secret(swarm, m)
   end
 end
 
--- A member that was away needs a snapshot, and as it comes all who have the log fall.
+-- The up-to-date members crash while a lagging member receives a snapshot.
 function pieces.laggard(swarm, m)
   local c, E = swarm.c, swarm.world.cluster.election
   local round, leader, fallen = swarm.round, c:leader(), {}
@@ -94,8 +92,7 @@ function pieces.laggard(swarm, m)
   end
 end
 
--- What is committed reaches a member's store late; leadership is handed to it, or asked of it,
--- with that behind.
+-- A member with an apply backlog becomes a transfer target or loses its leader.
 function pieces.behind(swarm, m)
   local c, round = swarm.c, swarm.round
   m:slow(choose { 1000, 100000 }, "apply")
@@ -118,13 +115,13 @@ function pieces.behind(swarm, m)
   end
 end
 
--- A link that has options of its own from now on: like the others', unless said.
+-- Override a link's options, by default with the run's own, and remember it: c:network no longer affects it.
 function pieces.bend(swarm, from, to, options)
   swarm.c:link(from, to, options or swarm.world.network)
   swarm.bent[from.id .. " " .. to.id] = { from, to }
 end
 
--- All that a leader has under way to a member is lost, and nothing else.
+-- Drop the leader's whole in-flight window to one follower.
 function pieces.window(swarm, m)
   local c, leader = swarm.c, swarm.c:leader()
   if not leader or leader == m then return end
@@ -136,16 +133,16 @@ function pieces.window(swarm, m)
   end)
 end
 
--- What one member sends another of one kind takes so long, and all that is sent later overtakes it: that goes
--- over the link as usual, or as it is said. Answers what ends that.
+-- Delay one message type on a link so that later messages, which use the options `usual`, overtake it. Returns a
+-- function that ends the fault.
 function pieces.straggle(swarm, from, to, kind, delay, usual)
   local c, round, is_over = swarm.c, swarm.round, false
   at("before:send " .. kind, { member = from, peer = to }, function()
-    is_over = is_over or swarm.round ~= round -- All was healed.
+    is_over = is_over or swarm.round ~= round -- The cluster has been healed.
     if is_over then return end
     c:link(from, to, { latency = delay, reorder = 1 })
     spawn(function()
-      sleep(0.1*ms) -- By then it is under way.
+      sleep(0.1*ms) -- The message is in flight by then.
       if not is_over then pieces.bend(swarm, from, to, usual) end
     end)
   end)
@@ -157,7 +154,7 @@ end
 
 local answers = { "MsgAppResp", "MsgHeartbeatResp", "MsgVoteResp", "MsgPreVoteResp", "MsgReadIndexResp" }
 
--- Answers come when they have long been given up.
+-- Deliver responses long after their requests have timed out.
 function pieces.answer(swarm, m)
   local E, kind, rests = swarm.world.cluster.election, choose(answers), {}
   for _, other in ipairs(swarm.c:members()) do
@@ -172,7 +169,7 @@ local all = {
   pieces.tail, pieces.tail, pieces.secret, pieces.laggard, pieces.behind, pieces.window, pieces.answer,
 }
 
--- One of them, with `m` in it; answers what ends it, if anything must.
+-- Inject a random compound fault involving `m`.
 function pieces.play(swarm, m) return choose(all)(swarm, m) end
 
 return pieces

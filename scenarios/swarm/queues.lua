@@ -1,11 +1,11 @@
--- Drills about clients that hold locks and wait for them.
+-- Lock sequences: contention, abandoned attempts and failover.
 
 local pieces = require "pieces"
 local staging = require "staging"
 
 local queues = {}
 
--- Owners of a lock sleep, read what was answered before, and sleep again.
+-- Lock clients pause, process stale responses, and pause again.
 function queues.dozing(swarm)
   local c, owners, is_over = swarm.c, {}, false
   for i = 1, 3 do
@@ -39,8 +39,7 @@ function queues.dozing(swarm)
   is_over = true
 end
 
--- Who waits for a lock tries twice with one lease, and the first try gives up as the holder goes: that
--- must take nothing from the second.
+-- Two attempts share a lease, and the first times out as the lock is released. The second must keep its place.
 function queues.impatient(swarm)
   local c = swarm.c
   local holder, waiter, third = c:client { timeout = 3*s }, c:client { timeout = 3*s }, c:client { timeout = 3*s }
@@ -55,25 +54,25 @@ function queues.impatient(swarm)
     waited = now() - began
   end)
   sleep(0.7*s)
-  local queue = third:range("door/", "door0") -- The key of who waits has a mark for each of its tries.
+  local queue = third:range("door/", "door0") -- A waiter's value has one mark per attempt.
   local waits = queue and #queue == 2 and #queue[1].value ~= #queue[2].value
   sleep(random(0.1, 0.4))
   holder:unlock(held)
   local other = third:lock("door", { within = 3*s })
-  -- A frame was refused, or one of its calls took too long: it waits no more.
+  -- A corrupt frame or a request timeout also ends the attempt.
   local is_cut_off = why and (why.code == "unavailable" or why.code == "timeout" and waited < 20*s)
-  expect(again or not other or not waits or is_cut_off, "who waits first gets it first")
+  expect(again or not other or not waits or is_cut_off, "the first waiter acquires the lock")
   sleep(2*s)
 end
 
--- The member that was asked for a lock dies on the way, and the leader stays. Whoever fails for that leaves nothing
--- behind that others would have to wait for, although its lease lives on.
+-- A follower crashes during a lock attempt. The failed attempt must leave no key behind, although its lease
+-- survives.
 function queues.futile(swarm, leader, m)
   local c, E, term, left = swarm.c, swarm.world.cluster.election, leader.term, 0
   c:network { latency = { E / 2000, E / 400 }, loss = 0, corrupt = 0 }
   local other = c:client { timeout = 5*s }
   for _ = 1, 5 do
-    local cli = c:client { endpoints = m, timeout = 30*s, reconnect = 1*s } -- Who starts again serves after a while.
+    local cli = c:client { endpoints = m, timeout = 30*s, reconnect = 1*s } -- Allow time for the restart.
     local lease, name = cli:grant(120), "room" .. cli.id
     local try = lease and cli:async("lock", name, { lease = lease, within = 20*s })
     sleep(random() * E / 50)
@@ -83,17 +82,17 @@ function queues.futile(swarm, leader, m)
     local lock, err
     if try then lock, err = try:await() end
     if lock then cli:unlock(lock) end
-    if not staging.leads(leader, term) then break end -- What it has asked for may be lost.
+    if not staging.leads(leader, term) then break end -- A leader change can drop the cleanup request.
     if err and not other:lock(name, { within = 10*s }) and not other:lock(name, { within = 10*s }) then
       left = left + 1
     end
   end
-  -- Whoever has just started may lose one call that was to clear things away.
-  expect(left <= 1, "who did not get a lock is in nobody's way")
+  -- A restarting member may drop one cleanup request.
+  expect(left <= 1, "a failed attempt does not block the lock")
   c:network(swarm.world.network)
 end
 
--- Many want one lock, each for a moment and from far away: whoever waits sees late what has changed.
+-- High-latency clients contend for one lock, so waiters act on stale information.
 function queues.queueing(swarm)
   local c, E, count, over = swarm.c, swarm.world.cluster.election, random(3, 5), 0
   c:network { latency = { E / 2000, E / 400 }, loss = 0, corrupt = 0 }
@@ -105,11 +104,12 @@ function queues.queueing(swarm)
     end
     spawn(function()
       for _ = 1, random(2, 6) do
-        local lease = cli:grant(5) -- Whose unlocking gets lost has it for no longer.
+        local lease = cli:grant(5) -- The TTL bounds the delay after a lost unlock.
         if lease then
           lease:auto(true)
           local asked, lock = now(), cli:lock("gate", { lease = lease, within = 1*min })
-          expect(lock or now() - asked < 1*min, "whoever waits for a lock has its turn") -- Or its call got lost.
+          -- An early failure is a lost request.
+          expect(lock or now() - asked < 1*min, "every waiter acquires the lock")
           if lock then cli:unlock(lock) end
           lease:auto(false)
           lease:revoke()
@@ -122,14 +122,15 @@ function queues.queueing(swarm)
   c:network(swarm.world.network)
 end
 
--- Several tries for one lock hang on one lease, and some give up just as it becomes free: that takes it from no other,
--- and in the end nothing is left.
+-- Attempts share a lease, and some time out just as the lock is released. They must neither release it for the
+-- others nor leave a key behind.
 function queues.together(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
   local leader = staging.calm(swarm)
   local term, cli, other = leader.term, c:client { endpoints = m, timeout = 5*s }, c:client { timeout = 5*s }
   local lease, left, is_sent = cli:grant(600), 0, false
-  at("receive MsgSnap", { member = m }, function() is_sent = true end) -- What comes back in that is not answered.
+  -- Writes applied through a snapshot get no response.
+  at("receive MsgSnap", { member = m }, function() is_sent = true end)
   for round = 1, lease and 8 or 0 do
     local name, tries, locks, patience = "bench" .. cli.id .. "/" .. round, {}, {}, random(0.05, 0.1) * E
     local held = random(4) > 1 and other:lock(name, { within = 5*s })
@@ -141,19 +142,19 @@ function queues.together(swarm, _, m)
     if held then other:unlock(held) end
     for _, try in ipairs(tries) do locks[#locks + 1] = try:await() or nil end
     local early = #locks > 0 and other:lock(name, { within = E / 4 })
-    expect(not early or not m.alive, "whoever gives up takes the lock from no other")
-    if #locks > 0 then cli:unlock(choose(locks)) end -- That is for all who share the lease.
+    expect(not early or not m.alive, "a timed-out attempt does not release a shared lock")
+    if #locks > 0 then cli:unlock(choose(locks)) end -- This unlocks for every attempt on the lease.
     sleep(E / 10)
     local lock = early or other:lock(name, { within = 5*s })
     if lock then other:unlock(lock) else left = left + 1 end
   end
   local is_well = staging.leads(leader, term) and m.alive and not is_sent
-  expect(left == 0 or not is_well, "what nobody wants any more is free")
+  expect(left == 0 or not is_well, "the lock is free after all attempts end")
   if lease then lease:revoke() end
   staging.stir(swarm)
 end
 
--- Some give up before their turn, and whoever is behind them waits on.
+-- A waiter must still get the lock after earlier waiters time out.
 function queues.patient(swarm, _, m)
   local c = swarm.c
   local leader, holder, tries = staging.calm(swarm), c:client { timeout = 5*s }, {}
@@ -166,12 +167,12 @@ function queues.patient(swarm, _, m)
   sleep(4*s)
   if held then holder:unlock(held) end
   local is_well = held and m.alive and staging.leads(leader, term)
-  expect(tries[3]:await() or not is_well, "whoever waits for a lock has its turn")
+  expect(tries[3]:await() or not is_well, "every waiter acquires the lock")
   staging.stir(swarm)
 end
 
--- A member is cut off just as somebody has lined up there for a lock, and cannot find out its place: who gives up
--- leaves nothing behind.
+-- A member is partitioned between creating a waiter's key and reading its position. The failed attempt must delete
+-- the key.
 function queues.severed(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
   local leader, other = staging.calm(swarm), c:client { timeout = 5*s }
@@ -184,19 +185,19 @@ function queues.severed(swarm, _, m)
       c:partition({ m }, staging.others(c:members(), m))
     end)
     local try = cli:async("lock", name, { lease = lease, within = 10*s })
-    sleep(0.45 * E) -- What it asks then gets through again.
+    sleep(0.45 * E) -- Heal in time for the cleanup request.
     is_over = true
     c:heal()
     if not try:await() then
       local lock = other:lock(name, { within = 5*s })
-      expect(lock or not m.alive or not staging.leads(leader, term), "who has given up is in nobody's way")
+      expect(lock or not m.alive or not staging.leads(leader, term), "a failed attempt does not block the lock")
     end
   end
   staging.stir(swarm)
 end
 
--- A lock is held since before a compaction, and others come to wait for it, or wait already and lose their connection.
--- They do so quietly: the judge restraint looks.
+-- Clients wait for a lock whose key predates a compaction. The `restraint` checker verifies that they do not
+-- busy-loop.
 function queues.lasting(swarm, _, m)
   local c = swarm.c
   local leader = staging.calm(swarm)
@@ -222,7 +223,7 @@ function queues.lasting(swarm, _, m)
     holder:unlock(held)
     sleep(2*s)
     local is_well = m.alive and staging.leads(leader, term)
-    expect(waits[1].try.done and waits[1].try.value or not is_well, "whoever waits first gets it")
+    expect(waits[1].try.done and waits[1].try.value or not is_well, "the first waiter acquires the lock")
   end
   staging.stir(swarm)
 end

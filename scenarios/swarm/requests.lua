@@ -1,17 +1,17 @@
--- Calls of the store with any of the options that they take, in any combination (`faultline help api`), on few keys.
+-- Key-value requests with random combinations of all their options, on a few keys.
 
 local requests = {}
 
 local keys = { "errand/a", "errand/b", "errand/c", "errand/d" }
 requests.keys = keys
 
-local ends = { "errand0", "errand/c", false, false } -- Or of one key.
+local ends = { "errand0", "errand/c", false, false } -- false selects a single key.
 
 local values = { "", "leased", "one", "two" }
 
 local function yes() return true end
 
--- Each option with an even chance.
+-- Include each option with probability 1/2.
 local function some(options)
   local chosen = {}
   for name, draw in pairs(options) do
@@ -20,7 +20,7 @@ local function some(options)
   return chosen
 end
 
--- A value, if one may be given, and options.
+-- Return the value and options of a put.
 local function written(lease)
   local options = some { prev_kv = yes, lease = function() return lease end }
   local kept = random(6)
@@ -29,7 +29,7 @@ local function written(lease)
   return kept ~= 1 and choose(values) or nil, options
 end
 
--- As of the newest revision but for a few, and now and then of one that is yet to come.
+-- Return a recent revision, or occasionally a future one.
 local function recent(revision) return math.max(1, revision - random(-1, 9)) end
 
 local function wanted(revision)
@@ -42,7 +42,7 @@ local function wanted(revision)
   }
 end
 
--- About one key, or a range of them.
+-- Return a comparison on a key or range.
 local function condition(revision, lease)
   local target = choose { "version", "create", "mod", "value", "lease" }
   local against = {
@@ -56,7 +56,7 @@ end
 
 local transaction
 
--- Writes of one transaction must not meet: each takes its key out of `free`.
+-- Writes in a transaction must not overlap, so each takes its key from `free`.
 local function operations(free, revision, lease, depth)
   local list = {}
   for i = 1, random(0, 3) do
@@ -92,7 +92,7 @@ local function watch(cli, revision)
     filter = function() return choose { "noput", "nodelete" } end,
   }
   options["end"] = choose { "\0", table.unpack(ends) } or nil
-  if random(4) == 1 then -- From the oldest revision that is left.
+  if random(4) == 1 then -- Start exactly at the compaction revision.
     local oldest = recent(revision)
     if cli:compact(oldest) then options.rev = oldest end
   end
@@ -103,7 +103,7 @@ local function watch(cli, revision)
   seen:cancel()
 end
 
--- Any of them.
+-- Issue one random request.
 function requests.make(cli)
   local all = cli:range("errand/", "errand0", { count_only = true })
   if not all then return end

@@ -1,5 +1,5 @@
--- A cluster that is lost, and what its operator has left of it: a backup that was taken under load and
--- faults, or the survivor that knows most. What comes of it must be what it was taken of.
+-- Disaster recovery profile: destroy a quorum, then rebuild from a backup taken under faults or from the most
+-- up-to-date survivor. The new cluster must match its source.
 
 local clients = require "clients"
 local faults = require "faults"
@@ -7,7 +7,7 @@ local staging = require "staging"
 
 local rescue = { members = { 1, 5 } }
 
--- Keys with and without leases, some of them written several times, some gone.
+-- Create leased, overwritten and deleted keys.
 local function furnish(cli)
   local leases = {}
   for i = 1, random(0, 3) do
@@ -18,7 +18,7 @@ local function furnish(cli)
   if random(2) == 1 then cli:delete("kept/" .. random(9)) end
 end
 
--- All that a store says of its keys at a revision; nil where it does not know any more.
+-- Serialize the store at a revision; nil if it cannot be read.
 local function contents(cli, revision)
   local all = cli:range("", "\0", { rev = revision })
   if not all then return nil end
@@ -29,8 +29,7 @@ local function contents(cli, revision)
   return table.concat(lines, "\n")
 end
 
--- One of the first members is gone for good before all others are, and answered. Whoever is restored in its place is
--- not taken for it.
+-- Replace an initial member and return it. A member restored in its place must not be treated as removed.
 local function replace(c)
   local m = choose(c:members())
   if m.alive and c:remove_member(m) then
@@ -48,19 +47,19 @@ local function strike_for(swarm, length)
   end
 end
 
--- One bit, or an end that is missing, is enough; and nothing is touched for it.
+-- A flipped bit or a truncation must make the restore fail without side effects.
 local function spoil(c, backup)
   local before = #c:members()
   for _ = 1, random(2) do
     local bad = backup:copy()
     if random(2) == 1 then bad:flip(random(backup.size) - 1) else bad:truncate(random(backup.size) - 1) end
     local done, err = c:restore(bad)
-    expect(not done and (err.code == "backup is damaged" or err.code == "not a backup"), "a damaged backup is refused")
+    expect(not done and (err.code == "backup is damaged" or err.code == "not a backup"), "a damaged backup is rejected")
   end
-  expect(#c:members() == before, "nothing came of it")
+  expect(#c:members() == before, "a rejected restore adds no members")
 end
 
--- Who votes is about to change as the power goes.
+-- Cut the power in the middle of a membership change.
 local function interrupt(c)
   local is_over = false
   at("after:apply ConfChange", {}, function(m)
@@ -75,7 +74,7 @@ local function interrupt(c)
   is_over = true
 end
 
--- Who is left with a log: fewer than a majority, and perhaps learners.
+-- Wipe a majority of voters and some learners. Returns the members that still have a log.
 local function lose(c, world)
   local survivors, kept = {}, random(0, (world.cluster.members - 1) // 2)
   for _, m in ipairs(shuffle(c:members())) do
@@ -91,20 +90,20 @@ local function lose(c, world)
   return survivors
 end
 
--- The new cluster goes on where the backup ends, whatever the old one's survivors say.
+-- The restored cluster must continue from the backup and ignore survivors of the old one.
 local function restore(c, backup, known, is_gone)
   local bump = random(2) == 1 and random(1000) or 0
   local is_marked, is_small = random(3) == 1, random(3) == 1
-  -- Under the old token its members take the place of those that are gone, and go by their ids.
+  -- The old token reproduces the old member ids, so use it only if no member survived.
   local token = choose { "", "elsewhere", is_gone and "cluster" or "" }
-  sleep(8*s) -- Whoever held a lock believes in it until its lease has run out.
+  sleep(8*s) -- Let the old cluster's lock leases expire on their clients.
   local members = c:restore(backup, {
     members = is_small and 1 or nil, bump_revision = bump, mark_compacted = is_marked,
     token = token ~= "" and token or nil,
   })
-  expect(members, "a backup that is whole is restored")
+  expect(members, "an intact backup is restored")
   if bump == 0 and not is_marked then
-    for _, m in ipairs(members) do expect(m.store_hash == backup.hash, "the same store, lease for lease") end
+    for _, m in ipairs(members) do expect(m.store_hash == backup.hash, "the restored store matches the backup") end
   end
   local cli = c:client { endpoints = members, timeout = 5*s }
   if known and not is_marked then
@@ -115,26 +114,25 @@ local function restore(c, backup, known, is_gone)
     revision = cli:put("rescued", "x")
     return revision
   end, { within = 60*s })
-  expect(revision > backup.revision + bump, "revisions go on")
-  -- A directory whose restoration was cut short would have to be restored once more.
+  expect(revision > backup.revision + bump, "revisions continue after the backup")
+  -- Wait for every member: an interrupted restore would have to be repeated.
   for _, m in ipairs(members) do
     local own = c:client { endpoints = { m }, timeout = 5*s }
     eventually(function() return own:get("rescued") == "x" end, { within = 60*s, every = 100*ms })
   end
-  if is_marked and bump > 0 then -- The revision of a compaction itself can be read.
+  if is_marked and bump > 0 then -- Without a bump, the backup's revision stays readable.
     local value, err
-    eventually(function() -- Whoever is asked may still be starting.
+    eventually(function() -- The member may still be starting.
       value, err = cli:get("rescued", { rev = backup.revision })
       return not err or err.code == "compacted"
     end, { within = 60*s, every = 100*ms })
-    expect(value == false and err.code == "compacted", "what was before is said to be compacted")
+    expect(value == false and err.code == "compacted", "earlier revisions are reported as compacted")
   end
   return members
 end
 
--- Nobody is left but one: the others would go on under the same id. nil: it had been taken out of
--- the cluster, and an id that was removed never returns; or the power went before it had written anything.
--- `ids` are those that members had.
+-- Force a new cluster from the best survivor, wiping the others because they share its cluster id. Returns nil if
+-- the survivor had been removed or has no log. `ids` are the old member ids.
 local function force(c, survivors, ids)
   local best = survivors[1]
   for _, m in ipairs(survivors) do
@@ -147,18 +145,18 @@ local function force(c, survivors, ids)
   end
   if not c:force_new_cluster(best) then
     local had_none = best.exit == "bootstrap: no log to force a new cluster from"
-    expect(best.exit == "removed" or had_none, "the last one goes on alone")
+    expect(best.exit == "removed" or had_none, "the survivor forms a new cluster")
     return nil
   end
   local cli = c:client { endpoints = { best }, timeout = 5*s }
   eventually(function() return (cli:put("rescued", "x")) end, { within = 60*s })
-  for _, m in ipairs(cli:members()) do -- An operator may have added one since.
-    expect(m.id == best.member_id or not staging.has(ids, m.id), "as the only one of them")
+  for _, m in ipairs(cli:members()) do -- A pending operator task may have added a member.
+    expect(m.id == best.member_id or not staging.has(ids, m.id), "the other old members are removed")
   end
   return { best }
 end
 
--- What was rescued fails like any other cluster.
+-- The recovered cluster must tolerate ordinary crashes.
 local function shake(c, members)
   local load = c:load { endpoints = members, clients = 3, rate = 30, mix = { put = 3, get = 2, delete = 1, lease = 1 } }
   for _ = 1, random(0, 3) do
@@ -186,9 +184,9 @@ function rescue.run(c, world)
   if random(3) > 1 then strike_for(swarm, random(0.0, 5.0)) end
   local backup
   eventually(function()
-    local m = c[random(world.cluster.members)] -- Who has come since may have no seat yet.
+    local m = c[random(world.cluster.members)] -- Later machines may not have joined yet.
     backup = m ~= gone and c:backup(m)
-    if not backup then faults.heal(swarm) end -- Whoever was asked may be away.
+    if not backup then faults.heal(swarm) end -- The member may be down.
     return backup
   end, { within = 3*min, every = 500*ms })
   local known
@@ -196,7 +194,7 @@ function rescue.run(c, world)
     faults.heal(swarm)
     known = contents(cli, backup.revision)
   end
-  swarm.is_over, swarm.is_drill = true, true -- Operators at work strike no more.
+  swarm.is_over, swarm.is_drill = true, true -- Stop operator tasks from injecting faults.
   swarm.load:stop()
   faults.heal(swarm)
   sleep(random(0.0, 3.0))

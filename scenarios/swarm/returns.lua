@@ -1,11 +1,11 @@
--- Drills about a member that comes back: what it lacks, and what others ask of it at once.
+-- Recovery sequences: a restarted or reconnected member catches up and serves requests.
 
 local pieces = require "pieces"
 local staging = require "staging"
 
 local returns = {}
 
--- A snapshot has come, and the disk takes its time: whoever has it does not know yet who votes.
+-- A member must not campaign while its snapshot, and so its configuration, is not yet durable.
 function returns.unsettled(swarm, _, m)
   local c, E, count = swarm.c, swarm.world.cluster.election, staging.renewing(swarm)
   if not count then return false end
@@ -26,7 +26,7 @@ function returns.unsettled(swarm, _, m)
   pieces.revive(c:members())
 end
 
--- Who comes back with an old log is needed at once, for somebody else to be elected.
+-- A member with a stale log rejoins, and its vote is needed immediately.
 function returns.returning(swarm, leader, m, prober)
   local c, E = swarm.c, swarm.world.cluster.election
   c:isolate(m)
@@ -36,11 +36,10 @@ function returns.returning(swarm, leader, m, prober)
   if random(2) == 1 then sleep(random(0.0, 3.0) * E) end
 end
 
--- A member loses its power again and again, and whether it may answer a read is told to the process that comes
--- after the one that asked.
+-- A member repeatedly loses power, so a ReadIndex response reaches a later incarnation than the one that asked.
 function returns.revenant(swarm, leader, m)
   local c, E, is_over = swarm.c, swarm.world.cluster.election, false
-  local slow = { latency = { 0, E / 2 }, reorder = 1 } -- It has not seen yet what was written last.
+  local slow = { latency = { 0, E / 2 }, reorder = 1 } -- Keep m behind the latest write.
   local rest = pieces.straggle(swarm, leader, m, "MsgReadIndexResp", { 0, 3 * E + 1*s }, slow)
   c:link(leader, m, slow)
   swarm.late[#swarm.late + 1] = { leader, m }
@@ -53,7 +52,7 @@ function returns.revenant(swarm, leader, m)
   end)
   for _ = 1, random(5, 15) do
     local reader = c:client { endpoints = m, timeout = 2*s }
-    reader:get("revenant", { serializable = true }) -- It is connected, and has asked nobody else.
+    reader:get("revenant", { serializable = true }) -- Connect without a ReadIndex request.
     sleep(random() * E / 2)
     reader:async("get", "revenant")
     sleep(random(0.1, 1.5) * E)
@@ -65,12 +64,11 @@ function returns.revenant(swarm, leader, m)
   rest()
 end
 
--- Its newest snapshot is damaged when it starts again: it goes on from the one before. Where its log is whole, it
--- needs none.
+-- A member with a corrupt latest snapshot must restart from the previous one, or from its log if that is complete.
 function returns.rotten(swarm, _, m)
   local c, count, is_sent = swarm.c, swarm.world.cluster.snapshot_entries + 5, false
   if count > 60 then return false end
-  at("receive MsgSnap", { member = m }, function() is_sent = true end) -- That one has none before it.
+  at("receive MsgSnap", { member = m }, function() is_sent = true end) -- A received snapshot has no usable predecessor.
   for _ = 1, 2 do staging.write(c, staging.others(staging.voters(c), m), count) end
   sleep(1*s)
   if not m.alive then return end
@@ -79,10 +77,10 @@ function returns.rotten(swarm, _, m)
   m:disk { rot = random(3), file = is_whole and "snapshots" or "snapshot" }
   m:restart()
   sleep(1*s)
-  expect(m.alive or is_sent or m.exit == "removed", "one damaged snapshot stops nobody")
+  expect(m.alive or is_sent or m.exit == "removed", "a member restarts despite a corrupt snapshot")
 end
 
--- A member needs a snapshot, and its leader's is damaged: it gets one all the same, if need be from another leader.
+-- A follower must catch up although the leader's snapshot is corrupt, if necessary from a new leader.
 function returns.unreadable(swarm, _, m)
   local c, E, count = swarm.c, swarm.world.cluster.election, staging.renewing(swarm)
   if not count or #staging.voters(c) < 3 or #staging.voters(c) ~= #c:members() then return false end
@@ -96,15 +94,15 @@ function returns.unreadable(swarm, _, m)
     leader:disk { rot = random(3), file = "snapshot" }
     c:heal()
     eventually(function() return m.applied >= index end, { within = 30 * E + 30*s, every = 100*ms })
-    if not leader.alive then leader:restart() end -- It has stopped itself, and has an older one.
+    if not leader.alive then leader:restart() end -- It exited on the corruption and has an older snapshot.
   end
   staging.stir(swarm)
 end
 
--- A member hears by a snapshot only that another one lives elsewhere by now, and the two must do without the others.
+-- A member learns a peer's new address only from a snapshot, and both are then needed for a quorum.
 function returns.moved(swarm, leader, m, prober)
   local c, E, count = swarm.c, swarm.world.cluster.election, staging.renewing(swarm)
-  -- Whoever has moved can be sent no snapshot before the others know, so they must agree on that without it.
+  -- The moved member cannot receive snapshots yet, so the update must commit without it.
   if not count or #staging.voters(c) < 5 or not staging.may_change(swarm, "server") then return false end
   local within, other = { within = 30 * E + 60*s, every = 100*ms }, choose(staging.others(staging.voters(c), leader, m))
   swarm.moves = swarm.moves + 1
@@ -118,7 +116,7 @@ function returns.moved(swarm, leader, m, prober)
   staging.fell(swarm, prober, leader, m, other)
 end
 
--- The disk is full just as a member is given a snapshot, or makes one: with room again, it starts again.
+-- The disk fills up while a member writes a snapshot. It must restart once there is space.
 function returns.crammed(swarm, _, m)
   local c, count = swarm.c, staging.renewing(swarm)
   if not count or #staging.voters(c) < 3 then return false end
@@ -134,24 +132,24 @@ function returns.crammed(swarm, _, m)
   if m.alive then m:crash() end
   if m.exit ~= "removed" then m:restart() end
   sleep(1*s)
-  expect(m.alive or m.exit == "removed", "a full disk harms nothing that is on it")
+  expect(m.alive or m.exit == "removed", "a member restarts after its disk was full")
 end
 
--- What is asked of a member alone. What is lost with a leader that falls, or comes back in a snapshot, is not answered.
+-- `lost` marks requests that may go unanswered after a leader change or a snapshot.
 local alone = {
   { lost = false, "get", "drill/1" }, { lost = false, "members" },
   { lost = true, "put", "drill/1", "alone" }, { lost = true, "grant", 60 },
 }
 
--- All others are quiet, and a member that was away is asked one thing: no later message will remind it.
+-- A rejoining member gets one request in an idle cluster, so no later traffic can hide a missed wakeup.
 function returns.alone(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
   local count, rest = staging.renewing(swarm), staging.others(c:members(), m)
-  count = count and random(3) > 1 and 2 * count or random(3) -- It needs a snapshot, or a few entries.
+  count = count and random(3) > 1 and 2 * count or random(3) -- Enough for a snapshot, or a few entries.
   staging.calm(swarm)
   local cli, call, away = c:client { endpoints = m, timeout = 20*s + 20 * E }, choose(alone), random(4)
-  cli:get("drill/1", { serializable = true }) -- It is connected.
-  if not m.alive then away = 0 -- It was on its way out.
+  cli:get("drill/1", { serializable = true }) -- Establish the connection.
+  if not m.alive then away = 0 -- The member was shutting down.
   elseif away == 1 then m:crash()
   elseif away == 2 then m:pause()
   elseif away == 3 then m:slow(100000, "apply")
@@ -175,17 +173,17 @@ function returns.alone(swarm, _, m)
   end
   local _, err = try:await()
   local is_lost = call.lost and (m.term ~= term or is_sent) or not m.alive
-  expect(not err or err.code ~= "timeout" or now() - asked < 5*s or is_lost, "what is asked alone is answered")
+  expect(not err or err.code ~= "timeout" or now() - asked < 5*s or is_lost, "a lone request gets a response")
   staging.stir(swarm)
 end
 
--- A member that is behind is read from while others write on: it answers once it has applied as much as there was.
+-- A read on a lagging member must complete once its read index is applied, despite later writes.
 function returns.lagging(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
   local leader = staging.calm(swarm)
   local term, reader, tries = leader.term, c:client { endpoints = m, timeout = 20*s + 20 * E }, {}
   local rest = staging.others(staging.voters(c), m)
-  reader:get("drill/1", { serializable = true }) -- It is connected.
+  reader:get("drill/1", { serializable = true }) -- Establish the connection.
   m:slow(100000, "apply")
   staging.write(c, rest, random(5))
   for i = 1, random(3) do tries[i] = reader:async(choose { "get", "members" }, "drill/1") end
@@ -194,17 +192,17 @@ function returns.lagging(swarm, _, m)
   m:slow(1, "apply")
   sleep(4*s + E)
   for _, try in ipairs(tries) do
-    expect(try.done or not m.alive or not staging.leads(leader, term), "whoever reads there is answered")
+    expect(try.done or not m.alive or not staging.leads(leader, term), "a read on a lagging member completes")
   end
   staging.stir(swarm)
 end
 
--- What was asked of a member that dies is asked elsewhere at once, and watched there. Often that member dies too.
+-- Reads, watches and lock attempts must fail over promptly, even if the next member crashes too.
 function returns.elsewhere(swarm, _, m)
   local c, E, tries, watches = swarm.c, swarm.world.cluster.election, {}, {}
   if #staging.voters(c) < 3 or #staging.voters(c) ~= #c:members() then return false end
   local leader = staging.calm(swarm)
-  if m == leader or #staging.voters(c) < 3 then return staging.stir(swarm) end -- Somebody was leaving.
+  if m == leader or #staging.voters(c) < 3 then return staging.stir(swarm) end -- A member was shutting down.
   local term, holder, waits = leader.term, c:client { timeout = 5*s }, {}
   local held = holder:lock("elsewhere", { within = 5*s })
   for i = 1, 10 do
@@ -214,7 +212,7 @@ function returns.elsewhere(swarm, _, m)
     watches[#watches + 1] = cli:watch("elsewhere")
     tries[#tries + 1] = cli:async("get", "elsewhere")
   end
-  if m.alive then m:crash() end -- Else it was on its way out.
+  if m.alive then m:crash() end -- Otherwise it was shutting down.
   local up, more = staging.others(staging.voters(c), leader, m), random(0, (#c:members() - 3) // 2)
   for i = 1, more do
     sleep(random() * choose { E / 1000, 100*ms })
@@ -222,22 +220,22 @@ function returns.elsewhere(swarm, _, m)
   end
   sleep(3*s + E)
   for _, try in ipairs(tries) do
-    expect(try.done and not try.err or not staging.leads(leader, term), "a read goes on elsewhere")
+    expect(try.done and not try.err or not staging.leads(leader, term), "a read fails over")
   end
   local written = c:client { timeout = 5*s }:put("elsewhere", "x")
   for _, watch in ipairs(watches) do
     local event = watch:next { within = 3*s + E }
-    expect(event or not written or not staging.leads(leader, term), "and so does a watch")
+    expect(event or not written or not staging.leads(leader, term), "a watch fails over")
     watch:cancel()
   end
   local is_free = held and holder:unlock(held)
   sleep(3*s + E)
-  local has_one, is_waiting = false, false -- Whoever was about to write as the member died has given up.
+  local has_one, is_waiting = false, false -- An attempt that was writing during the crash has failed.
   for _, wait in ipairs(waits) do
     has_one, is_waiting = has_one or wait.done and wait.value, is_waiting or not wait.done
-    if more > 0 and wait.err then is_free = false end -- What it was to clear away may have gone to the next one.
+    if more > 0 and wait.err then is_free = false end -- Its cleanup may have gone to another crashed member.
   end
-  expect(has_one or not is_waiting or not is_free or not staging.leads(leader, term), "and whoever waits for a lock")
+  expect(has_one or not is_waiting or not is_free or not staging.leads(leader, term), "a lock attempt fails over")
   staging.stir(swarm)
 end
 
@@ -246,12 +244,12 @@ local writes = {
   "after:append Snapshot", "before:sync Snapshot", "after:sync Snapshot", "after:rename snap", "after:append segment",
 }
 
--- The power goes again and again while a member takes in what it lacks: a few entries, a snapshot, another term.
+-- A member repeatedly loses power while persisting entries, a snapshot or a new term.
 function returns.struck(swarm, _, m)
   local c, E, count = swarm.c, swarm.world.cluster.election, staging.renewing(swarm)
   if #staging.voters(c) < 3 then return false end
   for _ = 1, 8 do
-    if not m.alive then break end -- It was on its way out.
+    if not m.alive then break end -- The member was shutting down.
     local is_over = false
     c:isolate(m)
     staging.write(c, staging.others(staging.voters(c), m), count and random(2) == 1 and count or random(5))
@@ -266,7 +264,7 @@ function returns.struck(swarm, _, m)
     if m.exit == "powered off" then m:restart() end
     sleep(0.5*s)
   end
-  expect(m.alive or m.exit == "removed", "it comes back each time")
+  expect(m.alive or m.exit == "removed", "the member recovers from every power loss")
 end
 
 return returns

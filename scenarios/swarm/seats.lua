@@ -1,4 +1,4 @@
--- Drills about who votes: a change that is cut off half-way, a leader that loses its vote, machines that come and go.
+-- Membership sequences: interrupted changes, demoted leaders and replaced machines.
 
 local faults = require "faults"
 local pieces = require "pieces"
@@ -6,8 +6,8 @@ local staging = require "staging"
 
 local seats = {}
 
--- Who had the majority is cut off as the change begins: two halves decide, and each must. One
--- member leaves for good, and clients that never look need somebody to call.
+-- The old majority is partitioned as a joint change begins; neither configuration may decide alone. This counts in
+-- `swarm.moves`, because clients with fixed endpoints lose a member.
 function seats.halved(swarm, leader)
   local c, E = swarm.c, swarm.world.cluster.election
   local old = staging.others(staging.voters(c), leader)
@@ -17,12 +17,12 @@ function seats.halved(swarm, leader)
   sleep(3 * E)
   local is_over, is_together = false, random(3) > 1
   at("after:apply ConfChange", { member = leader }, function()
-    -- Without the leader those who stay would never learn that the others have left (core/member/README.md).
+    -- Without the leader, the remaining members could never finish the change (core/member/README.md §2.9).
     if is_over or leader.role ~= "leader" then return end
     is_over = true
-    if is_together then -- They may not know yet that they are one half only, and elect.
+    if is_together then -- The old voters may hold an election before they apply the joint configuration.
       for _, m in ipairs(old) do m:slow(choose { 1000, 10000, 100000 }, "apply") end
-      leader:stall { timer = random(3.0, 8.0) * E } -- Else it would step down as soon as they elect.
+      leader:stall { timer = random(3.0, 8.0) * E } -- Keep the leader from stepping down.
       c:partition({ leader, table.unpack(fresh) }, old)
     else
       for _, m in ipairs(old) do c:isolate(m) end
@@ -42,13 +42,12 @@ function seats.halved(swarm, leader)
   pieces.revive(c:members())
 end
 
--- Nothing is written while who votes changes: what drives the change on must be the change itself,
--- and a leader that is none of the voters any more hands over before it goes.
+-- A change must complete without other writes to drive it, and a demoted leader must transfer leadership.
 function seats.quietly(swarm, leader, m)
   local c, E = swarm.c, swarm.world.cluster.election
   if #staging.voters(c) < 4 or not staging.may_change(swarm, "joint") then return false end
   staging.hush(swarm)
-  c:network { latency = { E / 2000, E / 400 }, loss = 0, corrupt = 0 } -- Who is to take over is told once.
+  c:network { latency = { E / 2000, E / 400 }, loss = 0, corrupt = 0 } -- MsgTimeoutNow is sent only once.
   sleep(7*s + 3 * E)
   swarm.moves = swarm.moves + 1
   local change = choose { { remove = { m } }, { demote = { leader } }, {} }
@@ -56,18 +55,17 @@ function seats.quietly(swarm, leader, m)
   local done, err
   if next(change) then
     done, err = c:change_members(change)
-  else -- It answers that itself, and goes. The judge reply looks.
+  else -- The leader must respond before it exits; the `reply` checker verifies this.
     done, err = c:remove_member(leader)
   end
-  expect(done or err.code ~= "timeout", "a change of a quiet cluster is answered")
-  expect(now() - t < 5*s, "and the first time that it is asked for")
+  expect(done or err.code ~= "timeout", "a membership change completes in an idle cluster")
+  expect(now() - t < 5*s, "the membership change needs no retry")
   if done and change.demote then c:await_leader { other_than = leader, within = E / 2 + 100*ms } end
   sleep(3 * E)
   staging.stir(swarm)
 end
 
--- A leader leads on for a while after it has lost its vote. What it is asked to write meanwhile is committed by the
--- others alone, and one of them is late.
+-- A demoted leader must not count itself when committing, even while one voter is slow.
 function seats.voteless(swarm, leader, m)
   local c, E = swarm.c, swarm.world.cluster.election
   if #staging.voters(c) < 3 or not staging.may_change(swarm, "joint") then return false end
@@ -92,10 +90,10 @@ local function take_out(swarm, m)
   end, { within = 30 * swarm.world.cluster.election + 30*s })
 end
 
--- Whoever was taken out comes back to its address as somebody else, perhaps twice.
+-- Re-add a removed machine at the same address under a new id, once or twice.
 local function come_back(swarm, m)
   local c, within = swarm.c, { within = 30 * swarm.world.cluster.election + 60*s }
-  staging.clear(swarm) -- Who is silent for a moment may keep others from coming.
+  staging.clear(swarm) -- Message loss could fail the health check for adding members.
   for i = 1, random(2) do
     if i > 1 then
       take_out(swarm, m)
@@ -107,7 +105,7 @@ local function come_back(swarm, m)
   staging.weather(swarm, swarm.world.network)
 end
 
--- Who is down for good is taken out, and somebody else comes, there or elsewhere.
+-- Replace a dead member, on the same machine or a new one.
 function seats.replaced(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
   if #staging.voters(c) < 3 or not staging.may_change(swarm, "change") then return false end
@@ -123,7 +121,7 @@ function seats.replaced(swarm, _, m)
   come_back(swarm, m)
 end
 
--- A machine comes back as somebody else, and asks one that has slept through it who it is.
+-- A re-added machine asks for its id from a member that missed its removal.
 function seats.reborn(swarm, leader, m)
   local c, E = swarm.c, swarm.world.cluster.election
   if #staging.voters(c) < 4 or not staging.may_change(swarm, "server") then return false end
@@ -144,7 +142,7 @@ function seats.reborn(swarm, leader, m)
   end
 end
 
--- A learner is needed as a voter before it knows that it is one.
+-- A promoted learner's vote is needed before it has applied the promotion.
 function seats.promoted(swarm, leader, _, prober)
   local c, E = swarm.c, swarm.world.cluster.election
   if #staging.voters(c) > 5 or not staging.may_change(swarm, "change") then return false end
@@ -158,7 +156,7 @@ function seats.promoted(swarm, leader, _, prober)
     is_over = true
     local index = leader.commit
     spawn(function()
-      -- Who has not applied the change does not know whom to ask either.
+      -- The others request its vote only after applying the change.
       for _, other in ipairs(staging.others(staging.voters(c), leader, m)) do
         while other.alive and other.applied < index and not is_late do sleep(1*ms) end
       end
@@ -171,11 +169,11 @@ function seats.promoted(swarm, leader, _, prober)
   sleep(2 * E)
   c:await_leader { within = 20 * E + 5*s }
   is_over, is_late = true, true
-  while is_felling do sleep(1*ms) end -- It asks who votes, first.
+  while is_felling do sleep(1*ms) end -- It lists the members before crashing any.
   m:slow(1, "apply")
 end
 
--- So many fail just after a member was added that nothing goes on without it, and it has yet to find out who they are.
+-- So many members fail after an addition that the quorum needs the new member, which has not joined yet.
 function seats.needed(swarm)
   local c, E, up = swarm.c, swarm.world.cluster.election, staging.voters(swarm.c)
   if #up < 3 or #up ~= #c:members() or not staging.may_change(swarm, "change") then return false end
@@ -200,7 +198,7 @@ function seats.needed(swarm)
   staging.stir(swarm)
 end
 
--- One more voter would cost the cluster its majority, as long as it has not started: it is refused.
+-- Adding a voter to a bare quorum must be rejected.
 function seats.careless(swarm, leader)
   local c, E = swarm.c, swarm.world.cluster.election
   local up = staging.voters(c)
@@ -211,20 +209,20 @@ function seats.careless(swarm, leader)
     if #down < #up // 2 then down[#down + 1] = m end
   end
   for _, m in ipairs(down) do m:crash() end
-  sleep(random(6.0, 9.0) + 2 * E) -- Who is silent for 5 s counts as gone.
+  sleep(random(6.0, 9.0) + 2 * E) -- A member counts as down after 5 s of silence.
   local done, err = c:add_member {}
-  for _, m in ipairs(down) do -- An earlier fault may have been undone.
+  for _, m in ipairs(down) do -- Undoing an earlier fault may have restarted it.
     if m.alive then return pieces.revive(down) end
   end
-  expect(not done and err.code ~= "timeout", "a cluster with no one to spare takes no voter in")
+  expect(not done and err.code ~= "timeout", "a bare quorum rejects a new voter")
   pieces.revive(down)
 end
 
--- A member that works is not taken out while those who would be left and work are no majority.
+-- Removing a healthy member from a bare quorum must be rejected.
 function seats.precious(swarm, leader)
   local c = swarm.c
   local up = staging.voters(c)
-  local network = swarm.world.network -- Who is silent for a moment may go.
+  local network = swarm.world.network -- Removing a briefly disconnected member is allowed.
   if network.corrupt > 0 or network.queue < 4096 then return false end
   if #up < 3 or #up % 2 == 0 or not staging.may_change(swarm, "change") then return false end
   if not staging.is_whole(c, up) then return false end
@@ -234,18 +232,17 @@ function seats.precious(swarm, leader)
   end
   precious = precious or leader
   for _, m in ipairs(down) do m:crash() end
-  staging.calm(swarm) -- Who is silent for 5 s counts as gone.
+  staging.calm(swarm) -- A member counts as down after 5 s of silence.
   local done = c:remove_member(precious, { within = 5*s })
-  for _, m in ipairs(down) do -- An earlier fault may have been undone.
+  for _, m in ipairs(down) do -- Undoing an earlier fault may have restarted it.
     if m.alive then done = nil end
   end
-  expect(not done, "a cluster with no one to spare lets nobody go")
+  expect(not done, "a bare quorum rejects the removal of a healthy member")
   pieces.revive(down)
   staging.stir(swarm)
 end
 
--- One is removed while another is cut off: what was written meanwhile has a majority of those who are left as soon as
--- the removal counts, and waits for no other write.
+-- A removal shrinks the quorum so that a pending entry has enough replicas. It must commit without another write.
 function seats.fewer(swarm, leader, m)
   local c, E = swarm.c, swarm.world.cluster.election
   if #staging.voters(c) ~= 4 or not staging.may_change(swarm, "change") then return false end
@@ -257,7 +254,7 @@ function seats.fewer(swarm, leader, m)
   sleep(7*s + 3 * E)
   leader:slow(20000, "apply")
   local writer, try, is_over = c:client { endpoints = leader, timeout = 5*s }, nil, false
-  writer:get("fewer", { serializable = true }) -- It is connected.
+  writer:get("fewer", { serializable = true }) -- Establish the connection.
   at("after:receive MsgAppResp", { member = leader, peer = far, nth = 1 }, function()
     if is_over then return end
     c:isolate(far)
@@ -266,13 +263,13 @@ function seats.fewer(swarm, leader, m)
   local term, removed = leader.term, c:remove_member(gone)
   is_over = true
   if removed and try then
-    expect(try:await() or not staging.leads(leader, term), "what a majority has is committed")
+    expect(try:await() or not staging.leads(leader, term), "an entry held by the new quorum commits")
   end
   leader:slow(1, "apply")
   staging.stir(swarm)
 end
 
--- An operator has replaced a disk and forgotten to take the member out first: its address is taken.
+-- Adding a wiped member without removing it first must fail, because its address is in use.
 function seats.hasty(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
   if #staging.voters(c) < 3 or #staging.voters(c) ~= #c:members() then return false end
@@ -281,12 +278,12 @@ function seats.hasty(swarm, _, m)
   m:crash()
   m:wipe()
   sleep(7*s + E)
-  expect(not c:add_member { on = m, start = false, within = 5*s }, "an address that is taken is not given again")
+  expect(not c:add_member { on = m, start = false, within = 5*s }, "a duplicate address is rejected")
   take_out(swarm, m)
   come_back(swarm, m)
 end
 
--- They vote again. What nobody has answered may come true for as long as a request takes.
+-- Promote the members again, after waiting for any unanswered demotion to take effect.
 local function give_back(swarm, members)
   local c, E = swarm.c, swarm.world.cluster.election
   sleep(7*s + 2 * E)
@@ -296,8 +293,7 @@ local function give_back(swarm, members)
   end, { within = 60*s + 30 * E, every = E })
 end
 
--- Half-way through a change the only one left who has the whole log is one who loses its vote by it: until the change
--- is over it votes in the old half, and must lead.
+-- During a joint change, the only member with the full log is an outgoing voter. It must be able to lead.
 function seats.leaver(swarm, leader, m)
   local c, E = swarm.c, swarm.world.cluster.election
   local up = staging.voters(c)
@@ -330,14 +326,14 @@ function seats.leaver(swarm, leader, m)
   staging.stir(swarm)
 end
 
--- Whoever loses its vote while it is away, and is behind the log by then, hears of both by a snapshot.
+-- An isolated member learns of its demotion from a snapshot.
 function seats.demoted(swarm, leader, m)
   local c, E, count = swarm.c, swarm.world.cluster.election, staging.renewing(swarm)
   local up = staging.voters(c)
   if not count or #up < 3 or #up ~= #c:members() or not staging.may_change(swarm, "joint") then return false end
   c:isolate(m)
   local rest = staging.others(up, m)
-  c:change_members { demote = { m } } -- Who leads may change just then.
+  c:change_members { demote = { m } } -- This may fail during a leader change.
   for _ = 1, 2 do staging.write(c, rest, count) end
   c:heal()
   local index = leader.commit

@@ -1,11 +1,11 @@
--- Drills in a quiet cluster: each call of the language is answered, and rightly, also while as many members are down as
--- a majority can spare.
+-- API sequences: each call must return the right result in an idle cluster, even with a bare quorum.
 
 local staging = require "staging"
 
 local service = {}
 
--- Whoever serves may be about to leave, or lose its leader to an earlier fault: then nothing is demanded.
+-- Run `use(check, leader)`, sometimes with a bare quorum unless `is_whole`. Failed checks are ignored if an
+-- earlier fault removed `m` or changed the leader.
 local function demand(swarm, m, use, is_whole)
   local leader, wrong = staging.calm(swarm), nil
   local gone = shuffle(staging.others(swarm.c:followers(), m))[1]
@@ -22,7 +22,7 @@ local function demand(swarm, m, use, is_whole)
   staging.stir(swarm)
 end
 
--- What a lease says of itself.
+-- Exercise a lease from grant to revocation.
 function service.leases(swarm, _, m)
   local E = swarm.world.cluster.election
   demand(swarm, m, function(check, leader)
@@ -32,20 +32,20 @@ function service.leases(swarm, _, m)
     local key = "service/" .. lease.id
     check(cli:put(key, "x", { lease = lease }), "a key is put with a lease")
     local left, keys = lease:ttl { keys = true }
-    check(left and left >= ttl - 10 and left <= ttl + 2 * E, "a lease says how long it has")
-    check(keys and #keys == 1 and keys[1] == key, "and which keys")
-    check(staging.has(cli:leases(), lease.id), "it is listed")
-    check(lease:keepalive() == ttl, "it is renewed")
-    check(lease:revoke(), "it is revoked")
-    check(not staging.has(cli:leases(), lease.id), "it is listed no more")
-    check(cli:get(key) == nil, "and its keys are gone")
+    check(left and left >= ttl - 10 and left <= ttl + 2 * E, "a lease reports its remaining TTL")
+    check(keys and #keys == 1 and keys[1] == key, "a lease reports its keys")
+    check(staging.has(cli:leases(), lease.id), "a granted lease is listed")
+    check(lease:keepalive() == ttl, "a renewal returns the full TTL")
+    check(lease:revoke(), "a lease is revoked")
+    check(not staging.has(cli:leases(), lease.id), "a revoked lease is not listed")
+    check(cli:get(key) == nil, "a revoked lease's keys are deleted")
     local asked = now()
-    check(not lease:keepalive(), "it is not renewed")
-    check(now() - asked < E + 1*s, "and that is said at once")
+    check(not lease:keepalive(), "a revoked lease cannot be renewed")
+    check(now() - asked < E + 1*s, "renewing a revoked lease fails promptly")
   end)
 end
 
--- Whoever wants to be told that nothing happens is told.
+-- An idle watch with `progress` must receive periodic notifications.
 function service.notices(swarm, _, m)
   local cluster = swarm.world.cluster
   demand(swarm, m, function(check)
@@ -53,12 +53,12 @@ function service.notices(swarm, _, m)
     local watch = cli:watch("service/nothing", { progress = true })
     local revision = cli:put("service/other", "x")
     sleep(2 * cluster.progress_notify + 1*s)
-    check(not watch or not revision or watch.revision >= revision, "a watch is told how far it is, unasked")
+    check(not watch or not revision or watch.revision >= revision, "an idle watch gets progress notifications")
     if watch then watch:cancel() end
   end)
 end
 
--- A watch of what hardly ever changes has seen everything all the same, and goes on after a compaction.
+-- An idle watch must resume from its last progress notification, despite a compaction.
 function service.seldom(swarm, _, m)
   local cluster = swarm.world.cluster
   demand(swarm, m, function(check)
@@ -73,12 +73,12 @@ function service.seldom(swarm, _, m)
     sleep(1*s)
     local written = writer:put("service/seldom", "x")
     local event = watch:next { within = 5*s + cluster.election }
-    check(event or not written, "a watch that has missed nothing goes on")
+    check(event or not written, "an up-to-date watch resumes after compaction")
     watch:cancel()
   end)
 end
 
--- A lock and an election are free, held, and free again.
+-- Acquire and release a lock and an election.
 function service.recipes(swarm, _, m)
   demand(swarm, m, function(check)
     local c = swarm.c
@@ -86,44 +86,44 @@ function service.recipes(swarm, _, m)
     local name = "service" .. cli.id
     for _ = 1, 2 do
       local lock = cli:lock(name, { within = 5*s })
-      check(lock, "a free lock is had")
-      check(not other:lock(name, { within = 1*s }), "a held one is not")
-      check(lock and cli:unlock(lock), "it is given back")
+      check(lock, "a free lock is acquired")
+      check(not other:lock(name, { within = 1*s }), "a held lock is not acquired")
+      check(lock and cli:unlock(lock), "a lock is released")
     end
     local lease = cli:grant(100)
     local first = lease and cli:lock(name, { lease = lease, within = 5*s })
-    check(first and cli:lock(name, { lease = lease, within = 5*s }), "whoever holds a lock may ask for it again")
-    check(lease and lease:revoke(), "its lease is revoked")
+    check(first and cli:lock(name, { lease = lease, within = 5*s }), "a lock is reentrant for its lease")
+    check(lease and lease:revoke(), "the holder's lease is revoked")
     local next = other:lock(name, { within = 5*s })
-    check(next and other:unlock(next), "a lock goes with the lease of its holder")
+    check(next and other:unlock(next), "revoking the lease releases the lock")
     local election = cli:elect(name, { value = "one", within = 5*s })
-    if not election then return check(false, "whoever stands alone is elected") end
-    check(other:elected(name) == "one", "it is known")
-    check(cli:proclaim(election, "two") and other:elected(name) == "two", "it says something else")
-    check(cli:resign(election) and other:elected(name) == nil, "it resigns")
+    if not election then return check(false, "a sole candidate is elected") end
+    check(other:elected(name) == "one", "other clients see the elected value")
+    check(cli:proclaim(election, "two") and other:elected(name) == "two", "the leader updates its value")
+    check(cli:resign(election) and other:elected(name) == nil, "the leader resigns")
   end)
 end
 
--- What an operator asks of one member, or of all.
+-- Exercise the maintenance requests.
 function service.upkeep(swarm, _, m)
   if not offers("server") then return false end
   demand(swarm, m, function(check)
     local c = swarm.c
     local cli = c:client { timeout = 5*s }
     local revision = cli:put("service/upkeep", "x")
-    sleep(swarm.world.cluster.election) -- A backup is of what its member has by then.
-    check(m:defrag(), "a store is written anew")
+    sleep(swarm.world.cluster.election) -- A backup contains only what its member has applied.
+    check(m:defrag(), "defragmentation succeeds")
     local backup = c:backup(m)
-    check(backup and revision and backup.revision >= revision, "a backup has what was written")
+    check(backup and revision and backup.revision >= revision, "a backup includes earlier writes")
     local done, err = cli:compact(revision or 1)
-    check(done or err.code == "compacted", "what is old is compacted") -- Or was by itself.
+    check(done or err.code == "compacted", "compaction succeeds") -- Automatic compaction may come first.
     check(cli:alarms(), "alarms are listed")
     local members = cli:members()
     check(members and #members >= #staging.voters(c), "members are listed")
   end)
 end
 
--- An operator's slips are refused: what nobody can have meant, and what would harm the cluster.
+-- Invalid or harmful membership changes must be rejected.
 function service.slips(swarm, _, m)
   if not offers("server") or not staging.may_change(swarm, "joint") or swarm.moves > 0 then return false end
   demand(swarm, m, function(check)
@@ -131,16 +131,16 @@ function service.slips(swarm, _, m)
     local all = staging.voters(c)
     local other = staging.others(all, m)[1]
     if not other then return end
-    check(not c:update_member(m, "http://" .. other.name .. ":2380"), "an address that is taken is refused")
-    check(not c:promote(m), "whoever votes is not promoted")
-    check(not c:change_members { demote = all }, "somebody must vote")
-    check(not c:change_members { remove = all }, "somebody must stay")
-    check(not c:change_members { remove = { m }, demote = { m } }, "one change a member")
+    check(not c:update_member(m, "http://" .. other.name .. ":2380"), "a duplicate address is rejected")
+    check(not c:promote(m), "promoting a voter is rejected")
+    check(not c:change_members { demote = all }, "demoting all voters is rejected")
+    check(not c:change_members { remove = all }, "removing all voters is rejected")
+    check(not c:change_members { remove = { m }, demote = { m } }, "two changes to one member are rejected")
   end)
 end
 
--- Nothing can be committed for a while, for all disks but the leader's hang: whatever is asked for is answered in time,
--- if only with an error. The judge reply looks.
+-- All follower disks stall, so nothing commits. The `reply` checker verifies that every request still gets a
+-- response by its deadline.
 function service.frozen(swarm)
   local c, E = swarm.c, swarm.world.cluster.election
   local leader = staging.calm(swarm)
@@ -149,7 +149,7 @@ function service.frozen(swarm)
   for _, m in ipairs(c:members()) do
     if m ~= leader and m.alive then m:disk { stall = length + E + 2*s } end
   end
-  sleep(E + 2*s) -- Its time is over, and nobody can end it.
+  sleep(E + 2*s) -- The lease is now overdue but cannot be revoked.
   for _, call in ipairs { "keepalive", "ttl", "revoke" } do
     spawn(function() return lease and lease[call](lease) end)
   end
@@ -160,7 +160,7 @@ function service.frozen(swarm)
   staging.stir(swarm)
 end
 
--- Whoever reads while the store is written anew is answered when that is done, whether or not others read as well.
+-- A read blocked by defragmentation must resume when it ends, without other traffic.
 function service.defrag(swarm, _, m)
   if not offers("server") then return false end
   local E, size = swarm.world.cluster.election, swarm.world.cluster.max_request // 4
@@ -176,13 +176,13 @@ function service.defrag(swarm, _, m)
       m:defrag()
       sleep(E / 50)
       try:await()
-      check(now() - asked < E + 1*s, "a read waits for a defragmentation, and no longer")
+      check(now() - asked < E + 1*s, "a read resumes promptly after defragmentation")
     end
     for i = 1, 5 do cli:delete("service/defrag" .. i) end
   end)
 end
 
--- Whoever takes a backup loses its connection again and again: that stands in the way of no later one.
+-- Interrupted backups must not block later ones.
 function service.backups(swarm, _, m)
   local E, size = swarm.world.cluster.election, swarm.world.cluster.max_request // 4
   if not offers("server") or size < 100*KiB then return false end
@@ -194,27 +194,27 @@ function service.backups(swarm, _, m)
     for _ = 1, 8 do c:backup(m) end
     staging.clear(swarm)
     sleep(1*s)
-    check(c:backup(m), "a backup is taken after others were broken off")
+    check(c:backup(m), "a backup succeeds after interrupted ones")
     for i = 1, 3 do cli:delete("service/backup" .. i) end
   end)
 end
 
--- Who votes changes one by one.
+-- Add, promote and remove a member.
 function service.seats(swarm, _, m)
   if not staging.may_change(swarm, "change") then return false end
   local c, cluster = swarm.c, swarm.world.cluster
   if #staging.voters(c) ~= #c:members() then return false end
   demand(swarm, m, function(check)
-    local away = shuffle(staging.others(c:minority(), m))[1] -- That keeps nobody from joining.
+    local away = shuffle(staging.others(c:minority(), m))[1] -- One failed member must not prevent a join.
     if away then away:crash() end
     local fresh, err = c:add_member { learner = true, within = 20*s + 20 * cluster.election }
     if away and not away.alive then away:restart() end
-    if not fresh then return check(err and err.code ~= "timeout", "a learner comes") end
-    check(c:update_member(m), "a member says where it lives")
+    if not fresh then return check(err and err.code ~= "timeout", "a learner is added") end
+    check(c:update_member(m), "a member's URL is updated")
     sleep(cluster.election + 1*s)
     check(c:promote(fresh), "the learner is promoted")
-    sleep(cluster.election + 6*s) -- It counts as one that can be reached.
-    check(c:remove_member(fresh), "and leaves")
+    sleep(cluster.election + 6*s) -- Wait until it counts as healthy.
+    check(c:remove_member(fresh), "the new member is removed")
   end, true)
 end
 

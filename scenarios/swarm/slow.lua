@@ -1,5 +1,4 @@
--- What is slow, and must come to its end all the same: receivers of watches, a member that is far behind
--- while others write, a leader whose disk hangs.
+-- Profiles with a slow component: watchers, a follower that lags under load, or a leader's disk.
 
 local slow = {
   watching = { members = { 1, 5 } }, behind = { members = { 3, 5 } }, hang = { members = { 3, 7 } },
@@ -7,7 +6,7 @@ local slow = {
 
 local function within(world) return { within = 30 * world.cluster.election + 30*s } end
 
--- Revisions of one key and of several, as fast as they are taken.
+-- Write revisions of one to seven keys, back to back.
 local function write_history(cli, count, value)
   for i = 1, count do
     local puts = {}
@@ -16,7 +15,7 @@ local function write_history(cli, count, value)
   end
 end
 
--- It begins in the past, stops listening now and then, and asks how far it has come.
+-- Watch from revision `first` to `last`, with random pauses, progress requests and disconnects.
 local function follow(cli, first, last)
   local watch, seen = cli:watch("k", {
     ["end"] = "l", rev = first, fragment = random(3) > 1, prev_kv = random(2) == 1,
@@ -29,9 +28,9 @@ local function follow(cli, first, last)
       watch:progress()
     end
     local event, err = watch:next { within = 1*min }
-    expect(event or err.code == "compacted", "who follows from far back comes to the end")
+    expect(event or err.code == "compacted", "a slow watcher catches up")
     if not event then return end
-    expect(event.mod_revision >= seen, "the next one")
+    expect(event.mod_revision >= seen, "watch revisions never decrease")
     seen = event.mod_revision
     if random(200) == 1 then cli:disconnect() end
   end
@@ -39,14 +38,14 @@ end
 
 function slow.watching.suits(world) return world.cluster.max_message > 512 end
 
--- A link that takes few frames at a time would break whenever much is to be told.
+-- A short link queue would break the stream on every large batch.
 function slow.watching.shape(world)
   world.cluster.compact_period, world.network.queue, world.network.bandwidth = nil, 4096, 0
-  if random(3) > 1 then world.cluster.max_request = 8*KiB end -- Most of what is told comes in parts then.
+  if random(3) > 1 then world.cluster.max_request = 8*KiB end -- Fragment most batches.
 end
 
--- Whoever follows, perhaps over a narrow line that breaks now and then, in the middle of what it carries. Where
--- nobody writes any more that would hide what does not come by itself.
+-- Create a client, sometimes on a narrow link that disconnects mid-batch. That is rarer with fixed `endpoints`,
+-- the idle case, where a reconnect would hide a missed wakeup.
 local function follower(c, endpoints)
   local cli, width = c:client { timeout = 10*s, endpoints = endpoints }, random(40, 150) * KiB
   if random(3) > (endpoints and 2 or 1) then
@@ -86,14 +85,14 @@ function slow.watching.run(c, world)
     end)
   end
   sleep(random(0.0, 1.0))
-  c:heal() -- Nobody writes any more then: what it has missed must come by itself.
+  c:heal() -- In the idle case, missed events must arrive without further writes.
   eventually(function() return over == followers end, { within = 3*min })
   if load then load:stop() end
 end
 
 function slow.behind.suits() return true end
 
--- Sending a snapshot takes longer than making several, and two pieces of one less than an election.
+-- Sending a snapshot takes longer than creating several, but two chunks fit in an election timeout.
 function slow.behind.shape(world)
   local cluster = world.cluster
   cluster.heartbeat, cluster.election, cluster.election_spread, cluster.candidate_timeout = 100*ms, 1*s, 1*s, nil
@@ -102,7 +101,7 @@ function slow.behind.shape(world)
   world.network = { latency = { 0.1*ms, 1*ms }, bandwidth = random(160, 256) * KiB }
 end
 
--- Nothing is asked for: judges see who catches up.
+-- The `catch-up` checker makes the assertions.
 function slow.behind.run(c, world)
   c:await_leader(within(world))
   local away, up = choose(c:followers()), {}
@@ -119,8 +118,7 @@ end
 
 function slow.hang.suits() return true end
 
--- A leader that can store nothing leads no more, if its ticks wait for the disk as etcd's do. Where only its store
--- cannot be written, and its log has a disk of its own, it leads on.
+-- With synchronous storage, a stalled log disk must depose the leader. A stall of a separate data disk must not.
 function slow.hang.shape(world)
   world.cluster.check_quorum, world.cluster.async_storage, world.cluster.learners = true, false, 0
   if random(2) == 1 then world.disk.log_apart, world.cluster.commit_interval = true, choose { 20, 100 } * ms end
@@ -133,13 +131,13 @@ function slow.hang.run(c, world)
   local load = c:load(world.work)
   for _ = 1, random(1, 3) do
     local old = c:await_leader(within(world))
-    c:await_applied(old.commit, { within = 3*min }) -- What still waits for the last one would go on in a leader's name.
+    c:await_applied(old.commit, { within = 3*min }) -- Let the previous stall's backlog drain first.
     sleep(random(0.0, 3.0))
     if world.disk.log_apart and world.cluster.commit_interval then
       local term = old.term
       old:disk { stall = 4 * E, only = "data" }
       sleep(5 * E)
-      expect(old.role == "leader" and old.term == term, "whoever can write its log leads on")
+      expect(old.role == "leader" and old.term == term, "a stalled data disk does not depose the leader")
     end
     old:disk { stall = 20 * E + 20*s }
     c:await_leader { other_than = old, within = 10 * E + 5*s }

@@ -1,8 +1,8 @@
--- What all drills need: who votes, who can be spared, a cluster that nobody writes to.
+-- Helpers shared by the scripted sequences.
 
 local staging = {}
 
--- Whoever was added and has yet to begin counts, and is not there: it has heard of no term.
+-- A member that is still joining has term 0: it counts toward the quorum size but cannot help.
 local function is_there(m) return m.alive and m.member_id and m.term > 0 end
 
 function staging.voters(c)
@@ -13,7 +13,7 @@ function staging.voters(c)
   return all
 end
 
--- Do all that vote run? Learners may be there as well.
+-- True if every member is in `voters` or is a live learner.
 function staging.is_whole(c, voters)
   for _, m in ipairs(c:members()) do
     if not staging.has(voters, m) and not (m.alive and m.role == "learner") then return false end
@@ -21,8 +21,8 @@ function staging.is_whole(c, voters)
   return true
 end
 
--- Does each member know itself what it is? Whoever has just joined does not, and takes itself for a voter; and whoever
--- was taken out runs on for a moment.
+-- True if every live member's role matches the member list. A new learner briefly reports itself as a voter, and a
+-- removed member runs for a moment longer.
 function staging.is_settled(c, prober)
   local listed = prober:members()
   if not listed then return false end
@@ -34,7 +34,7 @@ function staging.is_settled(c, prober)
   return true
 end
 
--- Does whoever led in that term lead on?
+-- True if `leader` still leads `term`.
 function staging.leads(leader, term) return leader.role == "leader" and leader.term == term end
 
 function staging.has(list, wanted)
@@ -54,7 +54,7 @@ function staging.others(list, ...)
   return left
 end
 
--- So many that logs begin behind what was there before, or nil where that takes too long.
+-- Return the number of writes that compacts away the current log, or nil if that would take too long.
 function staging.renewing(swarm)
   local cluster = swarm.world.cluster
   local count = cluster.snapshot_entries + cluster.catchup_entries + 5
@@ -69,8 +69,8 @@ function staging.write(c, members, count)
   end
 end
 
--- As many as a majority can spare: `first`, then any but those that are to be kept. Nobody, while it is about to
--- change who votes. Who may have a ruined disk is not counted on.
+-- Crash voters until a bare quorum is left, starting with `first` and sparing `...`. Does nothing during a
+-- membership change, and does not count members whose disks may fail.
 function staging.fell(swarm, prober, first, ...)
   local listed, is_voter, total, up = prober:members(), {}, 0, {}
   local doomed = swarm.is_ruined and swarm.doomed or {}
@@ -79,7 +79,7 @@ function staging.fell(swarm, prober, first, ...)
     is_voter[m.id] = not m.learner
     total = total + (m.learner and 0 or 1)
   end
-  for _, m in ipairs(swarm.c:members()) do -- Who stands for election counts as well.
+  for _, m in ipairs(swarm.c:members()) do -- Include candidates.
     if is_there(m) and is_voter[m.member_id] then up[#up + 1] = m end
   end
   up = staging.others(up, table.unpack(doomed))
@@ -93,14 +93,14 @@ function staging.fell(swarm, prober, first, ...)
   end
 end
 
--- Nobody else changes who votes, no disk may fail for good, and a majority is left that all clients know.
+-- True if no other change is pending, no disk may fail permanently, and a majority of the original endpoints would
+-- remain.
 function staging.may_change(swarm, what)
   local left = (swarm.world.cluster.members - 1) // 2 - swarm.moves
   return offers(what) and swarm.operators == 0 and swarm.commands == 0 and left > 0 and #swarm.doomed == 0
 end
 
--- What an operator asks for while the drill goes on. It is asked again as long as nobody answers, and may still come
--- true after the drill.
+-- Run an operator request in the background. It is counted because its retries can outlast the sequence.
 function staging.command(swarm, action)
   swarm.commands = swarm.commands + 1
   spawn(function()
@@ -109,7 +109,7 @@ function staging.command(swarm, action)
   end)
 end
 
--- Nobody writes, until the cluster is healed.
+-- Stop the workload and pause the clients until the next heal.
 function staging.hush(swarm)
   swarm.load:stop()
   for _, cli in ipairs(swarm.clients) do
@@ -120,7 +120,7 @@ function staging.hush(swarm)
   end
 end
 
--- One key is written at some members and read at others. Answers what ends that.
+-- Write one key through some members and read it through others. Returns a function that stops both.
 function staging.contradict(c, there, here)
   local writes = c:load { clients = 2, rate = 50, mix = { put = 1 }, keys = 1, endpoints = there }
   local reads = c:load { clients = 2, rate = 50, mix = { get = 1 }, keys = 1, endpoints = here }
@@ -130,7 +130,7 @@ function staging.contradict(c, there, here)
   end
 end
 
--- The same weather everywhere, also on links that had one of their own.
+-- Set the options of all links, including overridden ones.
 function staging.weather(swarm, options)
   swarm.c:network(options)
   for _, link in pairs(swarm.bent) do swarm.c:link(link[1], link[2], options) end
@@ -141,7 +141,7 @@ function staging.clear(swarm)
   staging.weather(swarm, { latency = { E / 2000, E / 400 }, loss = 0, corrupt = 0 })
 end
 
--- Nobody but the drill asks for anything, and all that was asked for before is over. Answers who leads then.
+-- Stop other traffic and network faults, wait for pending requests, and return the leader.
 function staging.calm(swarm)
   local E = swarm.world.cluster.election
   staging.hush(swarm)
@@ -149,7 +149,7 @@ function staging.calm(swarm)
   sleep(7*s + E)
   local within = { within = 30 * E + 10*s }
   local leader = swarm.c:await_leader(within)
-  for _ = 1, 60 do -- Where little is carried, much may still be on its way.
+  for _ = 1, 60 do -- A low-throughput configuration may still have a backlog.
     local before = leader.commit
     sleep(0.5*s)
     leader = swarm.c:await_leader(within)
@@ -158,7 +158,7 @@ function staging.calm(swarm)
   return leader
 end
 
--- All go on as before.
+-- Restore the run's network and workload.
 function staging.stir(swarm)
   staging.weather(swarm, swarm.world.network)
   swarm.load = swarm.c:load(swarm.world.work)

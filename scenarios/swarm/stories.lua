@@ -1,5 +1,5 @@
--- Runs with one subject, which random faults hardly ever come to: each in a cluster that is well
--- but for what the story does to it. The world is drawn as for all others.
+-- Selects the run's profile: one subject that random faults rarely reach, in an otherwise healthy cluster. The
+-- configuration is generated as usual and then adjusted.
 
 local ages = require "ages"
 local alarms = require "alarms"
@@ -15,14 +15,13 @@ local upkeep = require "upkeep"
 
 local stories = {}
 
--- Each says how many members it is for; whether a world has what else it takes, and may change it; what
--- happens in it; and what of the scenario's options it needs.
+-- Keyed by the value of `--param story`.
 local all = {
   full = alarms.full,
   odd = {
     members = alarms.odd.members, suits = alarms.odd.suits, shape = alarms.odd.shape, run = alarms.odd.run,
     tolerance = "lossy",
-    -- The members are to find it out, not the judges.
+    -- The members must detect the deliberate divergence before a checker reports it.
     checks = { store = false, history = false, durability = false, watch = false, progress = false },
   },
   astray = astray,
@@ -40,18 +39,18 @@ local all = {
   upkeep = upkeep,
 }
 
--- One drill after the other, and nothing else.
+-- Scripted sequences only.
 all.lessons = {
   members = { 3, 5 },
   suits = function() return true end,
   shape = function(world)
     local cluster = world.cluster
     cluster.backoff, cluster.max_learners = 1, math.max(2, cluster.max_learners)
-    if random(2) == 1 then -- Many a drill is about a member that needs a snapshot.
+    if random(2) == 1 then -- Many sequences need a follower to fall behind a snapshot.
       cluster.snapshot_entries = math.min(cluster.snapshot_entries, choose { 10, 20 })
       cluster.catchup_entries = math.min(cluster.catchup_entries, choose { 1, 10, 20 })
     end
-    if #cluster.member == 0 and random(3) == 1 then -- Who asks first needs an answer of those who do not.
+    if #cluster.member == 0 and random(3) == 1 then -- Members without PreVote must still answer pre-vote requests.
       cluster.member = { { pre_vote = false }, { pre_vote = false }, { pre_vote = true } }
     end
   end,
@@ -67,7 +66,7 @@ all.lessons = {
   end,
 }
 
--- A cluster that is too small or too large gets a size between these.
+-- Bring the cluster size into the range.
 local function resize(cluster, least, most)
   if cluster.members < least or cluster.members > most then
     cluster.members = least + cluster.members % (most - least + 1)
@@ -75,7 +74,7 @@ local function resize(cluster, least, most)
   while #cluster.member > cluster.members do table.remove(cluster.member) end
 end
 
--- What happens in this world, if it is one of these.
+-- Return the profile and adjust `world` for it, or return an empty table for random faults.
 function stories.choose(world)
   local story = all[world.story]
   if not story or not story.suits(world) then return {} end

@@ -1,5 +1,5 @@
--- What an operator does to a cluster that is well, over links that repeat and swap what they carry and lose
--- nothing: it costs no more than it must, and whoever is refused is told the reason.
+-- Maintenance profile: operator actions on a healthy cluster whose links duplicate and reorder but never drop.
+-- Each must cause minimal disruption or fail with the right error.
 
 local upkeep = { members = { 2, 5 } }
 
@@ -10,8 +10,7 @@ local function weather(world)
   return { latency = { E / 2000, E / 400 }, loss = 0, duplicate = 0.5, reorder = 0.5, corrupt = 0 }
 end
 
--- Leadership goes to somebody who lacks some of the log: that costs one election, or none. As many may be
--- away as a majority can spare.
+-- Transfer leadership, sometimes to a lagging follower or with a minority down. At most one election may result.
 local function hand_over(c, world)
   local leader, to = c:leader(), choose(c:followers())
   local term, cli, away = leader.term, c:client { endpoints = leader, timeout = 5*s }, {}
@@ -29,15 +28,15 @@ local function hand_over(c, world)
   end
   c:move_leader(to)
   c:await_leader(within(world))
-  expect(c:leader().term <= term + 1, "a hand-over costs one election at most")
+  expect(c:leader().term <= term + 1, "a transfer causes at most one election")
   for _, m in ipairs(away) do m:restart() end
 end
 
--- The leader dies, and whoever knows of no other is written to at once: that waits for the next one.
+-- A write sent to a leaderless member must wait for the next leader.
 local function succession(c, world)
   local leader, m = c:leader(), choose(c:followers())
   local cli = c:client { endpoints = m, timeout = 30*s }
-  cli:put("upkeep/1", "x") -- It is connected.
+  cli:put("upkeep/1", "x") -- Establish the connection.
   leader:crash()
   eventually(function() return m.leader ~= leader end, { within = 30 * world.cluster.election, every = 1*ms })
   local asked, done = now(), cli:put("upkeep/2", "x")
@@ -45,22 +44,22 @@ local function succession(c, world)
   leader:restart()
 end
 
--- One is down, and another one is taken out instead of it.
+-- One follower is down, and the operator removes a different one.
 local function mistake(c)
   local followers = shuffle(c:followers())
   if #followers < 2 then return end
   followers[1]:crash()
   sleep(random(0.0, 3.0))
   local _, err = c:remove_member(followers[2])
-  expect(not err or err.code ~= "not enough started members", "all of them have been started")
+  expect(not err or err.code ~= "not enough started members", "a crashed member still counts as started")
   followers[1]:restart()
 end
 
--- Members leave one after the other, perhaps all but one, and whoever leads is read from all the while.
+-- Remove followers one by one while reading from the leader.
 local function shrink(c)
   local leader, is_over, readers, slowest = c:leader(), false, 3, 0
   local cli = c:client { endpoints = leader, timeout = 5*s }
-  cli:put("upkeep/1", "x") -- It is connected.
+  cli:put("upkeep/1", "x") -- Establish the connection.
   for _ = 1, readers do
     spawn(function()
       while not is_over do
@@ -78,10 +77,10 @@ local function shrink(c)
   end
   is_over = true
   eventually(function() return readers == 0 end, { within = 10*s })
-  expect(slowest < 400*ms, "no read waits for somebody who has left")
+  expect(slowest < 400*ms, "no read waits for a removed member")
 end
 
--- A learner is away, and whoever leads is busy with what others write: it is asked for a change that it must refuse.
+-- A leader with an apply backlog must still reject the promotion of a lagging learner.
 local function haste(c)
   local leader = c:leader()
   local cli, m = c:client { endpoints = leader, timeout = 10*s }, c:add_member { learner = true }
@@ -92,22 +91,22 @@ local function haste(c)
   leader:slow(random(100, 1000), "apply")
   sleep(random(0.1, 0.5))
   local done = c:promote(m)
-  expect(not done, "nobody is promoted who lacks so much")
+  expect(not done, "a lagging learner is not promoted")
   leader:slow(1, "apply")
   load:stop()
   m:restart()
 end
 
--- A leader that is told to stop hands over first, to somebody who can lead, and does not keep its operator waiting.
+-- A stopping leader must promptly transfer leadership to a member that can take over.
 local function retire(c, world)
   if #c:followers() < 2 then return end
   if c:add_member { learner = true } then c:await_applied(c:leader().commit, within(world)) end
   local old, late, kind = c:await_leader(within(world)), choose(c:followers()), random(3)
-  if kind == 1 then -- One of them has all that the leader has, and is down.
+  if kind == 1 then -- One follower is up to date but down.
     c:await_applied(old.commit, within(world))
     late:crash()
-    sleep(2 * world.cluster.election) -- Its last messages may still come in.
-  elseif kind == 2 then -- One of them hears the leader so late that it could not take over in time.
+    sleep(2 * world.cluster.election) -- Let its last messages arrive.
+  elseif kind == 2 then -- One follower is too distant to take over in time.
     c:link(old, late, { latency = world.cluster.election })
     local cli = c:client { endpoints = old, timeout = 5*s }
     for i = 1, 3 do cli:async("put", "upkeep/" .. i, "x") end
@@ -116,14 +115,14 @@ local function retire(c, world)
   local asked = now()
   old:stop()
   eventually(function() return not old.alive end, { within = 30*s, every = 1*ms })
-  expect(now() - asked < world.cluster.election, "who is told to stop hands over at once")
+  expect(now() - asked < world.cluster.election, "a stopping leader transfers leadership promptly")
   if not late.alive then late:restart() end
-  expect(c:await_leader(within(world)) ~= old, "and somebody else leads")
+  expect(c:await_leader(within(world)) ~= old, "another member becomes leader")
   c:link(old, late, weather(world))
   old:restart()
 end
 
--- However few there are, another one can come, and a learner that has caught up becomes one of those who vote.
+-- A cluster of any size must accept a new member and promote a learner that has caught up.
 local function grow(c, world)
   for _ = 1, random(0, #c:followers()) do
     local gone = choose(c:followers())
@@ -131,17 +130,17 @@ local function grow(c, world)
     eventually(function() return not gone.alive end, { within = 1*min })
   end
   local m, why = c:add_member { learner = random(2) == 1 }
-  expect(m or why.code == "timeout", "somebody can come")
+  expect(m or why.code == "timeout", "a member can be added")
   if not m then return end
   c:await_applied(c:leader().commit, { on = m, within = within(world).within })
   if m.role ~= "learner" then return end
-  if random(2) == 1 and offers("server") then c:update_member(m) end -- It is a learner all the same.
-  sleep(6*s) -- It is no stranger any more.
+  if random(2) == 1 and offers("server") then c:update_member(m) end -- The update must not change its role.
+  sleep(6*s) -- Wait until it counts as healthy.
   local done, err = c:promote(m)
-  expect(done or err.code == "timeout", "who has caught up can be promoted")
+  expect(done or err.code == "timeout", "a learner that has caught up is promoted")
 end
 
--- Who watches what nobody writes learns as often as it was promised how far that is true.
+-- An idle watch must receive progress notifications at the configured interval.
 local function quiet(c, world)
   local cli, every = c:client { timeout = 5*s }, world.cluster.progress_notify
   local watch = cli:watch("silence", { progress = true })
@@ -170,7 +169,7 @@ function upkeep.run(c, world)
     if is_enough and random(4) == 1 then succession(c, world) else hand_over(c, world) end
     c:await_healthy(within(world))
   end
-  sleep(6*s) -- Who is to go must have been connected for a while, and all have told their names.
+  sleep(6*s) -- Membership changes need members that have published themselves and been connected for 5 s.
   choose { mistake, shrink, haste, retire, grow, quiet }(c, world)
 end
 
