@@ -107,6 +107,42 @@ static bool add_file(struct campaign_plan *plan, const char *path, bool is_named
     return true;
 }
 
+static bool is_required(const struct campaign_plan *plan, const char *path)
+{
+    struct script_text text;
+    for (size_t i = 0; i < plan->file_count; i++) {
+        for (uint32_t place = 1; script_text_of(plan->files[i], place, &text); place++) {
+            if (text.module && strcmp(text.path, path) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* A module in a subfolder may not load by itself, because its `require` calls are relative to the
+ * scenario that uses it. That is an error only if no file that did load requires the module. */
+static bool add_files(struct campaign_plan *plan, const struct campaign_files *files,
+                      const struct campaign_plan_options *options, char error[SCRIPT_TEXT_MAX])
+{
+    char **errors = campaign_alloc((files->count + 1) * sizeof errors[0]);
+    for (size_t i = 0; i < files->count; i++) {
+        bool is_added = add_file(plan, files->paths[i], files->is_named[i], options, error);
+        errors[i] = is_added ? NULL : campaign_text_copy(error);
+    }
+    bool is_good = true;
+    error[0] = '\0';
+    for (size_t i = 0; i < files->count; i++) {
+        if (is_good && errors[i] && (files->is_named[i] || !is_required(plan, files->paths[i]))) {
+            (void)snprintf(error, SCRIPT_TEXT_MAX, "%s", errors[i]);
+            is_good = false;
+        }
+        free(errors[i]);
+    }
+    free(errors);
+    return is_good;
+}
+
 static uint64_t seeds_of(const struct campaign_unit *unit)
 {
     return unit->seed_last - unit->seed_first + 1;
@@ -191,10 +227,7 @@ bool campaign_plan_init(struct campaign_plan *plan, const struct campaign_plan_o
                        errno == ENOENT ? "" : strerror(errno));
         return false;
     }
-    bool is_good = true;
-    for (size_t i = 0; is_good && i < files.count; i++) {
-        is_good = add_file(plan, files.paths[i], files.is_named[i], options, error);
-    }
+    bool is_good = add_files(plan, &files, options, error);
     campaign_files_release(&files);
     if (is_good && plan->unit_count == 0) {
         explain_nothing(plan, options, error);
