@@ -1,7 +1,7 @@
 -- Who uses the cluster while it is broken: a load of all kinds, and clients that hold
 -- leases, take locks and follow every change.
 
-local errands = require "errands"
+local api_calls = require "workloads.api_calls"
 
 local clients = {}
 
@@ -98,9 +98,9 @@ function clients.employ(swarm)
     spawn(follow, swarm, client(swarm))
   end
   for _ = 1, swarm.world.errands do
-    spawn(errands.run, swarm, client(swarm))
+    spawn(api_calls.run, swarm, client(swarm))
   end
-  if swarm.world.errands > 0 then errands.pester(swarm) end
+  if swarm.world.errands > 0 then api_calls.target_candidates(swarm) end
 end
 
 return clients

@@ -5,11 +5,11 @@
 local worlds = require "world"
 local clients = require "clients"
 local faults = require "faults"
-local drills = require "drills"
-local stories = require "stories"
+local sequences = require "sequences.runner"
+local profiles = require "profiles.select"
 
 local world = worlds.draw()
-local story = stories.choose(world)
+local story = profiles.choose(world)
 
 -- A majority of whole disks is left, whatever happens to the others, learners among them.
 local function doomed(c)
@@ -32,7 +32,7 @@ local function rest(swarm, cli)
     sleep(world.cluster.election)
   end
   faults.await_answer(swarm, cli) -- Who was struck in the middle of its bootstrap asks its peers first, a second each.
-  if world.drills and random(2) == 1 then drills.play(swarm, cli) end
+  if world.drills and random(2) == 1 then sequences.run_one(swarm, cli) end
   if world.lull and random(2) == 1 then faults.rest(swarm) else sleep(random(0.1, 2.0)) end
 end
 

@@ -3,9 +3,9 @@
 -- everything comes back once a majority can talk. A disk may be ruined for good only
 -- on so many members that a majority of whole ones is left.
 
-local ambush = require "ambush"
-local pieces = require "pieces"
-local staging = require "staging"
+local triggered = require "faults.triggered"
+local compound = require "faults.compound"
+local setup = require "sequences.setup"
 
 local faults = {}
 
@@ -128,7 +128,7 @@ function kinds.hold(swarm, m)
 end
 
 local function on_time(swarm)
-  for _, link in ipairs(swarm.late) do pieces.bend(swarm, link[1], link[2]) end
+  for _, link in ipairs(swarm.late) do compound.override_link(swarm, link[1], link[2]) end
   swarm.late = {}
 end
 
@@ -361,7 +361,7 @@ function kinds.ruin(swarm)
   end
 end
 
-kinds.piece = pieces.play
+kinds.piece = compound.inject
 
 local needs_victim = {
   piece = true,
@@ -401,7 +401,7 @@ function faults.strike(swarm)
   -- An operator may be at work in a drill, or when all is over.
   if #swarm.world.kinds == 0 or swarm.is_drill or swarm.is_over then return end
   if swarm.world.ambushes and random(2) == 1 then
-    ambush.lay(swarm, function(m) inflict(swarm, m, true) end)
+    triggered.schedule(swarm, function(m) inflict(swarm, m, true) end)
   else
     inflict(swarm, victim(swarm.c))
   end
@@ -439,7 +439,7 @@ end
 function faults.rest(swarm)
   local c, cluster = swarm.c, swarm.world.cluster
   faults.pace(swarm, 5)
-  staging.weather(swarm, { latency = { cluster.election / 2000, cluster.election / 400 } })
+  setup.set_network(swarm, { latency = { cluster.election / 2000, cluster.election / 400 } })
   sleep(3 * cluster.election + 2 * cluster.election_spread + 6*s)
   for _ = 1, random(3, 10) do
     local m = choose(c:members())
@@ -449,7 +449,7 @@ function faults.rest(swarm)
     sleep(random() * 2 * cluster.election)
   end
   faults.pace(swarm)
-  staging.weather(swarm, swarm.world.network)
+  setup.set_network(swarm, swarm.world.network)
 end
 
 -- Whoever was let in meanwhile and found nobody to ask may be needed for a quorum: its operator starts it again.

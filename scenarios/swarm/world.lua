@@ -169,7 +169,7 @@ local function background(self)
   options.member = mixed(options)
 end
 
--- One subject for the whole run instead of everything at once (stories.lua): what takes a cluster
+-- One subject for the whole run instead of everything at once (profiles/): what takes a cluster
 -- that is well otherwise, or one of a kind of its own.
 local stories = {
   "lessons", "lessons", "lessons", "lessons", "lessons", "lessons", "lessons", "lessons", "lessons", "lessons",

@@ -16,8 +16,8 @@ failed=0
     /^$/ { is_on = 0 }
     is_on && match($1, /:[a-z_]+/) { print substr($1, RSTART + 1, RLENGTH - 1) }' | grep -vx alive >"$work/calls"
 while read -r call; do
-    grep -q "[:\"]$call\\b" scenarios/swarm/*.lua || {
-        echo "asked: found no call of $call in scenarios/swarm, expected one, such as in errands.lua"
+    grep -q "[:\"]$call\\b" scenarios/swarm/*.lua scenarios/swarm/*/*.lua || {
+        echo "asked: found no call of $call in scenarios/swarm, expected one, such as in workloads/api_calls.lua"
         failed=1
     }
 done <"$work/calls"

@@ -1,0 +1,1 @@
+../profiles/lease_expiry.lua

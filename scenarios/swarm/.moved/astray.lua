@@ -1,0 +1,1 @@
+../profiles/misdirected_writes.lua

@@ -1,0 +1,1 @@
+../profiles/disaster_recovery.lua

@@ -1,0 +1,1 @@
+../profiles/slow_components.lua

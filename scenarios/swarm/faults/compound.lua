@@ -1,0 +1,222 @@
+-- Compound faults: short combinations that independent random faults rarely produce. They run alongside other
+-- faults, and each may return a function that undoes it.
+
+local compound = {}
+
+-- Restart the members that crashed or lost power.
+---@param members faultline.member[]
+function compound.revive(members)
+  for _, m in ipairs(members) do
+    if not m.alive and (m.exit == "crashed" or m.exit == "powered off") then m:restart() end
+  end
+end
+
+-- Send writes to one member without waiting for responses.
+---@param c faultline.cluster
+---@param m faultline.member
+---@param count integer
+function compound.async_writes(c, m, count)
+  local cli = c:client { endpoints = { m }, timeout = 3*s }
+  for i = 1, count do cli:async("put", "lonely/" .. random(4), m.id .. " alone " .. i) end
+end
+
+-- Isolate one or two successive leaders with uncommitted writes, so that the longest log is not the most up to
+-- date.
+---@param swarm swarm.state
+---@return fun()
+function compound.uncommitted_tail(swarm)
+  local c, E = swarm.c, swarm.world.cluster.election
+  local round = swarm.round
+  spawn(function()
+    for _ = 1, random(2) do
+      local leader = c:leader()
+      if not leader or swarm.round ~= round then return end
+      c:isolate(leader)
+      compound.async_writes(c, leader, random(12))
+      sleep(random() * E / 2)
+      if random(3) == 1 and leader.alive and swarm.round == round then leader:crash() end
+      sleep(random(1.0, 4.0) * E)
+      if swarm.round == round and random(2) == 1 then c:heal() end
+    end
+  end)
+  return function()
+    c:heal()
+    compound.revive(c:members())
+  end
+end
+
+-- An isolated candidate raises its term while the others commit in a lower one. Then their leader crashes.
+---@param swarm swarm.state
+---@param m faultline.member
+---@return fun()|nil
+function compound.hidden_candidate(swarm, m)
+  local c, E = swarm.c, swarm.world.cluster.election
+  local round, leader = swarm.round, c:leader()
+  if not leader or leader == m then return end
+  at("role:candidate", { member = m, nth = 1 }, function()
+    if swarm.round == round then c:isolate(m) end
+  end)
+  c:cut(leader, m)
+  spawn(function()
+    sleep(random(2.0, 5.0) * E)
+    if swarm.round ~= round then return end
+    c:isolate(m)
+    compound.async_writes(c, leader, random(5))
+    sleep(E / 2)
+    if swarm.round ~= round then return end
+    if leader.alive then leader:crash() end
+    c:heal()
+  end)
+  return function()
+    c:heal()
+    compound.revive { leader }
+  end
+end
+
+-- The up-to-date members crash while a lagging member receives a snapshot.
+---@param swarm swarm.state
+---@param m faultline.member
+---@return fun()|nil
+function compound.crash_during_snapshot(swarm, m)
+  local c, E = swarm.c, swarm.world.cluster.election
+  local round, leader, crashed = swarm.round, c:leader(), {}
+  if not leader or leader == m then return end
+  c:isolate(m)
+  spawn(function()
+    compound.async_writes(c, leader, random(20, 60))
+    sleep(random(1.0, 3.0) * E)
+    if swarm.round ~= round then return end
+    at("after:receive SnapshotChunk", { member = m, nth = random(2) }, function()
+      if swarm.round ~= round then return end
+      if random(2) == 1 then m:disk { stall = random(1.0, 4.0) * E } end
+      for _, other in ipairs(c:members()) do
+        if other ~= m and other.alive and not other.paused and random(4) > 1 then
+          other:crash()
+          crashed[#crashed + 1] = other
+        end
+      end
+    end)
+    c:heal()
+  end)
+  return function()
+    c:heal()
+    compound.revive(crashed)
+  end
+end
+
+-- A member with an apply backlog becomes a transfer target or loses its leader.
+---@param swarm swarm.state
+---@param m faultline.member
+---@return fun()
+function compound.apply_backlog(swarm, m)
+  local c, round = swarm.c, swarm.round
+  m:slow(choose { 1000, 100000 }, "apply")
+  spawn(function()
+    if random(2) == 1 and offers("change") then
+      local fresh = c:add_member { learner = true, start = false }
+      if fresh then spawn(function() c:remove_member(fresh) end) end
+    end
+    if swarm.round ~= round then return end
+    if random(2) == 1 and offers("transfer") then
+      if m.member_id then c:move_leader(m) end
+    else
+      local leader = c:leader()
+      if leader and leader ~= m then c:isolate(leader) end
+    end
+  end)
+  return function()
+    m:slow(1, "apply")
+    c:heal()
+  end
+end
+
+-- Override a link's options, by default with the run's own, and remember it: c:network no longer affects it.
+---@param swarm swarm.state
+---@param from faultline.member
+---@param to faultline.member
+---@param options faultline.network_options?
+function compound.override_link(swarm, from, to, options)
+  swarm.c:link(from, to, options or swarm.world.network)
+  swarm.bent[from.id .. " " .. to.id] = { from, to }
+end
+
+-- Drop the leader's whole in-flight window to one follower.
+---@param swarm swarm.state
+---@param m faultline.member
+function compound.drop_window(swarm, m)
+  local c, leader = swarm.c, swarm.c:leader()
+  if not leader or leader == m then return end
+  c:link(leader, m, { loss = 1 })
+  swarm.late[#swarm.late + 1] = { leader, m }
+  spawn(function()
+    sleep(random() * swarm.world.cluster.election)
+    compound.override_link(swarm, leader, m)
+  end)
+end
+
+-- Delay one message type on a link so that later messages, which use the options `usual`, overtake it. Returns a
+-- function that ends the fault.
+---@param swarm swarm.state
+---@param from faultline.member
+---@param to faultline.member
+---@param kind string
+---@param delay faultline.delay
+---@param usual faultline.network_options?
+---@return fun()
+function compound.delay_messages(swarm, from, to, kind, delay, usual)
+  local c, round, is_over = swarm.c, swarm.round, false
+  at("before:send " .. kind, { member = from, peer = to }, function()
+    is_over = is_over or swarm.round ~= round -- The cluster has been healed.
+    if is_over then return end
+    c:link(from, to, { latency = delay, reorder = 1 })
+    spawn(function()
+      sleep(0.1*ms) -- The message is in flight by then.
+      if not is_over then compound.override_link(swarm, from, to, usual) end
+    end)
+  end)
+  return function()
+    is_over = true
+    compound.override_link(swarm, from, to)
+  end
+end
+
+local responses = { "MsgAppResp", "MsgHeartbeatResp", "MsgVoteResp", "MsgPreVoteResp", "MsgReadIndexResp" }
+
+-- Deliver responses long after their requests have timed out.
+---@param swarm swarm.state
+---@param m faultline.member
+---@return fun()
+function compound.late_responses(swarm, m)
+  local E, kind, undos = swarm.world.cluster.election, choose(responses), {}
+  for _, other in ipairs(swarm.c:members()) do
+    if other ~= m then undos[#undos + 1] = compound.delay_messages(swarm, m, other, kind, { 0, 4 * E }) end
+  end
+  return function()
+    for _, undo in ipairs(undos) do undo() end
+  end
+end
+
+local all = {
+  compound.uncommitted_tail, compound.uncommitted_tail, compound.hidden_candidate, compound.crash_during_snapshot,
+  compound.apply_backlog, compound.drop_window, compound.late_responses,
+}
+
+-- Inject a random compound fault involving `m`.
+---@param swarm swarm.state
+---@param m faultline.member
+---@return fun()|nil
+function compound.inject(swarm, m) return choose(all)(swarm, m) end
+
+-- Names from earlier releases.
+compound.lonely_writes = compound.async_writes
+compound.tail = compound.uncommitted_tail
+compound.secret = compound.hidden_candidate
+compound.laggard = compound.crash_during_snapshot
+compound.behind = compound.apply_backlog
+compound.bend = compound.override_link
+compound.window = compound.drop_window
+compound.straggle = compound.delay_messages
+compound.answer = compound.late_responses
+compound.play = compound.inject
+
+return compound

@@ -1,0 +1,101 @@
+-- Selects the run's profile: one subject that random faults rarely reach, in an otherwise healthy cluster. The
+-- configuration is generated as usual and then adjusted.
+
+local lease_expiry = require "profiles.lease_expiry"
+local alarms = require "profiles.alarms"
+local misdirected = require "profiles.misdirected_writes"
+local clients = require "clients"
+local sequences = require "sequences.runner"
+local faults = require "faults"
+local bootstrap = require "profiles.bootstrap"
+local outage = require "profiles.outage"
+local disaster = require "profiles.disaster_recovery"
+local slow = require "profiles.slow_components"
+local maintenance = require "profiles.maintenance"
+
+local profiles = {}
+
+---@class swarm.profile
+---@field members integer[] smallest and largest cluster size
+---@field suits fun(world: swarm.config): boolean whether the configuration meets its preconditions
+---@field shape? fun(world: swarm.config) adjusts the configuration
+---@field run fun(c: faultline.cluster, world: swarm.config)
+---@field tolerance? string
+---@field checks? table<string, boolean>
+---@field limit? number
+
+-- Keyed by the value of `--param story`.
+---@type table<string, swarm.profile>
+local all = {
+  full = alarms.full,
+  odd = {
+    members = alarms.odd.members, suits = alarms.odd.suits, shape = alarms.odd.shape, run = alarms.odd.run,
+    tolerance = "lossy",
+    -- The members must detect the deliberate divergence before a checker reports it.
+    checks = { store = false, history = false, durability = false, watch = false, progress = false },
+  },
+  astray = misdirected,
+  outage = outage,
+  watching = slow.watching,
+  behind = slow.behind,
+  hang = slow.hang,
+  crowd = lease_expiry.crowd,
+  long = {
+    members = lease_expiry.long.members, suits = lease_expiry.long.suits, shape = lease_expiry.long.shape,
+    run = lease_expiry.long.run, limit = 3*hour,
+  },
+  founding = bootstrap,
+  rescue = { members = disaster.members, suits = disaster.suits, run = disaster.run, tolerance = "lossy" },
+  upkeep = maintenance,
+}
+
+-- Scripted sequences only.
+all.lessons = {
+  members = { 3, 5 },
+  suits = function() return true end,
+  shape = function(world)
+    local cluster = world.cluster
+    cluster.backoff, cluster.max_learners = 1, math.max(2, cluster.max_learners)
+    if random(2) == 1 then -- Many sequences need a follower to fall behind a snapshot.
+      cluster.snapshot_entries = math.min(cluster.snapshot_entries, choose { 10, 20 })
+      cluster.catchup_entries = math.min(cluster.catchup_entries, choose { 1, 10, 20 })
+    end
+    if #cluster.member == 0 and random(3) == 1 then -- Members without PreVote must still answer pre-vote requests.
+      cluster.member = { { pre_vote = false }, { pre_vote = false }, { pre_vote = true } }
+    end
+  end,
+  run = function(c, world)
+    local swarm = faults.begin(c, world, {})
+    local prober = faults.prober(swarm)
+    clients.employ(swarm)
+    for _ = 1, random(2, 5) do
+      faults.await_answer(swarm, prober)
+      sequences.run_one(swarm, prober)
+    end
+    swarm.is_over = true
+  end,
+}
+
+-- Bring the cluster size into the range.
+---@param cluster faultline.cluster_options
+---@param least integer
+---@param most integer
+local function resize(cluster, least, most)
+  if cluster.members < least or cluster.members > most then
+    cluster.members = least + cluster.members % (most - least + 1)
+  end
+  while #cluster.member > cluster.members do table.remove(cluster.member) end
+end
+
+-- Return the profile and adjust `world` for it, or return an empty table for random faults.
+---@param world swarm.config
+---@return swarm.profile|{}
+function profiles.choose(world)
+  local profile = all[world.story]
+  if not profile or not profile.suits(world) then return {} end
+  resize(world.cluster, table.unpack(profile.members))
+  if profile.shape then profile.shape(world) end
+  return profile
+end
+
+return profiles

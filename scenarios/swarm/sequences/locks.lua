@@ -1,0 +1,246 @@
+-- Lock sequences: contention, abandoned attempts and failover.
+
+local compound = require "faults.compound"
+local setup = require "sequences.setup"
+
+-- Lock clients pause, process stale responses, and pause again.
+---@type swarm.sequence
+local function paused_holders(swarm)
+  local c, owners, is_over = swarm.c, {}, false
+  for i = 1, 3 do
+    local cli = c:client { timeout = 3*s }
+    owners[i] = cli
+    spawn(function()
+      while not is_over do
+        local lease = cli:grant(2)
+        if lease then
+          lease:auto(true)
+          local lock = cli:lock("drill", { lease = lease, within = 10*s })
+          sleep(random(1.0, 3.0))
+          if lock then cli:unlock(lock) end
+          lease:auto(false)
+          lease:revoke()
+        end
+        sleep(100*ms)
+      end
+    end)
+  end
+  for _ = 1, 6 do
+    sleep(random() * 1*s)
+    local cli = choose(owners)
+    for _, length in ipairs { random(0.5, 1.5), 4.0 } do
+      cli:pause()
+      sleep(length)
+      cli:resume()
+      sleep(random(0.0, 0.6))
+    end
+  end
+  is_over = true
+end
+
+-- Two attempts share a lease, and the first times out as the lock is released. The second must keep its place.
+---@type swarm.sequence
+local function overlapping_attempts(swarm)
+  local c = swarm.c
+  local holder, waiter, third = c:client { timeout = 3*s }, c:client { timeout = 3*s }, c:client { timeout = 3*s }
+  local held, lease = holder:lock("door", { within = 5*s }), waiter:grant(60)
+  if not held or not lease then return end
+  local again, why, waited
+  spawn(function() waiter:lock("door", { lease = lease, within = 2*s }) end)
+  sleep(1*s)
+  spawn(function()
+    local began = now()
+    again, why = waiter:lock("door", { lease = lease, within = 20*s })
+    waited = now() - began
+  end)
+  sleep(0.7*s)
+  local queue = third:range("door/", "door0") -- A waiter's value has one mark per attempt.
+  local waits = queue and #queue == 2 and #queue[1].value ~= #queue[2].value
+  sleep(random(0.1, 0.4))
+  holder:unlock(held)
+  local other = third:lock("door", { within = 3*s })
+  -- A corrupt frame or a request timeout also ends the attempt.
+  local is_cut_off = why and (why.code == "unavailable" or why.code == "timeout" and waited < 20*s)
+  expect(again or not other or not waits or is_cut_off, "the first waiter acquires the lock")
+  sleep(2*s)
+end
+
+-- A follower crashes during a lock attempt. The failed attempt must leave no key behind, although its lease
+-- survives.
+---@type swarm.sequence
+local function cleanup_after_crash(swarm, leader, m)
+  local c, E, term, left = swarm.c, swarm.world.cluster.election, leader.term, 0
+  c:network { latency = { E / 2000, E / 400 }, loss = 0, corrupt = 0 }
+  local other = c:client { timeout = 5*s }
+  for _ = 1, 5 do
+    local cli = c:client { endpoints = m, timeout = 30*s, reconnect = 1*s } -- Allow time for the restart.
+    local lease, name = cli:grant(120), "room" .. cli.id
+    local try = lease and cli:async("lock", name, { lease = lease, within = 20*s })
+    sleep(random() * E / 50)
+    if m.alive then m:crash() end
+    sleep(random() * E)
+    compound.revive { m }
+    local lock, err
+    if try then lock, err = try:await() end
+    if lock then cli:unlock(lock) end
+    if not setup.leads(leader, term) then break end -- A leader change can drop the cleanup request.
+    if err and not other:lock(name, { within = 10*s }) and not other:lock(name, { within = 10*s }) then
+      left = left + 1
+    end
+  end
+  -- A restarting member may drop one cleanup request.
+  expect(left <= 1, "a failed attempt does not block the lock")
+  c:network(swarm.world.network)
+end
+
+-- High-latency clients contend for one lock, so waiters act on stale information.
+---@type swarm.sequence
+local function contention(swarm)
+  local c, E, count, over = swarm.c, swarm.world.cluster.election, random(3, 5), 0
+  c:network { latency = { E / 2000, E / 400 }, loss = 0, corrupt = 0 }
+  for _ = 1, count do
+    local cli = c:client { timeout = 10*s }
+    for _, m in ipairs(c:members()) do
+      c:link(cli, m, { latency = { 0, 200*ms } })
+      c:link(m, cli, { latency = { 0, 200*ms } })
+    end
+    spawn(function()
+      for _ = 1, random(2, 6) do
+        local lease = cli:grant(5) -- The TTL bounds the delay after a lost unlock.
+        if lease then
+          lease:auto(true)
+          local asked, lock = now(), cli:lock("gate", { lease = lease, within = 1*min })
+          -- An early failure is a lost request.
+          expect(lock or now() - asked < 1*min, "every waiter acquires the lock")
+          if lock then cli:unlock(lock) end
+          lease:auto(false)
+          lease:revoke()
+        end
+      end
+      over = over + 1
+    end)
+  end
+  eventually(function() return over == count end, { within = 5*min })
+  c:network(swarm.world.network)
+end
+
+-- Attempts share a lease, and some time out just as the lock is released. They must neither release it for the
+-- others nor leave a key behind.
+---@type swarm.sequence
+local function shared_lease(swarm, _, m)
+  local c, E = swarm.c, swarm.world.cluster.election
+  local leader = setup.quiesce(swarm)
+  local term, cli, other = leader.term, c:client { endpoints = m, timeout = 5*s }, c:client { timeout = 5*s }
+  local lease, left, is_sent = cli:grant(600), 0, false
+  -- Writes applied through a snapshot get no response.
+  at("receive MsgSnap", { member = m }, function() is_sent = true end)
+  for round = 1, lease and 8 or 0 do
+    local name, tries, locks, patience = "bench" .. cli.id .. "/" .. round, {}, {}, random(0.05, 0.1) * E
+    local held = random(4) > 1 and other:lock(name, { within = 5*s })
+    for i = 1, random(2, 4) do
+      tries[i] = cli:async("lock", name, { lease = lease, within = choose { patience, patience, 5*s } })
+      sleep(random() * E / 200)
+    end
+    sleep(patience - random() * E / 30)
+    if held then other:unlock(held) end
+    for _, try in ipairs(tries) do locks[#locks + 1] = try:await() or nil end
+    local early = #locks > 0 and other:lock(name, { within = E / 4 })
+    expect(not early or not m.alive, "a timed-out attempt does not release a shared lock")
+    if #locks > 0 then cli:unlock(choose(locks)) end -- This unlocks for every attempt on the lease.
+    sleep(E / 10)
+    local lock = early or other:lock(name, { within = 5*s })
+    if lock then other:unlock(lock) else left = left + 1 end
+  end
+  local is_stable = setup.leads(leader, term) and m.alive and not is_sent
+  expect(left == 0 or not is_stable, "the lock is free after all attempts end")
+  if lease then lease:revoke() end
+  setup.resume(swarm)
+end
+
+-- A waiter must still get the lock after earlier waiters time out.
+---@type swarm.sequence
+local function earlier_waiters_time_out(swarm, _, m)
+  local c = swarm.c
+  local leader, holder, tries = setup.quiesce(swarm), c:client { timeout = 5*s }, {}
+  local term, held = leader.term, holder:lock("patient", { within = 5*s })
+  for i = 1, 3 do
+    local patience = i == 3 and 1*min or random(1.0, 2.0)
+    tries[i] = c:client { endpoints = m, timeout = 5*s }:async("lock", "patient", { within = patience })
+    sleep(0.2*s)
+  end
+  sleep(4*s)
+  if held then holder:unlock(held) end
+  local is_stable = held and m.alive and setup.leads(leader, term)
+  expect(tries[3]:await() or not is_stable, "every waiter acquires the lock")
+  setup.resume(swarm)
+end
+
+-- A member is partitioned between creating a waiter's key and reading its position. The failed attempt must delete
+-- the key.
+---@type swarm.sequence
+local function cleanup_after_partition(swarm, _, m)
+  local c, E = swarm.c, swarm.world.cluster.election
+  local leader, other = setup.quiesce(swarm), c:client { timeout = 5*s }
+  local term, cli = leader.term, c:client { endpoints = m, timeout = E / 2 }
+  for round = 1, m ~= leader and 3 or 0 do
+    local lease, name, before = cli:grant(120), "severed" .. cli.id .. "/" .. round, m.revision
+    if not lease or not setup.leads(leader, term) then break end
+    local is_over = false
+    when(function(one) return one == m and not is_over and m.revision > before end, function()
+      c:partition({ m }, setup.others(c:members(), m))
+    end)
+    local try = cli:async("lock", name, { lease = lease, within = 10*s })
+    sleep(0.45 * E) -- Heal in time for the cleanup request.
+    is_over = true
+    c:heal()
+    if not try:await() then
+      local lock = other:lock(name, { within = 5*s })
+      expect(lock or not m.alive or not setup.leads(leader, term), "a failed attempt does not block the lock")
+    end
+  end
+  setup.resume(swarm)
+end
+
+-- Clients wait for a lock whose key predates a compaction. The `restraint` checker verifies that they do not
+-- busy-loop.
+---@type swarm.sequence
+local function wait_across_compaction(swarm, _, m)
+  local c = swarm.c
+  local leader = setup.quiesce(swarm)
+  local term, holder, writer, waits = leader.term, c:client { timeout = 5*s }, c:client { timeout = 5*s }, {}
+  local held, is_early = holder:lock("lasting", { within = 5*s }), random(2) == 1
+  local function line_up()
+    for i = 1, 3 do
+      local cli = c:client { endpoints = m, timeout = 5*s }
+      waits[i] = { cli = cli, try = cli:async("lock", "lasting", { within = 30*s }) }
+      sleep(0.1*s)
+    end
+  end
+  if is_early then line_up() end
+  local revision
+  for i = 1, 5 do revision = writer:put("lasts", tostring(i)) end
+  if held and revision then
+    writer:compact(revision)
+    if not is_early then line_up() end
+    for _, wait in ipairs(waits) do
+      if is_early then wait.cli:disconnect() end
+    end
+    sleep(10*s)
+    holder:unlock(held)
+    sleep(2*s)
+    local is_stable = m.alive and setup.leads(leader, term)
+    expect(waits[1].try.done and waits[1].try.value or not is_stable, "the first waiter acquires the lock")
+  end
+  setup.resume(swarm)
+end
+
+return {
+  dozing = paused_holders,
+  impatient = overlapping_attempts,
+  futile = cleanup_after_crash,
+  queueing = contention,
+  together = shared_lease,
+  patient = earlier_waiters_time_out,
+  severed = cleanup_after_partition,
+  lasting = wait_across_compaction,
+}

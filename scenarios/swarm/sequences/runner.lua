@@ -1,0 +1,89 @@
+-- Runs scripted fault sequences in an otherwise healthy cluster, for bugs that need an exact order of events. A
+-- sequence may leave a bare quorum running, which must then elect a leader and accept a write. It returns false if
+-- its preconditions do not hold.
+
+local faults = require "faults"
+local setup = require "sequences.setup"
+
+local subjects = {
+  require "sequences.elections",
+  require "sequences.membership",
+  require "sequences.locks",
+  require "sequences.leases",
+  require "sequences.recovery",
+  require "sequences.idle",
+  require "sequences.api",
+}
+
+local sequences = {}
+
+-- Keyed by the value of `--param drill`. Renaming a key changes what each seed runs.
+---@type table<string, swarm.sequence>
+local all = {}
+for _, subject in ipairs(subjects) do
+  for name, sequence in pairs(subject) do
+    assert(not all[name], name .. " is defined in two files")
+    all[name] = sequence
+  end
+end
+
+-- Shuffle the sequences, putting those already used in this run last.
+---@param swarm swarm.state
+---@return swarm.sequence[]
+local function shuffled(swarm)
+  local names, fresh, known, only = {}, {}, {}, param("drill", "any")
+  for name in pairs(all) do names[#names + 1] = name end -- pairs() is sorted.
+  for _, name in ipairs(shuffle(names)) do
+    local list = swarm.played[all[name]] and known or fresh
+    if only == "any" or only == name then list[#list + 1] = all[name] end
+  end
+  return table.move(known, 1, #known, #fresh + 1, fresh)
+end
+
+-- Wait for pending membership operations. Return false if they, or a failing disk, could affect the result.
+---@param swarm swarm.state
+---@return boolean
+local function await_undisturbed(swarm)
+  local function is_busy()
+    return swarm.operators > 0 or swarm.commands > 0 or swarm.is_changing or swarm.is_moving
+  end
+  local latest = now() + 10*s
+  while is_busy() and now() < latest do sleep(100*ms) end
+  return not is_busy() and not swarm.is_ruined
+end
+
+-- Run one applicable sequence. Call this right after the cluster has served a request.
+---@param swarm swarm.state
+---@param prober faultline.client
+function sequences.run_one(swarm, prober)
+  local c, E = swarm.c, swarm.world.cluster.election
+  if not await_undisturbed(swarm) or not setup.is_settled(c, prober) then return end
+  if now() > 7*min then return end -- The run's limit is ten minutes.
+  local leader = c:leader()
+  local followers = leader and setup.others(setup.voters(c), leader) or {}
+  -- With backoff, the only electable member may wait up to 1024 timeouts.
+  if #followers == 0 or swarm.world.cluster.backoff > 1 then return end
+  swarm.is_drill = true
+  faults.pace(swarm, 5)
+  faults.heal(swarm) -- A pending operator task may have injected another fault.
+  for _, sequence in ipairs(shuffled(swarm)) do
+    if sequence(swarm, leader, choose(followers), prober) ~= false then
+      swarm.played[sequence] = true
+      break
+    end
+  end
+  c:heal()
+  faults.await_leader(swarm, 30 * E + 30*s)
+  eventually(function() -- The voters can change between attempts.
+    local up = setup.voters(c)
+    return #up > 0 and (c:client { timeout = 2*s, endpoints = up }:put("drill", "x"))
+  end, { within = 30*s, every = 100*ms })
+  faults.heal(swarm)
+  faults.pace(swarm)
+  swarm.is_drill = false
+end
+
+-- Names from earlier releases.
+sequences.play = sequences.run_one
+
+return sequences

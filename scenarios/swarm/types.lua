@@ -1,0 +1,37 @@
+---@meta
+-- Types shared by the modules of this folder, for the Lua language server.
+
+---The configuration that world.lua generates from the seed.
+---@class swarm.config
+---@field cluster faultline.cluster_options
+---@field network faultline.network_options
+---@field disk faultline.disk_options
+---@field clock faultline.clock_options
+---@field work faultline.load_options the background workload
+---@field kinds string[] enabled fault types
+---@field pace number mean seconds between faults
+---@field story string profile name
+
+---The mutable state of a run, created by faults.begin.
+---@class swarm.state
+---@field c faultline.cluster
+---@field world swarm.config
+---@field load faultline.load
+---@field clients faultline.client[]
+---@field paused table<integer, boolean> paused clients by id
+---@field doomed faultline.member[] members whose disks may fail permanently
+---@field round integer number of heals; a pending fault is canceled when it changes
+---@field moves integer initial endpoints that may no longer be valid
+---@field late faultline.member[][] links to reset at the next heal
+---@field bent table<string, faultline.member[]> links with overridden options
+---@field played table<swarm.sequence, boolean> sequences used so far
+---@field operators integer membership faults in progress
+---@field commands integer background requests of sequences in progress
+---@field is_over? boolean workloads must stop
+---@field is_drill? boolean random faults are suspended
+---@field is_ruined? boolean a permanent disk fault was injected
+---@field is_moving? boolean an address change is in progress
+---@field is_changing? boolean a member is being replaced
+
+---`m` is a random follower. Returns false if the sequence does not apply.
+---@alias swarm.sequence fun(s: swarm.state, leader: faultline.member, m: faultline.member, cli: faultline.client): any
