@@ -1,10 +1,9 @@
--- Rules of elections on which papers and etcd differ: whose timeout a request for a vote
--- restarts, and how soon a candidate may stand again.
+-- Election rules that differ between the papers and etcd: which vote requests reset the timer, and how soon a
+-- candidate retries.
 
--- A member was cut off while the others wrote. It returns with a later term and an old log: it
--- cannot win, and deposes whoever leads. It stands again sooner than the others wait. By
--- etcd's rule each of its requests restarts their timeouts, so nobody who could win ever
--- stands, or only by luck; by the paper's it does not, and one of them does.
+-- A member rejoins with a higher term and a stale log. It deposes the leader, cannot win, and retries faster than
+-- the others time out. Under etcd's rule each request resets their timers, so an electable member rarely
+-- campaigns. Under the paper's rule one does.
 for _, rule in ipairs { "asked", "granted" } do
   scenario("election: a candidate that cannot win is impatient, votes reset when " .. rule) {
     tags = { "election", "partition" }, seeds = 100,
@@ -12,7 +11,7 @@ for _, rule in ipairs { "asked", "granted" } do
       members = 3, pre_vote = false, check_quorum = false,
       candidate_timeout = { 0.3*s, 0.6*s }, vote_resets = rule,
     },
-    checks = { progress = rule == "granted" }, -- What is shown by the other is that there may be none.
+    checks = { progress = rule == "granted" }, -- The "asked" case demonstrates a loss of liveness.
     run = function(c)
       c:await_healthy { within = 10*s }
       local away = c:followers()[1]
@@ -30,8 +29,8 @@ for _, rule in ipairs { "asked", "granted" } do
   }
 end
 
--- Two are left whose timeouts hardly differ: they stand together and tie, again and again.
--- With pauses that double, and the range with them, it takes fewer elections.
+-- Two survivors with nearly equal timeouts keep splitting the vote. Exponential backoff widens the range and needs
+-- fewer elections.
 for _, backoff in ipairs { 1, 2 } do
   scenario("election: candidates tie, and wait " .. backoff .. " times as long each time") {
     tags = { "election" }, seeds = 200,

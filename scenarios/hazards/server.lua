@@ -1,8 +1,6 @@
--- What a member of etcd tells its clients where one would expect something else. What was
--- measured was measured on an etcd 3.4.23.
+-- Surprising responses of an etcd server. Measurements are from etcd 3.4.23.
 
--- Who starts again makes its name known anew, through the log, before it serves. So with all
--- data on its disk and no quorum it serves nothing at all.
+-- A restarted member publishes its name through the log before serving, so without a quorum it serves nothing.
 scenario "server: who starts again without a quorum serves nobody" {
   needs = { "server" },
   tags = { "server", "restart" }, seeds = 10, tolerance = "exceeded",
@@ -25,7 +23,7 @@ scenario "server: who starts again without a quorum serves nobody" {
   end,
 }
 
--- How a timeout is called: only who was itself elected since knows that a leader failed.
+-- Only a newly elected leader attributes a timeout to a leader failure.
 scenario "server: what a timeout is called" {
   needs = { "server" },
   tags = { "server", "timeout" }, seeds = 10, tolerance = "exceeded",
@@ -54,7 +52,7 @@ scenario "server: what a timeout is called" {
     sometimes("the new leader says that a leader failed", answers[new] == "timeout, leader failed")
     leader:resume()
     sleep(1*s)
-    -- Without a leader it is a timeout like any other.
+    -- A leaderless member returns a plain timeout.
     local lonely = c:leader()
     for _, m in ipairs(c:followers()) do m:crash() end
     expect(ask(lonely) == "timeout", "a leaderless member returns a plain timeout")
@@ -62,8 +60,7 @@ scenario "server: what a timeout is called" {
   end,
 }
 
--- What asks for nothing but what the member has is answered by it alone: so are transactions
--- that only compare, or whose reads are all serializable.
+-- Transactions with only comparisons and serializable reads are served locally.
 scenario "server: transactions that are as old as their member" {
   tags = { "server", "txn" }, seeds = 10,
   cluster = { members = 3 },
@@ -84,7 +81,7 @@ scenario "server: transactions that are as old as their member" {
   end,
 }
 
--- A write that meets a leader who hands over is refused for sure, and not made again.
+-- A write during a leadership transfer fails definitely and is not retried.
 scenario "server: a write is dropped while leadership is handed over" {
   needs = { "server" },
   tags = { "server", "transfer" }, seeds = 10,
@@ -106,7 +103,7 @@ scenario "server: a write is dropped while leadership is handed over" {
   end,
 }
 
--- A newcomer counts as one that does not work, with a vote or without one.
+-- The health check counts a new voter or learner as down.
 scenario "server: nobody is added while one of three is down" {
   needs = { "server" },
   tags = { "server", "membership" }, seeds = 10,
@@ -127,8 +124,7 @@ scenario "server: nobody is added while one of three is down" {
   end,
 }
 
--- Leases that end together are revoked sixteen at a time, each time for as long as a commit
--- takes (measured: 237 leases in 4.6 s, with 100 ms a sync).
+-- Expired leases are revoked sixteen per commit. Measured: 237 leases in 4.6 s with 100 ms syncs.
 scenario "server: many leases end at once" {
   tags = { "server", "lease" }, seeds = 5,
   cluster = { members = 3 },
@@ -138,7 +134,7 @@ scenario "server: many leases end at once" {
     local grants, cli = {}, c:client()
     for i = 1, 237 do grants[i] = cli:async("grant", 10) end
     for i = 1, 237 do expect(grants[i]:await()) end
-    c:await_applied(c:leader().commit, { within = 5*s }) -- Each member says what it knows itself.
+    c:await_applied(c:leader().commit, { within = 5*s }) -- Each member responds from its local state.
     local first
     eventually(function()
       local count = #cli:leases()
@@ -150,7 +146,7 @@ scenario "server: many leases end at once" {
   end,
 }
 
--- "Too many requests" is said of what goes through the log; all else is served.
+-- "Too many requests" applies only to requests that go through the log.
 scenario "server: a member that lags refuses writes alone" {
   needs = { "server" },
   tags = { "server", "overload" }, seeds = 5,

@@ -1,5 +1,4 @@
--- A member answered from its own memory which alarms there are: cut off, it denied one that
--- was raised since. They are asked for through the log.
+-- Alarms must be listed through the log: an isolated member's local state can miss one.
 scenario "alarms: a member that is cut off does not deny one" {
   tags = { "quota", "partition" }, seeds = 10,
   cluster = { members = 3, quota = 64*KiB },

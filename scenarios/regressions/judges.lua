@@ -1,8 +1,7 @@
--- Correct runs that a judge once called broken.
+-- Correct runs on which a checker raised a false alarm.
 
--- A follower outside the quorum takes over the log of a late leader: Raft allows it (its term
--- is the late leader's, and it has confirmed nothing in a later one), and what is committed
--- stays on four of five.
+-- A follower outside the quorum accepts a stale leader's log. Raft allows this, since the follower has seen no
+-- later term, and the committed entries remain on four of five members.
 scenario "a late leader overwrites an entry that others have committed since" {
   tags = { "judges" }, seeds = 5,
   cluster = { members = 5, heartbeat = 50*ms, election = 300*ms, tick = 10*ms, pre_vote = false, check_quorum = false },
@@ -18,7 +17,7 @@ scenario "a late leader overwrites an entry that others have committed since" {
     cli:async("put", "k", "2") -- On the old leader and the late follower only.
     sleep(20*ms)
     expect(late.last_index == old.last_index and others[1].last_index < old.last_index)
-    -- The late follower hears the next leader alone, ten seconds later, and stands for no election.
+    -- The late follower hears only from the next leader, 10 s late, and does not campaign.
     late:stall { timer = 30*s }
     c:link(next_leader, late, { latency = 10*s })
     for _, m in ipairs { old, others[1], others[2] } do c:cut(m, late) end
@@ -27,7 +26,7 @@ scenario "a late leader overwrites an entry that others have committed since" {
       c:heal()
       for _, m in ipairs { old, others[1], others[2] } do
         c:cut(m, late)
-        c:cut(next_leader, m) -- Its first entry is on its way to the late follower only.
+        c:cut(next_leader, m) -- The new leader's first entry is in flight only to the late follower.
         c:cut(m, next_leader)
       end
     end)
@@ -40,8 +39,7 @@ scenario "a late leader overwrites an entry that others have committed since" {
   end,
 }
 
--- What a follower acknowledged was on its disk; that the disk is destroyed before the leader
--- commits is no fault of the core's.
+-- The core is not at fault if a follower's disk is destroyed between its acknowledgement and the commit.
 scenario "a follower loses its disk at a busy moment" {
   tags = { "judges" }, seeds = 20,
   cluster = { members = 3 },
@@ -70,7 +68,7 @@ scenario "a drive of one follower lies about sync" {
   end,
 }
 
--- A directory that is put back holds what it held.
+-- A restored directory image still holds its entries.
 scenario "a follower comes back with an older copy of its directory" {
   tags = { "judges" }, seeds = 20,
   cluster = { members = 3 },
@@ -87,8 +85,8 @@ scenario "a follower comes back with an older copy of its directory" {
   end,
 }
 
--- Both clocks keep what is promised of them: the holder's is slow, the leader's fast, and a lease
--- that nobody renews ends a little before its holder thinks so.
+-- With a slow client clock and a fast leader clock, both within the drift bound, a lease expires slightly before
+-- its holder expects.
 scenario "a lock passes on as its lease ends, by clocks that drift" {
   tags = { "judges" }, seeds = 20,
   cluster = { members = 1 }, network = { latency = 10*us }, disk = { sync = 0 }, clock = { drift = 1000*ppm },
@@ -101,9 +99,8 @@ scenario "a lock passes on as its lease ends, by clocks that drift" {
   end,
 }
 
--- A leader whose store lags learns late of a lease, and lets it have its whole time from there:
--- all is well again before it should have ended by what the others know. Found by
--- swarm/everything.lua, seed 100941.
+-- A leader with an apply backlog starts a lease's TTL late, so the lease can outlive the deadline implied by other
+-- members. Found by swarm/everything.lua, seed 100941.
 scenario "judges: a leader that applied late lets a lease live longer" {
   tags = { "judges", "lease" }, seeds = 20,
   cluster = { members = 3, election = 80*ms, heartbeat = 10*ms },
@@ -119,8 +116,8 @@ scenario "judges: a leader that applied late lets a lease live longer" {
   end,
 }
 
--- The same name, address and token, and another list of members: the same id in another cluster.
--- Begun anew with the right list it is one of the others, and they go by its word.
+-- The same name, address and token with a different member list give the same member id in another cluster. After
+-- bootstrapping with the right list, the member counts toward this one.
 scenario "a member that was of another cluster under the same id has changed over" {
   tags = { "judges", "bootstrap" }, seeds = 10,
   cluster = { members = 3, start = "none", token = "begun" },
@@ -143,7 +140,7 @@ scenario "a member that was of another cluster under the same id has changed ove
   end,
 }
 
--- With nothing failing any more, whoever was away still needs a while where the state is large.
+-- Catching up with a large state takes time even in a fault-free period.
 scenario "judges: a large state takes its time on the way" {
   tags = { "judges" }, seeds = 2,
   cluster = {
@@ -175,14 +172,14 @@ scenario "judges: whoever has stood in vain may keep its callers waiting, with a
     local m = c:followers()[1]
     c:isolate(m)
     eventually(function() return m.term >= leader.term + 3 end, { within = 10*min })
-    c:heal() -- Nobody listens to it, nor it to anybody, until it stands again.
+    c:heal() -- The member stays cut off until it campaigns again.
     local cli = c:client { endpoints = m, timeout = 5*s }
     for _ = 1, 20 do cli:get("x") end
   end,
 }
 
--- A client gives up a watch while it is cut off from the member that has it. When that is over it tries the member
--- again only after a while, and cannot say so before. Found by swarm/beyond.lua, seed 86039172.
+-- A client cancels a watch while partitioned from its member, and reconnect backoff delays the cancellation. Found
+-- by swarm/beyond.lua, seed 86039172.
 scenario "judges: a client that is out of touch cannot say what it wants no more" {
   tags = { "judges", "watch" }, seeds = 20,
   cluster = { members = 3, heartbeat = 20*ms, election = 100*ms },
@@ -201,8 +198,8 @@ scenario "judges: a client that is out of touch cannot say what it wants no more
   end,
 }
 
--- The survivor that was forced to go on alone knew less than the backup, and is of the same cluster. Found by
--- swarm/everything.lua, seed 90000392 of its story "rescue".
+-- A forced cluster keeps its id and can have less data than an earlier backup. Found by swarm/everything.lua, seed
+-- 90000392 with story=rescue.
 scenario "judges: a backup may know more than whatever was left of its cluster" {
   tags = { "judges" }, seeds = 2, tolerance = "lossy",
   run = function(c)
@@ -225,7 +222,7 @@ scenario "judges: a backup may know more than whatever was left of its cluster" 
   end,
 }
 
--- Found by swarm/everything.lua, seed 90000156 of its drill "crammed".
+-- Found by swarm/everything.lua, seed 90000156 with drill=crammed.
 scenario "judges: a part of what found no room is on the disk all the same" {
   tags = { "judges", "disk" }, seeds = 20, cluster = { members = 3, max_message = 1 }, -- One entry at a time.
   run = function(c)
@@ -242,8 +239,8 @@ scenario "judges: a part of what found no room is on the disk all the same" {
   end,
 }
 
--- All disks are gone, and the operator restores with the token of the old cluster, as etcd's tools do unless told
--- otherwise: the new one has its id and begins with term 1 once more.
+-- All disks are lost and the operator restores with the old token, the default of etcd's tools. The new cluster
+-- has the old id and restarts at term 1.
 scenario "judges: a cluster that is restored under its old token is another one" {
   tags = { "judges" }, seeds = 5, tolerance = "lossy", cluster = { members = 3, token = "old" },
   run = function(c)

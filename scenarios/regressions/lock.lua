@@ -1,6 +1,5 @@
--- Tries for a lock that share a lease share its key. Who gave up deleted it, also when
--- another try waited or held by it: somebody else was given the lock as well, or the one
--- that waited was told that its lease is gone.
+-- Lock attempts with the same lease share a key. An attempt that gives up must not delete it while another waits
+-- or holds the lock.
 local function three(c)
   c:await_healthy { within = 10*s }
   local x, y, z = c:client(), c:client(), c:client()

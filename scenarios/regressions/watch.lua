@@ -1,5 +1,4 @@
--- cli:watch() came back before a member had the watch, so that a write right after it was
--- never told.
+-- cli:watch() must not return before the watch is established, or it can miss the next write.
 scenario "watch: a write after cli:watch() is told" {
   tags = { "watch" }, seeds = 60,
   cluster = { members = 3 }, network = { loss = 0.05 },
@@ -14,7 +13,7 @@ scenario "watch: a write after cli:watch() is told" {
   end,
 }
 
--- Nobody waits for ever for a member that is away: the watch comes back and goes on trying.
+-- If the member is down, cli:watch() returns at the client timeout and keeps retrying.
 scenario "watch: a member that is away is watched when it returns" {
   tags = { "watch" }, seeds = 10,
   cluster = { members = 3 },

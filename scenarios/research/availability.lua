@@ -42,7 +42,7 @@ local function live_on(m, state)
 end
 
 experiment "time without a majority or a leader, by cluster size" {
-  source = "the binomial distribution; exact, but for elections",
+  source = "the binomial distribution; exact except for election time",
   tags = { "availability" },
   grid = { members = { 1, 3, 5 } },
   trials = 60,

@@ -1,25 +1,24 @@
--- New members have an empty log: Ongaro 2014, section 4.2.1. They catch up in rounds, each of
--- which brings what was written during the one before. With r the rate of writes as a share of
--- what the network carries, a round takes r times as long as the last. And a voter that is
--- empty counts from its first moment: when one of three fails after a fourth was added, nothing
--- is committed until that has caught up; a learner costs nothing.
+-- Catching up a new member (Ongaro 2014, section 4.2.1). Each round transfers the writes of the previous one and
+-- takes r times as long, where r is the write rate as a fraction of bandwidth. An empty voter counts toward the
+-- quorum immediately: if one of three members fails after a fourth is added, nothing commits until it catches up.
+-- A learner avoids this.
 
-local size = 16*KiB -- Of a write; what frames it is 1 % of that.
+local size = 16*KiB -- Bytes per write; framing adds 1 %.
 local bandwidth = 256*KiB
 local latency = constant(0.5*ms)
 
--- A leader with `count` writes in its log, and a network that then carries so much a second.
+-- Fill the leader's log with `count` writes, then limit the bandwidth.
 local function fill(c, count)
   c:await_healthy { within = 30*s }
   local leader = c:leader()
   local cli, value = c:client { endpoints = { leader } }, string.rep("x", size)
-  for i = 1, count do expect(cli:put("k" .. i % 8, value), "a write") end
+  for i = 1, count do expect(cli:put("k" .. i % 8, value), "the write succeeds") end
   c:network { latency = latency, bandwidth = bandwidth }
   return leader, cli, value
 end
 
--- Little under way at a time: a heartbeat that waits behind more than an election timeout's
--- worth of entries makes a leader step down that needs the new member.
+-- Use a small window. If heartbeats queue behind entries for an election timeout, a leader that needs the new
+-- member steps down.
 local cluster = {
   members = 3, max_inflight = 2, max_message = size, snapshot_entries = 1000000, catchup_entries = 1000000,
 }
@@ -33,7 +32,7 @@ for _, share in ipairs { 0.25, 0.5, 0.75 } do
 end
 
 experiment "rounds in which a new member catches up, by the rate of writes" {
-  source = "Ongaro 2014, section 4.2.1: rounds shrink by the rate of writes to that of the transfer",
+  source = "Ongaro 2014, section 4.2.1: rounds shrink by the ratio of write rate to transfer rate",
   tags = { "membership" },
   grid = { writes = { 0.25, 0.5, 0.75 } },
   trials = 10,
@@ -64,8 +63,8 @@ experiment "rounds in which a new member catches up, by the rate of writes" {
     c:network { latency = latency }
   end,
   figure = {
-    x = "writes", x_label = "writes, as a share of what the network carries", y = "median of ratio",
-    y_label = "a round's length, in the last one's",
+    x = "writes", x_label = "write rate / bandwidth", y = "median of ratio",
+    y_label = "round length / previous round",
   },
   expect = rounds,
 }
@@ -93,7 +92,7 @@ experiment "one of three fails after a fourth was added" {
   end,
   figure = {
     x = "log", x_label = "entries of 16 KiB in the log", y = "mean of without_service_for",
-    y_label = "without service for", y_unit = "s", by = "joins_as",
+    y_label = "downtime", y_unit = "s", by = "joins_as",
   },
   expect = {
     { where = { joins_as = "voter" }, stat = "min", of = "caught_up", near = 1, within = 0, published = true },

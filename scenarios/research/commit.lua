@@ -52,7 +52,7 @@ experiment "a write waits for a majority, by cluster size" {
     end
   end,
   figure = {
-    x = "members", y = "mean of commit", y_label = "time of a write", y_unit = "s", by = "trips",
+    x = "members", y = "mean of commit", y_label = "write latency", y_unit = "s", by = "trips",
     by_label = "round trips",
   },
   expect = expected,
@@ -92,7 +92,7 @@ experiment "a lease answers reads without a round trip" {
     end
   end,
   figure = {
-    x = "oneway", x_label = "latency one way (ms)", y = "p90 of write", y_label = "90 % of writes take up to",
+    x = "oneway", x_label = "one-way latency (ms)", y = "p90 of write", y_label = "p90 write latency",
     y_unit = "ms",
   },
   expect = of_leases,
@@ -139,7 +139,7 @@ experiment "without a lease a read takes one to two round trips" {
     local oneway = lognormal(mean*us, 1 / math.sqrt(mean))
     local cli = connect(c, oneway, oneway)
     sleep(6*s)
-    expect(cli:put("k", "v"), "a leader that may answer")
+    expect(cli:put("k", "v"), "the leader is ready")
     local function call(name, metric)
       local began = now()
       if cli[name](cli, "k", name == "put" and "v" or nil) then record(metric, now() - began) end
@@ -151,12 +151,12 @@ experiment "without a lease a read takes one to two round trips" {
   end,
   figure = {
     {
-      name = "reads", x = "oneway", x_label = "latency one way (ms)", y = "p90 of read",
-      y_label = "90 % of reads take up to", y_unit = "ms",
+      name = "reads", x = "oneway", x_label = "one-way latency (ms)", y = "p90 of read",
+      y_label = "p90 read latency", y_unit = "ms",
     },
     {
-      name = "writes", title = "Writes beside such reads", x = "oneway", x_label = "latency one way (ms)",
-      y = "p90 of write", y_label = "90 % of writes take up to", y_unit = "ms",
+      name = "writes", title = "Write latency with quorum reads", x = "oneway", x_label = "one-way latency (ms)",
+      y = "p90 of write", y_label = "p90 write latency", y_unit = "ms",
     },
   },
   expect = by_quorum,
@@ -189,8 +189,8 @@ experiment "a leader writes to its disk while its followers do" {
     end
   end,
   figure = {
-    x = "disk", x_label = "time of a disk write, in round trips", y = "mean of commit",
-    y_label = "time of a write, in round trips", by = "members",
+    x = "disk", x_label = "disk write time (round trips)", y = "mean of commit",
+    y_label = "write latency (round trips)", by = "members",
   },
   expect = overlap,
 }

@@ -1,10 +1,10 @@
--- Elections from fresh timers, for the experiments that count them. `require "elections"`.
+-- Helpers for experiments that measure elections from freshly reset timers.
 
 local elections = {}
 
-elections.range = 100*ms -- Of timeouts, behind as long a time that is sure.
+elections.range = 100*ms -- Width of the timeout range, and also the minimum timeout.
 
--- A cluster in which nothing but timeouts and messages takes time.
+-- Cluster options under which only timeouts and messages take time.
 function elections.cluster(members, least, range)
   return {
     members = members, tick = 100*us, election = least, election_spread = range, heartbeat = least / 2,
@@ -15,7 +15,7 @@ end
 elections.disk = { write = 0, sync = 0 }
 elections.cpu = { message = 0, entry = 0, request = 0 }
 
--- Everybody follows one leader and has all that it has.
+-- True if all members follow one leader and have its whole log.
 local function are_even(c)
   local leader = c:leader()
   if not leader then return false end
@@ -26,10 +26,9 @@ local function are_even(c)
   return true
 end
 
--- `count` elections, one after the other, with `down` members that do not take part: the
--- leader and `down - 1` others stop right after a heartbeat that everybody heard at the same
--- moment. With 0 all of them start again at once. Then it is each{ took=, terms=, first= }:
--- the time to the next leader, by how much the term rose, and when the first of them stood.
+-- Run `count` elections. The leader and `down - 1` followers stop right after a simultaneous heartbeat; with
+-- `down` = 0, all members restart together. Calls each{ took=, terms=, first= } with the election time, the
+-- increase in term and the time of the first candidacy.
 function elections.hold(c, down, latency, count, each)
   local began, first, stop
   at("role:candidate", function() first = first or now() end)
@@ -66,7 +65,7 @@ function elections.hold(c, down, latency, count, each)
   end
 end
 
--- "n/f": members, and how many of them are down.
+-- Parse "n/f": n members, of which f are down.
 function elections.parse(size)
   local members, down = size:match("(%d)/(%d)")
   return tonumber(members), tonumber(down)
@@ -78,9 +77,9 @@ local function choose_of(n, k)
   return ways
 end
 
--- The chance that a first term ends without a leader when each message takes the same time,
--- `latency` as a fraction of the range: with s alive of n and c = s - n//2 + 1, the sum over k
--- from c - 1 to s of C(s,k) latency^k (1-latency)^(s-k).
+-- Probability of a split vote in the first term, with a constant `latency` given as a fraction of the range. With
+-- s of n members alive and c = s - n//2 + 1, it is the sum over k from c - 1 to s of C(s,k) latency^k
+-- (1-latency)^(s-k).
 function elections.split_probability(size, latency)
   local n, f = elections.parse(size)
   local alive, p = n - f, 0

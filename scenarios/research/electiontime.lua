@@ -1,11 +1,8 @@
--- How long an election takes, by the range that timeouts are drawn from: Ongaro, "Consensus:
--- Bridging Theory and Practice" (Stanford, 2014), section 9.3, figure "overall". A range that
--- is short lets votes split, a long one makes everybody wait. All times here are multiples of
--- what a message takes one way; timeouts begin at the range's length and end at twice that.
---
--- With l = 1/range, s members alive and P the chance of a split vote, the thesis expects
--- 1/(1-P) (1 + 1/(s+1) + l) + l - 1/4 ranges. The quarter is what has gone by of the timeout,
--- on average, when the leader is lost: heartbeats are half a range apart.
+-- Election time by timeout range: Ongaro, "Consensus: Bridging Theory and Practice" (Stanford, 2014), section 9.3,
+-- figure "overall". A narrow range splits votes; a wide one delays the first candidate. Times are in one-way
+-- latencies, and timeouts lie between one and two ranges. With l = 1/range, s live members and split probability
+-- P, the thesis predicts 1/(1-P) (1 + 1/(s+1) + l) + l - 1/4 ranges. The 1/4 is the mean time since the last
+-- heartbeat, with heartbeats half a range apart.
 
 local elections = require "elections"
 
@@ -19,14 +16,14 @@ local function election_time(size, range)
   return range * (terms * (1 + 1 / (n - f + 1) + l) + l - 1/4)
 end
 
--- The formula lets all timers begin again together, one message after the vote that was split.
--- In truth each begins when its owner votes: a term that elects nobody is shorter than
--- 1 + 1/(s+1) + l (`failed` is its share of that), and the next splits less often (`again`).
-local parts = "after a split vote timers begin one by one and earlier than in the formula"
+-- The formula restarts all timers together, one latency after a split vote. Each actually restarts when its member
+-- votes, so a failed term is shorter than 1 + 1/(s+1) + l (by the factor `failed`) and the next splits less often
+-- (`again`).
+local parts = "after a split vote, timers restart separately and earlier than the formula assumes"
 
 local sizes = { "5/0", "3/1", "5/1", "5/2", "9/4" }
--- Up to here, in ranges, the formula is more than 1 % off; from there on it is not. What lies
--- between the two is left to the figure.
+-- The ranges up to which the formula is over 1 % off, and from which it is not. Points in between are only
+-- plotted.
 local apart_to = { ["5/0"] = 0, ["3/1"] = 7, ["5/1"] = 4, ["5/2"] = 5, ["9/4"] = 10 }
 local close_from = { ["5/0"] = 5, ["3/1"] = 20, ["5/1"] = 10, ["5/2"] = 20, ["9/4"] = 20 }
 local ranges, expected = { 3, 4, 5, 7, 10, 20 }, {}
@@ -66,8 +63,8 @@ experiment "time to elect a leader, by the range of timeouts" {
     end)
   end,
   figure = {
-    x = "range", x_label = "range of timeouts, in one-way latencies", y = "mean of election",
-    y_label = "time to elect, in the same", by = "size", by_label = "members/down", log_x = true,
+    x = "range", x_label = "timeout range (one-way latencies)", y = "mean of election",
+    y_label = "election time (one-way latencies)", by = "size", by_label = "members/down", log_x = true,
   },
   expect = expected,
 }

@@ -1,10 +1,7 @@
--- Calls around the end of a leader: Guo et al., "LeaseGuard" (SIGMOD 2026), figure of availability
--- after a crash, of which this core has two curves: reads that ask a quorum, and reads on a lease
--- alone. It defers no commits, and a leader inherits no lease.
---
--- Somebody calls every 300 us while there is a leader, two thirds of all calls are reads. The
--- leader ends at 500 ms, and the next one leads from 1,000 ms on: how long an election takes is
--- not the question, so that time is left out.
+-- Throughput around a leader crash: Guo et al., "LeaseGuard" (SIGMOD 2026), availability figure. The core has
+-- neither deferred commits nor inherited leases, so only the quorum and lease curves apply. A request starts every
+-- 300 us while there is a leader, and two thirds are reads. The leader fails at 500 ms. Election time is not under
+-- test, so the new leader's start is aligned to 1,000 ms.
 
 local ends, begins, stop = 500*ms, 1000*ms, 2035*ms
 
@@ -28,8 +25,8 @@ experiment "calls answered around the end of a leader" {
   run = function(c)
     c:await_healthy { within = 30*s }
     local cli, old = c:client { endpoints = c:followers() }, c:leader()
-    expect(cli:put("k", "v"), "a leader that may answer")
-    local zero = now() - 100*ms -- Calls begin at 100 ms.
+    expect(cli:put("k", "v"), "the leader is ready")
+    local zero = now() - 100*ms -- Requests start at 100 ms.
     local function call(name)
       if cli[name](cli, "k", name == "put" and "v" or nil) then record("answered_at", now() - zero) end
     end
@@ -50,12 +47,12 @@ experiment "calls answered around the end of a leader" {
     sleep(100*ms)
   end,
   figure = {
-    kind = "cdf", x = "answered_at", x_label = "time", x_unit = "ms", y_label = "calls answered", y_unit = "%",
-    by = "read", by_label = "reads rely on a", curves = { curves.quorum, curves.lease },
+    kind = "cdf", x = "answered_at", x_label = "time", x_unit = "ms", y_label = "requests completed", y_unit = "%",
+    by = "read", by_label = "read mode", curves = { curves.quorum, curves.lease },
   },
   expect = {
     { where = { read = "quorum" }, of = "answered_at", curve = curves.quorum, max = 0.05 },
     { where = { read = "lease" }, of = "answered_at", curve = curves.lease, max = 0.05,
-      parts = "here a lease is over before anybody else is elected, there it outlives the election by 500 ms" },
+      parts = "here the lease expires before the election; in the paper it lasts 500 ms longer" },
   },
 }

@@ -22,7 +22,7 @@ experiment "stale reads from a leader's lease, by the drift of its clock" {
     local others = {}
     for _, m in ipairs(c:followers()) do others[#others + 1] = m end
     local elsewhere = c:client { endpoints = others }
-    expect(elsewhere:put("k", "old"), "before")
+    expect(elsewhere:put("k", "old"), "the initial write succeeds")
     old:clock { drift = 1 / p.drift - 1 }
     sleep(random() * E)
     c:partition({ old, there }, { others[1], others[2], elsewhere })
@@ -41,7 +41,7 @@ experiment "stale reads from a leader's lease, by the drift of its clock" {
     record("stale", stale)
   end,
   figure = {
-    x = "drift", x_label = "others' clocks, in the leader's", y = "mean of stale", y_label = "runs with stale reads",
+    x = "drift", x_label = "follower / leader clock rate", y = "mean of stale", y_label = "runs with stale reads",
     y_unit = "%", by = "read",
   },
   expect = {
@@ -72,14 +72,14 @@ experiment "how long a lease outlives its last renewal, by changes of the leader
     for _ = 1, p.changes do
       sleep(random(0.5, 3.0))
       local other = choose(c:followers())
-      expect(c:move_leader(other), "the leader changes")
+      expect(c:move_leader(other), "leadership is transferred")
     end
     eventually(function() return cli:get("k") == nil end, { within = 2*min, every = 10*ms })
     record("lifetime", now() - renewed)
   end,
   figure = {
-    kind = "cdf", x = "lifetime", x_label = "from the last renewal to the end", x_unit = "s", by = "changes",
-    by_label = "changes of the leader",
+    kind = "cdf", x = "lifetime", x_label = "time from last renewal to expiry", x_unit = "s", by = "changes",
+    by_label = "leader changes",
   },
   expect = {
     { stat = "min", of = "lifetime", min = ttl },

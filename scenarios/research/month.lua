@@ -1,15 +1,11 @@
--- How long a month's users wait for a leader: a short election timeout replaces a dead leader
--- soon, and a live one as well when the network loses enough heartbeats. Nobody has published
--- this; what comes out stands in README.md.
---
--- A run is an hour of peace and then some deaths of the leader; a month is 720 such hours, and
--- a death a day. There is no service from a leader's death, or from the moment somebody stands
--- for election against it, until a new one has committed something. Loss is that of single
--- messages, which Raft does not send again: one of the four that elect a leader costs a whole
--- timeout more.
+-- Monthly downtime by election timeout; results are in README.md. A short timeout replaces a dead leader quickly,
+-- but also a live one when heartbeats are lost. A run is one hour without crashes followed by several leader
+-- crashes, scaled to 720 hours and one crash a day. Downtime lasts from a crash or a challenge to the next
+-- leader's first commit. Raft does not retransmit votes, so losing any of an election's four messages costs
+-- another timeout.
 
 local month = 30 * 24*hour
-local deaths = param("deaths", 30) -- A month.
+local deaths = param("deaths", 30) -- Leader crashes per month.
 local tries = param("tries", 8)
 
 experiment "time without service in a month, by election timeout and loss" {
@@ -52,11 +48,11 @@ experiment "time without service in a month, by election timeout and loss" {
   end,
   figure = {
     title = "Time without service in a month", x = "timeout", x_label = "election timeout (s)",
-    y = "mean of without_service_for", y_label = "without service for", y_unit = "min", by = "loss",
+    y = "mean of without_service_for", y_label = "downtime", y_unit = "min", by = "loss",
     by_label = "share of messages lost", log_x = true, log_y = true,
   },
   expect = {
-    -- The first of two timeouts from E to 2 E, half a heartbeat of which is over.
+    -- The earlier of two timeouts in [E, 2E], less half a heartbeat.
     { where = { timeout = 1, loss = 0 }, stat = "mean", of = "without_service_for",
       near = deaths * (4/3 * 1*s - 50*ms), within = 0.1 },
     { where = { timeout = 5, loss = 0 }, stat = "mean", of = "without_service_for",

@@ -93,11 +93,11 @@ local function cell(options)
 end
 
 local function progresses(worst)
-  expect(worst < partition / 2, "it goes on")
+  expect(worst < partition / 2, "the cluster makes progress")
 end
 
 local function stands_still(worst)
-  expect(worst > partition - 2*s, "nobody can be elected all the while")
+  expect(worst > partition - 2*s, "no leader is elected during the partition")
 end
 
 cell { name = "quorum loss, Raft", members = 5, modern = false, cut = quorum_loss, judge = progresses,
@@ -110,12 +110,12 @@ cell { name = "constrained, PreVote and CheckQuorum", members = 5, modern = true
 cell { name = "chained, Raft", members = 3, modern = false, cut = chained,
   judge = function(worst, elected)
     progresses(worst)
-    expect(elected >= 2, "who is cut off takes the leader down")
+    expect(elected >= 2, "the disconnected member deposes the leader")
   end }
 cell { name = "chained, PreVote and CheckQuorum", members = 3, modern = true, cut = chained,
   judge = function(worst, elected)
-    expect(worst < 2 * E, "who is cut off from the leader disturbs nobody")
-    expect(elected <= 1, "one leader stays")
+    expect(worst < 2 * E, "the disconnected member causes no outage")
+    expect(elected <= 1, "the leader is stable")
   end }
 
 -- The same as a figure, for the paper's three timeouts.
@@ -163,7 +163,7 @@ experiment "partial connectivity, by election timeout" {
   end,
   figure = {
     x = "timeout", x_label = "election timeout (s)", y = "median of without_service_for",
-    y_label = "without service for", y_unit = "s", by = "raft",
+    y_label = "downtime", y_unit = "s", by = "raft",
     by_label = "Raft, modern: with PreVote and CheckQuorum", panels = "cut", log_x = true, log_y = true,
   },
   expect = expected,

@@ -14,7 +14,7 @@
 -- one message in flight nothing is sent to it after the first it does not confirm.
 local function stagger(c, leader)
   local cli, others = c:client { endpoints = { leader } }, c:followers()
-  expect(cli:put("k", "all"), "a leader that all have heard of")
+  expect(cli:put("k", "all"), "the leader is established")
   sleep(200*ms)
   for i = 1, 3 do
     c:cut(others[i], leader)
@@ -29,7 +29,7 @@ end
 -- In the paper a request for a vote restarts a timeout only when it is granted ("granted"),
 -- and somebody who can win follows at once on a candidate that cannot. In etcd's library every
 -- request of a later term does ("asked"): after a refusal everybody waits anew.
-local parts = "in etcd's library a refused candidate restarts everybody's timeout, in the paper it does not"
+local parts = "a rejected vote request resets the election timer in etcd but not in the paper"
 
 local rows = {
   { spread = 1, median = 1199*ms, within = 0.9 },
@@ -106,7 +106,7 @@ experiment "time without a leader, by randomisation" {
   end,
   figure = {
     kind = "cdf", x = "leaderless", x_label = "time without a leader", x_unit = "ms", by = "spread",
-    by_label = "range of election timeouts, from 150 ms on (ms)", panels = "vote_resets", log_x = true, curves = curves,
+    by_label = "timeout range above 150 ms (ms)", panels = "vote_resets", log_x = true, curves = curves,
   },
   expect = expected,
 }

@@ -41,7 +41,7 @@ experiment "a follower comes back, by what it does meanwhile" {
     record("terms", after.term - before)
   end,
   figure = {
-    x = "timeouts", x_label = "away for so many election timeouts", y = "mean of terms", y_label = "terms gone by",
+    x = "timeouts", x_label = "time isolated (election timeouts)", y = "mean of terms", y_label = "increase in term",
     by = "prevote", by_label = "PreVote",
   },
   expect = expected,

@@ -1,12 +1,10 @@
--- Sessions that an outage of the whole cell costs: Burrows, "The Chubby lock service" (OSDI
--- 2006). A session there lives while its lease does, 12 s, and 45 s of grace longer; so an outage
--- loses it when it outlasts what was left of the lease and the grace. Clients here give up once
--- the lease is over by their own clock, as etcd's do: a grace of 0. Renewed every 4 s, a lease
--- has 8 to 12 s left, and a new leader and the next attempt to connect take some of that.
+-- Sessions lost in a total outage: Burrows, "The Chubby lock service" (OSDI 2006). A Chubby session survives for
+-- the rest of its 12 s lease plus a 45 s grace period. These clients, like etcd's, have no grace period. With
+-- renewals every 4 s, a lease has 8 to 12 s left, part of which goes to the election and reconnection.
 
 local ttl = 12*s
 
--- Of sessions with 8 to 12 s left, those with less than `needed`.
+-- Fraction of sessions with less than `needed` left.
 local function share(needed) return math.max(0, math.min(1, (needed - ttl * 2/3) / (ttl / 3))) end
 
 experiment "sessions lost in an outage, by its length" {
@@ -20,7 +18,7 @@ experiment "sessions lost in an outage, by its length" {
     local cli = c:client { reconnect = p.reconnect*s }
     local lease = cli:grant(ttl)
     lease:auto(true)
-    expect(cli:put("session", "open", { lease = lease }), "a session")
+    expect(cli:put("session", "open", { lease = lease }), "the session is created")
     sleep(20*s + random() * ttl)
     for _, m in ipairs(c:members()) do m:crash() end
     sleep(p.outage*s)
@@ -29,16 +27,16 @@ experiment "sessions lost in an outage, by its length" {
     record("lost", c:client():get("session") and 0 or 1)
   end,
   figure = {
-    x = "outage", x_label = "length of the outage (s)", y = "mean of lost", y_label = "sessions lost", y_unit = "%",
-    by = "reconnect", by_label = "longest pause between attempts to connect (s)",
+    x = "outage", x_label = "outage length (s)", y = "mean of lost", y_label = "sessions lost", y_unit = "%",
+    by = "reconnect", by_label = "maximum reconnect backoff (s)",
   },
   expect = {
     { where = { outage = 4 }, stat = "max", of = "lost", max = 0 },
     { where = { outage = 12 }, stat = "min", of = "lost", min = 1 },
-    -- To connect and to be answered takes 0.8 s more: what was measured, not derived.
+    -- Reconnecting and renewing add 0.8 s; this constant is measured, not derived.
     { where = { reconnect = 1, outage = 9 }, stat = "mean", of = "lost", near = share(9.8*s), within = 0.2 },
     { where = { reconnect = 1, outage = 10 }, stat = "mean", of = "lost", near = share(10.8*s), within = 0.2 },
-    -- Attempts to connect 1, 2.6, 5.2 and 9.3 s after the first: the last one is too late for some.
+    -- Reconnects follow after 1, 2.6, 5.2 and 9.3 s; the last is too late for some sessions.
     { where = { reconnect = 120, outage = 6 }, stat = "mean", of = "lost", near = share(9.3*s), within = 0.25 },
   },
 }

@@ -1,10 +1,8 @@
--- What one slow disk costs, by cluster size. A write is there once a majority has synced it, so
--- a slow follower should cost nothing but the choice among the others, and a slow leader
--- everything. But whoever is connected to the slow one waits until that has applied the write,
--- too. Nobody has published this; what comes out stands in README.md.
+-- Write latency with one slow disk, by cluster size; results are in README.md. A quorum can bypass a slow follower
+-- but not a slow leader. The slow member's own clients also wait for it to apply their writes.
 
 local usual = { 0.5*ms, 3*ms }
-local factor = param("factor", 10) -- How many times as long a sync takes there.
+local factor = param("factor", 10) -- Slowdown of the disk's syncs.
 local length = 10*s
 
 experiment "how long a write takes with one slow disk, by cluster size" {
@@ -23,7 +21,7 @@ experiment "how long a write takes with one slow disk, by cluster size" {
       if m ~= there then others[#others + 1] = m end
     end
     at("role:leader", function() changes = changes + 1 end)
-    -- A client at each member, one write after the other.
+    -- One closed-loop writer per member.
     local function load(members)
       return c:load { clients = #members, endpoints = members, pinned = true, mix = { put = 1 } }
     end
@@ -38,17 +36,17 @@ experiment "how long a write takes with one slow disk, by cluster size" {
   figure = {
     {
       title = "One slow disk, for clients at other members", x = "members", y = "mean of latency_elsewhere",
-      y_label = "time of a write", y_unit = "ms", by = "slow", by_label = "slow disk", log_y = true,
+      y_label = "write latency", y_unit = "ms", by = "slow", by_label = "slow disk", log_y = true,
     },
     {
       name = "there", title = "One slow disk, for clients at that member", x = "members", y = "mean of latency_there",
-      y_label = "time of a write", y_unit = "ms", by = "slow", by_label = "slow disk", log_y = true,
+      y_label = "write latency", y_unit = "ms", by = "slow", by_label = "slow disk", log_y = true,
     },
   },
   expect = {
     { where = { slow = "follower" }, stat = "max", of = "latency_elsewhere", max = 14*ms },
     { where = { slow = "follower" }, stat = "min", of = "latency_there", min = 50*ms },
     { where = { slow = "leader" }, stat = "min", of = "latency_elsewhere", min = 30*ms },
-    { stat = "max", of = "changes", max = 0 }, -- A leader that is slow stays one.
+    { stat = "max", of = "changes", max = 0 }, -- A slow leader is not replaced.
   },
 }

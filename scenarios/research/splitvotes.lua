@@ -68,12 +68,12 @@ experiment "split votes, by latency" {
   run = function(c, p) count_splits(c, p.size, constant(p.latency * T), rounds_of(p.size)) end,
   figure = {
     {
-      x = "latency", x_label = "one-way latency, as a share of the range", y = "mean of split", y_label = "split votes",
+      x = "latency", x_label = "one-way latency / timeout range", y = "mean of split", y_label = "split votes",
       y_unit = "%", by = "size", by_label = "members/down",
     },
     {
       name = "earliest", title = "the earliest of four timeouts", kind = "cdf", x = "earliest",
-      x_label = "share of the range gone by", where = { latency = 0.05, size = "5/1" }, curves = { earliest_of(4) },
+      x_label = "elapsed fraction of the range", where = { latency = 0.05, size = "5/1" }, curves = { earliest_of(4) },
     },
   },
   expect = expected,
@@ -102,7 +102,7 @@ experiment "split votes, by the spread of latency below its longest" {
     count_splits(c, p.size, uniform(p.least * T, 0.2*T), 3 * rounds_of(p.size))
   end,
   figure = {
-    x = "least", x_label = "shortest latency, as a share of the range; the longest is 0.2", y = "mean of split",
+    x = "least", x_label = "minimum latency / timeout range (maximum 0.2)", y = "mean of split",
     y_label = "split votes", y_unit = "%", by = "size", by_label = "members/down",
   },
   expect = {
@@ -197,7 +197,7 @@ experiment "elections across a wide area" {
   end,
   figure = {
     kind = "cdf", x = "election", x_label = "time to elect a leader", x_unit = "ms", by = "down",
-    by_label = "of five, down", log_x = true, curves = curves,
+    by_label = "failed members of five", log_x = true, curves = curves,
   },
   expect = of_wide,
 }

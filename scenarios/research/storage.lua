@@ -1,8 +1,7 @@
--- What a cluster does about disks that fail: Alagappan et al., "Protocol-Aware Recovery for
--- Consensus-Based Storage" (FAST 2018). There a member may cut its log where it is damaged,
--- which loses data, or stop, which costs a member until somebody replaces it. This core stops:
--- the paper's class is "safe, and unavailable once a majority is hit". That it is safe is what
--- the judges say of every run; a lagging member is the trap, for it would vote for less.
+-- Response to disk faults: Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage" (FAST 2018). A
+-- member can truncate a corrupt log, risking data loss, or stop until it is replaced. This core stops, so it is
+-- safe but unavailable once a majority is affected. The checkers verify safety; a lagging member is included
+-- because it would vote for a truncated log.
 
 experiment "failing disks, by how many members have one" {
   source = "the classes of Alagappan et al., FAST 2018; the figures are ours",
@@ -17,7 +16,7 @@ experiment "failing disks, by how many members have one" {
     local behind = p.lagging == "yes" and members[3]
     for i = 1, 120 do
       if i == 90 and behind then behind:crash() end
-      expect(cli:put("k" .. i % 20, tostring(i)) or behind, "a write")
+      expect(cli:put("k" .. i % 20, tostring(i)) or behind, "the write succeeds")
     end
     for i = 1, p.disks do
       members[i]:crash()

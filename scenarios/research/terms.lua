@@ -1,12 +1,12 @@
--- How long leases should be: Gray & Cheriton, "Leases: An Efficient Fault-Tolerant Mechanism for
--- Distributed File Cache Consistency" (SOSP 1989). A client reads R times a second and asks the
--- server only when its lease is over, by a margin for clocks and messages: 1 of 1 + R t reads.
+-- Server load by lease term: Gray & Cheriton, "Leases: An Efficient Fault-Tolerant Mechanism for Distributed File
+-- Cache Consistency" (SOSP 1989). A client reads R times a second and contacts the server only when its lease,
+-- less a safety margin, has expired: once in 1 + R t reads.
 
-local reads = 0.864 -- A second, as measured on their system V.
+local reads = 0.864 -- Per second, as measured on the V system.
 local margin = 102.5*ms -- 100 ms for clocks, the rest for messages.
 local length = param("length", 2000*s)
 
--- The share of requests that are left, as published.
+-- Published fraction of reads that reach the server.
 local published = { [1] = 0.563, [2] = 0.379, [5] = 0.191, [10] = 0.105, [20] = 0.055, [30] = 0.037 }
 local expected = {}
 for term, share in pairs(published) do
@@ -16,7 +16,7 @@ for term, share in pairs(published) do
 end
 
 experiment "requests for leases, by their term" {
-  source = "Gray & Cheriton, SOSP 1989: one client, constants of the system V",
+  source = "Gray & Cheriton, SOSP 1989: one client, constants of the V system",
   tags = { "lease" },
   grid = { term = { 1, 2, 5, 10, 20, 30 } },
   trials = 40,
@@ -30,14 +30,14 @@ experiment "requests for leases, by their term" {
       sleep(-math.log(1 - random()) / reads)
       count = count + 1
       if now() >= over then
-        expect(cli:grant(p.term*s), "a lease")
+        expect(cli:grant(p.term*s), "the lease is granted")
         asked, over = asked + 1, now() + p.term*s - margin
       end
     end
     record("load", asked / count)
   end,
   figure = {
-    x = "term", x_label = "term of a lease (s)", y = "mean of load", y_label = "requests, of those without leases",
+    x = "term", x_label = "lease term (s)", y = "mean of load", y_label = "requests relative to no leases",
     y_unit = "%", log_x = true,
   },
   expect = expected,

@@ -23,7 +23,7 @@ experiment "needless elections, by election timeout in round trips" {
   end,
   figure = {
     x = "trips", x_label = "election timeout, in round trips", y = "mean of changes",
-    y_label = "needless elections an hour", by = "jitter", by_label = "jitter of the network", panels = "loss",
+    y_label = "spurious elections per hour", by = "jitter", by_label = "network jitter", panels = "loss",
     log_y = true,
   },
   expect = {

@@ -1,10 +1,6 @@
--- How many writes end without their client knowing whether they took place when a leader dies,
--- and how long it waits to learn even that, by the timeout of its calls. Nobody has published
--- this; what comes out stands in README.md.
---
--- Thirty clients, ten that begin at each member, start 50 writes a second in all and do not
--- wait for one before the next. The leader's process dies and its connections are reset, or
--- its machine does and says nothing; it is back 10 s later.
+-- Writes with an unknown outcome during failover, and the time to report them, by request timeout; results are in
+-- README.md. Thirty open-loop clients, ten starting at each member, issue 50 writes a second in total. The leader
+-- crashes (resetting connections) or loses power (silently), and restarts after 10 s.
 
 local rate, length = 50, 20*s
 
@@ -44,7 +40,7 @@ experiment "writes of unknown outcome in a failover, by the client's timeout" {
       spawn(write, clients[i % 30 + 1], "k" .. i % 100)
       sleep(1 / rate)
     end
-    sleep(15*s) -- The last of them have ended.
+    sleep(15*s) -- Let the last writes finish.
     record("unknown", unknown)
   end,
   figure = {
@@ -52,11 +48,11 @@ experiment "writes of unknown outcome in a failover, by the client's timeout" {
     y = "mean of unknown", y_label = "writes of unknown outcome", by = "death", by_label = "what dies", log_x = true,
   },
   expect = {
-    -- What is asked for while nobody leads is lost, however long its client waits.
+    -- A longer timeout does not save writes issued during the election.
     { where = { death = "process" }, stat = "mean", of = "unknown", near = 63, within = 0.1 },
-    -- Ten seconds of a third of the clients, and the same of the others.
+    -- Ten seconds of writes from a third of the clients, plus the others' writes during the election.
     { where = { death = "machine" }, stat = "mean", of = "unknown", near = rate * (10/3 + 1), within = 0.1 },
-    -- A member gives up after 5 s and two election timeouts.
+    -- The server's request timeout is 5 s + 2E.
     { where = { death = "process", timeout = 10 }, stat = "max", of = "waited_for", near = 7*s, within = 0.01 },
   },
 }

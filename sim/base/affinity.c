@@ -6,7 +6,7 @@
 #include <stdbool.h>
 
 static cpu_set_t allowed;
-static size_t first; /* Where the campaign began. */
+static size_t first; /* The CPU on which the campaign started. */
 static uint32_t worker;
 static bool has_looked;
 
@@ -36,5 +36,5 @@ void sim_place_settle(void)
     cpu_set_t one;
     CPU_ZERO(&one);
     CPU_SET(at, &one);
-    (void)sched_setaffinity(0, sizeof one, &one); /* Where that is forbidden it is merely slower. */
+    (void)sched_setaffinity(0, sizeof one, &one); /* Failure only costs speed. */
 }

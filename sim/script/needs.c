@@ -15,7 +15,7 @@ static const char *const texts[] = {
 
 static const struct {
     const char *class;
-    const char *name; /* Of a method or a field. */
+    const char *name; /* Method or field name. */
     enum sim_capability capability;
 } needs[] = {
     {"cluster", "add_member", SIM_CAN_CHANGE},

@@ -1,5 +1,4 @@
-/* The reference of the language in Markdown, from the table that bindings, help and
- * editors' definitions come from. scenarios/manual/reference.md has it between two marks. */
+/* Generates the tables of scenarios/manual/reference.md from api.def. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/reference.h"
 
@@ -7,7 +6,7 @@
 
 #include <string.h>
 
-/* A bar would end the cell of a table, also in code. */
+/* Escape bars, which end a Markdown cell even inside code. */
 static void print_cell(const char *text, FILE *out)
 {
     for (; *text; text++) {
@@ -29,7 +28,7 @@ static void print_text(const char *text, FILE *out)
     fprintf(out, " |\n");
 }
 
-/* "the cluster c" is a heading as it is, but for its first letter. */
+/* Capitalize a group name such as "the cluster c". */
 static void print_heading(const char *of, FILE *out)
 {
     if (of[0] == '\0') {

@@ -1,4 +1,4 @@
-/* What `faultline help reference` writes: every call and option as the tables of a page. */
+/* `faultline help reference`: the Lua API as Markdown tables. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_REFERENCE_H
 #define SIM_SCRIPT_REFERENCE_H

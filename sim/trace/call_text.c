@@ -9,7 +9,7 @@
 
 enum { KEY_MAX = 40, VALUE_MAX = 24, QUOTED_MAX = 64 };
 
-/* What is being written; whatever has no room is left out. */
+/* An output buffer that truncates on overflow. */
 struct line {
     char *out;
     size_t used;
@@ -25,7 +25,7 @@ __attribute__((format(printf, 2, 3))) static void put(struct line *line, const c
     line->used += size < (int)left ? (size_t)size : left - 1;
 }
 
-/* Text stays text; a quotation mark within is told from the one at the end. */
+/* Quote user bytes, escaping embedded quotation marks. */
 static void put_quoted(struct line *line, struct base_bytes bytes, size_t max)
 {
     char text[QUOTED_MAX];
@@ -73,7 +73,7 @@ static void put_operation(struct line *line, const struct kv_op *op)
     }
 }
 
-/* Its first operation stands for a transaction. */
+/* Summarize a transaction by its first operation. */
 static void put_transaction(struct line *line, const struct kv_txn *txn)
 {
     put(line, "txn");
@@ -96,7 +96,7 @@ static void put_transaction(struct line *line, const struct kv_txn *txn)
     }
 }
 
-/* What is asked that is no operation on keys. */
+/* Describe a request other than a key-value operation. */
 static void put_request(struct line *line, const struct wire_request *request)
 {
     static const char *const verbs[WIRE_REQUEST_KIND_COUNT] = {
@@ -153,7 +153,7 @@ void sim_call_text(const struct wire_request *request, char out[SIM_CALL_TEXT])
     }
 }
 
-/* What a read found, or what was granted. */
+/* Describe the result of a read or grant. */
 static void put_found(struct line *line, const struct wire_request *request,
                       const struct wire_response *response)
 {
@@ -205,7 +205,7 @@ void sim_span_text(uint64_t span_ns, char out[SIM_SPAN_TEXT])
         const char *name;
     } units[] = {{1000000000, "s"}, {1000000, "ms"}, {1000, "µs"}, {1, "ns"}};
     uint32_t unit = 0;
-    /* From a tenth of a millisecond on it is one of milliseconds. */
+    /* Use milliseconds from 0.1 ms upward. */
     while (units[unit].ns > 1 && span_ns < units[unit].ns && !(unit == 1 && span_ns >= 100000)) {
         unit++;
     }

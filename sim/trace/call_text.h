@@ -1,4 +1,4 @@
-/* What a client asks and is told, in words. */
+/* Display text for client requests and responses. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_TRACE_CALL_TEXT_H
 #define SIM_TRACE_CALL_TEXT_H
@@ -7,12 +7,12 @@
 
 enum { SIM_CALL_TEXT = 200, SIM_SPAN_TEXT = 32 };
 
-/* `put "door" = "alice"`: keys and values as the scenario wrote them, long ones cut. */
+/* `put "door" = "alice"`; long keys and values are truncated. */
 void sim_call_text(const struct wire_request *request, char out[SIM_CALL_TEXT]);
 /* `ok, revision 7, 12 ms`, `timeout, outcome unknown, 2 s` */
 void sim_answer_text(const struct wire_request *request, const struct wire_response *response,
                      bool is_unknown, uint64_t took_ns, char out[SIM_CALL_TEXT]);
-/* How long something took, in two digits or as many as it has before the point: "0.8 ms". */
+/* Format a duration with at least two significant digits: "0.8 ms". */
 void sim_span_text(uint64_t span_ns, char out[SIM_SPAN_TEXT]);
 
 #endif

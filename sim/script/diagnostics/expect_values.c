@@ -14,8 +14,8 @@
 
 enum { VALUES_MAX = 8 + SCRIPT_OPERANDS_MAX, KEPT_MAX = 64 };
 
-/* In the registry: for each coroutine a list of three a piece (which operand, its value,
- * the one behind it), its length at 0. */
+/* Registry key of the per-coroutine lists of triples (operand, value, second return value). Index 0
+ * holds a list's length. */
 static const char kept_key;
 
 void script_push_named(lua_State *lua, lua_Debug *record, const char *name)
@@ -23,7 +23,7 @@ void script_push_named(lua_State *lua, lua_Debug *record, const char *name)
     const char *found = NULL;
     int local = 0;
     for (int i = 1; (found = lua_getlocal(lua, record, i)) != NULL; i++) {
-        local = strcmp(found, name) == 0 ? i : local; /* The last one hides the others. */
+        local = strcmp(found, name) == 0 ? i : local; /* The innermost local shadows the others. */
         lua_pop(lua, 1);
     }
     if (local > 0) {
@@ -73,7 +73,7 @@ static bool is_client(lua_State *lua, int index)
     return is_one;
 }
 
-/* Short ones first: key, type and value say more than create_revision. */
+/* Short names first: key, type and value are more informative than create_revision. */
 static int compare_names(const void *a, const void *b)
 {
     const char *left = *(const char *const *)a;
@@ -84,8 +84,7 @@ static int compare_names(const void *a, const void *b)
 
 static void print_value(lua_State *lua, int index, char out[80]);
 
-/* What a watch tells, or a record: {key = "a", type = "put"}, in an order of their own, for next()'s
- * must not show. */
+/* Print a record or watch event with sorted fields, so that hash order cannot leak. */
 static void print_fields(lua_State *lua, int index, char out[80])
 {
     enum { FIELDS_MAX = 16 };
@@ -98,7 +97,7 @@ static void print_fields(lua_State *lua, int index, char out[80])
             (void)snprintf(out, 80, "a table");
             return;
         }
-        names[count++] = lua_tostring(lua, -2); /* The table keeps it. */
+        names[count++] = lua_tostring(lua, -2); /* Owned by the table. */
     }
     qsort(names, count, sizeof names[0], compare_names);
     size_t used = (size_t)snprintf(out, 80, "{");
@@ -119,7 +118,7 @@ static void print_fields(lua_State *lua, int index, char out[80])
     (void)snprintf(out + used, 80 - used, "}");
 }
 
-/* A value as a reader wants it: short, and without addresses. */
+/* Print a value briefly and without addresses. */
 static void print_value(lua_State *lua, int index, char out[80])
 {
     char number[32];
@@ -147,7 +146,7 @@ static void print_value(lua_State *lua, int index, char out[80])
         }
         break;
     default:;
-        bool is_named = is_client(lua, index); /* `index` may count from the top. */
+        bool is_named = is_client(lua, index); /* `index` may be relative to the top. */
         script_push_tostring(lua, index);
         if (is_named) {
             unsigned long machine = strtoul(lua_tostring(lua, -1) + 1, NULL, 10);
@@ -172,8 +171,8 @@ struct values {
     char *out;
     size_t size;
     size_t used;
-    const char *gap; /* Before the next one. */
-    bool is_whole;   /* The next one is the whole expression, which was shown already. */
+    const char *gap; /* Separator before the next value. */
+    bool is_whole;   /* The next value is the whole expression, which is already printed. */
     size_t count;
     struct base_bytes seen[VALUES_MAX];
 };
@@ -188,7 +187,7 @@ static bool is_seen(const struct values *values, struct base_bytes written)
     return false;
 }
 
-/* Put "written = text" down, unless there is no room for more. */
+/* Append "written = text" if it fits. */
 static void add_text(struct values *values, struct base_bytes written, const char *text)
 {
     if (values->count == VALUES_MAX || values->used + 200 > values->size || is_seen(values, written)) {
@@ -210,14 +209,14 @@ static void add_value(struct values *values, struct base_bytes written)
     add_text(values, written, text);
 }
 
-/* In protected mode, a field: name, object. */
+/* Look up a field under lua_pcall. Arguments: name, object. */
 static int get_field(lua_State *lua)
 {
     (void)lua_gettable(lua, 1);
     return 1;
 }
 
-/* Push the value of a name; false: nobody knows it any more. */
+/* Push a variable's value; false if it is no longer in scope. */
 static bool push_name(const struct values *values, const char *name)
 {
     const char *upvalue = NULL;
@@ -234,8 +233,7 @@ static bool push_name(const struct values *values, const char *name)
     return false;
 }
 
-/* A name, with the fields asked of it: "new.term". What is called is left out, but
- * for the object whose method it is. */
+/* Add a field chain such as "new.term". Calls are skipped, except for a method's receiver. */
 static void add_chain(struct values *values, struct script_scanner *scanner, const struct script_token *first,
                       const uint8_t *base)
 {
@@ -274,7 +272,7 @@ static void add_chain(struct values *values, struct script_scanner *scanner, con
     lua_settop(lua, top);
 }
 
-/* All names in the expression that are not shown yet. */
+/* Add the expression's remaining variables. */
 static void add_names(struct values *values, struct base_bytes expression)
 {
     struct script_scanner scanner;
@@ -298,7 +296,7 @@ static void add_names(struct values *values, struct base_bytes expression)
 
 /* --- operands --- */
 
-/* Push the list of this coroutine; false, nothing pushed: there is none. */
+/* Push this coroutine's list, or return false if it has none. */
 static bool push_kept(lua_State *lua, bool is_made)
 {
     if (lua_rawgetp(lua, LUA_REGISTRYINDEX, &kept_key) == LUA_TNIL) {
@@ -369,8 +367,7 @@ void script_found_forget(lua_State *lua)
     }
 }
 
-/* Push what was kept of an operand, and what came behind it; false: it was not
- * evaluated. */
+/* Push an operand's captured value and second result; false if it was not evaluated. */
 static bool push_operand(lua_State *lua, size_t operand)
 {
     if (!push_kept(lua, false)) {
@@ -392,11 +389,11 @@ static bool push_operand(lua_State *lua, size_t operand)
     return false;
 }
 
-/* One side of a comparison, or a value by itself. */
+/* One side of a comparison, or a standalone value. */
 struct side {
     struct base_bytes written;
-    const char *type; /* NULL: nobody knows its value, or it is nil. */
-    char text[160];   /* "": it says by itself what it is. */
+    const char *type; /* NULL if the value is unknown or nil. */
+    char text[160];   /* Empty for a literal. */
     bool is_shown;
 };
 
@@ -414,7 +411,7 @@ static void look_at_literal(struct side *side)
     }
 }
 
-/* The value at `index` is this side's; what came behind it is at `behind`, or 0. */
+/* Describe the value at `index`. `behind` is the index of its second result, or 0. */
 static void look_at_value(lua_State *lua, int index, int behind, struct side *side)
 {
     char error[80];
@@ -422,7 +419,7 @@ static void look_at_value(lua_State *lua, int index, int behind, struct side *si
     side->is_shown = true;
     side->type = type == LUA_TNIL ? NULL : lua_typename(lua, type);
     if (luaL_getmetafield(lua, index, "__name") == LUA_TSTRING) {
-        side->type = lua_tostring(lua, -1); /* A class's name stays. */
+        side->type = lua_tostring(lua, -1); /* Class names outlive the call. */
         lua_pop(lua, 1);
     }
     print_value(lua, index, side->text);
@@ -512,7 +509,7 @@ void script_found_print(lua_State *lua, const struct script_found *found, char *
     add_names(&values, found->expression);
 }
 
-/* The expression on one line, blanks and comments between its tokens as one blank. */
+/* Print the expression on one line, collapsing whitespace and comments. */
 void script_found_expression(struct base_bytes expression, char *out, size_t size)
 {
     struct script_scanner scanner;

@@ -1,30 +1,30 @@
-/* What a broken demand found: the values in a condition that was not so. */
+/* Reports the values in a failed expect, eventually or always condition. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_DIAGNOSTICS_EXPECT_VALUES_H
 #define SIM_SCRIPT_DIAGNOSTICS_EXPECT_VALUES_H
 
 #include "sim/script/state.h"
 
-/* The watcher of script_operands_watch, a C function in Lua: it keeps what it is given
- * behind its first argument, for this coroutine, and returns it. */
+/* The Lua-callable watcher for script_operands_watch. Stores the arguments after the first for this
+ * coroutine, and returns them. */
 int script_found_keep(lua_State *lua);
-/* What was kept is of no use any more: the condition was true. */
+/* Discard the captured values after a condition has passed. */
 void script_found_forget(lua_State *lua);
 
 /* An expression in the text of the source at `place`. */
 struct script_found {
     const struct script_place *place;
     struct base_bytes expression;
-    lua_Debug *record; /* The level it stands on; NULL: */
-    int function;      /* the function at this index had it, and has returned. */
-    bool is_said;      /* Its error is shown elsewhere. */
+    lua_Debug *record; /* The expression's stack frame, or NULL. */
+    int function;      /* Without a frame: stack index of the function that returned it. */
+    bool is_said;      /* The error is reported elsewhere. */
 };
-/* "new.term = 2, old.term = 2"; types where only they tell two sides apart. */
+/* Print "new.term = 2, old.term = 2", adding types if the sides differ only in type. */
 void script_found_print(lua_State *lua, const struct script_found *found, char *out, size_t size);
-/* The expression on one line, blanks and comments between its tokens as one blank. */
+/* Print the expression on one line, collapsing whitespace and comments. */
 void script_found_expression(struct base_bytes expression, char *out, size_t size);
-/* An error that a call returned: its code between `quote`s, then whether the call's outcome
- * is unknown; false: it is none. */
+/* Print a request error's quoted code and whether its outcome is unknown; false if the value is not an
+ * error. */
 bool script_found_error(lua_State *lua, int index, const char *quote, char out[80]);
 
 #endif

@@ -9,10 +9,10 @@
 
 enum { NAME_MAX_SIZE = 64 };
 
-/* What may have answered nil or false. */
+/* A call or field that may have produced nil or false. */
 struct suspect {
     char name[NAME_MAX_SIZE + 1]; /* "leader(", "vote" */
-    bool is_used;                 /* Something is asked of it at once. */
+    bool is_used;                 /* Its result is indexed directly. */
 };
 
 static const struct {
@@ -33,7 +33,7 @@ static size_t nothing_named(const char *name)
     return slot;
 }
 
-/* How the last call of a client's method failed; NULL: it did not. `name` ends in "(". */
+/* The failure of a client method's latest call, or NULL. `name` ends in "(". */
 static const struct script_refusal *refusal_of(const struct script_run *run, const char *name)
 {
     for (uint32_t i = 0; run && i < run->refusal_count && i < SCRIPT_REFUSALS; i++) {
@@ -59,8 +59,8 @@ static void copy_name(const struct script_token *token, bool is_call, char out[N
                    (const char *)token->text.data, is_call ? "(" : "");
 }
 
-/* The calls and fields from where the scanner stands to the end of `line`, or to a comma
- * between them: the first one that something is asked of, else the last. false: none. */
+/* Scan calls and fields to the end of `line` or a separating comma. Selects the first whose result is
+ * indexed, otherwise the last; false if there is none. */
 static bool find_suspect(struct script_scanner scanner, uint32_t line, bool ends_at_comma,
                          const struct script_run *run, bool is_false, struct suspect *out)
 {
@@ -80,7 +80,7 @@ static bool find_suspect(struct script_scanner scanner, uint32_t line, bool ends
         copy_name(&token, is_call, name);
         if ((is_call || script_token_is(&before, ".")) && can_fail(run, name, is_false)) {
             int inner = 0;
-            do { /* Behind the call's arguments. */
+            do { /* Skip the call's arguments. */
                 inner += is_call ? script_token_nests(&next) : 0;
                 next = is_call ? script_scan(&ahead) : next;
             } while (inner > 0 && next.kind != SCRIPT_TOKEN_END);
@@ -98,14 +98,14 @@ static bool find_suspect(struct script_scanner scanner, uint32_t line, bool ends
     return has_any;
 }
 
-/* Where the value of a variable comes from: the last assignment to it up to `line`. */
+/* Find the last assignment to a variable up to `line`. */
 static bool find_assigned(struct base_bytes text, uint32_t line, const char *variable,
                           const struct script_run *run, bool is_false, struct suspect *out)
 {
     struct script_scanner scanner;
     struct script_token before = {.kind = SCRIPT_TOKEN_END};
     bool has_any = false;
-    uint32_t place = 0; /* In a list of names. */
+    uint32_t place = 0; /* Position in a multiple assignment. */
     script_scanner_init(&scanner, text);
     for (struct script_token token = script_scan(&scanner);
          token.kind != SCRIPT_TOKEN_END && token.line <= line;
@@ -139,7 +139,7 @@ static bool find_assigned(struct base_bytes text, uint32_t line, const char *var
     return has_any;
 }
 
-/* "(local 'l')" in one of Lua's messages: the name; false: it has none. */
+/* Extract the name from a Lua message such as "(local 'l')"; false if there is none. */
 static bool named(const char *text, char out[NAME_MAX_SIZE + 1], bool *is_field)
 {
     static const char *const kinds[] = {"(local '", "(upvalue '", "(global '", "(field '"};
@@ -156,7 +156,7 @@ static bool named(const char *text, char out[NAME_MAX_SIZE + 1], bool *is_field)
     return false;
 }
 
-/* Any name in the arguments of the line may have been handed over. */
+/* Any argument on the line may have carried the value. */
 static bool find_on_line(struct base_bytes text, uint32_t line, const struct script_run *run,
                          struct suspect *out)
 {

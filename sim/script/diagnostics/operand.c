@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Lines are not looked at here. */
+/* The scanner's line numbers are not meaningful. */
 static struct script_scanner scanner_at(struct base_bytes text, size_t start, size_t end)
 {
     return (struct script_scanner){.text = {.data = text.data, .size = end}, .at = start, .line = 1};
@@ -24,7 +24,7 @@ static bool is_comparison(const struct script_token *token)
     return false;
 }
 
-/* Numbers and units, whatever is done with them, say by themselves what they are. */
+/* Arithmetic on numbers and units counts as a literal. */
 static bool is_plain(const struct script_token *token)
 {
     bool is_word =
@@ -48,7 +48,7 @@ static enum script_operand_kind kind_of(struct base_bytes text, size_t start, si
     for (; token.kind != SCRIPT_TOKEN_END; token = script_scan(&scanner)) {
         bool is_name = token.kind == SCRIPT_TOKEN_NAME && !script_token_is_keyword(&token);
         names += is_name ? 1 : 0;
-        bool is_bracket = script_token_is(&token, names > 0 ? ")" : "("); /* Around it, no call. */
+        bool is_bracket = script_token_is(&token, names > 0 ? ")" : "("); /* Grouping, not a call. */
         others += !is_name && !is_bracket ? 1 : 0;
         is_literal = is_literal && is_plain(&token);
     }
@@ -78,15 +78,15 @@ static void add_operand(struct operands *operands, size_t start, size_t end, boo
 
 static void add_conditions(struct operands *operands, size_t start, size_t end);
 
-/* What stands between "and" and "or": one comparison, or a value. */
+/* Add one term of an and/or expression: a comparison or a value. */
 static void add_condition(struct operands *operands, size_t start, size_t end)
 {
     struct script_scanner scanner = scanner_at(operands->text, start, end);
     struct script_token mark = {.kind = SCRIPT_TOKEN_END};
     size_t comparisons = 0;
     size_t left_end = start;
-    size_t value = start; /* Behind each "not". */
-    size_t inside = 0;    /* Of brackets around all of it; 0: there are none. */
+    size_t value = start; /* After any leading "not". */
+    size_t inside = 0;    /* Offset inside enclosing parentheses, or 0. */
     size_t inside_end = 0;
     size_t last = start;
     int depth = 0;
@@ -143,7 +143,7 @@ size_t script_operands(struct base_bytes text, size_t start, size_t end,
 {
     struct operands operands = {.text = text, .out = out};
     add_conditions(&operands, start, end);
-    /* Behind the blanks before it. */
+    /* Skip leading whitespace. */
     for (size_t i = 0; i < operands.count; i++) {
         struct script_scanner scanner = scanner_at(text, out[i].start, out[i].end);
         out[i].start = script_scan(&scanner).start;
@@ -153,10 +153,10 @@ size_t script_operands(struct base_bytes text, size_t start, size_t end,
 
 /* --- watching --- */
 
-/* What is put into the text at an offset. */
+/* Text to insert at an offset. */
 struct insertion {
     size_t at;
-    size_t operand; /* Its start, for "watcher(start, "; SIZE_MAX: its end, for ")". */
+    size_t operand; /* The operand's offset to open "watcher(offset, ", or SIZE_MAX to close it. */
 };
 
 struct insertions {
@@ -186,8 +186,7 @@ static void watch(struct insertions *insertions, struct base_bytes text, size_t 
     }
 }
 
-/* From behind "return" to the end of its one expression; false: there are several, or
- * none. */
+/* Find the expression after "return"; false unless there is exactly one. */
 static bool returned(struct script_scanner scanner, size_t *start, size_t *end)
 {
     int depth = 0;
@@ -209,8 +208,8 @@ static bool returned(struct script_scanner scanner, size_t *start, size_t *end)
     }
 }
 
-/* The next expression that a function returns, but not one inside of it. The scanner
- * stands at "function" first, `depth` and `inner` are 0. */
+/* Find a function's next return expression, skipping nested functions. Start with the scanner at
+ * "function" and `depth` and `inner` at 0. */
 static bool next_returned(struct script_scanner *scanner, int *depth, int *inner, size_t *start, size_t *end)
 {
     do {
@@ -219,7 +218,7 @@ static bool next_returned(struct script_scanner *scanner, int *depth, int *inner
             return false;
         }
         if (*depth > 0 && *inner == 0 && script_token_is(&token, "function")) {
-            *inner = *depth; /* How deep another one begins. */
+            *inner = *depth; /* Depth of the nested function. */
         }
         if (*inner == 0 && script_token_is(&token, "return") && returned(*scanner, start, end)) {
             return true;
@@ -266,7 +265,7 @@ static void append(struct base_buffer *out, const void *data, size_t size)
     }
 }
 
-/* The same place never has two beginnings, and of ends one is as good as another. */
+/* Ties are harmless: openings have distinct offsets, and closings are identical. */
 static int compare(const void *a, const void *b)
 {
     const struct insertion *left = a;

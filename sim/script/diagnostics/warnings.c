@@ -1,5 +1,5 @@
-/* Which names a file leaves to others, Lua's own compiler tells: with variables of these
- * names around the file, it takes hold of those that are free in it. */
+/* Free names are found with Lua's own compiler: the file is wrapped in a function that declares the
+ * candidates as locals, and those that become upvalues are free. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/diagnostics/warnings.h"
 
@@ -12,10 +12,10 @@
 
 enum { NAMES_MAX = 4096, BATCH = 100, DOUBTS_MAX = 20 };
 
-/* A name in the text that might be a global one. */
+/* A possible global. */
 struct name {
     struct base_bytes text;
-    uint32_t line; /* Where it stands first. */
+    uint32_t line; /* First occurrence. */
     bool is_free;
 };
 
@@ -24,7 +24,7 @@ struct names {
     size_t count;
 };
 
-/* Globals may be made in ways that no text shows. */
+/* True if the sources can define globals dynamically. */
 static bool is_dynamic(const struct script_sources *sources)
 {
     static const char *const signs[] = {"_G", "_ENV", "load"};
@@ -49,7 +49,7 @@ static bool is_dynamic(const struct script_sources *sources)
                     is_required || base_bytes_equal(module.text, base_bytes_of(sources->items[other].module));
             }
             if (!is_required) {
-                return true; /* A file that is read later, and may define anything. */
+                return true; /* A file loaded at run time can define anything. */
             }
         }
     }
@@ -81,7 +81,7 @@ static void gather(lua_State *lua, struct base_bytes text, struct names *names)
     }
 }
 
-/* Compile the text inside of a function that has variables of these names. */
+/* Compile the text inside a function that declares these names. */
 static bool compile(lua_State *lua, struct base_bytes text, const struct name *names, size_t count,
                     bool is_constant)
 {
@@ -122,7 +122,7 @@ static void find_free(lua_State *lua, struct base_bytes text, struct names *name
     }
 }
 
-/* Does any file give the name a value? */
+/* True if any source assigns to the name. */
 static bool is_assigned(lua_State *lua, const struct script_sources *sources, const struct name *name)
 {
     for (uint32_t i = 0; i < sources->count; i++) {
@@ -140,7 +140,7 @@ static void doubt_names(const struct script_file *file, FILE *out)
 {
     struct script_state *state = script_state_new(file->sources, NULL, 0, 0);
     lua_pushnumber(state->lua, 1);
-    lua_setglobal(state->lua, "E"); /* A run has it. */
+    lua_setglobal(state->lua, "E"); /* Defined during a run. */
     struct names *names = base_alloc(&script_memory, sizeof *names);
     size_t doubts = 0;
     for (uint32_t i = 0; i < file->sources->count && !is_dynamic(file->sources); i++) {
@@ -165,7 +165,7 @@ static void doubt_names(const struct script_file *file, FILE *out)
     script_state_free(state);
 }
 
-/* What is usually milliseconds, and from how many seconds on that is in doubt. */
+/* For an option usually given in milliseconds, the number of seconds that is suspicious. */
 static double usual_max(const struct script_token *key)
 {
     static const struct {
@@ -181,7 +181,7 @@ static double usual_max(const struct script_token *key)
     return 0;
 }
 
-/* "heartbeat = 100", "latency = { 5, 20 }": a number and nothing that would be its unit. */
+/* Warn about durations without a unit: "heartbeat = 100", "latency = { 5, 20 }". */
 static void doubt_durations(const struct script_source *source, FILE *out)
 {
     struct script_scanner scanner;

@@ -1,5 +1,4 @@
-/* What a file says and its author may not have meant: said before anything runs, and
- * nothing is refused for it. */
+/* Non-fatal warnings about likely mistakes, printed before a scenario runs. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_DIAGNOSTICS_WARNINGS_H
 #define SIM_SCRIPT_DIAGNOSTICS_WARNINGS_H
@@ -8,10 +7,9 @@
 
 #include <stdio.h>
 
-/* A line each: names that nothing defines, durations without a unit that are seconds
- * where milliseconds are usual, two scenarios of one name. */
+/* Print a line per undefined name, suspicious duration and duplicate scenario name. */
 void script_doubt(const struct script_file *file, FILE *out);
-/* May a file ask for a parameter of this name? Names can be put together, and stand in tables. */
+/* True if the file might read this parameter. Conservative, since names can be computed. */
 bool script_may_ask(const struct script_file *file, const char *param);
 
 #endif

@@ -1,4 +1,4 @@
-/* `figure` of an experiment, one or several: what is drawn, checked before anything runs. */
+/* Reads and validates an experiment's `figure` option. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/experiment/figure.h"
 
@@ -20,7 +20,7 @@ void script_figure_name(const struct script_figure *figure, uint32_t place, char
 {
     size_t used = 0;
     if (!figure->name) {
-        out[0] = '\0'; /* The first one has the experiment's own name. */
+        out[0] = '\0'; /* The first figure takes the experiment's name. */
         if (place > 0) {
             (void)snprintf(out, size, "%u", (unsigned)place + 1);
         }
@@ -32,7 +32,7 @@ void script_figure_name(const struct script_figure *figure, uint32_t place, char
     out[used] = '\0';
 }
 
-/* Every name in a figure is that of a list of the grid, but for x of a cdf and y of a line. */
+/* Every name must be a grid axis, except x of a cdf and y of a line. */
 static void check_figure(lua_State *lua, const struct script_path *path, const struct script_figure *figure,
                          const struct script_scenario *scenario)
 {
@@ -73,7 +73,7 @@ static void check_figure(lua_State *lua, const struct script_path *path, const s
     }
 }
 
-/* What only shows once the whole figure is read. */
+/* Validate constraints between options. */
 static void check_whole(lua_State *lua, const struct script_path *path, const struct script_figure *figure,
                         const struct script_scenario *scenario)
 {
@@ -95,7 +95,7 @@ static void check_whole(lua_State *lua, const struct script_path *path, const st
     }
 }
 
-/* Files of different figures have different names. */
+/* Figure names become file names, so they must be unique. */
 static void check_names(lua_State *lua, const struct script_path *path, const struct script_figure *figures,
                         uint32_t count)
 {
@@ -129,7 +129,7 @@ static void read_curves(lua_State *lua, const struct script_path *path, struct b
     lua_pop(lua, 1);
 }
 
-/* The one on top of the stack. */
+/* Read the figure on top of the stack. */
 static void read_figure(lua_State *lua, const struct script_path *path, struct base_arena *arena,
                         const struct script_scenario *scenario, struct script_figure *out)
 {
@@ -203,10 +203,10 @@ struct recorded {
     char names[RECORDED_MAX][64];
     const char *list[RECORDED_MAX];
     size_t count;
-    bool is_certain; /* Every record() says its name as it is. */
+    bool is_certain; /* Every record() call has a literal name. */
 };
 
-/* record("name", …): take the name. */
+/* Collect the name in record("name", …). */
 static void take_name(struct recorded *all, struct script_scanner ahead)
 {
     struct script_token token = script_scan(&ahead);
