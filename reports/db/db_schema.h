@@ -4,7 +4,7 @@
 #define REPORTS_DB_DB_SCHEMA_H
 
 /* What older programs can read. Tables that are added raise nothing: these pass over them,
- * and files without them are read as well (reports/README.md). */
+ * and files without them are read as well (scenarios/manual/formats.md). */
 #define REPORT_DB_SCHEMA 2
 
 /* A scenario is known by its file and name, a run by its scenario and seed. Times are

@@ -12,7 +12,7 @@ scenario "example: power fails before the sync" {
     end)
     local cli = c:client()
     for i = 1, 5 do cli:put("k" .. i, "v") end
-    sometimes("the power failed in time", struck)
+    sometimes("the power fails before the sync", struck)
     if not leader.alive then leader:restart() end
     c:await_converged { within = 60*s }
   end,

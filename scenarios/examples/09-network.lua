@@ -8,7 +8,7 @@ scenario "example: a bad network is slow, not wrong" {
     sleep(10*s)
     c:link(1, 2, { loss = 0.5 }) -- One direction of one link.
     sleep(10*s)
-    sometimes("most calls are answered", load.ok > load.offered * 0.9)
+    sometimes("most requests succeed", load.ok > load.offered * 0.9)
     record("unknown", load.unknown)
   end,
 }

@@ -138,7 +138,7 @@ scenario "lock: only a fencing token keeps a sleeper out" {
     sleeper:resume()
     sleep(100*ms)
     sleeper:put("plain", "sleeper's")
-    sometimes("a lock alone does not keep the sleeper out", other:get("plain") == "sleeper's")
+    sometimes("a paused holder writes after losing the lock", other:get("plain") == "sleeper's")
     local done = sleeper:txn {
       compare = { { lock.key, "create", "=", lock.revision } },
       success = { { "put", "fenced", "sleeper's" } },

@@ -258,7 +258,7 @@ scenario "a crash at every point of a change" {
     else
       c:replace_member(c:followers()[1] or c[1], { joint = random() < 0.5 })
     end
-    sometimes("something was struck", struck ~= nil)
+    sometimes("a fault is injected", struck ~= nil)
     sleep(4*s)
     c:await_leader { within = 20*s }
     expect(cli:get("a") == "1", "the acknowledged write survives")
@@ -281,7 +281,7 @@ scenario "changes on both sides of a partition" {
     local before = old.last_index
     spawn(function() c:remove_member(others[4]) end)
     local new = c:await_leader { other_than = left, within = 20*s }
-    sometimes("a change of the smaller side", old.last_index > before)
+    sometimes("the minority attempts a change", old.last_index > before)
     c:load { clients = 2, rate = 50, mix = { put = 1, get = 1 } }
     spawn(function() c:remove_member(others[1]) end)
     sleep(1*s)

@@ -24,7 +24,7 @@ scenario "network: flipped bits never become another message" {
     m:crash()
     sleep(2*s)
     m:restart()
-    sometimes("answers come through", flows(load, 5*s))
+    sometimes("some requests succeed", flows(load, 5*s))
     c:network { corrupt = 0.3 } -- A bad cable: nearly everything a stream carries breaks it.
     sleep(5*s)
   end,
@@ -43,7 +43,7 @@ scenario "network: what comes late by more than an election changes nothing" {
       sleep(random(0.5, 4.0))
       m:resume()
     end
-    sometimes("answers come through", load.ok > 100)
+    sometimes("some requests succeed", load.ok > 100)
   end,
 }
 

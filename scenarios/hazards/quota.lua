@@ -177,7 +177,7 @@ scenario "quota: what was refused for want of space is there" {
     end
     record("refused", refused)
     record("refused and there", there)
-    sometimes("a refused write is there", there > 0)
+    sometimes("a rejected write takes effect", there > 0)
   end,
 }
 

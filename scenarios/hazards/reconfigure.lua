@@ -294,7 +294,7 @@ scenario "whoever has just joined votes without a log" {
     spawn(function() c:add_member {} end)
     eventually(function() return fired end, { within = 20*s })
     sleep(random(0.0, 3.0))
-    sometimes("the second has heard of no term", c[2].term == 0)
+    sometimes("the second member is still in term 0", c[2].term == 0)
     first:restart()
     c:await_leader { within = 10*s }
     eventually(function() return (cli:put("a", "2")) end, { within = 20*s, every = 100*ms })

@@ -49,7 +49,7 @@ scenario "server: what a timeout is called" {
           "the timeout names its cause; got " .. tostring(answers[m]) .. " at " .. (m == new and "the new leader" or "its follower"))
       end
     end
-    sometimes("the new leader says that a leader failed", answers[new] == "timeout, leader failed")
+    sometimes("the new leader reports a leader failure", answers[new] == "timeout, leader failed")
     leader:resume()
     sleep(1*s)
     -- A leaderless member returns a plain timeout.

@@ -162,7 +162,7 @@ for away, needs in pairs { [300] = false, [700] = true } do
       for i = 1, away do cli:put("k" .. i % 10, tostring(i)) end
       m:restart()
       c:await_converged { within = 20*s }
-      expect(taken == needs, needs and "it is sent a snapshot" or "it follows from the log")
+      expect(taken == needs, needs and "a snapshot is sent" or "the log is enough")
     end,
   }
 end

@@ -190,7 +190,7 @@ scenario "watch: batches too large for one message" {
           while now() < stop do
             local event = watch:next { within = 200*ms }
             if event and event.type == "delete" and event.prev then
-              sometimes("a deletion carries what was there", true)
+              sometimes("a delete event has the previous value", true)
             end
             if random(40) == 1 then reader:disconnect() end
           end

@@ -51,7 +51,7 @@ scenario "bootstrap: who has just begun gives a leader that it hears all of its 
     end)
     at("role:candidate", { member = late, nth = 1 }, function() stood = now() end)
     sleep(4*s)
-    sometimes("it hears its leader first", heard)
+    sometimes("the member hears from its leader first", heard)
     expect(not heard or not stood or stood - heard > 0.9 * E, "the member waits a full election timeout")
     c:heal()
   end,

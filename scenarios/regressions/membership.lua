@@ -65,7 +65,7 @@ scenario "membership: who leaves needs no snapshot" {
     sleep(2*s)
     expect(made == 0, "a removal triggers no snapshot")
     expect(c:add_member { within = 20*s }, "a member absent from every snapshot can join")
-    sometimes("one was made for it", made > 0)
+    sometimes("a snapshot is created on demand", made > 0)
   end,
 }
 

@@ -107,7 +107,7 @@ experiment "a lease answers reads without a round trip" {
 -- without a core, has 3.56, 5.51, 7.48, 9.48 and 11.50 ms for the first five rows of writes.
 local why = {
   write = "in the paper's simulator reads commit entries, too, and writes queue behind them",
-  read = "in the paper's simulator a read commits an entry, here it waits for the round under way and one more",
+  read = "a read commits an entry in the paper's simulator; here it waits for up to two heartbeat rounds",
 }
 local by_quorum = {}
 local of_quorum = {

@@ -120,7 +120,7 @@ cell { name = "chained, PreVote and CheckQuorum", members = 3, modern = true, cu
 
 -- The same as a figure, for the paper's three timeouts.
 local cuts = { ["quorum loss"] = quorum_loss, constrained = constrained, chained = chained }
-local ignored = "a lower term is ignored here, so the one in the middle is elected"
+local ignored = "lower terms are ignored here, so the middle member is elected"
 local goes_on = {
   ["quorum loss"] = { plain = 0, modern = 1 },
   constrained = { plain = 0, modern = 0 },

@@ -48,7 +48,7 @@ local function publish(rule, row, stat, within, why)
 end
 -- Without any randomisation chance has only the messages left. Spread by 0.1 ms each way
 -- instead of 1.5 they leave 116 s, and the paper's network lies between.
-publish("granted", { spread = 0, median = 41.1*s }, "median", 0.5, "it hangs on how evenly messages travel, "
+publish("granted", { spread = 0, median = 41.1*s }, "median", 0.5, "it depends on the latency jitter, "
   .. "which is not published")
 for _, spread in ipairs { 0, 1, 5, 25, 50, 150 } do
   curves[#curves + 1] = {

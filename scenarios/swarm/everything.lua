@@ -64,6 +64,6 @@ scenario "swarm: everything at once, within what is promised" {
     end
     swarm.is_over = true
     faults.heal(swarm) -- An operator may have struck during the last quiet window.
-    sometimes("somebody was elected in the middle of it", c:leader() and c:leader().term > 3)
+    sometimes("a leader is elected during the faults", c:leader() and c:leader().term > 3)
   end,
 }

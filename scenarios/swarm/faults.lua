@@ -328,7 +328,7 @@ function kinds.replace(swarm)
       sleep(random(0.0, 2.0))
     until m.alive or c:add_member { on = m, learner = learner or not is_voter, within = 10*s }
     if learner and is_voter then c:promote(m) end
-    sometimes("who was replaced came back as somebody else", m.member_id ~= known)
+    sometimes("a replaced member has a new id", m.member_id ~= known)
     swarm.is_changing = false
   end)
 end

@@ -1,5 +1,5 @@
 /* Lines of lockstep: events are written, answers are read. Field by field as the contract has
- * them (scenarios/cores/README.md). */
+ * them (scenarios/manual/adapters.md). */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_GUEST_PROCESS_EVENT_H
 #define SIM_GUEST_PROCESS_EVENT_H

@@ -1,5 +1,5 @@
 /* A core in any language: a process for each life of each member, which answers a line of JSON
- * for each that it reads (../../scenarios/cores/README.md has the contract). To the rest of the
+ * for each that it reads (scenarios/manual/adapters.md has the contract). To the rest of the
  * testbed it is a core as any other. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_GUEST_PROCESS_LOCKSTEP_H
