@@ -32,14 +32,14 @@ void report_bundle_place(const char *path, char out[REPORT_PATH_MAX])
 
 /* --- files --- */
 
-/* false: the name is too long. */
+/* Returns false if the path is too long. */
 static bool join(const char *folder, const char *name, char out[REPORT_PATH_MAX])
 {
     int size = snprintf(out, REPORT_PATH_MAX, "%s/%s", folder, name);
     return size > 0 && size < REPORT_PATH_MAX;
 }
 
-/* A whole file, for base_buffer_release. */
+/* The caller releases `out`. */
 static bool read_file(const char *path, struct base_buffer *out)
 {
     FILE *file = fopen(path, "rb");
@@ -81,7 +81,7 @@ static void unescape_sum(char *line)
     *line = '\0';
 }
 
-/* Write a file of the bundle, with the folders above it, and its line of the sums. */
+/* Writes a file, its parent folders and its line in SHA256SUMS. */
 static bool put_file(const char *to, const char *name, struct base_bytes bytes, FILE *sums)
 {
     char path[REPORT_PATH_MAX];
@@ -109,7 +109,7 @@ static int compare_names(const void *a, const void *b)
     return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-/* The sweep's files in order of their names. */
+/* Sorted by name, so that the bundle is reproducible. */
 static bool put_results(const char *folder, const char *to, bool (*is_ours)(const char *name), FILE *sums)
 {
     char **names = NULL;
@@ -168,7 +168,7 @@ static bool put_readme(const struct report_command *commands, size_t count, cons
     if (!out) {
         abort();
     }
-    fputs("Results of Faultline, with the scripts that made them:\n\n", out);
+    fputs("Faultline results, with the scripts that produced them:\n\n", out);
     for (size_t i = 0; i < count; i++) {
         fputs("    faultline", out);
         for (size_t j = 0; j < commands[i].count; j++) {
@@ -178,13 +178,15 @@ static bool put_readme(const struct report_command *commands, size_t count, cons
         fputc('\n', out);
     }
     fputs(
-        "\nresults.db (SQLite) has every run; tables are CSV, figures SVG, with gnuplot's script. Whether "
-        "all is whole:\n\n"
+        "\n"
+        "results.db (SQLite) holds every run. Tables are CSV; figures are SVG, with their gnuplot scripts.\n"
+        "Check the files' integrity:\n\n"
         "    sha256sum -c SHA256SUMS\n\n"
-        "Whether it comes to the same again, all of it or one run in twenty; BUNDLE is this folder, or the\n"
-        "archive that it came in:\n\n"
-        "    faultline verify BUNDLE\n    faultline verify BUNDLE --sample 1/20\n\n"
-        "What made it, and the commit to build for the same bytes:\n\n",
+        "Reproduce all runs, or one in twenty. BUNDLE is this folder or its archive. If a command above\n"
+        "names a program under test, pass that option too:\n\n"
+        "    faultline verify BUNDLE\n"
+        "    faultline verify BUNDLE --sample 1/20\n\n"
+        "Provenance, including the commit to build for identical results:\n\n",
         out);
     fprintf(out, "%s\n", made);
     (void)fclose(out);
@@ -213,12 +215,11 @@ bool report_bundle_fill(const char *folder, const char *to, bool (*is_ours)(cons
     char *lines = json_dumps(pretty, JSON_SORT_KEYS | JSON_INDENT(1));
     bool is_good =
         sums && put_readme(commands, count, lines ? lines : made, to, sums) && put_scripts(db, to, sums);
-    (void)sqlite3_close(db); /* Only now is it one file. */
+    (void)sqlite3_close(db); /* Closing checkpoints the WAL before the file is copied. */
     is_good = is_good && put_results(folder, to, is_ours, sums);
     is_good = sums && fclose(sums) == 0 && is_good;
     if (!is_good) {
-        (void)snprintf(error, REPORT_TEXT_MAX, "%.200s: cannot be read whole, or %.200s not be written",
-                       folder, to);
+        (void)snprintf(error, REPORT_TEXT_MAX, "cannot read %.200s or cannot write %.200s", folder, to);
     }
     json_decref(pretty);
     free(lines);
@@ -243,14 +244,14 @@ bool report_bundle_is_whole(const char *folder, char error[REPORT_TEXT_MAX])
         line[strcspn(line, "\r\n")] = '\0';
         unescape_sum(line);
         const char *name = strlen(line) > REPORT_SHA256_MAX + 1 ? line + REPORT_SHA256_MAX + 1 : "";
-        bool is_there = name[0] != '\0' && join(folder, name, path) && read_file(path, &text);
-        if (is_there) {
+        bool exists = name[0] != '\0' && join(folder, name, path) && read_file(path, &text);
+        if (exists) {
             report_sha256(base_buffer_view(&text), digits);
             base_buffer_release(&text);
         }
-        if (!is_there || strncmp(line, digits, REPORT_SHA256_MAX - 1) != 0) {
+        if (!exists || strncmp(line, digits, REPORT_SHA256_MAX - 1) != 0) {
             (void)snprintf(error, REPORT_TEXT_MAX, "%.400s: %s", name[0] == '\0' ? sums_name : name,
-                           is_there ? "differs from what was packed" : "cannot be read");
+                           exists ? "does not match its checksum" : "cannot be read");
             is_good = false;
         }
     }

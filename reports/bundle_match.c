@@ -1,4 +1,4 @@
-/* What a bundle's results file says of how it was made, and how its runs compare with new ones. */
+/* Reads a bundle's provenance, and compares its runs with new ones. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "reports/bundle.h"
@@ -14,7 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* How many differences are named; the others are counted. */
+/* Further differences are only counted. */
 enum { NAMED_MAX = 10 };
 
 /* --- command lines --- */
@@ -43,7 +43,7 @@ static struct report_command read_command(const json_t *made, const struct repor
 {
     const json_t *words = json_object_get(made, "command");
     struct report_command command = {.count = 0};
-    for (size_t i = 1; i < json_array_size(words); i++) { /* The first is the program. */
+    for (size_t i = 1; i < json_array_size(words); i++) { /* Skip the program name. */
         const char *word = json_string_value(json_array_get(words, i));
         add_word(&command, word ? exact_word(word, last) : "");
     }
@@ -59,7 +59,7 @@ static bool is_same_command(const struct report_command *a, const struct report_
     return is_same;
 }
 
-/* The campaign that the file was last written by. */
+/* The command that last wrote the file. */
 static struct report_command last_command(sqlite3 *db)
 {
     struct report_command command = {.count = 0};
@@ -103,7 +103,7 @@ struct report_command *report_commands_of(const char *path, size_t *count, char 
     for (size_t i = 0; i < json_array_size(all); i++) {
         struct report_command command = read_command(json_array_get(all, i), &last);
         bool is_known = command.count == 0 || strcmp(command.words[0], "sweep") != 0;
-        for (size_t j = 0; j < *count; j++) { /* Another commit may have gone on with the same. */
+        for (size_t j = 0; j < *count; j++) { /* Several commits may share a command. */
             is_known = is_known || is_same_command(&commands[j], &command);
         }
         if (is_known) {
@@ -122,8 +122,8 @@ struct report_command *report_commands_of(const char *path, size_t *count, char 
     free(made);
     (void)sqlite3_close(db);
     if (*count == 0) {
-        (void)snprintf(error, REPORT_TEXT_MAX, "%.400s: found no word of a sweep that made it, expected one",
-                       path);
+        (void)snprintf(error, REPORT_TEXT_MAX,
+                       "%.400s: found no sweep command, expected the results of faultline sweep", path);
     }
     return commands;
 }
@@ -136,7 +136,7 @@ void report_commands_free(struct report_command *commands, size_t count)
     free(commands);
 }
 
-static const char *said(const json_t *made, const char *key)
+static const char *field_or_unknown(const json_t *made, const char *key)
 {
     const char *text = json_string_value(json_object_get(made, key));
     return text ? text : "unknown";
@@ -156,8 +156,10 @@ char *report_bundle_made(const char *path)
     json_t *all = made ? json_loads(made, 0, NULL) : NULL;
     for (size_t i = 0; i < json_array_size(all); i++) {
         const json_t *one = json_array_get(all, i);
-        fprintf(out, "%sfaultline %s, commit %s (%s), %s, %s", i == 0 ? "" : "; ", said(one, "faultline"),
-                said(one, "commit"), said(one, "tree"), said(one, "compiler"), said(one, "options"));
+        fprintf(out, "%sfaultline %s, commit %s (%s), %s, %s", i == 0 ? "" : "; ",
+                field_or_unknown(one, "faultline"), field_or_unknown(one, "commit"),
+                field_or_unknown(one, "tree"), field_or_unknown(one, "compiler"),
+                field_or_unknown(one, "options"));
     }
     json_decref(all);
     free(made);
@@ -168,7 +170,7 @@ char *report_bundle_made(const char *path)
 
 /* --- runs --- */
 
-/* placed(file): where a script lies in a bundle. */
+/* The SQL function placed(file): a script's path inside a bundle. */
 static void placed(sqlite3_context *context, int count, sqlite3_value **values)
 {
     char place[REPORT_PATH_MAX] = "";
@@ -187,7 +189,7 @@ static const char pairing[] =
     "now"
     " FROM same JOIN main.run AS ours ON ours.scenario = old"
     " JOIN again.run AS theirs ON theirs.scenario = new AND theirs.seed = ours.seed;"
-    /* The same run may have been written down as another one. */
+    /* Stored metrics can differ even when the digests agree. */
     "CREATE TEMP TABLE valued AS SELECT old, pair.seed AS seed, ours.name AS name, ours.value AS value,"
     " theirs.value AS now FROM pair JOIN main.metric AS ours ON ours.scenario = old AND ours.seed = pair.seed"
     " LEFT JOIN again.metric AS theirs ON theirs.scenario = new AND theirs.seed = pair.seed"
@@ -203,7 +205,7 @@ static uint64_t count_of(sqlite3 *db, const char *text)
     return count;
 }
 
-static void name_differences(sqlite3 *db, FILE *out)
+static void print_differences(sqlite3 *db, FILE *out)
 {
     sqlite3_stmt *row = NULL;
     (void)sqlite3_prepare_v2(db,
@@ -243,7 +245,7 @@ bool report_bundle_compare(const char *earlier, const char *again, struct report
         match->same =
             match->again - count_of(db, "SELECT count(*) FROM (SELECT old, seed FROM pair WHERE digest <> now"
                                         " UNION SELECT old, seed FROM valued)");
-        name_differences(db, out);
+        print_differences(db, out);
     } else {
         (void)snprintf(error, REPORT_TEXT_MAX, "%.200s: %.200s", again, sqlite3_errmsg(db));
     }

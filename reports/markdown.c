@@ -27,17 +27,17 @@ static void put_what(const struct report_run *run, FILE *out)
     free(sentence);
     if (report_run_has_judge(run)) {
         campaign_text_time(run->failure->time_ns, time);
-        fprintf(out, "The promise was: %s. It broke at %s of simulated time.\n\n",
+        fprintf(out, "Property: %s. Violated at %s of simulated time.\n\n",
                 check_info(run->failure->judge)->promise, time);
     }
     if (run->failure->drawn && run->failure->drawn[0] != '\0') {
-        fputs("The scenario drew ", out);
+        fputs("Randomised parameters: ", out);
         report_text_markdown(out, run->failure->drawn);
         fputs(".\n\n", out);
     }
 }
 
-/* The scenario itself, when it is as short as `faultline shrink` leaves it; else how to get there. */
+/* Includes a short scenario; for a long one, gives the shrink command. */
 static void put_scenario(const struct report_run *run, const char *replay, FILE *out)
 {
     char text[SCENARIO_MAX + 2];
@@ -49,13 +49,12 @@ static void put_scenario(const struct report_run *run, const char *replay, FILE 
     if (size > 0 && size <= SCENARIO_MAX) {
         text[size] = '\0';
         char *clean = report_text_clean(text);
-        const char *fence = strstr(clean, "```") ? "``````" : "```"; /* Longer than any within. */
+        const char *fence = strstr(clean, "```") ? "``````" : "```"; /* Longer than fences in the script. */
         fprintf(out, "The scenario:\n\n%slua\n%s%s%s\n\n", fence, clean, text[size - 1] == '\n' ? "" : "\n",
                 fence);
         free(clean);
     } else if (run->failure) {
-        fprintf(out,
-                "The smallest scenario that fails alike is written by\n\n```sh\nfaultline shrink%s\n```\n\n",
+        fprintf(out, "To reduce it to a minimal failing scenario:\n\n```sh\nfaultline shrink%s\n```\n\n",
                 replay + strlen("faultline replay"));
     }
 }
@@ -70,12 +69,12 @@ void report_markdown(const struct report_run *run, const struct campaign_event *
     put_what(run, out);
     fprintf(out, "Replay it with Faultline %s:\n\n```sh\n%s\n```\n\n", report_version(), replay);
     if (event_count > 0) {
-        fprintf(out, "%s:\n\n```text\n", run->failure ? "What led to it" : "What happened");
+        fprintf(out, "%s:\n\n```text\n", run->failure ? "Failure timeline" : "Timeline");
         campaign_events_print(events, event_count, event_count, out);
         fputs("```\n\n", out);
     }
     put_scenario(run, replay, out);
-    fputs("The last moments:\n\n```mermaid\n", out);
+    fputs("Final events:\n\n```mermaid\n", out);
     report_sequence_print(sequence, out);
     fputs("```\n", out);
     free(replay);

@@ -6,7 +6,7 @@
 #include "reports/export/sequence.h"
 #include "reports/run.h"
 
-/* What happened, how to replay it, how it came to that, the scenario and the diagram. */
+/* Writes the verdict, replay line, timeline, scenario and sequence diagram. */
 void report_markdown(const struct report_run *run, const struct campaign_event *events, size_t event_count,
                      const struct report_sequence *sequence, FILE *out);
 

@@ -16,8 +16,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-static const char nobody[REPORT_COMMIT_SIZE] = "unknown\n";
-static const char *commit = nobody;
+static const char unknown_commit[REPORT_COMMIT_SIZE] = "unknown\n";
+static const char *commit = unknown_commit;
 
 void report_origin_commit(const char bytes[REPORT_COMMIT_SIZE])
 {
@@ -26,11 +26,11 @@ void report_origin_commit(const char bytes[REPORT_COMMIT_SIZE])
 
 /* --- this program --- */
 
-/* The same source may have several commits, and comes to the same results under each. */
+/* Excludes the commit id: identical source gives identical results under any commit. */
 static uint64_t hash_without_commit(const uint8_t *data, size_t size)
 {
     uint64_t hash = base_hash_bytes(0, base_bytes_of(FAULTLINE_VERSION " " FAULTLINE_BUILD));
-    const uint8_t *found = commit == nobody ? NULL : memmem(data, size, commit, REPORT_COMMIT_SIZE);
+    const uint8_t *found = commit == unknown_commit ? NULL : memmem(data, size, commit, REPORT_COMMIT_SIZE);
     size_t before = found ? (size_t)(found - data) : size;
     size_t after = found ? before + REPORT_COMMIT_SIZE : size;
     hash = base_hash_bytes(hash, (struct base_bytes){.data = data, .size = before});
@@ -43,8 +43,8 @@ const char *report_program(void)
     if (digits[0] == '\0') {
         struct stat facts = {.st_size = 0};
         int file = open("/proc/self/exe", O_RDONLY | O_CLOEXEC);
-        bool is_there = file >= 0 && fstat(file, &facts) == 0;
-        size_t size = is_there ? (size_t)facts.st_size : 0;
+        bool is_open = file >= 0 && fstat(file, &facts) == 0;
+        size_t size = is_open ? (size_t)facts.st_size : 0;
         void *data = size > 0 ? mmap(NULL, size, PROT_READ, MAP_PRIVATE, file, 0) : MAP_FAILED;
         bool is_mapped = data != MAP_FAILED;
         (void)snprintf(digits, sizeof digits, "%016" PRIx64, hash_without_commit(data, is_mapped ? size : 0));
@@ -58,7 +58,7 @@ const char *report_program(void)
     return digits;
 }
 
-/* "1f2e… clean" in two; `id` is "" where nobody knows. */
+/* Splits "1f2e… clean"; `id` is "" if the commit is unknown. */
 static void split_commit(char id[REPORT_COMMIT_SIZE], char tree[REPORT_COMMIT_SIZE])
 {
     char text[REPORT_COMMIT_SIZE + 1];
@@ -104,7 +104,7 @@ static json_t *text_of(const char *text)
     return out;
 }
 
-/* Shards are parts of one campaign: which of them it was is left out. */
+/* Omits the shard options, so that all shards record the same command. */
 static json_t *command_of(const struct report_words *words)
 {
     json_t *all = json_pack("[s]", "faultline");

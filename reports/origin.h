@@ -1,11 +1,10 @@
-/* What made results, for whoever finds them later: program, commit, compiler, what was asked for, and
- * the scripts by their SHA-256. A JSON object for each campaign that put runs into them:
+/* Provenance of results: one JSON object per campaign that contributed runs.
  *
- *   faultline, commit, tree   version; commit of its source, or null; "clean", "changed" since that
- *                             commit, "archive" of it, or "unknown": built outside of git
- *   compiler, options         that built it, and how
- *   command, seeds            the words that ask for the same; "1..100", or "each scenario's own"
- *   scripts                   files with their SHA-256 */
+ *   faultline, commit   the version, and the source commit or null
+ *   tree                "clean", "changed", "archive", or "unknown" if built outside git
+ *   compiler, options   how the program was built
+ *   command, seeds      the command line; "1..100" or "each scenario's own"
+ *   scripts             the SHA-256 of each file */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef REPORTS_ORIGIN_H
 #define REPORTS_ORIGIN_H
@@ -16,22 +15,20 @@
 
 enum { REPORT_COMMIT_SIZE = 80, REPORT_SHA256_MAX = 65 };
 
-/* Which commit this program is of: the very bytes that stand in it, which differ between programs that
- * are otherwise the same. They stay where they are. */
+/* Registers the commit stamp embedded in the executable. The bytes are borrowed. */
 void report_origin_commit(const char bytes[REPORT_COMMIT_SIZE]);
-/* "faultline 0.1.0, commit 1f2e… (clean), GNU 12.2.0, Release": this program. */
+/* Prints this build's version, commit, compiler and options. */
 void report_origin_print(FILE *out);
-/* The object of a campaign that begins; for free(). */
+/* The provenance of a new campaign, for free(). */
 char *report_origin_new(const struct campaign_plan *plan, const struct report_words *words);
-/* The array of all that put runs into this results file, or, without one, of the campaign alone; for
- * free(). */
+/* A JSON array of all campaigns in `db`, or of this one if `db` is NULL; for free(). */
 char *report_made(struct report_db *db, const struct campaign_plan *plan, const struct report_words *words);
-/* Of an open file; NULL: it does not say. */
+/* The same for an open file; NULL if it stores no provenance. */
 char *report_db_made(sqlite3 *handle);
-/* Enter the campaign, and the files it is made of. */
+/* Stores the campaign's provenance and scripts. */
 void report_db_put_origin(struct report_db *db, const struct campaign_plan *plan,
                           const struct report_words *words);
-/* SHA-256 in digits. */
+/* SHA-256 in hexadecimal. */
 void report_sha256(struct base_bytes bytes, char out[REPORT_SHA256_MAX]);
 
 #endif

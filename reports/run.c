@@ -20,7 +20,7 @@ const char *report_run_lead(const struct report_run *run)
     if (report_run_has_judge(run)) {
         return check_info(run->failure->judge)->name;
     }
-    return run->failure->kind == CAMPAIGN_WRONG ? "the script is wrong" : "not judged";
+    return run->failure->kind == CAMPAIGN_WRONG ? "script error" : "not judged";
 }
 
 char *report_run_sentence(const struct report_run *run)

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-/* Another program, or a script that has changed since, makes another run of the same seed. */
+/* A different build or a changed script may give a different run for the same seed. */
 static bool is_same(const struct campaign *campaign, const struct campaign_unit *unit,
                     const struct campaign_failure *failure)
 {
@@ -35,7 +35,7 @@ static void find(struct report_scripts *scripts, const struct campaign *campaign
         return;
     }
     const struct campaign_unit *unit = &plan->units[0];
-    tally->file = unit->file; /* To ask whether it is drawn at all. */
+    tally->file = unit->file; /* report_html_can_draw needs it. */
     if (plan->unit_count == 1 && report_html_can_draw(campaign, tally) &&
         is_same(campaign, unit, report_html_first_failure(tally))) {
         tally->scenario = unit->scenario;

@@ -1,5 +1,4 @@
-/* The scripts behind a results file, which knows their names only: with them the page has the diagrams
- * that it had when the campaign ran. */
+/* Finds the scripts that a results file names, so that its HTML report can include run diagrams. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef REPORTS_SCRIPTS_H
 #define REPORTS_SCRIPTS_H
@@ -11,10 +10,9 @@ struct report_scripts {
     size_t count;
 };
 
-/* Give those tallies their script whose failure is drawn: where it is still there, and its run comes
- * to what the file says it came to. */
+/* Attaches a script to each tally that gets a diagram, if it exists and reproduces the stored digest. */
 void report_scripts_find(struct report_scripts *scripts, struct campaign *campaign);
-/* The tallies are not used any more. */
+/* Invalidates the tallies' scripts. */
 void report_scripts_release(struct report_scripts *scripts);
 
 #endif

@@ -1,7 +1,6 @@
-/* Two campaigns differ by chance as well: with other seeds, or a little change that moves every
- * draw. So a figure has changed when its two 95 % intervals do not meet, and by a twentieth at
- * least: Wilson's interval for a share, 1.96 standard errors for a mean, and for a median
- * 1.57 IQR/√n, the notch of a box plot (McGill, Tukey and Larsen, 1978). */
+/* Campaigns also differ by chance. A value counts as changed if its two 95 % intervals are disjoint and
+ * it moved by at least 5 %. The intervals are Wilson's for a proportion, 1.96 standard errors for a mean,
+ * and 1.57 IQR/√n for a median (the box plot notch of McGill, Tukey and Larsen, 1978). */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/trend.h"
 
@@ -18,8 +17,8 @@
 const char *report_change_text(enum report_change change)
 {
     static const char *const texts[] = {
-        [REPORT_NEWLY_RED] = "newly red",
-        [REPORT_GREEN_AGAIN] = "green again",
+        [REPORT_NEWLY_RED] = "now failing",
+        [REPORT_GREEN_AGAIN] = "fixed",
         [REPORT_FLAKIER] = "flakier",
         [REPORT_STEADIER] = "steadier",
         [REPORT_SLOWER] = "slower",
@@ -30,7 +29,7 @@ const char *report_change_text(enum report_change change)
         [REPORT_NEW] = "new",
         [REPORT_GONE] = "gone",
         [REPORT_MOVED] = "moved",
-        [REPORT_SAME] = "as before",
+        [REPORT_SAME] = "unchanged",
     };
     return texts[change];
 }
@@ -42,11 +41,11 @@ static bool is_red(const struct report_trend_point *point)
     return point->is_there && strcmp(report_html_class(point->verdict), "bad") == 0;
 }
 
-/* The row of this figure; a new one is there in no campaign yet. */
+/* Finds the metric's row, or adds an empty one. */
 static struct report_trend_row *row_of(struct report_trend *trend, const struct script_scenario *scenario,
                                        enum report_figure kind, const char *figure, const char *unit)
 {
-    size_t after = trend->row_count; /* Behind the scenario's other rows. */
+    size_t after = trend->row_count; /* Insert after the scenario's other rows. */
     for (size_t i = 0; i < trend->row_count; i++) {
         struct report_trend_row *row = &trend->rows[i];
         if (strcmp(row->scenario, scenario->name) == 0 && strcmp(row->file, scenario->file) == 0) {
@@ -73,7 +72,7 @@ static struct report_trend_row *row_of(struct report_trend *trend, const struct 
     return &trend->rows[after];
 }
 
-/* Percent, by Wilson. */
+/* A percentage with Wilson's interval. */
 static struct report_trend_point share_of(uint64_t part, uint64_t count)
 {
     double n = (double)count;
@@ -96,8 +95,8 @@ static struct report_trend_point median_of(const struct campaign_metric *metric)
         struct report_trend_point){.value = all.median, .low = all.median - half, .high = all.median + half};
 }
 
-/* What does not hold by more than a seed's failure: a demand. */
-static char *why_red(const struct campaign_tally *tally)
+/* The reason for failing: a failed seed or an unmet requirement. */
+static char *failure_reason(const struct campaign_tally *tally)
 {
     for (size_t i = 0; i < tally->failure_count; i++) {
         if (tally->failures[i].kind != CAMPAIGN_SHOWN) {
@@ -119,7 +118,7 @@ static char *why_red(const struct campaign_tally *tally)
     return campaign_text_copy("");
 }
 
-/* What a run takes that held, on average. */
+/* The mean over the runs that held. */
 static struct report_trend_point mean_of(const struct campaign_sum *sum, uint64_t count)
 {
     double n = (double)count;
@@ -132,31 +131,31 @@ static void add_tally(struct report_trend *trend, size_t slot, const struct camp
                       size_t number)
 {
     const struct script_scenario *scenario = tally->scenario;
-    uint64_t judged = tally->runs - tally->inapplicable;
+    uint64_t checked = tally->runs - tally->inapplicable;
     uint64_t failed = tally->violated + tally->wrong + tally->unjudged + tally->parted;
-    struct report_trend_row *row = row_of(trend, scenario, REPORT_FAILED, "seeds that failed", "%");
-    row->points[slot] = judged > 0 ? share_of(failed, judged) : nowhere;
+    struct report_trend_row *row = row_of(trend, scenario, REPORT_FAILED, "failed seeds", "%");
+    row->points[slot] = checked > 0 ? share_of(failed, checked) : nowhere;
     row->points[slot].is_there = true;
     row->points[slot].verdict = campaign_verdict_of(tally);
     row->number = number;
-    free(row->why); /* The last campaign's counts. */
-    row->why = is_red(&row->points[slot]) ? why_red(tally) : campaign_text_copy("");
+    free(row->why); /* The latest campaign wins. */
+    row->why = is_red(&row->points[slot]) ? failure_reason(tally) : campaign_text_copy("");
     for (size_t i = 0; i < tally->metric_count; i++) {
         row = row_of(trend, scenario, REPORT_METRIC, tally->metrics[i].name, "");
         row->points[slot] = median_of(&tally->metrics[i]);
         row->number = number;
     }
     if (tally->held > 0) {
-        row = row_of(trend, scenario, REPORT_COST, "simulated time of a run", "s");
+        row = row_of(trend, scenario, REPORT_COST, "simulated time per run", "s");
         row->points[slot] = mean_of(&tally->held_s, tally->held);
         row->number = number;
-        row = row_of(trend, scenario, REPORT_COST, "events of a run", "");
+        row = row_of(trend, scenario, REPORT_COST, "events per run", "");
         row->points[slot] = mean_of(&tally->held_events, tally->held);
         row->number = number;
     }
 }
 
-/* 1: more than before, -1: less, 0: as it was. */
+/* Returns 1 for a significant increase, -1 for a decrease, else 0. */
 static int compare(const struct report_trend_point *before, const struct report_trend_point *now)
 {
     if (isnan(before->value) || isnan(now->value) ||
@@ -192,7 +191,7 @@ static enum report_change change_of(const struct report_trend *trend, const stru
                                                                                                 : REPORT_SAME;
 }
 
-/* By what has changed, and then as they came. */
+/* By kind of change, then in original order. */
 static int compare_rows(const void *a, const void *b)
 {
     const struct report_trend_row *left = a;

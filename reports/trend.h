@@ -1,5 +1,4 @@
-/* What became of each scenario's figures from one campaign to the next: how many seeds failed, how
- * long a run took, and what it measured. */
+/* Compares failure rates, run lengths and metrics across campaigns. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef REPORTS_TREND_H
 #define REPORTS_TREND_H
@@ -9,31 +8,31 @@
 
 #include <stdio.h>
 
-/* Worse ones first, each before its reverse. */
+/* Ordered by severity; each regression precedes its opposite. */
 enum report_change {
-    REPORT_NEWLY_RED, /* In the campaign before it held, or was not there. */
+    REPORT_NEWLY_RED, /* It held, or was absent, in the previous campaign. */
     REPORT_GREEN_AGAIN,
-    REPORT_FLAKIER, /* More seeds fail than chance explains. */
+    REPORT_FLAKIER, /* Significantly more seeds fail. */
     REPORT_STEADIER,
-    REPORT_SLOWER, /* A run takes longer, or more events. */
+    REPORT_SLOWER, /* Runs take more time or more events. */
     REPORT_FASTER,
-    REPORT_HIGHER, /* A metric: what is good is for the scenario to say. */
+    REPORT_HIGHER, /* A metric rose, which may be good or bad. */
     REPORT_LOWER,
-    REPORT_OTHER_VERDICT, /* Neither became red nor ceased to be. */
+    REPORT_OTHER_VERDICT, /* Any other change of verdict. */
     REPORT_NEW,
     REPORT_GONE,
-    REPORT_MOVED, /* By more than a tenth, and no more than chance explains: no change. */
+    REPORT_MOVED, /* Moved by more than 10 %, but not significantly. */
     REPORT_SAME
 };
 
 enum report_figure { REPORT_FAILED, REPORT_COST, REPORT_METRIC };
 
-/* A figure in one campaign. That it lies between `low` and `high` is 95 % sure. */
+/* A value in one campaign, with its 95 % confidence interval. */
 struct report_trend_point {
-    double value; /* NAN: not there. */
+    double value; /* NAN if absent. */
     double low;
     double high;
-    /* Of REPORT_FAILED: what the scenario came to, demands on all seeds included. */
+    /* For REPORT_FAILED: the scenario's verdict, including requirements across seeds. */
     bool is_there;
     enum campaign_verdict verdict;
 };
@@ -44,21 +43,21 @@ struct report_trend_row {
     enum report_figure kind;
     char *figure;
     const char *unit;                  /* "%", "s", "". */
-    size_t number;                     /* The scenario's in the last campaign, from 1 on; 0: it is gone. */
+    size_t number; /* The scenario's position in the latest campaign, from 1; 0 if absent. */
     struct report_trend_point *points; /* One for each campaign. */
-    enum report_change change;         /* From the last but one to the last. */
-    size_t place;                      /* Among all, by scenario. */
-    char *why;                         /* What is red now; "" else. */
+    enum report_change change;         /* Between the last two campaigns. */
+    size_t place;                      /* The original order. */
+    char *why;                         /* The reason for failing, or "". */
 };
 
 enum { REPORT_TREND_MAX = 1000 };
 
-/* What an option that asks for a trend says of itself. */
+/* Help text of --against. */
 #define REPORT_TREND_HELP                                                                                    \
-    "say what is newly red, flakier or slower than in this earlier results file; several, oldest first, "    \
+    "report regressions since this results file; repeat the option, oldest file first, to "                  \
     "draw "                                                                                                  \
     "a trend"
-#define REPORT_TREND_EXPECTED "a results file, 1000 at most"
+#define REPORT_TREND_EXPECTED "a results file (at most 1000)"
 
 /* Earlier results files, the oldest first. */
 struct report_trend_paths {
@@ -75,23 +74,23 @@ struct report_trend_campaign {
 struct report_trend {
     struct report_trend_campaign *campaigns; /* Oldest first. */
     size_t count;
-    size_t added;                  /* So many are known. */
-    struct report_trend_row *rows; /* By what has changed, the worst first. */
+    size_t added;                  /* Campaigns read so far. */
+    struct report_trend_row *rows; /* The most severe changes first. */
     size_t row_count;
 };
 
-/* Add one, as a command line gives it. false: it is none, or there is no room. */
+/* Adds a path. Returns false if it is empty or the list is full. */
 bool report_trend_path(struct report_trend_paths *paths, const char *path);
-/* Read all of them. false: `error` says which one is none. */
+/* Reads the earlier results files. Sets `error` on failure. */
 bool report_trend_init(struct report_trend *trend, const struct report_trend_paths *paths,
                        char error[REPORT_TEXT_MAX]);
-/* The campaign that is held against them. */
+/* Adds the current campaign and classifies the changes. */
 void report_trend_end(struct report_trend *trend, const struct campaign *campaign, const char *name);
 void report_trend_release(struct report_trend *trend);
-/* "newly red", "slower" … */
+/* "now failing", "slower" … */
 const char *report_change_text(enum report_change change);
-/* What has changed, the worst first; and the same as a part of that campaign's page, with all that has not, and with lines
- * where there are more than two. */
+/* Print the changes as text or HTML. The HTML also has unchanged rows, and trend lines for more than two
+ * campaigns. */
 void report_trend_print(const struct report_trend *trend, FILE *out);
 void report_trend_html(const struct report_trend *trend, FILE *out);
 

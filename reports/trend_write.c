@@ -10,7 +10,7 @@
 
 enum { WIDTH = 180, HEIGHT = 28, ROWS_SHOWN = 1000, NAMES_SHOWN = 10 };
 
-/* Rows below the answer have changed by no less than this. */
+/* Counts the rows with a more severe change than `change`. */
 static size_t count_until(const struct report_trend *trend, enum report_change change)
 {
     size_t count = 0;
@@ -34,10 +34,10 @@ static void put_value(const struct report_trend_row *row, size_t slot, FILE *out
 
 static const char *verdict_text(const struct report_trend_point *point)
 {
-    return point->is_there ? campaign_verdict_word(point->verdict) : "not there";
+    return point->is_there ? campaign_verdict_word(point->verdict) : "absent";
 }
 
-/* A scenario's figures that changed the same way stand below one name. */
+/* Rows with the same scenario and change share a heading. */
 static bool continues(const struct report_trend *trend, const struct report_trend_row *row)
 {
     return row > trend->rows && row[-1].change == row->change &&
@@ -78,7 +78,7 @@ void report_trend_print(const struct report_trend *trend, FILE *out)
         const struct report_trend_row *row = &trend->rows[i];
         alike = i > 0 && row[-1].change == row->change ? alike + 1 : 0;
         bool is_last = i + 1 == changed || row[1].change != row->change;
-        /* Whoever asked for a few scenarios only need not read the names of all others. */
+        /* A filtered campaign would otherwise list every omitted scenario. */
         if (row->change < REPORT_NEW || alike < NAMES_SHOWN) {
             print_row(trend, row, out);
         } else if (is_last) {
@@ -86,17 +86,17 @@ void report_trend_print(const struct report_trend *trend, FILE *out)
         }
     }
     if (changed == 0) {
-        fputs("  nothing is newly red, flakier or slower\n", out);
+        fputs("  no significant changes\n", out);
     }
 }
 
-/* A line through the values, the last one marked; its range stands in the title. */
+/* Draws a sparkline with the latest value marked. */
 static void draw(const struct report_trend *trend, const struct report_trend_row *row, FILE *out)
 {
     double low = INFINITY;
     double high = -INFINITY;
     for (size_t i = 0; i < trend->count; i++) {
-        low = fmin(low, row->points[i].value); /* A value that is not there counts for neither. */
+        low = fmin(low, row->points[i].value); /* fmin and fmax ignore NAN. */
         high = fmax(high, row->points[i].value);
     }
     double span = high > low ? high - low : 1;
@@ -122,7 +122,7 @@ static void draw(const struct report_trend *trend, const struct report_trend_row
             row->change >= REPORT_MOVED ? "mark" : "fault", x, y);
 }
 
-/* A verdict with the share of seeds behind it, or a value. */
+/* Writes a value, or a verdict with its failure rate. */
 static void write_cell(const struct report_trend_row *row, size_t slot, FILE *out)
 {
     const struct report_trend_point *point = &row->points[slot];
@@ -172,11 +172,11 @@ static void write_rows(const struct report_trend *trend, size_t first, size_t en
     if (first == end) {
         return;
     }
-    fprintf(
-        out,
-        "<div class=\"wide\" tabindex=\"0\" role=\"region\" aria-labelledby=\"changes\"><table><tr><th></th>"
-        "<th class=\"text\">scenario</th><th class=\"text\">figure</th><th>before</th><th>now</th>%s</tr>\n",
-        trend->count > 2 ? "<th class=\"text\">trend</th>" : "");
+    fprintf(out,
+            "<div class=\"wide\" tabindex=\"0\" role=\"region\" "
+            "aria-labelledby=\"changes\"><table><tr><th></th><th class=\"text\">scenario</th><th "
+            "class=\"text\">metric</th><th>before</th><th>now</th>%s</tr>\n",
+            trend->count > 2 ? "<th class=\"text\">trend</th>" : "");
     for (size_t i = first; i < end; i++) {
         write_row(trend, &trend->rows[i], out);
     }
@@ -189,10 +189,11 @@ void report_trend_html(const struct report_trend *trend, FILE *out)
     size_t moved = count_until(trend, REPORT_SAME) - changed;
     size_t same = trend->row_count - changed;
     size_t end = same > ROWS_SHOWN ? changed + ROWS_SHOWN : trend->row_count;
-    fprintf(
-        out,
-        "<h2 id=\"changes\">Since the campaign%s before</h2>\n<section class=\"card\">\n<p class=\"soft\">",
-        trend->count > 2 ? "s" : "");
+    fprintf(out,
+            "<h2 id=\"changes\">Changes since the previous campaign%s</h2>\n"
+            "<section class=\"card\">\n"
+            "<p class=\"soft\">",
+            trend->count > 2 ? "s" : "");
     for (size_t i = 0; i < trend->count; i++) {
         const struct report_trend_campaign *campaign = &trend->campaigns[i];
         fputs(i == 0 ? "" : " → ", out);
@@ -202,12 +203,12 @@ void report_trend_html(const struct report_trend *trend, FILE *out)
     }
     fputs("</p>\n", out);
     if (changed == 0) {
-        fputs("<p>Nothing has changed by more than chance explains.</p>\n", out);
+        fputs("<p>No significant changes.</p>\n", out);
     }
     write_rows(trend, 0, changed, out);
-    fprintf(out, "<details><summary>%zu figure%s as before", same, same == 1 ? " is" : "s are");
+    fprintf(out, "<details><summary>%zu metric%s unchanged", same, same == 1 ? " is" : "s are");
     if (moved > 0) {
-        fprintf(out, "; of these %zu moved by more than a tenth, which chance explains", moved);
+        fprintf(out, "; %zu of them moved by more than 10 %%, but not significantly", moved);
     }
     fputs("</summary>\n", out);
     write_rows(trend, changed, end, out);

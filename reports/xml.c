@@ -6,7 +6,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-/* A reader takes a bare newline or tab in an attribute for a space. */
+/* XML parsers normalise a literal newline or tab in an attribute to a space. */
 static void put(FILE *out, const char *text, bool is_attribute)
 {
     char *clean = report_text_clean(text);

@@ -1,4 +1,4 @@
-/* An XML document, written as it comes: elements, attributes and text. */
+/* A streaming XML writer. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef REPORTS_XML_H
 #define REPORTS_XML_H
@@ -11,16 +11,16 @@ enum { REPORT_XML_DEPTH_MAX = 8 };
 
 struct report_xml {
     FILE *out;
-    const char *open[REPORT_XML_DEPTH_MAX]; /* The names of the elements around the next one. */
+    const char *open[REPORT_XML_DEPTH_MAX]; /* The open elements. */
     uint32_t depth;
     bool is_tag_open; /* Attributes may follow. */
-    bool has_text;    /* The innermost element does: its end stands behind it. */
+    bool has_text;    /* The innermost element has text, so its end tag is not indented. */
 };
 
 void report_xml_begin(struct report_xml *xml, FILE *out);
-/* `name` is kept until the element is closed. */
+/* Borrows `name` until the element is closed. */
 void report_xml_open(struct report_xml *xml, const char *name);
-/* Any text; what no document may hold becomes U+FFFD. */
+/* Characters that XML forbids become U+FFFD. */
 void report_xml_attribute(struct report_xml *xml, const char *name, const char *value);
 void report_xml_text(struct report_xml *xml, const char *text);
 void report_xml_close(struct report_xml *xml);

@@ -1,5 +1,5 @@
-/* GitHub shows 10 marks of a step and refuses a summary above 1 MiB, whole: so the first failures
- * are told and the others counted. */
+/* GitHub shows 10 annotations per step and rejects a summary above 1 MiB, so only the first failures are
+ * shown in full. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/ci/github.h"
 
@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { MARKS_MAX = 10, ROWS_MAX = 200, STORIES_MAX = 20, STORY_BYTES_MAX = 20000 };
+enum { ANNOTATIONS_MAX = 10, ROWS_MAX = 200, TIMELINES_MAX = 20, TIMELINE_BYTES_MAX = 20000 };
 
 static bool is_bad(const struct campaign_tally *tally)
 {
@@ -19,7 +19,7 @@ static bool is_bad(const struct campaign_tally *tally)
            verdict == CAMPAIGN_VERDICT_NOT_JUDGED;
 }
 
-/* The first that counts against the scenario; NULL: it is a demand that is not met. */
+/* Skips expected hazards. Returns NULL if only a requirement across seeds is unmet. */
 static const struct campaign_failure *first_failure(const struct campaign_tally *tally)
 {
     for (size_t i = 0; i < tally->failure_count; i++) {
@@ -30,8 +30,8 @@ static const struct campaign_failure *first_failure(const struct campaign_tally 
     return NULL;
 }
 
-/* Why it did not hold, in a sentence, clean, for free(). */
-static char *why(const struct campaign_tally *tally)
+/* The reason for the failure, sanitised, for free(). */
+static char *failure_reason(const struct campaign_tally *tally)
 {
     const struct campaign_failure *failure = first_failure(tally);
     struct campaign_demand demand = {0};
@@ -44,7 +44,7 @@ static char *why(const struct campaign_tally *tally)
     return failure ? report_text_failure(failure) : report_text_clean(demand.sentence);
 }
 
-/* What would end a command, or a property of one, as GitHub wants it. */
+/* Escapes the delimiters of GitHub's workflow commands. */
 static void put_escaped(const char *text, bool is_property, FILE *log)
 {
     for (; *text != '\0'; text++) {
@@ -56,10 +56,10 @@ static void put_escaped(const char *text, bool is_property, FILE *log)
     }
 }
 
-static void put_mark(const struct campaign *campaign, const struct campaign_tally *tally, FILE *log)
+static void put_annotation(const struct campaign *campaign, const struct campaign_tally *tally, FILE *log)
 {
     const struct campaign_failure *failure = first_failure(tally);
-    char *reason = why(tally);
+    char *reason = failure_reason(tally);
     char *name = report_text_clean(tally->scenario->name);
     char *file = report_text_clean(tally->scenario->file);
     fputs("::error file=", log);
@@ -82,7 +82,7 @@ static void put_mark(const struct campaign *campaign, const struct campaign_tall
 
 static void put_row(const struct campaign_tally *tally, FILE *out)
 {
-    char *reason = why(tally);
+    char *reason = failure_reason(tally);
     fputs("| ", out);
     report_text_markdown(out, tally->scenario->name);
     fprintf(out, " | %s | %" PRIu64 " of %" PRIu64 " | ", campaign_verdict_word(campaign_verdict_of(tally)),
@@ -92,16 +92,16 @@ static void put_row(const struct campaign_tally *tally, FILE *out)
     free(reason);
 }
 
-static void put_story(const struct campaign *campaign, const struct campaign_tally *tally, FILE *out)
+static void put_timeline(const struct campaign *campaign, const struct campaign_tally *tally, FILE *out)
 {
     const struct campaign_failure *failure = first_failure(tally);
     if (!failure) {
         return;
     }
-    char *story = report_text_story(campaign, tally, failure);
-    if (strlen(story) > STORY_BYTES_MAX) {
-        char *end = story + STORY_BYTES_MAX;
-        while ((*end & 0xC0) == 0x80) { /* Not inside a character. */
+    char *timeline = report_text_story(campaign, tally, failure);
+    if (strlen(timeline) > TIMELINE_BYTES_MAX) {
+        char *end = timeline + TIMELINE_BYTES_MAX;
+        while ((*end & 0xC0) == 0x80) { /* Do not split a UTF-8 character. */
             end--;
         }
         *end = '\0';
@@ -109,9 +109,9 @@ static void put_story(const struct campaign *campaign, const struct campaign_tal
     fputs("\n<details><summary>", out);
     report_text_escape(out, tally->scenario->name);
     fprintf(out, ", seed %" PRIu64 "</summary>\n\n<pre>\n", failure->seed);
-    report_text_escape(out, story);
+    report_text_escape(out, timeline);
     fputs("</pre></details>\n", out);
-    free(story);
+    free(timeline);
 }
 
 static void put_summary(const struct campaign *campaign, FILE *out)
@@ -132,23 +132,24 @@ static void put_summary(const struct campaign *campaign, FILE *out)
         fputc('\n', out);
         free(line);
     }
-    size_t told = 0;
-    for (size_t i = 0; i < campaign->tally_count && told < ROWS_MAX; i++) {
+    size_t shown = 0;
+    for (size_t i = 0; i < campaign->tally_count && shown < ROWS_MAX; i++) {
         if (is_bad(&campaign->tallies[i])) {
-            fputs(told++ == 0 ? "\n| scenario | verdict | seeds that held | first |\n|---|---|---|---|\n"
-                              : "",
+            fputs(shown++ == 0
+                      ? "\n| scenario | verdict | seeds that held | first failure |\n|---|---|---|---|\n"
+                      : "",
                   out);
             put_row(&campaign->tallies[i], out);
         }
     }
-    if (bad > told) {
-        fprintf(out, "\nand %zu more\n", bad - told);
+    if (bad > shown) {
+        fprintf(out, "\nand %zu more\n", bad - shown);
     }
-    told = 0;
-    for (size_t i = 0; i < campaign->tally_count && told < STORIES_MAX; i++) {
+    shown = 0;
+    for (size_t i = 0; i < campaign->tally_count && shown < TIMELINES_MAX; i++) {
         if (is_bad(&campaign->tallies[i])) {
-            put_story(campaign, &campaign->tallies[i], out);
-            told++;
+            put_timeline(campaign, &campaign->tallies[i], out);
+            shown++;
         }
     }
     fputc('\n', out);
@@ -156,19 +157,19 @@ static void put_summary(const struct campaign *campaign, FILE *out)
 
 bool report_github(const struct campaign *campaign, FILE *log)
 {
-    const char *is_there = getenv("GITHUB_ACTIONS");
+    const char *actions = getenv("GITHUB_ACTIONS");
     const char *summary = getenv("GITHUB_STEP_SUMMARY");
-    if (!is_there || strcmp(is_there, "true") != 0) {
+    if (!actions || strcmp(actions, "true") != 0) {
         return true;
     }
-    size_t marks = 0;
-    for (size_t i = 0; i < campaign->tally_count && marks < MARKS_MAX; i++) {
+    size_t annotations = 0;
+    for (size_t i = 0; i < campaign->tally_count && annotations < ANNOTATIONS_MAX; i++) {
         if (is_bad(&campaign->tallies[i])) {
-            put_mark(campaign, &campaign->tallies[i], log);
-            marks++;
+            put_annotation(campaign, &campaign->tallies[i], log);
+            annotations++;
         }
     }
-    if (marks == 0 && campaign->gap_count > 0) {
+    if (annotations == 0 && campaign->gap_count > 0) {
         fputs("::error title=Incomplete campaign::", log);
         put_escaped(campaign->gaps[0], false, log);
         fputc('\n', log);

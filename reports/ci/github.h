@@ -1,5 +1,4 @@
-/* What GitHub shows of a job by itself: marks at the lines of the scenarios that failed, and a
- * page of its own. Other systems take --junit. */
+/* GitHub Actions output: annotations at failing scenarios, and a job summary. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef REPORTS_CI_GITHUB_H
 #define REPORTS_CI_GITHUB_H
@@ -8,8 +7,8 @@
 
 #include <stdio.h>
 
-/* To `log`, and behind what the summary's file has, where the environment says that GitHub reads
- * them. false: that file cannot be written. */
+/* Under GitHub Actions, writes annotations to `log` and appends the summary. Returns false if the summary
+ * file cannot be written. */
 bool report_github(const struct campaign *campaign, FILE *log);
 
 #endif

@@ -21,7 +21,7 @@ bool report_costs_read(const char *path, struct report_costs *out, char error[RE
                            " FROM scenario ORDER BY id",
                            -1, &row, NULL);
     while (report_db_next(row)) {
-        if (sqlite3_column_type(row, 2) != SQLITE_NULL) { /* It has runs. */
+        if (sqlite3_column_type(row, 2) != SQLITE_NULL) { /* NULL if it has no runs. */
             out->items = campaign_grow(out->items, out->count, sizeof out->items[0]);
             out->items[out->count++] = (struct campaign_cost){.file = report_db_text(row, 0),
                                                               .name = report_db_text(row, 1),
@@ -31,7 +31,8 @@ bool report_costs_read(const char *path, struct report_costs *out, char error[RE
     (void)sqlite3_finalize(row);
     (void)sqlite3_close(handle);
     if (out->count == 0) {
-        (void)snprintf(error, REPORT_TEXT_MAX, "%s: found no run, expected what runs cost", path);
+        (void)snprintf(error, REPORT_TEXT_MAX, "%s: found no runs, expected some to estimate costs from",
+                       path);
     }
     return out->count > 0;
 }

@@ -1,4 +1,4 @@
-/* What runs of each scenario cost, out of the results file of an earlier campaign. */
+/* The mean cost of each scenario's runs, read from an earlier results file. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef REPORTS_DB_DB_COSTS_H
 #define REPORTS_DB_DB_COSTS_H
@@ -6,11 +6,11 @@
 #include "reports/db/db.h"
 
 struct report_costs {
-    struct campaign_cost *items; /* Texts are its own. */
+    struct campaign_cost *items; /* Owns the strings. */
     size_t count;
 };
 
-/* false: `error` says why there are none. */
+/* Sets `error` on failure. */
 bool report_costs_read(const char *path, struct report_costs *out, char error[REPORT_TEXT_MAX]);
 void report_costs_release(struct report_costs *costs);
 

@@ -10,8 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What members were asked is told of a campaign as it runs, and not kept. */
-enum { PLACES = offsetof(struct sim_coverage, asked) / sizeof(uint32_t) };
+/* Request coverage is reported by a live campaign only, and is not stored. */
+enum { COUNTERS = offsetof(struct sim_coverage, asked) / sizeof(uint32_t) };
 
 void report_db_coverage_key(char out[17])
 {
@@ -36,9 +36,9 @@ bool report_db_coverage_is_ours(sqlite3 *handle)
     (void)sqlite3_prepare_v2(handle, "SELECT 1 FROM about WHERE name = 'coverage' AND value = ?", -1, &row,
                              NULL);
     (void)sqlite3_bind_text(row, 1, key, -1, SQLITE_TRANSIENT);
-    bool is_ours = row && sqlite3_step(row) == SQLITE_ROW;
+    bool is_compatible = row && sqlite3_step(row) == SQLITE_ROW;
     (void)sqlite3_finalize(row);
-    return is_ours;
+    return is_compatible;
 }
 
 static void put_varint(struct base_buffer *out, uint32_t value)
@@ -49,7 +49,7 @@ static void put_varint(struct base_buffer *out, uint32_t value)
     base_put_u8(out, (uint8_t)value);
 }
 
-/* false: the bytes are over. */
+/* Returns false at the end of the input. */
 static bool get_varint(struct base_reader *reader, uint32_t *out)
 {
     *out = 0;
@@ -65,10 +65,10 @@ static bool get_varint(struct base_reader *reader, uint32_t *out)
 
 void report_db_coverage_write(const struct sim_coverage *coverage, struct base_buffer *out)
 {
-    uint32_t counts[PLACES];
+    uint32_t counts[COUNTERS];
     uint32_t last = 0;
     memcpy(counts, coverage, sizeof counts);
-    for (uint32_t place = 0; place < PLACES; place++) {
+    for (uint32_t place = 0; place < COUNTERS; place++) {
         if (counts[place] > 0) {
             put_varint(out, place - last);
             put_varint(out, counts[place]);
@@ -79,14 +79,14 @@ void report_db_coverage_write(const struct sim_coverage *coverage, struct base_b
 
 struct sim_coverage *report_db_coverage_read(const void *data, int size)
 {
-    uint32_t counts[PLACES] = {0};
+    uint32_t counts[COUNTERS] = {0};
     uint32_t place = 0;
     uint32_t step = 0;
     struct base_reader reader;
     base_reader_init(&reader, (struct base_bytes){.data = data, .size = size > 0 ? (size_t)size : 0});
     while (base_reader_left(&reader) > 0) {
         uint32_t count = 0;
-        if (!get_varint(&reader, &step) || !get_varint(&reader, &count) || step >= PLACES - place) {
+        if (!get_varint(&reader, &step) || !get_varint(&reader, &count) || step >= COUNTERS - place) {
             return NULL;
         }
         place += step;

@@ -1,5 +1,5 @@
-/* A run's coverage as bytes in a results file: what is not zero, by its place in struct
- * sim_coverage. The places are this build's: a file of another one keeps its own. */
+/* Sparse encoding of a run's coverage counters. Positions follow this build's struct sim_coverage, so
+ * coverage written with another layout is not read. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef REPORTS_DB_DB_COVERAGE_H
 #define REPORTS_DB_DB_COVERAGE_H
@@ -8,14 +8,14 @@
 
 #include <sqlite3.h>
 
-/* What the places mean, in a few digits. */
+/* A hash of the counter layout. */
 void report_db_coverage_key(char out[17]);
-/* Are the file's places ours? */
+/* Does the file use this build's layout? */
 bool report_db_coverage_is_ours(sqlite3 *handle);
 
-/* Pairs of varints: how many places further on, and the count there. */
+/* Pairs of varints: the distance to the next non-zero counter, and its value. */
 void report_db_coverage_write(const struct sim_coverage *coverage, struct base_buffer *out);
-/* For free(). NULL: these are no such bytes. */
+/* For free(). Returns NULL if the data is malformed. */
 struct sim_coverage *report_db_coverage_read(const void *data, int size);
 
 #endif

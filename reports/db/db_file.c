@@ -1,5 +1,5 @@
-/* While a campaign writes, a log of SQLite's stands beside the file (WAL), so that readers and the
- * campaign do not wait for each other. In the end all is in the one file. */
+/* Opens, replaces and closes results files. On a local disk a campaign uses SQLite's WAL, so that it and
+ * its readers do not block each other. A finished campaign always leaves a single file. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "reports/db/db_schema.h"
@@ -21,13 +21,13 @@ bool report_db_is_known(sqlite3 *handle)
 {
     sqlite3_stmt *row = NULL;
     (void)sqlite3_prepare_v2(handle, "SELECT value FROM about WHERE name = 'schema'", -1, &row, NULL);
-    bool is_ours = row && sqlite3_step(row) == SQLITE_ROW && sqlite3_column_int(row, 0) == REPORT_DB_SCHEMA;
+    bool is_compatible =
+        row && sqlite3_step(row) == SQLITE_ROW && sqlite3_column_int(row, 0) == REPORT_DB_SCHEMA;
     (void)sqlite3_finalize(row);
-    return is_ours;
+    return is_compatible;
 }
 
-/* What a killed campaign had under way is undone by whoever opens the file first, who has to
- * be allowed to write it. */
+/* Tries read-write first, because recovering the journal of a killed campaign needs write access. */
 bool report_db_open_for_reading(const char *path, sqlite3 **handle, char error[REPORT_TEXT_MAX])
 {
     if (sqlite3_open_v2(path, handle, SQLITE_OPEN_READWRITE, NULL) != SQLITE_OK) {
@@ -38,8 +38,8 @@ bool report_db_open_for_reading(const char *path, sqlite3 **handle, char error[R
     if (report_db_is_known(*handle)) {
         return true;
     }
-    (void)snprintf(error, REPORT_TEXT_MAX, "%s: found %s, expected a results file of run --db", path,
-                   access(path, F_OK) == 0 ? "something else" : "no such file");
+    (void)snprintf(error, REPORT_TEXT_MAX, "%s: found %s, expected a results file written by --db", path,
+                   access(path, F_OK) == 0 ? "another kind of file" : "no such file");
     (void)sqlite3_close(*handle);
     *handle = NULL;
     return false;
@@ -74,20 +74,20 @@ void report_db_remove(const char *path)
     remove_journals(path);
 }
 
-/* A results file, or one that a campaign was killed before it wrote anything to. */
+/* A results file, or the empty database of a campaign killed before its first commit. */
 static bool is_replaceable(const char *path)
 {
     sqlite3 *handle = NULL;
     sqlite3_stmt *row = NULL;
     bool is_open = sqlite3_open_v2(path, &handle, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK;
-    bool is_ours = is_open && report_db_is_known(handle);
-    if (is_open && !is_ours) {
+    bool is_compatible = is_open && report_db_is_known(handle);
+    if (is_open && !is_compatible) {
         (void)sqlite3_prepare_v2(handle, "SELECT count(*) FROM sqlite_schema", -1, &row, NULL);
-        is_ours = row && sqlite3_step(row) == SQLITE_ROW && sqlite3_column_int(row, 0) == 0;
+        is_compatible = row && sqlite3_step(row) == SQLITE_ROW && sqlite3_column_int(row, 0) == 0;
         (void)sqlite3_finalize(row);
     }
     (void)sqlite3_close(handle);
-    return is_ours;
+    return is_compatible;
 }
 
 bool report_db_find_place(struct report_db *db, const char *path)
@@ -96,7 +96,7 @@ bool report_db_find_place(struct report_db *db, const char *path)
     char *beside = report_db_beside(path);
     db->path = campaign_text_copy(path);
     if (stat(path, &facts) != 0 || (S_ISREG(facts.st_mode) && facts.st_size == 0)) {
-        report_db_remove(beside); /* Of a campaign that nobody goes on with. */
+        report_db_remove(beside); /* Left by an abandoned campaign. */
         free(beside);
         return true;
     }

@@ -15,7 +15,7 @@
 
 enum { SEEDS_NAMED = 10, SCENARIOS_NAMED = 3 };
 
-/* One shard of a campaign, and whose ranges tell its seeds. */
+/* One shard. `id` is the part whose rows in `range` list the campaign's seeds. */
 struct part {
     char *id;
     uint64_t shard; /* From 1. */
@@ -32,15 +32,16 @@ struct range {
     uint64_t stride;
 };
 
-static bool is_of(const struct part *part, const struct range *range, uint64_t place)
+static bool is_in_shard(const struct part *part, const struct range *range, uint64_t place)
 {
     assert(part->shards > 0);
     uint64_t number = range->start % part->shards + place % part->shards * (range->stride % part->shards);
     return number % part->shards == part->shard - 1;
 }
 
-/* Name the seeds of a range that have no run. Answers how many there are. */
-static uint64_t tell_seeds(sqlite3 *handle, const struct part *part, const struct range *range, FILE *out)
+/* Prints the seeds of a range that have no run, and returns their number. */
+static uint64_t print_missing_seeds(sqlite3 *handle, const struct part *part, const struct range *range,
+                                    FILE *out)
 {
     sqlite3_stmt *row = report_db_query(handle,
                                         "SELECT 1 FROM run WHERE scenario = ? AND seed = ?"
@@ -49,15 +50,15 @@ static uint64_t tell_seeds(sqlite3 *handle, const struct part *part, const struc
     (void)sqlite3_bind_int(row, 3, part->needs_repeat);
     uint64_t size = range->last - range->first + 1;
     uint64_t place = 0;
-    uint64_t step = 1; /* A shard's places are as far apart as its first two. */
+    uint64_t step = 1; /* A shard's seeds are evenly spaced. */
     uint64_t count = 0;
-    while (place < size && place < part->shards && !is_of(part, range, place)) {
+    while (place < size && place < part->shards && !is_in_shard(part, range, place)) {
         place++;
     }
-    while (step < part->shards && !is_of(part, range, place + step)) {
+    while (step < part->shards && !is_in_shard(part, range, place + step)) {
         step++;
     }
-    for (; place < size && is_of(part, range, place); place += step) {
+    for (; place < size && is_in_shard(part, range, place); place += step) {
         (void)sqlite3_reset(row);
         (void)sqlite3_bind_int64(row, 2, (sqlite3_int64)range->first + (sqlite3_int64)place);
         if (report_db_next(row)) {
@@ -70,13 +71,13 @@ static uint64_t tell_seeds(sqlite3 *handle, const struct part *part, const struc
     }
     (void)sqlite3_finalize(row);
     if (count > SEEDS_NAMED) {
-        fprintf(out, " … (%" PRIu64 " in all)", count);
+        fprintf(out, " … (%" PRIu64 " in total)", count);
     }
     return count;
 }
 
-/* What is missing of a part, scenario by scenario; "": nothing is. For free(). */
-static char *tell_part(sqlite3 *handle, const struct part *part, struct campaign *campaign)
+/* Lists a shard's missing seeds by scenario, for free(); "" if there are none. */
+static char *describe_missing(sqlite3 *handle, const struct part *part, struct campaign *campaign)
 {
     char *text = NULL;
     size_t size = 0;
@@ -100,7 +101,7 @@ static char *tell_part(sqlite3 *handle, const struct part *part, struct campaign
             break;
         }
         bool is_endless = range.last == UINT64_MAX;
-        uint64_t count = is_endless ? 1 : tell_seeds(handle, part, &range, list);
+        uint64_t count = is_endless ? 1 : print_missing_seeds(handle, part, &range, list);
         (void)fclose(list);
         lacking += count > 0;
         for (size_t i = 0; count > 0 && i < campaign->tally_count; i++) {
@@ -122,8 +123,8 @@ static char *tell_part(sqlite3 *handle, const struct part *part, struct campaign
     return text;
 }
 
-/* The command that runs a part again, from what was asked for. */
-static void tell_command(sqlite3 *handle, const struct part *part, FILE *out)
+/* Prints the command that reruns a shard. */
+static void print_command(sqlite3 *handle, const struct part *part, FILE *out)
 {
     sqlite3_stmt *row = NULL;
     (void)sqlite3_prepare_v2(handle, "SELECT option, value FROM asked WHERE part = ? ORDER BY place", -1,
@@ -164,14 +165,14 @@ static char **add_gap(sqlite3 *handle, char **gaps, size_t *count, const struct 
         fprintf(out, "the campaign");
     }
     fprintf(out, "%s%s", part->is_missing ? " is missing" : " did not finish", seeds);
-    tell_command(handle, part, out);
+    print_command(handle, part, out);
     (void)fclose(out);
     gaps = campaign_grow(gaps, *count, sizeof gaps[0]);
     gaps[(*count)++] = text;
     return gaps;
 }
 
-/* Every shard of the campaigns in the file; those that nobody brought only in a merge. */
+/* The unfinished shards. Absent shards count only in a merged file. */
 static const char parts[] =
     "WITH RECURSIVE number(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM number WHERE n <"
     " (SELECT max(shards) FROM part)),"
@@ -193,7 +194,7 @@ void report_db_find_gaps(sqlite3 *handle, struct campaign *campaign)
                             .shards = report_db_number(row, 2),
                             .is_missing = sqlite3_column_int(row, 3) != 0,
                             .needs_repeat = sqlite3_column_int(row, 4) != 0};
-        char *seeds = tell_part(handle, &part, campaign);
+        char *seeds = describe_missing(handle, &part, campaign);
         if (seeds && seeds[0] != '\0') {
             campaign->gaps = add_gap(handle, campaign->gaps, &campaign->gap_count, &part, seeds);
         }

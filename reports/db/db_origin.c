@@ -1,4 +1,4 @@
-/* What made the runs of a results file, and the scripts themselves: these may change, and the file stays. */
+/* Stores provenance and the scripts' text, because the scripts on disk may change later. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "reports/db/db_state.h"

@@ -39,8 +39,7 @@ void report_words_release(struct report_words *words)
     *words = (struct report_words){0};
 }
 
-/* The file of a campaign that was killed while an older one had its name, else the one of
- * that name. */
+/* Prefers PATH.new, which a campaign leaves if it is killed before it replaces PATH. */
 static bool find_file(const char *path, char **file, char **target)
 {
     char *beside = report_db_beside(path);
@@ -70,12 +69,12 @@ bool report_db_has_begun(const char *path)
 bool report_db_has_later(const char *path)
 {
     char *beside = report_db_beside(path);
-    bool is_there = access(beside, F_OK) == 0;
+    bool exists = access(beside, F_OK) == 0;
     free(beside);
-    return is_there;
+    return exists;
 }
 
-/* The one campaign of a file. false: `error` says why there is none that could go on. */
+/* Fails, and sets `error`, unless the file holds exactly one part. */
 static bool read_part(sqlite3 *handle, char id[80], char campaign[REPORT_KEY_MAX], char program[17],
                       const char *path, char error[REPORT_TEXT_MAX])
 {
@@ -91,8 +90,7 @@ static bool read_part(sqlite3 *handle, char id[80], char campaign[REPORT_KEY_MAX
     (void)sqlite3_finalize(row);
     if (count != 1) {
         (void)snprintf(error, REPORT_TEXT_MAX, "%s: found %s, expected the results file of one campaign",
-                       path,
-                       count > 1 ? "several campaigns put together" : "no word of what it was asked for");
+                       path, count > 1 ? "several merged campaigns" : "no stored command line");
     }
     return count == 1;
 }
@@ -105,21 +103,20 @@ bool report_db_asked(const char *path, struct report_words *out, char error[REPO
     char campaign[REPORT_KEY_MAX];
     char program[17];
     sqlite3 *handle = NULL;
-    bool is_there = find_file(path, &file, &target);
-    /* For writing: what was under way when the campaign was killed is undone first. */
-    bool is_ours = is_there && sqlite3_open_v2(file, &handle, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK &&
-                   sqlite3_busy_timeout(handle, REPORT_DB_WRITER_WAIT_MS) == SQLITE_OK &&
-                   report_db_is_known(handle);
-    if (!is_ours) {
-        (void)snprintf(error, REPORT_TEXT_MAX,
-                       "%s: found %s, expected the results file of a campaign to go on with", path,
-                       is_there ? "something else" : "no such file");
+    bool exists = find_file(path, &file, &target);
+    /* Read-write, so that SQLite can recover the journal of a killed campaign. */
+    bool is_compatible = exists && sqlite3_open_v2(file, &handle, SQLITE_OPEN_READWRITE, NULL) == SQLITE_OK &&
+                         sqlite3_busy_timeout(handle, REPORT_DB_WRITER_WAIT_MS) == SQLITE_OK &&
+                         report_db_is_known(handle);
+    if (!is_compatible) {
+        (void)snprintf(error, REPORT_TEXT_MAX, "%s: found %s, expected a results file to resume", path,
+                       exists ? "another kind of file" : "no such file");
     }
-    bool is_good = is_ours && read_part(handle, id, campaign, program, path, error);
+    bool is_good = is_compatible && read_part(handle, id, campaign, program, path, error);
     if (is_good && strcmp(program, report_program()) != 0) {
         (void)snprintf(error, REPORT_TEXT_MAX,
-                       "%s: was begun by another build of faultline, whose seeds may come to something else; "
-                       "expected the same one, or a new file",
+                       "%s: was started by a different build of faultline, whose runs may differ; use that "
+                       "build or a new file",
                        path);
         is_good = false;
     }
@@ -141,18 +138,18 @@ bool report_db_asked(const char *path, struct report_words *out, char error[REPO
     return is_good;
 }
 
-/* What all shards of a campaign have in common, in digits: what was asked for, and the scripts as
- * they were; behind a point how seeds were dealt, where that hangs on what runs cost. */
+/* The identity that all shards of a campaign share: a hash of the options, the programs under test and
+ * the scripts. With --costs, a dot and a hash of the seed assignment follow. */
 static void campaign_key(const struct campaign_plan *plan, const struct report_words *words,
                          char out[REPORT_KEY_MAX])
 {
     uint64_t hash = 0;
-    uint64_t dealt = 0;
+    uint64_t assignment = 0;
     for (size_t i = 0; i < words->count; i++) {
         const struct report_word *word = &words->items[i];
         if (strcmp(word->option, "--shard") != 0 && strcmp(word->option, "--costs") != 0) {
             hash = base_hash_bytes(hash, base_bytes_of(word->option));
-            bool is_time = strcmp(word->option, "--time") == 0; /* It may be given more. */
+            bool is_time = strcmp(word->option, "--time") == 0; /* A resume may change it. */
             hash = base_hash_bytes(hash, base_bytes_of(is_time ? "" : word->value));
             char sha256[REPORT_SHA256_MAX];
             report_setting_sha256(word, sha256);
@@ -164,10 +161,10 @@ static void campaign_key(const struct campaign_plan *plan, const struct report_w
     }
     int used = snprintf(out, REPORT_KEY_MAX, "%016" PRIx64, hash);
     for (size_t i = 0; i < plan->unit_count; i++) {
-        dealt = base_hash_u64(dealt, plan->units[i].start);
+        assignment = base_hash_u64(assignment, plan->units[i].start);
     }
     if (plan->is_dealt) {
-        (void)snprintf(out + used, REPORT_KEY_MAX - (size_t)used, ".%016" PRIx64, dealt);
+        (void)snprintf(out + used, REPORT_KEY_MAX - (size_t)used, ".%016" PRIx64, assignment);
     }
 }
 
@@ -237,11 +234,11 @@ struct report_db *report_db_resume(const char *path, const struct campaign_plan 
         is_good = false;
     }
     if (!is_good) {
-        db->has_failed = true; /* Nothing of it is to change. */
+        db->has_failed = true; /* Close without changing or renaming the file. */
         (void)report_db_end(db);
         return NULL;
     }
-    /* Failures are looked at again when all is there. */
+    /* Failure timelines are rebuilt when each scenario completes. */
     report_db_put(db, "DELETE FROM event", NULL);
     report_db_put_plan(db, plan, words);
     report_db_reader_init(&db->reader, db->handle);
@@ -258,12 +255,12 @@ static bool has_same(const struct report_words *words, const struct report_words
 {
     for (size_t i = 0; i < words->count; i++) {
         const struct report_word *word = &words->items[i];
-        bool is_there = is_seeds(word);
-        for (size_t j = 0; j < others->count && !is_there; j++) {
-            is_there = strcmp(word->option, others->items[j].option) == 0 &&
-                       strcmp(word->value, others->items[j].value) == 0;
+        bool exists = is_seeds(word);
+        for (size_t j = 0; j < others->count && !exists; j++) {
+            exists = strcmp(word->option, others->items[j].option) == 0 &&
+                     strcmp(word->value, others->items[j].value) == 0;
         }
-        if (!is_there) {
+        if (!exists) {
             return false;
         }
     }
@@ -280,9 +277,10 @@ struct report_db *report_db_grow(const char *path, const struct campaign_plan *p
     char id[80];
     char *file;
     char *target;
-    struct report_words asked = {0};
+    struct report_words stored = {0};
     struct report_db *db = NULL;
-    bool is_same = report_db_asked(path, &asked, error) && has_same(words, &asked) && has_same(&asked, words);
+    bool is_same =
+        report_db_asked(path, &stored, error) && has_same(words, &stored) && has_same(&stored, words);
     (void)find_file(path, &file, &target);
     if (is_same) {
         db = report_db_open(file, target, error);
@@ -291,14 +289,14 @@ struct report_db *report_db_grow(const char *path, const struct campaign_plan *p
         free(target);
     }
     if (db) {
-        campaign_key(plan, &asked, before); /* The key it was begun with, if the scripts are the same. */
+        campaign_key(plan, &stored, before); /* Equals the stored key if the scripts are unchanged. */
         if (!read_part(db->handle, id, begun, program, path, error) || strcmp(begun, before) != 0) {
-            db->has_failed = true; /* Nothing of it is to change. */
+            db->has_failed = true; /* Close without changing or renaming the file. */
             (void)report_db_end(db);
             db = NULL;
         }
     }
-    report_words_release(&asked);
+    report_words_release(&stored);
     if (db) {
         static const char *const old[] = {"DELETE FROM event", "DELETE FROM part", "DELETE FROM asked",
                                           "DELETE FROM range"};
@@ -349,7 +347,8 @@ void report_db_recall(struct report_db *db, const struct script_scenario *scenar
     report_db_reader_seek(&db->reader, report_db_scenario(db, scenario), seed, seed);
     if (!report_db_reader_next(&db->reader, &found, &known)) {
         known.outcome = (struct script_outcome){.verdict = SCRIPT_UNJUDGED, .lease_margin_ns = INT64_MAX};
-        (void)snprintf(known.outcome.error, sizeof known.outcome.error, "the results file has lost this run");
+        (void)snprintf(known.outcome.error, sizeof known.outcome.error,
+                       "this run is missing from the results file");
         db->has_failed = true;
     }
     campaign_result_put(result, &known.outcome, known.digest_again);

@@ -23,7 +23,7 @@ static void put_words(struct report_db *db, sqlite3_int64 scenario, const char *
     (void)sqlite3_finalize(statement);
 }
 
-/* "x y" for each point, a line each. */
+/* One line "x y" per point. */
 static char *curve_text(const struct script_curve *curve)
 {
     char *text = NULL;
@@ -39,7 +39,7 @@ static char *curve_text(const struct script_curve *curve)
     return text;
 }
 
-/* What a row holds its metric against, where that is more than numbers. */
+/* Stores the grid point or curve that an expectation compares with. */
 static void put_comparison(struct report_db *db, sqlite3_int64 id, uint32_t place,
                            const struct script_expect *expect)
 {
@@ -59,7 +59,7 @@ static void put_comparison(struct report_db *db, sqlite3_int64 id, uint32_t plac
     free(curve);
 }
 
-/* What is not said, NAN, is NULL there. */
+/* An unset bound (NAN) is stored as NULL. */
 static void put_expects(struct report_db *db, sqlite3_int64 id, const struct script_scenario *scenario)
 {
     sqlite3_stmt *statement = report_db_prepare(db, "INSERT INTO expectation VALUES(?,?,?,?,?,?,?,?,?,?)");
@@ -81,7 +81,7 @@ static void put_expects(struct report_db *db, sqlite3_int64 id, const struct scr
     (void)sqlite3_finalize(statement);
 }
 
-/* Which point of an experiment's grid it is: "NAME [members=3 spread=5]". */
+/* Stores the axis values of a grid point such as "NAME [members=3 spread=5]". */
 static void put_point(struct report_db *db, sqlite3_int64 id, const struct script_scenario *scenario)
 {
     if (scenario->axis_count == 0) {

@@ -1,5 +1,5 @@
-/* What people ask of a results file with sqlite3, pandas and others: runs and metrics with names,
- * words and seconds, and a column for each axis of the experiments in it. */
+/* Views for sqlite3, pandas and similar tools: runs and metrics with readable names and units, and a
+ * column per experiment axis. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "reports/db/db_state.h"
@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* A view's columns; SQLite has room for 2,000. */
+/* SQLite allows 2,000 columns. */
 enum { AXES_MAX = 500 };
 
 static void put_axes(struct report_db *db, FILE *out)

@@ -14,7 +14,7 @@ struct report_export {
     struct sim_sink sink;
     struct sim_sink first;
     struct campaign_names names;
-    const struct report_form *form; /* NULL: Mermaid's, which has a sink of its own. */
+    const struct report_form *form; /* NULL for Mermaid, which has its own sink. */
     void *state;
     struct report_sequence *sequence;
     FILE *out;

@@ -1,4 +1,4 @@
-/* A table as RFC 4180 has it: one row an event, its fields by their names. */
+/* CSV (RFC 4180): one row per event, with named fields. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/export/export_forms.h"
 #include "reports/text.h"

@@ -1,9 +1,9 @@
-/* A history as Jepsen keeps it: an operation a line when it begins and another when it ends. A
- * process does one thing at a time, and is gone once nobody knows what became of what it asked:
- * so a client that asks for several things at once is several processes. What a transaction or a
- * lease's end did to keys is not in it: a checker of registers would miss those writes. What no
- * register knows and changes none, a read of several keys or of an old revision among it, is the
- * nemesis', whom checkers pass over. */
+/* A Jepsen history: one line per invocation and one per completion. A process has one operation in flight
+ * and retires after an unknown outcome, so one client may map to several processes.
+ *
+ * Writes by transactions, range deletes and lease expiry are not exported, which causes a warning.
+ * Operations that do not affect registers, such as range or historical reads, are attributed to the
+ * nemesis, which checkers ignore. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/base/status.h"
 #include "core/wire/wire.h"
@@ -14,9 +14,9 @@
 #include <stdlib.h>
 
 struct process {
-    uint64_t call; /* 0: it has nothing to do. */
+    uint64_t call; /* 0 while idle. */
     uint32_t machine;
-    bool is_gone;
+    bool is_retired;
 };
 
 struct state {
@@ -29,7 +29,7 @@ struct state {
 static size_t begin_call(struct state *state, const struct sim_event *event)
 {
     size_t slot = 0;
-    while (slot < state->count && (state->processes[slot].call != 0 || state->processes[slot].is_gone ||
+    while (slot < state->count && (state->processes[slot].call != 0 || state->processes[slot].is_retired ||
                                    state->processes[slot].machine != event->machine)) {
         slot++;
     }
@@ -66,16 +66,16 @@ static const char *function_of(const struct wire_request *request)
                                     : wire_request_text(request->kind);
 }
 
-/* Are the registers as they were, and none was read as it is now? */
-static bool is_aside(const struct wire_request *request)
+/* True if the request neither changes a register nor reads its current value. */
+static bool is_ignored_by_registers(const struct wire_request *request)
 {
-    if (request->kind != WIRE_KV) { /* What a lease takes with it is a write. */
+    if (request->kind != WIRE_KV) { /* The end of a lease deletes keys. */
         return request->kind != WIRE_LEASE_GRANT && request->kind != WIRE_LEASE_REVOKE;
     }
     return (request->op.kind == KV_RANGE || request->op.kind == KV_PUT) && !is_of_one_key(&request->op);
 }
 
-/* [key value], as independent registers have it; nil where there is none. */
+/* Jepsen's [key value] tuple for independent registers, or nil. */
 static void put_value(const struct wire_request *request, const struct wire_response *answer, FILE *out)
 {
     if (request->kind != WIRE_KV || request->op.kind == KV_TXN) {
@@ -99,7 +99,7 @@ static void put_operation(struct state *state, const struct sim_event *event, co
                           size_t process, const struct sim_recorder *recorder, FILE *out)
 {
     fprintf(out, "{:index %" PRIu64 ", :time %" PRIu64 ", ", state->index++, event->time_ns);
-    if (is_aside(recorder->asked)) {
+    if (is_ignored_by_registers(recorder->asked)) {
         fprintf(out, ":type :info, :process :nemesis, :f :%s, :value nil}\n", function_of(recorder->asked));
         return;
     }
@@ -135,7 +135,7 @@ static void put_event(void *context, const struct sim_event *event, const struct
                                                         : "fail",
                   slot, recorder, out);
     state->processes[slot].call = 0;
-    state->processes[slot].is_gone = is_unknown;
+    state->processes[slot].is_retired = is_unknown;
 }
 
 static const char *finish(void *context, FILE *out)

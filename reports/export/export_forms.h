@@ -1,4 +1,4 @@
-/* The forms behind export.h. Each has a state of its own, which begins with zeros. */
+/* The formats behind export.h. Each has its own zero-initialised state. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef REPORTS_EXPORT_EXPORT_FORMS_H
 #define REPORTS_EXPORT_EXPORT_FORMS_H
@@ -8,16 +8,16 @@
 #include <stdio.h>
 
 struct report_form {
-    const char *end; /* Of the file's name. */
+    const char *end; /* The file extension. */
     size_t state_size;
-    bool needs_names;                      /* Of all members, from the first event on. */
-    void (*begin)(void *state, FILE *out); /* NULL: nothing stands before the events. */
-    /* `recorder` tells of the event now; `names` have learnt it. */
+    bool needs_names;                      /* Needs all member ids in advance. */
+    void (*begin)(void *state, FILE *out); /* Optional: writes a header. */
+    /* `recorder` and `names` already reflect the event. */
     void (*event)(void *state, const struct sim_event *event, const struct sim_recorder *recorder,
                   const struct campaign_names *names, FILE *out);
     /* Optional. Returns a warning about what the file cannot express, or NULL. */
     const char *(*finish)(void *state, FILE *out);
-    void (*release)(void *state); /* NULL: it has no memory. */
+    void (*release)(void *state); /* Optional. */
 };
 
 extern const struct report_form report_form_csv;

@@ -1,5 +1,5 @@
-/* ShiViz's own form: "HOST {clock}" and below it what happened. An event of the world has
- * no cause among the machines, and is a host of its own. */
+/* ShiViz's log format: a line "HOST {clock}", then the event. Simulator events have no cause on any
+ * machine, so they get a host of their own. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/export/export_forms.h"
 #include "reports/flight.h"
@@ -14,18 +14,18 @@
 
 enum { TEXT_MAX = 512 };
 
-/* What a machine knew when it sent something. */
+/* The sender's vector clock when it sent a message. */
 struct sent {
     uint64_t number;
-    uint32_t *clock; /* NULL: it has arrived. */
+    uint32_t *clock; /* NULL once delivered. */
     uint32_t size;
 };
 
 struct state {
-    uint32_t *clocks[SIM_MACHINES_MAX + 1]; /* Each of `sizes` machines. */
+    uint32_t *clocks[SIM_MACHINES_MAX + 1]; /* Their lengths are in `sizes`. */
     uint32_t sizes[SIM_MACHINES_MAX + 1];
     struct report_flight *flight;
-    struct sent *sent; /* By number. */
+    struct sent *sent; /* Sorted by event number. */
     size_t sent_count;
 };
 
@@ -57,8 +57,8 @@ static void keep_sent(struct state *state, const struct sim_event *event)
     state->sent[state->sent_count++] = sent;
 }
 
-/* Who receives something knows all that its sender knew. */
-static void learn(struct state *state, uint32_t machine, uint64_t number)
+/* Merges the sender's clock into the receiver's. */
+static void merge_clock(struct state *state, uint32_t machine, uint64_t number)
 {
     size_t low = 0;
     size_t high = state->sent_count;
@@ -104,7 +104,7 @@ static void put_event(void *context, const struct sim_event *event, const struct
     }
     reserve(state, machine, machine + 1);
     if (sent > 0 && (event->kind == SIM_EVENT_RECEIVE || event->kind == SIM_EVENT_RECEIVE_STREAM)) {
-        learn(state, machine, sent);
+        merge_clock(state, machine, sent);
     }
     state->clocks[machine][machine]++;
     if (event->kind == SIM_EVENT_SEND || event->kind == SIM_EVENT_SEND_STREAM) {

@@ -234,7 +234,7 @@ static struct lane *lane_of_client(struct report_perfetto *perfetto, uint32_t cl
     } else if (b == 1) {
         (void)snprintf(text, sizeof text, "%s", machine);
     } else {
-        (void)snprintf(text, sizeof text, "%s, call %" PRIu32 " at once", machine, b);
+        (void)snprintf(text, sizeof text, "%s, concurrent call %" PRIu32, machine, b);
     }
     lane = lane_add(perfetto, CLIENTS, client, b, text);
     if (b < 2) {

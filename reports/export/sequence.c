@@ -19,7 +19,7 @@ enum { ROWS = 30, TEXT_MAX = 320 };
 struct row {
     uint64_t time_ns;
     enum sim_event_kind kind;
-    const char *arrow; /* NULL: a note over `from`, or over all when that is 0. */
+    const char *arrow; /* NULL for a note over `from`, or over all machines if that is 0. */
     uint32_t from;
     uint32_t to;
     uint32_t more; /* Links that changed at the same time. */
@@ -31,8 +31,8 @@ struct report_sequence {
     struct campaign_names names;
     uint32_t groups;
     uint64_t until_ns;
-    struct row rows[ROWS]; /* A ring. */
-    uint64_t count;        /* Ever kept. */
+    struct row rows[ROWS]; /* A ring buffer. */
+    uint64_t count;        /* Rows added so far. */
 };
 
 static bool is_of_links(enum sim_event_kind kind)
@@ -53,7 +53,7 @@ static bool is_shown(const struct report_sequence *sequence, const struct sim_ev
     return event->kind == SIM_EVENT_LOSE || (campaign_group_of(event->kind) & sequence->groups) != 0;
 }
 
-/* "MsgApp, term 3, index 7": who sent it to whom the arrow says. */
+/* The arrow's label, such as "MsgApp, term 3, index 7". */
 static void describe_message(const struct sim_event *event, struct row *row)
 {
     int used =
@@ -133,7 +133,7 @@ struct sim_sink *report_sequence_sink(struct report_sequence *sequence)
 
 /* --- the diagram --- */
 
-/* What means something to Mermaid is written by its number; so is the word "end". */
+/* Escapes Mermaid's special characters and the keyword "end" as numeric entities. */
 static void put_text(FILE *out, const char *text)
 {
     char *clean = report_text_clean(text);
@@ -155,7 +155,7 @@ static void put_machine(FILE *out, uint32_t machine)
     fputs(name, out);
 }
 
-/* The machine with the lowest number above `after` that a row speaks of; 0: none. */
+/* The next machine above `after` that appears in a row, or 0. */
 static uint32_t next_machine(const struct report_sequence *sequence, uint32_t after)
 {
     uint32_t next = 0;

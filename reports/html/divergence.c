@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Kinds are the other trace's own: known by what they are called. */
-static bool is_told(const struct sim_event_info *info)
+/* Compares kinds by name, because the other trace may number them differently. */
+static bool is_shown(const struct sim_event_info *info)
 {
     static const char *const others[] = {"send",       "receive",   "send stream", "receive stream",
                                          "disk write", "disk sync", "disk name",   "disk done",
@@ -40,7 +40,7 @@ void report_parted_find(struct report_parted *parted, struct sim_trace *own, str
     struct sim_event event = parted->difference.event[1];
     bool has_event = event.number > 0;
     while (has_event && parted->row_count < REPORT_PARTED_ROWS) {
-        if (is_told(sim_trace_info(other, (uint32_t)event.kind))) {
+        if (is_shown(sim_trace_info(other, (uint32_t)event.kind))) {
             add_row(parted, other, &event);
         }
         has_event = sim_trace_next(other, &event);

@@ -1,5 +1,4 @@
-/* Where a run parts from another of the same seed: before a change and after it, with a planted bug
- * and without. */
+/* Finds where two runs of one seed diverge, for example before and after a code change. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef REPORTS_HTML_DIVERGENCE_H
 #define REPORTS_HTML_DIVERGENCE_H
@@ -15,15 +14,15 @@ struct report_parted_row {
 };
 
 struct report_parted {
-    const char *other; /* What the other one is called. */
+    const char *other; /* The other run's name. */
     bool has_parted;
     struct sim_trace_difference difference; /* Side 0 is this run. */
-    /* How the other one went on, without messages and disks. */
+    /* The other run's next events, except messages and I/O. */
     struct report_parted_row *rows;
     size_t row_count;
 };
 
-/* Reads both from where they are. Release it afterwards; both traces may go before. */
+/* Reads both traces from their current positions. The result borrows from neither; release it. */
 void report_parted_find(struct report_parted *parted, struct sim_trace *own, struct sim_trace *other,
                         const char *name);
 void report_parted_release(struct report_parted *parted);

@@ -80,11 +80,11 @@ void report_html_figure(const struct campaign_metric *metric, FILE *out)
     fputs("</b> ", out);
     if (all.min == all.max) {
         report_html_value(metric->name, all.min, out);
-        fprintf(out, metric->count == 1 ? " in the one run" : ", always (%zu values)", metric->count);
+        fprintf(out, metric->count == 1 ? " (1 value)" : ", constant (%zu values)", metric->count);
     } else {
-        fputs("half within ", out);
+        fputs("median ", out);
         report_html_value(metric->name, all.median, out);
-        fputs(", all from ", out);
+        fputs(", range ", out);
         report_html_value(metric->name, all.min, out);
         fputs(" to ", out);
         report_html_value(metric->name, all.max, out);

@@ -1,4 +1,4 @@
-/* The parts of the campaign's page, and what they share. */
+/* Sections of the campaign's HTML report, and shared helpers. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef REPORTS_HTML_HTML_H
 #define REPORTS_HTML_HTML_H
@@ -8,25 +8,24 @@
 
 #include <stdio.h>
 
-/* "good", "bad", "open": its colour. */
+/* The CSS class: "good", "bad" or "open". */
 const char *report_html_class(enum campaign_verdict verdict);
-/* Is it one of those that failed? */
+/* Does the scenario belong in the failures section? */
 bool report_html_has_failed(const struct campaign_tally *tally);
-/* "election_time" as people say it: "election time". */
+/* Writes "election_time" as "election time". */
 void report_html_name(const char *metric, FILE *out);
-/* A metric's value with its unit, where the name tells that (scenarios/README.md). */
+/* Writes a metric's value with the unit that its name implies. */
 void report_html_value(const char *metric, double value, FILE *out);
-/* "median 1.3 s, from 1.1 s to 1.9 s in 400 runs", with the distribution before it. */
+/* Writes a metric's distribution, median, range and count. */
 void report_html_figure(const struct campaign_metric *metric, FILE *out);
 
 /* --- html_failure.c --- */
 
-/* All scenarios that failed, the first one open. */
+/* Lists the failed scenarios, with the first expanded. */
 void report_html_failures(const struct campaign *campaign, FILE *out);
-/* "lease: … was revoked at 6.4 s, but was promised until 8.9 s" */
+/* Writes the checker's name and its message. */
 void report_html_sentence(const struct campaign_failure *failure, FILE *out);
-/* What else there is to say of it: how it came to be, how to replay it. `diagram` is a number that the
- * page's script knows its run by; 0: it has none. */
+/* Writes the timeline and the replay line. `diagram` identifies the embedded run; 0 if there is none. */
 void report_html_failure(const struct campaign *campaign, const struct campaign_tally *tally,
                          const struct campaign_failure *failure, uint32_t diagram, FILE *out);
 
@@ -36,14 +35,14 @@ void report_html_claims(const struct campaign *campaign, FILE *out);
 
 /* --- html_scenario.c --- */
 
-/* Each scenario, folded. */
+/* Lists all scenarios, collapsed. */
 void report_html_scenarios(const struct campaign *campaign, FILE *out);
-/* What all faults of the campaign have reached, gaps marked. */
+/* Writes the campaign's fault coverage and highlights gaps. */
 void report_html_coverage(const struct campaign *campaign, FILE *out);
 
 /* --- html_origin.c --- */
 
-/* What made the results. */
+/* Writes the provenance section. */
 void report_html_origin(const struct campaign *campaign, FILE *out);
 
 #endif

@@ -8,14 +8,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Is this metric of the scenario in this slot a figure of the claim? */
+/* Is this metric reported for the claim? */
 static bool is_figure(const struct campaign *campaign, size_t slot, const char *claim, const char *metric)
 {
     const struct script_scenario *scenario = campaign->tallies[slot].scenario;
     return campaign_claim_is_carried(scenario, claim) && campaign_claim_is_measured(scenario, claim, metric);
 }
 
-/* Put the values of one metric together, of all scenarios that have it for the claim. */
+/* Pools a metric's values across the scenarios that report it for the claim. */
 static void pool(const struct campaign *campaign, const char *claim, struct campaign_metric *all)
 {
     for (size_t i = 0; i < campaign->tally_count; i++) {
@@ -30,7 +30,7 @@ static void pool(const struct campaign *campaign, const char *claim, struct camp
     campaign_metric_sort(all);
 }
 
-/* Names of figures that were written. */
+/* The metrics written so far. */
 struct names {
     const char **items;
     size_t count;
@@ -48,26 +48,27 @@ static bool add_name(struct names *names, const char *name)
     return true;
 }
 
-/* Of the scenarios that say which figures matter, or of the others. */
-static void write_some(const struct campaign *campaign, const char *claim, bool says, struct names *names,
-                       FILE *out)
+/* Covers either the scenarios that declare `measures` or those that do not. */
+static void write_some(const struct campaign *campaign, const char *claim, bool declares_measures,
+                       struct names *names, FILE *out)
 {
     for (size_t i = 0; i < campaign->tally_count; i++) {
         const struct campaign_tally *tally = &campaign->tallies[i];
-        for (size_t j = 0; j < tally->metric_count && (tally->scenario->measures != NULL) == says; j++) {
+        for (size_t j = 0;
+             j < tally->metric_count && (tally->scenario->measures != NULL) == declares_measures; j++) {
             struct campaign_metric all = {.name = tally->metrics[j].name};
             if (!is_figure(campaign, i, claim, all.name) || !add_name(names, all.name)) {
                 continue;
             }
             pool(campaign, claim, &all);
-            fputs(names->count == 2 ? "<details class=\"more\"><summary>more figures</summary>\n" : "", out);
+            fputs(names->count == 2 ? "<details class=\"more\"><summary>more metrics</summary>\n" : "", out);
             report_html_figure(&all, out);
             free(all.values);
         }
     }
 }
 
-/* One figure stands for the claim; the others are folded away. */
+/* Shows one metric per claim and collapses the rest. */
 static void write_figures(const struct campaign *campaign, const char *claim, FILE *out)
 {
     struct names names = {0};
@@ -109,9 +110,9 @@ void report_html_claims(const struct campaign *campaign, FILE *out)
     struct campaign_claims claims;
     campaign_claims_init(&claims, campaign);
     if (claims.count > 0) {
-        fputs(
-            "<h2 id=\"claims\">What is promised</h2>\n<section class=\"card\" aria-labelledby=\"claims\">\n",
-            out);
+        fputs("<h2 id=\"claims\">Documented guarantees</h2>\n<section class=\"card\" "
+              "aria-labelledby=\"claims\">\n",
+              out);
     }
     for (size_t i = 0; i < claims.count; i++) {
         const struct campaign_claim *claim = &claims.rows[i];

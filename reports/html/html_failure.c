@@ -12,11 +12,11 @@
 
 enum { SEEDS = 12 };
 
-/* What led to it, one row each; the last one is how things stood. */
-static void write_story(const struct campaign_failure *failure, FILE *out)
+/* One row per event; the last row is the cluster's state. */
+static void write_timeline(const struct campaign_failure *failure, FILE *out)
 {
     uint32_t digits = campaign_events_digits(failure->events, failure->event_count);
-    fputs("<ol class=\"story\" aria-label=\"how it came to that\">\n", out);
+    fputs("<ol class=\"story\" aria-label=\"failure timeline\">\n", out);
     for (size_t i = 0; i < failure->event_count; i++) {
         const struct campaign_event *event = &failure->events[i];
         char when[32];
@@ -32,7 +32,7 @@ static void write_story(const struct campaign_failure *failure, FILE *out)
     fputs("</ol>\n", out);
 }
 
-static bool is_judged(const struct campaign_failure *failure)
+static bool has_checker(const struct campaign_failure *failure)
 {
     return failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN;
 }
@@ -42,7 +42,7 @@ void report_html_sentence(const struct campaign_failure *failure, FILE *out)
     char *what = report_text_clean(failure->sentence);
     fprintf(out, "<span class=\"sentence\"><b%s>%s:</b> ",
             failure->kind == CAMPAIGN_SHOWN ? " class=\"open\"" : "",
-            is_judged(failure) ? check_info(failure->judge)->name : report_text_kind(failure->kind));
+            has_checker(failure) ? check_info(failure->judge)->name : report_text_kind(failure->kind));
     report_text_escape(out, what);
     fputs("</span>\n", out);
     free(what);
@@ -53,20 +53,20 @@ void report_html_failure(const struct campaign *campaign, const struct campaign_
 {
     char *replay = report_text_replay(campaign, tally->scenario, failure->seed);
     fprintf(out, "<p class=\"soft\">seed %" PRIu64, failure->seed);
-    if (is_judged(failure)) {
+    if (has_checker(failure)) {
         char when[32];
         campaign_text_time(failure->time_ns, when);
-        fprintf(out, " · at %s of simulated time · promised: %s", when, check_info(failure->judge)->promise);
+        fprintf(out, " · at %s of simulated time · property: %s", when, check_info(failure->judge)->promise);
     }
     fputs("</p>\n", out);
     if (failure->event_count > 0) {
-        write_story(failure, out);
+        write_timeline(failure, out);
         report_svg_timeline(failure, out);
     }
     if (diagram > 0) {
         fprintf(out,
                 "<div><button class=\"diagram\" data-run=\"%" PRIu32
-                "\" aria-expanded=\"false\" hidden=\"hidden\">the whole run as a diagram</button></div>\n",
+                "\" aria-expanded=\"false\" hidden=\"hidden\">show run diagram</button></div>\n",
                 diagram);
     }
     fputs("<pre tabindex=\"0\">", out);
@@ -102,9 +102,8 @@ static void write_unmet(const struct campaign_tally *tally, FILE *out)
     for (size_t i = 0; i < tally->sometimes_count; i++) {
         const struct campaign_failure *instead = tally->sometimes[i].instead;
         if (instead && instead->event_count > 0) {
-            fprintf(out, "<p class=\"soft\">What was so instead, with seed %" PRIu64 ":</p>\n",
-                    instead->seed);
-            write_story(instead, out);
+            fprintf(out, "<p class=\"soft\">Events in seed %" PRIu64 ":</p>\n", instead->seed);
+            write_timeline(instead, out);
         }
     }
 }
@@ -119,7 +118,7 @@ void report_html_failures(const struct campaign *campaign, FILE *out)
             continue;
         }
         if (count++ == 0) {
-            fputs("<h2 id=\"failures\">What failed</h2>\n", out);
+            fputs("<h2 id=\"failures\">Failures</h2>\n", out);
         }
         fprintf(out, "<details class=\"card failure\" id=\"f%zu\"%s><summary class=\"head\"><h3>", i + 1,
                 count == 1 ? " open=\"open\"" : "");
@@ -136,6 +135,6 @@ void report_html_failures(const struct campaign *campaign, FILE *out)
             write_seeds(tally, out);
         }
         write_unmet(tally, out);
-        fprintf(out, "<p><a href=\"#s%zu\">all of this scenario</a></p></details>\n", i + 1);
+        fprintf(out, "<p><a href=\"#s%zu\">scenario details</a></p></details>\n", i + 1);
     }
 }

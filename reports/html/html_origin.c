@@ -13,7 +13,7 @@ static const char *text_of(const json_t *made, const char *key)
     return text ? text : "unknown";
 }
 
-/* As a shell takes it. */
+/* Quoted for a shell. */
 static void write_command(const json_t *made, FILE *out)
 {
     const json_t *words = json_object_get(made, "command");
@@ -37,7 +37,7 @@ static void write_scripts(const json_t *made, FILE *out)
 {
     const char *file;
     json_t *digits;
-    fprintf(out, "<details><summary>%zu scripts, by their SHA-256</summary>\n<pre>",
+    fprintf(out, "<details><summary>%zu scripts and their SHA-256 hashes</summary>\n<pre>",
             json_object_size(json_object_get(made, "scripts")));
     json_object_foreach(json_object_get(made, "scripts"), file, digits)
     {
@@ -53,7 +53,7 @@ void report_html_origin(const struct campaign *campaign, FILE *out)
 {
     json_t *all = campaign->options->made ? json_loads(campaign->options->made, 0, NULL) : NULL;
     if (json_array_size(all) > 0) {
-        fputs("<h2 id=\"made\">What made this</h2>\n", out);
+        fputs("<h2 id=\"made\">Provenance</h2>\n", out);
     }
     for (size_t i = 0; i < json_array_size(all); i++) {
         const json_t *made = json_array_get(all, i);

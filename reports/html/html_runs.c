@@ -5,8 +5,8 @@
 #include "reports/html/page.h"
 #include "reports/html/page_text.h"
 
-/* Of each run its last moments: three of them must not outweigh the page. */
-enum { EVENTS_MAX = 6000, OUTLINE_MAX = 1500, LONG_RUN = 2000000 /* Events; nobody waits for those. */ };
+/* Only each run's final events are embedded, to keep the page small. */
+enum { EVENTS_MAX = 6000, OUTLINE_MAX = 1500, LONG_RUN = 2000000 /* Events; too slow to redraw. */ };
 
 const struct campaign_failure *report_html_first_failure(const struct campaign_tally *tally)
 {
@@ -21,7 +21,7 @@ const struct campaign_failure *report_html_first_failure(const struct campaign_t
 bool report_html_can_draw(const struct campaign *campaign, const struct campaign_tally *tally)
 {
     const struct campaign_failure *failure = report_html_first_failure(tally);
-    /* A core on trial belongs into a process of its own, and there was one: not here. */
+    /* An external core must run in a worker, not in this process. */
     return tally->file && failure && failure->kind == CAMPAIGN_VIOLATED && failure->event_count > 0 &&
            !campaign->options->plan.core && campaign->stopped == 0 && tally->events / tally->runs < LONG_RUN;
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the campaign's page can do beyond being read: find scenarios, show the diagram of a run. */
+/* Interactive parts of the campaign report: search, filters and run diagrams. */
 "use strict";
 
 const scenarios = [...document.querySelectorAll("details.scenario")];
@@ -8,7 +8,7 @@ const search = document.getElementById("search");
 const count = document.getElementById("count");
 let wanted = "all";
 
-/* Words may stand anywhere: in a name, a claim, a metric, a sentence. */
+/* Search terms match names, claims, metrics and messages. */
 function sift() {
   const words = search.value.toLowerCase().split(/\s+/).filter(Boolean);
   let shown = 0;
@@ -39,7 +39,7 @@ search.oninput = sift;
 tools.hidden = false;
 sift();
 
-/* A link to what is folded unfolds it. */
+/* Following a link expands its collapsed target. */
 function unfold() {
   const target = document.getElementById(decodeURIComponent(location.hash.slice(1)));
   for (let one = target; one; one = one.parentElement) {
@@ -62,7 +62,7 @@ document.addEventListener("keydown", (event) => {
   }
 });
 
-/* A run's page, made of its events and of the parts that all of them share. */
+/* Assembles a run's page from its events and the shared viewer. */
 function runPage(number) {
   const part = (id) => document.getElementById(id).textContent;
   const end = "</" + "script>";
@@ -79,7 +79,7 @@ for (const button of document.querySelectorAll("button.diagram")) {
       shown.remove();
     } else {
       const frame = document.createElement("iframe");
-      frame.title = "the run as a diagram";
+      frame.title = "run diagram";
       frame.srcdoc = runPage(button.dataset.run);
       button.after(frame);
     }

@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A lane of leases: until when each was promised in true time, until when its holder's own
- * clock says so, and when it was gone. */
+/* The lease lane: each lease's guaranteed lifetime, its expiry by the holder's clock, and its removal. */
 
 const LEASE_ROWS = 14;
 const LEASE_HEIGHT = 11;
 const leasePattern = /\blease ([0-9a-f]+)/;
 
-/* [true time, the client's own] at each of its calls. */
+/* [true time, client clock] at each of its calls. */
 function clockOf(machine) {
   const found = [];
   for (const call of laneOf.get(machine)?.calls ?? []) {
@@ -19,7 +18,7 @@ function clockOf(machine) {
   return found;
 }
 
-/* The true time at which a clock shows so much more than at `time`. */
+/* The true time at which a client's clock has advanced by the given amount since `time`. */
 function whenItShows(clock, time, more) {
   if (clock.length < 2) {
     return time + more;
@@ -31,17 +30,17 @@ function whenItShows(clock, time, more) {
 
 function collectLeases() {
   const found = new Map();
-  /* Who begins to lead gives each lease its whole time again. */
+  /* A new leader restarts every lease's TTL. */
   const extend = (time) => {
     for (const lease of found.values()) {
       if (lease.gone === Infinity && lease.ttl > 0) {
-        lease.promises.push([time, time + lease.ttl]);
+        lease.periods.push([time, time + lease.ttl]);
       }
     }
   };
   const leaseOf = (id, time, slot) => {
     if (!found.has(id)) {
-      found.set(id, { id, slot, from: time, ttl: 0, promises: [], gone: Infinity, holder: 0, local: 0 });
+      found.set(id, { id, slot, from: time, ttl: 0, periods: [], gone: Infinity, holder: 0, local: 0 });
     }
     return found.get(id);
   };
@@ -52,7 +51,7 @@ function collectLeases() {
       const values = valuesOf(slot);
       const lease = leaseOf(values.lease.text, time, slot);
       lease.ttl = Number(values.ttl.text) * 1e9;
-      lease.promises.push([time, time + lease.ttl]);
+      lease.periods.push([time, time + lease.ttl]);
     } else if (kind === KIND["lessor promoted"]) {
       extend(time);
     } else if (kind === KIND.apply && data.noted[slot]) {
@@ -62,7 +61,7 @@ function collectLeases() {
       if (granted && !found.has(granted[1])) {
         const lease = leaseOf(granted[1], time, slot);
         lease.ttl = Number(granted[2]) * 1e9;
-        lease.promises.push([time, time + lease.ttl]);
+        lease.periods.push([time, time + lease.ttl]);
       } else if (revoked && found.has(revoked[1])) {
         found.get(revoked[1]).gone = Math.min(found.get(revoked[1]).gone, time);
       }
@@ -76,15 +75,14 @@ function collectLeases() {
   return [...found.values()];
 }
 
-/* Those that the finding speaks of come first, then the last ones; each has a row of its own
- * as long as it lasts. */
+/* Leases that the violation names come first, then the latest. Each keeps one row while it lasts. */
 function chooseLeases(all) {
   const sentence = about.failure?.sentence ?? "";
   const weight = (lease) => (sentence.includes(lease.id) ? Infinity : lease.from);
   const rowEnds = [];
   const chosen = [];
   for (const lease of all.sort((a, b) => weight(b) - weight(a)).slice(0, 400)) {
-    lease.end = Math.min(Math.max(...lease.promises.map((promise) => promise[1])), runEnd * 1.02);
+    lease.end = Math.min(Math.max(...lease.periods.map((period) => period[1])), runEnd * 1.02);
     lease.to = Math.max(lease.end, Math.min(lease.gone, runEnd));
     let row = rowEnds.findIndex((spans) => spans.every(([from, to]) => to < lease.from || from > lease.to));
     if (row < 0 && rowEnds.length < LEASE_ROWS) {
@@ -101,7 +99,7 @@ function chooseLeases(all) {
   return chosen;
 }
 
-/* Made when it is first shown: most runs are looked at for something else. */
+/* Built on first use, because most viewers never open this lane. */
 const leaseLane = Object.assign(newLane(-1), { name: "leases", isLeases: true, leases: null, isHidden: true });
 
 function showLeases(isShown) {
@@ -130,11 +128,11 @@ function drawLeases(lane) {
     context.globalAlpha = lease.isMeant ? 0.8 : 0.35;
     rect(lease.from, end, y, 5);
     context.globalAlpha = 1;
-    lease.promises.forEach(([from]) => rect(from, from, y, 5));
+    lease.periods.forEach(([from]) => rect(from, from, y, 5));
     if (lease.gone < lease.end) {
       context.fillStyle = palette.bad;
       context.globalAlpha = lease.isMeant ? 0.55 : 0.18;
-      rect(lease.gone, lease.end, y + 1, 3); /* It was promised for longer. */
+      rect(lease.gone, lease.end, y + 1, 3); /* Removed before its TTL ran out. */
       context.globalAlpha = 1;
     }
     if (lease.local > 0) {
@@ -150,9 +148,9 @@ function pickLease(lane, time, y) {
   if (!lease) {
     return null;
   }
-  const gone = lease.gone < Infinity ? `gone at ${timeText(lease.gone, 3)}` : "there until the end";
+  const gone = lease.gone < Infinity ? `removed at ${timeText(lease.gone, 3)}` : "alive at the end";
   const local = lease.local > 0
-    ? `; after its grant until ${timeText(lease.local, 3)} by the clock of ${machineName(lease.holder)}` : "";
-  return { slot: lease.slot, title: `lease ${lease.id} for ${lease.ttl / 1e9} s: promised until ${timeText(lease.end, 3)}, ${gone}`,
-    rest: `given or renewed ${lease.promises.length} times${local}` };
+    ? `; first TTL ends at ${timeText(lease.local, 3)} by the clock of ${machineName(lease.holder)}` : "";
+  return { slot: lease.slot, title: `lease ${lease.id} for ${lease.ttl / 1e9} s: guaranteed until ${timeText(lease.end, 3)}, ${gone}`,
+    rest: `granted or renewed ${lease.periods.length} times${local}` };
 }

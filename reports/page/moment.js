@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One instant: how every member stood then, steps from event to event, and the link that
- * leads back to it. */
+/* The time cursor: member state at the cursor, stepping between events, and permalinks. */
 
-let moment = -1; /* The last event up to the instant. */
+let moment = -1; /* The last event at or before the cursor. */
 let isSayingState = false;
 
 function stateCells(state) {
@@ -47,7 +46,7 @@ function drawMoment() {
   }
 }
 
-/* Where the other run goes another way. */
+/* Where the other run diverges. */
 function drawParted() {
   const x = about.parted?.time === undefined ? 0 : xOf(about.parted.time);
   if (x > GUTTER && x < size.width) {
@@ -66,7 +65,7 @@ function drawParted() {
   }
 }
 
-/* Is it one of what is shown now? */
+/* Does the event pass the current filters? */
 function isShownEvent(slot) {
   const kind = data.kind[slot];
   const lane = laneOf.get(data.machine[slot]);
@@ -75,7 +74,7 @@ function isShownEvent(slot) {
   return !lane.isHidden && (isMessage ? shown.messages.has(messageClass[slot]) : row < 0 || shown.marks.has(row));
 }
 
-/* To the event before or after. */
+/* Steps to the previous or next event. */
 function step(way) {
   let slot = (focus.selected >= 0 ? focus.selected : moment) + way;
   while (slot >= 0 && slot < data.count && !isShownEvent(slot)) {
@@ -96,7 +95,7 @@ function momentLink() {
   return `#from=${seconds(view.from)}&to=${seconds(view.to)}${chosen}`;
 }
 
-/* The address follows, so that it can be sent to somebody; in a page within a page there is none. */
+/* Keeps the URL shareable. An embedded page has no URL to update. */
 function keepLink() {
   clearTimeout(linkTimer);
   linkTimer = setTimeout(() => {
@@ -106,7 +105,7 @@ function keepLink() {
   }, 300);
 }
 
-/* false: the address names no moment. */
+/* Returns false if the URL has no cursor position. */
 function followLink() {
   const asked = new URLSearchParams(location.hash.slice(1));
   const from = parseFloat(asked.get("from")) * 1e9;

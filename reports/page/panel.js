@@ -38,7 +38,7 @@ function sayVerdict() {
     element("lead").textContent = `${failure.lead}:`;
     element("sentence").textContent = failure.sentence;
     element("promise").textContent = failure.time === undefined ? ""
-      : `promised: ${failure.promise} · broken at ${timeText(failure.time)}`;
+      : `property: ${failure.promise} · violated at ${timeText(failure.time)}`;
   }
   sayGap();
   sayParted();
@@ -49,9 +49,9 @@ function sayParted() {
   const parted = about.parted;
   if (parted) {
     element("parted").hidden = false;
-    element("parted").textContent = parted.time === undefined ? `The same run as ${parted.other}, event for event.`
-      : `The same as ${parted.other} up to ${timeText(parted.time, 6)}. Then, here: ${parted.lines[0] || "the end"} — there: ` +
-        `${parted.lines[1] || "the end"}`;
+    element("parted").textContent = parted.time === undefined ? `All events are identical to ${parted.other}.`
+      : `Identical to ${parted.other} up to ${timeText(parted.time, 6)}. Next in this run: ${parted.lines[0] || "end of run"} — in the other: ` +
+        `${parted.lines[1] || "end of run"}`;
   }
 }
 
@@ -61,10 +61,10 @@ function sayGap() {
   }
   const gap = element("gap");
   gap.hidden = false;
-  gap.textContent = `This run is longer than a page can hold. All events are here from ${timeText(wholeFrom, 6)}` +
-    ` on; of the ${about.left_out.toLocaleString("en")} before, only faults, roles and starts` +
+  gap.textContent = `This run is too long for one page. All events are shown from ${timeText(wholeFrom, 6)}` +
+    ` on; of the ${about.left_out.toLocaleString("en")} earlier events, only faults, roles and starts` +
     `${data.number[0] > 1 ? `, and those only from ${timeText(data.time[0], 3)}` : ""}.` +
-    " Its end can be moved with --until.";
+    " Use --until to see an earlier part.";
 }
 
 /* Where the clipboard may not be written to, the line is selected for whoever can. */
@@ -261,7 +261,7 @@ function fillList() {
   list.replaceChildren();
   slots.forEach((slot) => addRow(list, slot));
   if (listed === "view" && all.length > ROWS_MAX) {
-    child(list, "li", `the first ${ROWS_MAX} of what is in view; zoom in for the others`, "rest");
+    child(list, "li", `the first ${ROWS_MAX} events in view; zoom in to see the rest`, "rest");
   } else if (slots.length === 0) {
     child(list, "li", "nothing", "rest");
   }
@@ -300,8 +300,8 @@ function sayDetail() {
   const slot = focus.selected;
   detail.replaceChildren();
   if (slot < 0) {
-    child(detail, "p", "Point at anything to see what it is; click to keep it here. Drag to move, turn the wheel to " +
-      "zoom. Keys: + − ← → and 0 for the whole, v for the end, ↑ ↓ through the list, , . from event to event.", "soft");
+    child(detail, "p", "Hover over an item for details; click to select it. Drag to pan, scroll to zoom. " +
+      "Keys: + − zoom, ← → pan, 0 whole run, v end, ↑ ↓ move in the list, comma and period step.", "soft");
     return;
   }
   child(detail, "p", `${machineName(data.machine[slot])}: ${eventText(slot)}`);
@@ -315,7 +315,7 @@ function sayDetail() {
     child(detail, "p", `${callText(call)}, ${spanText(call.to - call.from)}`, "soft");
   }
   if (data.machine[slot] > 0) {
-    const past = child(detail, "button", focus.past ? "show all again" : "dim what it cannot have known", "plain");
+    const past = child(detail, "button", focus.past ? "show all events" : "highlight its causal past", "plain");
     past.onclick = () => showPast(!focus.past);
   }
 }

@@ -77,7 +77,7 @@ function pickSpan(lane, time, y) {
 }
 
 function callText(call) {
-  const end = call.back < 0 ? "← no answer" : eventText(call.back);
+  const end = call.back < 0 ? "← no response" : eventText(call.back);
   return `${machineName(call.machine)}: ${eventText(call.slot)} ${end}`;
 }
 

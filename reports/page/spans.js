@@ -331,10 +331,10 @@ function cutText(lane, links) {
   const onlyDeaf = deaf.filter((machine) => !mute.includes(machine));
   const onlyMute = mute.filter((machine) => !deaf.includes(machine));
   if (onlyDeaf.length > 0) {
-    parts.push(`does not hear ${names(onlyDeaf)}`);
+    parts.push(`cannot receive from ${names(onlyDeaf)}`);
   }
   if (onlyMute.length > 0) {
-    parts.push(`is not heard by ${names(onlyMute)}`);
+    parts.push(`cannot send to ${names(onlyMute)}`);
   }
   return parts.join(", ");
 }
@@ -363,13 +363,13 @@ function fateText(slot) {
   const to = machineName(data.a[sent]);
   switch (fate[sent]) {
     case FATE.arrives:
-      return `from ${machineName(data.machine[sent])} to ${to}, under way for ` +
+      return `from ${machineName(data.machine[sent])} to ${to}, in flight for ` +
         spanText(data.time[other] - data.time[sent]);
     case FATE.lost:
-      return data.kind[other] === KIND.lose ? `lost on its way to ${to}` : `refused by ${to}: corrupt`;
+      return data.kind[other] === KIND.lose ? `lost in transit to ${to}` : `refused by ${to}: corrupt`;
     case FATE.missing:
-      return `not seen to reach ${to}`;
+      return `no recorded delivery to ${to}`;
     default:
-      return `under way to ${to} at the end`;
+      return `in flight to ${to} at the end`;
   }
 }

@@ -1,18 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How every member stood at an instant: made from the events up to it, beginning at the
- * nearest of the states that are remembered. */
+/* Reconstructs member state at any event by replaying from the nearest checkpoint. */
 
-const REMEMBERED = 4096; /* Events from one to the next. */
+const CHECKPOINT_EVENTS = 4096; /* Events between checkpoints. */
 const members = lanes.filter((lane) => lane.isMember);
 const memberAt = [];
 members.forEach((lane, place) => { memberAt[lane.machine] = place; });
-const states = []; /* Before event 0, REMEMBERED, … */
+const states = []; /* Before event 0, CHECKPOINT_EVENTS, … */
 
 function newState() {
   return { role: -1, term: 0, leader: 0, log: 0, commit: 0, applied: 0, isDown: true, isPaused: false };
 }
 
-/* What an event changes in its member. */
+/* Applies an event to its member's state. */
 function follow(state, slot) {
   const index = data.a[slot];
   switch (data.kind[slot]) {
@@ -64,17 +63,17 @@ function followTo(all, from, to) {
 
 function rememberStates() {
   const all = members.map(newState);
-  for (let slot = 0; slot <= data.count; slot += REMEMBERED) {
+  for (let slot = 0; slot <= data.count; slot += CHECKPOINT_EVENTS) {
     states.push(all.map((state) => ({ ...state })));
-    followTo(all, slot, Math.min(data.count, slot + REMEMBERED));
+    followTo(all, slot, Math.min(data.count, slot + CHECKPOINT_EVENTS));
   }
 }
 rememberStates();
 
-/* After this event. */
+/* The state after this event. */
 function statesAfter(slot) {
-  const near = Math.floor((slot + 1) / REMEMBERED);
+  const near = Math.floor((slot + 1) / CHECKPOINT_EVENTS);
   const all = states[near].map((state) => ({ ...state }));
-  followTo(all, near * REMEMBERED, slot + 1);
+  followTo(all, near * CHECKPOINT_EVENTS, slot + 1);
   return all;
 }

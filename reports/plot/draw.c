@@ -15,24 +15,24 @@ enum { PATH_MAX_BYTES = 4096, NAME_MAX_BYTES = 200, UNKNOWN_PROGRAM = 127 };
 
 /* --- gnuplot --- */
 
-/* What it complains of: the last line that says something. */
-static void read_complaint(int from, char out[REPORT_WHY_MAX])
+/* Keeps the last non-blank line of gnuplot's error output. */
+static void read_error(int from, char out[REPORT_WHY_MAX])
 {
     char line[1000];
-    FILE *said = fdopen(from, "r");
+    FILE *errors = fdopen(from, "r");
     out[0] = '\0';
-    while (said && fgets(line, sizeof line, said)) {
+    while (errors && fgets(line, sizeof line, errors)) {
         line[strcspn(line, "\r\n")] = '\0';
         if (line[strspn(line, " \t^")] != '\0') {
             (void)snprintf(out, REPORT_WHY_MAX, "%.199s", line);
         }
     }
-    if (said) {
-        (void)fclose(said);
+    if (errors) {
+        (void)fclose(errors);
     }
 }
 
-/* Let it draw what NAME.gp says, in the folder. */
+/* Runs NAME.gp in `folder`. */
 static bool run_gnuplot(const char *folder, const char *name, char why[REPORT_WHY_MAX])
 {
     char script[NAME_MAX_BYTES + 8];
@@ -40,7 +40,7 @@ static bool run_gnuplot(const char *folder, const char *name, char why[REPORT_WH
     (void)snprintf(script, sizeof script, "%s.gp", name);
     (void)fflush(NULL);
     if (pipe(ends) != 0) {
-        (void)snprintf(why, REPORT_WHY_MAX, "found no pipe to gnuplot");
+        (void)snprintf(why, REPORT_WHY_MAX, "cannot create a pipe to gnuplot");
         return false;
     }
     pid_t child = fork();
@@ -51,19 +51,19 @@ static bool run_gnuplot(const char *folder, const char *name, char why[REPORT_WH
         _exit(UNKNOWN_PROGRAM);
     }
     (void)close(ends[1]);
-    read_complaint(ends[0], why);
+    read_error(ends[0], why);
     int status = 0;
     bool is_over = child > 0 && waitpid(child, &status, 0) == child && WIFEXITED(status);
     if (is_over && WEXITSTATUS(status) == UNKNOWN_PROGRAM) {
-        (void)snprintf(why, REPORT_WHY_MAX, "found no gnuplot, expected it (Debian's gnuplot-nox)");
+        (void)snprintf(why, REPORT_WHY_MAX, "gnuplot is not installed (Debian: gnuplot-nox)");
     } else if (why[0] == '\0') {
-        (void)snprintf(why, REPORT_WHY_MAX, "gnuplot did not end well");
+        (void)snprintf(why, REPORT_WHY_MAX, "gnuplot failed");
     }
     return is_over && WEXITSTATUS(status) == 0;
 }
 
-/* A PDF says when it was made, and the same figure would have other bytes each time. */
-static bool forget_date(const char *path)
+/* Zeroes a PDF's creation date, so that its bytes are reproducible. */
+static bool clear_date(const char *path)
 {
     static const char key[] = "/CreationDate (D:";
     FILE *file = fopen(path, "r+b");
@@ -86,7 +86,7 @@ static bool forget_date(const char *path)
 
 /* --- figures --- */
 
-/* "SLUG", "SLUG_by-size" or "SLUG_2": no other experiment's has such a mark in it. */
+/* "SLUG", "SLUG_by-size" or "SLUG_2". Slugs have no underscore, so experiments cannot collide. */
 static void name_of(const struct report_experiment *experiment, uint32_t slot, char out[NAME_MAX_BYTES])
 {
     char own[NAME_MAX_BYTES / 2];
@@ -106,17 +106,17 @@ static bool draw_one(const struct report_experiment *experiment, uint32_t slot, 
     }
     bool is_good = report_plot(experiment, &experiment->whole->figures[slot], name, script, why);
     if (fclose(script) != 0) {
-        (void)snprintf(why, REPORT_WHY_MAX, "cannot be written whole");
+        (void)snprintf(why, REPORT_WHY_MAX, "was only partly written");
         return false;
     }
     if (!is_good || !run_gnuplot(folder, name, why)) {
         return false;
     }
-    (void)snprintf(why, REPORT_WHY_MAX, "gnuplot's figure cannot be read or written");
+    (void)snprintf(why, REPORT_WHY_MAX, "cannot update the figure that gnuplot wrote");
     (void)snprintf(path, sizeof path, "%s/%s.svg", folder, name);
     is_good = report_svg_describe(path, origin);
     (void)snprintf(path, sizeof path, "%s/%s.pdf", folder, name);
-    return is_good && forget_date(path);
+    return is_good && clear_date(path);
 }
 
 bool report_draw(const struct report_experiment *experiment, const char *folder, const char *origin,

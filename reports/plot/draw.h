@@ -1,4 +1,4 @@
-/* The figures of one experiment, drawn by gnuplot, whose scripts stay beside them. */
+/* Draws an experiment's figures with gnuplot, and keeps the scripts. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef REPORTS_PLOT_DRAW_H
 #define REPORTS_PLOT_DRAW_H
@@ -6,8 +6,8 @@
 #include "reports/db/db.h"
 #include "reports/plot/plot.h"
 
-/* All of them: SLUG.gp, SLUG.svg and SLUG.pdf, of several SLUG_NAME.gp and so on; each has `origin` as its
- * metadata. false: `error` names the first that could not be drawn, and why. */
+/* Writes SLUG[_NAME].gp, .svg and .pdf for each figure, with `origin` as metadata. On failure `error`
+ * describes the first figure that was not drawn. */
 bool report_draw(const struct report_experiment *experiment, const char *folder, const char *origin,
                  char error[REPORT_TEXT_MAX]);
 

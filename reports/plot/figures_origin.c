@@ -39,7 +39,7 @@ char *report_figures_origin(const struct report_experiment *experiment, const st
     return text;
 }
 
-/* A whole file, with a zero behind it; NULL: it cannot be read. */
+/* Returns the file as a string, or NULL. */
 static char *read_text(const char *path)
 {
     FILE *file = fopen(path, "rb");

@@ -6,8 +6,8 @@
 
 enum { LIST_MARKS_MAX = 10, LOG_MARKS_MIN = 4, LOG_MARKS_MAX = 8 };
 
-/* A logarithmic axis goes so much further than what is drawn. */
-static const double ROOM = 1.08;
+/* The factor by which a logarithmic axis extends beyond the data. */
+static const double LOG_MARGIN = 1.08;
 
 struct report_axis report_axis_new(char letter, const char *name, const char *label, const char *unit,
                                    bool is_log)
@@ -32,7 +32,7 @@ double report_axis_place(struct report_axis *axis, double value)
     return place;
 }
 
-/* A quote is said twice, and the text ends with the line. */
+/* Quotes are doubled, and a gnuplot string cannot span lines. */
 void report_plot_quoted(FILE *out, const char *text)
 {
     fputc('\'', out);
@@ -79,7 +79,7 @@ static void put_mark(const struct report_axis *axis, double place, unsigned *cou
     fprintf(out, "%s'%.6g' %.9g", (*count)++ == 0 ? "" : ", ", place, place);
 }
 
-/* How many marks there would be with these digits; `out`: they are put there. */
+/* Counts the ticks that these digits give, and writes them if `out` is set. */
 static unsigned mark_digits(const struct report_axis *axis, const char *digits, int step, FILE *out)
 {
     unsigned count = 0;
@@ -88,7 +88,7 @@ static unsigned mark_digits(const struct report_axis *axis, const char *digits, 
     for (int power = first; power <= log10(axis->high); power += step) {
         for (const char *digit = digits; *digit != '\0'; digit++) {
             double place = (*digit - '0') * pow(10, power);
-            if (place >= axis->low / ROOM && place <= axis->high * ROOM) {
+            if (place >= axis->low / LOG_MARGIN && place <= axis->high * LOG_MARGIN) {
                 count++;
                 if (out) {
                     put_mark(axis, place, &put, out);
@@ -99,8 +99,7 @@ static unsigned mark_digits(const struct report_axis *axis, const char *digits, 
     return count;
 }
 
-/* The fewest digits of each decade that give enough marks; of a small part of one, marks that are equally far
- * apart. */
+/* Uses the fewest digits per decade that give enough ticks, or even spacing for a narrow range. */
 static void put_log_marks(const struct report_axis *axis, FILE *out)
 {
     static const char *const digits[] = {"1", "13", "125", "12357", "123456789"};
@@ -117,23 +116,23 @@ static void put_log_marks(const struct report_axis *axis, FILE *out)
         double apart = pow(10, floor(log10((axis->high - axis->low) + axis->low * 0.01)));
         apart /= (axis->high - axis->low) / apart < LOG_MARKS_MIN ? 4 : 1;
         unsigned count = 0;
-        for (double place = ceil(axis->low / ROOM / apart) * apart; place <= axis->high * ROOM;
+        for (double place = ceil(axis->low / LOG_MARGIN / apart) * apart; place <= axis->high * LOG_MARGIN;
              place += apart) {
             put_mark(axis, place, &count, out);
         }
         fputs(count > 0 ? ")\n" : "", out);
     }
-    fprintf(out, "set %crange [%.9g:%.9g]\n", axis->letter, axis->low / ROOM, axis->high * ROOM);
+    fprintf(out, "set %crange [%.9g:%.9g]\n", axis->letter, axis->low / LOG_MARGIN, axis->high * LOG_MARGIN);
 }
 
-/* How far along the axis it lies, from 0 to 1. */
+/* The position along the axis, from 0 to 1. */
 static double share_of(const struct report_axis *axis, double place)
 {
     return axis->is_log ? log(place / axis->low) / log(axis->high / axis->low)
                         : (place - axis->low) / (axis->high - axis->low);
 }
 
-/* The values of the list themselves, as long as they have room. */
+/* Puts ticks at the grid's values where they fit. */
 static void put_list_marks(const struct report_axis *axis, FILE *out)
 {
     const struct script_axis *list = axis->list;

@@ -6,7 +6,7 @@
 
 enum { NAME_MAX_BYTES = 256, FEW_POINTS = 40, MARKS_OF_CDF = 6 };
 
-/* 90 mm, 180 mm, and what stands in them. */
+/* Layout sizes for figures 90 mm or 180 mm wide. */
 enum {
     COLUMN_PX = 340,
     PAGE_PX = 680,
@@ -17,20 +17,20 @@ enum {
     SAMPLE_PX = 45
 };
 
-/* Told apart by people who see fewer colours, too (Okabe and Ito, 2008), and by their marks in grey print. */
+/* A colour-blind-safe palette (Okabe and Ito, 2008). Markers distinguish curves in greyscale. */
 static const char *const colours[] = {"#0072b2", "#d55e00", "#009e73", "#cc79a7",
                                       "#e69f00", "#56b4e9", "#7f7f7f", "#000000"};
 enum { COLOURS = sizeof colours / sizeof colours[0] };
 static const int marks[] = {7, 5, 9, 11, 13, 4, 8, 12};
 
-/* --- how things look --- */
+/* --- styles --- */
 
 static void put_how(const struct report_drawing *plot, const struct report_block *block, bool is_cdf)
 {
     size_t style = block->label == SIZE_MAX ? COLOURS - 1 : block->label % COLOURS;
     FILE *out = plot->out;
     if (block->kind == REPORT_OURS) {
-        /* Where the colours begin anew the line is dashed. */
+        /* Lines are dashed once the colours repeat. */
         fprintf(out, " with %s lw 1.5 dt %zu lc rgb '%s'", is_cdf ? "steps" : "linespoints",
                 block->label / COLOURS + 1, colours[style]);
         if (!is_cdf) {
@@ -43,7 +43,7 @@ static void put_how(const struct report_drawing *plot, const struct report_block
     }
 }
 
-/* Over one of our lines: bars that say how sure a point is, or the marks that tell a distribution apart in grey. */
+/* Adds confidence bars to a measured curve, or markers to a distribution. */
 static void put_marks(const struct report_drawing *plot, const struct report_block *block, const char *lead,
                       bool is_cdf)
 {
@@ -59,7 +59,7 @@ static void put_marks(const struct report_drawing *plot, const struct report_blo
     fprintf(plot->out, " pt %d ps 0.5 lw 0.8 lc rgb '%s' notitle", marks[style], colours[style]);
 }
 
-/* All of one panel, without names. */
+/* Plots one panel without a key. */
 static void put_panel(const struct report_drawing *plot, uint32_t panel, bool is_cdf)
 {
     FILE *out = plot->out;
@@ -87,7 +87,7 @@ static const char *curve_title(const struct script_curve *curve)
     return curve->title ? curve->title : "published";
 }
 
-/* The first block with a curve of that name. */
+/* Is this the first block with its label? */
 static bool is_new_curve(const struct report_drawing *plot, size_t slot)
 {
     if (plot->blocks[slot].kind != REPORT_PUBLISHED) {
@@ -102,7 +102,7 @@ static bool is_new_curve(const struct report_drawing *plot, size_t slot)
     return true;
 }
 
-/* How many names there are, and how long the longest is; none: one line needs no name. */
+/* Counts the key's entries and measures the longest. A single curve needs no key. */
 static size_t measure_key(const struct report_drawing *plot, size_t *longest)
 {
     size_t count = plot->label_count;
@@ -121,7 +121,7 @@ static size_t measure_key(const struct report_drawing *plot, size_t *longest)
     return count > 1 ? count : 0;
 }
 
-/* The curves by name, and what else there is. */
+/* Lists the measured curves, then the published data. */
 static void put_key(const struct report_drawing *plot, bool is_cdf)
 {
     FILE *out = plot->out;
@@ -155,7 +155,7 @@ static void put_key(const struct report_drawing *plot, bool is_cdf)
 
 /* --- the page --- */
 
-/* Sizes in px, 96 an inch. From above: the title, rows of panels, the key. */
+/* Sizes in px at 96 per inch. From the top: title, rows of panels, key. */
 struct layout {
     unsigned width;
     unsigned height;
@@ -166,7 +166,7 @@ struct layout {
     uint32_t rows;
 };
 
-/* How much of the title has room on a line. */
+/* How much of the title fits on one line. */
 static size_t line_size(const char *title, size_t wide)
 {
     size_t size = wide;
@@ -176,7 +176,7 @@ static size_t line_size(const char *title, size_t wide)
     while (size > wide / 2 && title[size] != ' ') {
         size--;
     }
-    return title[size] == ' ' ? size : strlen(title); /* A word like that stays whole. */
+    return title[size] == ' ' ? size : strlen(title); /* Never split a word. */
 }
 
 static size_t letters_of(const struct layout *layout)
@@ -198,7 +198,7 @@ static struct layout layout_of(const struct report_drawing *plot, const char *ti
         size_t beside = layout.width / (longest * LETTER_PX + SAMPLE_PX);
         beside = beside < 1 ? 1 : beside > count ? count : beside;
         size_t lines = (count + beside - 1) / beside;
-        layout.key_columns = (unsigned)((count + lines - 1) / lines); /* Lines are equally long. */
+        layout.key_columns = (unsigned)((count + lines - 1) / lines); /* Balance the rows. */
         layout.key_height = (unsigned)(lines + (plot->names || plot->figure->by_label)) * LINE_PX + 4;
     }
     layout.title_height = 6;
@@ -223,7 +223,7 @@ static void put_terminals(const struct report_drawing *plot, const char *name, c
         layout->width, layout->height, layout->width / 96.0, layout->height / 96.0, name);
 }
 
-/* Labels of the first panel, so that they are drawn once. */
+/* Attached to the first panel, so that it is drawn once. */
 static void put_title(const struct report_drawing *plot, const char *title, const struct layout *layout)
 {
     unsigned from_top = 6 + LINE_PX / 2;
@@ -250,7 +250,7 @@ static void put_panel_title(const struct report_drawing *plot, uint32_t panel)
     fputs(" offset 0,-0.6\n", plot->out);
 }
 
-/* What all panels share. */
+/* Settings shared by all panels. */
 static void put_axes(const struct report_drawing *plot, bool is_cdf)
 {
     FILE *out = plot->out;
@@ -265,7 +265,7 @@ static void put_axes(const struct report_drawing *plot, bool is_cdf)
     fputs("set xlabel offset 0,0.7\nset xtics offset 0,0.3\n", out);
 }
 
-/* Both ends of its axis stand where they are told to: gnuplot's own margins differ between SVG and PDF. */
+/* Sets explicit margins, because gnuplot's defaults differ between SVG and PDF. */
 static void put_place(const struct report_drawing *plot, uint32_t panel, const struct layout *layout)
 {
     unsigned below = layout->key_height + (layout->rows - 1 - panel / layout->columns) * PANEL_PX;
@@ -275,7 +275,7 @@ static void put_place(const struct report_drawing *plot, uint32_t panel, const s
             (below + PANEL_PX - (plot->panel_count > 1 ? LINE_PX + 8 : 8)) / height);
 }
 
-/* In a panel of its own, which shows nothing else. */
+/* The key has an otherwise empty panel. */
 static void put_key_panel(const struct report_drawing *plot, const struct layout *layout, bool is_cdf)
 {
     FILE *out = plot->out;

@@ -1,5 +1,5 @@
-/* How a figure's data are put on a page: colours and marks, panels, axes, and a key below them. A figure is as wide as a
- * column of a paper, one with panels as a page. */
+/* Figure layout: styles, panels, axes and key. A figure is one column wide, or one page wide if it has
+ * panels. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef REPORTS_PLOT_PLOT_PAGE_H
 #define REPORTS_PLOT_PLOT_PAGE_H
@@ -8,15 +8,15 @@
 #include "reports/plot/plot_axis.h"
 
 enum report_block_kind { REPORT_OURS, REPORT_EXPECTED, REPORT_PUBLISHED };
-/* "$c0", "$p0", "$q0": what gnuplot calls the first of each kind. */
+/* The prefix of each kind of gnuplot data block: "$c0", "$p0", "$q0". */
 static const char report_block_letters[] = "cpq";
 
-/* A block of data: where it is drawn, and as what. */
+/* A data block, with its panel and style. */
 struct report_block {
     enum report_block_kind kind;
-    size_t number; /* Among its kind. */
+    size_t number; /* Within its kind. */
     uint32_t panel;
-    size_t label; /* Which of ours it is, or is about; SIZE_MAX: none. */
+    size_t label; /* The measured curve it belongs to, or SIZE_MAX. */
     const struct script_curve *curve;
     size_t rows;
 };
@@ -27,17 +27,17 @@ struct report_drawing {
     FILE *out;
     struct report_axis x;
     struct report_axis y;
-    uint32_t panels; /* Which list; axis_count: none has panels. */
+    uint32_t panels; /* The grid axis that selects the panel, or axis_count. */
     uint32_t panel_count;
     struct report_block *blocks;
     size_t block_count;
     size_t numbers[3]; /* Blocks of each kind. */
     char **labels;     /* A curve has the same colour in all panels. */
     size_t label_count;
-    const char *names; /* The one list whose values the labels are; NULL: they say it themselves. */
+    const char *names; /* The grid axis that the labels are values of, or NULL. */
 };
 
-/* All that gnuplot is told after the data, to draw NAME.svg and NAME.pdf. */
+/* Writes the gnuplot commands that follow the data and draw NAME.svg and NAME.pdf. */
 void report_page_put(const struct report_drawing *plot, const char *name, bool is_cdf);
 
 #endif

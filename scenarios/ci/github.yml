@@ -1,7 +1,7 @@
-# Runs the scenarios of this repository on GitHub Actions, shared by several machines, and tells what
-# they found as if it had been one: .github/workflows/faultline.yml
+# Runs this repository's scenarios in shards on GitHub Actions, and merges the results.
+# Save it as .github/workflows/faultline.yml
 # Set the repository's variable FAULTLINE_URL (Settings, Actions, Variables) to the git URL of
-# Faultline's source, and FAULTLINE_REF to a branch or tag if it shall not be the newest.
+# Faultline's source, and FAULTLINE_REF to a branch or tag to pin a version.
 name: faultline
 on: [push, pull_request]
 jobs:
@@ -35,12 +35,12 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        shard: [1, 2, 3, 4] # As many machines as there are numbers.
+        shard: [1, 2, 3, 4] # One job per entry.
     env:
       STRATEGY_JOB_INDEX: ${{ strategy.job-index }}
       STRATEGY_JOB_TOTAL: ${{ strategy.job-total }}
     steps:
-      - name: forget the job before
+      - name: remove files of earlier jobs
         run: rm -rf part-*.db faultline.deb
       - uses: actions/checkout@v4
       - uses: actions/download-artifact@v4
@@ -51,9 +51,9 @@ jobs:
           apt-get -qq update
           apt-get -qq -y install --no-install-recommends ./faultline.deb >/dev/null
       - name: run scenarios
-        # What was found is for the last job to tell, on GitHub's pages too. A script that is wrong ends here.
+        # The merge job reports violations and annotations. Only invalid input (status 2) fails here.
         run: env -u GITHUB_ACTIONS faultline run scenarios --shard auto --db "part-$STRATEGY_JOB_INDEX.db" || [ $? != 2 ]
-      - name: keep the part
+      - name: upload the shard
         if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v4
         with:
@@ -68,7 +68,7 @@ jobs:
     container: debian:12
     timeout-minutes: 30
     steps:
-      - name: forget the job before
+      - name: remove files of earlier jobs
         run: rm -rf part-*.db faultline.deb faultline-report
       - uses: actions/checkout@v4
       - uses: actions/download-artifact@v4
@@ -79,12 +79,12 @@ jobs:
         run: |
           apt-get -qq update
           apt-get -qq -y install --no-install-recommends ./faultline.deb >/dev/null
-      - name: tell what was found
+      - name: merge and report
         run: |
           mkdir faultline-report
           faultline merge part-*.db -o faultline-report/runs.db --html faultline-report/report.html --junit faultline-report/junit.xml
-      - name: keep the report
-        # A job that was cancelled has no report of its own.
+      - name: upload the report
+        # A cancelled job could upload a stale report.
         if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v4
         with:

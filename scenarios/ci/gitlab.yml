@@ -1,7 +1,7 @@
-# Runs the scenarios of this repository on GitLab, shared by several machines, and tells what they found
-# as if it had been one: .gitlab-ci.yml, or a file that it includes.
+# Runs this repository's scenarios in shards on GitLab, and merges the results.
+# Save it as .gitlab-ci.yml, or include it from there.
 # Set the project's variable FAULTLINE_URL (Settings, CI/CD, Variables) to the git URL of
-# Faultline's source, and FAULTLINE_REF to a branch or tag if it shall not be the newest.
+# Faultline's source, and FAULTLINE_REF to a branch or tag to pin a version.
 faultline build:
   image: debian:12
   timeout: 30 minutes
@@ -21,11 +21,11 @@ faultline shards:
   image: debian:12
   timeout: 1 hour
   needs: [faultline build]
-  parallel: 4 # As many machines.
+  parallel: 4 # The number of shards.
   script:
     - apt-get -qq update
     - apt-get -qq -y install --no-install-recommends ./faultline.deb >/dev/null
-    # What was found is for the last job to tell. A script that is wrong ends here.
+    # The merge job reports violations. Only invalid input (status 2) fails here.
     - faultline run scenarios --shard auto --db "part-$CI_NODE_INDEX.db" || [ $? != 2 ]
   artifacts:
     when: always
@@ -36,11 +36,11 @@ faultline:
   image: debian:12
   timeout: 30 minutes
   needs: [faultline build, faultline shards]
-  when: always # Also where a part failed, which is named.
+  when: always # If a shard failed, the merge names it.
   script:
     - apt-get -qq update
     - apt-get -qq -y install --no-install-recommends ./faultline.deb >/dev/null
-    # A runner may keep the folder of the job before: its report goes first.
+    # A runner may reuse its folder, so remove any stale report.
     - rm -rf faultline-report
     - mkdir faultline-report
     - >-

@@ -1,6 +1,5 @@
-/* A seed does the same work each time, so the fastest of several rounds is the one that other
- * work on the machine has disturbed least. Judges change nothing, so the run's digest is
- * the same without them, which is made sure of. */
+/* A seed always does the same work, so the fastest round is the least disturbed one. Checkers must not
+ * affect a run, which is verified by comparing digests. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/bench/checkers.h"
 
@@ -13,17 +12,17 @@ enum { SEEDS = 9, SEED_S = 20, ROUNDS = 9, WAYS_MAX = CHECK_COUNT + 2, WITH_ALL 
 
 static const uint64_t second_ns = 1000000000;
 
-/* Who is told nothing, way by way: nobody, all, and each room. */
-static uint32_t list_ways(uint64_t *ways)
+/* The sets of checkers to disable: none, all, and each group. */
+static uint32_t list_variants(uint64_t *variants)
 {
     uint32_t count = 2;
-    ways[WITH_ALL] = 0;
-    ways[WITH_NONE] = 0;
+    variants[WITH_ALL] = 0;
+    variants[WITH_NONE] = 0;
     for (int judge = 0; judge < CHECK_COUNT; judge++) {
         uint64_t room = check_room((enum check_judge)judge);
-        if (room & ~ways[WITH_NONE]) {
-            ways[count++] = room;
-            ways[WITH_NONE] |= room;
+        if (room & ~variants[WITH_NONE]) {
+            variants[count++] = room;
+            variants[WITH_NONE] |= room;
         }
     }
     return count;
@@ -45,26 +44,26 @@ static struct bench_share share_of(uint64_t judges, double *parts)
                                 .most = parts[SEEDS - 1]};
 }
 
-/* Every way once. false: one was not the run that it should have been. */
-static bool run_round(struct sim_world **world, uint64_t seed, uint32_t round, const uint64_t *ways,
+/* Runs each variant once. Returns false if a run fails or its digest differs. */
+static bool run_round(struct sim_world **world, uint64_t seed, uint32_t round, const uint64_t *variants,
                       uint32_t count, uint64_t *least_ns)
 {
     struct bench_world_options options = {
         .members = 3, .rate = 100, .has_faults = true, .is_mixed = true, .seed_ns = SEED_S * second_ns};
     char first[33] = "";
     for (uint32_t i = 0; i < count; i++) {
-        uint32_t way = (i + round) % count;
+        uint32_t variant = (i + round) % count;
         struct bench_world_result result = {0};
         char digest[33];
-        options.untold = ways[way];
+        options.untold = variants[variant];
         *world = bench_world_seed(*world, &options, seed, &result);
         sim_recorder_digest(sim_world_recorder(*world), digest);
         if (result.is_violated || (i > 0 && strcmp(first, digest) != 0)) {
             return false;
         }
         memcpy(first, digest, sizeof first);
-        if (round == 0 || result.cpu_ns < least_ns[way]) {
-            least_ns[way] = result.cpu_ns;
+        if (round == 0 || result.cpu_ns < least_ns[variant]) {
+            least_ns[variant] = result.cpu_ns;
         }
     }
     return true;
@@ -72,24 +71,24 @@ static bool run_round(struct sim_world **world, uint64_t seed, uint32_t round, c
 
 void bench_judges(struct bench_judges_result *out)
 {
-    uint64_t ways[WAYS_MAX];
+    uint64_t variants[WAYS_MAX];
     double parts[WAYS_MAX][SEEDS];
-    uint32_t count = list_ways(ways);
+    uint32_t count = list_variants(variants);
     struct sim_world *world = NULL;
     *out = (struct bench_judges_result){.is_good = true};
     for (uint32_t seed = 0; seed < SEEDS; seed++) {
         uint64_t least_ns[WAYS_MAX] = {0};
         for (uint32_t round = 0; round < ROUNDS && out->is_good; round++) {
-            out->is_good = run_round(&world, seed + 1, round, ways, count, least_ns);
+            out->is_good = run_round(&world, seed + 1, round, variants, count, least_ns);
         }
-        for (uint32_t way = WITH_NONE; out->is_good && way < count; way++) {
-            parts[way][seed] =
-                ((double)least_ns[WITH_ALL] - (double)least_ns[way]) / (double)least_ns[WITH_NONE];
+        for (uint32_t variant = WITH_NONE; out->is_good && variant < count; variant++) {
+            parts[variant][seed] =
+                ((double)least_ns[WITH_ALL] - (double)least_ns[variant]) / (double)least_ns[WITH_NONE];
         }
     }
     sim_world_free(world);
-    for (uint32_t way = WITH_NONE; out->is_good && way < count; way++) {
-        out->shares[out->count++] = share_of(ways[way], parts[way]);
+    for (uint32_t variant = WITH_NONE; out->is_good && variant < count; variant++) {
+        out->shares[out->count++] = share_of(variants[variant], parts[variant]);
     }
-    out->unmeasured = ~ways[WITH_NONE] & ((UINT64_C(1) << CHECK_COUNT) - 1);
+    out->unmeasured = ~variants[WITH_NONE] & ((UINT64_C(1) << CHECK_COUNT) - 1);
 }

@@ -1,4 +1,4 @@
-/* What judges cost: the same seeds with all of them, with none, and without each in turn. */
+/* Measures checker overhead: the same seeds with all checkers, with none, and without each group. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_BENCH_CHECKERS_H
 #define SIM_BENCH_CHECKERS_H
@@ -8,17 +8,17 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Part of the time that a run takes without any judge, of several seeds. */
+/* Overhead relative to a run without checkers, over several seeds. */
 struct bench_share {
-    uint64_t judges; /* Bits: those that were left out together. */
+    uint64_t judges; /* Bit set of the checkers disabled together. */
     double middle, least, most;
 };
 
 struct bench_judges_result {
-    struct bench_share shares[CHECK_COUNT + 1]; /* All together first. */
+    struct bench_share shares[CHECK_COUNT + 1]; /* The first is the total. */
     uint32_t count;
-    uint64_t unmeasured; /* Bits: told of rare things only. */
-    /* false: a judge found something, or a run was another one without a judge. */
+    uint64_t unmeasured; /* Bit set of checkers called too rarely to measure. */
+    /* False after a violation or a digest mismatch. */
     bool is_good;
 };
 

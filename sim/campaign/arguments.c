@@ -29,11 +29,11 @@ static void complain_unknown(const struct campaign_arguments *arguments, const c
     }
     const char *nearest = sim_nearest(name, names, count);
     if (nearest) {
-        fprintf(complaints, "faultline %s: found the option %s, expected %s?\n", arguments->command, name,
+        fprintf(complaints, "faultline %s: unknown option %s; did you mean %s?\n", arguments->command, name,
                 nearest);
     } else {
-        fprintf(complaints, "faultline %s: found the option %s, expected one of those that faultline help %s lists\n",
-                arguments->command, name, arguments->command);
+        fprintf(complaints, "faultline %s: unknown option %s; see faultline help %s\n", arguments->command,
+                name, arguments->command);
     }
 }
 
@@ -66,13 +66,13 @@ static int read_option(struct campaign_arguments *arguments, int left, char *con
         return 0;
     }
     if (known->takes && !value) {
-        fprintf(complaints, "faultline %s: %s: found nothing behind it, expected %s\n", arguments->command,
+        fprintf(complaints, "faultline %s: %s: found no value, expected %s\n", arguments->command,
                 known->name, expected(known));
         return 0;
     }
     if (!known->set(arguments->target, value)) {
         fprintf(complaints, "faultline %s: %s: found \"%s\", expected %s\n", arguments->command, known->name,
-                value ? value : "", known->takes ? expected(known) : "it once");
+                value ? value : "", known->takes ? expected(known) : "it only once");
         return 0;
     }
     return taken;

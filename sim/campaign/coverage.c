@@ -59,10 +59,10 @@ void campaign_coverage_sum(FILE *out, const struct campaign_tally *tally)
     struct campaign_coverage coverage = campaign_coverage(tally);
     fprintf(out,
             "              coverage: %" PRIu32 " of %" PRIu32 " fault × role, %" PRIu32 " of %" PRIu32
-            " fault × message, %" PRIu32 " kinds of message between %" PRIu32 " pairs of roles",
+            " fault × message, %" PRIu32 " message types between %" PRIu32 " pairs of roles",
             coverage.on_roles, coverage.on_roles_possible, coverage.on_kinds, coverage.on_kinds_possible,
             coverage.kinds, coverage.pairs);
-    const char *lead = "; never:";
+    const char *lead = "; never injected:";
     for (uint32_t number = 0; sim_coverage_name(number); number++) {
         if (campaign_fault_total(tally, number) == 0) {
             fprintf(out, "%s %s", lead, sim_coverage_name(number));
@@ -99,7 +99,8 @@ static void print_ask(FILE *out, const struct campaign_tally *tally, int ask, ui
     }
     for (int fault = 0; fault < SIM_ABOUT_COUNT; fault++) {
         if ((during >> fault & 1) == 0 && was_about(tally, fault)) {
-            fprintf(out, "%s%s", lead, fault == SIM_CALM ? "calm" : sim_fault_text((enum sim_fault)fault));
+            fprintf(out, "%s%s", lead,
+                    fault == SIM_CALM ? "no fault" : sim_fault_text((enum sim_fault)fault));
             lead = ", ";
         }
     }
@@ -117,20 +118,20 @@ static void print_asked(FILE *out, const struct campaign_tally *tally)
     if (any == 0) {
         return; /* Or these are runs from a results file, where it is not kept. */
     }
-    fprintf(out, "              %-16s", "asked");
+    fprintf(out, "              %-16s", "request");
     for (int role = 0; role < SIM_STATION_COUNT; role++) {
         if (sim_can_be_asked((enum sim_station)role)) {
             fprintf(out, " %13s", sim_station_text((enum sim_station)role));
         }
     }
-    fprintf(out, "  of %d faults; never during\n", SIM_ABOUT_COUNT);
+    fprintf(out, "  of %d fault kinds; never during\n", SIM_ABOUT_COUNT);
     for (int ask = 0; ask < SIM_ASK_COUNT; ask++) {
         uint32_t during = asked_during(tally, ask);
         if (during != 0) {
             print_ask(out, tally, ask, during);
         }
     }
-    const char *lead = "              never asked: ";
+    const char *lead = "              never requested: ";
     bool has_any = false;
     for (int ask = 0; ask < SIM_ASK_COUNT; ask++) {
         if (asked_during(tally, ask) == 0) {

@@ -126,7 +126,7 @@ static const char *difference(const struct sim_event *a, const struct sim_event 
 static void describe(const struct campaign_names *names, const struct side *side, char *out, size_t size)
 {
     if (side->is_over) {
-        (void)snprintf(out, size, "is over");
+        (void)snprintf(out, size, "has ended");
         return;
     }
     char member[CAMPAIGN_NAME_MAX];
@@ -146,8 +146,8 @@ static void explain(const struct campaign_names *names, const struct side *a, co
     describe(names, a, first, sizeof first);
     describe(names, b, second, sizeof second);
     (void)snprintf(out, CAMPAIGN_PART_MAX,
-                   "two runs part at event %" PRIu64 " in its %s: one %s, the other %s", number, what, first,
-                   second);
+                   "two runs diverge at event %" PRIu64 ", field %s: one %s, the other %s", number, what,
+                   first, second);
 }
 
 static void end(struct side *side)
@@ -185,7 +185,7 @@ void campaign_part(const struct script_file *file, uint32_t number, const struct
         explain(&names, &a, &b, what, count, out);
     } else {
         (void)snprintf(out, CAMPAIGN_PART_MAX,
-                       "the digests of two runs differ, but two further runs agree in all events");
+                       "two runs had different digests, but two further runs had identical events");
     }
     end(&a);
     end(&b);

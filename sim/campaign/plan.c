@@ -197,16 +197,16 @@ static void explain_nothing(const struct campaign_plan *plan, const struct campa
                 {"--claim", options->claim}};
     for (size_t i = 0; i < sizeof said / sizeof said[0]; i++) {
         if (said[i].value) {
-            (void)snprintf(error, SCRIPT_TEXT_MAX, "%s: found no scenario that fits \"%s\"", said[i].kind,
+            (void)snprintf(error, SCRIPT_TEXT_MAX, "%s: no scenario matches \"%s\"", said[i].kind,
                            said[i].value);
             return;
         }
     }
     bool wants_experiments = options->kind == CAMPAIGN_EXPERIMENTS;
     const char *hint = !has_any(plan)      ? ""
-                       : wants_experiments ? ", only scenarios: faultline run runs them"
-                                           : ", only experiments: faultline sweep runs them";
-    (void)snprintf(error, SCRIPT_TEXT_MAX, "found no %s under the paths given%s",
+                       : wants_experiments ? ", only scenarios; use faultline run"
+                                           : ", only experiments; use faultline sweep";
+    (void)snprintf(error, SCRIPT_TEXT_MAX, "found no %s in the given paths%s",
                    wants_experiments ? "experiment" : "scenario", hint);
 }
 

@@ -11,7 +11,7 @@ struct card {
     double events;
 };
 
-/* What nobody has measured comes first: it may be the dearest. */
+/* A scenario without a measured cost is assumed to be the most expensive. */
 static double cost_of(const struct campaign_unit *unit, const struct campaign_cost *costs, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
@@ -23,7 +23,7 @@ static double cost_of(const struct campaign_unit *unit, const struct campaign_co
     return 1e300;
 }
 
-/* The dearest first; of equals, the one that comes first. */
+/* By descending cost, then in plan order. */
 static int compare(const void *a, const void *b)
 {
     const struct card *left = a;

@@ -1,4 +1,4 @@
-/* What a scenario, or a claim, came to over all its seeds. */
+/* The verdict of a scenario or claim over all its seeds. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_VERDICT_H
 #define SIM_CAMPAIGN_VERDICT_H
@@ -11,7 +11,7 @@ enum campaign_verdict {
     CAMPAIGN_VERDICT_WRONG,
     CAMPAIGN_VERDICT_NOT_JUDGED,
     CAMPAIGN_VERDICT_NOT_RUN,
-    CAMPAIGN_VERDICT_NOT_FIT /* It needs what the core on trial does not offer. */
+    CAMPAIGN_VERDICT_NOT_FIT /* The system under test lacks a required capability. */
 };
 
 enum campaign_verdict campaign_verdict_of(const struct campaign_tally *tally);

@@ -157,7 +157,7 @@ static void print_share(const struct printer *printer, const struct bench_share 
     printf("%-22s %12.1f %% (%.1f to %.1f)  ", is_first ? "world-judges" : "", 100 * share->middle,
            100 * share->least, 100 * share->most);
     if (is_first) {
-        printf("all together");
+        printf("all checkers");
     } else {
         print_judges(share->judges);
     }
@@ -172,7 +172,7 @@ static bool run_world_judges(const struct printer *printer)
         print_share(printer, &result.shares[i], i == 0);
     }
     if (!printer->is_json && result.is_good) {
-        printf("%-22s told of rare things only: ", "");
+        printf("%-22s not measured (rarely called): ", "");
         print_judges(result.unmeasured);
         printf("\n");
     }
@@ -301,24 +301,25 @@ static bool run_startup(const struct printer *printer)
 }
 
 static const struct bench benches[] = {
-    {"raft-idle", "bare Raft, 5 nodes with nothing to do", run_raft_idle},
-    {"raft-load", "bare Raft, 5 nodes, 1,000 proposals/s", run_raft_load},
-    {"raft-wide", "bare Raft, 51 nodes, 1,000 proposals/s", run_raft_wide},
-    {"raft-kept", "bare Raft, 3 nodes that keep 1,000,000 entries", run_raft_kept},
-    {"raft-idle-judged", "raft-idle with all judges on", run_raft_idle_judged},
-    {"raft-load-judged", "raft-load with all judges on", run_raft_load_judged},
-    {"raft-wide-judged", "raft-wide with all judges on", run_raft_wide_judged},
-    {"world", "3 members, 100 requests/s, faults, all judges", run_world},
-    {"world-judges", "what each judge costs, in % of the simulation without them", run_world_judges},
-    {"world-idle", "5 members and nothing to do, all judges", run_world_idle},
-    {"swarm", "seeds of 60 simulated s, 5 members, 100 requests/s, faults, all judges", run_swarm},
-    {"long", "3 members for an hour and for a day, 10 writes/s, all judges", run_long},
-    {"history", "1,000,000 operations on 100 keys by 10 clients, judged", run_history},
-    {"history-one-key", "5,000,000 operations on one key by 10 clients that never rest, judged",
+    {"raft-idle", "Raft only, 5 idle nodes", run_raft_idle},
+    {"raft-load", "Raft only, 5 nodes, 1,000 proposals/s", run_raft_load},
+    {"raft-wide", "Raft only, 51 nodes, 1,000 proposals/s", run_raft_wide},
+    {"raft-kept", "Raft only, 3 nodes holding 1,000,000 entries", run_raft_kept},
+    {"raft-idle-judged", "raft-idle with all checkers", run_raft_idle_judged},
+    {"raft-load-judged", "raft-load with all checkers", run_raft_load_judged},
+    {"raft-wide-judged", "raft-wide with all checkers", run_raft_wide_judged},
+    {"world", "3 members, 100 requests/s, faults, all checkers", run_world},
+    {"world-judges", "overhead of each checker, in % of the simulation without checkers", run_world_judges},
+    {"world-idle", "5 idle members, all checkers", run_world_idle},
+    {"swarm", "runs of 60 simulated s, 5 members, 100 requests/s, faults, all checkers", run_swarm},
+    {"long", "3 members for an hour and for a day, 10 writes/s, all checkers", run_long},
+    {"history", "check 1,000,000 operations by 10 clients on 100 keys", run_history},
+    {"history-one-key", "check 5,000,000 back-to-back operations by 10 clients on one key",
      run_history_one_key},
-    {"history-impossible", "100,000 operations on one key, one of them impossible", run_history_impossible},
-    {"recovery", "a log of 100,000 entries of 64 B, read back after a crash", run_recovery},
-    {"startup", "the program from its start to its end", run_startup},
+    {"history-impossible", "check a non-linearizable history of 100,000 operations on one key",
+     run_history_impossible},
+    {"recovery", "recover a log of 100,000 entries of 64 B after a crash", run_recovery},
+    {"startup", "program start-up and exit", run_startup},
 };
 enum { BENCHES = sizeof benches / sizeof benches[0] };
 
@@ -326,7 +327,8 @@ enum { BENCHES = sizeof benches / sizeof benches[0] };
 static int run_apart(const struct bench *bench, const struct printer *printer)
 {
     if (printer->against.program && bench->run == run_world_judges) {
-        fprintf(stderr, "faultline bench: %s: not compared: its figures are parts of one build's time\n",
+        fprintf(stderr,
+                "faultline bench: %s: not compared: its results are relative to one build's run time\n",
                 bench->name);
         return CMD_HELD;
     }
@@ -343,7 +345,7 @@ static int run_apart(const struct bench *bench, const struct printer *printer)
     int status = 0;
     bool has_ended = pid > 0 && waitpid(pid, &status, 0) == pid && WIFEXITED(status);
     if (!has_ended || WEXITSTATUS(status) != 0) {
-        fprintf(stderr, "faultline bench: %s: not measured: it broke on the way\n", bench->name);
+        fprintf(stderr, "faultline bench: %s: not measured: the benchmark failed\n", bench->name);
         return CMD_UNJUDGED;
     }
     return CMD_HELD;
@@ -360,7 +362,7 @@ static const struct bench *find(const char *name)
     }
     const char *nearest = sim_nearest(name, names, BENCHES);
     fprintf(stderr, "faultline bench: found the name %s, expected %s\n", name,
-            nearest ? nearest : "one of those that faultline bench --help lists");
+            nearest ? nearest : "a name listed by faultline bench --help");
     return NULL;
 }
 
@@ -413,10 +415,11 @@ static bool set_pairs(void *target, const char *value)
 int cmd_bench(int argc, char **argv)
 {
     static const struct campaign_argument known[] = {
-        {"--json", NULL, "one object a line: name, value, unit, members, checks", set_json, NULL},
-        {"--against", "PROGRAM", "in turn with another build: by how much this one is better, and the spread",
+        {"--json", NULL, "print JSON lines with name, value, unit, members and checks", set_json, NULL},
+        {"--against", "PROGRAM", "alternate with another build; report the speedup and its range",
          set_against, "a program"},
-        {"--pairs", "N", "how often for that; 5 unless said", set_pairs, "a number from 1 to 99"},
+        {"--pairs", "N", "number of comparisons for --against (default: 5)", set_pairs,
+         "a number from 1 to 99"},
     };
     struct printer printer = {.against = {.pairs = 5}};
     struct campaign_arguments arguments = {.command = "bench",

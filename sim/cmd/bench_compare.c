@@ -48,7 +48,7 @@ static void take_line(struct figures *figures, const char *line, int whose)
     }
 }
 
-/* false: the program did not run to a good end. */
+/* Returns false if the program failed. */
 static bool measure(const char *program, const char *bench, struct figures *figures, int whose)
 {
     int ends[2];
@@ -84,7 +84,7 @@ static int compare(const void *a, const void *b)
     return (left > right) - (left < right);
 }
 
-/* Of a pace more is better, of time and memory less. */
+/* Higher is better for a rate; lower is better for time and memory. */
 static bool is_pace(const char *unit)
 {
     return strstr(unit, "/s") || strstr(unit, "/CPU");
@@ -117,12 +117,12 @@ int cmd_against_run(const struct cmd_against *against, const char *bench)
     struct figures figures = {0};
     for (uint32_t pair = 0; pair < against->pairs; pair++) {
         if (!measure("/proc/self/exe", bench, &figures, OURS)) {
-            fprintf(stderr, "faultline bench: %s: not measured: it broke on the way\n", bench);
+            fprintf(stderr, "faultline bench: %s: not measured: the benchmark failed\n", bench);
             return CMD_UNJUDGED;
         }
         if (!measure(against->program, bench, &figures, THEIRS)) {
-            fprintf(stderr, "faultline bench: %s: found no figures from %s, expected a build that knows it\n",
-                    bench, against->program);
+            fprintf(stderr, "faultline bench: %s: no results from %s, which may lack this benchmark\n", bench,
+                    against->program);
             return CMD_UNJUDGED;
         }
     }

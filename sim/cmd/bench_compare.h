@@ -1,4 +1,4 @@
-/* Benchmarks of this program in turn with those of another build. */
+/* Compares benchmarks with another build by running the two alternately. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CMD_BENCH_COMPARE_H
 #define SIM_CMD_BENCH_COMPARE_H
@@ -14,8 +14,7 @@ struct cmd_against {
     bool is_json;
 };
 
-/* Run one benchmark in pairs and print a line for each of its figures: ours, and by how much
- * we are better, pair by pair. Answers an exit status. */
+/* Runs one benchmark in pairs, and prints each result with its pairwise speedup. Returns an exit status. */
 int cmd_against_run(const struct cmd_against *against, const char *bench);
 
 #endif

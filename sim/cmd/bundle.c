@@ -23,10 +23,10 @@ static bool set_output(void *target, const char *value)
 }
 
 static const struct campaign_argument known[] = {
-    {"-o", "FILE", "the archive to write; FOLDER.tar.gz unless said", set_output, "a file's name"},
+    {"-o", "FILE", "the archive to write (default: FOLDER.tar.gz)", set_output, "a file name"},
 };
 
-/* The last name of a path, without an ending. */
+/* The file name without its archive extension. */
 static void name_of(const char *path, char out[CMD_PATH_MAX])
 {
     const char *slash = strrchr(path, '/');
@@ -35,44 +35,44 @@ static void name_of(const char *path, char out[CMD_PATH_MAX])
     if (end && end != out) {
         *end = '\0';
     }
-    for (char *at = out; *at != '\0'; at++) { /* Each of these tells tar something. */
+    for (char *at = out; *at != '\0'; at++) { /* These are special in tar's --transform. */
         *at = strchr("|\\&\n", *at) ? '-' : *at;
     }
 }
 
 static int bundle(const char *folder, const char *output)
 {
-    char own[CMD_PATH_MAX];
+    char default_output[CMD_PATH_MAX];
     char name[CMD_PATH_MAX];
-    char room[CMD_PATH_MAX];
+    char temporary[CMD_PATH_MAX];
     char error[REPORT_TEXT_MAX];
     size_t size = strlen(folder);
     while (size > 1 && folder[size - 1] == '/') {
         size--;
     }
-    (void)snprintf(own, sizeof own, "%.*s%s", (int)size, folder, ending);
-    output = output ? output : own;
+    (void)snprintf(default_output, sizeof default_output, "%.*s%s", (int)size, folder, ending);
+    output = output ? output : default_output;
     if (access(output, F_OK) == 0) {
-        fprintf(stderr, "faultline bundle: %s: is there already, expected a new name behind -o\n", output);
+        fprintf(stderr, "faultline bundle: %s: already exists; choose another name with -o\n", output);
         return CMD_WRONG;
     }
-    if (!cmd_pack_folder(room)) {
-        fprintf(stderr, "faultline bundle: found no room for a while, expected some below $TMPDIR or /tmp\n");
+    if (!cmd_pack_folder(temporary)) {
+        fprintf(stderr, "faultline bundle: cannot create a temporary folder in $TMPDIR or /tmp\n");
         return CMD_UNJUDGED;
     }
     name_of(output, name);
     int status = CMD_WRONG;
-    if (!report_bundle_fill(folder, room, cmd_folder_is_ours, error)) {
+    if (!report_bundle_fill(folder, temporary, cmd_folder_is_output, error)) {
         fprintf(stderr, "faultline bundle: %s\n", error);
-    } else if (!cmd_pack_write(room, name, output)) {
+    } else if (!cmd_pack_write(temporary, name, output)) {
         fprintf(stderr, "faultline bundle: %s: cannot be written\n", output);
         (void)remove(output);
         status = CMD_UNJUDGED;
     } else {
-        printf("%s: faultline verify makes its runs again\n", output);
+        printf("%s: written; reproduce its runs with faultline verify\n", output);
         status = CMD_HELD;
     }
-    cmd_pack_remove(room);
+    cmd_pack_remove(temporary);
     return status;
 }
 
@@ -92,7 +92,7 @@ int cmd_bundle(int argc, char **argv)
         campaign_arguments_help(&arguments, stdout);
         status = CMD_HELD;
     } else if (arguments.word_count != 1 || arguments.words[0][0] == '\0') {
-        fprintf(stderr, "faultline bundle: found %s, expected one FOLDER of faultline sweep -o\n",
+        fprintf(stderr, "faultline bundle: found %s, expected one FOLDER written by faultline sweep -o\n",
                 arguments.word_count > 1 ? "several" : "none");
     } else {
         status = bundle(arguments.words[0], output);

@@ -25,7 +25,7 @@ static bool set_initial(void *target, const char *value)
     return true;
 }
 
-/* Work and not time, so that a busy machine comes to the same verdict. */
+/* The budget counts work, not time, so the verdict does not depend on machine load. */
 static bool set_effort(void *target, const char *value)
 {
     struct check_request *own = target;
@@ -53,13 +53,15 @@ static bool set_page(void *target, const char *value)
 }
 
 static const struct campaign_argument known[] = {
-    {"--model", "MODEL", "what the history is one of: kv, cas-register or etcd", set_model,
+    {"--model", "MODEL", "the model to check against: kv, cas-register or etcd", set_model,
      "kv, cas-register or etcd"},
-    {"--initial", "VALUE", "what every register begins with; nothing if not given", set_initial, "a value"},
-    {"--effort", "DURATION", "how long to try what is hard, about; the same work everywhere (10s)",
-     set_effort, "a duration such as 10s"},
-    {"--json", NULL, "the verdict as one object", set_json, NULL},
-    {"--html", "FILE", "a page that shows what cannot be explained", set_page, "a file's name"},
+    {"--initial", "VALUE", "initial value of every register (default: none)", set_initial, "a value"},
+    {"--effort", "DURATION",
+     "search budget as an approximate time; the same work on every machine (default: 10s)", set_effort,
+     "a duration such as 10s"},
+    {"--json", NULL, "print the verdict as JSON", set_json, NULL},
+    {"--html", "FILE", "write an HTML page showing the operations that cannot be linearized", set_page,
+     "a file name"},
 };
 
 static const char looks[] =

@@ -5,7 +5,7 @@
 
 #include "reports/origin.h"
 
-/* commit.cmake writes it into the finished program: linking takes much longer than a commit. */
+/* commit.cmake patches this into the linked program, so that a new commit needs no relink. */
 extern const char cmd_commit[REPORT_COMMIT_SIZE];
 
 #endif

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* One shell's script: its beginning, each command by name, each command's options, its end. */
+/* The parts of one shell's script: header, command names, options and footer. */
 struct shell {
     const char *name;
     const char *begin;
@@ -15,7 +15,7 @@ struct shell {
     const char *end;
 };
 
-/* A text between single quotes; those in `special` get a backslash. */
+/* Escapes text for single quotes, with a backslash before the characters in `special`. */
 static void print_quoted(FILE *out, const char *text, const char *special)
 {
     for (; *text; text++) {
@@ -53,7 +53,7 @@ static void zsh_command(FILE *out, const struct cmd *command)
 static void zsh_options(void *context, const struct campaign_arguments *arguments)
 {
     FILE *out = context;
-    fprintf(out, "%s) options=(\n    '--help[say what it takes]'\n", arguments->command);
+    fprintf(out, "%s) options=(\n    '--help[show usage and options]'\n", arguments->command);
     for (uint32_t i = 0; i < arguments->known_count; i++) {
         const struct campaign_argument *known = &arguments->known[i];
         fprintf(out, "    '*%s[", known->name);
@@ -125,7 +125,7 @@ bool cmd_completion_print(const char *name, FILE *out)
     FILE *options = open_memstream(&text, &size);
     bool is_good = options != NULL;
     for (unsigned i = 0; i < cmd_count && is_good; i++) {
-        FILE *rest = cmd_manual_ask(&cmd_all[i], shell->options, options);
+        FILE *rest = cmd_manual_capture_help(&cmd_all[i], shell->options, options);
         is_good = rest && fclose(rest) == 0;
     }
     is_good = options && fclose(options) == 0 && is_good;

@@ -16,8 +16,8 @@
 enum { SEEDS = 5 };
 
 struct core {
-    struct cmd_plan plan; /* First: shared setters take it. */
-    const char *folder;   /* For a new one; NULL: check one that is there. */
+    struct cmd_plan plan; /* First, for the shared setters. */
+    const char *folder;   /* --new; NULL to test an existing core. */
     const char *language;
     bool wants_checks;
 };
@@ -45,13 +45,14 @@ static bool set_checks(void *target, const char *value)
 }
 
 static const struct campaign_argument known[] = {
-    {"--core-options", "TEXT", "what the core is told at each start", cmd_plan_set_core_options, "a text"},
-    {"--seeds", "N", "how often each check is tried, or which seeds A..B; 5 unless said", cmd_plan_set_seeds,
-     "N from 1 on, or A..B upwards"},
-    {"--checks", NULL, "print the checks, as scenarios for faultline replay", set_checks, NULL},
-    {"--new", "FOLDER", "write a core that builds, elects nobody, and fails its first scenario", set_folder,
+    {"--core-options", "TEXT", "options passed to the external core at each start", cmd_plan_set_core_options,
+     "a string"},
+    {"--seeds", "N", "run each check on seeds 1 to N, or A..B (default: 5)", cmd_plan_set_seeds,
+     "a positive number, or A..B with A <= B"},
+    {"--checks", NULL, "print the checks as scenarios, for faultline replay", set_checks, NULL},
+    {"--new", "FOLDER", "generate an adapter skeleton; it builds, but elects no leader yet", set_folder,
      "a folder"},
-    {"--language", "NAME", "of the new one: c, c++, rust or python; c unless said", set_language,
+    {"--language", "NAME", "language of the skeleton: c, c++, rust or python (default: c)", set_language,
      "c, c++, rust or python"},
 };
 
@@ -60,19 +61,19 @@ static void print_offer(const char *what, bool is_offered, const char *then, con
     printf("  %-10s %-4s %s\n", what, is_offered ? "yes" : "no", is_offered ? then : otherwise);
 }
 
-/* What the core can do, and what that means for scenarios. */
+/* Prints the core's capabilities and their effect on scenarios. */
 static void print_core(const struct fl_core *core)
 {
-    printf("%s, by version %u of the contract\n", core->name, (unsigned)core->version);
-    print_offer("read", core->read, "it confirms reads itself", "reads go through the log");
+    printf("%s, contract version %u\n", core->name, (unsigned)core->version);
+    print_offer("read", core->read, "the core confirms reads itself", "reads go through the log");
     print_offer("change", core->change, "scenarios may add and remove members",
                 "scenarios that add or remove members do not apply");
-    print_offer("transfer", core->transfer, "scenarios may hand leadership over",
-                "scenarios that hand leadership over do not apply");
-    print_offer("leave", core->leave, "it is asked before its process stops",
-                "a graceful stop ends its process");
-    print_offer("state", core->state, "judges see terms, votes and what is committed",
-                "it is judged by its messages' effects alone: answers to clients, and equal copies");
+    print_offer("transfer", core->transfer, "scenarios may transfer leadership",
+                "scenarios that transfer leadership do not apply");
+    print_offer("leave", core->leave, "the core is notified before a graceful stop",
+                "a graceful stop ends the process at once");
+    print_offer("state", core->state, "checkers see terms, votes and the commit index",
+                "checkers see only client responses and replica contents");
 }
 
 static int check(struct core *core, const char *path)
@@ -93,12 +94,11 @@ static int check(struct core *core, const char *path)
     plan->target = target;
     print_core(guest_table(guest));
     if (guest_is_object(guest) && !guest_interposes()) {
-        puts("This program is built with sanitizers, and cannot watch the core's calls into the C library: a "
-             "clock,\n"
-             "random numbers, threads, sockets or files of its own, and fresh memory that it reads, go "
-             "unnoticed.");
+        puts(
+            "This build uses sanitizers and cannot intercept the core's C library calls. It will not detect\n"
+            "use of clocks, random numbers, threads, sockets, files or uninitialised memory.");
     }
-    int status = cmd_ladder_climb(plan, guest_table(guest));
+    int status = cmd_core_checks_run(plan, guest_table(guest));
     sim_target_close(target);
     guest_close(guest);
     return status;
@@ -109,7 +109,7 @@ static int make_new(const struct core *core)
     if (!cmd_skeleton_write(core->folder, core->language ? core->language : "c")) {
         return CMD_WRONG;
     }
-    printf("%s is there: make -C %s run, and read its README\n", core->folder, core->folder);
+    printf("created %s; read its README, then try: make -C %s run\n", core->folder, core->folder);
     return CMD_HELD;
 }
 
@@ -124,11 +124,11 @@ static int act(struct core *core, const struct campaign_arguments *arguments)
         return make_new(core);
     }
     if (core->language && !core->folder) {
-        fprintf(stderr, "faultline core: --language: found no --new, expected one\n");
+        fprintf(stderr, "faultline core: --language requires --new\n");
         return CMD_WRONG;
     }
     if (core->folder) {
-        fprintf(stderr, "faultline core: found %s beside --new, expected one of them\n", arguments->words[0]);
+        fprintf(stderr, "faultline core: found both %s and --new, expected only one\n", arguments->words[0]);
         return CMD_WRONG;
     }
     if (arguments->word_count != 1) {

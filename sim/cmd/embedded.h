@@ -1,11 +1,11 @@
-/* Files of the repository that the program carries with it. */
+/* Repository files that are compiled into the program. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CMD_EMBEDDED_H
 #define SIM_CMD_EMBEDDED_H
 
 #include "core/base/bytes.h"
 
-/* By its path below sim/cmd: "checks.lua". It is there: the build put it there. */
+/* Looks up a path listed in embedded.cmake, such as "checks.lua". It must exist. */
 struct base_bytes cmd_embedded(const char *path);
 
 #endif

@@ -1,4 +1,4 @@
-/* All of a file in memory. */
+/* Reads a file into memory. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CMD_FILE_H
 #define SIM_CMD_FILE_H
@@ -6,8 +6,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The file's bytes, for free(); NULL when it cannot be read. Of one that does not begin
- * with `magic` there is only the beginning, for it may have no end. */
+/* Returns the bytes, for free(), or NULL on error. Stops early if the file does not start with `magic`,
+ * because it might be endless. */
 uint8_t *cmd_file_read(const char *path, const char *magic, size_t *size);
 
 #endif

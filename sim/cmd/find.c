@@ -10,7 +10,7 @@
 
 enum { PATH_BYTES_MAX = 4096 };
 
-/* What was found stays, as the words of the command line do. */
+/* Resolved paths live as long as the process, like argv. */
 struct found {
     struct found *next;
     char path[];
@@ -27,7 +27,7 @@ static const char *keep(const char *path)
     return found->path;
 }
 
-/* The folder that the program is in. false: nobody knows. */
+/* Finds the executable's folder. */
 static bool find_program(char out[PATH_BYTES_MAX])
 {
     ssize_t size = readlink("/proc/self/exe", out, PATH_BYTES_MAX - 1);
@@ -46,7 +46,7 @@ static const char *join(const char *folder, const char *between, const char *nam
     return size > 0 && (size_t)size < sizeof path && access(path, R_OK) == 0 ? keep(path) : NULL;
 }
 
-/* NULL: there are none. */
+/* Returns NULL if no location has them. */
 static const char *find(const char *name)
 {
     char program[PATH_BYTES_MAX];

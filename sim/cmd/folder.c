@@ -14,22 +14,22 @@
 
 enum { PATH_BYTES = 4096 };
 
-/* FOLDER/earlier/N, the first N that is free. */
-static bool make_room(const char *folder, char out[PATH_BYTES])
+/* Creates FOLDER/earlier/N with the first unused N. */
+static bool make_archive_folder(const char *folder, char out[PATH_BYTES])
 {
     (void)snprintf(out, PATH_BYTES, "%s/earlier", folder);
-    bool is_there = mkdir(out, 0777) == 0 || errno == EEXIST;
-    for (unsigned number = 1; is_there && number < 1000000; number++) {
+    bool exists = mkdir(out, 0777) == 0 || errno == EEXIST;
+    for (unsigned number = 1; exists && number < 1000000; number++) {
         (void)snprintf(out, PATH_BYTES, "%s/earlier/%u", folder, number);
         if (mkdir(out, 0777) == 0) {
             return true;
         }
-        is_there = errno == EEXIST;
+        exists = errno == EEXIST;
     }
     return false;
 }
 
-bool cmd_folder_is_ours(const char *name)
+bool cmd_folder_is_output(const char *name)
 {
     static const char *const endings[] = {".csv", ".gp", ".svg", ".pdf", ".origin.json"};
     size_t size = strlen(name);
@@ -42,8 +42,8 @@ bool cmd_folder_is_ours(const char *name)
     return strncmp(name, "results.db", 10) == 0;
 }
 
-/* Other people's files stay. */
-static bool move_files(const char *folder, const char *room)
+/* Moves only the kinds of file that a sweep writes. */
+static bool move_files(const char *folder, const char *archive)
 {
     DIR *list = opendir(folder);
     bool is_good = list != NULL;
@@ -52,9 +52,9 @@ static bool move_files(const char *folder, const char *room)
         char to[PATH_BYTES];
         struct stat found;
         int size = snprintf(from, sizeof from, "%s/%s", folder, entry->d_name);
-        int size_to = snprintf(to, sizeof to, "%s/%s", room, entry->d_name);
+        int size_to = snprintf(to, sizeof to, "%s/%s", archive, entry->d_name);
         is_good = size > 0 && size < PATH_BYTES && size_to > 0 && size_to < PATH_BYTES;
-        if (is_good && cmd_folder_is_ours(entry->d_name) && lstat(from, &found) == 0 &&
+        if (is_good && cmd_folder_is_output(entry->d_name) && lstat(from, &found) == 0 &&
             S_ISREG(found.st_mode)) {
             is_good = rename(from, to) == 0;
         }
@@ -68,19 +68,19 @@ static bool move_files(const char *folder, const char *room)
 struct report_db *cmd_folder_db(const char *folder, const char *path, const struct campaign_plan *plan,
                                 const struct report_words *words, bool *is_grown, char error[REPORT_TEXT_MAX])
 {
-    char room[PATH_BYTES];
+    char archive[PATH_BYTES];
     struct report_db *db = report_db_grow(path, plan, words);
     *is_grown = db != NULL;
     if (db) {
         return db;
     }
     if (access(path, F_OK) == 0 || report_db_has_later(path)) {
-        if (!make_room(folder, room) || !move_files(folder, room)) {
+        if (!make_archive_folder(folder, archive) || !move_files(folder, archive)) {
             (void)snprintf(error, REPORT_TEXT_MAX,
-                           "%.300s: the earlier results cannot be moved to its folder earlier", folder);
+                           "%.300s: cannot move the previous results to the subfolder \"earlier\"", folder);
             return NULL;
         }
-        fprintf(stderr, "faultline sweep: another campaign's results are now in %s\n", room);
+        fprintf(stderr, "faultline sweep: moved another campaign's results to %s\n", archive);
     }
     return report_db_new(path, error);
 }

@@ -23,16 +23,19 @@ int cmd_version(int argc, char **argv)
 
 static void print_overview(void)
 {
-    printf("faultline: break a cluster a thousand times, and replay any of them from one number\n\n");
+    printf("faultline: deterministic simulation testing for consensus systems\n\n");
     printf("usage: faultline COMMAND …\n");
     for (unsigned i = 0; i < cmd_count; i++) {
         printf("  %-9s %s\n", cmd_all[i].name, cmd_all[i].summary);
     }
-    printf("\nfaultline COMMAND --help says what a command takes; faultline help api what a scenario can "
-           "say,\nfaultline help lua the same for the Lua language server of an editor,\n"
-           "faultline help man the manual page, and faultline help bash, zsh or fish the shell's completion.\n");
-    printf("Exit status: 0 all held, 1 something was violated, 2 the command line, a file or a script\n");
-    printf("is wrong, 3 not judged: the testbed failed, or gave up.\n");
+    printf("\n"
+           "faultline COMMAND --help       options of a command\n"
+           "faultline help api             the scenario API\n"
+           "faultline help lua             type definitions for the Lua language server\n"
+           "faultline help man             the manual page\n"
+           "faultline help bash|zsh|fish   shell completion\n\n");
+    printf("Exit status: 0 held; 1 violated; 2 invalid command line, file or script;\n");
+    printf("3 not judged (simulator failure, timeout or incomplete campaign).\n");
 }
 
 /* Everything a scenario can say, grouped by what it belongs to. */
@@ -44,7 +47,7 @@ static void print_api(void)
     for (uint32_t i = 0; i < count; i++) {
         if (!of || strcmp(of, lines[i].of) != 0) {
             of = lines[i].of;
-            printf("%s%s\n", i == 0 ? "" : "\n", of[0] == '\0' ? "everywhere" : of);
+            printf("%s%s\n", i == 0 ? "" : "\n", of[0] == '\0' ? "globals" : of);
         }
         printf("  %-44s %s\n", lines[i].written, lines[i].text);
     }
@@ -96,6 +99,8 @@ int cmd_help(int argc, char **argv)
             return cmd_all[i].run(2, words);
         }
     }
-    fprintf(stderr, "faultline help: found %s, expected a command, api, lua or reference\n", argv[1]);
+    fprintf(stderr,
+            "faultline help: found %s, expected a command, api, lua, reference, man, bash, zsh or fish\n",
+            argv[1]);
     return CMD_WRONG;
 }

@@ -17,7 +17,7 @@
 enum { PATH_BYTES_MAX = 4096, FILES = 4 };
 
 struct file {
-    const char *from; /* As cmd_embedded knows it; NULL: the language, for an editor. */
+    const char *from; /* An embedded file, or NULL for the Lua type definitions. */
     const char *to;
 };
 
@@ -36,18 +36,18 @@ static bool set_ci(void *target, const char *value)
 }
 
 static const struct campaign_argument known[] = {
-    {"--ci", "NAME", "whose CI runs the scenarios: github or gitlab; github unless said", set_ci,
+    {"--ci", "NAME", "CI system to configure: github or gitlab (default: github)", set_ci,
      "github or gitlab"},
 };
 
-/* The folders that lead to a file, and the file, which is not there yet. */
+/* Creates a new file and its parent folders. */
 static FILE *create(char *path)
 {
     for (char *slash = strchr(path + 1, '/'); slash; slash = strchr(slash + 1, '/')) {
         *slash = '\0';
-        bool is_there = mkdir(path, 0777) == 0 || errno == EEXIST;
+        bool exists = mkdir(path, 0777) == 0 || errno == EEXIST;
         *slash = '/';
-        if (!is_there) {
+        if (!exists) {
             return NULL;
         }
     }
@@ -76,7 +76,7 @@ static bool write_file(const char *folder, const struct file *file)
     return is_good;
 }
 
-/* Nothing that somebody wrote is written over, and nothing is done by halves. */
+/* Checks all paths first, so that init neither overwrites a file nor stops half way. */
 static bool is_free(const char *folder, const struct file files[FILES])
 {
     char path[PATH_BYTES_MAX];
@@ -88,7 +88,7 @@ static bool is_free(const char *folder, const struct file files[FILES])
             return false;
         }
         if (access(path, F_OK) == 0) {
-            fprintf(stderr, "faultline init: found %s, expected no such file yet\n", path);
+            fprintf(stderr, "faultline init: %s already exists; nothing was written\n", path);
             return false;
         }
     }
@@ -114,8 +114,8 @@ static int begin(const struct init *init, const char *folder)
     fputs(" run ", stdout);
     campaign_print_path(stdout, folder);
     puts("/scenarios");
-    printf("%s/%s  tells the Lua language server of an editor about %s\n", folder, files[1].to, files[2].to);
-    printf("%s/%s  runs the scenarios in CI; its head says what to set there\n", folder, files[3].to);
+    printf("%s/%s  points the Lua language server at %s\n", folder, files[1].to, files[2].to);
+    printf("%s/%s  runs the scenarios in CI; its header lists the variables to set\n", folder, files[3].to);
     return CMD_HELD;
 }
 

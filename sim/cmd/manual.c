@@ -7,14 +7,15 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-FILE *cmd_manual_ask(const struct cmd *command,
-                     void (*told)(void *context, const struct campaign_arguments *arguments), void *context)
+FILE *cmd_manual_capture_help(const struct cmd *command,
+                              void (*visit)(void *context, const struct campaign_arguments *arguments),
+                              void *context)
 {
     FILE *rest = tmpfile();
     if (!rest || command->run == cmd_help || command->run == cmd_version) {
         return rest; /* These take no options. */
     }
-    /* Commands print their help to standard output: for as long, that is this file. */
+    /* Commands print help to standard output, so redirect it to this file. */
     int before = fflush(stdout) == 0 ? dup(STDOUT_FILENO) : -1;
     if (before < 0 || dup2(fileno(rest), STDOUT_FILENO) < 0) {
         (void)fclose(rest);
@@ -24,7 +25,7 @@ FILE *cmd_manual_ask(const struct cmd *command,
     char help[] = "--help";
     char *words[] = {name, help, NULL};
     (void)snprintf(name, sizeof name, "%s", command->name);
-    campaign_arguments_tell(told, context);
+    campaign_arguments_tell(visit, context);
     (void)command->run(2, words);
     campaign_arguments_tell(NULL, NULL);
     bool is_good = fflush(stdout) == 0;
@@ -38,7 +39,7 @@ FILE *cmd_manual_ask(const struct cmd *command,
     return rest;
 }
 
-/* A text as man takes it: a dash that can be copied, and no line that is a request. */
+/* Escapes text for roff: literal hyphens, and no line that reads as a request. */
 static void print_text(FILE *out, const char *text)
 {
     if (text[0] == '.' || text[0] == '\'') {
@@ -79,7 +80,7 @@ static void print_options(void *context, const struct campaign_arguments *argume
     }
 }
 
-/* What a command's help says besides, line by line as it is there. */
+/* Copies the help text that follows the options. */
 static void print_rest(FILE *out, FILE *rest)
 {
     char line[1024];
@@ -99,11 +100,11 @@ static bool print_command(FILE *out, const struct cmd *command)
     (void)fputc('\n', out);
     print_text(out, command->summary);
     (void)fputs(".\n", out);
-    /* Standard output is elsewhere while a command is asked, and it may be `out`. */
+    /* Buffer it, because `out` may be the standard output that is being redirected. */
     char *text = NULL;
     size_t size = 0;
     FILE *options = open_memstream(&text, &size);
-    FILE *rest = options ? cmd_manual_ask(command, print_options, options) : NULL;
+    FILE *rest = options ? cmd_manual_capture_help(command, print_options, options) : NULL;
     bool is_good = options && fclose(options) == 0 && rest;
     if (is_good) {
         (void)fwrite(text, 1, size, out);
@@ -119,23 +120,37 @@ static bool print_command(FILE *out, const struct cmd *command)
 bool cmd_manual_print(FILE *out)
 {
     fprintf(out, ".TH FAULTLINE 1 \"\" \"faultline %s\" \"User Commands\"\n", report_version());
-    (void)fputs(
-        ".SH NAME\nfaultline \\- break a cluster a thousand times, and replay any run from one number\n"
-        ".SH SYNOPSIS\n.B faultline\n.I COMMAND\n[\\fIPATH\\fR...] [\\fIoptions\\fR]\n"
-        ".SH DESCRIPTION\n"
-        "Runs a consensus core in a simulated network, disk and clock, injects what scenarios in Lua\n"
-        "say, and judges every event. A \\fIPATH\\fR is a file, a folder, or the name of scenarios that\n"
-        "were installed: \\fBfaultline run failures\\fR.\n"
-        ".SH COMMANDS\n",
-        out);
+    (void)fputs(".SH NAME\n"
+                "faultline \\- deterministic simulation testing for consensus systems\n"
+                ".SH SYNOPSIS\n"
+                ".B faultline\n"
+                ".I COMMAND\n"
+                "[\\fIPATH\\fR...] [\\fIoptions\\fR]\n"
+                ".SH DESCRIPTION\n"
+                "Runs a consensus implementation on a simulated network, disk and clock, injects the faults\n"
+                "that Lua scenarios describe, and checks safety and liveness. A seed reproduces a run.\n"
+                "A \\fIPATH\\fR is a file, a folder, or the name of an installed scenario\n"
+                "suite: \\fBfaultline run failures\\fR.\n"
+                ".SH COMMANDS\n",
+                out);
     for (unsigned i = 0; i < cmd_count; i++) {
         if (!print_command(out, &cmd_all[i])) {
             return false;
         }
     }
-    (void)fputs(".SH EXIT STATUS\n.TP\n0\nall held\n.TP\n1\nsomething was violated\n"
-                ".TP\n2\nthe command line, a file or a script is wrong\n"
-                ".TP\n3\nnot judged: the testbed failed, or gave up\n",
+    (void)fputs(".SH EXIT STATUS\n"
+                ".TP\n"
+                "0\n"
+                "all scenarios held\n"
+                ".TP\n"
+                "1\n"
+                "a property was violated\n"
+                ".TP\n"
+                "2\n"
+                "invalid command line, file or script\n"
+                ".TP\n"
+                "3\n"
+                "not judged: simulator failure, timeout or incomplete campaign\n",
                 out);
     return true;
 }

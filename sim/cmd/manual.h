@@ -1,4 +1,4 @@
-/* The manual page and the completions of shells, made of the same tables as the help. */
+/* Generates the manual page and shell completions from the option tables. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CMD_MANUAL_H
 #define SIM_CMD_MANUAL_H
@@ -6,16 +6,17 @@
 #include "sim/campaign/arguments.h"
 #include "sim/cmd/cmd.h"
 
-/* The page faultline(1), for man. false: it could not be made. */
+/* Writes faultline(1). Returns false on failure. */
 bool cmd_manual_print(FILE *out);
 
 /* "bash", "zsh" or "fish". */
 bool cmd_completion_knows(const char *shell);
 bool cmd_completion_print(const char *shell, FILE *out);
 
-/* Tell `told` the options of a command, if it has any; and give what its help says besides, as a file
- * to read from its beginning. NULL: there is no room for one. */
-FILE *cmd_manual_ask(const struct cmd *command,
-                     void (*told)(void *context, const struct campaign_arguments *arguments), void *context);
+/* Passes a command's options, if any, to `visit`. Returns the rest of its help as a rewound temporary
+ * file, or NULL on failure. */
+FILE *cmd_manual_capture_help(const struct cmd *command,
+                              void (*visit)(void *context, const struct campaign_arguments *arguments),
+                              void *context);
 
 #endif

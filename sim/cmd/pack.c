@@ -63,7 +63,7 @@ bool cmd_pack_write(const char *folder, const char *name, const char *file)
     char rename_to[CMD_PATH_MAX + 16];
     (void)snprintf(from, sizeof from, "--directory=%s", folder);
     (void)snprintf(to, sizeof to, "--file=%s", file);
-    /* Symbolic links keep where they point to. */
+    /* The flag S leaves symbolic link targets unchanged. */
     (void)snprintf(rename_to, sizeof rename_to, "--transform=s|^\\.|%s|S", name);
     const char *const words[] = {"tar",
                                  "--create",

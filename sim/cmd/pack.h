@@ -1,4 +1,4 @@
-/* Folders for a while, archives, and commands of ours that run beside us. */
+/* Temporary folders, archives and subcommands, for bundle and verify. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CMD_PACK_H
 #define SIM_CMD_PACK_H
@@ -7,15 +7,14 @@
 
 enum { CMD_PATH_MAX = 4096 };
 
-/* An empty folder in $TMPDIR, for cmd_pack_remove. false: there can be none. */
+/* Creates an empty folder in $TMPDIR, for cmd_pack_remove. */
 bool cmd_pack_folder(char out[CMD_PATH_MAX]);
 void cmd_pack_remove(const char *folder);
-/* All that is in `folder` as FILE.tar.gz, below the folder `name`: the same bytes for the same content. */
+/* Writes `folder` as a reproducible .tar.gz whose top folder is `name`. */
 bool cmd_pack_write(const char *folder, const char *name, const char *file);
-/* What is in an archive, without its topmost folder. */
+/* Extracts an archive without its top folder. */
 bool cmd_pack_read(const char *file, const char *folder);
-/* One of our commands in a process of its own, in another folder, silent but for its complaints: its exit
- * status. */
+/* Runs a command in a child process in `folder`, discarding standard output. Returns its exit status. */
 int cmd_pack_run(const char *folder, int (*command)(int argc, char **argv), int argc, char **argv);
 
 #endif

@@ -17,10 +17,10 @@
 #include <string.h>
 
 struct target {
-    const char *output;        /* Of merge the results file; of report one of the reports. */
-    struct report_files files; /* The reports. */
+    const char *output; /* The argument of -o. */
+    struct report_files files;
     struct report_trend_paths against;
-    struct report_trend trend; /* Since those. */
+    struct report_trend trend;
     bool is_outdated;
     struct report_db_lock lock;
 };
@@ -55,7 +55,7 @@ static bool set_junit(void *target, const char *value)
     return value[0] != '\0';
 }
 
-/* What the name says it is: a page unless .json or .xml. */
+/* The extension selects the format; the default is HTML. */
 static bool set_output(void *target, const char *value)
 {
     return set_db(target, value) && (ends_with(value, ".json")  ? set_json(target, value)
@@ -69,21 +69,21 @@ static bool set_against(void *target, const char *value)
 }
 
 static const struct campaign_argument known_to_merge[] = {
-    {"-o", "FILE", "where to put all runs", set_db, "a file's name"},
-    {"--html", "FILE", "write a report for people, one page", set_html, "a file's name"},
-    {"--junit", "FILE", "write a report as JUnit's XML", set_junit, "a file's name"},
-    {"--json", "FILE", "write a report for programs", set_json, "a file's name"},
+    {"-o", "FILE", "the merged results file", set_db, "a file name"},
+    {"--html", "FILE", "write an HTML report", set_html, "a file name"},
+    {"--junit", "FILE", "write a JUnit XML report", set_junit, "a file name"},
+    {"--json", "FILE", "write a JSON report", set_json, "a file name"},
     {"--against", "DB", REPORT_TREND_HELP, set_against, REPORT_TREND_EXPECTED},
 };
 
 static const struct campaign_argument known_to_report[] = {
-    {"-o", "FILE", "write a page, JUnit's XML (.xml) or a report for programs (.json); each may be asked for",
-     set_output, "a file's name"},
+    {"-o", "FILE", "write a report: JUnit (.xml), JSON (.json) or otherwise HTML; repeatable", set_output,
+     "a file name"},
     {"--against", "DB", REPORT_TREND_HELP, set_against, REPORT_TREND_EXPECTED},
 };
 
-/* The verdict over all that the file holds; what did not hold is said, as run says it. */
-static int judge(const struct campaign *campaign)
+/* Prints the failures as `run` does, and returns the exit status. */
+static int print_verdict(const struct campaign *campaign)
 {
     struct campaign_printer printer = {.out = stderr,
                                        .volume = CAMPAIGN_QUIET,
@@ -112,7 +112,7 @@ static void check_outdated(const char *command, const char *path, struct target 
     }
 }
 
-/* Whatever could be wrong with the command line comes first. false: it was complained about. */
+/* Validates the options before any work. Prints the error and returns false on failure. */
 static bool prepare(const char *command, struct target *target)
 {
     char error[REPORT_TEXT_MAX];
@@ -128,8 +128,8 @@ static bool prepare(const char *command, struct target *target)
     return true;
 }
 
-/* The verdict over all that the file holds, what has changed since earlier ones, and the reports. */
-static int tell(const char *command, const char *db, struct target *target, bool is_merged)
+/* Loads a results file, prints its verdict and trend, and writes the reports. */
+static int write_reports(const char *command, const char *db, struct target *target, bool is_merged)
 {
     char error[REPORT_TEXT_MAX];
     const char *failed[REPORT_FILES_MAX + 1];
@@ -142,7 +142,7 @@ static int tell(const char *command, const char *db, struct target *target, bool
         report_loaded_find_scripts(loaded);
     }
     const struct campaign *campaign = report_loaded_campaign(loaded);
-    int status = judge(campaign);
+    int status = print_verdict(campaign);
     if (target->against.count > 0) {
         report_trend_end(&target->trend, campaign, db);
         report_trend_print(&target->trend, stdout);
@@ -171,7 +171,7 @@ static int merge(const char **paths, uint32_t count, struct target *target)
     char error[REPORT_TEXT_MAX];
     for (uint32_t i = 0; i < count; i++) {
         if (strcmp(paths[i], output) == 0) {
-            fprintf(stderr, "faultline merge: %s: found it on both sides, expected another name behind -o\n",
+            fprintf(stderr, "faultline merge: %s: is both input and output; choose another name with -o\n",
                     output);
             return CMD_WRONG;
         }
@@ -194,12 +194,12 @@ static int merge(const char **paths, uint32_t count, struct target *target)
         fprintf(stderr, "faultline merge: %s\n", error);
     }
     if (db && !is_good) {
-        report_db_drop(db); /* Half a merge is none. */
+        report_db_drop(db); /* Never leave a partial merge. */
     } else if (db && !report_db_end(db)) {
         (void)report_write_error("merge", output, errno);
         return CMD_UNJUDGED;
     }
-    return is_good ? tell("merge", output, target, true) : failure;
+    return is_good ? write_reports("merge", output, target, true) : failure;
 }
 
 static int run(struct campaign_arguments *arguments, int argc, char **argv, uint32_t words_max)
@@ -221,7 +221,8 @@ static int run(struct campaign_arguments *arguments, int argc, char **argv, uint
                 arguments->usage);
     } else if (words_max == 1) {
         check_outdated("report", arguments->words[0], &target);
-        status = prepare("report", &target) ? tell("report", arguments->words[0], &target, false) : CMD_WRONG;
+        status = prepare("report", &target) ? write_reports("report", arguments->words[0], &target, false)
+                                            : CMD_WRONG;
     } else {
         status = merge(arguments->words, arguments->word_count, &target);
     }

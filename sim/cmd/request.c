@@ -28,7 +28,7 @@ void cmd_asked_words(const char *command, const struct campaign_options *options
     }
     if (plan->has_seeds) {
         (void)snprintf(text, sizeof text, "%" PRIu64 "..%" PRIu64, plan->seed_first, plan->seed_last);
-        bool is_one = plan->seed_first == plan->seed_last; /* Of the last seed there is no range. */
+        bool is_one = plan->seed_first == plan->seed_last; /* The largest seed has no valid range. */
         report_words_add(out, is_one ? "--seed" : "--seeds", is_one ? strstr(text, "..") + 2 : text);
     }
     add_if(out, "--filter", plan->filter);
@@ -65,7 +65,7 @@ void cmd_asked_words(const char *command, const struct campaign_options *options
     }
 }
 
-/* The next word of this option from `*at` on; NULL: there is none. */
+/* The option's next value from `*at` on, or NULL. */
 static const char *next(const struct report_words *words, const char *option, size_t *at)
 {
     while (*at < words->count) {
@@ -82,7 +82,7 @@ static bool has(const struct report_words *words, const struct report_word *want
     size_t at = 0;
     for (const char *value = next(words, wanted->option, &at); value;
          value = next(words, wanted->option, &at)) {
-        /* How long it may go on is for whoever lets it. */
+        /* A resume may change the time budget. */
         if (strcmp(value, wanted->value) == 0 || strcmp(wanted->option, "--time") == 0) {
             return true;
         }
@@ -99,14 +99,14 @@ static size_t count(const struct report_words *words, const char *option)
     return found;
 }
 
-bool cmd_asked_agree(const struct report_words *given, const struct report_words *asked,
+bool cmd_asked_agree(const struct report_words *given, const struct report_words *stored,
                      char error[REPORT_TEXT_MAX])
 {
     for (size_t i = 0; i < given->count; i++) {
         const struct report_word *word = &given->items[i];
-        if (!has(asked, word)) {
+        if (!has(stored, word)) {
             size_t at = 0;
-            const char *before = next(asked, word->option, &at);
+            const char *before = next(stored, word->option, &at);
             (void)snprintf(
                 error, REPORT_TEXT_MAX,
                 "%s%sfound \"%.150s\", expected %s%.150s%s: the results file belongs to another campaign",
@@ -115,19 +115,20 @@ bool cmd_asked_agree(const struct report_words *given, const struct report_words
             return false;
         }
     }
-    if (count(given, "") > 0 && count(given, "") != count(asked, "")) {
-        (void)snprintf(error, REPORT_TEXT_MAX, "found %zu paths, expected all %zu, or none, to go on",
-                       count(given, ""), count(asked, ""));
+    if (count(given, "") > 0 && count(given, "") != count(stored, "")) {
+        (void)snprintf(error, REPORT_TEXT_MAX,
+                       "found %zu paths, expected all %zu of the stored campaign, or none", count(given, ""),
+                       count(stored, ""));
         return false;
     }
     return true;
 }
 
-bool cmd_asked_is_complete(const struct report_words *given, const struct report_words *asked,
+bool cmd_asked_is_complete(const struct report_words *given, const struct report_words *stored,
                            char error[REPORT_TEXT_MAX])
 {
-    for (size_t i = 0; i < asked->count; i++) {
-        const struct report_word *word = &asked->items[i];
+    for (size_t i = 0; i < stored->count; i++) {
+        const struct report_word *word = &stored->items[i];
         if (!has(given, word)) {
             (void)snprintf(error, REPORT_TEXT_MAX,
                            "the campaign in the results file was started with %s%s%.300s", word->option,

@@ -1,9 +1,8 @@
-/* Systems that run one thing on many machines tell each its number in the environment. Some
- * count from 0, some from 1, and not all say how many there are. Where one runs inside another,
- * the inner one is asked: they are in that order.
+/* Schedulers and CI systems pass a job's index in the environment. Some count from 0, and not all give
+ * the total. The table lists inner systems first, since one may run inside another.
  *
- * Slurm numbers tasks as --array says: 1-N is what we take. Of a task that is run again alone it
- * says that there is one, so the whole number has to be in the command then: auto/N. */
+ * A Slurm array must be 1-N. Slurm reports a total of 1 for a task that is rerun alone, so that case
+ * needs auto/N. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/shard.h"
 
@@ -14,20 +13,20 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const struct place {
+static const struct scheduler {
     const char *number;
-    const char *count; /* NULL: nobody says. */
+    const char *count; /* NULL if the system gives no total. */
     uint64_t first;
-} places[] = {
+} schedulers[] = {
     {"SLURM_ARRAY_TASK_ID", "SLURM_ARRAY_TASK_COUNT", 1}, /* Slurm's job arrays */
     {"JOB_COMPLETION_INDEX", NULL, 0},                    /* Kubernetes' indexed jobs */
     {"CI_NODE_INDEX", "CI_NODE_TOTAL", 1},                /* GitLab's parallel */
-    {"STRATEGY_JOB_INDEX", "STRATEGY_JOB_TOTAL", 0},      /* GitHub's matrix, by env: of the job */
+    {"STRATEGY_JOB_INDEX", "STRATEGY_JOB_TOTAL", 0},      /* GitHub's matrix; set by the workflow */
     {"BUILDKITE_PARALLEL_JOB", "BUILDKITE_PARALLEL_JOB_COUNT", 0},
     {"CIRCLE_NODE_INDEX", "CIRCLE_NODE_TOTAL", 0},
 };
 
-enum { PLACES = sizeof places / sizeof places[0] };
+enum { SCHEDULERS = sizeof schedulers / sizeof schedulers[0] };
 
 static const char *value_of(const char *variable)
 {
@@ -35,7 +34,7 @@ static const char *value_of(const char *variable)
     return value && value[0] != '\0' ? value : NULL;
 }
 
-/* The number in a variable. false: `error` says that there is none. */
+/* Parses an environment variable. Sets `error` on failure. */
 static bool read(const char *variable, uint64_t *out, char error[CMD_SHARD_ERROR_MAX])
 {
     const char *value = value_of(variable);
@@ -47,7 +46,7 @@ static bool read(const char *variable, uint64_t *out, char error[CMD_SHARD_ERROR
     return false;
 }
 
-/* Whether it is the whole array that runs: of a part of it Slurm says nothing else. */
+/* Slurm's task count is the shard count only if the whole array was submitted. */
 static bool is_whole_array(uint64_t count, char error[CMD_SHARD_ERROR_MAX])
 {
     uint64_t first;
@@ -56,11 +55,10 @@ static bool is_whole_array(uint64_t count, char error[CMD_SHARD_ERROR_MAX])
         return false;
     }
     if (first != 1 || count < 2 || last != count) {
-        (void)snprintf(
-            error, CMD_SHARD_ERROR_MAX,
-            "found %" PRIu64 " task%s from %" PRIu64 " to %" PRIu64
-            " in Slurm's array, expected --array=1-N; for some of N shards say how many there are: auto/N",
-            count, count == 1 ? "" : "s", first, last);
+        (void)snprintf(error, CMD_SHARD_ERROR_MAX,
+                       "found %" PRIu64 " task%s from %" PRIu64 " to %" PRIu64
+                       " in Slurm's array, expected --array=1-N; to run only some of N shards, use auto/N",
+                       count, count == 1 ? "" : "s", first, last);
         return false;
     }
     return true;
@@ -74,51 +72,50 @@ bool cmd_shard_is_auto(const char *text)
             count <= UINT32_MAX);
 }
 
-/* Nobody has said which shard this is. */
-static void complain_of_none(char error[CMD_SHARD_ERROR_MAX])
+static void explain_no_scheduler(char error[CMD_SHARD_ERROR_MAX])
 {
     size_t used = (size_t)snprintf(error, CMD_SHARD_ERROR_MAX, "found none of");
-    for (int i = 0; i < PLACES; i++) {
-        used += (size_t)snprintf(error + used, CMD_SHARD_ERROR_MAX - used, " %s", places[i].number);
+    for (int i = 0; i < SCHEDULERS; i++) {
+        used += (size_t)snprintf(error + used, CMD_SHARD_ERROR_MAX - used, " %s", schedulers[i].number);
     }
     (void)snprintf(error + used, CMD_SHARD_ERROR_MAX - used,
-                   " in the environment, expected that of the system that runs the shards, or I/N");
+                   " in the environment; outside CI or a scheduler, use I/N");
 }
 
 bool cmd_shard_auto(const char *text, uint32_t *shard, uint32_t *count, char error[CMD_SHARD_ERROR_MAX])
 {
     int slot = 0;
-    while (slot < PLACES && !value_of(places[slot].number)) {
+    while (slot < SCHEDULERS && !value_of(schedulers[slot].number)) {
         slot++;
     }
-    if (slot == PLACES) {
-        complain_of_none(error);
+    if (slot == SCHEDULERS) {
+        explain_no_scheduler(error);
         return false;
     }
-    const struct place *place = &places[slot];
-    bool is_said = text[4] == '/';
+    const struct scheduler *scheduler = &schedulers[slot];
+    bool has_count = text[4] == '/';
     bool is_slurm = slot == 0;
     uint64_t number;
     uint64_t all = 0;
-    if (!read(place->number, &number, error)) {
+    if (!read(scheduler->number, &number, error)) {
         return false;
     }
-    if (is_said) {
+    if (has_count) {
         (void)campaign_text_u64(text + 5, &all);
-    } else if (!place->count) {
+    } else if (!scheduler->count) {
         (void)snprintf(error, CMD_SHARD_ERROR_MAX,
-                       "found %s, which says nothing of how many there are, expected auto/N", place->number);
+                       "found %s, which does not give the shard count, expected auto/N", scheduler->number);
         return false;
-    } else if (!read(place->count, &all, error) || (is_slurm && !is_whole_array(all, error))) {
+    } else if (!read(scheduler->count, &all, error) || (is_slurm && !is_whole_array(all, error))) {
         return false;
     }
-    if (number < place->first || number - place->first >= all || all > UINT32_MAX) {
+    if (number < scheduler->first || number - scheduler->first >= all || all > UINT32_MAX) {
         (void)snprintf(error, CMD_SHARD_ERROR_MAX,
-                       "found %s=%" PRIu64 ", expected a number from %" PRIu64 " to %" PRIu64, place->number,
-                       number, place->first, place->first + all - 1);
+                       "found %s=%" PRIu64 ", expected a number from %" PRIu64 " to %" PRIu64,
+                       scheduler->number, number, scheduler->first, scheduler->first + all - 1);
         return false;
     }
-    *shard = (uint32_t)(number - place->first) + 1;
+    *shard = (uint32_t)(number - scheduler->first) + 1;
     *count = (uint32_t)all;
     return true;
 }

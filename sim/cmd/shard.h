@@ -1,4 +1,4 @@
-/* Which part of a campaign is this machine's, as the system says that began it there. */
+/* Reads this machine's shard number from the scheduler's or CI system's environment. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CMD_SHARD_H
 #define SIM_CMD_SHARD_H
@@ -8,9 +8,9 @@
 
 enum { CMD_SHARD_ERROR_MAX = 512 };
 
-/* Is it "auto", or "auto/N" with N from 1 on? */
+/* Is it "auto", or "auto/N" with N >= 1? */
 bool cmd_shard_is_auto(const char *text);
-/* The shard, from 1, and how many there are. false: `error` says what was found instead. */
+/* Finds the shard, from 1, and the shard count. Sets `error` on failure. */
 bool cmd_shard_auto(const char *text, uint32_t *shard, uint32_t *count, char error[CMD_SHARD_ERROR_MAX]);
 
 #endif

@@ -52,15 +52,15 @@ static bool set_jobs(void *target, const char *value)
 }
 
 static const struct campaign_argument known[] = {
-    {"--seed", "N", "the seed that breaks a promise", cmd_plan_set_seed, "a number"},
-    {"-o", "FILE", "where the small scenario goes; standard output unless said", set_output, "a file's name"},
-    {"--scenario", "NAME", "the scenario of this name, when PATH has several", cmd_plan_set_scenario,
-     "a scenario's name"},
-    {"--param", "NAME=VALUE", "override a param() of the scripts", cmd_plan_set_param, "name=value"},
+    {"--seed", "N", "the failing seed", cmd_plan_set_seed, "a number"},
+    {"-o", "FILE", "write the reduced scenario here (default: standard output)", set_output, "a file name"},
+    {"--scenario", "NAME", "the scenario to shrink, if PATH has several", cmd_plan_set_scenario,
+     "a scenario name"},
+    {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
     CMD_PLAN_CORE,
-    {"--time", "DURATION", "real time after which it is small enough; 60s unless said", set_time,
+    {"--time", "DURATION", "stop shrinking after this much real time (default: 60s)", set_time,
      "a duration such as 60s"},
-    {"--jobs", "N", "worker processes; as many as processors unless said", set_jobs,
+    {"--jobs", "N", "number of worker processes (default: available CPUs)", set_jobs,
      "a number from 1 to 1024"},
 };
 
@@ -108,7 +108,7 @@ static void print_scenario(const struct shrinking *shrinking, const struct scrip
 {
     const struct check_info *judge = check_info(shrink->violation.judge);
     char text[1024];
-    (void)snprintf(text, sizeof text, "Breaks \"%s\": %s.", judge->name, judge->promise);
+    (void)snprintf(text, sizeof text, "Violates \"%s\": %s.", judge->name, judge->promise);
     print_comment(text, out);
     const char *place = shrink->violation.judge == CHECK_EXPECT ? strstr(shrink->sentence, ": ") : NULL;
     print_comment(place ? place + 2 : shrink->sentence, out);
@@ -118,8 +118,7 @@ static void print_scenario(const struct shrinking *shrinking, const struct scrip
     print_comment(text, out);
     fprintf(out, "-- ");
     print_figures(shrink, 0, out);
-    fprintf(out, ".\n-- %zu of %zu other seeds break it, too.\n", shrink->seeds_breaking,
-            shrink->seeds_tried);
+    fprintf(out, ".\n-- %zu of %zu other seeds also fail.\n", shrink->seeds_breaking, shrink->seeds_tried);
     print_lost("-- ", shrink->lost_count, out);
     fputs("--\n--   faultline run ", out);
     campaign_print_path(out, shrinking->output ? shrinking->output : "FILE");
@@ -168,7 +167,7 @@ static int explain(const struct shrinking *shrinking, const struct script_scenar
     case CAMPAIGN_SHRINK_UNTOLD:
         fprintf(stderr,
                 "faultline shrink: \"%s\", seed %" PRIu64
-                " breaks \"%s\", but its schedule alone does not: %s\n",
+                " violates \"%s\", but its recorded schedule does not reproduce that: %s\n",
                 scenario->name, shrinking->plan.options.seed_first, check_info(shrink->violation.judge)->name,
                 shrink->why);
         return CMD_UNJUDGED;
@@ -189,7 +188,7 @@ static void print_smaller(const struct shrinking *shrinking, const struct campai
         struct campaign_plan_options plan = shrinking->plan.options;
         plan.params = pins.params;
         plan.param_count = pins.count;
-        fprintf(stderr, "The scenario itself breaks it in a smaller world, too:\n  ");
+        fprintf(stderr, "The original scenario also fails with simpler parameters:\n  ");
         campaign_print_replay(stderr, &plan, options->scenario, options->seed);
         fprintf(stderr, "\n%" PRIu64 " events → %" PRIu64 "; %" PRIu64 " runs in %.1f s%s\n", pins.events_before,
                 pins.events_after, pins.run_count, (double)(campaign_real_ns() - began_ns) / 1e9,
@@ -264,7 +263,7 @@ static int shrink(struct shrinking *shrinking)
     }
     int status = CMD_WRONG;
     if (plan.unit_count != 1) {
-        fprintf(stderr, "faultline shrink: found %zu scenarios, expected one: say which with --scenario\n",
+        fprintf(stderr, "faultline shrink: found %zu scenarios, expected one; select it with --scenario\n",
                 plan.unit_count);
     } else if (shrinking->output && !can_be_written(shrinking->output)) {
         status = report_write_error("shrink", shrinking->output, errno);
@@ -291,14 +290,15 @@ int cmd_shrink(int argc, char **argv)
         status = CMD_WRONG;
     } else if (arguments.wants_help) {
         campaign_arguments_help(&arguments, stdout);
-        printf("The smallest scenario that breaks the same promise goes to -o, figures to standard error.\n"
-               "Exit status: 1 it was written, 0 the seed holds, 2 something is wrong, 3 it cannot be told\n"
-               "by what the script did; then a smaller world that breaks it is named, if there is one.\n");
+        printf("Writes the smallest scenario found that violates the same property; statistics go to "
+               "standard error.\n"
+               "Exit status: 1 scenario written; 0 the seed holds; 2 invalid input; 3 the recorded schedule\n"
+               "does not reproduce the failure (simpler parameters that do are printed, if any).\n");
         status = CMD_HELD;
     } else if (arguments.word_count == 0) {
         fprintf(stderr, "faultline shrink: found no PATH, expected a scenario file\n");
     } else if (!shrinking->plan.options.has_seeds) {
-        fprintf(stderr, "faultline shrink: found no --seed, expected the seed that breaks a promise\n");
+        fprintf(stderr, "faultline shrink: found no --seed, expected the failing seed\n");
     } else {
         cmd_find_words(&arguments);
         shrinking->plan.options.paths = arguments.words;

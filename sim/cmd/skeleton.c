@@ -13,21 +13,21 @@
 
 enum { PATH_MAX_BYTES = 4096, FILES_MAX = 6 };
 
-/* What the templates leave open. */
+/* A template placeholder. */
 struct blank {
     const char *word;
     const char *value;
 };
 
 struct file {
-    const char *from; /* As cmd_embedded knows it. */
+    const char *from; /* An embedded file. */
     const char *to;
 };
 
 static const struct language {
     const char *name;
-    const char *source; /* What to write the core in, */
-    const char *core;   /* and what --core is told. */
+    const char *source; /* The file to edit. */
+    const char *core;   /* The argument of --core. */
     struct file files[FILES_MAX];
 } languages[] = {
     {"c",
@@ -70,7 +70,7 @@ bool cmd_skeleton_knows(const char *language)
     return find(language) != NULL;
 }
 
-/* Is there anything in it, or is it no folder? */
+/* True if the path exists and is not an empty folder. */
 static bool is_taken(const char *folder)
 {
     DIR *open = opendir(folder);
@@ -85,21 +85,21 @@ static bool is_taken(const char *folder)
     return has_any;
 }
 
-/* The folders that a path leads through below the first one, which is there. */
+/* Creates a path's parent folders below the existing top folder. */
 static bool make_folders(char *path, size_t from)
 {
     for (char *slash = strchr(path + from, '/'); slash; slash = strchr(slash + 1, '/')) {
         *slash = '\0';
-        bool is_there = mkdir(path, 0777) == 0 || errno == EEXIST;
+        bool exists = mkdir(path, 0777) == 0 || errno == EEXIST;
         *slash = '/';
-        if (!is_there) {
+        if (!exists) {
             return false;
         }
     }
     return true;
 }
 
-/* The text with its blanks filled in: "@WORD@". */
+/* Substitutes the "@WORD@" placeholders. */
 static void fill(FILE *out, struct base_bytes text, const struct blank *blanks)
 {
     for (size_t at = 0; at < text.size;) {
@@ -134,7 +134,7 @@ static bool write_file(const char *folder, const struct file *file, const struct
     return is_good;
 }
 
-/* This program, so that `make run` finds it wherever it is. */
+/* The executable's path, so that `make run` does not depend on PATH. */
 static void find_program(char out[PATH_MAX_BYTES])
 {
     ssize_t size = readlink("/proc/self/exe", out, PATH_MAX_BYTES - 1);
@@ -148,8 +148,7 @@ bool cmd_skeleton_write(const char *folder, const char *name)
     const struct language *language = find(name);
     char program[PATH_MAX_BYTES];
     if (is_taken(folder)) {
-        fprintf(stderr, "faultline core: --new: found something in %s, expected an empty folder or none\n",
-                folder);
+        fprintf(stderr, "faultline core: --new: %s exists and is not an empty folder\n", folder);
         return false;
     }
     if (mkdir(folder, 0777) != 0 && errno != EEXIST) {

@@ -1,4 +1,4 @@
-/* `faultline core --new`: a folder to begin an adapter in. */
+/* `faultline core --new`: generates an adapter skeleton. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CMD_SKELETON_H
 #define SIM_CMD_SKELETON_H
@@ -7,8 +7,7 @@
 
 /* "c", "c++", "rust" or "python". */
 bool cmd_skeleton_knows(const char *language);
-/* Write a core that elects nobody into a folder that is empty or not there. false: standard error
- * says why not. */
+/* The folder must be empty or missing. Prints the error and returns false on failure. */
 bool cmd_skeleton_write(const char *folder, const char *language);
 
 #endif

@@ -15,73 +15,73 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { ASKED_MAX = 64 };
+enum { FILTER_MAX = 64 };
 
-/* What was asked for. */
-struct asked {
+/* The event filter from the command line. */
+struct filter {
     struct sim_trace_selection selection;
-    uint32_t machines[ASKED_MAX];
-    const char *kinds[ASKED_MAX];
+    uint32_t machines[FILTER_MAX];
+    const char *kinds[FILTER_MAX];
 };
 
-/* One file that is read. */
+/* An open trace file. */
 struct file {
     const char *path;
     uint8_t *data;
     struct sim_trace *trace;
-    char *line; /* Room for an event's text. */
+    char *line; /* A buffer for an event's text. */
     size_t line_size;
 };
 
 static bool set_member(void *target, const char *value)
 {
-    struct asked *asked = target;
+    struct filter *filter = target;
     uint64_t number = 0;
     bool is_world = strcmp(value, "world") == 0;
     bool is_member =
         value[0] == 'm' && campaign_text_u64(value + 1, &number) && number >= 1 && number <= SIM_MEMBERS_MAX;
     bool is_client =
         value[0] == 'c' && campaign_text_u64(value + 1, &number) && number >= 1 && number <= SIM_MACHINES_MAX;
-    if ((!is_world && !is_member && !is_client) || asked->selection.machine_count + 2 > ASKED_MAX) {
+    if ((!is_world && !is_member && !is_client) || filter->selection.machine_count + 2 > FILTER_MAX) {
         return false;
     }
-    /* Released versions called the first client c65: that still finds it. */
+    /* Earlier releases called the first client c65; accept that name too. */
     if (is_client && number > SIM_MEMBERS_MAX) {
-        asked->machines[asked->selection.machine_count++] = (uint32_t)number;
+        filter->machines[filter->selection.machine_count++] = (uint32_t)number;
     }
     number += is_client ? SIM_MEMBERS_MAX : 0;
-    asked->machines[asked->selection.machine_count++] = (uint32_t)number;
+    filter->machines[filter->selection.machine_count++] = (uint32_t)number;
     return true;
 }
 
 static bool set_kind(void *target, const char *value)
 {
-    struct asked *asked = target;
-    if (value[0] == '\0' || asked->selection.kind_count == ASKED_MAX) {
+    struct filter *filter = target;
+    if (value[0] == '\0' || filter->selection.kind_count == FILTER_MAX) {
         return false;
     }
-    asked->kinds[asked->selection.kind_count++] = value;
+    filter->kinds[filter->selection.kind_count++] = value;
     return true;
 }
 
 static bool set_from(void *target, const char *value)
 {
-    struct asked *asked = target;
-    return campaign_text_duration(value, &asked->selection.from_ns);
+    struct filter *filter = target;
+    return campaign_text_duration(value, &filter->selection.from_ns);
 }
 
 static bool set_until(void *target, const char *value)
 {
-    struct asked *asked = target;
-    return campaign_text_duration(value, &asked->selection.until_ns) && asked->selection.until_ns > 0;
+    struct filter *filter = target;
+    return campaign_text_duration(value, &filter->selection.until_ns) && filter->selection.until_ns > 0;
 }
 
 static const struct campaign_argument known[] = {
-    {"--member", "NAME", "events of this member (m2), of a client (c1) or of the world; may be repeated",
+    {"--member", "NAME", "only events of this member (m2), client (c1) or the simulator (world); repeatable",
      set_member, "m2, c1 or world"},
-    {"--kind", "KIND", "events of this kind; may be repeated", set_kind, "a kind of event"},
-    {"--from", "TIME", "events from this simulated time on", set_from, "a duration such as 1.5s"},
-    {"--until", "TIME", "events up to this simulated time", set_until, "a duration such as 2s"},
+    {"--kind", "KIND", "only events of this kind; repeatable", set_kind, "an event kind"},
+    {"--from", "TIME", "only events at or after this simulated time", set_from, "a duration such as 1.5s"},
+    {"--until", "TIME", "only events up to this simulated time", set_until, "a duration such as 2s"},
 };
 
 /* --- one file --- */
@@ -93,7 +93,7 @@ static void file_close(struct file *file)
     free(file->line);
 }
 
-/* false after a complaint. */
+/* Prints the error and returns false on failure. */
 static bool file_open(struct file *file, const char *path)
 {
     char error[200];
@@ -112,7 +112,7 @@ static bool file_open(struct file *file, const char *path)
     return true;
 }
 
-/* Read what is left of it. false after a complaint: it is damaged, or was cut short. */
+/* Reads to the end. Prints an error and returns false if the trace is damaged or truncated. */
 static bool file_finish(const struct file *file)
 {
     struct sim_event event;
@@ -125,7 +125,7 @@ static bool file_finish(const struct file *file)
     return !error;
 }
 
-/* A text of the header on one line, whatever is in it. */
+/* Escapes control characters, to keep the header on one line. */
 static void print_text(const char *text)
 {
     for (; *text != '\0'; text++) {
@@ -138,7 +138,7 @@ static void print_text(const char *text)
     }
 }
 
-/* "name=value" lines as replay takes them. */
+/* Prints "name=value" lines as a list. */
 static void print_parameters(const char *lines)
 {
     while (*lines != '\0') {
@@ -181,7 +181,7 @@ static void print_columns(void)
     printf("  %16s  %-7s  %-14s  %s\n", "time", "member", "kind", "what");
 }
 
-/* The sum of all events, as replay says it; with how many were shown if not all. */
+/* Prints the event count and digest, and the number shown if a filter hid some. */
 static void print_sum(const struct file *file, uint64_t shown)
 {
     char digest[33];
@@ -205,7 +205,7 @@ static int print_trace(struct file *file)
         shown++;
     }
     if (ferror(stdout)) {
-        return CMD_UNJUDGED; /* main says why. */
+        return CMD_UNJUDGED; /* main reports the error. */
     }
     if (!file_finish(file)) {
         return CMD_WRONG;
@@ -221,22 +221,22 @@ static void print_side(struct file *file, const struct sim_event *event, const c
     if (event->number > 0) {
         print_event(file, event, mark);
     } else {
-        printf("%-2s%16s  %-7s  there is no such event\n", mark, "", "");
+        printf("%-2s%16s  %-7s  (end of trace)\n", mark, "", "");
     }
 }
 
-static void print_parting(struct file files[2], const struct sim_trace_difference *difference)
+static void print_divergence(struct file files[2], const struct sim_trace_difference *difference)
 {
     uint64_t first = difference->event[0].number;
     uint64_t second = difference->event[1].number;
-    printf("they part at event %" PRIu64, first > 0 ? first : second);
+    printf("the traces diverge at event %" PRIu64, first > 0 ? first : second);
     if (first > 0 && second > 0 && first != second) {
         printf(" of the first and %" PRIu64 " of the second", second);
     }
     if (first == 0 || second == 0) {
         printf(": the %s has ended\n", first == 0 ? "first" : "second");
     } else {
-        printf(", in its %s\n", difference->field);
+        printf(", field %s\n", difference->field);
     }
     print_columns();
     print_side(&files[0], &difference->event[0], "<");
@@ -252,29 +252,29 @@ static int compare(struct file files[2])
         printf(": ");
         print_head(&files[i]);
     }
-    bool has_parted = sim_trace_diff(files[0].trace, files[1].trace, &difference);
+    bool has_diverged = sim_trace_diff(files[0].trace, files[1].trace, &difference);
     bool is_cut = sim_trace_error(files[0].trace) || sim_trace_error(files[1].trace);
-    if (has_parted && !is_cut) {
-        print_parting(files, &difference);
+    if (has_diverged && !is_cut) {
+        print_divergence(files, &difference);
     }
-    bool is_first_whole = file_finish(&files[0]);
-    bool is_second_whole = file_finish(&files[1]);
-    if (!is_first_whole || !is_second_whole) {
+    bool is_first_intact = file_finish(&files[0]);
+    bool is_second_intact = file_finish(&files[1]);
+    if (!is_first_intact || !is_second_intact) {
         return CMD_WRONG;
     }
     uint64_t first = sim_trace_count(files[0].trace);
-    if (!has_parted && (difference.number < first || difference.number < sim_trace_count(files[1].trace))) {
-        printf("they are the same in the %" PRIu64 " events that were asked for\n", difference.number);
-    } else if (!has_parted) {
-        printf("they are the same: ");
+    if (!has_diverged && (difference.number < first || difference.number < sim_trace_count(files[1].trace))) {
+        printf("the %" PRIu64 " selected events are identical\n", difference.number);
+    } else if (!has_diverged) {
+        printf("the traces are identical: ");
         print_sum(&files[0], first);
     }
-    return has_parted ? CMD_VIOLATED : CMD_HELD;
+    return has_diverged ? CMD_VIOLATED : CMD_HELD;
 }
 
 /* --- the command line --- */
 
-/* Kinds are those of the files: another program may have written them. */
+/* Also accepts the files' own kinds, because another version may have written them. */
 static bool knows_kind(const struct file *files, uint32_t file_count, const char *name)
 {
     const struct sim_event_info *info;
@@ -293,34 +293,34 @@ static bool knows_kind(const struct file *files, uint32_t file_count, const char
     return false;
 }
 
-static bool check_kinds(const struct asked *asked, const struct file *files, uint32_t file_count)
+static bool check_kinds(const struct filter *filter, const struct file *files, uint32_t file_count)
 {
-    for (uint32_t i = 0; i < asked->selection.kind_count; i++) {
-        if (knows_kind(files, file_count, asked->kinds[i])) {
+    for (uint32_t i = 0; i < filter->selection.kind_count; i++) {
+        if (knows_kind(files, file_count, filter->kinds[i])) {
             continue;
         }
         const char *names[SIM_EVENT_COUNT];
         for (uint32_t kind = 0; kind < SIM_EVENT_COUNT; kind++) {
             names[kind] = sim_event_info((enum sim_event_kind)kind)->text;
         }
-        const char *nearest = sim_nearest(asked->kinds[i], names, SIM_EVENT_COUNT);
-        fprintf(stderr, "faultline trace: --kind: found \"%s\", expected %s%s\n", asked->kinds[i],
-                nearest ? nearest : "one of those that faultline help trace lists", nearest ? "?" : "");
+        const char *nearest = sim_nearest(filter->kinds[i], names, SIM_EVENT_COUNT);
+        fprintf(stderr, "faultline trace: --kind: found \"%s\", expected %s%s\n", filter->kinds[i],
+                nearest ? nearest : "a kind listed by faultline help trace", nearest ? "?" : "");
         return false;
     }
     return true;
 }
 
-static int read_files(struct asked *asked, const char *const *paths, uint32_t count)
+static int read_files(struct filter *filter, const char *const *paths, uint32_t count)
 {
     struct file files[2] = {0};
     bool is_good = true;
     for (uint32_t i = 0; i < count; i++) {
         is_good = file_open(&files[i], paths[i]) && is_good;
     }
-    is_good = is_good && check_kinds(asked, files, count);
+    is_good = is_good && check_kinds(filter, files, count);
     for (uint32_t i = 0; i < count && is_good; i++) {
-        sim_trace_select(files[i].trace, &asked->selection);
+        sim_trace_select(files[i].trace, &filter->selection);
     }
     int status = CMD_WRONG;
     if (is_good) {
@@ -334,11 +334,11 @@ static int read_files(struct asked *asked, const char *const *paths, uint32_t co
 static void print_help(const struct campaign_arguments *arguments)
 {
     campaign_arguments_help(arguments, stdout);
-    printf("A trace is what faultline replay --trace FILE wrote. Of two, the first event is named in which\n"
-           "they part; with options, the first of those that are asked for.\n"
-           "Exit status: 0 printed, or the same; 1 they part; 2 a file or the command line is wrong;\n"
-           "3 what was to be said could not be written.\n"
-           "Kinds (for two words, write power-off):");
+    printf("Prints a trace written by faultline replay --trace FILE. Given two traces, prints the first\n"
+           "selected event at which they diverge.\n"
+           "Exit status: 0 printed or identical; 1 they diverge; 2 invalid file or command line;\n"
+           "3 the output could not be written.\n"
+           "Event kinds (join two words with a hyphen, as in power-off):");
     size_t width = 80;
     for (uint32_t kind = 0; kind < SIM_EVENT_COUNT; kind++) {
         const char *text = sim_event_info((enum sim_event_kind)kind)->text;
@@ -355,16 +355,16 @@ static void print_help(const struct campaign_arguments *arguments)
 
 int cmd_trace(int argc, char **argv)
 {
-    struct asked asked = {0};
-    asked.selection.machines = asked.machines;
-    asked.selection.kinds = asked.kinds;
+    struct filter filter = {0};
+    filter.selection.machines = filter.machines;
+    filter.selection.kinds = filter.kinds;
     struct campaign_arguments arguments = {.command = "trace",
                                            .usage = "FILE [OTHER] [options]",
                                            .known = known,
                                            .known_count = sizeof known / sizeof known[0],
-                                           .target = &asked};
+                                           .target = &filter};
     arguments.words = campaign_alloc((size_t)argc * sizeof arguments.words[0]);
-    (void)signal(SIGPIPE, SIG_IGN); /* A reader who has gone shows when something is written. */
+    (void)signal(SIGPIPE, SIG_IGN); /* A closed pipe shows as a write error. */
     int status = CMD_WRONG;
     if (!campaign_arguments_read(&arguments, argc - 1, argv + 1, stderr)) {
         status = CMD_WRONG;
@@ -374,13 +374,12 @@ int cmd_trace(int argc, char **argv)
     } else if (arguments.word_count < 1 || arguments.word_count > 2) {
         fprintf(stderr, "faultline trace: found %" PRIu32 " files, expected one to print or two to compare\n",
                 arguments.word_count);
-    } else if (asked.selection.until_ns > 0 && asked.selection.from_ns > asked.selection.until_ns) {
-        fprintf(stderr,
-                "faultline trace: --from: found a time after that of --until, expected one before it\n");
+    } else if (filter.selection.until_ns > 0 && filter.selection.from_ns > filter.selection.until_ns) {
+        fprintf(stderr, "faultline trace: --from must not be later than --until\n");
     } else {
-        status = read_files(&asked, arguments.words, arguments.word_count);
+        status = read_files(&filter, arguments.words, arguments.word_count);
     }
     free(arguments.words);
-    /* That the files part is nothing that nobody was told. */
+    /* Status 1 promises that the divergence was printed. */
     return fflush(stdout) != 0 || ferror(stdout) ? CMD_UNJUDGED : status;
 }

@@ -8,10 +8,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* How many points are named; the others are counted. */
+/* Further points are only counted. */
 enum { NAMED_MAX = 5 };
 
-/* Mark the points that the open rows of one are about. */
+/* Marks the grid points that this point's undecided expectations depend on. */
 static void mark(const struct campaign *campaign, size_t slot, bool *is_open)
 {
     const struct campaign_tally *tally = &campaign->tallies[slot];
@@ -62,16 +62,16 @@ void cmd_sure_tell(const struct cmd_sure *sure, const struct campaign *campaign,
     for (size_t i = 0; i < campaign->tally_count; i++) {
         count += is_open[i];
         if (is_open[i] && count <= NAMED_MAX) {
-            fprintf(out, "%s\"%s\"", count == 1 ? "not sure of " : ", ", campaign->tallies[i].scenario->name);
+            fprintf(out, "%s\"%s\"", count == 1 ? "undecided: " : ", ", campaign->tallies[i].scenario->name);
         }
     }
     if (count > NAMED_MAX) {
         fprintf(out, " and %zu more", count - NAMED_MAX);
     }
     if (count > 0) {
-        fprintf(out, " within %" PRIu64 " trials\n", sure->most);
+        fprintf(out, " after %" PRIu64 " trials\n", sure->most);
     } else {
-        fprintf(out, "sure of every row\n");
+        fprintf(out, "all expectations are decided\n");
     }
     free(is_open);
 }

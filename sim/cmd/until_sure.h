@@ -1,5 +1,5 @@
-/* `sweep --until-sure`: twice as many trials for each point that a row of `expect` is not sure of, again and
- * again. What comes of it depends on the runs alone, so it is the same everywhere. */
+/* `sweep --until-sure`: repeatedly doubles the trials of each grid point with an undecided expectation.
+ * The outcome depends only on the runs, so it is deterministic. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CMD_UNTIL_SURE_H
 #define SIM_CMD_UNTIL_SURE_H
@@ -9,13 +9,13 @@
 #include <stdio.h>
 
 struct cmd_sure {
-    uint64_t most;    /* Trials of a point; 0: nobody asks. */
-    uint64_t *trials; /* Of each unit of the plan, for free(); NULL: their own. */
+    uint64_t most;    /* The maximum trials per point; 0 if disabled. */
+    uint64_t *trials; /* Per unit of the plan, for free(); NULL for the defaults. */
 };
 
-/* A campaign has ended: how many trials do its points need? false: no more than they had. */
+/* Sets the trial counts for the next round. Returns false if none grew. */
 bool cmd_sure_grow(struct cmd_sure *sure, const struct campaign *campaign);
-/* In the end: which points are still open, to `out`. */
+/* Prints the points that remain undecided. */
 void cmd_sure_tell(const struct cmd_sure *sure, const struct campaign *campaign, FILE *out);
 
 #endif

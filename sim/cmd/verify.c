@@ -1,4 +1,4 @@
-/* Its scripts alone are laid out in an empty folder, where its own command lines run again. */
+/* Reruns a bundle's commands on its scripts in a temporary folder, and compares the results. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _XOPEN_SOURCE 700 /* realpath */
 #include "reports/bundle.h"
@@ -21,11 +21,11 @@
 
 struct verify {
     struct cmd_plan plan; /* First, for the shared setters. Holds the programs that the user named. */
-    const char *sample; /* "1/20"; NULL: all. */
+    const char *sample;   /* Such as "1/20"; NULL for all runs. */
     const char *jobs;
-    char room[CMD_PATH_MAX];
-    char bundle[CMD_PATH_MAX]; /* The folder that it is in. */
-    char again[CMD_PATH_MAX];  /* Where runs are made. */
+    char temporary[CMD_PATH_MAX];
+    char bundle[CMD_PATH_MAX]; /* The unpacked bundle. */
+    char again[CMD_PATH_MAX];  /* The output of the rerun. */
 };
 
 static bool set_sample(void *target, const char *value)
@@ -46,30 +46,30 @@ static bool set_jobs(void *target, const char *value)
 }
 
 static const struct campaign_argument known[] = {
-    {"--sample", "K/N", "make one run in N again, spread over all points, from the K-th on; all unless said",
-     set_sample, "a part such as 1/20"},
-    {"--jobs", "N", "worker processes; as many as processors unless said", set_jobs, "a number from 1 on"},
+    {"--sample", "K/N", "rerun every N-th run, starting with the K-th, across all grid points (default: all)",
+     set_sample, "a fraction such as 1/20"},
+    {"--jobs", "N", "number of worker processes (default: available CPUs)", set_jobs, "a positive number"},
     {"--core", "FILE|exec:COMMAND", "the external core to run; required if the bundle was made with --core",
      cmd_plan_set_core, "a shared object or exec:COMMAND"},
 };
 
-/* The bundle as a folder. false: it was complained about. */
+/* Unpacks the bundle and verifies its checksums. Prints the error and returns false on failure. */
 static bool open_bundle(struct verify *verify, const char *path)
 {
     char error[REPORT_TEXT_MAX];
     struct stat facts;
     if (stat(path, &facts) != 0) {
-        fprintf(stderr, "faultline verify: %s: found no such file, expected one of faultline bundle\n", path);
+        fprintf(stderr, "faultline verify: %s: found no such file, expected a bundle\n", path);
         return false;
     }
-    (void)snprintf(verify->bundle, sizeof verify->bundle, "%.4000s/bundle", verify->room);
-    (void)snprintf(verify->again, sizeof verify->again, "%.4000s/again", verify->room);
+    (void)snprintf(verify->bundle, sizeof verify->bundle, "%.4000s/bundle", verify->temporary);
+    (void)snprintf(verify->again, sizeof verify->again, "%.4000s/again", verify->temporary);
     if (S_ISDIR(facts.st_mode)) {
         if (!realpath(path, verify->bundle)) {
             return false;
         }
     } else if (mkdir(verify->bundle, 0777) != 0 || !cmd_pack_read(path, verify->bundle)) {
-        fprintf(stderr, "faultline verify: %s: found no archive, expected one of faultline bundle\n", path);
+        fprintf(stderr, "faultline verify: %s: found no readable archive, expected a bundle\n", path);
         return false;
     }
     if (!report_bundle_is_whole(verify->bundle, error)) {
@@ -99,7 +99,7 @@ static int run_again(const struct verify *verify, struct report_command *command
     return cmd_pack_run(scripts, cmd_sweep, (int)command->count, command->words);
 }
 
-/* Tables are made of the runs: they are compared byte by byte. Answers how many differ. */
+/* Compares the CSV tables byte by byte, and returns how many differ. */
 static unsigned compare_tables(const struct verify *verify)
 {
     unsigned differing = 0;
@@ -122,16 +122,16 @@ static unsigned compare_tables(const struct verify *verify)
     return differing;
 }
 
-static int tell(const struct verify *verify, const struct report_match *match, unsigned tables)
+static int print_result(const struct verify *verify, const struct report_match *match, unsigned tables)
 {
-    printf("%" PRIu64 " of %" PRIu64 " runs were made again: %" PRIu64 " came to the same", match->again,
-           match->all, match->same);
+    printf("%" PRIu64 " of %" PRIu64 " runs were repeated: %" PRIu64 " matched", match->again, match->all,
+           match->same);
     if (match->same < match->again) {
         printf(", %" PRIu64 " did not", match->again - match->same);
     }
-    printf("%s\n", verify->sample ? "" : tables == 0 ? "; so did all tables" : "");
+    printf("%s\n", verify->sample ? "" : tables == 0 ? "; all tables matched" : "");
     if (match->again == 0 || (!verify->sample && match->again < match->all)) {
-        fprintf(stderr, "faultline verify: some runs were not made again, expected all%s\n",
+        fprintf(stderr, "faultline verify: some runs%s could not be repeated\n",
                 verify->sample ? " of the sample" : "");
         return match->same < match->again ? CMD_VIOLATED : CMD_UNJUDGED;
     }
@@ -167,14 +167,14 @@ static int run_all(const struct verify *verify, const char *path)
     }
     struct report_match match = {0};
     if (status == CMD_WRONG || !report_bundle_compare(earlier, again, &match, stdout, error)) {
-        fprintf(stderr, "faultline verify: %s: could not be run again%s%s\n", path,
+        fprintf(stderr, "faultline verify: %s: could not be rerun%s%s\n", path,
                 status == CMD_WRONG ? "" : ": ", status == CMD_WRONG ? "" : error);
         return CMD_UNJUDGED;
     }
-    status = tell(verify, &match, verify->sample ? 0 : compare_tables(verify));
+    status = print_result(verify, &match, verify->sample ? 0 : compare_tables(verify));
     if (status == CMD_VIOLATED) {
         char *made = report_bundle_made(earlier);
-        printf("made by %s\nthis is ", made);
+        printf("the bundle was made by %s\nthis is ", made);
         report_origin_print(stdout);
         printf("\n");
         free(made);
@@ -184,12 +184,12 @@ static int run_all(const struct verify *verify, const char *path)
 
 static int verify_bundle(struct verify *verify, const char *path)
 {
-    if (!cmd_pack_folder(verify->room)) {
-        fprintf(stderr, "faultline verify: found no room for a while, expected some below $TMPDIR or /tmp\n");
+    if (!cmd_pack_folder(verify->temporary)) {
+        fprintf(stderr, "faultline verify: cannot create a temporary folder in $TMPDIR or /tmp\n");
         return CMD_UNJUDGED;
     }
     int status = open_bundle(verify, path) ? run_all(verify, path) : CMD_WRONG;
-    cmd_pack_remove(verify->room);
+    cmd_pack_remove(verify->temporary);
     return status;
 }
 
@@ -209,7 +209,7 @@ int cmd_verify(int argc, char **argv)
         campaign_arguments_help(&arguments, stdout);
         status = CMD_HELD;
     } else if (arguments.word_count != 1 || arguments.words[0][0] == '\0') {
-        fprintf(stderr, "faultline verify: found %s, expected one BUNDLE of faultline bundle\n",
+        fprintf(stderr, "faultline verify: found %s, expected one BUNDLE\n",
                 arguments.word_count > 1 ? "several" : "none");
     } else {
         status = verify_bundle(verify, arguments.words[0]);

@@ -25,7 +25,7 @@ static const char *entry_text(uint8_t subtype)
     case RAFT_ENTRY_CONF_CHANGE_V2:
         return "conf-change-v2";
     }
-    return "of a type unknown";
+    return "of unknown type";
 }
 
 /* What a record says; a checksum has vouched for its bytes, its size is checked here. */
@@ -48,7 +48,7 @@ static void print_record(uint64_t offset, const struct wal_record *record)
     } else if (record->type == WAL_RECORD_SNAPSHOT && size >= PAIR_SIZE) {
         printf("snapshot    index %" PRIu64 " term %" PRIu64 "\n", base_load_u64(at), base_load_u64(at + 8));
     } else {
-        printf("type %d, %zu bytes: shorter than its type\n", (int)record->type, size);
+        printf("type %d, %zu bytes: too short for its type\n", (int)record->type, size);
     }
 }
 
@@ -70,19 +70,19 @@ static int print_segment(const char *path, uint64_t sequence, struct base_bytes 
         count++;
     }
     if (reading == WAL_READ_END) {
-        printf("%s: %" PRIu64 " records, all whole\n", path, count);
+        printf("%s: %" PRIu64 " records, all intact\n", path, count);
         return CMD_HELD;
     }
     uint64_t witness = 0;
     bool is_torn = wal_record_is_torn(&cursor, segment, &damage, &witness);
     printf("%s:%" PRIu64 ": found %s, expected %s\n", path, cursor.offset, damage.found, damage.expected);
     if (is_torn) {
-        printf("%s: %" PRIu64 " records, then a torn tail, as a power loss leaves it\n", path, count);
+        printf("%s: %" PRIu64 " records, then a torn tail, consistent with a power loss\n", path, count);
         return CMD_HELD;
     }
     printf("%s: %" PRIu64 " records, then corruption", path, count);
     if (witness > 0) {
-        printf(": the record at %" PRIu64 " says that it was synced", witness);
+        printf(": the record at %" PRIu64 " shows that this data had been synced", witness);
     }
     printf("\n");
     return CMD_VIOLATED;
@@ -94,8 +94,7 @@ static int print_file(const char *path)
     uint64_t sequence = 0;
     uint64_t first = 0;
     if (!wal_text_is_segment(slash ? slash + 1 : path, &sequence, &first)) {
-        fprintf(stderr, "faultline wal: %s: found another name, expected a segment's: SEQUENCE-INDEX.wal\n",
-                path);
+        fprintf(stderr, "faultline wal: %s: not a segment name, expected SEQUENCE-INDEX.wal\n", path);
         return CMD_WRONG;
     }
     size_t size = 0;
@@ -121,7 +120,7 @@ int cmd_wal(int argc, char **argv)
         campaign_arguments_help(&arguments, stdout);
         status = CMD_HELD;
     } else if (arguments.word_count == 0) {
-        fprintf(stderr, "faultline wal: found no FILE, expected segments of a log\n");
+        fprintf(stderr, "faultline wal: found no FILE, expected log segments\n");
     } else {
         status = CMD_HELD;
         for (uint32_t i = 0; i < arguments.word_count; i++) {

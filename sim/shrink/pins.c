@@ -12,10 +12,10 @@ enum { CHOICES = 3, ROUNDS_MAX = 4 };
 struct search {
     struct campaign_pins *pins;
     const struct campaign_shrink_options *options;
-    struct campaign_trials trials; /* What a run is to break, and until when there is time. */
-    struct script_param *drawn;    /* What the scripts have asked for, as the run is now. */
+    struct campaign_trials trials; /* The violation to reproduce, and the deadline. */
+    struct script_param *drawn;    /* The parameters that the current run used. */
     uint32_t drawn_count;
-    uint64_t start; /* Candidate 0 of the row under way has this number. */
+    uint64_t start; /* The first candidate of the current batch. */
     uint64_t found; /* UINT64_MAX: none yet. */
     uint64_t events;
 };
@@ -27,7 +27,7 @@ static const char *copy_text(struct campaign_pins *pins, const char *text)
         .data;
 }
 
-/* What is simpler than `value`: nothing at all, then little. NULL: nothing is known to be. */
+/* A simpler replacement for `value`, simplest first, or NULL. */
 static const char *simpler(const char *value, uint64_t choice)
 {
     static const char *const numbers[CHOICES] = {"0", "1", "3"};
@@ -49,7 +49,7 @@ static bool is_pinned(const struct campaign_pins *pins, const char *name)
     return false;
 }
 
-/* The pin that candidate `number` adds; false: it adds none. */
+/* The pin that candidate `number` adds. Returns false if there is none. */
 static bool make(const struct search *search, uint64_t number, struct script_param *out)
 {
     const struct script_param *drawn = &search->drawn[number / CHOICES];
@@ -71,7 +71,7 @@ static void run(const struct search *search, struct script_worlds **worlds, stru
 
 static void work(void *context, uint64_t task, struct base_buffer *result)
 {
-    static struct script_worlds *worlds; /* The worker's, from trial to trial. */
+    static struct script_worlds *worlds; /* Reused across a worker's trials. */
     struct search *search = context;
     struct script_param pin;
     if (!make(search, search->start + task, &pin)) {
@@ -101,7 +101,7 @@ static bool done(void *context, uint64_t task, struct base_bytes result)
     bool breaks = base_get_u8(&reader) != 0;
     uint64_t events = base_get_u64(&reader);
     search->pins->lost_count += base_get_u8(&reader);
-    /* A pin that changes next to nothing would only be in the way. */
+    /* A pin that saves under 2 % of the events would only lengthen the command. */
     if (breaks && events + events / 50 < search->pins->events_after) {
         search->found = search->start + task;
         search->events = events;
@@ -125,7 +125,7 @@ static bool may_begin(void *context)
     return campaign_real_ns() < search->trials.stop_ns;
 }
 
-/* One row from `start` on, until a pin is found. */
+/* Tries candidates from `start` on, until one is accepted. */
 static void try_row(struct search *search)
 {
     const struct campaign_pool pool = {.context = search,
@@ -140,7 +140,7 @@ static void try_row(struct search *search)
     (void)campaign_pool_run(&pool);
 }
 
-/* Pins that are found one after the other; false: none was. */
+/* Makes one pass over the parameters. Returns false if it pinned none. */
 static bool pin_all(struct search *search)
 {
     bool has_pinned = false;
@@ -159,7 +159,7 @@ static bool pin_all(struct search *search)
     return has_pinned;
 }
 
-/* What the scripts ask for now: another story has other parameters. */
+/* Collects the parameters again, because a pin may select a profile with different ones. */
 static void draw(struct search *search)
 {
     struct campaign_pins *pins = search->pins;
@@ -175,7 +175,7 @@ static void draw(struct search *search)
         search->drawn[i] = (struct script_param){.name = copy_text(pins, outcome.drawn[i].name),
                                                  .value = copy_text(pins, outcome.drawn[i].value)};
     }
-    /* Room for all that may be pinned, and for one that is tried. */
+    /* Space for every possible pin, and for the candidate. */
     struct script_param *params = campaign_alloc((pins->count + outcome.drawn_count + 1) * sizeof params[0]);
     memcpy(params, pins->params, pins->count * sizeof params[0]);
     free(pins->params);
@@ -196,7 +196,7 @@ void campaign_pins_init(struct campaign_pins *pins, const struct campaign_shrink
     base_arena_init(&pins->texts, &campaign_memory);
     campaign_trial_demand(sentence, search.trials.demand);
     char *found =
-        strstr(search.trials.demand, " (found "); /* In another world the script finds something else. */
+        strstr(search.trials.demand, " (found "); /* The observed values change with the parameters. */
     if (found) {
         *found = '\0';
     }

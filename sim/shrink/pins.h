@@ -1,6 +1,5 @@
-/* For a run that no schedule tells: the same scenario in a smaller world. One param() after the
- * other is pinned to a simpler value, and stays so where the same promise is broken after fewer
- * events. */
+/* The fallback when a recorded schedule does not reproduce a failure. Pins each param() in turn to a
+ * simpler value, and keeps the pin if the same property is violated after fewer events. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SHRINK_PINS_H
 #define SIM_SHRINK_PINS_H
@@ -8,7 +7,7 @@
 #include "sim/shrink/shrink.h"
 
 struct campaign_pins {
-    struct script_param *params; /* Those of the command line, then those that were found. */
+    struct script_param *params; /* The command line's parameters, then the pins. */
     uint32_t count;
     uint64_t events_before;
     uint64_t events_after;
@@ -18,7 +17,7 @@ struct campaign_pins {
     uint64_t lost_count; /* Trials without a verdict. */
 };
 
-/* `judge` has spoken in the run of these options, and said `sentence`. */
+/* `judge` and `sentence` identify the violation to reproduce. */
 void campaign_pins_init(struct campaign_pins *pins, const struct campaign_shrink_options *options,
                         enum check_judge judge, const char *sentence);
 void campaign_pins_release(struct campaign_pins *pins);

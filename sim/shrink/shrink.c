@@ -601,7 +601,7 @@ void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_
         shrink->end = CAMPAIGN_SHRINK_UNTOLD;
         shrink->lost_count = search.trials.lost_count;
         (void)snprintf(shrink->why, sizeof shrink->why, "%s",
-                       untold[0] ? untold : "what the script does is not all there is to it");
+                       untold[0] ? untold : "the failure depends on more than the script's recorded actions");
         return;
     }
     search.trials.stop_ns = stop_ns;

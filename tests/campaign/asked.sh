@@ -29,13 +29,13 @@ done <"$work/calls"
 }
 # Names are as wide as the first column; behind them stand the roles.
 awk '
-    /^ +asked / { is_on = 1; next }
+    /^ +request / { is_on = 1; next }
     !is_on { next }
-    /never asked/ {
+    /never requested/ {
         print "asked: found" $0 ", expected nothing"
         has_failed = 1
     }
-    /never asked|these judges|^[^ ]|^$/ { exit }
+    /never requested|these judges|checkers|^[^ ]|^$/ { exit }
     {
         rows++
         name = substr($0, 15, 16)

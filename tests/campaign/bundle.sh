@@ -36,7 +36,7 @@ cd author
 "$program" sweep scripts "$PWD/../author/scripts/more.lua" -o figures --param more=5 --tables >said
 ends 0 paper.tar.gz bundle figures/ -o ../paper.tar.gz
 ends 0 again.tar.gz bundle figures -o ../again.tar.gz
-ends 2 "is there already" bundle figures -o ../again.tar.gz
+ends 2 "already exists" bundle figures -o ../again.tar.gz
 ends 2 "found no such file" bundle scripts -o ../none.tar.gz
 cd ..
 mv author gone
@@ -46,15 +46,15 @@ tar -xzf again.tar.gz -C two
 diff -r one/paper two/again
 (cd one/paper && sha256sum --quiet -c SHA256SUMS) || failed=1
 
-ends 0 "34 of 34 runs were made again: 34 came to the same; so did all tables" verify paper.tar.gz --jobs 1
-ends 0 "runs were made again" verify one/paper --sample 2/10 --jobs 1
+ends 0 "34 of 34 runs were repeated: 34 matched; all tables matched" verify paper.tar.gz --jobs 1
+ends 0 "runs were repeated" verify one/paper --sample 2/10 --jobs 1
 grep -q "^[1-9] of 34 runs" said || { cat said; failed=1; }
 # A value that nobody measured, and then sums that agree with it.
 sqlite3 one/paper/results.db "UPDATE metric SET value = -1 WHERE seed = 2 AND name = 'drawn'"
-ends 2 "results.db: differs from what was packed" verify one/paper
+ends 2 "results.db: does not match its checksum" verify one/paper
 (cd one/paper && sed -i "s/^.*  results.db/$(sha256sum <results.db | cut -c 1-64)  results.db/" SHA256SUMS)
 ends 1 "differs: \"what is required later, and a parameter's\" seed 2: drawn -1.0, now" verify one/paper
 grep -q "this is faultline" said || { cat said; failed=1; }
-ends 2 "expected one of faultline bundle" verify "$here/grid.lua"
-ends 2 "expected one of faultline bundle" verify nothing.tar.gz
+ends 2 "expected a bundle" verify "$here/grid.lua"
+ends 2 "expected a bundle" verify nothing.tar.gz
 exit $failed

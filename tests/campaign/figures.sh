@@ -26,11 +26,11 @@ ends() {
     grep -qF -e "$text" said || wrong "found this of faultline $*, expected \"$text\""
 }
 
-ends 0 "met: expect median of wait at [lag=10 mode=a size=3] over that at [lag=100 mode=a size=3]: found 0.1, expected at most 0.5" \
+ends 0 "met: expect median of wait at [lag=10 mode=a size=3] relative to [lag=100 mode=a size=3]: found 0.1, expected at most 0.5" \
     sweep curves.lua -o out
-grep -q "expect mean of wait at \[lag=100 mode=b size=5\] over that at \[lag=1 mode=b size=5\]: found 100, expected 100" said ||
+grep -q "expect mean of wait at \[lag=100 mode=b size=5\] relative to \[lag=1 mode=b size=5\]: found 100, expected 100" said ||
     wrong "found no row about a point that comes later"
-grep -q "expect distance of wait from Nobody: found 0\.[0-9]*, expected at most 0.5; 95 % sure: " said ||
+grep -q "expect distance of wait from Nobody: found 0\.[0-9]*, expected at most 0.5; 95 % CI: " said ||
     wrong "found no distance from a distribution"
 grep -q ",median,wait,0.1,.*,lags \[lag=10 mode=a size=5\],lags \[lag=100 mode=a size=5\]" out/lags.expect.csv ||
     wrong "found no points in the table of verdicts"
@@ -46,7 +46,7 @@ is_drawn=$(sed -n '/^.q0 <</,/EOD$/p' out/lags.gp | sed -n 4p)
 cp out/lags.pdf before.pdf
 ends 0 "met" sweep curves.lua -o out
 cmp out/lags.pdf before.pdf || failed=1
-ends 1 "unmet: expect median of wait at [lag=10 mode=a size=3] over" sweep curves.lua --param most=0.01
+ends 1 "unmet: expect median of wait at [lag=10 mode=a size=3] relative" sweep curves.lua --param most=0.01
 # The verdict of a results file is that of the run.
 "$program" sweep curves.lua --param most=0.01 --db one.db --json one.json >said 2>&1 || [ $? = 1 ]
 "$program" report one.db -o two.json >said 2>&1 || [ $? = 1 ]

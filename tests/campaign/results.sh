@@ -63,7 +63,7 @@ says "2 scenarios: 1 held, 1 did not (6 runs)"
 ends 1 merge "$work/old.db" "$work/1.db" "$work/2.db" "$work/3.db" -o "$work/both.db"
 says "3 scenarios: 1 held, 2 did not (14 runs)"
 ends 2 run --db "$work/old.db" --resume
-says "found no word of what it was asked for"
+says "found no stored command line"
 
 # The same of one shard of two, which had failures with events; it can be merged.
 old=../reports/old/results-a54d56d.db

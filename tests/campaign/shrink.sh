@@ -32,7 +32,7 @@ shrunk() {
     status 1 shrink "$@" --seed "$seed" -o "$work/small.lua"
     actions=$(sed -n 's/^[0-9]* actions* → \([0-9]*\),.*/\1/p' "$work/said")
     [ "${actions:-1000}" -le "$most" ] || complain "found $actions actions, expected at most $most: $*"
-    grep -q "^-- Breaks \"$judge\"" "$work/small.lua" || complain "found another judge, expected $judge: $*"
+    grep -q "^-- Violates \"$judge\"" "$work/small.lua" || complain "found another judge, expected $judge: $*"
     ! grep -nE 'require|param\(|random|shuffle|choose' "$work/small.lua" || complain "found what is no literal: $*"
     status 1 run "$work/small.lua" --seed "$seed"
     grep -q "^$judge: " "$work/said" || complain "found something else broken, expected $judge: $*"
@@ -52,12 +52,12 @@ shrunk persisted 2 3 lies.lua --scenario "three disks lie" --param rate=10
 
 # What no schedule tells is told by a smaller world.
 status 3 shrink counted.lua --seed 1
-grep -q 'its schedule alone does not' "$work/said" || complain "found no reason, expected why there is no schedule"
+grep -q 'its recorded schedule does not' "$work/said" || complain "found no reason, expected why there is no schedule"
 grep -q -- '--param members=1 --param writes=1$' "$work/said" || complain "found no smaller world: $(cat "$work/said")"
 line=$(sed -n 's/^  .*faultline.\{0,1\} replay /replay /p' "$work/said")
 eval "status 1 $line"
 status 3 shrink counted.lua --seed 1 --param writes=1 --param members=1
-! grep -q 'smaller world' "$work/said" || complain "found a smaller world, expected none"
+! grep -q 'simpler parameters' "$work/said" || complain "found a smaller world, expected none"
 
 # What stands on its own goes to standard output as well.
 "$program" shrink broken.lua --seed 4 2>/dev/null | grep -v '^--' >"$work/out.lua" || true

@@ -50,7 +50,7 @@ is "more trials" 145 "$(wc -l <"$work/again/$one.csv")"
 ends 0 sweep grid.lua -o "$work/again"
 cmp -s "$out/$one.csv" "$work/again/$one.csv" || is "$one.csv" "the same bytes" "others"
 ends 1 sweep grid.lua -o "$work/again" --param least=100
-grep -q "are now in $work/again/earlier/1" "$work/said" || is "another campaign" "word of the earlier one" "$(cat "$work/said")"
+grep -q "results to $work/again/earlier/1" "$work/said" || is "another campaign" "word of the earlier one" "$(cat "$work/said")"
 cmp -s "$out/$one.csv" "$work/again/earlier/1/$one.csv" || is "earlier/1/$one.csv" "the same bytes" "others"
 ends 0 report "$out/results.db" -o "$work/report.html"
 ends 0 sweep grid.lua --seeds 5..8 -o "$work/repeat"

@@ -233,7 +233,7 @@ Test(campaign, two_runs_that_part_are_named_with_the_event)
     cr_assert_eq(tally->parted, 1);
     cr_assert_eq(tally->failures[0].seed, 8);
     cr_assert_str_eq(tally->failures[0].sentence,
-                     "two runs part at event 7 in its term: one has 7.000000000s m2 candidate in term 8, "
+                     "two runs diverge at event 7, field term: one has 7.000000000s m2 candidate in term 8, "
                      "the other has 7.000000000s m2 candidate in term 9");
     cr_assert_eq(campaign_exit_status(&fixture.campaign), 3);
     fixture_release(&fixture);

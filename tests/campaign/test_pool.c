@@ -88,7 +88,7 @@ Test(campaign_pool, a_worker_that_dies_costs_one_task)
     cr_assert_eq(seen.lost, 5);
     cr_assert_not(seen.is_out_of_order);
     cr_assert_not(seen.is_false);
-    cr_assert_str_eq(seen.why, "the worker died of signal 6: task 163 is bad");
+    cr_assert_str_eq(seen.why, "the worker was killed by signal 6: task 163 is bad");
 }
 
 Test(campaign_pool, stops_where_it_is_told)
@@ -143,7 +143,7 @@ Test(campaign_pool, a_worker_that_hangs_is_ended, .timeout = 30)
         .context = &seen, .workers = 2, .tasks = 4, .work = hang, .done = ignore, .lost = lost};
     cr_assert_eq(campaign_pool_run(&pool), 4);
     cr_assert_eq(seen.lost, 1);
-    cr_assert_str_eq(seen.why, "no step in 10 s of real time");
+    cr_assert_str_eq(seen.why, "no simulation step in 10 s of real time");
 }
 
 /* Task 1 waits for longer than a step may take, task 2 computes for as long. */
@@ -173,7 +173,7 @@ Test(campaign_pool, a_step_is_measured_in_processor_time, .timeout = 30)
     cr_assert_eq(campaign_pool_run(&pool), 4);
     cr_assert_eq(seen.lost, 1);
     cr_assert_eq(seen.next, 3);
-    cr_assert_str_eq(seen.why, "no step in 200ms of processor time");
+    cr_assert_str_eq(seen.why, "timed out: no step within 200ms of CPU time");
 }
 
 /* Tasks 1 and 3 come to no end; once the others have, all is over. */

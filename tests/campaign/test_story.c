@@ -87,7 +87,7 @@ Test(campaign_story, a_fault_in_force_stays_however_old)
     tell(SIM_EVENT_CUT, 0, 1, 2, 0);
     end(&count);
     cr_assert(strstr(text, "m3       crash"), "%s", text);
-    cr_assert(strstr(text, "nobody leads; m3 is down; cut: m1 to m2"), "%s", text);
+    cr_assert(strstr(text, "there is no leader; m3 is down; cut: m1 to m2"), "%s", text);
 }
 
 Test(campaign_story, calls_of_a_key_show_question_and_answer)

@@ -49,7 +49,7 @@ rows "$work/said" >"$work/rows"
 cmp "$work/expected" "$work/rows" || failed=1
 is "the digest" "$(sed -n 's/.*digest //p' "$work/replayed")" "$(sed -n 's/.*digest //p' "$work/said")"
 ends 0 trace "$work/run.trace" "$work/run.trace"
-says "they are the same"
+says "identical"
 ends 0 replay ../../scenarios/examples/01-first.lua --seed 1 --trace "$work/first.trace"
 ends 0 trace "$work/first.trace" --member c1
 says 'invoke          put "answer" = "42"'
@@ -57,9 +57,9 @@ says 'invoke          put "answer" = "42"'
 # A run of another seed parts from it, and a filter looks further.
 ends 0 replay held.lua --seed 6 --trace "$work/other.trace"
 ends 1 trace "$work/run.trace" "$work/other.trace"
-says "they part at event 1, in its seed"
+says "diverge at event 1, field seed"
 ends 1 trace "$work/run.trace" "$work/other.trace" --kind role
-says "in its time"
+says "field time"
 
 # A run's page marks where it parts from another of its seed.
 ends 0 replay held.lua --seed 5 --html "$work/run.html" --against "$work/run.trace"

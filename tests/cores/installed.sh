@@ -44,7 +44,7 @@ try() {
     fails 1 "expected a leader within 30s" faultline run first.lua --seeds 2 --core "$core"
     fails 1 "^FAILS  three members elect a leader" faultline core "$core" --seeds 1
     cd ..
-    fails 2 "expected an empty folder or none" faultline core --new "$language"
+    fails 2 "is not an empty folder" faultline core --new "$language"
 }
 
 try c ./core.so CC="$2" CPPFLAGS="$flags"

@@ -13,7 +13,7 @@ cp "$root/sim/guest/core.h" "$work/faultline/core.h"
 # told CORE: does it say so? What it finds besides is no matter here.
 told() {
     "$program" core "$1" --seeds 1 >"$work/said" 2>&1 || [ $? = 1 ]
-    grep -q "cannot watch the core's calls into the C library" "$work/said"
+    grep -q "cannot intercept the core's C library calls" "$work/said"
 }
 told "$work/core.so" || { cat "$work/said"; echo "unwatched: found no word of what is not watched"; exit 1; }
 if told "exec:python3 $root/scenarios/cores/tutorial/election.py"; then

@@ -150,7 +150,7 @@ Test(reports, tap_has_a_line_for_each_scenario, .init = setup, .fini = teardown)
                            "  ...\n"
                            "not ok 4 - FILE: dies\n"
                            "  ---\n"
-                           "  message: \"not judged: the worker died of signal 6\"\n"
+                           "  message: \"not judged: the worker was killed by signal 6\"\n"
                            "  seed: 3\n"
                            "  replay: \"faultline replay FILE --seed 3 --scenario dies\"\n"
                            "  ...\n");

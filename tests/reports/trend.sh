@@ -47,7 +47,7 @@ status=0
 [ "$status" = 1 ] || fail "found status $status, expected that of the campaign"
 cat >expected <<'TEXT'
 since first.db
-  nothing is newly red, flakier or slower
+  no significant changes
 TEXT
 diff expected said || fail "found this of two alike, expected nothing"
 
@@ -56,16 +56,16 @@ status=0
 sed -E -e 's/-?[0-9]+(\.[0-9]+)?/#/g' -e 's/expect: .*/…/' said >shape
 cat >expected <<'TEXT'
 since second.db
-  newly red    red <now>
-               seeds that failed: #%, #% → #%
+  now failing  red <now>
+               failed seeds: #%, #% → #%
                seed #: …
-  green again  mended
-               seeds that failed: #%, #% → #%
+  fixed        mended
+               failed seeds: #%, #% → #%
   flakier      flaky
-               seeds that failed: #%, #% → #%
+               failed seeds: #%, #% → #%
   slower       dear
-               simulated time of a run: # s, # s → # s
-               events of a run: #, # → #
+               simulated time per run: # s, # s → # s
+               events per run: #, # → #
   higher       longer
                took: #, # → #
   verdict      undecided
@@ -77,7 +77,7 @@ diff expected shape || { cat said; fail "found this, expected what changed"; }
 [ "$(grep -c '<path class="trend" d="M0.0 [0-9.]*L90.0 [0-9.]*L180.0' trend.html)" -gt 10 ] || fail "found no lines through three points"
 grep -q 'red &lt;now&gt;' trend.html || fail "found a name that is not escaped"
 for cell in '"good">held</td><td class="bad">violated, ' '"bad">violated, 100%</td><td class="bad">wrong, 100%' \
-    '"open">not there</td><td class="good">held' '"good">held</td><td class="open">not there'; do
+    '"open">absent</td><td class="good">held' '"good">held</td><td class="open">absent'; do
     grep -q "$cell" trend.html || fail "found no verdicts in the page as: $cell"
 done
 

@@ -15,9 +15,9 @@ const char *campaign_demand_word(enum campaign_demand_state state)
     return words[state];
 }
 
-/* --- what was found --- */
+/* --- observed values --- */
 
-/* A statistic by its name; NAN: there is none of that name. */
+/* Returns NAN for an unknown statistic. */
 static double statistic(const struct campaign_metric *metric, const char *stat)
 {
     struct campaign_quantiles all;
@@ -40,13 +40,13 @@ static double statistic(const struct campaign_metric *metric, const char *stat)
     return share == share ? campaign_metric_quantile(metric, share) : (double)NAN;
 }
 
-/* The share that a published distribution has up to `value`: straight lines between its points. Of what lies
- * outside of them it says only that shares do not fall. */
+/* Bounds the published CDF at `value`: by linear interpolation between its points, and by monotonicity
+ * outside them. */
 static void share_at(const struct script_curve *curve, double value, double *low, double *high)
 {
     uint32_t above = 0;
     uint32_t end = curve->count;
-    while (above < end) { /* The first point that lies above it. */
+    while (above < end) { /* Find the first point above `value`. */
         uint32_t middle = above + (end - above) / 2;
         if (curve->x[middle] > value) {
             end = middle;
@@ -65,7 +65,7 @@ static void share_at(const struct script_curve *curve, double value, double *low
     *high = *low;
 }
 
-/* Kolmogorov and Smirnov's: the largest distance between two distributions. */
+/* The Kolmogorov-Smirnov distance. */
 static double distance(const struct campaign_metric *metric, const struct script_curve *curve)
 {
     double most = 0;
@@ -74,7 +74,7 @@ static double distance(const struct campaign_metric *metric, const struct script
         double low;
         double high;
         if (i + 1 < metric->count && metric->values[i + 1] == metric->values[i]) {
-            continue; /* Steps of equal values are one. */
+            continue; /* Ties form one step. */
         }
         size_t first = i;
         while (first > 0 && metric->values[first - 1] == metric->values[i]) {
@@ -87,7 +87,7 @@ static double distance(const struct campaign_metric *metric, const struct script
     return most;
 }
 
-/* The tally of the point that a relation is also about; NULL: it is not in this campaign. */
+/* The other grid point of a ratio, or NULL if the campaign does not include it. */
 static const struct campaign_tally *other_of(const struct campaign_tally *tally,
                                              const struct script_expect *expect)
 {
@@ -101,10 +101,10 @@ static const struct campaign_tally *other_of(const struct campaign_tally *tally,
     return NULL;
 }
 
-/* Which tally is measured, and by which. */
+/* The numerator and denominator of a ratio. */
 struct pair {
     const struct campaign_tally *top;
-    const struct campaign_tally *bottom; /* NULL: by none. */
+    const struct campaign_tally *bottom; /* NULL if it is not a ratio. */
 };
 
 static struct pair pair_of(const struct campaign_tally *tally, const struct script_expect *expect)
@@ -128,8 +128,8 @@ double campaign_expect_found(const struct campaign_tally *tally, const struct sc
     return expect->curve ? distance(metric, expect->curve) : statistic(metric, expect->stat);
 }
 
-/* Where an experiment's statistic lies for all seeds there are, as far as these runs say; few of them may say
- * nothing, and both ends are infinite. false: no runs could say it of that statistic. */
+/* The 95 % confidence interval of an experiment's statistic; infinite if there are too few runs. Returns
+ * false if the statistic has none. */
 static bool find_interval(const struct campaign_tally *tally, const struct script_expect *expect,
                           struct campaign_interval *out)
 {
@@ -152,10 +152,9 @@ static bool find_interval(const struct campaign_tally *tally, const struct scrip
     return is_bounded;
 }
 
-/* --- how it stands --- */
+/* --- verdicts --- */
 
-/* Where a value has to lie, both ends included. NAN compares false with everything, so
- * what is not said does not count. */
+/* The inclusive bounds. An unset bound is NAN, which fails every comparison and so has no effect. */
 static void bounds(const struct script_expect *expect, double *low, double *high)
 {
     double slack = expect->near * expect->within;
@@ -166,7 +165,7 @@ static void bounds(const struct script_expect *expect, double *low, double *high
     *high = expect->near + slack < *high ? expect->near + slack : *high;
 }
 
-/* A value on the wrong side of a bound decides nothing while the other side is as likely. */
+/* Does the confidence interval also allow the opposite verdict? */
 static bool may_be_chance(const struct campaign_tally *tally, const struct script_expect *expect,
                           bool is_right)
 {
@@ -188,9 +187,8 @@ static bool is_whole(const struct campaign_tally *tally, const struct script_exp
            (!expect->other || (pair.bottom && campaign_tally_is_whole(pair.bottom)));
 }
 
-/* Further runs only add values: the largest and the count of them never fall, the
- * smallest never rises, and any other statistic may go either way. So one run can break
- * a bound for good, or keep it. */
+/* With more runs, max and count never fall and min never rises, so one run can decide them. Other
+ * statistics need all trials, or a confidence interval entirely outside the bounds. */
 enum campaign_demand_state campaign_expect_state(const struct campaign_tally *tally,
                                                  const struct script_expect *expect)
 {
@@ -218,7 +216,7 @@ enum campaign_demand_state campaign_expect_state(const struct campaign_tally *ta
     if (is_bad && value == value && !only_rises && !only_falls && may_be_chance(tally, expect, is_right)) {
         return CAMPAIGN_OPEN;
     }
-    if (expect->parts && value == value) { /* What was not measured lies nowhere. */
+    if (expect->parts && value == value) { /* A missing value is not a known deviation. */
         return is_right ? CAMPAIGN_UNMET : CAMPAIGN_PARTS;
     }
     return is_right ? CAMPAIGN_MET : CAMPAIGN_UNMET;
@@ -234,7 +232,7 @@ bool campaign_expect_is_sure(const struct campaign_tally *tally, const struct sc
            !may_be_chance(tally, expect, value >= low && value <= high);
 }
 
-/* --- in words --- */
+/* --- messages --- */
 
 struct sentence {
     char *out;
@@ -254,7 +252,7 @@ static void add(struct sentence *sentence, const char *format, ...)
     sentence->used += more > 0 && (size_t)more < left ? (size_t)more : left - 1;
 }
 
-/* "expect p99 of latency", and what it is measured by. */
+/* Appends "expect p99 of latency" and what it is compared with. */
 static void add_subject(struct sentence *sentence, const struct campaign_tally *tally,
                         const struct script_expect *expect)
 {
@@ -266,7 +264,7 @@ static void add_subject(struct sentence *sentence, const struct campaign_tally *
         const char *bottom = expect->is_under ? tally->scenario->name : expect->other;
         const char *top_point = strrchr(top, '[');
         const char *bottom_point = strrchr(bottom, '[');
-        add(sentence, "expect %s of %s at %s over that at %s: found ", expect->stat, expect->of,
+        add(sentence, "expect %s of %s at %s relative to %s: found ", expect->stat, expect->of,
             top_point ? top_point : top, bottom_point ? bottom_point : bottom);
     } else {
         add(sentence, "expect %s of %s: found ", expect->stat, expect->of);
@@ -287,7 +285,7 @@ static void add_expected(struct sentence *sentence, const struct script_expect *
     }
 }
 
-/* "; 95 % sure: …", and how many runs say nothing. */
+/* Appends the confidence interval and the number of censored runs. */
 static void add_interval(struct sentence *sentence, const struct campaign_tally *tally,
                          const struct script_expect *expect)
 {
@@ -298,15 +296,14 @@ static void add_interval(struct sentence *sentence, const struct campaign_tally 
     }
     uint64_t censored = campaign_censored(pair.top) + (pair.bottom ? campaign_censored(pair.bottom) : 0);
     if (interval.low == (double)-INFINITY) {
-        add(sentence, "; 95 %% sure: at most %.4g", interval.high);
+        add(sentence, "; 95 %% CI: at most %.4g", interval.high);
     } else if (interval.high == (double)INFINITY) {
-        add(sentence, "; 95 %% sure: at least %.4g", interval.low);
+        add(sentence, "; 95 %% CI: at least %.4g", interval.low);
     } else {
-        add(sentence, "; 95 %% sure: %.4g to %.4g", interval.low, interval.high);
+        add(sentence, "; 95 %% CI: %.4g to %.4g", interval.low, interval.high);
     }
     if (censored > 0) {
-        add(sentence, ", whatever %" PRIu64 " failed run%s would have come to", censored,
-            censored == 1 ? "" : "s");
+        add(sentence, ", allowing for %" PRIu64 " failed run%s", censored, censored == 1 ? "" : "s");
     }
 }
 

@@ -6,15 +6,15 @@
 #include <math.h>
 #include <string.h>
 
-/* How often an end may be missed, and the place of the normal distribution that as much lies above. */
-struct care {
+/* A one-sided error probability and its normal quantile. */
+struct level {
     double miss;
     double z;
 };
 
-static const struct care of_one = {.miss = 0.025, .z = 1.959963984540054};
-/* Two intervals that both hold in 95 of 100 campaigns. */
-static const struct care of_two = {.miss = 0.0125, .z = 2.241402727604947};
+static const struct level single_level = {.miss = 0.025, .z = 1.959963984540054};
+/* Bonferroni's correction, for two intervals with 95 % joint coverage. */
+static const struct level joint_level = {.miss = 0.0125, .z = 2.241402727604947};
 
 uint64_t campaign_censored(const struct campaign_tally *tally)
 {
@@ -46,7 +46,7 @@ static double least_size(const struct campaign_metric *metric)
 
 /* The effective sample size for the share of values up to `limit`, from how that share varies between
  * runs, reduced for few degrees of freedom (Korn and Graubard). */
-static double effective_size(const struct campaign_metric *metric, double limit, const struct care *care)
+static double effective_size(const struct campaign_metric *metric, double limit, const struct level *level)
 {
     double count = (double)metric->count;
     double runs = run_count(metric);
@@ -75,7 +75,7 @@ static double effective_size(const struct campaign_metric *metric, double limit,
     }
     double variance = squares * runs / (runs - 1) / (count * count);
     double size = variance > 0 ? fmin(share * (1 - share) / variance, count) : count;
-    double ratio = care->z / campaign_student(metric->sum_count - 1, care->z);
+    double ratio = level->z / campaign_student(metric->sum_count - 1, level->z);
     return fmax(size * ratio * ratio, least_size(metric));
 }
 
@@ -89,27 +89,28 @@ uint64_t campaign_interval_sample_size(const struct campaign_metric *metric)
 {
     double size = (double)metric->count;
     for (int decile = 1; decile < 10; decile++) {
-        size = fmin(size, effective_size(metric, campaign_metric_quantile(metric, decile / 10.0), &of_one));
+        size = fmin(size,
+                    effective_size(metric, campaign_metric_quantile(metric, decile / 10.0), &single_level));
     }
     return (uint64_t)size;
 }
 
 /* --- quantiles, by order statistics --- */
 
-/* ln of the chance that `hits` of `count` values lie below a quantile that `share` lie below. */
-static double log_chance(double count, double hits, double share)
+/* The log of the binomial probability of `hits` in `count` trials. */
+static double log_binomial(double count, double hits, double share)
 {
     return lgamma(count + 1) - lgamma(hits + 1) - lgamma(count - hits + 1) + hits * log(share) +
            (count - hits) * log1p(-share);
 }
 
-/* How many values may be taken from one end with a chance of at most `miss` in all. */
+/* The number of binomial outcomes from 0 up whose total probability is at most `miss`. */
 static uint64_t tail(uint64_t count, double share, double miss)
 {
     double sum = 0;
     uint64_t hits = 0;
     while (hits <= count) {
-        sum += exp(log_chance((double)count, (double)hits, share));
+        sum += exp(log_binomial((double)count, (double)hits, share));
         if (sum > miss) {
             return hits;
         }
@@ -118,17 +119,16 @@ static uint64_t tail(uint64_t count, double share, double miss)
     return count;
 }
 
-/* The chance that fewer than `low` values lie below the quantile is small, and so is that of more
- * than count - `high`: it lies between those two, whatever the distribution is. */
-static void of_quantile(const struct campaign_metric *metric, double share, uint64_t censored,
-                        const struct care *care, struct campaign_interval *out)
+/* A distribution-free interval between two order statistics, at the effective sample size. */
+static void quantile_interval(const struct campaign_metric *metric, double share, uint64_t censored,
+                              const struct level *level, struct campaign_interval *out)
 {
-    double size = floor(effective_size(metric, campaign_metric_quantile(metric, share), care));
+    double size = floor(effective_size(metric, campaign_metric_quantile(metric, share), level));
     double step = (double)metric->count / size; /* Values per effective value. */
     censored = censored_values(metric, size, censored);
     uint64_t count = (uint64_t)size + censored;
-    uint64_t low = tail(count, share, care->miss);
-    uint64_t high = tail(count, 1 - share, care->miss);
+    uint64_t low = tail(count, share, level->miss);
+    uint64_t high = tail(count, 1 - share, level->miss);
     *out = (struct campaign_interval){.low = (double)-INFINITY, .high = (double)INFINITY};
     if (low > censored) {
         out->low = metric->values[(size_t)(((double)(low - censored) - 0.5) * step)];
@@ -140,21 +140,22 @@ static void of_quantile(const struct campaign_metric *metric, double share, uint
 
 /* --- means --- */
 
-/* Of values that are all 0 or 1: a share (Wilson, 1927). */
-static void of_share(double hits, double count, uint64_t censored, double z, struct campaign_interval *out)
+/* The interval for a proportion (Wilson, 1927). */
+static void wilson_interval(double hits, double count, uint64_t censored, double z,
+                            struct campaign_interval *out)
 {
     double all = count + (double)censored;
     double wide = z * z / all;
     for (int end = 0; end < 2; end++) {
         double share = (end == 0 ? hits : hits + (double)censored) / all;
         double middle = (share + wide / 2) / (1 + wide);
-        double reach = z * sqrt(share * (1 - share) / all + wide / all / 4) / (1 + wide);
-        *(end == 0 ? &out->low : &out->high) = end == 0 ? fmax(middle - reach, 0) : fmin(middle + reach, 1);
+        double margin = z * sqrt(share * (1 - share) / all + wide / all / 4) / (1 + wide);
+        *(end == 0 ? &out->low : &out->high) = end == 0 ? fmax(middle - margin, 0) : fmin(middle + margin, 1);
     }
 }
 
-static void of_mean(const struct campaign_metric *metric, uint64_t censored, const struct care *care,
-                    struct campaign_interval *out)
+static void mean_interval(const struct campaign_metric *metric, uint64_t censored, const struct level *level,
+                          struct campaign_interval *out)
 {
     double count = (double)metric->count;
     double runs = run_count(metric);
@@ -166,12 +167,12 @@ static void of_mean(const struct campaign_metric *metric, uint64_t censored, con
         is_share &= metric->values[i] == 0 || metric->values[i] == 1;
     }
     if (is_share) {
-        double size = effective_size(metric, 0, care);
-        of_share(sum * size / count, size, censored_values(metric, size, censored), care->z, out);
+        double size = effective_size(metric, 0, level);
+        wilson_interval(sum * size / count, size, censored_values(metric, size, censored), level->z, out);
         return;
     }
     *out = (struct campaign_interval){.low = (double)-INFINITY, .high = (double)INFINITY};
-    if (runs < 2 || censored > 0) { /* One value without a bound moves a mean anywhere. */
+    if (runs < 2 || censored > 0) { /* One censored value could move the mean arbitrarily. */
         return;
     }
     double mean = sum / count;
@@ -182,20 +183,20 @@ static void of_mean(const struct campaign_metric *metric, uint64_t censored, con
         double weight = (is_clustered(metric) ? metric->sums[i].count : 1) / count;
         squares += residual * residual / (1 - weight);
     }
-    double reach = campaign_student((uint64_t)runs - 1, care->z) * sqrt(squares) / count;
-    *out = (struct campaign_interval){.low = mean - reach, .high = mean + reach};
+    double margin = campaign_student((uint64_t)runs - 1, level->z) * sqrt(squares) / count;
+    *out = (struct campaign_interval){.low = mean - margin, .high = mean + margin};
 }
 
 static bool find(const struct campaign_metric *metric, const char *stat, uint64_t censored,
-                 const struct care *care, struct campaign_interval *out)
+                 const struct level *level, struct campaign_interval *out)
 {
     double share = script_quantile_share(stat);
     if (share == share) {
-        of_quantile(metric, share, censored, care, out);
+        quantile_interval(metric, share, censored, level, out);
         return true;
     }
     if (strcmp(stat, "mean") == 0) {
-        of_mean(metric, censored, care, out);
+        mean_interval(metric, censored, level, out);
         return true;
     }
     return false;
@@ -204,12 +205,12 @@ static bool find(const struct campaign_metric *metric, const char *stat, uint64_
 bool campaign_interval(const struct campaign_metric *metric, const char *stat, uint64_t censored,
                        struct campaign_interval *out)
 {
-    return find(metric, stat, censored, &of_one, out);
+    return find(metric, stat, censored, &single_level, out);
 }
 
-/* --- of two together --- */
+/* --- ratios --- */
 
-/* The same seeds on both sides, all of which recorded something? */
+/* Did the same seeds record values at both points? */
 static bool is_paired(const struct campaign_metric *top, const struct campaign_metric *bottom)
 {
     bool is_same = top->sum_count == bottom->sum_count && top->sum_count > 2;
@@ -228,15 +229,15 @@ static double mean_of(const struct campaign_metric *metric)
     return sum / (double)metric->count;
 }
 
-/* Of means: runs of the same seed drew the same, and what that did to both sides says nothing about their
- * ratio. It is r where the mean of "top - r * bottom" may be 0 (Fieller, 1954). false: bottom's may be. */
-static bool of_pairs(const struct campaign_metric *top, const struct campaign_metric *bottom,
-                     struct campaign_interval *out)
+/* A ratio of means, paired by seed to cancel shared randomness: all r for which the mean of "top - r *
+ * bottom" may be 0 (Fieller, 1954). Returns false if the denominator may be 0. */
+static bool fieller_interval(const struct campaign_metric *top, const struct campaign_metric *bottom,
+                             struct campaign_interval *out)
 {
     double runs = (double)top->sum_count;
     double above = mean_of(top);
     double below = mean_of(bottom);
-    double squares[3] = {0}; /* Of top's distances from its mean, of both together, of bottom's. */
+    double squares[3] = {0}; /* Sums of residual products: top², top × bottom, bottom². */
     for (size_t i = 0; i < top->sum_count; i++) {
         double up = (top->sums[i].sum - above * top->sums[i].count) * runs / (double)top->count;
         double down = (bottom->sums[i].sum - below * bottom->sums[i].count) * runs / (double)bottom->count;
@@ -244,11 +245,11 @@ static bool of_pairs(const struct campaign_metric *top, const struct campaign_me
         squares[1] += up * down;
         squares[2] += down * down;
     }
-    double t = campaign_student(top->sum_count - 1, of_one.z);
-    double reach = t * t / runs / (runs - 1);
-    double a = below * below - reach * squares[2];
-    double b = above * below - reach * squares[1];
-    double c = above * above - reach * squares[0];
+    double t = campaign_student(top->sum_count - 1, single_level.z);
+    double margin = t * t / runs / (runs - 1);
+    double a = below * below - margin * squares[2];
+    double b = above * below - margin * squares[1];
+    double c = above * above - margin * squares[0];
     if (a <= 0) {
         return false;
     }
@@ -264,15 +265,15 @@ bool campaign_interval_ratio(const struct campaign_metric *top, uint64_t top_cen
     struct campaign_interval above;
     struct campaign_interval below;
     if (strcmp(stat, "mean") == 0 && top_censored + bottom_censored == 0 && is_paired(top, bottom) &&
-        of_pairs(top, bottom, out)) {
+        fieller_interval(top, bottom, out)) {
         return true;
     }
-    if (!find(top, stat, top_censored, &of_two, &above) ||
-        !find(bottom, stat, bottom_censored, &of_two, &below)) {
+    if (!find(top, stat, top_censored, &joint_level, &above) ||
+        !find(bottom, stat, bottom_censored, &joint_level, &below)) {
         return false;
     }
     *out = (struct campaign_interval){.low = (double)-INFINITY, .high = (double)INFINITY};
-    if (above.low >= 0 && below.low >= 0) { /* Else its sign is open, and with it everything. */
+    if (above.low >= 0 && below.low >= 0) { /* Otherwise the sign is unknown. */
         out->low = isfinite(below.high) && below.high > 0 ? above.low / below.high : 0;
         out->high = below.low > 0 ? above.high / below.low : (double)INFINITY;
     }
@@ -283,6 +284,6 @@ void campaign_interval_distance(double distance, uint64_t count, uint64_t censor
                                 struct campaign_interval *out)
 {
     double all = (double)(count + censored);
-    double reach = sqrt(log(1 / of_one.miss) / (2 * all)) + (double)censored / all;
-    *out = (struct campaign_interval){.low = fmax(distance - reach, 0), .high = fmin(distance + reach, 1)};
+    double margin = sqrt(log(1 / single_level.miss) / (2 * all)) + (double)censored / all;
+    *out = (struct campaign_interval){.low = fmax(distance - margin, 0), .high = fmin(distance + margin, 1)};
 }

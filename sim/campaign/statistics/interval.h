@@ -1,5 +1,4 @@
-/* How far a statistic of the runs that were made may lie from the one of all seeds there are:
- * intervals that hold it in 95 of 100 campaigns. */
+/* 95 % confidence intervals, with the run as the sampling unit. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_STATISTICS_INTERVAL_H
 #define SIM_CAMPAIGN_STATISTICS_INTERVAL_H
@@ -7,25 +6,23 @@
 #include "sim/campaign/statistics/tally.h"
 
 struct campaign_interval {
-    double low;  /* May be -INFINITY, */
-    double high; /* and INFINITY: too few runs to say. */
+    double low;  /* -INFINITY if there are too few runs. */
+    double high; /* Likewise INFINITY. */
 };
 
-/* Runs of a closed tally that ended without being held: what they would have recorded nobody
- * knows, so an interval is as wide as if it were anything. */
+/* Counts the failed runs of a closed tally. Their values are unknown, so intervals allow for any. */
 uint64_t campaign_censored(const struct campaign_tally *tally);
-/* Of quantiles and "mean". false: a sample does not bound that one. */
+/* Returns false unless `stat` is a quantile or "mean". */
 bool campaign_interval(const struct campaign_metric *metric, const char *stat, uint64_t censored,
                        struct campaign_interval *out);
-/* How many times the other one statistic is: means are compared seed by seed, of others the intervals of both
- * say it, whether the two hang together or not. */
+/* The interval of top / bottom. Means are paired by seed. Other statistics combine two intervals, which
+ * is valid under any dependence. */
 bool campaign_interval_ratio(const struct campaign_metric *top, uint64_t top_censored,
                              const struct campaign_metric *bottom, uint64_t bottom_censored, const char *stat,
                              struct campaign_interval *out);
 /* How many independent values would say as much about the metric's distribution as its runs do. */
 uint64_t campaign_interval_sample_size(const struct campaign_metric *metric);
-/* Around the largest distance of a sample's distribution from one that is given (Dvoretzky, Kiefer and
- * Wolfowitz). */
+/* The interval of a Kolmogorov-Smirnov distance, by the Dvoretzky-Kiefer-Wolfowitz inequality. */
 void campaign_interval_distance(double distance, uint64_t count, uint64_t censored,
                                 struct campaign_interval *out);
 

@@ -1,6 +1,6 @@
-/* What several members did alike is one row. Each row then gets a distance from the finding,
- * by the steps below; the nearest are told. A step leads from a row to the one that made it
- * possible: from a leader to its votes, and to the fault that ended the leader before. */
+/* Identical events of several members are merged into one row. Each row gets a causal distance from the
+ * violation, and the nearest rows are shown. A step leads from a row to its cause: for example, from a
+ * leader to its votes and to the fault that deposed its predecessor. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/timeline/causes.h"
 
@@ -15,31 +15,31 @@
 
 enum {
     TEXT_MAX = 560,
-    MACHINES_MAX = 8, /* Of one row; all others are counted. */
-    BACK = 400,       /* So many rows before may be of the same thing. */
-    NEAR = 9,         /* What is farther is told only where little else is. */
+    MACHINES_MAX = 8, /* Named per row; the rest are counted. */
+    BACK = 400,       /* How many rows to search back when merging. */
+    NEAR = 9,         /* More distant rows only pad a short timeline. */
     FAR = 40,
     LEAST = 4,
-    STEP_NS = 1000000 /* What a member does with a message it does sooner than this. */
+    STEP_NS = 1000000 /* An upper bound on the time to handle a message. */
 };
 
 struct row {
     const struct campaign_kept *kept;
     uint32_t machines[MACHINES_MAX];
     uint32_t machine_count;
-    uint32_t times; /* The same said by the same one again: this is the last. */
+    uint32_t times; /* Repeats by the same machine; the last is kept. */
     uint32_t distance;
 };
 
 struct walk {
-    const struct campaign_story *story;
+    const struct campaign_story *timeline;
     struct row *rows;
     size_t count;
 };
 
 /* --- rows --- */
 
-/* Did several members do alike, each for itself? Faults are one when they came at once. */
+/* May events of different members share a row? Faults must be simultaneous. */
 static bool is_shared(const struct sim_event *event, const struct sim_event *other)
 {
     enum sim_event_kind kind = event->kind;
@@ -63,7 +63,7 @@ static bool add_machine(struct row *row, uint32_t machine)
     return true;
 }
 
-/* Put it to a row that says the same; false: there is none. */
+/* Merges the event into an identical row. Returns false if there is none. */
 static bool join(struct walk *walk, const struct campaign_kept *kept)
 {
     for (size_t back = 1; back <= BACK && back <= walk->count; back++) {
@@ -92,7 +92,7 @@ static void add(struct walk *walk, const struct campaign_kept *kept)
 
 /* --- distances --- */
 
-static void come_near(struct row *row, uint32_t distance)
+static void lower_distance(struct row *row, uint32_t distance)
 {
     row->distance = distance < row->distance ? distance : row->distance;
 }
@@ -123,7 +123,7 @@ static bool is_end(enum sim_event_kind kind)
     return kind == SIM_EVENT_HEAL || kind == SIM_EVENT_RESUME || kind == SIM_EVENT_RELEASE;
 }
 
-/* The last thing that was done to a machine between two rows. */
+/* Selects the last fault on a machine between two rows. */
 static void blame(struct walk *walk, uint64_t machine, size_t from, size_t to, uint32_t distance)
 {
     for (size_t i = to; i > from; i--) {
@@ -131,51 +131,51 @@ static void blame(struct walk *walk, uint64_t machine, size_t from, size_t to, u
         if (row->kept->reason == CAMPAIGN_OF_FAULT && !is_end(row->kept->event.kind) &&
             row->kept->event.kind != SIM_EVENT_DISK_LOST && touches(row, machine)) {
             if (row->kept->event.kind == SIM_EVENT_RESTART) {
-                come_near(row, distance + 1); /* It was down before: what took it there? */
+                lower_distance(row, distance + 1); /* Also find what stopped it. */
                 continue;
             }
-            /* What the wall clock says matters to few. */
-            come_near(row, distance + (row->kept->event.kind == SIM_EVENT_CLOCK ? 5 : 0));
+            /* Wall clock changes are rarely the cause. */
+            lower_distance(row, distance + (row->kept->event.kind == SIM_EVENT_CLOCK ? 5 : 0));
             return;
         }
     }
 }
 
-/* Whatever stopped a machine: what its disk or clock does since then may be behind it. */
+/* The machine's last disk or clock fault may still be in effect. */
 static void blame_hardware(struct walk *walk, uint64_t machine)
 {
     for (size_t i = walk->count; i > 0; i--) {
         if (walk->rows[i - 1].kept->event.kind == SIM_EVENT_FAULT && touches(&walk->rows[i - 1], machine)) {
-            come_near(&walk->rows[i - 1], 2);
+            lower_distance(&walk->rows[i - 1], 2);
             return;
         }
     }
 }
 
-/* Who led before, and why that ended. */
+/* Selects a leader, its predecessor and the fault that deposed the predecessor. */
 static void explain_leader(struct walk *walk, size_t at, uint32_t distance)
 {
-    come_near(&walk->rows[at], distance);
+    lower_distance(&walk->rows[at], distance);
     for (size_t i = at; i > 0; i--) {
         if (is_leading(&walk->rows[i - 1])) {
-            come_near(&walk->rows[i - 1], distance + 2);
+            lower_distance(&walk->rows[i - 1], distance + 2);
             blame(walk, walk->rows[i - 1].kept->event.machine, i, at, distance + 1);
             return;
         }
     }
 }
 
-/* The last ones that led, and whoever led a term that the finding speaks of. */
+/* Selects the latest leaders, and those of the terms that the violation names. */
 static void step_to_leaders(struct walk *walk)
 {
-    const struct campaign_story *story = walk->story;
+    const struct campaign_story *timeline = walk->timeline;
     uint32_t distance = 2;
     for (size_t i = walk->count; i > 0; i--) {
         const struct sim_event *event = &walk->rows[i - 1].kept->event;
         if (!is_leading(&walk->rows[i - 1])) {
             continue;
         }
-        if (campaign_subject_has(&story->subject.terms, event->fields[1])) {
+        if (campaign_subject_has(&timeline->subject.terms, event->fields[1])) {
             explain_leader(walk, i - 1, 1);
         } else if (distance < NEAR) {
             explain_leader(walk, i - 1, distance);
@@ -184,30 +184,30 @@ static void step_to_leaders(struct walk *walk)
     }
 }
 
-/* Votes of the terms it is about; where elections are judged also those of the last one. */
+/* Selects votes in the named terms and, for election checkers, the latest votes. */
 static void step_to_votes(struct walk *walk)
 {
-    const struct campaign_story *story = walk->story;
-    bool is_judged = story->judge == CHECK_ELECTION || story->judge == CHECK_VOTE ||
-                     story->judge == CHECK_COMPLETENESS || story->judge == CHECK_PERSISTED;
-    uint32_t distance = is_judged ? 1 : 5;
+    const struct campaign_story *timeline = walk->timeline;
+    bool concerns_checker = timeline->judge == CHECK_ELECTION || timeline->judge == CHECK_VOTE ||
+                            timeline->judge == CHECK_COMPLETENESS || timeline->judge == CHECK_PERSISTED;
+    uint32_t distance = concerns_checker ? 1 : 5;
     for (size_t i = walk->count; i > 0; i--) {
         struct row *row = &walk->rows[i - 1];
         if (row->kept->reason == CAMPAIGN_OF_VOTE &&
-            campaign_subject_has(&story->subject.terms, row->kept->event.fields[0])) {
-            come_near(row, distance);
-            distance += is_judged ? 1 : 3;
-        } else if (row->kept->reason == CAMPAIGN_OF_VOTE && is_judged) {
-            come_near(row, distance + 5);
+            campaign_subject_has(&timeline->subject.terms, row->kept->event.fields[0])) {
+            lower_distance(row, distance);
+            distance += concerns_checker ? 1 : 3;
+        } else if (row->kept->reason == CAMPAIGN_OF_VOTE && concerns_checker) {
+            lower_distance(row, distance + 5);
             distance++;
         }
     }
 }
 
-/* Of calls those of the clients that it is about come first, if there are any. */
+/* True for a call by a client other than those that the violation names. */
 static bool is_by_another(const struct walk *walk, const struct sim_event *event)
 {
-    const struct campaign_numbers *machines = &walk->story->subject.machines;
+    const struct campaign_numbers *machines = &walk->timeline->subject.machines;
     bool names_client = false;
     for (uint32_t i = 0; i < machines->count; i++) {
         names_client = names_client || machines->items[i] > SIM_MEMBERS_MAX;
@@ -216,7 +216,7 @@ static bool is_by_another(const struct walk *walk, const struct sim_event *event
            !campaign_subject_has(machines, event->machine);
 }
 
-/* What became of its keys, leases and entries: the last of it, and how it began. */
+/* Selects the first and the latest events on the named keys, leases and entries. */
 static void step_to_object(struct walk *walk)
 {
     uint32_t distance = 0;
@@ -224,30 +224,30 @@ static void step_to_object(struct walk *walk)
     for (size_t i = walk->count; i > 0; i--) {
         struct row *row = &walk->rows[i - 1];
         if (row->kept->reason == CAMPAIGN_OF_OBJECT && is_by_another(walk, &row->kept->event)) {
-            come_near(row, distance + 5);
+            lower_distance(row, distance + 5);
         } else if (row->kept->reason == CAMPAIGN_OF_OBJECT) {
-            come_near(row, distance);
+            lower_distance(row, distance);
             distance += distance < 6 ? 1 : 3;
             first = row;
         }
     }
     if (first) {
-        come_near(first, 4);
+        lower_distance(first, 4);
     }
 }
 
-/* What else its clients did, where it is about nothing else; and what failed. */
+/* Selects failed calls and, if no object is named, the named clients' other calls. */
 static void step_to_calls(struct walk *walk)
 {
-    uint32_t own = walk->story->has_object ? 10 : 1;
+    uint32_t own = walk->timeline->has_object ? 10 : 1;
     uint32_t failed = 6;
     for (size_t i = walk->count; i > 0; i--) {
         struct row *row = &walk->rows[i - 1];
         if (row->kept->reason == CAMPAIGN_OF_CLIENT) {
-            come_near(row, own);
+            lower_distance(row, own);
             own += 2;
         } else if (row->kept->reason == CAMPAIGN_OF_FAILED_CALL) {
-            come_near(row, failed);
+            lower_distance(row, failed);
             failed += 4;
         }
     }
@@ -255,17 +255,17 @@ static void step_to_calls(struct walk *walk)
 
 static void step_to_faults(struct walk *walk)
 {
-    const struct campaign_numbers *machines = &walk->story->subject.machines;
+    const struct campaign_numbers *machines = &walk->timeline->subject.machines;
     uint32_t in_force = 2;
     uint32_t any = 5;
     for (size_t i = walk->count; i > 0; i--) {
         struct row *row = &walk->rows[i - 1];
         bool is_one = row->kept->reason == CAMPAIGN_OF_FAULT && row->kept->event.kind != SIM_EVENT_DISK_LOST;
-        if (is_one && campaign_standing_is_in_force(walk->story->standing, row->kept->event.number)) {
-            come_near(row, in_force++);
+        if (is_one && campaign_standing_is_in_force(walk->timeline->standing, row->kept->event.number)) {
+            lower_distance(row, in_force++);
         }
         if (is_one) {
-            come_near(row, any);
+            lower_distance(row, any);
             any += 2;
         }
     }
@@ -277,24 +277,24 @@ static void step_to_faults(struct walk *walk)
 
 static void step_to_the_rest(struct walk *walk)
 {
-    uint32_t judged = 3;
+    uint32_t observed = 3;
     uint32_t note = 4;
     for (size_t i = walk->count; i > 0; i--) {
         struct row *row = &walk->rows[i - 1];
         if (row->kept->reason == CAMPAIGN_OF_JUDGE) {
-            come_near(row, judged);
-            judged += 2;
+            lower_distance(row, observed);
+            observed += 2;
         } else if (row->kept->reason == CAMPAIGN_OF_NOTE) {
-            come_near(row, note + (row->kept->event.time_ns == 0 ? 6 : 0)); /* Parameters, mostly. */
+            lower_distance(row, note + (row->kept->event.time_ns == 0 ? 6 : 0)); /* Usually parameters. */
             note += 3;
         } else if (row->kept->event.kind == SIM_EVENT_DISK_LOST &&
-                   (walk->story->groups & (CAMPAIGN_LOG | CAMPAIGN_DISKS)) != 0) {
-            come_near(row, note + 2);
+                   (walk->timeline->groups & (CAMPAIGN_LOG | CAMPAIGN_DISKS)) != 0) {
+            lower_distance(row, note + 2);
         }
     }
 }
 
-/* --- the rows that are told --- */
+/* --- output --- */
 
 static int compare_distances(const void *a, const void *b)
 {
@@ -321,7 +321,7 @@ static int compare_machines(const void *a, const void *b)
     return (left > right) - (left < right);
 }
 
-/* "m1 m2 m5", or "m1 m2 and 3" where that is too long. */
+/* "m1 m2 m5", or "m1 m2 +3" if that is too long. */
 static void name_machines(struct row *row, char out[CAMPAIGN_NAME_MAX])
 {
     uint32_t known = row->machine_count < MACHINES_MAX ? row->machine_count : MACHINES_MAX;
@@ -344,7 +344,7 @@ static void name_machines(struct row *row, char out[CAMPAIGN_NAME_MAX])
     }
 }
 
-static struct campaign_event tell(struct row *row)
+static struct campaign_event event_of_row(struct row *row)
 {
     char text[TEXT_MAX];
     int used = snprintf(text, sizeof text, "%s", row->kept->text);
@@ -352,7 +352,7 @@ static struct campaign_event tell(struct row *row)
     if (row->kept->more > 0) {
         (void)snprintf(text + used, sizeof text - (size_t)used, ", and %" PRIu32 " more", row->kept->more);
     } else if (row->kept->event.kind == SIM_EVENT_INVOKE) {
-        (void)snprintf(text + used, sizeof text - (size_t)used, ": under way");
+        (void)snprintf(text + used, sizeof text - (size_t)used, ": in flight");
     } else if (row->times > 1) {
         (void)snprintf(text + used, sizeof text - (size_t)used, " (%" PRIu32 " times)", row->times);
     }
@@ -364,12 +364,13 @@ static struct campaign_event tell(struct row *row)
     return event;
 }
 
-size_t campaign_causes_find(const struct campaign_story *story, struct campaign_event *rows, size_t room)
+size_t campaign_causes_find(const struct campaign_story *timeline, struct campaign_event *rows,
+                            size_t capacity)
 {
-    size_t all = story->kept_count + story->open_count;
-    struct walk walk = {.story = story, .rows = campaign_alloc((all + 3) * sizeof walk.rows[0])};
-    for (size_t i = 0; i < story->kept_count; i++) {
-        add(&walk, &story->kept[i]);
+    size_t all = timeline->kept_count + timeline->open_count;
+    struct walk walk = {.timeline = timeline, .rows = campaign_alloc((all + 3) * sizeof walk.rows[0])};
+    for (size_t i = 0; i < timeline->kept_count; i++) {
+        add(&walk, &timeline->kept[i]);
     }
     step_to_object(&walk);
     step_to_votes(&walk);
@@ -377,29 +378,30 @@ size_t campaign_causes_find(const struct campaign_story *story, struct campaign_
     step_to_faults(&walk);
     step_to_calls(&walk);
     step_to_the_rest(&walk);
-    for (size_t i = 0; i < story->open_count; i++) {
-        add(&walk, &story->open[i]);
-        if (story->open[i].reason == CAMPAIGN_OF_OBJECT || !story->has_object) {
-            come_near(&walk.rows[walk.count - 1], story->open[i].reason == CAMPAIGN_OF_OBJECT ? 2 : 6);
+    for (size_t i = 0; i < timeline->open_count; i++) {
+        add(&walk, &timeline->open[i]);
+        if (timeline->open[i].reason == CAMPAIGN_OF_OBJECT || !timeline->has_object) {
+            lower_distance(&walk.rows[walk.count - 1],
+                           timeline->open[i].reason == CAMPAIGN_OF_OBJECT ? 2 : 6);
         }
     }
-    if (story->heard.text && story->judge != CHECK_EXPECT) {
-        add(&walk, &story->heard);
-        come_near(&walk.rows[walk.count - 1], 0);
+    if (timeline->heard.text && timeline->judge != CHECK_EXPECT) {
+        add(&walk, &timeline->heard);
+        lower_distance(&walk.rows[walk.count - 1], 0);
     }
-    /* The message with which it broke. */
-    if (story->received.text && story->received.event.time_ns + STEP_NS >= story->until_ns) {
-        add(&walk, &story->received);
-        come_near(&walk.rows[walk.count - 1], 1);
+    /* The message that triggered the violation. */
+    if (timeline->received.text && timeline->received.event.time_ns + STEP_NS >= timeline->until_ns) {
+        add(&walk, &timeline->received);
+        lower_distance(&walk.rows[walk.count - 1], 1);
     }
     size_t count = 0;
     qsort(walk.rows, walk.count, sizeof walk.rows[0], compare_distances);
-    while (count < walk.count && count < room && (count < LEAST || walk.rows[count].distance <= NEAR)) {
+    while (count < walk.count && count < capacity && (count < LEAST || walk.rows[count].distance <= NEAR)) {
         count++;
     }
     qsort(walk.rows, count, sizeof walk.rows[0], compare_numbers);
     for (size_t i = 0; i < count; i++) {
-        rows[i] = tell(&walk.rows[i]);
+        rows[i] = event_of_row(&walk.rows[i]);
     }
     free(walk.rows);
     return count;

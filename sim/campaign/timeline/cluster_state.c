@@ -116,7 +116,7 @@ static void put_machine(struct line *line, uint32_t number)
     put(line, " %c%" PRIu32, number > SIM_MEMBERS_MAX ? 'c' : 'm', sim_client_number(number));
 }
 
-/* "; m1 is cut off m2 m3, m2 off m1": what the first sends does not reach the others. */
+/* "; cut: m1 to m2 m3, m2 to m1". Cuts are directional. */
 static void put_cuts(struct line *line, const struct campaign_standing *standing)
 {
     bool is_first = true;
@@ -153,7 +153,7 @@ void campaign_standing_print(const struct campaign_standing *standing, char out[
         }
     }
     if (leaders == 0) {
-        put(&line, "nobody leads");
+        put(&line, "there is no leader");
     }
     put_members(&line, standing, true);
     put_members(&line, standing, false);

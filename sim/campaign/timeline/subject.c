@@ -39,7 +39,7 @@ static bool is_word_byte(char byte)
            byte == '_';
 }
 
-/* From behind a quote; answers where the text goes on. */
+/* Starts after an opening quote, and returns the rest of the text. */
 static const char *read_key(struct campaign_subject *subject, const char *at)
 {
     const char *end = strchr(at, '"');
@@ -55,7 +55,7 @@ static const char *read_key(struct campaign_subject *subject, const char *at)
     return end + 1;
 }
 
-/* "lease 8b7e…", "entry 12", "client 2": the number behind a word. */
+/* Parses the number in "lease 8b7e…", "entry 12" or "client 2". */
 static void read_number(struct campaign_subject *subject, const char *word, size_t size, const char *at)
 {
     const struct {
@@ -129,7 +129,7 @@ bool campaign_subject_is_said(const struct campaign_subject *subject, const char
     for (uint32_t i = 0; i < subject->key_count; i++) {
         (void)snprintf(name, sizeof name, "\"%s", subject->keys[i]);
         const char *at = strstr(words, name);
-        /* A lock's name has the keys of those who wait for it below it. */
+        /* The keys of a lock's waiters have its name as a prefix. */
         if (at && (at[strlen(name)] == '"' || at[strlen(name)] == '/')) {
             return true;
         }

@@ -1,5 +1,4 @@
-/* Whom and what a finding is about: the members, clients, keys, leases, entries, revisions
- * and terms that its sentence names. */
+/* The members, clients, keys, leases, entries, revisions and terms that a violation message names. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_TIMELINE_SUBJECT_H
 #define SIM_CAMPAIGN_TIMELINE_SUBJECT_H
@@ -14,25 +13,24 @@ struct campaign_numbers {
     uint32_t count;
 };
 
-/* Zero-initialised it is about nothing. */
+/* Empty when zero-initialised. */
 struct campaign_subject {
     struct campaign_numbers machines; /* Members and clients. */
     struct campaign_numbers leases;
-    struct campaign_numbers entries; /* Indexes of the log. */
+    struct campaign_numbers entries; /* Log indexes. */
     struct campaign_numbers revisions;
     struct campaign_numbers terms;
-    char keys[CAMPAIGN_SUBJECTS_MAX][CAMPAIGN_SUBJECT_TEXT]; /* All that is quoted. */
+    char keys[CAMPAIGN_SUBJECTS_MAX][CAMPAIGN_SUBJECT_TEXT]; /* All quoted strings. */
     uint32_t key_count;
 };
 
 void campaign_subject_read(struct campaign_subject *subject, const char *sentence);
-/* `number` is 0 for nobody. */
+/* Ignores 0. */
 void campaign_subject_add_machine(struct campaign_subject *subject, uint64_t number);
 bool campaign_subject_has(const struct campaign_numbers *numbers, uint64_t number);
-/* Is the event about it? What was called is told apart: a call is about it by its key or
- * its lease. */
+/* Does the event concern the subject? Client calls are matched separately, by key or lease. */
 bool campaign_subject_is_of(const struct campaign_subject *subject, const struct sim_event *event);
-/* Do words, such as sim_call_text's, name one of its keys or leases? */
+/* Does the text name one of the subject's keys or leases? */
 bool campaign_subject_is_said(const struct campaign_subject *subject, const char *words);
 bool campaign_subject_is_asked(const struct campaign_subject *subject, const struct wire_request *request);
 

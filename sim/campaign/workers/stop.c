@@ -9,7 +9,8 @@
 
 static volatile sig_atomic_t came;
 
-/* Workers inherit it, and so go on until their parent ends them: a terminal tells all. */
+/* A terminal signals the whole process group. Workers inherit this handler, so they run until the parent
+ * ends them. */
 static void on_signal(int number)
 {
     came = number;
@@ -42,6 +43,6 @@ void campaign_stop_with_parent(int parent)
 {
     (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (getppid() != parent) {
-        _exit(0); /* It went before it was asked for. */
+        _exit(0); /* The parent died before prctl took effect. */
     }
 }

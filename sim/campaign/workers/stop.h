@@ -1,17 +1,16 @@
-/* Being told to stop: SIGINT, SIGTERM and SIGHUP end a campaign, not the process, so that
- * what is finished is still written down. */
+/* SIGINT, SIGTERM and SIGHUP end the campaign rather than the process, so that finished runs are saved. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_WORKERS_STOP_H
 #define SIM_CAMPAIGN_WORKERS_STOP_H
 
-/* Take them from here on. SIGHUP stays ignored where it is: nohup. A reader who has gone
- * (SIGPIPE) ends nothing: that shows when something is written. */
+/* Installs the handlers. An ignored SIGHUP stays ignored, for nohup. SIGPIPE is ignored, so a closed pipe
+ * shows as a write error. */
 void campaign_stop_catch(void);
-/* The signal that came, 0: none has. And its name, "SIGTERM". */
+/* The signal received, or 0; and a signal's name, such as "SIGTERM". */
 int campaign_stop_signal(void);
 const char *campaign_stop_name(int number);
 
-/* In a process just forked: end with the parent, however that ends. */
+/* Call after fork, to make the child die with its parent. */
 void campaign_stop_with_parent(int parent);
 
 #endif

@@ -1,8 +1,6 @@
-/* A tick comes several times in the time that is allowed, at most once a second, and
- * compares the count of steps and the processor's time with what they were. A process
- * that neither steps nor computes is stuck as well (in somebody else's core, say): that
- * only real time can tell, in seconds of which it used next to nothing. One that is kept
- * waiting by others computes whenever it has its turn. */
+/* A timer fires several times per limit, and at least once a second, to compare the step count and CPU
+ * time with their previous values. A blocked process uses no CPU, so it is detected by consecutive real
+ * seconds with almost none. A process on a busy machine still uses CPU whenever it is scheduled. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _XOPEN_SOURCE 700
 #include "sim/campaign/workers/watchdog.h"
@@ -20,25 +18,25 @@
 
 #define SECOND_NS UINT64_C(1000000000)
 
-enum { EXIT_STEP = 86, EXIT_RUN = 87, EXIT_STILL = 88, TICK_MIN_NS = 10000000, STILL_NS = 1000000 };
+enum { EXIT_STEP = 86, EXIT_RUN = 87, EXIT_BLOCKED = 88, TICK_MIN_NS = 10000000, BLOCKED_NS = 1000000 };
 
 volatile uint64_t campaign_worker_steps;
 
-/* The handler's own; processor times are this process's, as `spent_ns` counts them. */
+/* The signal handler's state. CPU times are on the scale of `spent_ns`. */
 static struct {
     struct campaign_watch limits;
     char step_text[80];
     char run_text[80];
     uint64_t tick_ns;
     uint64_t spent_ns;
-    uint64_t known_ns; /* By the system's count, at the last tick. */
+    uint64_t known_ns; /* The kernel's CPU time at the last tick. */
     uint64_t steps;
     uint64_t step_began_ns;
     uint64_t run_began_ns;
-    uint64_t told_ns; /* When it was interrupted; 0: it was not. */
+    uint64_t interrupted_ns; /* 0 until the run is interrupted. */
     uint64_t second_began_ns;
     uint64_t second_left_ns; /* Real time. */
-    unsigned still_seconds;
+    unsigned blocked_seconds;
 } watch;
 
 static uint64_t step_limit(const struct campaign_watch *limits)
@@ -52,11 +50,9 @@ void campaign_watch_init(const struct campaign_watch *limits)
     uint64_t shortest_ns = step_limit(limits);
     watch.limits = *limits;
     script_text_duration(shortest_ns, text);
-    (void)snprintf(watch.step_text, sizeof watch.step_text, "a step takes longer than %s of processor time",
-                   text);
+    (void)snprintf(watch.step_text, sizeof watch.step_text, "a step exceeded %s of CPU time", text);
     script_text_duration(limits->run_ns, text);
-    (void)snprintf(watch.run_text, sizeof watch.run_text, "the run takes longer than %s of processor time",
-                   text);
+    (void)snprintf(watch.run_text, sizeof watch.run_text, "the run exceeded %s of CPU time", text);
     if (limits->run_ns > 0 && limits->run_ns < shortest_ns) {
         shortest_ns = limits->run_ns;
     }
@@ -72,32 +68,31 @@ _Noreturn static void give_up(int status)
 static void overdue(uint64_t now_ns, const char *why, int status)
 {
     if (status == EXIT_STEP) {
-        sim_core_overdue(); /* Nobody else can end what a core on trial has begun. */
+        sim_core_overdue(); /* The only way to abort a call into an external core. */
     }
-    if (watch.told_ns == 0 && watch.limits.interrupt) {
-        watch.told_ns = now_ns;
+    if (watch.interrupted_ns == 0 && watch.limits.interrupt) {
+        watch.interrupted_ns = now_ns;
         watch.limits.interrupt(why);
     } else if (!watch.limits.interrupt) {
         give_up(status);
-    } else if (now_ns - watch.told_ns >= 2 * SECOND_NS) {
-        watch.limits.interrupt(why); /* Last words. */
+    } else if (now_ns - watch.interrupted_ns >= 2 * SECOND_NS) {
+        watch.limits.interrupt(why); /* A last chance to report. */
         give_up(status);
     }
 }
 
-/* Once a real second: did it do anything? */
-static void look_for_life(uint64_t now_ns)
+/* Called once per real second. */
+static void detect_blocking(uint64_t now_ns)
 {
-    watch.still_seconds = now_ns - watch.second_began_ns < STILL_NS ? watch.still_seconds + 1 : 0;
+    watch.blocked_seconds = now_ns - watch.second_began_ns < BLOCKED_NS ? watch.blocked_seconds + 1 : 0;
     watch.second_began_ns = now_ns;
     watch.second_left_ns = SECOND_NS;
-    if (watch.still_seconds == CAMPAIGN_STEP_SECONDS && !watch.limits.may_wait) {
-        give_up(EXIT_STILL);
+    if (watch.blocked_seconds == CAMPAIGN_STEP_SECONDS && !watch.limits.may_wait) {
+        give_up(EXIT_BLOCKED);
     }
 }
 
-/* A virtual machine that stood still charges that to whoever had the processor: between two ticks
- * nobody can have computed for much longer than a tick. */
+/* A paused virtual machine charges the pause to the running process, so cap the CPU time per tick. */
 static uint64_t spent(void)
 {
     uint64_t now_ns = campaign_cpu_ns();
@@ -115,7 +110,7 @@ static void on_tick(int signal)
     if (watch.steps != campaign_worker_steps) {
         watch.steps = campaign_worker_steps;
         watch.step_began_ns = now_ns;
-        watch.still_seconds = 0;
+        watch.blocked_seconds = 0;
     }
     if (watch.limits.run_ns > 0 && now_ns - watch.run_began_ns >= watch.limits.run_ns) {
         overdue(now_ns, watch.run_text, EXIT_RUN);
@@ -124,7 +119,7 @@ static void on_tick(int signal)
     }
     watch.second_left_ns -= watch.tick_ns < watch.second_left_ns ? watch.tick_ns : watch.second_left_ns;
     if (watch.second_left_ns == 0) {
-        look_for_life(now_ns);
+        detect_blocking(now_ns);
     }
     errno = error;
 }
@@ -144,10 +139,10 @@ void campaign_watch_begin(void)
     watch.steps = campaign_worker_steps;
     watch.step_began_ns = now_ns;
     watch.run_began_ns = now_ns;
-    watch.told_ns = 0;
+    watch.interrupted_ns = 0;
     watch.second_began_ns = now_ns;
     watch.second_left_ns = SECOND_NS;
-    watch.still_seconds = 0;
+    watch.blocked_seconds = 0;
     (void)sigaction(SIGALRM, &action, NULL);
     set_timer(watch.tick_ns);
 }
@@ -161,10 +156,11 @@ void campaign_watch_explain(const struct campaign_watch *limits, int status, cha
 {
     char text[32];
     out[0] = '\0';
-    if (status == EXIT_STILL) {
-        (void)snprintf(out, size, "no step in %d s of real time", CAMPAIGN_STEP_SECONDS);
+    if (status == EXIT_BLOCKED) {
+        (void)snprintf(out, size, "no simulation step in %d s of real time", CAMPAIGN_STEP_SECONDS);
     } else if (status == EXIT_STEP || status == EXIT_RUN) {
         script_text_duration(status == EXIT_RUN ? limits->run_ns : step_limit(limits), text);
-        (void)snprintf(out, size, "no %s in %s of processor time", status == EXIT_RUN ? "end" : "step", text);
+        (void)snprintf(out, size, "timed out: no %s within %s of CPU time",
+                       status == EXIT_RUN ? "end" : "step", text);
     }
 }

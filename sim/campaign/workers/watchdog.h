@@ -1,6 +1,4 @@
-/* A watch over the runs of this process: each has to come to its next step, and to its
- * end, within so much of a processor's time. Real time would say how busy the machine is,
- * and a verdict must not depend on that. */
+/* Limits the CPU time of each step and each run. Real time would make verdicts depend on machine load. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_WORKERS_WATCHDOG_H
 #define SIM_CAMPAIGN_WORKERS_WATCHDOG_H
@@ -15,24 +13,23 @@
 struct campaign_watch {
     uint64_t step_ns; /* Longest step; 0: CAMPAIGN_STEP_NS. */
     uint64_t run_ns;  /* Longest run; 0: no limit. */
-    /* From a signal's handler: time is over, `why` in words. Two seconds of a processor are
-     * left for coming to an end; then it is called again, and the process ends. NULL: nobody
-     * wants to know. */
+    /* Optional. Called from a signal handler when a limit is exceeded. If the run has not ended two
+     * CPU-seconds later, it is called again and the process exits. */
     void (*interrupt)(const char *why);
-    bool may_wait; /* For a reader of what it writes, as long as that likes. */
-    int status;    /* What the process ends with; 0: one that campaign_watch_explain knows. */
+    bool may_wait; /* The process may block on its output indefinitely. */
+    int status;    /* The exit status; 0 selects one that campaign_watch_explain decodes. */
 };
 
-/* Limits of this process from here on, and of those that it forks. */
+/* Sets the limits for this process and its future children. */
 void campaign_watch_init(const struct campaign_watch *watch);
-/* A run begins, or one begins anew in a process just forked. */
+/* Starts timing a run. Call it again after fork. */
 void campaign_watch_begin(void);
-/* It is over: nothing is watched until the next one begins. */
+/* Stops timing until the next run. */
 void campaign_watch_end(void);
-/* What a watched process that ended with this status was ended for; "": it was not. */
+/* Describes a watchdog exit status; "" for any other status. */
 void campaign_watch_explain(const struct campaign_watch *watch, int status, char *out, size_t size);
 
-/* Counted up at each step of the run under way. */
+/* Incremented at each step of the current run. */
 extern volatile uint64_t campaign_worker_steps;
 
 #endif

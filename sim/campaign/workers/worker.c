@@ -201,9 +201,10 @@ void campaign_worker_end(struct campaign_worker *worker, bool kill_it, char why[
     if (watched[0] != '\0') {
         (void)snprintf(why, CAMPAIGN_WHY_MAX, "%s%s", watched, complaint);
     } else if (WIFSIGNALED(status)) {
-        (void)snprintf(why, CAMPAIGN_WHY_MAX, "the worker died of signal %d%s", WTERMSIG(status), complaint);
+        (void)snprintf(why, CAMPAIGN_WHY_MAX, "the worker was killed by signal %d%s", WTERMSIG(status),
+                       complaint);
     } else {
-        (void)snprintf(why, CAMPAIGN_WHY_MAX, "the worker ended with status %d%s", WEXITSTATUS(status),
+        (void)snprintf(why, CAMPAIGN_WHY_MAX, "the worker exited with status %d%s", WEXITSTATUS(status),
                        complaint);
     }
     (void)fclose(worker->complaints);

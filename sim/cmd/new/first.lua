@@ -1,4 +1,4 @@
--- Three members; one crashes, and what was answered is still there. It fails until they elect a leader.
+-- An acknowledged write survives a leader crash. This fails until the core elects a leader.
 scenario "a first write outlives its leader" {
   seeds = 20, limit = 10*min,
   cluster = { members = 3 },
@@ -8,6 +8,6 @@ scenario "a first write outlives its leader" {
     expect(cli:put("answer", "42"))
     leader:crash()
     c:await_leader { other_than = leader, within = 30*s }
-    expect(cli:get("answer") == "42", "an answered write is there")
+    expect(cli:get("answer") == "42", "the acknowledged write is readable")
   end,
 }

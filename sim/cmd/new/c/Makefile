@@ -1,4 +1,4 @@
-# Link a library statically (its .a): then each member has its static variables to itself.
+# Link libraries statically (.a), so that each member gets its own copy of their static variables.
 CFLAGS ?= -O2 -g -Wall -Wextra
 CPPFLAGS ?= -Iinclude
 FAULTLINE ?= '@PROGRAM@'

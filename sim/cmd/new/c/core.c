@@ -1,4 +1,4 @@
-/* A core that elects nobody: it refuses what clients ask, and says so. */
+/* A skeleton core: it elects no leader and rejects every client request. */
 #include <faultline/core.h>
 #include <stdlib.h>
 
@@ -13,7 +13,7 @@ static void on_tick(struct fl_done *done, enum fl_status status)
     struct node *node = (struct node *)((char *)done - offsetof(struct node, tick));
     (void)status;
     node->host.after(node->host.context, node->heartbeat_ns, &node->tick);
-    /* Here: has a leader been heard of? If not for long, ask the others for their votes. */
+    /* TODO: start an election if the leader has been silent for an election timeout. */
 }
 
 static void *start(const struct fl_host *host, const struct fl_start *start)
@@ -23,7 +23,7 @@ static void *start(const struct fl_host *host, const struct fl_start *start)
     node->tick.call = on_tick;
     node->id = start->id;
     node->heartbeat_ns = start->heartbeat_ns;
-    node->term = start->term; /* What an earlier life left in the store; the log and a snapshot, too. */
+    node->term = start->term; /* `start` has the persisted term, vote, log and snapshot. */
     node->vote = start->vote;
     host->after(host->context, host->random(host->context) % node->heartbeat_ns, &node->tick);
     return node;
@@ -31,7 +31,7 @@ static void *start(const struct fl_host *host, const struct fl_start *start)
 
 static void receive(void *context, uint64_t from, struct fl_bytes message)
 {
-    (void)context; /* Here: what another member sent with host->send. */
+    (void)context; /* TODO: handle a message from another member. */
     (void)from;
     (void)message;
 }
@@ -39,7 +39,7 @@ static void receive(void *context, uint64_t from, struct fl_bytes message)
 static void propose(void *context, uint64_t request, struct fl_bytes command)
 {
     struct node *node = context;
-    (void)command; /* Here: append it, send it; once it is committed apply it, and answer FL_OK. */
+    (void)command; /* TODO: append and replicate the command. Once committed, apply it and answer FL_OK. */
     node->host.answer(node->host.context, request, FL_REFUSED);
 }
 

@@ -1,4 +1,4 @@
-// A core that elects nobody: it refuses what clients ask, and says so.
+// A skeleton core: it elects no leader and rejects every client request.
 #include <faultline/core.h>
 
 namespace
@@ -10,7 +10,7 @@ class Node
     Node(const fl_host &host, const fl_start &start)
         : host_(host), heartbeat_ns_(start.heartbeat_ns), term_(start.term), vote_(start.vote)
     {
-        // What an earlier life left in the store: term and vote; the log and a snapshot, too.
+        // `start` has the persisted term, vote, log and snapshot.
         tick_.call = on_tick;
         tick_.node = this;
         host_.after(host_.context, host_.random(host_.context) % heartbeat_ns_, &tick_);
@@ -18,12 +18,12 @@ class Node
 
     void receive(uint64_t /*from*/, fl_bytes /*message*/)
     {
-        // Here: what another member sent with host_.send.
+        // TODO: handle a message from another member.
     }
 
     void propose(uint64_t request, fl_bytes /*command*/)
     {
-        // Here: append it, send it; once it is committed apply it, and answer FL_OK.
+        // TODO: append and replicate the command. Once committed, apply it and answer FL_OK.
         host_.answer(host_.context, request, FL_REFUSED);
     }
 
@@ -44,7 +44,7 @@ class Node
     {
         Node &node = *static_cast<Tick *>(done)->node;
         node.host_.after(node.host_.context, node.heartbeat_ns_, &node.tick_);
-        // Here: has a leader been heard of? If not for long, ask the others for their votes.
+        // TODO: start an election if the leader has been silent for an election timeout.
     }
 
     fl_host host_;

@@ -1,7 +1,7 @@
-"""A core that elects nobody: it refuses what clients ask, and says so.
+"""A skeleton core: it elects no leader and rejects every client request.
 
-Each line that is read is answered by one line. Nothing but the lines may decide what is answered:
-no clock, no other random numbers, no files.
+It writes one output line per input line. The output must depend on the input alone: do not use
+clocks, files or other sources of randomness.
 """
 import json
 import sys
@@ -9,7 +9,7 @@ import sys
 
 class Node:
     def __init__(self, start):
-        # What an earlier life left in the store: term and vote; the log and a snapshot, too.
+        # `start` has the persisted term, vote, log and snapshot.
         self.term, self.vote = start["term"], start["vote"]
         self.heartbeat = start["heartbeat_ns"]
         self.effects = []
@@ -21,13 +21,13 @@ class Node:
     def done(self, event):
         if event["done"] == "tick":
             self.want("after", delay_ns=self.heartbeat, done="tick")
-            # Here: has a leader been heard of? If not for long, ask the others for their votes.
+            # TODO: start an election if the leader has been silent for an election timeout.
 
     def receive(self, event):
-        pass  # Here: what another member wanted to "send".
+        pass  # TODO: handle a message from another member.
 
     def propose(self, event):
-        # Here: append it, send it; once it is committed apply it, and answer "ok".
+        # TODO: append and replicate the command. Once committed, apply it and answer "ok".
         self.want("answer", request=event["request"], status="refused")
 
     def answer(self):
@@ -39,7 +39,7 @@ def main():
     node = None
     for line in sys.stdin:
         event = json.loads(line)
-        if event["event"] == "start":  # Maybe not the first one: "again" promises that.
+        if event["event"] == "start":  # With "again", one process handles several starts.
             node = Node(event)
             answer = {"name": "a new core", "again": True, **node.answer()}
         else:

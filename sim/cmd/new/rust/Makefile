@@ -3,7 +3,7 @@ FAULTLINE ?= '@PROGRAM@'
 
 core.so: src/lib.rs src/contract.rs Cargo.toml
 	$(CARGO) build --release --offline
-	cp target/release/libcore_on_trial.so $@
+	cp target/release/libcore_under_test.so $@
 
 run: core.so
 	$(FAULTLINE) run first.lua --core ./core.so

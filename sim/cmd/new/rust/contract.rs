@@ -1,5 +1,5 @@
-//! `faultline/core.h` as Rust sees it; what each part means is written there. Later versions add
-//! fields at the ends.
+//! Rust bindings for `faultline/core.h`, which documents each item. Later versions only append
+//! fields.
 #![allow(dead_code)]
 
 use std::os::raw::{c_char, c_void};
@@ -39,7 +39,7 @@ impl Bytes {
     }
 
     /// # Safety
-    /// They are borrowed for the length of the call that brought them.
+    /// The bytes are valid only during the call that passed them.
     pub unsafe fn get<'a>(self) -> &'a [u8] {
         if self.size == 0 {
             return &[];
@@ -48,7 +48,7 @@ impl Bytes {
     }
 }
 
-/// Put it first into what waits, on the heap: it must stay where it is until it is called, once.
+/// Make it the first field of a heap object. It must not move until its single callback.
 #[repr(C)]
 pub struct Done {
     pub call: unsafe extern "C" fn(*mut Done, Status),
@@ -141,5 +141,5 @@ pub struct Core {
     pub state: Option<unsafe extern "C" fn(*const c_void, *mut State)>,
 }
 
-/// It is read and never written.
+/// The table is read-only.
 unsafe impl Sync for Core {}

@@ -1,4 +1,4 @@
-//! A core that elects nobody: it refuses what clients ask, and says so.
+//! A skeleton core: it elects no leader and rejects every client request.
 
 mod contract;
 
@@ -7,7 +7,7 @@ use std::os::raw::c_void;
 
 #[repr(C)]
 struct Node {
-    tick: Done, // First: who is called with it finds the node.
+    tick: Done, // First, so that the callback can cast it to the node.
     host: Host,
     heartbeat_ns: u64,
     term: u64,
@@ -17,15 +17,15 @@ struct Node {
 impl Node {
     fn on_tick(&mut self) {
         unsafe { (self.host.after)(self.host.context, self.heartbeat_ns, &mut self.tick) };
-        // Here: has a leader been heard of? If not for long, ask the others for their votes.
+        // TODO: start an election if the leader has been silent for an election timeout.
     }
 
     fn receive(&mut self, _from: u64, _message: &[u8]) {
-        // Here: what another member sent with host.send.
+        // TODO: handle a message from another member.
     }
 
     fn propose(&mut self, request: u64, _command: &[u8]) {
-        // Here: append it, send it; once it is committed apply it, and answer Status::Ok.
+        // TODO: append and replicate the command. Once committed, apply it and answer Status::Ok.
         unsafe { (self.host.answer)(self.host.context, request, Status::Refused) };
     }
 }
@@ -40,7 +40,7 @@ unsafe extern "C" fn start(host: *const Host, start: *const Start) -> *mut c_voi
         tick: Done { call: tick },
         host,
         heartbeat_ns: start.heartbeat_ns,
-        term: start.term, // What an earlier life left in the store; the log and a snapshot, too.
+        term: start.term, // `start` has the persisted term, vote, log and snapshot.
         vote: start.vote,
     }));
     let first_ns = (host.random)(host.context) % start.heartbeat_ns;
