@@ -27,9 +27,9 @@ run param.lua --seeds 4 --db good.db
 run param.lua --seeds 4 --db bad.db --param good=0
 merges 2 "ran with --param good=0 in one file and without it" good.db bad.db
 [ ! -e all.db ] || fail "a refused merge left a file"
-edited bad.db "DROP TABLE setting"
-merges 2 "good=0" good.db edited.db
-merges 1 "(4 runs)" bad.db edited.db
+old=$root/tests/reports/old/results-8b632b0.db # Seeds 11 and 12 with good=0; has no table `setting`.
+merges 2 "good=0" good.db "$old"
+merges 1 "(6 runs)" bad.db "$old"
 edited good.db "UPDATE run SET verdict = 1 WHERE seed = 2"
 merges 2 'seed 2 of "param" has different results' good.db edited.db
 edited bad.db "UPDATE run SET verdict = 3, digest = ''"
