@@ -1,9 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# adapters.sh ROOT FAULTLINE: the cores in scenarios/cores build and run. Each stage of the tutorial
-# holds its own scenarios and fails the next one's, in C and Python; each of the ten mistakes is
-# found; what is known of libraft is found again, where libraft-dev is installed.
-# INSTALL=1 installs it.
+# adapters.sh ROOT FAULTLINE: each stage of the tutorial passes its own scenarios, in C and Python, and
+# fails those of the next stage. Each of the ten deliberate mistakes is detected.
 set -eu
 root=$(realpath "$1")
 faultline=$(realpath "$2")
@@ -56,22 +54,4 @@ expect 3 "a long run" "$faultline" run "$work/long.lua" --seeds 20 --seed-time 1
 for number in 1 2 3 4 5 6 7 8 9 10; do
     expect 1 "mistake $number" env FAULTLINE="$faultline" sh mistake.sh "$number" --seeds 100 --fail-fast
 done
-
-[ -z "${INSTALL:-}" ] || sh "$root/scenarios/install.sh" libraft-dev
-if [ -f /usr/include/raft.h ]; then
-    cd ../libraft
-    make -s
-    expect 0 "libraft without faults" "$faultline" run ../tutorial/replication.lua --filter "what is written" \
-        --seeds 3 --core ./libraft.so
-    expect 0 "newcomers to libraft" "$faultline" run ../membership.lua --filter "newcomer follows" --seeds 5 \
-        --core ./libraft.so
-    expect 1 "what is known of libraft" "$faultline" run findings.lua --core ./libraft.so
-    grep -q '^6 scenarios: 0 held, 6 did not' "$work/out" || {
-        echo "findings.lua: found another end than that all 6 are found:" >&2
-        grep -E '^  held|scenarios: ' "$work/out" >&2
-        failed=1
-    }
-    expect 1 "an acknowledged write that libraft loses" \
-        "$faultline" run ../raft.lua --filter "client was told" --seeds 3 --core ./libraft.so
-fi
 exit "$failed"

@@ -8,7 +8,7 @@ CFLAGS := -std=gnu17 -O2 -g -Wall -Wextra -Wno-missing-field-initializers -fPIC 
 
 sources := adapter.c io.c node.c requests.c wire.c stderr.c
 
-libraft.so: $(sources) io.h node.h requests.h wire.h include/faultline/core.h Makefile
+libraft.so: $(sources) io.h node.h release.h requests.h wire.h include/faultline/core.h Makefile
 	$(CC) $(CFLAGS) -Iinclude -shared -o $@ $(sources) -Wl,--exclude-libs,ALL $(archive)
 
 # As it will stand once Faultline is installed.

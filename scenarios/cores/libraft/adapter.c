@@ -2,6 +2,7 @@
  *
  * The library asks for its world through two tables: raft_io is in io.c, raft_fsm here. */
 #include "io.h"
+#include "release.h"
 #include "requests.h"
 #include "wire.h"
 
@@ -53,7 +54,7 @@ static int fsm_restore(struct raft_fsm *fsm, struct raft_buffer *buffer)
 
 /* ---- struct fl_core */
 
-static void trace(struct raft_tracer *tracer, const char *file, int line, const char *message)
+void adapter_trace(struct raft_tracer *tracer, const char *file, int line, const char *message)
 {
     struct node *node = tracer->impl;
     char text[REASON_BYTES];
@@ -133,7 +134,7 @@ static void *core_start(const struct fl_host *host, const struct fl_start *start
     take_over(node, start);
     if (raft_init(&node->raft, &node->io, &node->fsm, start->id, node_address(start->id, address)) != 0)
         return NULL;
-    node->tracer = (struct raft_tracer){node, strstr(start->options, "trace") != NULL, trace};
+    node->tracer = release_tracer(node, strstr(start->options, "trace") != NULL);
     node->raft.tracer = &node->tracer;
     node->raft.data = node;
     configure(&node->raft, start);
@@ -234,7 +235,7 @@ static void core_state(const void *context, struct fl_state *state)
 }
 
 __attribute__((visibility("default"))) const struct fl_core faultline_core = {.version = FL_CORE_VERSION,
-                                                                              .name = "libraft 0.15.0",
+                                                                              .name = RELEASE_NAME,
                                                                               .start = core_start,
                                                                               .receive = core_receive,
                                                                               .propose = requests_propose,

@@ -12,6 +12,7 @@
  * in memory depends on the backend. */
 #include "io.h"
 
+#include "release.h"
 #include "wire.h"
 
 #include <stdlib.h>
@@ -119,9 +120,20 @@ static int io_set_vote(struct raft_io *io, raft_id id)
     return 0;
 }
 
+static void save(struct wait *wait)
+{
+    const struct saved *saved = wait->snapshot;
+    struct fl_snapshot kept = {saved->index, saved->term, saved->own, saved->state};
+    wait->node->host.save(wait->node->host.context, &kept, wait->first_kept, &wait->done);
+}
+
 static void append_over(struct wait *wait, int status)
 {
     struct raft_io_append *request = wait->request;
+    struct node *node = wait->node;
+    node->appends--;
+    if (node->appends_before > 0 && --node->appends_before == 0)
+        save(node->held_snapshot);
     request->cb(request, status);
 }
 
@@ -138,6 +150,7 @@ static int io_append(struct raft_io *io, struct raft_io_append *request, const s
         log_push(&node->log, entries[i].term);
     }
     request->cb = cb;
+    node->appends++;
     node->host.append(node->host.context, stored, n, &wait_new(node, request, append_over)->done);
     free(stored);
     return 0;
@@ -176,6 +189,8 @@ static void nothing_over(struct wait *wait, int status)
 static int io_truncate(struct raft_io *io, raft_index index)
 {
     struct node *node = node_of(io);
+    if (RELEASE_TRUNCATES_AT_END && index == log_next(&node->log))
+        return 0;
     if (index < node->log.first || index >= log_next(&node->log)) {
         node_stop(node, "the library truncates its log from %llu, which holds %llu to %llu", index,
                   node->log.first, log_next(&node->log) - 1);
@@ -238,8 +253,14 @@ static int io_snapshot_put(struct raft_io *io, unsigned trailing, struct raft_io
     request->cb = cb;
     struct wait *wait = wait_new(node, request, snapshot_put_over);
     wait->snapshot = saved;
-    struct fl_snapshot kept = {saved->index, saved->term, saved->own, saved->state};
-    node->host.save(node->host.context, &kept, first_kept, &wait->done);
+    wait->first_kept = first_kept;
+    /* The library's own backend also waits for earlier appends, with a barrier. */
+    if (RELEASE_SNAPSHOTS_EARLY && trailing > 0 && node->appends > 0) {
+        node->held_snapshot = wait;
+        node->appends_before = node->appends;
+    } else {
+        save(wait);
+    }
     return 0;
 }
 
@@ -321,4 +342,5 @@ void io_fill(struct node *node)
                                 .snapshot_get = io_snapshot_get,
                                 .time = io_time,
                                 .random = io_random};
+    release_prepare_io(&node->io);
 }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node.h"
 
+#include "release.h"
+
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -37,6 +39,8 @@ void node_stop(struct node *node, const char *format, ...)
 
 void node_look(struct node *node)
 {
+    if (!node->stopped && !node->is_closed)
+        release_run_callbacks(&node->raft);
     if (raft_state(&node->raft) == RAFT_UNAVAILABLE && node->on_close == NULL)
         node_stop(node, "the library turned itself off: %s",
                   raft_errmsg(&node->raft)[0] != 0 ? raft_errmsg(&node->raft) : "it does not say why");

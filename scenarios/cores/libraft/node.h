@@ -33,7 +33,10 @@ struct node {
     size_t entry_count;
     uint64_t term, vote; /* As last written. */
     struct log log;
-    struct saved *snapshot; /* The last durable one, or NULL. */
+    struct saved *snapshot;     /* The last durable one, or NULL. */
+    size_t appends;             /* In flight. */
+    struct wait *held_snapshot; /* Not saved until `appends_before` appends are durable. */
+    size_t appends_before;
     struct fl_done tick;
     raft_io_tick_cb on_tick;
     raft_io_recv_cb on_receive;
@@ -71,6 +74,7 @@ struct wait {
     void *request;
     void (*finish)(struct wait *wait, int status);
     struct saved *snapshot; /* Of snapshot_put: what is durable when it is over. */
+    uint64_t first_kept;
 };
 
 struct wait *wait_new(struct node *node, void *request, void (*finish)(struct wait *, int));

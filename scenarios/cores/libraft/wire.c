@@ -4,6 +4,8 @@
  * message begins with its type. */
 #include "wire.h"
 
+#include "release.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -217,33 +219,35 @@ struct fl_bytes wire_encode(const struct raft_message *message)
 {
     struct writer writer = {0};
     put(&writer, message->type);
+    if (RELEASE_HAS_EXTENSION)
+        put(&writer, release_extension(message));
     switch (message->type) {
-    case RAFT_IO_APPEND_ENTRIES:
+    case RAFT_APPEND_ENTRIES:
         put_append_entries(&writer, &message->append_entries);
         break;
-    case RAFT_IO_APPEND_ENTRIES_RESULT:
+    case RAFT_APPEND_ENTRIES_RESULT:
         put(&writer, message->append_entries_result.term);
         put(&writer, message->append_entries_result.rejected);
         put(&writer, message->append_entries_result.last_log_index);
         break;
-    case RAFT_IO_REQUEST_VOTE:
+    case RAFT_REQUEST_VOTE:
         put_request_vote(&writer, &message->request_vote);
         break;
-    case RAFT_IO_REQUEST_VOTE_RESULT:
+    case RAFT_REQUEST_VOTE_RESULT:
         put(&writer, message->request_vote_result.term);
         put(&writer, message->request_vote_result.vote_granted);
         put(&writer, message->request_vote_result.pre_vote);
         break;
-    case RAFT_IO_INSTALL_SNAPSHOT:
+    case RAFT_INSTALL_SNAPSHOT:
         put_install_snapshot(&writer, &message->install_snapshot);
         break;
-    case RAFT_IO_TIMEOUT_NOW:
+    case RAFT_TIMEOUT_NOW:
         put(&writer, message->timeout_now.term);
         put(&writer, message->timeout_now.last_log_index);
         put(&writer, message->timeout_now.last_log_term);
         break;
     default:
-        abort(); /* A type that version 0.15 does not have. */
+        abort(); /* A type that neither supported release has. */
     }
     return (struct fl_bytes){writer.data, writer.size};
 }
@@ -252,27 +256,29 @@ bool wire_decode(struct fl_bytes bytes, struct raft_message *message)
 {
     struct reader reader = {.data = bytes.data, .left = bytes.size};
     message->type = (unsigned short)get(&reader);
+    if (RELEASE_HAS_EXTENSION)
+        release_set_extension(message, get(&reader));
     switch (message->type) {
-    case RAFT_IO_APPEND_ENTRIES:
+    case RAFT_APPEND_ENTRIES:
         get_append_entries(&reader, &message->append_entries);
         break;
-    case RAFT_IO_APPEND_ENTRIES_RESULT:
+    case RAFT_APPEND_ENTRIES_RESULT:
         message->append_entries_result.term = get(&reader);
         message->append_entries_result.rejected = get(&reader);
         message->append_entries_result.last_log_index = get(&reader);
         break;
-    case RAFT_IO_REQUEST_VOTE:
+    case RAFT_REQUEST_VOTE:
         get_request_vote(&reader, &message->request_vote);
         break;
-    case RAFT_IO_REQUEST_VOTE_RESULT:
+    case RAFT_REQUEST_VOTE_RESULT:
         message->request_vote_result.term = get(&reader);
         message->request_vote_result.vote_granted = get(&reader) != 0;
-        message->request_vote_result.pre_vote = (raft_tribool)get(&reader);
+        message->request_vote_result.pre_vote = get(&reader);
         break;
-    case RAFT_IO_INSTALL_SNAPSHOT:
+    case RAFT_INSTALL_SNAPSHOT:
         get_install_snapshot(&reader, &message->install_snapshot);
         break;
-    case RAFT_IO_TIMEOUT_NOW:
+    case RAFT_TIMEOUT_NOW:
         message->timeout_now.term = get(&reader);
         message->timeout_now.last_log_index = get(&reader);
         message->timeout_now.last_log_term = get(&reader);
@@ -286,29 +292,30 @@ bool wire_decode(struct fl_bytes bytes, struct raft_message *message)
 struct wire_summary wire_summary(const struct raft_message *message)
 {
     switch (message->type) {
-    case RAFT_IO_APPEND_ENTRIES: {
+    case RAFT_APPEND_ENTRIES: {
         const struct raft_append_entries *append = &message->append_entries;
         return (struct wire_summary){append->n_entries > 0 ? "MsgApp" : "MsgHeartbeat", append->term,
                                      append->prev_log_index + append->n_entries};
     }
-    case RAFT_IO_APPEND_ENTRIES_RESULT: {
+    case RAFT_APPEND_ENTRIES_RESULT: {
         const struct raft_append_entries_result *result = &message->append_entries_result;
         return (struct wire_summary){"MsgAppResp", result->term, result->last_log_index};
     }
-    case RAFT_IO_REQUEST_VOTE: {
+    case RAFT_REQUEST_VOTE: {
         const struct raft_request_vote *vote = &message->request_vote;
         return (struct wire_summary){vote->pre_vote ? "MsgPreVote" : "MsgVote", vote->term,
                                      vote->last_log_index};
     }
-    case RAFT_IO_REQUEST_VOTE_RESULT: {
+    case RAFT_REQUEST_VOTE_RESULT: {
         const struct raft_request_vote_result *result = &message->request_vote_result;
-        return (struct wire_summary){result->pre_vote == raft_tribool_true ? "MsgPreVoteResp" : "MsgVoteResp",
+        return (struct wire_summary){(int)result->pre_vote == RELEASE_PRE_VOTE ? "MsgPreVoteResp"
+                                                                               : "MsgVoteResp",
                                      result->term, 0};
     }
-    case RAFT_IO_INSTALL_SNAPSHOT:
+    case RAFT_INSTALL_SNAPSHOT:
         return (struct wire_summary){"MsgSnap", message->install_snapshot.term,
                                      message->install_snapshot.last_index};
-    case RAFT_IO_TIMEOUT_NOW:
+    case RAFT_TIMEOUT_NOW:
         return (struct wire_summary){"MsgTimeoutNow", message->timeout_now.term,
                                      message->timeout_now.last_log_index};
     default:

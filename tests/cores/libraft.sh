@@ -1,0 +1,30 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# libraft.sh ROOT PROGRAM: the adapter builds against the installed libraft, and exactly the findings
+# documented for that release appear.
+set -eu
+root=$(realpath -e "$1")
+shift
+version=$(pkg-config --modversion raft 2>/dev/null || true)
+case $version in
+0.15.*) findings=123456 lost_write=1 ;;
+0.22.*) findings=4 lost_write=0 ;;
+*)
+    echo "skipped: needs libraft-dev 0.15 or 0.22, found ${version:-none}"
+    exit 77
+    ;;
+esac
+# shellcheck source=tests/input/common.sh
+. "$root/tests/input/common.sh"
+cores=$root/scenarios/cores
+cp "$cores"/libraft/*.[ch] "$cores/libraft/Makefile" .
+ln -s "$root" source
+make -s root=source
+
+gives 0 held run "$cores/tutorial/replication.lua" --seeds 3 --core ./libraft.so --filter "what is written"
+gives 0 held run "$cores/membership.lua" --seeds 5 --core ./libraft.so --filter "newcomer follows"
+gives $lost_write scenario run "$cores/raft.lua" --seeds 3 --core ./libraft.so --filter "client was told"
+gives 1 '^6 scenarios' run "$cores/libraft/findings.lua" --core ./libraft.so
+found=$(sed -n 's/^ *violated  *\([0-9]\):.*/\1/p' out | tr -d '\n')
+[ "$found" = $findings ] || fail "libraft $version shows findings $found, expected $findings"
+finish
