@@ -2,7 +2,10 @@
 faultline_sources(sim
     SOURCES
         affinity.c
+        csv.c
         dist.c
+        encoding.c
+        exhaustion.c
         memory.c
         nearest.c
         pcg.cpp

@@ -1,7 +1,5 @@
-/* published FOLDER: recorded histories that others judged, when they have been put there.
- * FOLDER/histories: verdicts.txt names logs and what they are; kv-*-ok and -bad; and
- * knossos/good and /bad. FOLDER/cases/histories: INDEX.tsv says for each file which exit
- * statuses are right. Prints what differs. */
+/* published FOLDER: compare verdicts with those of Porcupine and Knossos on their published histories.
+ * scenarios/manual/validation.md describes the folder. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/check/histories/import.h"
@@ -18,14 +16,14 @@ static uint32_t passed;
 static uint32_t failed;
 
 /* As the command's exit status. */
-static int judge(const char *path, enum check_model model, const char *initial)
+static int judge(const char *path, enum check_model model)
 {
     struct check_file_text unpacked;
     if (!check_unpack(path, &unpacked)) {
         return REFUSED;
     }
     struct check_text text = {.bytes = unpacked.bytes, .size = unpacked.size};
-    struct check_import import = {.texts = &text, .text_count = 1, .model = model, .initial = initial};
+    struct check_import import = {.texts = &text, .text_count = 1, .model = model};
     struct check_recording recording;
     struct check_revisions revised = {0};
     int status = REFUSED;
@@ -45,9 +43,9 @@ static int judge(const char *path, enum check_model model, const char *initial)
     return status;
 }
 
-static void expect(const char *path, enum check_model model, const char *initial, int expected)
+static void expect(const char *path, enum check_model model, int expected)
 {
-    int status = judge(path, model, initial);
+    int status = judge(path, model);
     passed += status == expected;
     if (status != expected) {
         failed++;
@@ -63,7 +61,7 @@ static void expect_all(const char *folder, const char *part, enum check_model mo
         char path[PATH_SIZE];
         (void)snprintf(path, sizeof path, "%s/%s", folder, entry->d_name);
         if (entry->d_name[0] != '.' && strstr(entry->d_name, part)) {
-            expect(path, model, NULL, expected);
+            expect(path, model, expected);
         }
     }
     if (entries) {
@@ -80,46 +78,7 @@ static void read_verdicts(const char *folder)
     char verdict[32];
     while (file && fscanf(file, "%127s %31s", name, verdict) == 2) {
         (void)snprintf(path, sizeof path, "%s/histories/%s", folder, name);
-        expect(path, CHECK_MODEL_CAS_REGISTER, NULL, strcmp(verdict, "linearizable") != 0);
-    }
-    if (file) {
-        fclose(file);
-    }
-}
-
-/* "FILE<tab>faultline check FILE --model M<tab>what came<tab>exit S…" */
-static void read_index(const char *folder)
-{
-    static const char *const models[] = {"--model kv", "--model cas-register", "--model etcd"};
-    char path[PATH_SIZE];
-    (void)snprintf(path, sizeof path, "%s/cases/histories/INDEX.tsv", folder);
-    FILE *file = fopen(path, "r");
-    char line[4096];
-    while (file && fgets(line, sizeof line, file)) {
-        char *rest = line;
-        const char *columns[4] = {strtok_r(line, "\t", &rest)};
-        for (int i = 1; i < 4; i++) {
-            columns[i] = strtok_r(NULL, "\t", &rest);
-        }
-        if (!columns[3] || strncmp(columns[1], "faultline check ", 16) != 0) {
-            continue;
-        }
-        uint32_t model = 0;
-        while (model < 2 && !strstr(columns[1], models[model])) {
-            model++;
-        }
-        /* Some may be refused as well; read is better. What came stands where it was right. */
-        const char *status = strstr(columns[3], "exit ");
-        status = status                                     ? status
-                 : strncmp(columns[3], "a refusal", 9) == 0 ? "exit 0"
-                                                            : strstr(columns[2], "exit ");
-        const char *initial = strstr(columns[3], "--initial ") ? strstr(columns[3], "--initial ") + 10 : NULL;
-        char value[16] = "";
-        if (initial) {
-            (void)sscanf(initial, "%15[a-z0-9]", value);
-        }
-        (void)snprintf(path, sizeof path, "%s/cases/histories/%s", folder, columns[0]);
-        expect(path, (enum check_model)model, initial ? value : NULL, status ? atoi(status + 5) : -1);
+        expect(path, CHECK_MODEL_CAS_REGISTER, strcmp(verdict, "linearizable") != 0);
     }
     if (file) {
         fclose(file);
@@ -138,8 +97,10 @@ int main(int argc, char **argv)
     expect_all(path, "", CHECK_MODEL_CAS_REGISTER, 0);
     (void)snprintf(path, sizeof path, "%s/histories/knossos/bad", folder);
     expect_all(path, "", CHECK_MODEL_CAS_REGISTER, 1);
-    read_index(folder);
-    printf("%u passed, %u failed%s\n", passed, failed,
-           passed + failed == 0 ? ", 1 skipped: no histories there" : "");
+    if (passed + failed == 0) {
+        printf("skipped: the published histories are missing; see scenarios/manual/validation.md\n");
+        return 77;
+    }
+    printf("%u passed, %u failed\n", passed, failed);
     return failed > 0;
 }

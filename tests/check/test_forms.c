@@ -233,12 +233,13 @@ Test(check_forms, an_absent_key_reads_null_or_empty)
 /* The same value, escaped and spaced in two ways. */
 Test(check_forms, values_are_compared_by_what_they_say)
 {
-    holds(CHECK_MODEL_CAS_REGISTER, NULL,
-          "[0 :invoke :write \"\\u00e9\\n\"]\n[0 :ok :write \"\"]\n[0 :invoke :read nil]\n[0 :ok :read "
-          "\"\xc3\xa9\n\"]\n"
-          "[0 :invoke :write {:a [1 2]}]\n[0 :ok :write 1]\n[0 :invoke :read nil]\n[0 :ok :read {:a, [1,  2 "
-          "]}]\n",
-          (struct expected){CHECK_LINEARIZABLE, 4, 1});
+    holds(
+        CHECK_MODEL_CAS_REGISTER, NULL,
+        "[0 :invoke :write \"\\u00e9\\n\"]\n[0 :ok :write \"\"]\n[0 :invoke :read nil]\n[0 :ok :read "
+        "\"\xc3\xa9\n\"]\n"
+        "[0 :invoke :write {:a [1 2]}]\n[0 :ok :write nil]\n[0 :invoke :read nil]\n[0 :ok :read {:a, [1,  2 "
+        "]}]\n",
+        (struct expected){CHECK_LINEARIZABLE, 4, 1});
 }
 
 Test(check_forms, deep_nesting_is_refused)
@@ -389,8 +390,7 @@ Test(check_forms, calls_that_went_wrong)
 Test(check_forms, calls_without_an_end)
 {
     refused(CHECK_MODEL_KV, (const char *const[]){"{\"op\":\"put\",\"value\":\"1\",\"start\":1}\n", NULL}, 0,
-            "found \"calls that never end\", expected the time of each one's return; null where nobody "
-            "knows");
+            "found \"calls that never end\", expected the time of each one's return; null if it is unknown");
     refused(CHECK_MODEL_KV,
             (const char *const[]){"{\"op\":\"put\",\"value\":\"1\",\"start\":1,\"latency_ms\":5}\n", NULL}, 0,
             "found \"how long a call took\", expected the time at which it ended");

@@ -5,6 +5,7 @@
 #include "sim/check/histories/page.h"
 #include "sim/check/histories/show.h"
 #include "sim/check/histories/unpack.h"
+#include "sim/check/histories/value.h"
 #include "sim/check/utf8.h"
 
 #include <inttypes.h>
@@ -20,6 +21,7 @@ struct verdict {
     uint32_t operations;
     struct check_show show; /* What shows it. */
     bool is_from_nowhere;   /* Nobody had written what was found. */
+    bool has_other_type;    /* It was written, but as a string instead of a number or the reverse. */
 };
 
 static void show_operation(struct verdict *verdict, const struct check_operation *operation, uint32_t until)
@@ -47,6 +49,53 @@ static bool is_from_nowhere(const struct check_recording *recording, const struc
     return true;
 }
 
+/* The last write of the value that `found` observed, if that write failed. */
+static const struct check_operation *failed_source(const struct check_recording *recording,
+                                                   const struct check_operation *found)
+{
+    uint32_t value = found->action == CHECK_CAS ? found->from : found->value;
+    const struct check_operation *last = NULL;
+    for (uint32_t i = 0; i < recording->count && value > CHECK_VALUE_ANY; i++) {
+        const struct check_operation *operation = &recording->operations[i];
+        if (operation != found && operation->key == found->key && operation->action != CHECK_READ &&
+            operation->value == value && operation->invoked <= found->returned) {
+            last = operation;
+        }
+    }
+    return last && last->is_refused ? last : NULL;
+}
+
+static bool has_other_type(struct check_recording *recording, const struct check_operation *found)
+{
+    struct check_values *values = &recording->values;
+    uint32_t value = found->action == CHECK_CAS ? found->from : found->value;
+    uint32_t tag = check_values_enter(values, check_value_type_tag(CHECK_DATUM_NUMBER));
+    uint32_t as_number = check_values_append(values, value, tag);
+    for (uint32_t i = 0; i < recording->count; i++) {
+        const struct check_operation *operation = &recording->operations[i];
+        if (operation->key == found->key && operation->action != CHECK_READ &&
+            (operation->value == as_number || check_values_append(values, operation->value, tag) == value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_success(const struct check_recording *recording, const struct check_revisions *revised)
+{
+    for (uint32_t i = 0; i < recording->count; i++) {
+        if (recording->operations[i].returned != CHECK_NEVER && !recording->operations[i].is_refused) {
+            return true;
+        }
+    }
+    for (uint32_t i = 0; i < revised->count; i++) {
+        if (revised->calls[i].returned != CHECK_NEVER) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static struct verdict judge_recording(struct check_recording *recording, uint64_t effort)
 {
     struct check_linear_result result = check_linear_within(recording, effort ? effort : CHECK_EFFORT);
@@ -54,18 +103,22 @@ static struct verdict judge_recording(struct check_recording *recording, uint64_
     if (result.verdict == CHECK_NOT_JUDGED) {
         verdict.status = NOT_JUDGED;
         verdict.word = "not judged";
-        verdict.why = "too much was under way at once; more --effort may settle it";
+        verdict.why = "too many concurrent operations; a higher --effort may decide it";
     } else if (result.verdict == CHECK_NOT_LINEARIZABLE) {
         const struct check_operation *culprit = &recording->operations[result.culprit];
         verdict.status = VIOLATED;
         verdict.word = "not linearizable";
         verdict.why = "the last of these answers cannot be explained";
         verdict.is_from_nowhere = is_from_nowhere(recording, culprit);
+        verdict.has_other_type = verdict.is_from_nowhere && has_other_type(recording, culprit);
+        const struct check_operation *failed = failed_source(recording, culprit);
         for (uint32_t i = 0; i < recording->count; i++) {
             const struct check_operation *operation = &recording->operations[i];
             bool is_idle = operation->is_refused && operation->from == CHECK_VALUE_ANY;
-            if (operation->key == culprit->key && operation->invoked <= culprit->returned &&
-                operation->returned >= result.window && operation != culprit && !is_idle) {
+            if (operation == failed) {
+                show_operation(&verdict, operation, operation->returned);
+            } else if (operation->key == culprit->key && operation->invoked <= culprit->returned &&
+                       operation->returned >= result.window && operation != culprit && !is_idle) {
                 show_operation(&verdict, operation, culprit->returned);
             }
         }
@@ -85,7 +138,7 @@ static struct verdict judge_revisions(const struct check_revisions *revised)
     static const char *const reasons[] = {
         [CHECK_REVISED_FINE] = "",
         [CHECK_REVISED_TWICE] = "two writes made one revision",
-        [CHECK_REVISED_OLD] = "a later revision had been told before this began",
+        [CHECK_REVISED_OLD] = "a later revision was returned before this operation began",
         [CHECK_REVISED_CONTENT] = "a read saw what was not there at its revision",
     };
     struct check_revised_result result = check_revisions_judge(revised);
@@ -116,8 +169,10 @@ static void print_verdict(const struct check_request *request, const struct verd
     (void)printf("%s: %" PRIu32 " operations on %" PRIu32 " keys%s%s\n", verdict->word, verdict->operations,
                  keys, verdict->why[0] ? "; " : "", verdict->why);
     check_show_print(&verdict->show, names);
-    if (verdict->is_from_nowhere && !request->initial) {
-        (void)printf("nobody wrote what it found; --initial VALUE says what a register begins with\n");
+    if (verdict->has_other_type) {
+        (void)printf("the value was written with another type: a number and a string are different values\n");
+    } else if (verdict->is_from_nowhere && !request->initial) {
+        (void)printf("no operation wrote this value; --initial VALUE sets a register's initial value\n");
     }
 }
 
@@ -142,7 +197,7 @@ static bool write_page(const struct check_request *request, const struct verdict
     bool is_written = check_page_write(request->page, heading, &verdict->show,
                                        request->path_count > 1 ? request->paths : NULL);
     if (!is_written) {
-        complain(request->page, 0, "found no way to write it, expected a file for the page");
+        complain(request->page, 0, "cannot be written");
     }
     return is_written;
 }
@@ -158,6 +213,11 @@ static int judge(const struct check_request *request, struct check_import *impor
                                                     : judge_recording(&recording, request->effort);
         if (verdict.operations == 0) {
             verdict.why = "the history holds no client operation";
+        } else if (!has_success(&recording, &revised)) {
+            verdict.why = "no operation succeeded";
+        }
+        if (!has_success(&recording, &revised)) {
+            complain(request->paths[0], 0, "warning: no operation succeeded, so the history proves nothing");
         }
         if (verdict.show.count > 0) {
             check_show_read(&verdict.show, import);
@@ -189,18 +249,21 @@ int check_files(const struct check_request *request)
     }
     struct check_text *texts = check_resize(NULL, request->path_count, sizeof *texts);
     uint32_t count = 0;
+    bool has_table = false;
     for (; count < request->path_count; count++) {
         struct check_file_text text;
         if (!check_unpack(request->paths[count], &text)) {
             complain(request->paths[count], text.line, text.error);
             break;
         }
+        has_table |= text.is_table;
         texts[count] = (struct check_text){.bytes = text.bytes, .size = text.size};
     }
     struct check_import import = {.texts = texts,
                                   .text_count = count,
                                   .model = (enum check_model)model,
-                                  .initial = request->initial};
+                                  .initial = request->initial,
+                                  .is_untyped = has_table};
     int status = count == request->path_count ? judge(request, &import) : UNREADABLE;
     for (uint32_t i = 0; i < count; i++) {
         free((void *)(uintptr_t)texts[i].bytes);

@@ -25,6 +25,7 @@ struct survey {
     bool is_clocked;   /* or one that is better than nothing. */
     bool is_mixed;     /* Times go back on the way, */
     bool is_indexed;   /* but not the indices, which are there. */
+    bool has_append;   /* Values are concatenated, which makes them text. */
     uint32_t bare_line;
     struct check_moment first;
     struct check_moment last;
@@ -43,6 +44,8 @@ struct reader {
     struct check_table keys; /* Digest to number. */
     struct check_value_buffer buffer;
     struct check_order *order; /* NULL: the texts' own. */
+    /* A shell removes quotes, so a bare --initial takes the type of the first value with its text. */
+    uint32_t untyped_initial;
 };
 
 /* --- what an event says --- */
@@ -105,7 +108,9 @@ static void look(struct survey *survey, const struct check_data *data, const str
     if (event->is_nemesis) {
         return;
     }
-    bool is_cas = function_of(event->function, model) == CAS;
+    enum function function = function_of(event->function, model);
+    survey->has_append |= function == APPEND;
+    bool is_cas = function == CAS;
     bool is_tuple = is_pair(event->value) && (!is_cas || is_pair(check_datum_part(data, event->value, 1)));
     if (event->type == CHECK_EVENT_INVOKE) {
         const struct check_datum *proper = is_tuple ? check_datum_part(data, event->value, 1) : NULL;
@@ -149,6 +154,7 @@ static bool survey_text(struct check_import *import, uint32_t number, struct sur
     if (status == CHECK_EVENTS_WRONG) {
         (void)complain(import, number, &events.data);
     }
+    import->is_untyped |= events.is_log || survey->has_append;
     import->told = events.initial.data ? events.initial : import->told;
     check_events_release(&events);
     return status == CHECK_EVENTS_END;
@@ -161,13 +167,26 @@ static uint32_t value_of(struct reader *reader, const struct check_datum *datum)
     if (!datum || datum->kind == CHECK_DATUM_NIL) {
         return CHECK_VALUE_NONE;
     }
-    return check_values_enter(&reader->recording->values,
-                              check_value_identity(&reader->buffer, reader->data, datum));
+    struct check_values *values = &reader->recording->values;
+    uint32_t text = check_values_enter(values, check_value_identity(&reader->buffer, reader->data, datum));
+    uint32_t value = text;
+    if (!reader->import->is_untyped && datum->kind != CHECK_DATUM_TEXT) {
+        value =
+            check_values_append(values, text, check_values_enter(values, check_value_type_tag(datum->kind)));
+    }
+    if (text == reader->untyped_initial) {
+        reader->recording->initial = value;
+        reader->untyped_initial = CHECK_VALUE_NONE;
+    }
+    return value;
 }
 
 static uint32_t key_of(struct reader *reader, const struct check_datum *key)
 {
     uint64_t digest = key ? base_hash_bytes(7, check_value_identity(&reader->buffer, reader->data, key)) : 0;
+    if (key && !reader->import->is_untyped) {
+        digest = base_hash_u64(digest, key->kind);
+    }
     uint32_t slot = check_table_find(&reader->keys, digest);
     if (slot == CHECK_TABLE_NONE) {
         slot = reader->recording->key_count++;
@@ -255,6 +274,13 @@ static bool is_denied(const struct reader *reader, const struct check_event *eve
                           "false");
 }
 
+/* As in Knossos, the value of a completion replaces that of its invocation. */
+static bool completes(const struct reader *reader, const struct check_event *event, enum function function)
+{
+    return !event->is_whole && function_of(event->function, reader->import->model) == function &&
+           check_value_is_stored(value_in(reader, event));
+}
+
 static bool end_operation(struct reader *reader, const struct check_event *event, uint32_t slot)
 {
     struct check_operation *operation = &reader->recording->operations[slot];
@@ -271,6 +297,11 @@ static bool end_operation(struct reader *reader, const struct check_event *event
     } else if (operation->action == CHECK_READ && !event->is_missing) {
         const struct check_datum *answer = event->result ? event->result : value_in(reader, event);
         operation->value = is_absent(answer) ? CHECK_VALUE_NONE : value_of(reader, answer);
+    } else if (operation->action == CHECK_WRITE && completes(reader, event, WRITE)) {
+        operation->value = value_of(reader, value_in(reader, event));
+    } else if (!event->expected && completes(reader, event, CAS) && is_pair(value_in(reader, event))) {
+        operation->from = value_of(reader, check_datum_part(reader->data, value_in(reader, event), 0));
+        operation->value = value_of(reader, check_datum_part(reader->data, value_in(reader, event), 1));
     }
     return true;
 }
@@ -319,6 +350,8 @@ static bool end_revised(struct reader *reader, const struct check_event *event, 
         call->value = event->is_missing
                           ? CHECK_VALUE_NONE
                           : value_of(reader, event->result ? event->result : value_in(reader, event));
+    } else if (completes(reader, event, WRITE)) {
+        call->value = value_of(reader, value_in(reader, event));
     }
     return true;
 }
@@ -473,7 +506,13 @@ static uint32_t initial_of(struct reader *reader)
     const struct check_datum *datum = check_data_read(&data);
     reader->data = &data;
     struct check_datum plain = {.kind = CHECK_DATUM_TEXT, .text = told};
-    uint32_t initial = value_of(reader, datum && data.at == data.end ? datum : &plain);
+    bool is_string = !import->initial && told.data[-1] == '"';
+    datum = datum && data.at == data.end && !is_string ? datum : &plain;
+    uint32_t initial = value_of(reader, datum);
+    if (import->initial && datum->kind != CHECK_DATUM_TEXT && datum->kind != CHECK_DATUM_NIL) {
+        reader->untyped_initial = check_values_enter(&reader->recording->values,
+                                                     check_value_identity(&reader->buffer, &data, datum));
+    }
     reader->data = NULL;
     check_data_release(&data);
     return initial;
@@ -497,7 +536,7 @@ static bool survey_all(struct check_import *import, struct survey *survey)
     survey->is_mixed = is_mixed;
     if (survey->is_whole && !survey->has_end) {
         return refuse_text(import, 0, 1, base_bytes_of("calls that never end"),
-                           "the time of each one's return; null where nobody knows");
+                           "the time of each one's return; null if it is unknown");
     }
     return survey->events > 0 || refuse_nothing(import);
 }

@@ -31,6 +31,7 @@ struct check_import {
     uint32_t wrong;         /* After a refusal, the text that it is about. */
     bool is_tupled;         /* Found: values are pairs of a key and the value proper, */
     bool is_versioned;      /* and that is a pair of a version and the value. */
+    bool is_untyped; /* Compare values as text. Set it for CSV; logs and appends set it by themselves. */
 };
 
 /* Fill a recording from the texts. false: `error` at `line` of the wrong one; texts

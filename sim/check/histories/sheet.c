@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/histories/sheet.h"
 
+#include "sim/base/csv.h"
 #include "sim/check/histories/event.h"
 
 #include <stdio.h>
@@ -10,10 +11,8 @@
 enum { NAMES_MAX = 64, HEADER_MAX = 4096 };
 
 struct sheet {
-    const struct check_file_text *text;
-    size_t at;
-    uint32_t line;
-    char separator;
+    struct sim_csv csv;
+    uint32_t line; /* Of the output, which keeps the line numbers of the input. */
     struct base_bytes names[NAMES_MAX];
     uint32_t name_count;
     char *out;
@@ -26,62 +25,16 @@ struct sheet {
 struct cell {
     struct base_bytes text; /* Without its quotes; a quote in it stands twice. */
     bool is_quoted;
+    bool is_last;
 };
 
-static int peek(const struct sheet *sheet)
-{
-    return sheet->at < sheet->text->size ? (unsigned char)sheet->text->bytes[sheet->at] : -1;
-}
-
-static bool is_end(const struct sheet *sheet)
-{
-    int c = peek(sheet);
-    return c < 0 || c == '\n' || c == sheet->separator;
-}
-
-static bool is_blank(const struct sheet *sheet, int c)
-{
-    return (c == ' ' || c == '\t' || c == '\r') && c != sheet->separator;
-}
-
-static struct base_bytes trim(const struct sheet *sheet, struct base_bytes text)
-{
-    while (text.size > 0 && is_blank(sheet, text.data[text.size - 1])) {
-        text.size--;
-    }
-    return text;
-}
-
-/* Up to the separator or the end of the line. false: a quote is open to the end. */
 static bool read_cell(struct sheet *sheet, struct cell *cell)
 {
-    while (is_blank(sheet, peek(sheet))) {
-        sheet->at++;
+    struct sim_csv_cell read;
+    if (!sim_csv_read_cell(&sheet->csv, &read)) {
+        return false;
     }
-    cell->is_quoted = peek(sheet) == '"';
-    sheet->at += cell->is_quoted;
-    size_t from = sheet->at;
-    cell->text.data = (const uint8_t *)sheet->text->bytes + from;
-    if (cell->is_quoted) {
-        while (peek(sheet) >= 0 && (peek(sheet) != '"' || (sheet->at + 1 < sheet->text->size &&
-                                                           sheet->text->bytes[sheet->at + 1] == '"'))) {
-            sheet->at += peek(sheet) == '"';
-            sheet->line += peek(sheet) == '\n';
-            sheet->at++;
-        }
-        cell->text.size = sheet->at - from;
-        if (peek(sheet) < 0) {
-            return false;
-        }
-        sheet->at++;
-    }
-    while (!is_end(sheet)) {
-        sheet->at++;
-    }
-    if (!cell->is_quoted) {
-        cell->text.size = sheet->at - from;
-        cell->text = trim(sheet, cell->text);
-    }
+    *cell = (struct cell){{(const uint8_t *)read.text, read.size}, read.is_quoted, read.is_last};
     return true;
 }
 
@@ -94,7 +47,9 @@ static void put(struct sheet *sheet, const void *bytes, size_t size)
         sheet->out = check_resize(sheet->out, sheet->capacity, 1);
     }
     memcpy(sheet->out + sheet->size, bytes, size);
-    sheet->size += size;
+    for (size_t i = 0; i < size; i++) {
+        sheet->line += sheet->out[sheet->size++] == '\n';
+    }
 }
 
 static void put_quoted(struct sheet *sheet, const struct cell *cell)
@@ -132,7 +87,7 @@ static bool is_number(const struct sheet *sheet, struct base_bytes text)
     size_t digits = 0;
     for (size_t at = text.size > 0 && text.data[0] == '-'; at < text.size; at++) {
         uint8_t c = text.data[at];
-        bool is_point = c == '.' || (c == ',' && sheet->separator != ',');
+        bool is_point = c == '.' || (c == ',' && sheet->csv.separator != ',');
         points += is_point;
         digits += c >= '0' && c <= '9';
         if (!is_point && !(c >= '0' && c <= '9')) {
@@ -187,47 +142,41 @@ static bool read_header(struct sheet *sheet)
     struct cell cell;
     sheet->name_count = 0;
     do {
-        sheet->at += sheet->name_count > 0;
         if (sheet->name_count == NAMES_MAX || !read_cell(sheet, &cell)) {
             return false;
         }
         sheet->names[sheet->name_count++] = cell.text;
-    } while (peek(sheet) == sheet->separator);
+    } while (!cell.is_last);
     return sheet->name_count > 2 && check_event_has_names(sheet->names, sheet->name_count);
 }
 
 /* Above it there may be a title and empty lines. */
-static bool find_header(struct sheet *sheet)
+static bool find_header(struct sheet *sheet, uint32_t *header_line)
 {
     static const char separators[] = {',', ';', '\t', '|'};
-    size_t limit = sheet->text->size < HEADER_MAX ? sheet->text->size : HEADER_MAX;
-    for (size_t at = 0; at < limit; sheet->line++) {
-        if (strchr("[{(", sheet->text->bytes[at])) {
+    struct sim_csv line = sheet->csv;
+    for (const char *start = line.at; line.at < line.end && line.at - start < HEADER_MAX;
+         sim_csv_skip_line(&line)) {
+        if (strchr("[{(", *line.at)) {
             return false;
         }
         for (size_t i = 0; i < sizeof separators; i++) {
-            uint32_t line = sheet->line;
-            sheet->separator = separators[i];
-            sheet->at = at;
+            sheet->csv = line;
+            sheet->csv.separator = separators[i];
             if (read_header(sheet)) {
+                *header_line = line.line;
                 return true;
             }
-            sheet->line = line;
         }
-        const char *end = memchr(sheet->text->bytes + at, '\n', sheet->text->size - at);
-        at = end ? (size_t)(end - sheet->text->bytes) + 1 : limit;
     }
     return false;
 }
 
-static bool is_empty(const struct sheet *sheet)
+static void align_lines(struct sheet *sheet)
 {
-    size_t at = sheet->at;
-    while (at < sheet->text->size &&
-           (sheet->text->bytes[at] == sheet->separator || is_blank(sheet, sheet->text->bytes[at]))) {
-        at++;
+    while (sheet->line < sheet->csv.line) {
+        put(sheet, "\n", 1);
     }
-    return at == sheet->text->size || sheet->text->bytes[at] == '\n';
 }
 
 static const char *unfold_row(struct sheet *sheet)
@@ -236,7 +185,6 @@ static const char *unfold_row(struct sheet *sheet)
     uint32_t count = 0;
     put(sheet, "{", 1);
     do {
-        sheet->at += count > 0;
         if (!read_cell(sheet, &cell)) {
             return "found a quote without its end, expected a cell of a table";
         }
@@ -250,38 +198,27 @@ static const char *unfold_row(struct sheet *sheet)
                    "separator in it";
         }
         count++;
-    } while (peek(sheet) == sheet->separator);
+    } while (!cell.is_last);
     put(sheet, "}", 1);
     return NULL;
 }
 
 bool check_sheet_unfold(struct check_file_text *text)
 {
-    size_t mark = text->size >= 3 && memcmp(text->bytes, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
-    struct check_file_text plain = {.bytes = text->bytes + mark, .size = text->size - mark};
-    struct sheet sheet = {.text = &plain, .line = 1};
-    if (!find_header(&sheet)) {
+    struct sheet sheet = {.line = 1};
+    sim_csv_init(&sheet.csv, text->bytes, text->size);
+    if (!find_header(&sheet, &text->line)) {
         return true;
-    }
-    for (uint32_t line = 1; line < sheet.line; line++) {
-        put(&sheet, "\n", 1);
     }
     const char *error = NULL;
     bool has_row = false;
-    text->line = sheet.line;
-    while (!error && peek(&sheet) == '\n') {
-        put(&sheet, "\n", 1);
-        sheet.at++;
-        sheet.line++;
-        while (is_empty(&sheet) && peek(&sheet) != '\n' && peek(&sheet) >= 0) {
-            sheet.at++;
-        }
-        if (peek(&sheet) >= 0 && peek(&sheet) != '\n') {
-            text->line = sheet.line;
-            error = unfold_row(&sheet);
-            has_row = true;
-        }
+    while (!error && sim_csv_find_row(&sheet.csv)) {
+        align_lines(&sheet);
+        text->line = sheet.csv.line;
+        error = unfold_row(&sheet);
+        has_row = true;
     }
+    align_lines(&sheet);
     if (!has_row) {
         error = "found a table without rows, expected an event or a call in each";
     }
@@ -294,5 +231,6 @@ bool check_sheet_unfold(struct check_file_text *text)
     text->bytes = sheet.out;
     text->size = sheet.size;
     text->line = 0;
+    text->is_table = true;
     return true;
 }

@@ -125,6 +125,7 @@ static void set_answered(struct check_shown *call, const struct check_events *ev
                    strncmp(call->function, "rem", 3) != 0;
     const struct check_datum *value =
         is_tupled ? check_datum_part(&events->data, event->value, 1) : event->value;
+    bool is_write = call->function && strspn(call->function, "wWpPsS1") > 0;
     call->has_failed = event->type == CHECK_EVENT_FAIL;
     if (is_read && !call->has_failed) {
         const struct check_datum *result = event->result ? event->result : value;
@@ -132,6 +133,9 @@ static void set_answered(struct check_shown *call, const struct check_events *ev
             result && !event->is_missing ? keep_value(buffer, result) : keep((const uint8_t *)"nil", 3);
         free(call->value);
         call->value = NULL;
+    } else if (is_write && event->type == CHECK_EVENT_OK && check_value_is_stored(value)) {
+        free(call->value);
+        call->value = keep_value(buffer, value);
     }
 }
 
@@ -237,7 +241,7 @@ void check_shown_text(const struct check_shown *call, char *out, size_t capacity
         put(out, capacity,
             call->has_failed        ? " -> failed"
             : call->answered.source ? " -> ok"
-            : call->is_late         ? " -> under way"
+            : call->is_late         ? " -> in flight"
                                     : " -> outcome unknown");
     }
 }

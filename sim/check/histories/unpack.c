@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
 #include "sim/check/histories/unpack.h"
 
+#include "sim/base/encoding.h"
 #include "sim/check/histories/sheet.h"
 #include "sim/check/table.h"
-#include "sim/check/utf8.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <zlib.h>
 #include <zstd.h>
 
@@ -37,12 +39,17 @@ static bool read_piece(struct source *source)
     return source->size > 0;
 }
 
-/* Room for a piece more. false: it is too much. */
+static bool is_within_limit(struct check_file_text *text, uint64_t size)
+{
+    return size <= CHECK_TEXT_MAX || refuse(text, "more than 8 GiB of text", "a smaller history");
+}
+
+/* Make room for another piece. Returns false beyond a limit. */
 static bool make_room(struct source *source, bool is_packed)
 {
     struct check_file_text *text = source->text;
-    if (text->size > CHECK_TEXT_MAX) {
-        return refuse(text, "more than 8 GiB of text", "a smaller history");
+    if (!is_within_limit(text, text->size)) {
+        return false;
     }
     if (is_packed && text->size > UNPACKED_FREE && text->size / CHECK_UNPACKED_MAX > source->total) {
         return refuse(text, "a packed file that grows more than 500-fold", "a history");
@@ -56,6 +63,11 @@ static bool make_room(struct source *source, bool is_packed)
 
 static bool read_plain(struct source *source)
 {
+    struct stat status;
+    if (fstat(fileno(source->file), &status) == 0 &&
+        !is_within_limit(source->text, (uint64_t)status.st_size)) {
+        return false;
+    }
     do {
         if (!make_room(source, false)) {
             return false;
@@ -75,7 +87,7 @@ static bool read_gzip(struct source *source)
     do {
         stream.next_in = source->piece;
         stream.avail_in = (uInt)source->size;
-        while (is_whole && (stream.avail_in > 0 || stream.avail_out == 0)) {
+        while (is_whole && (stream.avail_in > 0 || (stream.avail_out == 0 && status != Z_STREAM_END))) {
             if (status == Z_STREAM_END) {
                 (void)inflateReset(&stream);
             }
@@ -101,13 +113,17 @@ static bool read_gzip(struct source *source)
 
 static bool read_zstd(struct source *source)
 {
+    unsigned long long declared = ZSTD_getFrameContentSize(source->piece, source->size);
+    if (declared < ZSTD_CONTENTSIZE_ERROR && !is_within_limit(source->text, declared)) {
+        return false;
+    }
     ZSTD_DStream *stream = ZSTD_createDStream();
     size_t left = 1;
     bool is_whole = stream != NULL;
     do {
         ZSTD_inBuffer in = {source->piece, source->size, 0};
         ZSTD_outBuffer out = {NULL, PIECE, PIECE};
-        while (is_whole && (in.pos < in.size || out.pos == out.size)) {
+        while (is_whole && (in.pos < in.size || (out.pos == out.size && left != 0))) {
             if (!make_room(source, true)) {
                 (void)ZSTD_freeDStream(stream);
                 return false;
@@ -129,55 +145,6 @@ static bool read_zstd(struct source *source)
 
 /* --- encodings --- */
 
-static uint32_t unit_at(const unsigned char *bytes, size_t at, bool is_big)
-{
-    return is_big ? (uint32_t)bytes[at] << 8 | bytes[at + 1] : (uint32_t)bytes[at + 1] << 8 | bytes[at];
-}
-
-/* From UTF-16; a half of a pair alone is what no character is. */
-static void decode(struct check_file_text *text, bool is_big)
-{
-    const unsigned char *bytes = (const unsigned char *)text->bytes;
-    char *out = check_resize(NULL, text->size / 2 * 3 + 4, 1);
-    size_t size = 0;
-    for (size_t at = 0; at + 1 < text->size; at += 2) {
-        uint32_t code = unit_at(bytes, at, is_big);
-        uint32_t low =
-            code >= 0xd800 && code < 0xdc00 && at + 3 < text->size ? unit_at(bytes, at + 2, is_big) : 0;
-        if (low >= 0xdc00 && low < 0xe000) {
-            code = 0x10000 + ((code - 0xd800) << 10) + (low - 0xdc00);
-            at += 2;
-        } else if (code >= 0xd800 && code < 0xe000) {
-            code = 0xfffd;
-        }
-        size += check_utf8_put(out + size, code);
-    }
-    free(text->bytes);
-    text->bytes = out;
-    text->size = size;
-}
-
-/* Which UTF-16 it is: by its mark, or by every other byte of the beginning being zero. */
-static bool is_utf16(const struct check_file_text *text, bool *is_big)
-{
-    const unsigned char *bytes = (const unsigned char *)text->bytes;
-    if (text->size < 4) {
-        return false;
-    }
-    *is_big = (bytes[0] == 0xfe && bytes[1] == 0xff) || (bytes[0] == 0 && bytes[2] == 0);
-    return *is_big || (bytes[0] == 0xff && bytes[1] == 0xfe) || (bytes[1] == 0 && bytes[3] == 0);
-}
-
-/* Lines may end in a carriage return alone. */
-static void mend_lines(struct check_file_text *text)
-{
-    if (text->size > 0 && memchr(text->bytes, '\r', text->size) && !memchr(text->bytes, '\n', text->size)) {
-        for (size_t at = 0; at < text->size; at++) {
-            text->bytes[at] = (char)(text->bytes[at] == '\r' ? '\n' : text->bytes[at]);
-        }
-    }
-}
-
 static bool make_plain(struct check_file_text *text)
 {
     static const struct {
@@ -197,9 +164,11 @@ static bool make_plain(struct check_file_text *text)
                           "text in UTF-8 or UTF-16, plain or packed with gzip or zstd");
         }
     }
-    bool is_big = false;
-    if (is_utf16(text, &is_big)) {
-        decode(text, is_big);
+    if (sim_encoding_is_utf16(text->bytes, text->size)) {
+        char *utf8 = check_resize(NULL, text->size / 2, 3);
+        text->size = sim_encoding_from_utf16(utf8, text->bytes, text->size);
+        free(text->bytes);
+        text->bytes = utf8;
     }
     const char *zero = text->size > 0 ? memchr(text->bytes, '\0', text->size) : NULL;
     if (zero) {
@@ -209,7 +178,7 @@ static bool make_plain(struct check_file_text *text)
         }
         return refuse(text, "a byte of zero", "text in UTF-8 or UTF-16, plain or packed with gzip or zstd");
     }
-    mend_lines(text);
+    sim_encoding_fix_newlines(text->bytes, text->size);
     return true;
 }
 
@@ -222,7 +191,8 @@ bool check_unpack(const char *path, struct check_file_text *text)
     if (is_read) {
         (void)read_piece(source);
         bool is_gzip = source->size > 2 && memcmp(source->piece, "\x1f\x8b", 2) == 0;
-        bool is_zstd = source->size > 4 && memcmp(source->piece, "\x28\xb5\x2f\xfd", 4) == 0;
+        bool is_zstd = source->size > 4 && (memcmp(source->piece, "\x28\xb5\x2f\xfd", 4) == 0 ||
+                                            memcmp(source->piece, "\x50\x2a\x4d\x18", 4) == 0); /* pzstd */
         is_read = is_gzip ? read_gzip(source) : is_zstd ? read_zstd(source) : read_plain(source);
     }
     if (!source->file || ferror(source->file)) {

@@ -18,6 +18,7 @@ struct check_file_text {
     size_t size;
     uint32_t line;   /* Of the error, 0 when it is about the whole. */
     char error[160]; /* Why there is none: what was found, and what was expected. */
+    bool is_table;   /* It was CSV, whose cells have no types. */
 };
 
 /* Read `path` ("-": standard input). false: `error` says why, and there is nothing to free. */

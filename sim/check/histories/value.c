@@ -219,3 +219,23 @@ struct base_bytes check_value_identity(struct check_value_buffer *buffer, const 
     size_t size = add_datum(buffer, 0, data, datum);
     return (struct base_bytes){.data = (const uint8_t *)buffer->bytes, .size = size};
 }
+
+struct base_bytes check_value_type_tag(enum check_datum_kind kind)
+{
+    /* 0xff does not occur in UTF-8. */
+    return base_bytes_of(kind == CHECK_DATUM_TEXT ? "" : kind == CHECK_DATUM_NUMBER ? "\xff#" : "\xff:");
+}
+
+bool check_value_is_stored(const struct check_datum *datum)
+{
+    static const char *const acknowledgements[] = {"", "ok", "OK", "Ok", "true", "success"};
+    if (!datum || datum->kind == CHECK_DATUM_NIL) {
+        return false;
+    }
+    for (size_t i = 0; i < sizeof acknowledgements / sizeof acknowledgements[0]; i++) {
+        if (base_bytes_equal(datum->text, base_bytes_of(acknowledgements[i]))) {
+            return false;
+        }
+    }
+    return true;
+}

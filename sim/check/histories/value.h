@@ -18,5 +18,9 @@ struct base_bytes check_value_text(struct check_value_buffer *buffer, const stru
  * For comparing: it is not what was written. */
 struct base_bytes check_value_identity(struct check_value_buffer *buffer, const struct check_data *data,
                                        const struct check_datum *datum);
+/* A suffix that distinguishes a value of this kind from the string with the same text. */
+struct base_bytes check_value_type_tag(enum check_datum_kind kind);
+/* Does the value of a write's completion say what was stored, rather than merely acknowledge it? */
+bool check_value_is_stored(const struct check_datum *datum);
 
 #endif

@@ -1,9 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/experiment/csv.h"
 
+#include "sim/base/csv.h"
+
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
+
+enum { TITLE_LINES_MAX = 50, NUMBER_BYTES_MAX = 64 };
 
 /* What stands between the cells of a line: what there is most of. */
 static char separator_of(const char *line)
@@ -24,74 +29,121 @@ static char separator_of(const char *line)
     return found;
 }
 
+static struct sim_csv position_of(const struct script_csv *csv)
+{
+    return (struct sim_csv){csv->at, csv->end, csv->next_line, csv->separator};
+}
+
+static void move_to(struct script_csv *csv, const struct sim_csv *position)
+{
+    csv->at += position->at - csv->at;
+    csv->next_line = position->line;
+    csv->separator = position->separator;
+}
+
 void script_csv_init(struct script_csv *csv, char *text)
 {
-    bool has_mark = strncmp(text, "\xef\xbb\xbf", 3) == 0; /* Of UTF-8. */
-    *csv = (struct script_csv){.at = text + (has_mark ? 3 : 0), .next_line = 1};
+    struct sim_csv start;
+    sim_csv_init(&start, text, strlen(text));
+    *csv = (struct script_csv){.at = text + (start.at - text), .end = start.end, .next_line = 1};
 }
 
-/* Lines without cells. */
-static void skip_remarks(struct script_csv *csv)
+/* Skips comment lines too. */
+static bool find_row(struct sim_csv *position)
 {
-    while (*csv->at != '\0') {
-        const char *first = csv->at + strspn(csv->at, " \t\r");
-        if (*first != '#' && *first != '\n') {
-            return;
+    while (sim_csv_find_row(position)) {
+        if (position->at[strspn(position->at, " \t\r")] != '#') {
+            return true;
         }
-        csv->at = strchr(csv->at, '\n');
-        csv->at = csv->at ? csv->at + 1 : strchr(first, '\0');
-        csv->next_line++;
+        sim_csv_skip_line(position);
     }
+    return false;
 }
 
-/* One cell, its quotes taken off in place; answers what stood behind it. */
-static char read_cell(struct script_csv *csv)
+static bool has_cell(struct sim_csv row, const char *name)
 {
-    char *from = csv->at;
-    from += csv->separator == ' ' ? strspn(from, " \t") : 0;
-    char *cell = from;
-    char *to = from;
-    bool is_quoted = *from == '"';
-    csv->cells[csv->count] = cell;
-    csv->count += csv->count + 1 < SCRIPT_COLUMNS_MAX;
-    from += is_quoted;
-    for (; *from != '\0'; from++) {
-        if (is_quoted && *from == '"') {
-            if (from[1] != '"') {
-                is_quoted = false;
-                continue;
+    struct sim_csv_cell cell = {0};
+    while (!cell.is_last && sim_csv_read_cell(&row, &cell)) {
+        if (cell.size == strlen(name) && strncasecmp(cell.text, name, cell.size) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool starts_table(struct sim_csv row, const char *const *names, size_t name_count)
+{
+    for (size_t i = 0; i < name_count; i++) {
+        if (!has_cell(row, names[i])) {
+            return false;
+        }
+    }
+    struct sim_csv_cell cell;
+    return sim_csv_read_cell(&row, &cell) && !cell.is_last &&
+           (name_count > 0 ||
+            (strspn(cell.text, "+-.0123456789") > 0 && strspn(cell.text, "+-.,0123456789eE") >= cell.size));
+}
+
+static bool seek_with(struct script_csv *csv, const char *separators, const char *const *names,
+                      size_t name_count)
+{
+    struct sim_csv line = position_of(csv);
+    for (int tried = 0; tried < TITLE_LINES_MAX && find_row(&line); tried++, sim_csv_skip_line(&line)) {
+        for (const char *separator = separators; *separator != '\0'; separator++) {
+            struct sim_csv row = line;
+            row.separator = *separator;
+            if (starts_table(row, names, name_count)) {
+                move_to(csv, &row);
+                return true;
             }
-            from++;
-        } else if (!is_quoted && (*from == csv->separator || *from == '\n')) {
-            break;
         }
-        csv->next_line += *from == '\n';
-        *to++ = *from;
     }
-    char behind = *from;
-    from += behind != '\0';
-    while (to > cell && (to[-1] == ' ' || to[-1] == '\r')) {
-        to--;
+    return false;
+}
+
+void script_csv_seek(struct script_csv *csv, const char *const *names, size_t name_count)
+{
+    /* The comma may be a decimal mark, and any title has blanks, so these two are tried last. */
+    if (!seek_with(csv, ";\t|,", names, name_count)) {
+        (void)seek_with(csv, " ", names, name_count);
+    }
+}
+
+/* Undouble the quotes and terminate the cell in place. */
+static char *terminate(char *text, const struct sim_csv_cell *cell)
+{
+    char *to = text;
+    for (size_t at = 0; at < cell->size; at++) {
+        at += cell->is_quoted && text[at] == '"';
+        *to++ = text[at];
     }
     *to = '\0';
-    csv->at = from;
-    return behind;
+    return text;
 }
 
 bool script_csv_next(struct script_csv *csv)
 {
-    skip_remarks(csv);
-    if (*csv->at == '\0') {
+    struct sim_csv position = position_of(csv);
+    if (!find_row(&position)) {
         return false;
     }
-    csv->separator = csv->separator == '\0' ? separator_of(csv->at) : csv->separator;
-    csv->count = 0;
-    csv->line = csv->next_line;
-    char behind = csv->separator;
-    while (behind == csv->separator) {
-        behind = read_cell(csv);
+    if (position.separator == '\0') {
+        position.separator = separator_of(position.at);
     }
-    csv->next_line += behind == '\n';
+    csv->count = 0;
+    csv->line = position.line;
+    for (struct sim_csv_cell cell = {0}; !cell.is_last;) {
+        if (csv->count == SCRIPT_COLUMNS_MAX) {
+            csv->error = "the row exceeds the limit of 1000 columns";
+            return false;
+        }
+        if (!sim_csv_read_cell(&position, &cell)) {
+            csv->error = "a quote is never closed";
+            return false;
+        }
+        csv->cells[csv->count++] = terminate(csv->at + (cell.text - csv->at), &cell);
+    }
+    move_to(csv, &position);
     return true;
 }
 
@@ -100,4 +152,44 @@ double script_csv_number(const char *cell)
     char *end = NULL;
     double number = strtod(cell, &end);
     return end != cell && end[strspn(end, " \t\r")] == '\0' ? number : (double)NAN;
+}
+
+/* Parse with the given marks. NAN unless the digits are grouped in threes or not at all. */
+static double number_with(const char *cell, char group, char point)
+{
+    char plain[NUMBER_BYTES_MAX];
+    size_t size = 0;
+    const char *digits = cell + strspn(cell, "+-");
+    size_t leading = strspn(digits, "0123456789");
+    bool may_group = leading >= 1 && leading <= 3 && digits[0] != '0';
+    for (const char *at = cell; *at != '\0'; at++) {
+        bool is_group = *at == group || *at == ' ' || *at == '\'';
+        if (size + 1 == sizeof plain || (is_group && (!may_group || strspn(at + 1, "0123456789") != 3))) {
+            return (double)NAN;
+        }
+        may_group = may_group && *at != point;
+        if (!is_group) {
+            plain[size++] = (char)(*at == point ? '.' : *at);
+        }
+    }
+    plain[size] = '\0';
+    return script_csv_number(plain);
+}
+
+double script_csv_local_number(struct script_csv *csv, const char *cell)
+{
+    double plain = script_csv_number(cell);
+    double with_point = isnan(plain) ? number_with(cell, ',', '.') : plain;
+    double with_comma = number_with(cell, '.', ',');
+    if (isnan(with_comma) || with_comma == with_point) {
+        return with_point;
+    }
+    if (isnan(with_point)) {
+        csv->has_decimal_comma = true;
+        return with_comma;
+    }
+    if (!isnan(plain)) {
+        return csv->has_decimal_comma ? (double)NAN : plain;
+    }
+    return csv->has_decimal_comma || csv->separator == ';' ? with_comma : (double)NAN;
 }

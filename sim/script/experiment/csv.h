@@ -18,12 +18,21 @@ struct script_csv {
     uint32_t next_line;
     size_t count; /* Of cells in it. */
     char *cells[SCRIPT_COLUMNS_MAX];
+    const char *end;
+    bool has_decimal_comma;
+    const char *error; /* Why script_csv_next failed before the end; otherwise NULL. */
 };
 
 void script_csv_init(struct script_csv *csv, char *text);
+/* Skip title lines and choose the separator: go to the first row that has all of `names`, or, without
+ * names, to the first that starts with a number. Stays in place if there is no such row. */
+void script_csv_seek(struct script_csv *csv, const char *const *names, size_t name_count);
 /* false: there is no further row. */
 bool script_csv_next(struct script_csv *csv);
 /* The number that a cell is, blanks around it left out; NAN: it is none. */
 double script_csv_number(const char *cell);
+/* The same with a decimal comma or digit groups: 0,5 and 1,000.5 and 1.000,5. Returns NAN for the
+ * ambiguous 1,000 unless the file has semicolons or an earlier decimal comma, and for 1.000 after one. */
+double script_csv_local_number(struct script_csv *csv, const char *cell);
 
 #endif

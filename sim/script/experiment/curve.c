@@ -1,5 +1,6 @@
 /* Two columns of a table that others published: { file = "wan.csv", x = "f0", y = "q" }. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/encoding.h"
 #include "sim/script/experiment/csv.h"
 #include "sim/script/scenario.h"
 
@@ -7,6 +8,7 @@
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #define COUNT(list) (sizeof(list) / sizeof((list)[0]))
 
@@ -53,6 +55,11 @@ static size_t find_column(lua_State *lua, const struct script_path *path, const 
         int more = snprintf(names + used, sizeof names - used, " %s", head->cells[i]);
         used += more > 0 && (size_t)more < sizeof names - used ? (size_t)more : 0;
     }
+    for (size_t i = 0; i < head->count; i++) {
+        if (strcasecmp(head->cells[i], name) == 0) {
+            return i;
+        }
+    }
     names[used] = '\0';
     script_path_error(lua, path, "found \"%.60s\", expected a column of %.200s:%s", name, file, names);
 }
@@ -89,15 +96,15 @@ static bool is_wanted(const struct script_csv *csv, const struct wanted *rows, s
 }
 
 /* The number in a column; `is_empty`: there is none in this row. */
-static double take(lua_State *lua, const struct script_path *path, const char *file,
-                   const struct script_csv *csv, size_t place, bool *is_empty)
+static double take(lua_State *lua, const struct script_path *path, const char *file, struct script_csv *csv,
+                   size_t place, bool *is_empty)
 {
     const char *cell = place < csv->count ? csv->cells[place] : "";
-    double number = script_csv_number(cell);
+    double number = script_csv_local_number(csv, cell);
     *is_empty = cell[0] == '\0';
     if (!*is_empty && !isfinite(number)) {
-        script_path_error(lua, path, "%.300s:%" PRIu32 ": found \"%.60s\", expected a number", file,
-                          csv->line, cell);
+        script_path_error(lua, path, "%.300s:%" PRIu32 ": found \"%.60s\", expected a number%s", file,
+                          csv->line, cell, strpbrk(cell, ",.") ? " with one unambiguous decimal mark" : "");
     }
     return number;
 }
@@ -110,12 +117,40 @@ static char *load_text(lua_State *lua, const struct script_path *path, const cha
     if (!table) {
         script_path_error(lua, path, "%s", error);
     }
-    char *copy = lua_newuserdatauv(lua, table->text.size + 1, 0);
-    if (table->text.size > 0) {
-        memcpy(copy, table->text.data, table->text.size);
+    const char *text = (const char *)table->text.data;
+    size_t size = table->text.size;
+    bool is_utf16 = sim_encoding_is_utf16(text, size);
+    char *copy = lua_newuserdatauv(lua, (is_utf16 ? size / 2 * 3 : size) + 1, 0);
+    if (is_utf16) {
+        size = sim_encoding_from_utf16(copy, text, size);
+    } else if (size > 0) {
+        memcpy(copy, text, size);
     }
-    copy[table->text.size] = '\0';
+    if (memchr(copy, '\0', size)) {
+        script_path_error(lua, path, "%.300s: found a zero byte, expected CSV in UTF-8 or UTF-16", file);
+    }
+    sim_encoding_fix_newlines(copy, size);
+    copy[size] = '\0';
     return copy;
+}
+
+/* Returns whether the scenario names any column, so that the table must have a header. */
+static bool seek_table(struct script_csv *csv, const struct reading *reading, const struct wanted *rows,
+                       size_t row_count)
+{
+    const char *names[ROWS_MAX + 2] = {NULL};
+    size_t count = 0;
+    for (; count < row_count; count++) {
+        names[count] = rows[count].column;
+    }
+    if (reading->x) {
+        names[count++] = reading->x;
+    }
+    if (reading->y) {
+        names[count++] = reading->y;
+    }
+    script_csv_seek(csv, names, count);
+    return count > 0;
 }
 
 static void read_points(lua_State *lua, const struct script_path *path, const char *file,
@@ -134,8 +169,10 @@ static void read_points(lua_State *lua, const struct script_path *path, const ch
     double *x = base_arena_alloc(arena, lines * sizeof *x);
     double *y = base_arena_alloc(arena, lines * sizeof *y);
     script_csv_init(csv, text);
+    bool has_names = seek_table(csv, reading, rows, row_count);
     bool has_row = script_csv_next(csv);
-    bool has_head = has_row && isnan(script_csv_number(csv->cells[0]));
+    bool has_head = has_row && (has_names || csv->cells[0][0] == '\0' ||
+                                strspn(csv->cells[0], "+-.,0123456789eE") < strlen(csv->cells[0]));
     size_t places[2] = {0, 1};
     const char *const names[2] = {reading->x, reading->y};
     for (size_t i = 0; has_row && i < 2; i++) {
@@ -153,6 +190,9 @@ static void read_points(lua_State *lua, const struct script_path *path, const ch
                 take(lua, path, file, csv, places[1], &is_empty[1]) * script_unit_size(reading->y_unit);
             out->count += !is_empty[0] && !is_empty[1];
         }
+    }
+    if (csv->error) {
+        script_path_error(lua, path, "%.300s:%" PRIu32 ": %s", file, csv->line, csv->error);
     }
     if (out->count == 0) {
         script_path_error(lua, path, "%.300s: found no row with both numbers, expected some", file);
