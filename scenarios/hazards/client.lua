@@ -50,7 +50,7 @@ scenario "client: pings notice a member that hangs after ten seconds" {
     c:await_leader { within = 10*s }
     local follower = c:followers()[1]
     local function noticed(deadline, least)
-      local pings = { every = 300*ms, timeout = 300*ms, least = least }
+      local pings = { every = 300*ms, timeout = 300*ms, least = least or 10*s }
       local cli = c:client { endpoints = { follower }, timeout = deadline, keepalive = pings }
       cli:put("a", "1")
       follower:pause()

@@ -5,6 +5,7 @@
 #include "sim/campaign/text.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/commit.h"
+#include "sim/script/diagnostics/run_warnings.h"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -81,6 +82,7 @@ static void on_file_limit(int number)
 int main(int argc, char **argv)
 {
     keep_streams();
+    script_warnings_collect();
     (void)sigaction(SIGXFSZ, &(struct sigaction){.sa_handler = on_file_limit}, NULL);
     campaign_program_started_as(argv[0]);
     report_origin_commit(cmd_commit);

@@ -21,6 +21,7 @@ faultline_sources(sim
         diagnostics/expect_values.c
         diagnostics/hint.c
         diagnostics/operand.c
+        diagnostics/run_warnings.c
         diagnostics/source.c
         diagnostics/warnings.c
         dist.c

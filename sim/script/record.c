@@ -159,8 +159,10 @@ static void read_compare(lua_State *lua, const struct script_path *path, struct 
     lua_settop(lua, top);
 }
 
+static const struct kv_txn *read_txn(lua_State *lua, int index, uint32_t depth);
+
 /* `{"put", key, value, {…}}`, on top of the stack. What it points to stays there. */
-static void read_op(lua_State *lua, const struct script_path *path, struct kv_op *out)
+static void read_op(lua_State *lua, const struct script_path *path, uint32_t depth, struct kv_op *out)
 {
     static const char *const verbs[] = {"put", "get", "range", "delete", "txn", NULL};
     static const struct script_key verb_key = {.name = "verb", .type = SCRIPT_CHOICE, .choices = verbs};
@@ -176,7 +178,7 @@ static void read_op(lua_State *lua, const struct script_path *path, struct kv_op
     script_read_value(lua, top + 1, path, &verb_key, &verb);
     if (verb == 4) {
         out->kind = KV_TXN;
-        out->txn = script_txn_read(lua, top + 2);
+        out->txn = read_txn(lua, top + 2, depth + 1);
         return;
     }
     out->key = script_check_bytes(lua, top + 2, txn_written);
@@ -202,7 +204,7 @@ static void read_op(lua_State *lua, const struct script_path *path, struct kv_op
 
 /* The operations under a key of the table at `index`. */
 static const struct kv_op *read_ops(lua_State *lua, int index, const struct script_path *path, const char *key,
-                                    uint32_t *count)
+                                    uint32_t depth, uint32_t *count)
 {
     struct script_path inner = script_path_in(path, key);
     (void)lua_getfield(lua, index, key);
@@ -211,19 +213,22 @@ static const struct kv_op *read_ops(lua_State *lua, int index, const struct scri
     struct kv_op *ops = block(lua, size, sizeof *ops);
     for (size_t i = 0; i < size; i++) {
         (void)lua_rawgeti(lua, list, (lua_Integer)i + 1);
-        read_op(lua, &inner, &ops[i]);
+        read_op(lua, &inner, depth, &ops[i]);
     }
     *count = (uint32_t)size;
     return ops;
 }
 
-const struct kv_txn *script_txn_read(lua_State *lua, int index)
+static const struct kv_txn *read_txn(lua_State *lua, int index, uint32_t depth)
 {
     static const struct script_key keys[] = {{"compare", SCRIPT_TABLE, 0, 0, 0, NULL},
                                              {"success", SCRIPT_TABLE, 0, 0, 0, NULL},
                                              {"failure", SCRIPT_TABLE, 0, 0, 0, NULL}};
     const struct script_path path = {.call = txn_written};
     struct script_path inner = script_path_in(&path, "compare");
+    if (depth > WIRE_DEPTH_MAX) {
+        script_error(lua, "cli:txn: transactions nest deeper than the limit of %d levels", WIRE_DEPTH_MAX);
+    }
     if (!lua_istable(lua, index)) {
         script_argument_error(lua, index, "cli:txn{compare=, success=, failure=}", "a table");
     }
@@ -241,9 +246,14 @@ const struct kv_txn *script_txn_read(lua_State *lua, int index)
     }
     txn->compares = compares;
     txn->compare_count = (uint32_t)count;
-    txn->success = read_ops(lua, index, &path, "success", &txn->success_count);
-    txn->failure = read_ops(lua, index, &path, "failure", &txn->failure_count);
+    txn->success = read_ops(lua, index, &path, "success", depth, &txn->success_count);
+    txn->failure = read_ops(lua, index, &path, "failure", depth, &txn->failure_count);
     return txn;
+}
+
+const struct kv_txn *script_txn_read(lua_State *lua, int index)
+{
+    return read_txn(lua, index, 1);
 }
 
 /* Push list[slot]; nil when there is no list: its owner may have changed it since. */

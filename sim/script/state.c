@@ -14,6 +14,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 /* Why the run is to end: set from a signal's handler, looked at between steps and by the
@@ -235,18 +236,23 @@ static bool read_file(const char *path, struct base_buffer *out, char error[SCRI
         (void)snprintf(error, SCRIPT_TEXT_MAX, "%.900s: cannot be read", path);
         return false;
     }
-    size_t got = 0;
-    do {
+    struct stat status;
+    bool is_too_large = stat(path, &status) == 0 && status.st_size > SCRIPT_MEMORY_MAX;
+    for (size_t got = 1; got > 0 && !is_too_large;) {
         size_t size = out->size;
         got = fread(base_buffer_extend(out, 16384), 1, 16384, file);
         out->size = size + got;
-    } while (got > 0);
+        is_too_large = out->size > SCRIPT_MEMORY_MAX;
+    }
     bool is_bad = ferror(file) != 0;
     (void)fclose(file);
-    if (is_bad) {
+    if (is_too_large) {
+        (void)snprintf(error, SCRIPT_TEXT_MAX, "%.900s: the file exceeds the limit of %d MiB", path,
+                       SCRIPT_MEMORY_MAX >> 20);
+    } else if (is_bad) {
         (void)snprintf(error, SCRIPT_TEXT_MAX, "%.900s: cannot be read", path);
     }
-    return !is_bad;
+    return !is_bad && !is_too_large;
 }
 
 /* As Lua's messages show it: long paths lose their front. */
@@ -602,6 +608,10 @@ void script_error_text(lua_State *lua, const struct script_place *fallback, char
         (void)snprintf(out + size, SCRIPT_TEXT_MAX - size, "%s", text);
     } else {
         (void)snprintf(out, SCRIPT_TEXT_MAX, "%s", text);
+    }
+    if (strstr(text, "not enough memory")) {
+        size_t size = strlen(out);
+        (void)snprintf(out + size, SCRIPT_TEXT_MAX - size, ": a script's limit is %d MiB", SCRIPT_MEMORY_MAX >> 20);
     }
     add_hint(text, out, SCRIPT_TEXT_MAX);
     script_hint(state, &place, text, out, SCRIPT_TEXT_MAX);

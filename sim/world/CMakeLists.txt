@@ -2,6 +2,7 @@
 faultline_sources(sim
     SOURCES
         client/caller.c
+        client/capacity.c
         client/hold.c
         client/load.c
         client/session.c

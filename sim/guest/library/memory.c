@@ -2,6 +2,10 @@
 #define _GNU_SOURCE /* MAP_FIXED_NOREPLACE */
 #include "sim/guest/library/memory.h"
 
+#include "sim/base/exhaustion.h"
+#include "sim/guest/library/current_step.h"
+
+#include <errno.h>
 #include <string.h>
 #include <sys/mman.h>
 
@@ -73,6 +77,11 @@ static bool make_room(uint32_t number, uint64_t size)
     uint8_t *at = start_of(number) + part->mapped;
     void *got = mmap(at, wanted - part->mapped, PROT_READ | PROT_WRITE,
                      MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_FIXED_NOREPLACE, -1, 0);
+    if (got == MAP_FAILED && errno == ENOMEM) {
+        /* A limit of this machine must not become a finding about the implementation. */
+        guest_within_leave();
+        sim_out_of_memory();
+    }
     if (got != at) {
         return false;
     }

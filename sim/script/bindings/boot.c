@@ -1,5 +1,6 @@
 /* Starting members: what each is told of the cluster it is to begin or to join. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
 
 #include <stdio.h>
@@ -121,6 +122,7 @@ static void open_registry(lua_State *lua, struct script_run *run, const char *to
     if (lua_istable(lua, 2) && lua_getfield(lua, 2, "size") != LUA_TNIL) {
         text = lua_type(lua, -1) == LUA_TBOOLEAN ? NULL : luaL_tolstring(lua, -1, NULL);
     }
+    script_client_reserve(lua, run->world, 1);
     (void)sim_registry_open(run->world, token, text);
     lua_settop(lua, 2);
 }

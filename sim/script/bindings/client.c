@@ -4,9 +4,13 @@
 #include "core/kv/watch.h"
 #include "sim/script/api.h"
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/diagnostics/run_warnings.h"
+#include "sim/world/client/capacity.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+
+#define GRPC_KEEPALIVE_MIN_NS UINT64_C(10000000000)
 
 enum client_field {
 #define CLIENT_FIELD(name, text) FIELD_##name,
@@ -19,6 +23,14 @@ sim_machine_number script_client_self(lua_State *lua, const char *method)
     const struct script_client *client = script_object_self(lua, &script_client_class, method);
     (void)script_run_check(lua, method);
     return (sim_machine_number)client->head.number;
+}
+
+void script_client_reserve(lua_State *lua, const struct sim_world *world, uint32_t count)
+{
+    if (count > sim_clients_left(world)) {
+        script_error(lua, "the run exceeds the limit of %d clients, including those of workloads and operators",
+                     SIM_CLIENTS_MAX);
+    }
 }
 
 int script_client_failed(lua_State *lua, const struct script_wait *wait)
@@ -94,12 +106,16 @@ int script_cluster_client(lua_State *lua)
             script_client_endpoints(lua, -1, "c:client{endpoints=}", &options);
         }
         if (lua_getfield(lua, 2, "keepalive") != LUA_TNIL) {
-            options.keepalive_every_ns = UINT64_C(10000000000);
+            options.keepalive_every_ns = GRPC_KEEPALIVE_MIN_NS;
             options.keepalive_timeout_ns = UINT64_C(20000000000);
             script_read_table(lua, -1, &inner, keepalive_keys,
                               sizeof keepalive_keys / sizeof keepalive_keys[0], &options);
+            if (options.keepalive_floor_ns == 0 && options.keepalive_every_ns < GRPC_KEEPALIVE_MIN_NS) {
+                script_warn(lua, "keepalive: every is raised to gRPC's minimum of 10 s; set least to lower the minimum");
+            }
         }
     }
+    script_client_reserve(lua, run->world, 1);
     sim_machine_number machine = sim_client_new(run->world, &options);
     struct script_client *client = script_object_new(lua, &script_client_class, sizeof *client);
     client->head.number = machine;

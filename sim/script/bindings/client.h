@@ -45,4 +45,7 @@ void script_op_put(lua_State *lua, int index, const struct script_path *path, st
 void script_op_range(lua_State *lua, int index, const struct script_path *path, struct kv_op *op);
 void script_op_delete(lua_State *lua, int index, const struct script_path *path, struct kv_op *op);
 
+/* Raise an error unless the run can have `count` more clients. */
+void script_client_reserve(lua_State *lua, const struct sim_world *world, uint32_t count);
+
 #endif

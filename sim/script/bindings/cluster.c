@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
 
 #include "sim/script/api.h"
@@ -49,7 +50,6 @@ uint64_t script_cluster_within(const struct script_run *run)
 
 sim_machine_number script_cluster_admin(lua_State *lua, struct script_run *run)
 {
-    (void)lua;
     uint64_t open = sim_members_open(run->world);
     if (run->admin == 0 || (open & ~run->admin_members) != 0) {
         /* etcdctl's own: who lost its power would else be waited for to the end. An operator
@@ -59,6 +59,7 @@ sim_machine_number script_cluster_admin(lua_State *lua, struct script_run *run)
                                              .keepalive_timeout_ns = UINT64_C(6000000000),
                                              .keepalive_idle = true,
                                              .reconnect_ns = UINT64_C(5000000000)};
+        script_client_reserve(lua, run->world, 1);
         run->admin = sim_client_new(run->world, &options);
         run->admin_members = open;
     }

@@ -237,7 +237,8 @@ static uint64_t choose_vacant(lua_State *lua, struct sim_world *world, int64_t c
     for (int64_t i = 0; i < count; i++) {
         sim_machine_number member = sim_member_vacant(world, members);
         if (member == 0) {
-            script_error(lua, "c:restore: members: no machine is available for member %d", (int)i + 1);
+            script_error(lua, "c:restore: members: new member %d exceeds the limit of %d members in a run",
+                         (int)i + 1, SIM_MEMBERS_MAX);
         }
         members |= script_member_bit(member);
     }

@@ -99,6 +99,7 @@ int script_cluster_load(lua_State *lua)
     reading.options.mix[SIM_LOAD_GET] = 1000;
     lua_settop(lua, 2);
     read_load(lua, &reading);
+    script_client_reserve(lua, run->world, reading.options.clients);
     struct load_object *object = script_object_new(lua, &script_load_class, sizeof *object);
     object->load = sim_load_start(run->world, &reading.options);
     return 1;

@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _DEFAULT_SOURCE /* MAP_ANONYMOUS */
+#include "sim/script/diagnostics/run_warnings.h"
+
+#include "sim/script/state.h"
+
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+
+enum { WARNINGS_MAX = 256 };
+
+/* Without a lock, since a worker may be killed at any time. Two workers may add the same line. */
+struct warnings {
+    atomic_uint count;
+    char lines[WARNINGS_MAX][SCRIPT_TEXT_MAX];
+};
+
+static struct warnings *shared;
+
+static size_t line_count(void)
+{
+    unsigned count = atomic_load(&shared->count);
+    return count < WARNINGS_MAX ? count : WARNINGS_MAX;
+}
+
+static int compare_lines(const void *a, const void *b)
+{
+    return strcmp(a, b);
+}
+
+static void print_all(void)
+{
+    qsort(shared->lines, line_count(), sizeof shared->lines[0], compare_lines);
+    for (size_t i = 0; i < line_count(); i++) {
+        if (i == 0 || strcmp(shared->lines[i], shared->lines[i - 1]) != 0) {
+            (void)fputs(shared->lines[i], stderr);
+        }
+    }
+}
+
+void script_warnings_collect(void)
+{
+    if (shared) {
+        return;
+    }
+    void *memory = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    if (memory != MAP_FAILED) {
+        shared = memory;
+        (void)atexit(print_all);
+    }
+}
+
+void script_warn(lua_State *lua, const char *text)
+{
+    struct script_place place;
+    lua_Debug record;
+    if (!shared || line_count() == WARNINGS_MAX || !script_where(lua, &place, &record)) {
+        return;
+    }
+    char line[SCRIPT_TEXT_MAX];
+    (void)snprintf(line, sizeof line, "%.700s:%u: warning: %.250s\n", place.source->path,
+                   (unsigned)place.line, text);
+    for (size_t i = 0; i < line_count(); i++) {
+        if (strcmp(shared->lines[i], line) == 0) {
+            return;
+        }
+    }
+    unsigned slot = atomic_fetch_add(&shared->count, 1);
+    if (slot < WARNINGS_MAX) {
+        memcpy(shared->lines[slot], line, strlen(line) + 1);
+    }
+}

@@ -1,0 +1,14 @@
+/* Warnings that arise while a scenario runs. They are collected from all worker processes and printed
+ * sorted and once each, so the output does not depend on --jobs. They are not part of any digest. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SCRIPT_DIAGNOSTICS_RUN_WARNINGS_H
+#define SIM_SCRIPT_DIAGNOSTICS_RUN_WARNINGS_H
+
+#include <lua.h>
+
+/* Collect the warnings of this process and of those it forks later; print them to stderr at exit. */
+void script_warnings_collect(void);
+/* Warn about the scenario's current line. Has no effect unless warnings are collected. */
+void script_warn(lua_State *lua, const char *text);
+
+#endif
