@@ -4,11 +4,11 @@
 # -DCMAKE_COMPILE_WARNING_AS_ERROR=ON; for who makes a package, -DFAULTLINE_CONTACT="NAME <ADDRESS>".
 # Everything else is a matter of the source.
 cmake_minimum_required(VERSION 3.25)
-project(faultline VERSION 0.1.0 LANGUAGES C CXX)
+project(faultline VERSION 0.2.0 LANGUAGES C CXX)
 
 set(FAULTLINE_SANITIZE "" CACHE STRING "Sanitizers to build with, separated by commas")
-set(FAULTLINE_PROFILE "" CACHE STRING "make: a program that writes down where its time goes; use: one that is made by that")
-set(FAULTLINE_CONTACT "Who built this <nobody@faultline.invalid>" CACHE STRING "Who answers for a package made of this")
+set(FAULTLINE_PROFILE "" CACHE STRING "Profile-guided optimisation: make records a profile, use applies it")
+set(FAULTLINE_CONTACT "Unknown maintainer <nobody@faultline.invalid>" CACHE STRING "Maintainer of the Debian package")
 
 if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
     set(CMAKE_BUILD_TYPE Release CACHE STRING "Release, Debug or RelWithDebInfo" FORCE)
@@ -64,7 +64,7 @@ target_compile_options(faultline_flags INTERFACE
     -fno-common -ffp-contract=off -ffile-prefix-map=${PROJECT_SOURCE_DIR}/=)
 if(FAULTLINE_SANITIZE)
     target_compile_options(faultline_flags INTERFACE
-        -fsanitize=${FAULTLINE_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer -g)
+        -fsanitize=${FAULTLINE_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer $<$<NOT:$<CONFIG:Debug>>:-g>)
     target_link_options(faultline_flags INTERFACE -fsanitize=${FAULTLINE_SANITIZE})
 endif()
 # Libraries and programs of ours also convert nothing by accident; Criterion's
@@ -130,7 +130,7 @@ endfunction()
 add_subdirectory(core)
 add_subdirectory(sim)
 add_subdirectory(reports)
-include(sim/compat/moved_headers.cmake)
+include(sim/compat/compat.cmake)
 
 # The program: one file a command.
 include(sim/cmd/embedded.cmake)
@@ -141,7 +141,7 @@ target_link_libraries(faultline PRIVATE faultline_strict faultline::reports)
 target_link_options(faultline PRIVATE -static-libstdc++ -static-libgcc)
 # A core on trial is linked to what the program defines; sanitizers define the same.
 if(NOT FAULTLINE_SANITIZE)
-    target_sources(faultline PRIVATE sim/guest/library/interpose.c)
+    target_sources(faultline PRIVATE sim/cmd/allocation_failure.c sim/guest/library/interpose.c)
     target_link_libraries(faultline PRIVATE mimalloc ${CMAKE_DL_LIBS})
     set_source_files_properties(sim/guest/library/interpose.c PROPERTIES COMPILE_OPTIONS "-fno-lto;-fno-builtin")
 else()
@@ -170,7 +170,7 @@ endif()
 if(NOT DEFINED BUILD_TESTING)
     pkg_check_modules(CRITERION QUIET IMPORTED_TARGET criterion)
     if(NOT CRITERION_FOUND)
-        message(STATUS "no tests: found no Criterion; sh scenarios/install.sh --tests installs it")
+        message(STATUS "Tests are disabled because Criterion is missing; sh scenarios/install.sh --tests installs it")
         set(BUILD_TESTING OFF)
     endif()
 endif()

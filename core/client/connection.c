@@ -62,12 +62,12 @@ static void ping(struct client *client, struct client_connection *connection)
     send_kind(client, connection, WIRE_PING);
 }
 
-void client_connection_send(struct client *client, struct client_connection *connection,
+void client_connection_send(struct client *client, const struct client_connection *connection,
                             const struct wire_message *message)
 {
     send(client, connection, message);
     if (connection->is_dormant) {
-        ping(client, connection); /* It may have died while nobody looked. */
+        ping(client, &client->connections[connection->endpoint]); /* It may have died while nobody looked. */
     }
 }
 

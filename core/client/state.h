@@ -261,7 +261,7 @@ void client_connection_use(struct client *client, uint32_t endpoint);
 void client_connection_retire(struct client *client, uint32_t endpoint);
 /* A retired connection that nobody uses any more is closed. */
 void client_connection_settle(struct client *client, struct client_connection *connection);
-void client_connection_send(struct client *client, struct client_connection *connection,
+void client_connection_send(struct client *client, const struct client_connection *connection,
                             const struct wire_message *message);
 void client_connection_welcomed(struct client *client, struct client_connection *connection);
 void client_connection_heard(struct client *client, struct client_connection *connection);

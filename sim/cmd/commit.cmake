@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-# cmake -D SOURCE=… -D PROGRAM=… -D OBJCOPY=… -D FILE=… [-D IF_CHANGED=ON] -P commit.cmake: write into
-# the program which commit its source is, and whether anything was changed since. FILE has what was
-# written last. Outside of git an archive of the source knows its commit; any other copy does not.
+# cmake -D SOURCE=… -D PROGRAM=… -D OBJCOPY=… -D FILE=… [-D IF_CHANGED=ON] -P commit.cmake: record in
+# the program its source commit and whether the tree was modified. FILE holds the last recorded text.
+# Outside git, only a git archive knows its commit.
 set(text "unknown")
 execute_process(COMMAND git -C ${SOURCE} rev-parse --show-toplevel HEAD
     OUTPUT_VARIABLE said ERROR_QUIET RESULT_VARIABLE status OUTPUT_STRIP_TRAILING_WHITESPACE)
@@ -24,7 +24,7 @@ if(size GREATER 79)
     set(text "unknown")
     set(size 7)
 endif()
-# As many bytes as there is room for, the last of them no part of the text.
+# Pad to the size of the section, with at least one terminating byte.
 math(EXPR rest "80 - ${size}")
 string(REPEAT "\n" ${rest} filling)
 set(text "${text}${filling}")
@@ -35,7 +35,7 @@ if(IF_CHANGED AND EXISTS ${FILE})
 endif()
 if(NOT before STREQUAL text)
     file(WRITE ${FILE} "${text}")
-    # Beside it first: the program may be running.
+    # Write a copy and rename it, because the program may be running.
     execute_process(COMMAND ${OBJCOPY} --update-section .faultline_commit=${FILE} ${PROGRAM} ${PROGRAM}.new
         COMMAND_ERROR_IS_FATAL ANY)
     file(RENAME ${PROGRAM}.new ${PROGRAM})

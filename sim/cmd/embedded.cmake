@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# What the program carries with it, as arrays of bytes: `embedded` is the source that has them.
+# Embeds files in the program as byte arrays. Sets `embedded` to the generated source file.
 set(embedded ${CMAKE_CURRENT_BINARY_DIR}/embedded.c)
 set(embedded_files
     scenarios/ci/github.yml

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-# How others find what is installed, with pkg-config or CMake:
-#   faultline         what a core on trial needs: <faultline/core.h>
-#   faultline-core    our core as a library: "core/library.h", -lfaultline_core
+# Package files for pkg-config and CMake:
+#   faultline         the adapter contract: <faultline/core.h>
+#   faultline-core    the built-in core as a library: "core/library.h", -lfaultline_core
 #   find_package(faultline COMPONENTS core)   the same, as faultline::core
-#   find_package(faultline)                   all libraries, and what these need
+#   find_package(faultline)                   all libraries, with their dependencies
 install(FILES sim/guest/core.h DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/faultline)
 file(RELATIVE_PATH to_prefix /${CMAKE_INSTALL_LIBDIR}/pkgconfig /)
 file(CONFIGURE OUTPUT faultline.pc @ONLY CONTENT [=[
@@ -11,7 +11,7 @@ prefix=${pcfiledir}/@to_prefix@
 includedir=${prefix}/@CMAKE_INSTALL_INCLUDEDIR@
 
 Name: faultline
-Description: The contract between a consensus core and the testbed that runs it
+Description: Faultline's adapter contract for consensus implementations
 Version: @PROJECT_VERSION@
 Cflags: -I${includedir}
 ]=])
@@ -45,10 +45,11 @@ pkg_check_modules(FAULTLINE_ZSTD REQUIRED IMPORTED_TARGET libzstd)
 pkg_check_modules(FAULTLINE_ZLIB REQUIRED IMPORTED_TARGET zlib)
 pkg_check_modules(FAULTLINE_JANSSON REQUIRED IMPORTED_TARGET jansson)
 pkg_check_modules(FAULTLINE_SQLITE REQUIRED IMPORTED_TARGET sqlite3)
+pkg_check_modules(FAULTLINE_SECCOMP REQUIRED IMPORTED_TARGET libseccomp)
 find_dependency(mimalloc CONFIG)
 include("${CMAKE_CURRENT_LIST_DIR}/faultlineTargets.cmake")
 ]=])
 include(CMakePackageConfigHelpers)
-write_basic_package_version_file(faultlineConfigVersion.cmake COMPATIBILITY SameMinorVersion)
+write_basic_package_version_file(faultlineConfigVersion.cmake COMPATIBILITY SameMajorVersion)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/faultlineConfig.cmake
     ${CMAKE_CURRENT_BINARY_DIR}/faultlineConfigVersion.cmake DESTINATION ${cmake_folder})

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# said.sh PROGRAM FOLDER: write there what the program says of itself, packed as Debian wants it.
+# generate_help.sh PROGRAM FOLDER: write the shell completions and the compressed man page.
 set -eu
 for topic in man bash zsh fish; do
     "$1" help "$topic" >"$2/$topic"

@@ -1,0 +1,17 @@
+# SPDX-License-Identifier: Apache-2.0
+# Keeps C programs written for earlier releases working; tests/compat checks it.
+include(${CMAKE_CURRENT_LIST_DIR}/moved_headers.cmake)
+faultline_sources(sim SOURCES sim/compat/v0_1.c HEADERS sim/compat/v0_1.h)
+
+# faultline_append_include(header included): only the installed copy gets the include, so code in this
+# tree cannot depend on the old interface.
+function(faultline_append_include header included)
+    install(CODE "
+        set(folder [[${CMAKE_INSTALL_INCLUDEDIR}]])
+        cmake_path(ABSOLUTE_PATH folder BASE_DIRECTORY \"\${CMAKE_INSTALL_PREFIX}/\")
+        file(APPEND \"\$ENV{DESTDIR}\${folder}/faultline/${header}\" [[#include \"${included}\"\n]])")
+endfunction()
+
+foreach(header campaign/names.h check/service/overheard.h check/service/watch.h disk/disk.h script/api.h)
+    faultline_append_include(sim/${header} sim/compat/v0_1.h)
+endforeach()

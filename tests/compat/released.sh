@@ -1,0 +1,37 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# released.sh BUILD CC: every header of each release is still installed, and a call of each of its
+# functions compiles and links. At a release, add its list with declarations.pl.
+set -eu
+here=$(cd "$(dirname "$0")" && pwd)
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cmake --install "$1" --prefix "$work/usr" >/dev/null
+cd "$work/usr/include/faultline"
+
+grep -h '^[a-z]' "$here"/releases/*.txt | sort -u >"$work/released"
+xargs ls <"$work/released" >/dev/null
+# Installing a header commits every later release to it, so each new one must be listed on purpose.
+xargs sed -n 's/^#include "\(.*\)"$/\1/p' <"$work/released" | cat - "$work/released" "$here/public_headers.txt" >"$work/allowed"
+if find . -name '*.h' -printf '%P\n' | grep -vxFf "$work/allowed"; then
+    echo "these headers are installed, but neither released nor listed in tests/compat/public_headers.txt"
+    exit 1
+fi
+
+mkdir "$work/calls"
+cd "$work/calls"
+perl "$here/declarations.pl" calls . "$here"/releases/*.txt
+# shellcheck disable=SC2046 # The flags are separate words.
+"$2" -std=c17 -c -pipe -Wconversion -Werror -Wno-format-security -I../usr/include/faultline $(pkg-config --cflags lua5.4) ./*.c
+cat >CMakeLists.txt <<END
+cmake_minimum_required(VERSION 3.25)
+project(user C CXX)
+find_package(faultline 0.1 REQUIRED)
+find_package(faultline 0.2 REQUIRED)
+file(GLOB calls *.o)
+add_executable(user "$here/old_calls.c" \${calls})
+target_link_libraries(user PRIVATE faultline::reports -fno-lto)
+END
+cmake -B build -DCMAKE_C_COMPILER="$2" -DCMAKE_PREFIX_PATH="$work/usr" >/dev/null
+cmake --build build
+build/user
