@@ -6,8 +6,12 @@
 set -eu
 
 wanted="gcc g++ cmake make pkg-config liblua5.4-dev libpcg-cpp-dev libmimalloc-dev libsqlite3-dev
-libjansson-dev libzstd-dev zlib1g-dev"
-for_tests="libcriterion-dev libxml2-dev gnuplot-nox clang libclang-rt-14-dev llvm-14 perl libyaml-libyaml-perl libxml2-utils sqlite3 chromium"
+libjansson-dev libzstd-dev zlib1g-dev libseccomp-dev"
+# Debian's gnuplot packages exclude each other, and any of them will do.
+command -v gnuplot >/dev/null 2>&1 || wanted="$wanted gnuplot-nox"
+for_tests="libcriterion-dev libxml2-dev clang libclang-rt-dev llvm ninja-build git patch zstd perl python3
+libyaml-libyaml-perl libxml2-utils sqlite3 chromium libraft-dev golang-go golang-etcd-server-dev
+clang-format clang-tidy lua-check shellcheck mypy"
 while [ $# -gt 0 ]; do
     case $1 in
     --tests) wanted="$wanted $for_tests" ;;
@@ -21,7 +25,7 @@ while [ $# -gt 0 ]; do
 done
 
 if ! command -v dpkg-query >/dev/null 2>&1; then
-    echo "install: found no dpkg, expected Debian; what is needed is, by its names there:" >&2
+    echo "install: this system has no dpkg; make sure that the equivalents of these Debian packages are installed:" >&2
     echo "$wanted" >&2
     exit 0
 fi
@@ -41,7 +45,7 @@ as_root="env"
 if [ "$(id -u)" != 0 ]; then
     # sudo that would ask needs somebody who answers.
     if ! command -v sudo >/dev/null 2>&1 || { ! [ -t 0 ] && ! sudo -n true 2>/dev/null; }; then
-        echo "install: found neither root nor sudo, expected one of them to install $count packages." >&2
+        echo "install: installing $count missing packages requires root or sudo." >&2
         echo "An administrator can paste this line:" >&2
         echo "apt-get update && apt-get install -y --no-install-recommends$missing" >&2
         exit 2

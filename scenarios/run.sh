@@ -3,11 +3,23 @@
 # Run the failure scenarios: install what is missing, build, run, leave build/report.html.
 # Arguments are passed on to the program: sh scenarios/run.sh --seeds 20 --filter lease
 # The exit status is the run's: 0 all held, 1 violated, 2 wrong, 3 not judged.
+# --all, as the first argument, runs every seed instead of a sample.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
 # Whoever looks for a report after this run was stopped shall not find the one before.
 rm -f "$root/build/report.html" "$root/build/report.json"
 sh "$root/scenarios/build.sh"
+
+# The sample is sized for the built-in core, and applies only if the seeds are not chosen otherwise.
+quick=yes
+for argument; do
+    case ${argument%%=*} in --all | --seed | --seeds | --core | --server | --resume) quick= ;; esac
+done
+[ "${1:-}" != --all ] || shift
+if [ -n "$quick" ]; then
+    echo "running every scenario on a sample of its seeds; sh scenarios/run.sh --all runs them all" >&2
+    set -- --param quick=true "$@"
+fi
 
 cd "$root"
 status=0

@@ -22,6 +22,12 @@ if(FAULTLINE_SANITIZE)
     set(slowness 6)
 endif()
 
+# Third-party data stays outside the repository (scenarios/manual/validation.md).
+set(test_data ${PROJECT_SOURCE_DIR}/../shared)
+if(DEFINED ENV{FAULTLINE_TEST_DATA})
+    file(REAL_PATH "$ENV{FAULTLINE_TEST_DATA}" test_data BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
+endif()
+
 set(limited sh ${CMAKE_CURRENT_SOURCE_DIR}/limited.sh)
 set(hang_timeout 900)
 
@@ -101,8 +107,7 @@ faultline_test_program(raft_random core SOURCES core/raft/cluster_host.c core/ra
 # etcd's own Raft scripts, when they have been put there; they are not ours to keep.
 faultline_test_program(raft_conformance core SOURCES conformance/changer.c conformance/cluster.c
     conformance/interact.c conformance/main.c conformance/quorum.c conformance/script.c conformance/store.c
-    ARGUMENTS ${PROJECT_SOURCE_DIR}/../shared/conformance)
-set_tests_properties(raft_conformance PROPERTIES SKIP_REGULAR_EXPRESSION "0 failed, 1 skipped")
+    ARGUMENTS ${test_data}/conformance)
 faultline_test(core wal SOURCES log_twin.c model_disk.c test_crash.c test_create.c test_damage.c test_failure.c test_snapshot.c
     test_wal.c)
 faultline_test(core wire SOURCES equal.c messages.c test_wire.c)
@@ -123,8 +128,7 @@ faultline_test(check . SOURCES rig.c test_bootstrap.c test_calm.c test_catchup.c
     NEEDS PkgConfig::FAULTLINE_ZLIB PkgConfig::FAULTLINE_ZSTD)
 
 # Histories that others judged, when they have been put there; they are not ours to keep.
-faultline_test_program(published check SOURCES check/published.c ARGUMENTS ${PROJECT_SOURCE_DIR}/../shared)
-set_tests_properties(published PROPERTIES SKIP_REGULAR_EXPRESSION "0 failed, 1 skipped")
+faultline_test_program(published check SOURCES check/published.c ARGUMENTS ${test_data})
 faultline_test_program(history_fuzz check SOURCES check/history_fuzz.c ARGUMENTS 20000)
 target_link_libraries(history_fuzz PRIVATE PkgConfig::FAULTLINE_JANSSON)
 add_test(NAME check_fuzz COMMAND history_fuzz 200 1000000 $<TARGET_FILE:faultline>)
@@ -137,15 +141,16 @@ add_test(NAME program_fuzz COMMAND script_fuzz ${CMAKE_CURRENT_SOURCE_DIR}/scrip
 set_tests_properties(program_fuzz PROPERTIES LABELS "script" TIMEOUT ${hang_timeout})
 target_compile_definitions(test_script PRIVATE GOLDEN_FOLDER="${CMAKE_CURRENT_SOURCE_DIR}/script")
 
-# What a real etcd did, when its measurements have been put there; they are not ours to
-# keep either.
 faultline_test_program(calibrate scenarios SOURCES calibration/calibrate.c calibration/figure.c
-    calibration/samples.c ARGUMENTS ${PROJECT_SOURCE_DIR}/../shared/etcd-live -o ${CMAKE_CURRENT_BINARY_DIR}/figures)
+    calibration/samples.c ARGUMENTS ${CMAKE_CURRENT_SOURCE_DIR}/calibration/etcd-3.4.23 -o ${CMAKE_CURRENT_BINARY_DIR}/figures)
 file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/figures)
 target_compile_definitions(calibrate PRIVATE LIVE_SCENARIOS="${CMAKE_CURRENT_SOURCE_DIR}/calibration/live.lua")
 target_link_libraries(calibrate PRIVATE m)
-set_tests_properties(calibrate PROPERTIES SKIP_REGULAR_EXPRESSION "0 failed, 1 skipped")
 
+faultline_test_program(csv_fuzz script SOURCES input/csv_fuzz.c)
+foreach(name curves histories limits warnings)
+    faultline_test_script(input_${name} "script" input/${name}.sh $<TARGET_FILE:faultline> ${FAULTLINE_SANITIZE})
+endforeach()
 faultline_test_script(cli "campaign;script" campaign/cli.sh $<TARGET_FILE:faultline>)
 faultline_test_script(asked "campaign;scenarios" campaign/asked.sh $<TARGET_FILE:faultline>)
 faultline_test_script(sweep "campaign;reports" campaign/sweep.sh $<TARGET_FILE:faultline>)
@@ -173,10 +178,13 @@ faultline_test_script(readme "scenarios;script" readme.sh ${PROJECT_SOURCE_DIR} 
 faultline_test_script(layering "core;layering" layering.sh ${PROJECT_SOURCE_DIR})
 faultline_test_script(installed "core;layering" installed.sh ${PROJECT_BINARY_DIR} ${CMAKE_C_COMPILER})
 faultline_test_script(cores_adapters "sim;script" cores/adapters.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)
+faultline_test_script(tally "scenarios;unsanitized" tally_test.sh)
+faultline_test_script(cores_libraft "sim;script" cores/libraft.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)
 faultline_test_script(setup "scenarios" setup.sh ${PROJECT_SOURCE_DIR})
 faultline_test_script(outside "scenarios;script" outside.sh ${PROJECT_BINARY_DIR})
 faultline_test_script(ci "scenarios;script" ci.sh $<TARGET_FILE:faultline>)
 if(NOT FAULTLINE_SANITIZE)
+    faultline_test_script(released "core;layering" compat/released.sh ${PROJECT_BINARY_DIR} ${CMAKE_C_COMPILER})
     faultline_test_script(library "core" library.sh ${PROJECT_BINARY_DIR})
 endif()
 # Sanitizers have functions of their own where the program watches what a core calls.
@@ -189,7 +197,6 @@ else()
 endif()
 faultline_test_script(cores_wrong "sim;script" cores/wrong.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(cores_etcd "sim;script" cores/etcd.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)
-set_tests_properties(cores_etcd PROPERTIES SKIP_REGULAR_EXPRESSION "etcd: skipped")
 faultline_test_script(cores_installed "sim;script" cores/installed.sh ${PROJECT_BINARY_DIR} ${CMAKE_C_COMPILER}
     ${CMAKE_CXX_COMPILER})
 faultline_test_script(links "core;sim;scenarios;reports" links.sh ${PROJECT_SOURCE_DIR})
@@ -210,7 +217,7 @@ endif()
 # Arbitrary bytes at the two doors that take them, on a core built for it: run for a
 # short while by tests/run.sh, for as long as one likes by hand.
 if(CMAKE_C_COMPILER_ID STREQUAL "Clang" AND NOT FAULTLINE_SANITIZE)
-    set(fuzz_flags -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all -g)
+    set(fuzz_flags -O1 -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all -g1)
     add_library(core_fuzz STATIC EXCLUDE_FROM_ALL ${core_sources})
     add_executable(raft_fuzz EXCLUDE_FROM_ALL core/raft/flight.c core/raft/raft_fuzz.c)
     add_executable(wire_fuzz EXCLUDE_FROM_ALL core/wire/equal.c core/wire/messages.c core/wire/wire_fuzz.c)

@@ -1,29 +1,28 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=sh
-# bare.sh: a bare Debian 12 of a test's own, for scripts that begin with it. Needs root, debootstrap and Debian's
-# packages.
+# Functions that create and enter a minimal Debian system. Needs root, debootstrap and a Debian mirror.
 
-# bare FOLDER: it is there from then on.
+# bare FOLDER [RELEASE]: create the system unless it exists.
 bare() {
     [ ! -d "$1" ] || return 0
     rm -rf "$1.new"
-    debootstrap --variant=minbase bookworm "$1.new" >"$1.log" 2>&1 || {
+    mkdir -p "$1.new"
+    debootstrap --variant=minbase "${2:-bookworm}" "$1.new" >"$1.log" 2>&1 || {
         tail -n 5 "$1.log"
         exit 1
     }
     mv "$1.new" "$1"
 }
 
-# fresh FOLDER COPY: one of it, for one try.
+# fresh FOLDER COPY: make a disposable copy.
 fresh() {
     rm -rf "$2"
     cp -a "$1" "$2"
     cp /etc/resolv.conf "$2/etc/resolv.conf"
 }
 
-# inside FOLDER COMMAND [SHARED]: by a shell there; nothing of this machine's environment goes along but
-# the folder SHARED, which is /shared there. What is mounted is so for this command only.
-# It is the inner shells that expand.
+# inside FOLDER COMMAND [SHARED]: run a shell command there with a clean environment and private mounts.
+# The folder SHARED appears as /shared. The inner shells expand the quoted variables.
 # shellcheck disable=SC2016
 inside() {
     env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root DEBIAN_FRONTEND=noninteractive LC_ALL=C.UTF-8 \

@@ -41,18 +41,16 @@ try() {
     fi
 }
 
-try "as it is" "$first" run "$@"
-try "one worker" "$first" run "$@" --jobs 1
-try "five workers, every seed twice" "$first" run "$@" --jobs 5 --verify
-try "no environment" env -i "$first" run "$@"
-try "another locale and time zone" env LC_ALL=tr_TR.UTF-8 TZ=Asia/Kathmandu "$first" run "$@"
-if setarch -R true 2>/dev/null; then
-    try "no address randomisation" setarch -R "$first" run "$@"
-fi
-for fill in 1 254; do
-    try "memory filled with $fill" env GLIBC_TUNABLES=glibc.malloc.tcache_count=0 MALLOC_PERTURB_=$fill \
-        "$first" run "$@"
-done
+try "baseline" "$first" run "$@"
+# Variations share a run: any one of them changing a digest fails it.
+fixed_addresses=env
+! setarch -R true 2>/dev/null || fixed_addresses="setarch -R"
+no_cache=GLIBC_TUNABLES=glibc.malloc.tcache_count=0
+# shellcheck disable=SC2086
+try "one worker, empty environment, fixed addresses, memory filled with 1" \
+    $fixed_addresses env -i $no_cache MALLOC_PERTURB_=1 "$first" run "$@" --jobs 1
+try "five workers, every seed twice, another locale and time zone, memory filled with 254" \
+    env LC_ALL=tr_TR.UTF-8 TZ=Asia/Kathmandu $no_cache MALLOC_PERTURB_=254 "$first" run "$@" --jobs 5 --verify
 for program in $programs; do
     [ "$program" = "$first" ] || try "$program" "$program" run "$@"
 done

@@ -1,47 +1,83 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# lint.sh [JOBS]: clang-format, clang-tidy, luacheck and shellcheck on every file that came
-# after the commit below. Older files, moved ones among them, are left as they are.
-# What is said of a file begins with its name; the last line counts the files.
+# lint.sh [JOBS [LINTER…]]: run format, tidy, lua, shell and python on the files added after the first
+# release. Files of that release stay exempt when they are moved or edited.
+# shellcheck disable=SC2317 # Linters are called by name.
 set -eu
 cd "$(dirname "$0")/.."
 jobs=${1:-$(nproc)}
-since=c50f417
+[ $# = 0 ] || shift
+[ $# -gt 0 ] || set -- format tidy lua shell python
+first_release=c50f417
+second_release=8b632b0
 
-if ! git cat-file -e "$since^{commit}" 2>/dev/null; then
-    echo "lint: found no commit $since, expected the whole history: git fetch --unshallow" >&2
-    exit 2
+if ! git cat-file -e "$first_release^{commit}" 2>/dev/null; then
+    echo "skipped: linting needs the whole git history (git fetch --unshallow)"
+    exit 77
 fi
-# files PATTERN: the new ones, in the work tree as it is.
-files() {
-    { git diff --diff-filter=A -M --name-only "$since" -- "$@"; git ls-files --others --exclude-standard -- "$@"; } |
-        sort -u
-}
+logs=build-lint
+# shellcheck source=tests/tally.sh
+. tests/tally.sh
 
-failed=0
-# on PATTERN… -- COMMAND…: run it on those files, some to a process.
+# added_since COMMIT: renames are followed commit by commit, because a single comparison with COMMIT
+# stops recognising a moved file once enough of it has changed.
+added_since() {
+    {
+        git ls-tree -r --name-only "$1" | sed 's/^/old\t/'
+        git log --reverse --topo-order --format= --name-status -M -l0 --diff-filter=R "$1..HEAD"
+        git diff --name-status -M -l0 --diff-filter=R HEAD
+        git diff --name-status -M -l0 --diff-filter=R "$1"
+        git ls-files --deleted | sed 's/^/old\t/'
+        git ls-files --cached --others --exclude-standard | sed 's/^/now\t/'
+    } | awk -F '\t' '
+        $1 == "old" { old[$2] }
+        $1 ~ /^R/ && $2 in old { old[$3] }
+        $1 == "now" && !($2 in old) { print $2 }'
+}
+added_since $first_release >$logs/files
+
+# on EXTENSIONS COMMAND…
 on() {
-    patterns=
-    while [ "$1" != -- ]; do
-        patterns="$patterns $1"
-        shift
-    done
+    extensions=$1
     shift
-    # The patterns are words, and git's to expand.
-    set -f
-    # shellcheck disable=SC2086
-    files $patterns | xargs -r -P "$jobs" -n 8 "$@" || failed=1
-    set +f
+    grep -E "\.($extensions)\$" $logs/files | xargs -r -P "$jobs" -n 8 "$@"
 }
 
-cmake -S . -B build-lint -DCMAKE_BUILD_TYPE=Debug -DCMAKE_EXPORT_COMPILE_COMMANDS=ON \
-    -DCMAKE_C_COMPILER=clang -DCMAKE_CXX_COMPILER=clang++ >/dev/null
-# Cores on trial include it as it is installed.
-mkdir -p build-lint/include/faultline
-cp sim/guest/core.h build-lint/include/faultline/core.h
-on '*.c' '*.h' '*.cpp' -- clang-format --dry-run --Werror
-on '*.c' '*.cpp' -- clang-tidy -p build-lint "--extra-arg=-I$PWD/build-lint/include" --quiet
-on '*.lua' -- luacheck -q
-on '*.sh' -- shellcheck -x
-echo "$(files | wc -l) files looked at"
-exit "$failed"
+lint_format() {
+    formatter=$(command -v clang-format-14 || echo clang-format)
+    if ! "$formatter" --version | grep -q 'version 14\.'; then
+        echo "skipped: the formatting check needs clang-format 14; other versions break lines differently"
+        return 77
+    fi
+    on 'c|h|cpp' "$formatter" --dry-run --Werror
+}
+
+lint_tidy() {
+    cmake -S . -B build-lint -DCMAKE_BUILD_TYPE=Debug -DCMAKE_C_COMPILER=clang -DCMAKE_CXX_COMPILER=clang++ \
+        >/dev/null || return
+    # Adapters include the contract by its installed path.
+    mkdir -p build-lint/include/faultline
+    cp sim/guest/core.h build-lint/include/faultline/core.h
+    # The static analyser's default budget per function takes ten times as long.
+    [ "${FAULTLINE_DEEP:-}" = 1 ] && nodes=225000 || nodes=10000
+    on 'c|cpp' clang-tidy -p build-lint --quiet "--extra-arg=-I$PWD/build-lint/include" \
+        --extra-arg=-Xclang --extra-arg=-analyzer-config --extra-arg=-Xclang --extra-arg=max-nodes=$nodes
+}
+
+lint_lua() { on lua luacheck -q; }
+
+lint_shell() { on sh shellcheck -x; }
+
+# Tests need no annotations. Files are checked one by one because several have the same name.
+lint_python() {
+    added_since $second_release >$logs/annotated
+    grep '\.py$' $logs/files | grep -v '^tests/' | while read -r file; do
+        ! grep -qxF "$file" $logs/annotated || printf '%s ' --disallow-untyped-defs
+        echo "$file"
+    done | xargs -r -L 1 mypy --cache-dir $logs/mypy
+}
+
+for linter; do
+    check "$linter" "lint_$linter" || true
+done
+finish

@@ -48,7 +48,7 @@ ends 2 "nowhere: no such file" faultline run nowhere
 
 ends 0 "first scenario" faultline init mine
 ends 0 "held" faultline run mine/scenarios --seeds 2
-ends 2 "expected no such file yet" faultline init mine
+ends 2 "already exists" faultline init mine
 for file in .luarc.json faultline.d.lua .github/workflows/faultline.yml; do
     [ -s "mine/$file" ] || wrong "found no $file after init"
 done

@@ -1,167 +1,156 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Run all tests: build with gcc and run ctest; again under sanitizers; with clang; compare
-# digests across builds; hunt planted bugs. Ends with "N passed, N failed".
-#
-#   sh tests/run.sh [--deep] [--quick] [--jobs N]
-#
-# --deep hunts every planted bug and runs more seeds; --quick is gcc and ctest only.
+# Run the test suite; README.md describes the steps. Ends with "N passed, N failed, N skipped".
+# shellcheck disable=SC2317 # Steps are called by name.
 set -eu
-root=$(cd "$(dirname "$0")/.." && pwd)
-cd "$root"
-jobs=$(nproc) depth=usual
+cd "$(dirname "$0")/.."
+usual="tests scenarios lint clang fuzz determinism sanitizers mutants"
+deep_only="cluster machines"
+
+usage() {
+    echo "usage: sh tests/run.sh [--quick|--deep] [--jobs N] [STEP…]" >&2
+    echo "steps: $usual $deep_only" >&2
+    exit 2
+}
+jobs=$(nproc) steps='' default=$usual
 while [ $# -gt 0 ]; do
     case $1 in
-    --deep) depth=deep ;;
-    --quick) depth=quick ;;
+    --deep) export FAULTLINE_DEEP=1 && default="$usual $deep_only" ;;
+    --quick) default=tests ;;
     --jobs)
-        jobs=${2:?"--jobs: found nothing behind it, expected a number"}
+        case ${2:-} in '' | 0 | *[!0-9]*) usage ;; esac
+        jobs=$2
         shift
         ;;
     *)
-        echo "tests/run.sh: found $1, expected --deep, --quick or --jobs N" >&2
-        exit 2
+        case " $usual $deep_only " in *" $1 "*) steps="$steps $1" ;; *) usage ;; esac
         ;;
     esac
     shift
 done
 
 unset GITHUB_ACTIONS GITHUB_STEP_SUMMARY # What tests run is not this job's.
-sh scenarios/install.sh --tests clang-format clang-tidy lua-check shellcheck libraft-dev # Linters read its header.
-passed=0 failed=0
-began=$(date +%s)
+sh scenarios/install.sh --tests
+logs=build-tests/run
+# shellcheck source=tests/tally.sh
+. tests/tally.sh
 
-say() {
-    printf '%5ds  %s\n' $(($(date +%s) - began)) "$1"
+is_deep() { [ "${FAULTLINE_DEEP:-}" = 1 ]; }
+
+# compile FOLDER TARGET gcc|clang CMAKE-OPTION…
+compile() {
+    folder=$1 target=$2 cc=$3 cxx=g++
+    [ "$cc" = gcc ] || cxx=clang++
+    shift 3
+    # CMake reads the launcher from the environment only when it creates a folder, so pass it on.
+    CMAKE_GENERATOR=${CMAKE_GENERATOR:-Ninja} cmake -S . -B "$folder" \
+        -DCMAKE_C_COMPILER="$cc" -DCMAKE_C_COMPILER_LAUNCHER="${CMAKE_C_COMPILER_LAUNCHER:-}" \
+        -DCMAKE_CXX_COMPILER="$cxx" -DCMAKE_CXX_COMPILER_LAUNCHER="${CMAKE_CXX_COMPILER_LAUNCHER:-}" "$@" &&
+        cmake --build "$folder" -j "$jobs" --target "$target"
 }
 
-# step NAME LOG COMMAND…: one thing that passes or fails; its log is shown when it fails.
-step() {
-    name=$1 log=$2
-    shift 2
-    mkdir -p "$(dirname "$log")"
-    if "$@" >"$log" 2>&1; then
-        passed=$((passed + 1))
-        say "ok    $name"
+# build FOLDER …: compile, once for all steps that need the folder.
+built='' broken=''
+build() {
+    case "$built " in *" $1 "*) return 0 ;; esac
+    case "$broken " in *" $1 "*) return 1 ;; esac
+    if check "$1" compile "$@"; then
+        built="$built $1"
     else
-        failed=$((failed + 1))
-        say "FAIL  $name ($log)"
-        grep -nE -A 4 'error|FAILED' "$log" | head -n 40 || tail -n 20 "$log"
+        broken="$broken $1"
         return 1
     fi
 }
 
-# Called by step.
-# shellcheck disable=SC2317
-configure_and_build() {
-    folder=$1 target=$2
-    shift 2
-    cmake -S . -B "$folder" "$@" && cmake --build "$folder" -j "$jobs" --target "$target"
-}
+release() { build build-tests all gcc -DCMAKE_BUILD_TYPE=Release -DCMAKE_COMPILE_WARNING_AS_ERROR=ON; }
 
-# counted NAME LOG COMMAND…: a suite that ends with its own counts, ctest's or ours.
-counted() {
-    name=$1 log=$2
-    shift 2
-    status=0
-    "$@" >"$log" 2>&1 || status=$?
-    bad=$(sed -n -e 's/.* \([0-9]*\) tests failed out of [0-9]*.*/\1/p' \
-        -e 's/^[0-9]* passed, \([0-9]*\) failed$/\1/p' "$log" | tail -n 1)
-    all=$(sed -n -e 's/.* tests failed out of \([0-9]*\).*/\1/p' "$log" | tail -n 1)
-    good=$(sed -n 's/^\([0-9]*\) passed, [0-9]* failed$/\1/p' "$log" | tail -n 1)
-    [ -z "$all" ] || good=$((all - bad))
-    if [ -z "$bad" ] || { [ "$status" != 0 ] && [ "$bad" = 0 ]; }; then
-        bad=1 good=${good:-0}
+step_tests() { release && check tests run_ctest build-tests -j "$jobs"; }
+
+# Each scenario with its own number of seeds. The determinism step also runs scenarios/failures.
+step_scenarios() {
+    release || return
+    check scenarios build-tests/faultline run scenarios/hazards scenarios/regressions --jobs "$jobs" -q
+    if is_deep; then
+        check failures build-tests/faultline run scenarios/failures --jobs "$jobs" -q
+        check failures-quick build-tests/faultline run scenarios/failures --param quick=true --jobs "$jobs" -q
     fi
-    passed=$((passed + good)) failed=$((failed + bad))
-    if [ "$bad" = 0 ]; then
-        say "ok    $name: $good passed"
-    else
-        say "FAIL  $name: $good passed, $bad failed ($log)"
-        grep -E -A 12 'FAIL|Failed|\*\*\*|not caught' "$log" || tail -n 40 "$log"
-    fi
+    check swarm build-tests/faultline run scenarios/swarm --jobs "$jobs" -q
 }
 
-finish() {
-    echo "$passed passed, $failed failed"
-    [ "$failed" = 0 ]
-    exit
+step_lint() { check lint sh tests/lint.sh "$jobs"; }
+
+# clang's warnings do not depend on optimisation, so this build also serves as the unoptimised one
+# of the determinism step, with uninitialised variables set to a pattern.
+step_clang() {
+    build build-clang all clang -DCMAKE_BUILD_TYPE=Debug -DCMAKE_COMPILE_WARNING_AS_ERROR=ON \
+        -DCMAKE_C_FLAGS_DEBUG=-ftrivial-auto-var-init=pattern -DCMAKE_CXX_FLAGS_DEBUG=-O2
 }
 
-if ! step "gcc builds without a warning" build-tests/run/build.log configure_and_build build-tests all \
-    -DCMAKE_COMPILE_WARNING_AS_ERROR=ON -DCMAKE_BUILD_TYPE=Release -DCMAKE_C_COMPILER=gcc -DCMAKE_CXX_COMPILER=g++; then
-    finish
-fi
-counted "tests" build-tests/run/ctest.log ctest --test-dir build-tests -j "$jobs" --output-on-failure
-[ "$depth" != quick ] || finish
-
-# With as many seeds as each scenario asks for; the failures are run by scenarios/run.sh.
-step "hazards, regressions and swarms hold" build-tests/run/shipped.log build-tests/faultline run \
-    scenarios/hazards scenarios/regressions scenarios/swarm --jobs "$jobs" -q || true
-
-step "new files are in shape" build-tests/run/lint.log sh tests/lint.sh "$jobs" || true
-
-step "every header compiles alone" build-tests/run/headers.log \
-    cmake --build build-tests -j "$jobs" --target all_verify_interface_header_sets || true
-
-# Optimised, but not once more for each program while it is linked.
-if step "clang builds without a warning" build-tests/run/clang.log configure_and_build build-clang all \
-    -DCMAKE_COMPILE_WARNING_AS_ERROR=ON -DCMAKE_BUILD_TYPE=RelWithDebInfo -DCMAKE_C_FLAGS_RELWITHDEBINFO=-O2 \
-    -DCMAKE_C_COMPILER=clang -DCMAKE_CXX_COMPILER=clang++; then
-    others=build-clang/faultline
-fi
-# Any bytes at the doors of Raft and of the wire: a short run, a long one when deep.
-[ "$depth" = deep ] && runs=2000000 || runs=100000
-if step "clang builds the fuzzers" build-tests/run/fuzz-build.log cmake --build build-clang -j "$jobs" --target fuzz; then
-    for fuzz in raft_fuzz wire_fuzz; do
-        step "$fuzz takes anything" "build-tests/run/$fuzz.log" "build-clang/tests/$fuzz" -runs=$runs -seed=1 || true
+step_fuzz() {
+    step_clang && check build-fuzzers cmake --build build-clang -j "$jobs" --target fuzz || return
+    is_deep && runs=2000000 || runs=100000
+    for fuzzer in raft_fuzz wire_fuzz; do
+        check $fuzzer "build-clang/tests/$fuzzer" -runs=$runs -seed=1
     done
-fi
-# Unoptimised, and with every local variable filled with something else than zero.
-if step "gcc builds without optimisation" build-tests/run/debug.log configure_and_build build-debug faultline \
-    -DCMAKE_BUILD_TYPE=Debug -DBUILD_TESTING=OFF -DCMAKE_C_COMPILER=gcc -DCMAKE_CXX_COMPILER=g++ \
-    -DCMAKE_C_FLAGS=-ftrivial-auto-var-init=pattern; then
-    others="${others:-} build-debug/faultline"
-fi
-[ "$depth" = deep ] && seeds=20 || seeds=1
-# The programs are words.
-# shellcheck disable=SC2086
-counted "one seed, one digest" build-tests/run/determinism.log sh tests/determinism.sh build-tests/faultline \
-    ${others:-} -- scenarios/failures scenarios/hazards --seeds "$seeds"
+}
+
+# build.sh falls back to a plain build if the profile changes a digest; here that is a failure.
+profile_guided() {
+    rm -rf build-pgo
+    FAULTLINE_BUILD=build-pgo CC=gcc CXX=g++ sh scenarios/build.sh --pgo && grep -x use build-pgo/profile
+}
+
+step_determinism() {
+    release && step_clang || return
+    set -- build-tests/faultline build-clang/faultline
+    seeds=1
+    if is_deep; then
+        build build-debug faultline gcc -DCMAKE_BUILD_TYPE=Debug -DCMAKE_C_FLAGS=-ftrivial-auto-var-init=pattern &&
+            build build-clang-release faultline clang -DCMAKE_BUILD_TYPE=Release &&
+            check build-pgo profile_guided || return
+        set -- "$@" build-debug/faultline build-clang-release/faultline build-pgo/faultline
+        seeds=20
+    fi
+    check determinism sh tests/determinism.sh "$@" -- scenarios/failures scenarios/hazards --seeds $seeds
+}
 
 # gcc's instrumentation makes it warn of what is not there, so warnings are none here.
-if step "gcc builds with sanitizers" build-tests/run/sanitize.log configure_and_build build-sanitize all \
-    -DCMAKE_BUILD_TYPE=Debug -DCMAKE_C_FLAGS=-O1 -DFAULTLINE_SANITIZE=address,undefined \
-    -DCMAKE_C_COMPILER=gcc -DCMAKE_CXX_COMPILER=g++; then
+step_sanitizers() {
+    build build-sanitize all gcc -DCMAKE_BUILD_TYPE=Debug -DCMAKE_C_FLAGS= -DCMAKE_C_FLAGS_DEBUG='-Og -g1' \
+        -DCMAKE_CXX_FLAGS_DEBUG='-O1 -g1' -DFAULTLINE_SANITIZE=address,undefined || return
     # What is left out is about figures and processes, not about memory, and takes long.
-    counted "tests under sanitizers" build-tests/run/sanitize-ctest.log \
-        ctest --test-dir build-sanitize -j "$jobs" --output-on-failure -LE 'mutant|determinism|layering' \
-        -E '^(calibrate|claims|readme|links|resume|browser|shards|trend|shrink|sweep|teaching|cores_adapters|cores_installed)$'
-fi
+    slow='calibrate|claims|readme|links|resume|browser|shards|trend|shrink|sweep|teaching'
+    check sanitizers run_ctest build-sanitize -j "$jobs" -LE 'mutant|determinism|layering|unsanitized' \
+        -E "^($slow|cores_(adapters|etcd|installed|libraft))\$"
+}
 
-# Planted bugs: all of them, or the first of each kind by the letter of its name.
-few=
-if [ "$depth" != deep ]; then
-    # shellcheck disable=SC2013
-    for id in $(sed -n 's/^id: //p' tests/mutants/*/*.mutant | sort | awk '!seen[substr($1, 1, 1)]++'); do
-        few="$few --only $id"
-    done
-fi
-# shellcheck disable=SC2086
-counted "planted bugs are caught" build-tests/run/mutants.log sh tests/mutants/run.sh --jobs "$jobs" $few
-counted "the stock swarm finds planted bugs" build-tests/run/swarm.log \
-    sh tests/mutants/run.sh --score --sample 3 --seeds 300 --jobs "$jobs"
-if [ "$depth" = deep ]; then
-    command -v npm >/dev/null 2>&1 && node= || node="nodejs npm" # Others than Debian's will do, and exclude these.
+# Unless deep, the first mutant for each initial letter, of those that are not known misses.
+step_mutants() {
+    release || return
+    few=
+    is_deep || few=$(grep -L '^misses: ' tests/mutants/*/*.mutant | sed -e 's|.*/||' -e 's/\.mutant$//' |
+        LC_ALL=C sort | awk '!seen[substr($1, 1, 1)]++ { print "--only", $1 }')
     # shellcheck disable=SC2086
-    sh scenarios/install.sh debootstrap lintian slurmctld slurmd slurm-client iproute2 $node
-    step "a campaign as Slurm's job array, one machine killed" build-tests/run/slurm.log \
-        sh tests/slurm.sh build-tests/faultline || true
-    step "the manifest for Kubernetes is one" build-tests/run/kubernetes.log \
-        sh tests/kubernetes.sh scenarios/ci/kubernetes.yml || true
-    bare=$root/build-tests/run/bare
-    step "a bare Debian takes it, and lets it go" build-tests/run/machine.log \
-        env "ROOT=$bare" sh tests/machine.sh build-tests || true
-    step "the jobs for CI do their work there" build-tests/run/ci.log sh tests/ci.sh build-tests/faultline "$bare" || true
-fi
+    check mutants sh tests/mutants/run.sh --build build-tests --jobs "$jobs" $few
+    check mutant-scores sh tests/mutants/run.sh --build build-tests --score --sample 3 --seeds 300
+}
+
+step_cluster() {
+    release || return
+    command -v npm >/dev/null 2>&1 && node= || node="nodejs npm" # Debian's packages conflict with other builds.
+    # shellcheck disable=SC2086
+    check install-cluster sh scenarios/install.sh slurmctld slurmd slurm-client iproute2 $node || return
+    check slurm sh tests/slurm.sh build-tests/faultline
+    check kubernetes sh tests/kubernetes.sh scenarios/ci/kubernetes.yml
+}
+
+step_machines() {
+    release && check install-machines sh scenarios/install.sh debootstrap lintian || return
+    check machines env "ROOT=$PWD/$logs/debian" sh tests/machine.sh
+    check ci-jobs sh tests/ci.sh build-tests/faultline "$PWD/$logs/debian/bookworm"
+}
+
+for step in ${steps:-$default}; do
+    "step_$step" || true # check has counted any failure.
+done
 finish

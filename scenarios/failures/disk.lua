@@ -23,7 +23,7 @@ for _, n in ipairs { 3, 5, 7 } do
     measures = { ["disk.slow-leader"] = figures },
     note = "a stall shorter than the election timeout causes no leader change; with async_storage no stall does, and "
       .. "followers acknowledge entries before the leader has synced them",
-    seeds = 140,
+    seeds = common.seeds(140),
     cluster = { members = n },
     run = function(c)
       c:await_leader { within = 10*s }
@@ -56,7 +56,7 @@ for _, n in ipairs { 3, 5, 7 } do
     claims = { "disk.slow-follower" },
     measures = { ["disk.slow-follower"] = { "served", "latency_p99_before", "latency_p99_during" } },
     note = "writes sent through the slow follower wait for its disk",
-    seeds = 50,
+    seeds = common.seeds(50),
     cluster = { members = n },
     run = function(c)
       local leader = c:await_leader { within = 10*s }
@@ -86,7 +86,7 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("the disks of too many followers hang, n=" .. n) {
     claims = { "disk.slow-leader" },
     measures = { ["disk.slow-leader"] = { "step_down_time" } },
-    seeds = 50,
+    seeds = common.seeds(50),
     cluster = { members = n },
     run = function(c)
       c:await_leader { within = 10*s }
@@ -113,7 +113,7 @@ end
 for _, sync in ipairs { 50*ms, 400*ms, 3*s } do
   scenario("the leader's disk takes " .. sync .. " s for a sync") {
     claims = { "disk.slow-leader" },
-    seeds = 20,
+    seeds = common.seeds(20),
     cluster = { members = 3 },
     run = function(c)
       c:await_leader { within = 10*s }

@@ -97,7 +97,7 @@ for _, failure in ipairs { "stop", "black-hole", "delay", "random delay" } do
           run = function(c)
             c:await_leader { within = 10*s }
             local l = common.load(c)
-            local cli = c:client { keepalive = { every = 500*ms, timeout = 500*ms } }
+            local cli = c:client { keepalive = { every = 10*s, timeout = 500*ms } }
             local granted = now()
             local kinds = grant_leases(c, cli)
             sleep(random() * 2*s)
@@ -128,12 +128,12 @@ for _, target in ipairs { "one follower", "leader" } do
       claims = { claim },
       measures = { [claim] = { "healthy_after" } },
       tags = { "functional" },
-      seeds = 20,
+      seeds = common.seeds(20),
       cluster = { members = 3, snapshot_entries = 200, catchup_entries = 100 },
       run = function(c)
         c:await_leader { within = 10*s }
         common.load(c)
-        local cli = c:client { keepalive = { every = 500*ms, timeout = 500*ms } }
+        local cli = c:client { keepalive = { every = 10*s, timeout = 500*ms } }
         local granted = now()
         local kinds = grant_leases(c, cli)
         sleep(random() * 2*s)
@@ -162,13 +162,13 @@ for _, target in ipairs { "quorum", "all" } do
     claims = { "majority.disaster" },
     measures = { ["majority.disaster"] = { "healthy_after" } },
     tags = { "functional" },
-    seeds = 20,
+    seeds = common.seeds(20),
     tolerance = "lossy",
     cluster = { members = 3 },
     run = function(c)
       c:await_leader { within = 10*s }
       local l = common.load(c)
-      local cli = c:client { keepalive = { every = 500*ms, timeout = 500*ms } }
+      local cli = c:client { keepalive = { every = 10*s, timeout = 500*ms } }
       local kinds = grant_leases(c, cli)
       sleep(random() * 2*s)
       l:stop()

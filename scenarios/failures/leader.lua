@@ -10,7 +10,7 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("a failed leader is replaced, n=" .. n) {
     claims = { "leader.elected", "leader.no-writes" },
     measures = { ["leader.elected"] = { "election_time" }, ["leader.no-writes"] = { "commit_gap" } },
-    seeds = 100,
+    seeds = common.seeds(100, 20),
     cluster = { members = n },
     run = function(c)
       c:await_leader { within = 10*s }
@@ -114,7 +114,7 @@ for _, n in ipairs { 3, 5, 7 } do
   -- A graceful stop hands leadership over: no timeout has to pass first.
   scenario("a leader that is stopped hands over at once, n=" .. n) {
     claims = { "leader.elected" },
-    seeds = 50,
+    seeds = common.seeds(50),
     cluster = { members = n },
     run = function(c)
       c:await_leader { within = 10*s }
@@ -137,7 +137,7 @@ for _, n in ipairs { 3, 5, 7 } do
     measures = { ["leader.queued"] = { "queued_for", "forwarded_error_after", "forwarded_present" } },
     note = "a write is queued only if its member knows that there is no leader; a write forwarded to the dead leader "
       .. "times out after 5 s + 2E with an unknown outcome",
-    seeds = 100,
+    seeds = common.seeds(100, 20),
     cluster = { members = n },
     run = function(c)
       c:await_leader { within = 10*s }
@@ -215,7 +215,7 @@ for _, n in ipairs { 3, 5, 7 } do
     claims = { "leader.uncommitted" },
     measures = { ["leader.uncommitted"] = { "uncommitted_present" } },
     note = "the next leader commits any uncommitted write in its log, even if the client saw a timeout",
-    seeds = 100,
+    seeds = common.seeds(100, 20),
     cluster = { members = n },
     run = function(c)
       c:await_leader { within = 10*s }

@@ -44,7 +44,7 @@ for _, k in ipairs { 1, 999, 1000, 5000 } do
     measures = { ["leader.lease-extended"] = { "first_gone_after_promotion", "all_gone_after_promotion", "busiest_second", "lease_margin" } },
     note = "every lease gets its full TTL plus one election timeout; if a thousand would expire together, their "
       .. "expiry is spread out",
-    seeds = k < 5000 and 30 or 10,
+    seeds = common.seeds(k < 5000 and 30 or 10, 20),
     cluster = { members = 3 },
     run = function(c)
       c:await_leader { within = 10*s }
@@ -97,13 +97,13 @@ for _, n in ipairs { 3, 5, 7 } do
     claims = { "leader.lease-kept", "leader.lease-extended" },
     measures = { ["leader.lease-kept"] = { "lease_margin", "renewals" }, ["leader.lease-extended"] = { "lease_margin" } },
     note = "a fast clock shortens a lease to TTL/(1 + drift) in true time",
-    seeds = 100,
+    seeds = common.seeds(100),
     cluster = { members = n },
     clock = { drift = 0.001 },
     run = function(c)
       c:await_leader { within = 10*s }
       common.load(c, { rate = 50 })
-      local cli = c:client { keepalive = { every = 500*ms, timeout = 500*ms } }
+      local cli = c:client { keepalive = { every = 10*s, timeout = 500*ms } }
       local renewals, stop = 0, false
       local leases = {}
       for i = 1, 6 do
@@ -147,7 +147,7 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("a leader that was replaced while it hung, n=" .. n) {
     claims = { "leader.lease-kept" },
     measures = { ["leader.lease-kept"] = { "lease_margin" } },
-    seeds = 100,
+    seeds = common.seeds(100, 20),
     cluster = { members = n },
     run = function(c)
       local old = c:await_leader { within = 10*s }

@@ -87,7 +87,7 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("a majority hangs and goes on, n=" .. n) {
     claims = { "majority.no-writes", "majority.recovers" },
     measures = { ["majority.no-writes"] = {}, ["majority.recovers"] = { "recovery_time" } },
-    seeds = 30,
+    seeds = common.seeds(30),
     cluster = { members = n },
     run = function(c)
       c:await_leader { within = 10*s }
@@ -115,13 +115,13 @@ for _, n in ipairs { 3, 5, 7 } do
     measures = { ["majority.lease-kept"] = { "left_gone_after_promotion", "lease_margin" } },
     note = "a client abandons its lease at its own deadline even though the servers keep it; each outage also "
       .. "extends the leases of dead clients",
-    seeds = 50,
+    seeds = common.seeds(50),
     cluster = { members = n },
     run = function(c)
       c:await_leader { within = 10*s }
       common.load(c, { rate = 20 })
       local ttl = choose { 2*s, 5*s, 60*s }
-      local cli = c:client { keepalive = { every = 1*s, timeout = 1*s } }
+      local cli = c:client { keepalive = { every = 10*s, timeout = 1*s } }
       local kept, left = cli:grant(ttl), cli:grant(ttl)
       -- Asks for as long as it lives, and is answered when there is somebody to answer.
       local stop = false
@@ -170,7 +170,7 @@ scenario("a leader that hangs with its quorum extends nothing") {
   measures = { ["majority.lease-kept"] = { "gone_after_hanging" } },
   note = "if the leader pauses together with a quorum and resumes in the same term, leases are not extended: they "
     .. "expire although no client could renew them",
-  seeds = 50,
+  seeds = common.seeds(50, 20),
   cluster = { members = 5 },
   run = function(c)
     local leader = c:await_leader { within = 10*s }

@@ -12,7 +12,7 @@ for _, n in ipairs { 3, 5, 7 } do
     measures = { ["minority.progress"] = { "served", "latency_p99_before", "latency_p99_after", "step_down_time" } },
     note = "the documented bound is too strict: any n - q followers may fail, which is two of four in a cluster of "
       .. "five and one of two in a cluster of three",
-    seeds = 100,
+    seeds = common.seeds(100, 20),
     cluster = { members = n },
     run = function(c)
       local leader = c:await_leader { within = 10*s }
@@ -71,7 +71,7 @@ for _, n in ipairs { 3, 5, 7 } do
     measures = { ["minority.disconnect"] = { "noticed_after crash", "noticed_after pause with keepalive" } },
     note = "etcd's client pings at most every 10 s, so with a 3 s ping timeout it detects a hung member after 13 s; "
       .. "without pings, only the request deadline does",
-    seeds = 50,
+    seeds = common.seeds(50),
     cluster = { members = n },
     run = function(c)
       c:await_leader { within = 10*s }
@@ -126,7 +126,7 @@ for _, n in ipairs { 3, 5, 7 } do
     measures = { ["minority.reads-hidden"] = { "slowest_read", "reads_hidden" } },
     note = "only reads are retried: a sent write returns an unknown outcome; a read in flight to a machine that "
       .. "loses power waits 10 s for a ping",
-    seeds = 50,
+    seeds = common.seeds(50, 20),
     cluster = { members = n },
     run = function(c)
       c:await_leader { within = 10*s }

@@ -21,7 +21,7 @@ for _, n in ipairs { 3, 5, 7 } do
     },
     note = "in a one-way partition, a member that still receives from the leader applies committed entries but "
       .. "cannot serve its clients",
-    seeds = 100,
+    seeds = common.seeds(100, 20),
     cluster = { members = n },
     run = function(c)
       local leader = c:await_leader { within = 10*s }
@@ -97,7 +97,7 @@ for _, n in ipairs { 3, 5, 7 } do
     },
     note = "two leaders of different terms can coexist for up to 2E; the old one cannot commit, serve linearizable "
       .. "reads, or renew or revoke leases",
-    seeds = 200,
+    seeds = common.seeds(200, 20),
     cluster = { members = n },
     run = function(c)
       c:await_leader { within = 10*s }
@@ -175,7 +175,7 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("a healed minority catches up, n=" .. n) {
     claims = { "partition.heal" },
     measures = { ["partition.heal"] = { "caught_up_after", "behind" } },
-    seeds = 100,
+    seeds = common.seeds(100, 20),
     cluster = { members = n, snapshot_entries = 200, catchup_entries = 100 },
     run = function(c)
       c:await_leader { within = 10*s }
@@ -232,7 +232,7 @@ end
 scenario "an even split has no leader anywhere" {
   claims = { "partition.shapes" },
   measures = { ["partition.shapes"] = {} },
-  seeds = 50,
+  seeds = common.seeds(50),
   cluster = { members = 4 },
   run = function(c)
     c:await_leader { within = 10*s }
@@ -318,7 +318,7 @@ for _, name in ipairs { "quorum loss", "constrained election", "chain", "ring", 
   scenario("partition: " .. name) {
     claims = { "partition.shapes" },
     measures = { ["partition.shapes"] = { "longest_gap", "leaders" } },
-    seeds = 50,
+    seeds = common.seeds(50),
     cluster = { members = shape.n },
     run = function(c)
       c:await_leader { within = 10*s }
@@ -356,7 +356,7 @@ end
 scenario "a flapping partition" {
   claims = { "partition.shapes", "partition.heal" },
   measures = { ["partition.shapes"] = { "served" }, ["partition.heal"] = {} },
-  seeds = 10,
+  seeds = common.seeds(10),
   cluster = { members = 5, snapshot_entries = 500, catchup_entries = 200 },
   run = function(c)
     c:await_leader { within = 10*s }
@@ -379,7 +379,7 @@ for _, n in ipairs { 3, 5 } do
   scenario("membership changes on both sides of a partition, n=" .. n) {
     claims = { "partition.shapes" },
     measures = { ["partition.shapes"] = {} },
-    seeds = 100,
+    seeds = common.seeds(100, 20),
     cluster = { members = n },
     run = function(c)
       c:await_leader { within = 10*s }

@@ -9,7 +9,7 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("all members lose power and return one by one, n=" .. n) {
     claims = { "several.at-once", "majority.recovers" },
     measures = { ["several.at-once"] = { "recovery_time" }, ["majority.recovers"] = { "recovery_time" } },
-    seeds = 100,
+    seeds = common.seeds(100),
     cluster = { members = n },
     run = function(c)
       c:await_leader { within = 10*s }
@@ -39,7 +39,7 @@ for _, n in ipairs { 3, 5, 7 } do
     claims = { "several.at-once", "partition.shapes" },
     measures = { ["several.at-once"] = { "served", "recovery_time" }, ["partition.shapes"] = {} },
     note = "beyond its fault tolerance the cluster is unavailable but stays safe, and it recovers without an operator",
-    seeds = 100,
+    seeds = common.seeds(100),
     cluster = { members = n, snapshot_entries = 500, catchup_entries = 200 },
     run = function(c)
       c:await_leader { within = 10*s }

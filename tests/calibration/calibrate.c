@@ -5,8 +5,7 @@
  * Runs live.lua and compares what it records with the measurements in the folder DATA:
  * whole distributions where there are twenty of a kind (Kolmogorov and Smirnov, 1 %),
  * else whether what was measured lies among what is simulated. -o leaves a picture of
- * each pair. The measurements are not ours to keep: without them nothing is compared,
- * and it says so. */
+ * each pair. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/campaign.h"
@@ -238,8 +237,8 @@ int main(int argc, char **argv)
         }
     }
     if (access(argv[1], R_OK) != 0) {
-        printf("%s: found no measurements, nothing is compared\n0 passed, 0 failed, 1 skipped\n", argv[1]);
-        return 0;
+        fprintf(stderr, "calibrate: %s cannot be read\n", argv[1]);
+        return 2;
     }
     if (!campaign_run(&campaign, &options, error)) {
         fprintf(stderr, "calibrate: %s\n", error);

@@ -226,10 +226,8 @@ int main(int argc, char **argv)
         run_path(argv[i], true, &totals);
     }
     if (totals.passed + totals.failed == 0) {
-        fprintf(stderr, "raft_conformance: NO SCRIPTS FOUND, nothing was tested\n"
-                        "usage: raft_conformance FILE-OR-FOLDER…\n");
-        printf("0 passed, 0 failed, 1 skipped\n");
-        return 0;
+        printf("skipped: etcd's Raft scripts are missing; see scenarios/manual/validation.md\n");
+        return 77;
     }
     printf("%zu passed, %zu failed\n", totals.passed, totals.failed);
     return totals.failed > 0;

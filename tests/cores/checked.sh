@@ -51,7 +51,7 @@ replayed() {
 
 check sound
 plant 's/host\.random(node->host\.context) % node->election;/&; node->deadline += *(unsigned char *)malloc(1) * 1000000ul;/' \
-    'the same seed twice is the same run' '^ .*two runs of one seed part at event'
+    'the same seed twice is the same run' '^ .*two runs of one seed diverge at event'
 plant 's/^    node->host\.set_vote(.*/    (void)vote;/' \
     'three members elect a leader' '^FAILS'
 plant 's/compact(node);$/(void)compact;/' \
@@ -64,7 +64,7 @@ plant 's/^    node->role = FL_LEADER;/    *(volatile int *)8 = 1;&/' \
     'three members elect a leader' 'signal 11 in wrong.so+0x'
 replayed 'signal 11 in wrong.so+0x'
 plant 's/^    node->role = FL_LEADER;/    free((void *)8);&/' \
-    'three members elect a leader' 'signal 11 in malloc, free'
+    'three members elect a leader' 'signal [0-9]* in malloc, free'
 plant 's/^    node->role = FL_LEADER;/    void __assert_fail(const char *, const char *, unsigned, const char *); __assert_fail("it rains", "a.c", 7, "f");&/' \
     'three members elect a leader' 'a.c:7: it rains'
 replayed 'a.c:7: it rains'

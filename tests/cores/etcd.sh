@@ -6,14 +6,14 @@ set -eu
 root=$(realpath -e "$1")
 program=$(realpath -e "$2")
 if ! command -v go >/dev/null 2>&1 || [ ! -d /usr/share/gocode/src/go.etcd.io/etcd/raft ]; then
-    echo "etcd: skipped, found no golang-go with golang-etcd-server-dev"
-    exit 0
+    echo "skipped: golang-go or golang-etcd-server-dev is not installed"
+    exit 77
 fi
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cp "$root"/scenarios/cores/etcd/* "$work"
 rm -f "$work/etcd-raft"
-GOCACHE=$work/cache make -C "$work" >"$work/out" 2>&1 || {
+GOCACHE=$(dirname "$program")/go-cache make -C "$work" >"$work/out" 2>&1 || {
     cat "$work/out"
     exit 1
 }

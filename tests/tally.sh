@@ -1,0 +1,69 @@
+# SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=sh disable=SC2154
+# Counts and times the checks of run.sh and lint.sh. The caller sets $logs to a folder.
+mkdir -p "$logs"
+passed=0 failed=0 skipped=0 cpu_total=0
+began=$(date +%s)
+
+# Sets $cpu to the CPU-seconds that child processes used since the last call.
+measure() {
+    times >"$logs/times"
+    cpu=$(awk -v before="$cpu_total" -F '[ms ]+' 'NR == 2 { printf "%d", ($1 + $3) * 60 + $2 + $4 - before }' "$logs/times")
+    cpu_total=$((cpu_total + cpu))
+}
+measure
+
+# check NAME COMMAND…: a command whose last line has counts contributes those; any other counts as one test.
+check() {
+    name=$1 log=$logs/$1.log status=0
+    shift
+    "$@" >"$log" 2>&1 || status=$?
+    counts=$(sed -nE '$s/^([0-9]+) passed, ([0-9]+) failed(, ([0-9]+) skipped)?$/\1 \2 \4/p' "$log")
+    # shellcheck disable=SC2086 # The counts are separate words.
+    case $status in
+    0) set -- ${counts:-1 0} 0 ;;
+    77) set -- 0 0 1 ;;
+    *)
+        set -- ${counts:-0 1} 0
+        [ "$2" != 0 ] || set -- "$1" 1 "$3"
+        ;;
+    esac
+    passed=$((passed + $1)) failed=$((failed + $2)) skipped=$((skipped + $3))
+    result=ok
+    [ "$status" != 77 ] || result=skip
+    [ "$2" = 0 ] || result=FAIL
+    measure
+    printf '%5d s %5d CPU-s  %-4s  %s%s\n' $(($(date +%s) - began)) "$cpu" $result "$name" \
+        "${counts:+: $1 passed, $2 failed, $3 skipped}"
+    sed -n 's/^ *skipped: /    skipped: /p' "$log"
+    [ $result = FAIL ] || return 0
+    { grep -E -A 12 'error|FAIL|\*\*\*[^S]' "$log" || tail -n 40 "$log"; } | head -n 200
+    echo "full output: $log"
+    return 1
+}
+
+# run_ctest FOLDER OPTION…: ctest counts a skipped test as passed, so count from its JUnit report.
+run_ctest() {
+    report=$(realpath "$1")/ctest.xml ctest_status=0
+    rm -f "$report"
+    ctest --output-on-failure --no-tests=error --output-junit "$report" --test-dir "$@" || ctest_status=$?
+    perl -0777 -ne '
+        my ($passed, $failed, $skipped) = (0, 0, 0);
+        while (m{<testcase name="([^"]*)"[^>]*status="(\w+)"(.*?)</testcase>}gs) {
+            my ($name, $status, $body) = ($1, $2, $3);
+            if ($body =~ /<skipped message="SKIP_/) {
+                $skipped++;
+                print "skipped: $name: ", $body =~ /skipped[:,] ([^<\n]*)/ ? $1 : "no reason given", "\n";
+            } else {
+                $status eq "run" ? $passed++ : $failed++;
+            }
+        }
+        print "$passed passed, $failed failed, $skipped skipped\n"' "$report"
+    return "$ctest_status"
+}
+
+finish() {
+    echo "$(($(date +%s) - began)) s elapsed, $cpu_total CPU-seconds"
+    echo "$passed passed, $failed failed, $skipped skipped"
+    [ "$failed" = 0 ]
+}

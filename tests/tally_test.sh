@@ -1,0 +1,27 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# tally_test.sh: the test runner counts neither a skipped nor a missing test as passed.
+set -eu
+logs=$(mktemp -d)
+trap 'rm -rf "$logs"' EXIT
+# shellcheck source=tests/tally.sh
+. "$(dirname "$0")/tally.sh"
+
+cat >"$logs/CTestTestfile.cmake" <<'END'
+add_test(good true)
+add_test(bad false)
+add_test(missing ./no-such-program)
+add_test(optional sh -c "echo 'skipped: no data' && exit 77")
+set_tests_properties(optional PROPERTIES SKIP_RETURN_CODE 77)
+END
+{
+    check suite run_ctest "$logs" || true
+    check plain true
+    check skip sh -c 'exit 77'
+    check crash sh -c 'echo "5 passed, 0 failed"; exit 3' || true
+    finish || echo unsuccessful
+} >"$logs/out"
+cat "$logs/out"
+grep -q 'skipped: optional: no data' "$logs/out"
+grep -qx '7 passed, 3 failed, 2 skipped' "$logs/out"
+grep -qx unsuccessful "$logs/out"
