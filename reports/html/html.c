@@ -46,7 +46,7 @@ static bool ends_with(const char *text, const char *end)
     return size > strlen(end) && strcmp(text + size - strlen(end), end) == 0;
 }
 
-/* By convention of its name, as scenarios/README.md has it. */
+/* By convention of its name, as scenarios/manual/scenarios.md has it. */
 static bool is_time(const char *metric)
 {
     static const char *const ends[] = {"_time", "_after", "_in", "_for", "_gap", "_margin", "_lasted"};

@@ -106,7 +106,7 @@ for _, n in ipairs { 3, 5, 7 } do
         record("timer_least", timers.least())
         expect(timers.least() >= E - H - 1*us, "no member campaigns before its timeout")
       end
-      if n > 3 then sometimes("two stand at once", stood > 1) end
+      if n > 3 then sometimes("two members campaign at once", stood > 1) end
     end,
     expect = expected,
   }
@@ -164,8 +164,8 @@ for _, n in ipairs { 3, 5, 7 } do
       end)
       c:await_leader { other_than = old, within = 60*s }
       sleep(1*s)
-      sometimes("a write came while its member knew of no leader", late ~= nil)
-      sometimes("a write came while its member stood for election", candidate ~= nil)
+      sometimes("a write reaches a leaderless member", late ~= nil)
+      sometimes("a write reaches a candidate", candidate ~= nil)
       if late then
         expect(late:await(), "a write that was queued is processed after the election")
         local value, found = cli:get("late")

@@ -78,7 +78,7 @@ for _, n in ipairs { 3, 5, 7 } do
         sleep(random() * 1*s)
       end
       sometimes("the leader is among the failed", with_leader)
-      sometimes("the leader is left", not with_leader)
+      sometimes("the leader survives", not with_leader)
     end,
     expect = { { stat = "median", of = "commits_after", max = 2.5 } },
   }
@@ -190,6 +190,6 @@ scenario("a leader that hangs with its quorum extends nothing") {
     eventually(function() return revoked end, { within = 30*s, every = 10*ms })
     record("gone_after_hanging", now() - t)
     expect(not promoted or now() - t >= E + 3*s, "a new leader extends the lease")
-    sometimes("the lease goes at once, by the leader that hung", not promoted)
+    sometimes("the resumed leader expires the lease at once", not promoted)
   end,
 }

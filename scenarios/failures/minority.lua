@@ -42,7 +42,7 @@ for _, n in ipairs { 3, 5, 7 } do
       record("latency_p99_after", l:latency(0.99))
       expect(l:latency(0.99) < 5 * before:latency(0.99), "p99 latency stays within five times the baseline")
       sometimes("all fail at once", pace == "at once")
-      sometimes("they fail one by one", pace == "one by one")
+      sometimes("members fail one by one", pace == "one by one")
 
       -- One more, and it is over: no quorum is left, nothing that comes later commits,
       -- and the leader steps down as soon as it can know.
@@ -179,8 +179,8 @@ for _, n in ipairs { 3, 5, 7 } do
       record("reads_hidden", hidden)
       record("slowest_read", slowest)
       record("writes_unknown", #lost)
-      sometimes("a read was repeated elsewhere", hidden > 0)
-      sometimes("a write was not", #lost > 0)
+      sometimes("a read is retried elsewhere", hidden > 0)
+      sometimes("a write is not retried", #lost > 0)
       for _, key in ipairs(lost) do
         local value, found = cli:get(key)
         expect(value == nil or found.version == 1, "a write with an unknown outcome is applied at most once")

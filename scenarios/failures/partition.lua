@@ -146,7 +146,7 @@ for _, n in ipairs { 3, 5, 7 } do
       eventually(function() return down end, { within = 3*E })
       record("step_down_time", down - t)
       record("two_leaders_for", math.max(0, down - elected))
-      sometimes("two lead at once", down > elected)
+      sometimes("two leaders coexist", down > elected)
       -- CheckQuorum asks every E whether a quorum answered since it last asked.
       expect(down - t >= E - H - 10*ms, "the leader does not step down before E - H")
       expect(down - t <= 2*E + 10*ms, "the leader steps down within 2E")
@@ -214,7 +214,7 @@ for _, n in ipairs { 3, 5, 7 } do
       expect(c:leader() == leader and leader.term == term, "healing changes neither leader nor term")
       sometimes("caught up by the log", behind > 0 and snapshots == 0)
       sometimes("caught up by a snapshot", snapshots > 0)
-      sometimes("a tail was cut", tail > 0)
+      sometimes("an uncommitted tail is truncated", tail > 0)
       c:await_converged { within = 20*s }
       for _, m in ipairs(c:members()) do
         expect(m.store_hash == leader.store_hash and m.revision == leader.revision, "all stores are identical")

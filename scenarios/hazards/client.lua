@@ -1,6 +1,5 @@
--- What users of etcd meet through its client, however well the cluster does: one stream for
--- all leases, pings that come every ten seconds at most, longer and longer pauses between
--- attempts to connect, watches that nobody ends.
+-- Hazards of etcd's client: one stream for all lease renewals, pings at least 10 s apart, growing reconnect
+-- backoff, and watches that stay silent.
 
 scenario "client: a lease that was granted late is kept alive" {
   tags = { "client", "lease" }, seeds = 20,
@@ -16,8 +15,8 @@ scenario "client: a lease that was granted late is kept alive" {
   end,
 }
 
--- Twelve clients, each with a lease: those whose one stream leads to the member that hangs
--- renew nothing, and do not know it. A client that asks each member in turn loses none.
+-- Twelve clients hold a lease each. Those whose renewal stream goes to the hung member lose theirs; clients that
+-- rotate endpoints lose none.
 for renew, kept in pairs { stream = 8, turn = 12 } do
   scenario("client: leases while a follower hangs, renewed by " .. renew) {
     tags = { "client", "lease", "pause" }, seeds = 50,
@@ -42,7 +41,7 @@ for renew, kept in pairs { stream = 8, turn = 12 } do
   }
 end
 
--- gRPC raises whatever is asked for to ten seconds; until then only deadlines help.
+-- gRPC raises the ping interval to 10 s, so only a request deadline detects a hang sooner.
 scenario "client: pings notice a member that hangs after ten seconds" {
   tags = { "client", "pause" }, seeds = 10,
   cluster = { members = 3 },
@@ -67,7 +66,7 @@ scenario "client: pings notice a member that hangs after ten seconds" {
   end,
 }
 
--- Attempts after 1, 2.6, 5.2 … 70 and 113 seconds: who is back after 78 is found a while later.
+-- Reconnects happen after 1, 2.6, 5.2 … 70 and 113 s, so a member that returns after 78 s is found late.
 scenario "client: a member that was away for long is found late" {
   tags = { "client", "crash" }, seeds = 20,
   cluster = { members = 3 },
@@ -90,7 +89,7 @@ scenario "client: a member that was away for long is found late" {
   end,
 }
 
--- Who follows a member that was cut off hears nothing, and takes that for peace.
+-- A watch on an isolated member is indistinguishable from an idle one.
 scenario "client: a watch may ask for a leader" {
   tags = { "client", "watch", "partition" }, seeds = 20,
   cluster = { members = 3 },
@@ -117,7 +116,7 @@ scenario "client: a watch may ask for a leader" {
   end,
 }
 
--- Leadership is being handed over to somebody who does not answer: Raft takes no proposals.
+-- Raft drops proposals during a transfer, here to an unresponsive member.
 scenario "client: a write that was dropped is reported, and not made" {
   needs = { "server" },
   tags = { "client", "transfer" }, seeds = 20,
@@ -141,8 +140,7 @@ scenario "client: a write that was dropped is reported, and not made" {
   end,
 }
 
--- The cluster is replaced one by one, as upgrades do it: a client that never looks is left
--- without anybody to call.
+-- After a rolling replacement of all members, a client that never syncs has no valid endpoint.
 scenario "client: endpoints follow the membership" {
   tags = { "client", "membership" }, seeds = 20,
   cluster = { members = 3 },
@@ -164,8 +162,8 @@ scenario "client: endpoints follow the membership" {
   end,
 }
 
--- A member returns with another address. What it dials itself works at once; a snapshot
--- waits until the others are told.
+-- A member restarts at a new address. Its outgoing connections work, but it receives no snapshot until its URL is
+-- updated.
 scenario "client: a member returns at another address" {
   needs = { "server" },
   tags = { "client", "membership" }, seeds = 20,
@@ -191,7 +189,7 @@ scenario "client: a member returns at another address" {
   end,
 }
 
--- Held, not lost: what an old leader has said arrives when another one leads.
+-- An old leader's messages are delayed until after the next election.
 scenario "network: messages that were held arrive after an election" {
   tags = { "network", "partition" }, seeds = 50,
   cluster = { members = 3 },
@@ -211,8 +209,7 @@ scenario "network: messages that were held arrive after an election" {
   end,
 }
 
--- Mutual exclusion by the recipe: the leader says something, others can read it, and the
--- revision of its key tells its writes from those of the one before.
+-- The election recipe: the leader publishes a value, and its key's revision is a fencing token.
 scenario "election: one leads, and whoever comes next has a later revision" {
   tags = { "client", "lock", "lease" }, seeds = 50,
   cluster = { members = 3 },
@@ -240,7 +237,7 @@ scenario "election: one leads, and whoever comes next has a later revision" {
     c:leader():crash()
     sleep(30*s)
     for i = 2, #terms do expect(terms[i] > terms[i - 1], "fencing tokens increase") end
-    sometimes("somebody led", leading > 0)
+    sometimes("a leader is elected", leading > 0)
   end,
 }
 

@@ -121,7 +121,7 @@ static const char txn_written[] = "cli:txn";
 /* A block of the state's memory, kept on the stack. */
 static void *block(lua_State *lua, size_t count, size_t size)
 {
-    luaL_checkstack(lua, 8, "too large a transaction");
+    luaL_checkstack(lua, 8, "transaction too large");
     return memset(lua_newuserdatauv(lua, (count + 1) * size, 0), 0, (count + 1) * size);
 }
 
@@ -169,9 +169,9 @@ static void read_op(lua_State *lua, const struct script_path *path, uint32_t dep
     uint32_t verb = 0;
     int top = lua_gettop(lua);
     if (!lua_istable(lua, top)) {
-        script_path_error(lua, path, "found no table, expected {\"put\", key, value} or the like");
+        script_path_error(lua, path, "found no table, expected an operation such as {\"put\", key, value}");
     }
-    luaL_checkstack(lua, 16, "too large a transaction");
+    luaL_checkstack(lua, 16, "transaction too large");
     for (lua_Integer i = 1; i <= 4; i++) {
         (void)lua_rawgeti(lua, top, i);
     }
@@ -310,7 +310,7 @@ static void push_result(lua_State *lua, const struct kv_result *result, int64_t 
 
 void script_txn_push(lua_State *lua, int index, const struct kv_result *result, int64_t revision)
 {
-    luaL_checkstack(lua, 16, "too deep a transaction");
+    luaL_checkstack(lua, 16, "transaction nested too deeply");
     index = lua_absindex(lua, index);
     lua_createtable(lua, 0, 3);
     lua_pushboolean(lua, result->succeeded);

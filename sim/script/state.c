@@ -147,13 +147,13 @@ static void on_count(lua_State *lua, lua_Debug *record)
     }
     if (state->budget < SCRIPT_HOOK_INSTRUCTIONS) {
         script_doom(lua, SCRIPT_WRONG,
-                    "endless loop: found more than %d million instructions without a wait, expected sleep, a "
-                    "call of a client or another wait",
+                    "endless loop: more than %d million instructions without sleep, a client request or "
+                    "another blocking call",
                     SCRIPT_STEP_INSTRUCTIONS / 1000000);
     }
     state->budget -= SCRIPT_HOOK_INSTRUCTIONS;
     if (!maybe_collect(state, lua)) {
-        script_doom(lua, SCRIPT_WRONG, "found a metatable with __mode, which a scenario has not got");
+        script_doom(lua, SCRIPT_WRONG, "weak tables (__mode) are not available in the sandbox");
     }
 }
 
@@ -417,7 +417,7 @@ void script_source_load(lua_State *lua, struct script_source *source)
     const char *data = from->data ? (const char *)from->data : "";
     size_t skipped = is_compiled ? 0 : head_size(data, from->size);
     if (!is_compiled && data[0] == LUA_SIGNATURE[0]) {
-        (void)lua_pushfstring(lua, "%s:1: found compiled code, expected the text of a script", source->short_path);
+        (void)lua_pushfstring(lua, "%s:1: found bytecode, expected Lua source", source->short_path);
         (void)lua_error(lua);
     }
     if (luaL_loadbufferx(lua, data + skipped, from->size - skipped, chunk, is_compiled ? "b" : "t") != LUA_OK) {

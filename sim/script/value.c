@@ -127,7 +127,7 @@ static uint64_t read_whole(lua_State *lua, int index, const struct script_path *
     uint64_t max = key->max > 0 ? key->max : type_max;
     if (!to_whole(lua, index, &value) || value < 0 || (uint64_t)value < key->min || (uint64_t)value > max) {
         char expected[128];
-        (void)snprintf(expected, sizeof expected, "a whole number from %llu to %llu",
+        (void)snprintf(expected, sizeof expected, "an integer from %llu to %llu",
                        (unsigned long long)key->min, (unsigned long long)max);
         refuse(lua, index, path, expected);
     }
@@ -373,9 +373,9 @@ int64_t script_check_whole(lua_State *lua, int index, const char *call, int64_t 
     int64_t value = 0;
     if (!to_whole(lua, index, &value) || value < min || value > max) {
         char expected[96];
-        (void)snprintf(expected, sizeof expected, "a whole number from %lld to %lld", (long long)min,
+        (void)snprintf(expected, sizeof expected, "an integer from %lld to %lld", (long long)min,
                        (long long)max);
-        script_argument_error(lua, index, call, max == INT64_MAX ? "a whole number" : expected);
+        script_argument_error(lua, index, call, max == INT64_MAX ? "an integer" : expected);
     }
     return value;
 }

@@ -367,7 +367,7 @@ int script_client_grant(lua_State *lua)
     lua_Number ttl_s = lua_type(lua, 2) == LUA_TNUMBER ? lua_tonumber(lua, 2) : 0.5;
     /* Too much or too little is for the cluster to say. */
     if (!(ttl_s >= -1e18 && ttl_s <= 1e18) || ttl_s != (lua_Number)(int64_t)ttl_s) {
-        script_argument_error(lua, 2, written, "a whole number of seconds");
+        script_argument_error(lua, 2, written, "an integer number of seconds");
     }
     struct wire_request request = {.kind = WIRE_LEASE_GRANT, .ttl_s = (int64_t)ttl_s};
     lua_settop(lua, 2);

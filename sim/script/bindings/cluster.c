@@ -195,7 +195,7 @@ static void get_slot(lua_State *lua, const void *object, int index)
     if (!is_whole || number < 1 || number > (lua_Integer)count) {
         char found[96];
         script_describe(lua, index, found);
-        script_error(lua, "c[%s]: there are members 1 to %u", found, (unsigned)count);
+        script_error(lua, "c[%s]: members are numbered 1 to %u", found, (unsigned)count);
     }
     script_push_member(lua, (sim_machine_number)number);
 }

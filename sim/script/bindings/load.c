@@ -41,7 +41,7 @@ static void read_mix(lua_State *lua, const struct script_path *path, struct sim_
         sum += out->mix[i];
     }
     if (sum == 0) {
-        script_path_error(lua, path, "found no weight above 0, expected one at least");
+        script_path_error(lua, path, "found no positive weight, expected at least one");
     }
 }
 
@@ -75,7 +75,8 @@ static void read_load(lua_State *lua, struct load_reading *out)
     if (!isnan(out->rate)) {
         if (!(out->rate >= 0.001 && out->rate <= 1e9)) {
             struct script_path inner = script_path_in(&path, "rate");
-            script_path_error(lua, &inner, "found %.12g, expected 0.001 to 1e9 requests a second", out->rate);
+            script_path_error(lua, &inner, "found %.12g, expected 0.001 to 1e9 requests per second",
+                              out->rate);
         }
         out->options.rate_millihertz = (uint64_t)(out->rate * 1000 + 0.5);
     }

@@ -10,7 +10,7 @@
 
 enum { TITLE_LINES_MAX = 50, NUMBER_BYTES_MAX = 64 };
 
-/* What stands between the cells of a line: what there is most of. */
+/* Choose the most frequent separator in the line. */
 static char separator_of(const char *line)
 {
     static const char known[] = ",;\t";

@@ -1,4 +1,4 @@
-/* Two columns of a table that others published: { file = "wan.csv", x = "f0", y = "q" }. */
+/* Reads a published curve from two CSV columns: { file = "wan.csv", x = "f0", y = "q" }. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/encoding.h"
 #include "sim/script/experiment/csv.h"
@@ -16,21 +16,21 @@ enum { PATH_MAX_BYTES = 1024, POINTS_MAX = 1000000, ROWS_MAX = 8 };
 
 struct reading {
     const char *file;
-    const char *x; /* NULL: the first column, */
-    const char *y; /* and the second. */
+    const char *x; /* NULL: the first column. */
+    const char *y; /* NULL: the second column. */
     const char *x_unit;
     const char *y_unit;
     const char *title;
 };
 
-/* Only rows that have this text in that column. */
+/* A row filter: the column must contain this text. */
 struct wanted {
     const char *column;
     const char *value;
     size_t place;
 };
 
-/* Only from the scenario's own folder, as `require`. */
+/* Restricted to the scenario's folder, like `require`. */
 static void find_path(lua_State *lua, const struct script_path *path, const char *name,
                       char out[PATH_MAX_BYTES])
 {
@@ -64,7 +64,7 @@ static size_t find_column(lua_State *lua, const struct script_path *path, const 
     script_path_error(lua, path, "found \"%.60s\", expected a column of %.200s:%s", name, file, names);
 }
 
-/* rows = { mode = "quorum" }: the values stay on Lua's stack, in the table. */
+/* Read rows = { mode = "quorum" }. The table on the Lua stack owns the strings. */
 static size_t read_rows(lua_State *lua, const struct script_path *path, struct wanted rows[ROWS_MAX])
 {
     struct script_path inner = script_path_in(path, "rows");
@@ -74,8 +74,7 @@ static size_t read_rows(lua_State *lua, const struct script_path *path, struct w
         for (; lua_next(lua, -2) != 0; lua_pop(lua, 1)) {
             bool is_text = lua_type(lua, -1) == LUA_TSTRING;
             if (lua_type(lua, -2) != LUA_TSTRING || !is_text || count == ROWS_MAX) {
-                script_path_error(lua, &inner,
-                                  "found something else, expected { column = \"text\" }, %d at most",
+                script_path_error(lua, &inner, "expected { column = \"text\" } with at most %d columns",
                                   ROWS_MAX);
             }
             rows[count++] = (struct wanted){.column = lua_tostring(lua, -2), .value = lua_tostring(lua, -1)};
@@ -95,7 +94,7 @@ static bool is_wanted(const struct script_csv *csv, const struct wanted *rows, s
     return true;
 }
 
-/* The number in a column; `is_empty`: there is none in this row. */
+/* Parse a column of the current row; sets `is_empty` if the cell is missing. */
 static double take(lua_State *lua, const struct script_path *path, const char *file, struct script_csv *csv,
                    size_t place, bool *is_empty)
 {
@@ -109,7 +108,7 @@ static double take(lua_State *lua, const struct script_path *path, const char *f
     return number;
 }
 
-/* The table's text in Lua's memory, to be changed as it is read. */
+/* Copy the file into Lua-owned memory, which the parser may modify. */
 static char *load_text(lua_State *lua, const struct script_path *path, const char *file)
 {
     char error[SCRIPT_TEXT_MAX];
@@ -163,7 +162,7 @@ static void read_points(lua_State *lua, const struct script_path *path, const ch
         lines += *at == '\n';
     }
     if (lines > POINTS_MAX) {
-        script_path_error(lua, path, "%.300s: found %zu lines, expected %d at most", file, lines, POINTS_MAX);
+        script_path_error(lua, path, "%.300s: found %zu lines, expected at most %d", file, lines, POINTS_MAX);
     }
     struct script_csv *csv = lua_newuserdatauv(lua, sizeof *csv, 0);
     double *x = base_arena_alloc(arena, lines * sizeof *x);
@@ -195,7 +194,7 @@ static void read_points(lua_State *lua, const struct script_path *path, const ch
         script_path_error(lua, path, "%.300s:%" PRIu32 ": %s", file, csv->line, csv->error);
     }
     if (out->count == 0) {
-        script_path_error(lua, path, "%.300s: found no row with both numbers, expected some", file);
+        script_path_error(lua, path, "%.300s: no row has numbers in both columns", file);
     }
     out->x = x;
     out->y = y;
