@@ -5,7 +5,8 @@ std = {
     "rawget", "rawlen", "rawset", "require", "select", "tonumber", "tostring", "type", "load", "math", "string", "table",
     "utf8", "coroutine",
     "scenario", "experiment", "E", "us", "ms", "s", "min", "hour", "KiB", "MiB", "ppm", "now", "sleep", "spawn", "expect",
-    "eventually", "always", "sometimes", "record", "note", "offers", "E", "random", "choose", "shuffle", "param", "at", "when", "uniform",
+    "eventually", "always", "sometimes", "record", "note", "offers", "checker_runs",
+    "E", "random", "choose", "shuffle", "param", "at", "when", "uniform",
     "normal", "lognormal", "exponential", "pareto", "constant", "empirical",
   },
 }

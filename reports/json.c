@@ -13,6 +13,7 @@
  *     coverage      {faults: {NAME: {role: n}}, frames: {NAME: {message: n}},
  *                     passed: {message: {"role > role": n}}}
  *     armed         by judge: how often its premise was true
+ *     checkers      {ran black_box unsupported disabled}: lists of names; absent if not recorded
  *     events simulated_ns cost digest lease_margin_ns (null: none measured)
  *     failed_seeds  the first of them
  *     failures      [{kind seed judge promise sentence drawn time_ns replay
@@ -25,6 +26,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/report.h"
 #include "reports/text.h"
+#include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/print.h"
 
@@ -96,6 +98,24 @@ static json_t *demands(const struct campaign_tally *tally)
         json_array_append_new(all, one);
     }
     return all;
+}
+
+static json_t *checker_names(uint64_t checkers)
+{
+    json_t *names = json_array();
+    for (int i = 0; i < CHECK_COUNT; i++) {
+        if (checkers >> i & 1) {
+            json_array_append_new(names, json_string(check_info((enum check_judge)i)->name));
+        }
+    }
+    return names;
+}
+
+static json_t *checkers(struct check_plan plan)
+{
+    return json_pack("{so so so so}", "ran", checker_names(plan.running), "black_box",
+                     checker_names(plan.black_box), "unsupported", checker_names(plan.unsupported),
+                     "disabled", checker_names(campaign_checkers_disabled(plan)));
 }
 
 static json_t *armed(const struct campaign_tally *tally)
@@ -237,6 +257,9 @@ static json_t *scenario(const struct campaign *campaign, const struct campaign_t
     json_object_set_new(one, "metrics", metrics(tally));
     json_object_set_new(one, "demands", demands(tally));
     json_object_set_new(one, "armed", armed(tally));
+    if (campaign_checkers_are_known(tally->checkers)) {
+        json_object_set_new(one, "checkers", checkers(tally->checkers));
+    }
     json_object_set_new(one, "coverage", coverage(tally));
     json_object_set_new(one, "events", number(tally->events));
     json_object_set_new(one, "simulated_ns", number(tally->time_ns));

@@ -854,6 +854,9 @@ function record(name, number) end
 ---`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "server" (backups, discovery); the built-in core has all
 function offers(name) end
 
+---`checker_runs(name)`: test whether the target supports this checker and --checks leaves it enabled
+function checker_runs(name) end
+
 ---`note(text)`: add a line to the trace
 function note(text) end
 

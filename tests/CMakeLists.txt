@@ -125,6 +125,7 @@ faultline_test(sim . SOURCES disk_rig.c test_clock.c test_disk.c test_disk_rando
 faultline_test(check . SOURCES rig.c test_bootstrap.c test_calm.c test_catchup.c test_configuration.c test_election.c test_forms.c test_history.c
     test_import.c test_leading.c test_lease.c test_linear.c test_log.c test_persisted.c test_reply.c test_restraint.c test_service.c test_sheet.c test_sticky.c test_store.c test_thrift.c
     test_survival.c test_unpack.c test_watch.c
+    client_rig.c test_client.c test_client_random.c test_peer_traffic.c
     NEEDS PkgConfig::FAULTLINE_ZLIB PkgConfig::FAULTLINE_ZSTD)
 
 # Histories that others judged, when they have been put there; they are not ours to keep.
@@ -152,6 +153,7 @@ foreach(name curves histories limits warnings)
     faultline_test_script(input_${name} "script" input/${name}.sh $<TARGET_FILE:faultline> ${FAULTLINE_SANITIZE})
 endforeach()
 faultline_test_script(cli "campaign;script" campaign/cli.sh $<TARGET_FILE:faultline>)
+faultline_test_script(check_selection "check;campaign" check/selection.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)
 faultline_test_script(asked "campaign;scenarios" campaign/asked.sh $<TARGET_FILE:faultline>)
 faultline_test_script(sweep "campaign;reports" campaign/sweep.sh $<TARGET_FILE:faultline>)
 faultline_test_script(origin "campaign;reports" campaign/origin.sh $<TARGET_FILE:faultline>)

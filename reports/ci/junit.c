@@ -3,6 +3,7 @@
 #include "reports/report.h"
 #include "reports/text.h"
 #include "reports/xml.h"
+#include "sim/campaign/checkers.h"
 #include "sim/campaign/verdict.h"
 
 #include <inttypes.h>
@@ -85,6 +86,11 @@ static void write_figures(struct report_xml *writer, const struct campaign_tally
         report_xml_text(writer, tally->metrics[i].name);
         (void)snprintf(text, sizeof text, ": median %.6g, p99 %.6g, max %.6g", all.median, all.p99, all.max);
         report_xml_text(writer, text);
+    }
+    if (campaign_checkers_are_known(tally->checkers)) {
+        char checkers[CAMPAIGN_CHECKERS_TEXT_MAX];
+        report_xml_text(writer, "\ncheckers: ");
+        report_xml_text(writer, campaign_checkers_text(tally->checkers, checkers));
     }
     report_xml_close(writer);
 }

@@ -4,6 +4,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "reports/db/db.h"
 
+#include "reports/db/db_checkers.h"
 #include "reports/db/db_coverage.h"
 #include "reports/db/db_schema.h"
 #include "reports/db/db_state.h"
@@ -346,6 +347,7 @@ void report_db_put_run(struct report_db *db, const struct script_scenario *scena
     report_db_bind_number(run, 17, (uint64_t)outcome->lease_margin_ns);
     bind_armed(run, 18, outcome->armed);
     report_db_step(db, run);
+    report_db_put_checkers(db, id, outcome->checkers);
     put_lists(db, id, seed, result);
     put_coverage(db, id, seed, outcome->coverage);
 }

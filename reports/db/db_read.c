@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/db/db_read.h"
 
+#include "reports/db/db_checkers.h"
 #include "reports/db/db_coverage.h"
 #include "sim/campaign/memory.h"
 
@@ -103,6 +104,10 @@ static void seek(sqlite3_stmt *rows, sqlite3_int64 scenario, uint64_t first, uin
 void report_db_reader_seek(struct report_db_reader *reader, sqlite3_int64 scenario, uint64_t first,
                            uint64_t last)
 {
+    if (reader->runs && reader->scenario != scenario) {
+        reader->scenario = scenario;
+        reader->checkers = report_db_read_checkers(sqlite3_db_handle(reader->runs), scenario);
+    }
     seek(reader->runs, scenario, first, last);
     for (int i = 0; i < DB_LISTS; i++) {
         seek(reader->lists[i].rows, scenario, first, last);
@@ -212,6 +217,7 @@ bool report_db_reader_next(struct report_db_reader *reader, uint64_t *seed, stru
     }
     *seed = report_db_number(reader->runs, 0);
     read_outcome(reader->runs, result);
+    result->outcome.checkers = reader->checkers;
     read_lists(reader, (sqlite3_int64)*seed, &result->outcome);
     return true;
 }

@@ -29,6 +29,8 @@ struct report_db_reader {
         sqlite3_stmt *rows; /* NULL: an older file, which does not say. */
         bool has_row;       /* One that is not taken yet. */
     } lists[DB_LISTS];
+    sqlite3_int64 scenario; /* To which `checkers` belongs. */
+    struct check_plan checkers;
 };
 
 void report_db_reader_init(struct report_db_reader *reader, sqlite3 *handle);

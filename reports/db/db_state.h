@@ -35,6 +35,8 @@ struct report_db {
     char *target;                   /* What it is called once it is whole; NULL: that is its name. */
     char part[80];                  /* The campaign's row; "": a merge. */
     struct report_db_reader reader; /* Of a campaign that goes on. */
+    sqlite3_int64 checkers_scenario; /* What report_db_put_checkers wrote last. */
+    uint64_t checkers_running;
 };
 
 /* --- statements --- */

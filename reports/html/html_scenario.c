@@ -2,6 +2,7 @@
 #include "reports/html/html.h"
 #include "reports/html/svg.h"
 #include "reports/text.h"
+#include "sim/campaign/checkers.h"
 #include "sim/campaign/coverage.h"
 #include "sim/campaign/text.h"
 
@@ -85,8 +86,12 @@ static void write_tail(const struct campaign *campaign, const struct campaign_ta
         fprintf(out, " · smallest lease margin %.6g s", (double)tally->lease_margin_ns / 1e9);
     }
     fputs("</p>\n", out);
+    if (campaign_checkers_are_known(tally->checkers)) {
+        char text[CAMPAIGN_CHECKERS_TEXT_MAX];
+        fprintf(out, "<p class=\"soft\">Checkers: %s.</p>\n", campaign_checkers_text(tally->checkers, text));
+    }
     for (int i = 0; i < CHECK_COUNT; i++) {
-        if (tally->armed[i] == 0) {
+        if (tally->armed[i] == 0 && !(campaign_checkers_absent(tally->checkers) >> i & 1)) {
             fprintf(out, "%s%s", has_any ? ", " : "<p class=\"soft\">These judges had nothing to judge: ",
                     check_info((enum check_judge)i)->name);
             has_any = true;

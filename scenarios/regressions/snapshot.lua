@@ -217,7 +217,7 @@ scenario "snapshot: its answer is lost" {
 -- Who starts again keeps nothing in memory from before its snapshot, but kept it on the disk until the log was
 -- 5,000 entries longer. The judge thrift sees that.
 scenario "snapshot: who starts again gives the old log back" {
-  tags = { "snapshot", "disk" }, seeds = 5, arms = { "thrift" },
+  tags = { "snapshot", "disk" }, seeds = 5, arms = checker_runs("thrift") and { "thrift" } or nil,
   cluster = { members = 3, snapshot_entries = 1000, segment = 16*KiB },
   run = function(c)
     local m = choose(c:members())

@@ -37,12 +37,21 @@ local function rest(swarm, cli)
 end
 
 -- A campaign in which one of these had no part has not tried what it says.
-local armed = {
-  "election", "vote", "persisted", "append-only", "log-matching", "completeness", "state-machine", "monotone",
-  "commit", "store", "history", "durability", "lease", "lock", "watch", "bootstrap", "progress", "expect",
-  "crash", "power off", "stop", "pause", "timer stall", "disk stall", "disk fault", "bit rot", "slow processor",
-  "clock", "wipe", "cut", "loss", "duplicate", "reorder", "corrupt", "cut off", "queue full",
-}
+local armed = { "crash", "power off", "pause", "cut" }
+local checkers = { "store", "history", "durability", "lease", "watch", "progress", "expect" }
+if offers("server") then -- Other targets need not have these faults, or expose what these checkers observe.
+  for _, name in ipairs {
+    "stop", "timer stall", "disk stall", "disk fault", "bit rot", "slow processor", "clock", "wipe", "loss",
+    "duplicate", "reorder", "corrupt", "cut off", "queue full",
+  } do armed[#armed + 1] = name end
+  for _, name in ipairs {
+    "election", "vote", "persisted", "append-only", "log-matching", "completeness", "state-machine", "monotone",
+    "commit", "lock", "bootstrap",
+  } do checkers[#checkers + 1] = name end
+end
+for _, name in ipairs(checkers) do
+  if checker_runs(name) then armed[#armed + 1] = name end
+end
 
 scenario "swarm: everything at once, within what is promised" {
   tags = { "swarm" }, seeds = 1000, limit = story.limit or 10*min,

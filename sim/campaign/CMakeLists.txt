@@ -3,6 +3,7 @@ faultline_sources(sim
     SOURCES
         arguments.c
         campaign.c
+        checkers.c
         claims.c
         command_line.c
         coverage.c

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/demand.h"
 
+#include "sim/campaign/checkers.h"
 #include "sim/campaign/coverage.h"
 #include "sim/campaign/text.h"
 
@@ -92,11 +93,33 @@ static void judge_arms(const struct campaign_tally *tally, struct campaign_deman
     bool has_absent = append_idle(tally, false, has_idle ? "; these faults never happened: "
                                                          : "these faults never happened: ",
                                   out->sentence, sizeof out->sentence);
-    /* With another core some of them have nothing to do, and this says which. */
-    out->state = judge(tally, (!has_idle && !has_absent) || sim_core());
+    out->state = judge(tally, !has_idle && !has_absent);
     if (!has_idle && !has_absent) {
         (void)snprintf(out->sentence, sizeof out->sentence, "arms: all %" PRIu32 " had their part", count);
     }
+}
+
+/* No number of seeds can exercise a checker that does not run. Returns whether `arms` has one. */
+static bool demands_absent(const struct campaign_tally *tally, struct campaign_demand *out)
+{
+    uint64_t absent = 0;
+    for (const char *const *names = tally->scenario->arms; *names; names++) {
+        for (int checker = 0; checker < CHECK_COUNT; checker++) {
+            absent |= (uint64_t)(strcmp(check_info((enum check_judge)checker)->name, *names) == 0) << checker;
+        }
+    }
+    absent &= campaign_checkers_absent(tally->checkers);
+    if (absent == 0 || tally->runs == tally->inapplicable) {
+        return false;
+    }
+    char text[CAMPAIGN_CHECKERS_TEXT_MAX];
+    uint64_t unsupported = absent & tally->checkers.unsupported;
+    /* Another seed may draw a configuration that enables it. */
+    out->state = unsupported ? CAMPAIGN_UNMET : judge(tally, false);
+    (void)snprintf(out->sentence, sizeof out->sentence, "arms: these checkers %s: %.330s",
+                   unsupported ? "cannot run on this target" : "are disabled",
+                   campaign_checkers_names(unsupported ? unsupported : absent, text));
+    return true;
 }
 
 static void judge_shows(const struct campaign_tally *tally, struct campaign_demand *out)
@@ -121,7 +144,9 @@ void campaign_demand_get(const struct campaign_tally *tally, size_t slot, struct
     *out = (struct campaign_demand){0};
     if (has_arms(tally)) {
         if (slot == 0) {
-            judge_arms(tally, out);
+            if (!demands_absent(tally, out)) {
+                judge_arms(tally, out);
+            }
             return;
         }
         slot--;

@@ -47,6 +47,7 @@ struct campaign_plan_options {
     /* Loaded from a results file: the options of each scenario, identified by paths[0] and `scenario`. */
     const struct campaign_plan_options *by_scenario;
     size_t by_scenario_count;
+    const char *checks; /* The argument of --checks, or NULL. It takes effect through `target`. */
 };
 
 /* One scenario and its seeds, both ends included. */

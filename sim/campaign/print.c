@@ -2,11 +2,12 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/print.h"
 
+#include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/coverage.h"
 #include "sim/campaign/memory.h"
-#include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/text.h"
+#include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/verdict.h"
 
 #include <assert.h>
@@ -185,7 +186,7 @@ static void print_figures(const struct campaign_printer *printer, const struct c
     const char *lead = "              these judges had nothing to check:";
     bool has_any = false;
     for (int i = 0; i < CHECK_COUNT; i++) {
-        if (tally->armed[i] == 0) {
+        if (tally->armed[i] == 0 && !(campaign_checkers_absent(tally->checkers) >> i & 1)) {
             fprintf(out, "%s %s", has_any ? "" : lead, check_info((enum check_judge)i)->name);
             has_any = true;
         }
@@ -302,7 +303,7 @@ void campaign_print_claims(const struct campaign_printer *printer, const struct 
 }
 
 /* Most campaigns leave some judge without work: who wants to know asks, with -v or arms. */
-static void print_unarmed(FILE *out, const struct campaign *campaign)
+static void print_unarmed(FILE *out, const struct campaign *campaign, uint64_t absent)
 {
     const char *lead = "in all scenarios, these judges had nothing to check:";
     bool has_any = false;
@@ -311,7 +312,7 @@ static void print_unarmed(FILE *out, const struct campaign *campaign)
         for (size_t i = 0; i < campaign->tally_count; i++) {
             armed += campaign->tallies[i].armed[judge];
         }
-        if (armed == 0) {
+        if (armed == 0 && !(absent >> judge & 1)) {
             fprintf(out, "%s %s", has_any ? "" : lead, check_info((enum check_judge)judge)->name);
             has_any = true;
         }
@@ -327,14 +328,19 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
     size_t good = 0;
     size_t idle = 0;
     size_t foreign = 0;
+    struct check_plan checkers = {0};
     for (size_t i = 0; i < campaign->tally_count; i++) {
         enum campaign_verdict verdict = campaign_verdict_of(&campaign->tallies[i]);
+        campaign_checkers_add(&checkers, campaign->tallies[i].checkers);
         good += verdict == CAMPAIGN_VERDICT_HELD;
         idle += verdict == CAMPAIGN_VERDICT_NOT_RUN;
         foreign += verdict == CAMPAIGN_VERDICT_NOT_FIT;
     }
     if (printer->volume == CAMPAIGN_LOUD && campaign->tallied > 0) {
-        print_unarmed(out, campaign);
+        print_unarmed(out, campaign, campaign_checkers_absent(checkers));
+    }
+    if (printer->volume != CAMPAIGN_QUIET) {
+        campaign_checkers_print(out, checkers);
     }
     fprintf(out, "%zu scenario%s: %zu held, %zu did not", campaign->tally_count,
             campaign->tally_count == 1 ? "" : "s", good, campaign->tally_count - good - idle - foreign);

@@ -132,6 +132,9 @@ void campaign_result_put(struct base_buffer *buffer, const struct script_outcome
     for (size_t i = 0; i < CHECK_COUNT; i++) {
         base_put_u64(buffer, outcome->armed[i]);
     }
+    base_put_u64(buffer, outcome->checkers.running);
+    base_put_u64(buffer, outcome->checkers.black_box);
+    base_put_u64(buffer, outcome->checkers.unsupported);
     base_put_i64(buffer, outcome->lease_margin_ns);
     base_put_u32(buffer, outcome->metric_count);
     for (uint32_t i = 0; i < outcome->metric_count; i++) {
@@ -193,6 +196,9 @@ void campaign_result_get(struct campaign_result *result, struct base_bytes bytes
     for (size_t i = 0; i < CHECK_COUNT; i++) {
         outcome->armed[i] = base_get_u64(&reader);
     }
+    outcome->checkers.running = base_get_u64(&reader);
+    outcome->checkers.black_box = base_get_u64(&reader);
+    outcome->checkers.unsupported = base_get_u64(&reader);
     outcome->lease_margin_ns = base_get_i64(&reader);
     get_lists(&reader, outcome);
     assert(!reader.failed);

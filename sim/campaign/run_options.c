@@ -9,6 +9,7 @@
 const struct campaign_run_option campaign_run_options[] = {
     {"--core", CAMPAIGN_OPTION_PROGRAM, FIELD(core), 1},
     {"--core-options", CAMPAIGN_OPTION_TEXT, FIELD(core_options), 1},
+    {"--checks", CAMPAIGN_OPTION_TEXT, FIELD(checks), 1},
     {.name = NULL},
 };
 

@@ -2,6 +2,20 @@
 faultline_sources(sim
     SOURCES
         check.c
+        client/final_reads.c
+        client/keys.c
+        client/leases.c
+        client/order.c
+        client/recheck.c
+        client/registers.c
+        client/replies.c
+        client/report.c
+        client/revisions.c
+        client/traffic.c
+        client/versions.c
+        client/watches.c
+        client/writes.c
+        generations.c
         histories/configs.c
         histories/datum.c
         histories/etcd_report.c
@@ -43,8 +57,10 @@ faultline_sources(sim
         raft/lineage.c
         raft/log.c
         raft/membership.c
+        raft/peer_traffic.c
         raft/persisted.c
         raft/sticky.c
+        selection.c
         service/answer.c
         service/durability.c
         service/history.c

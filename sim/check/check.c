@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/check.h"
 
+#include "sim/check/client/state.h"
 #include "sim/check/plan.h"
+#include "sim/check/raft/peer_traffic.h"
 #include "sim/check/state.h"
 
 #include <assert.h>
@@ -16,6 +18,17 @@ struct check *check_new(void)
     struct check *check = check_resize(NULL, 1, sizeof *check);
     *check = (struct check){0};
     return check;
+}
+
+/* Replaces the state of the black-box checkers with empty state for those in `checkers`. */
+static void reset_black_box(struct check *check, uint64_t checkers)
+{
+    check_clients_free(check->clients);
+    check_peers_free(check->peers);
+    free(check->generations);
+    check->clients = checkers & check_with_fallback(CHECK_SEES_CLIENTS) ? check_clients_new(check) : NULL;
+    check->peers = checkers & check_with_fallback(CHECK_SEES_PEER_TRAFFIC) ? check_peers_new() : NULL;
+    check->generations = checkers ? base_zalloc(&check_memory, sizeof *check->generations) : NULL;
 }
 
 void check_free(struct check *check)
@@ -37,6 +50,7 @@ void check_free(struct check *check)
     check_questions_release(&check->open);
     check_lock_release(&check->lock);
     check_watch_release(&check->watch);
+    reset_black_box(check, 0);
     free(check);
 }
 
@@ -46,6 +60,7 @@ void check_reset(struct check *check, const struct check_options *options)
     check->plan = check_plan_for(options);
     check->options.observations = check_observations_used(options);
     check->inconclusive = NULL;
+    reset_black_box(check, check->plan.black_box);
     check->is_violated = false;
     check->frozen_ns = 0;
     check->has_disk = false;
@@ -88,7 +103,7 @@ bool check_observes(const struct check *check, uint32_t observations)
 uint64_t check_armed(const struct check *check, enum check_judge judge)
 {
     assert(judge < CHECK_COUNT);
-    return check->armed[judge];
+    return check->plan.unsupported >> judge & 1 ? 0 : check->armed[judge];
 }
 
 /* Where one is told nothing, others lack what it knows: nobody can be believed. */

@@ -4,6 +4,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/watchdog.h"
+#include "sim/check/plan.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/plan.h"
@@ -52,18 +53,34 @@ static const struct campaign_argument known[] = {
     {"--core", "FILE|exec:COMMAND", "say which scenarios apply to this core: each is tried once",
      cmd_plan_set_core, "a shared object, or exec: and a command"},
     {"--core-options", "TEXT", "what that core is told at each start", cmd_plan_set_core_options, "a text"},
-    {"--checks", NULL, "the judges, and what each of them promises", set_checks, NULL},
+    {"--checks", NULL, "the checkers: property, class and required observations", set_checks, NULL},
     {"--claims", NULL, "the promises of the documentation, and the mechanism that each needs", set_claims,
      NULL},
     {"--points", NULL, "the points at which a scenario may act", set_points, NULL},
 };
 
-static void print_checks(void)
+static void print_observations(const char *lead, uint32_t observations)
 {
+    for (uint32_t bit = 0; check_observation_name(bit); bit++) {
+        if (observations >> bit & 1) {
+            printf("%s%s", lead, check_observation_name(bit));
+            lead = ", ";
+        }
+    }
+}
+
+/* One line per checker, in the order that results files use. */
+static int print_checks(const struct sim_target *target)
+{
+    uint64_t unsupported = target ? sim_target_checkers(target).unsupported : 0;
     for (int i = 0; i < CHECK_COUNT; i++) {
         const struct check_info *info = check_info((enum check_judge)i);
-        printf("%-14s %s\n", info->name, info->promise);
+        printf("%-14s %s [%s", info->name, info->promise, check_class_name(info->kind));
+        print_observations("; observes ", info->needs);
+        print_observations("; or only ", info->fallback & ~info->needs);
+        printf("%s]\n", unsupported >> i & 1 ? "; unsupported by this target" : "");
     }
+    return CMD_HELD;
 }
 
 static void print_claims(void)
@@ -175,8 +192,7 @@ int cmd_list(int argc, char **argv)
         campaign_arguments_help(&arguments, stdout);
         status = CMD_HELD;
     } else if (list->wants_checks) {
-        print_checks();
-        status = CMD_HELD;
+        status = cmd_plan_use_core(&list->plan, "list") ? print_checks(list->plan.options.target) : CMD_WRONG;
     } else if (list->wants_claims) {
         print_claims();
         status = CMD_HELD;

@@ -6,6 +6,7 @@
 
 #include "reports/db/db_costs.h"
 #include "sim/campaign/plan.h"
+#include "sim/target/target.h"
 
 enum { CMD_PARAMS_MAX = 64, CMD_FOLDER_MAX = 1024 };
 
@@ -17,6 +18,7 @@ struct cmd_plan {
     const char *shard_auto;         /* The environment says which shard it is; NULL: it need not. */
     const char *costs_path;         /* Shards are dealt by what runs cost there; NULL: as they come. */
     struct report_costs costs;
+    struct sim_target checked_target; /* A copy of the target that carries the choice of --checks. */
 };
 
 /* Say to standard error what in the files of a plan, and in parameters for them, may not be meant. */
@@ -24,6 +26,8 @@ void cmd_plan_doubt(const struct cmd_plan *own, const struct campaign_plan *plan
 
 /* The options that choose a core, for each command that runs something. */
 #define CMD_PLAN_CORE                                                                                        \
+    {"--checks", "LIST", "checkers to run: names, safety, liveness, timing, client; -NAME disables one",     \
+     cmd_plan_set_checks, "one comma-separated list"},                                                       \
     {"--core", "FILE|exec:COMMAND", "run members on this core (scenarios/cores/README.md)",                  \
      cmd_plan_set_core, "a shared object, or exec: and a command"},                                          \
     {                                                                                                        \
@@ -49,6 +53,7 @@ bool cmd_plan_set_scenario(void *target, const char *value);
 bool cmd_plan_set_param(void *target, const char *value);
 bool cmd_plan_set_seed(void *target, const char *value);
 bool cmd_plan_set_seeds(void *target, const char *value);
+bool cmd_plan_set_checks(void *target, const char *value);
 bool cmd_plan_set_core(void *target, const char *value);
 bool cmd_plan_set_core_options(void *target, const char *value);
 /* Members run on the core that was named, if one was. false: it cannot, and standard error says

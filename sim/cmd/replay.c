@@ -6,6 +6,7 @@
 #include "reports/report.h"
 #include "reports/write_error.h"
 #include "sim/campaign/arguments.h"
+#include "sim/campaign/checkers.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/text.h"
@@ -458,6 +459,7 @@ static void print_held(struct replay *replay, const struct campaign_unit *unit,
     }
     char time[32];
     campaign_text_time(outcome->time_ns, time);
+    campaign_checkers_print(out, outcome->checkers);
     fprintf(out, "held: %s of simulated time, %" PRIu64 " events, digest %s\n", time, outcome->events,
             outcome->digest);
 }

@@ -136,6 +136,20 @@ static int call_offers(lua_State *lua)
     return 1;
 }
 
+static int call_checker_runs(lua_State *lua)
+{
+    const char *names[CHECK_COUNT + 1] = {NULL};
+    for (int checker = 0; checker < CHECK_COUNT; checker++) {
+        names[checker] = check_info((enum check_judge)checker)->name;
+    }
+    const struct script_key key = {.name = "name", .type = SCRIPT_CHOICE, .choices = names};
+    const struct script_path path = {.call = "checker_runs"};
+    uint32_t checker = 0;
+    script_read_value(lua, 1, &path, &key, &checker);
+    lua_pushboolean(lua, (sim_target_checkers(script_target(lua)).running >> checker & 1) != 0);
+    return 1;
+}
+
 static int call_note(lua_State *lua)
 {
     const struct script_run *run = script_run_check(lua, "note(text)");

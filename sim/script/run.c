@@ -503,7 +503,11 @@ static void fill_outcome(const struct script_run *run, struct script_outcome *ou
     if (violation && out->verdict == SCRIPT_HELD) {
         out->verdict = SCRIPT_VIOLATED;
         out->violation = *violation;
+    } else if (check_inconclusive(check) && out->verdict == SCRIPT_HELD) {
+        out->verdict = SCRIPT_UNJUDGED;
+        (void)snprintf(out->error, sizeof out->error, "%s", check_inconclusive(check));
     }
+    out->checkers = check_plan_of(check);
     sim_recorder_digest(sim_world_recorder(world), out->digest);
     out->events = sim_world_events(world);
     out->time_ns = sim_world_now(world);

@@ -213,6 +213,7 @@ struct script_outcome {
     struct script_sometimes *sometimes;
     struct sim_coverage *coverage; /* NULL: the run did not come so far. */
     struct script_param *drawn;    /* What param() answered, by name, in order of first use. */
+    struct check_plan checkers;    /* All zero if the run did not start. */
 };
 
 struct script_tape;

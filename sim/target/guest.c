@@ -154,6 +154,7 @@ struct sim_target *sim_target_guest(struct guest_core *core)
     target->name = "this core";
     target->context = guest;
     target->capabilities = capabilities_of(guest_table(core));
+    target->observations = CHECK_SEES_EXTERNAL_CORE;
     target->begin_run = begin_run;
     target->repeat = repeat;
     target->close = close_target;

@@ -15,3 +15,12 @@ void sim_target_repeat(const struct sim_target *target, bool is_repeat)
         target->repeat(target, is_repeat);
     }
 }
+
+struct check_plan sim_target_checkers(const struct sim_target *target)
+{
+    target = sim_target_or_default(target);
+    return check_plan_for(&(struct check_options){.observations = target->observations,
+                                                  .guarantees = target->guarantees,
+                                                  .off = target->checks.off,
+                                                  .client_side = target->checks.client_side});
+}

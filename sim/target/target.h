@@ -6,6 +6,7 @@
 
 #include "core/member/backup.h"
 #include "core/member/member.h"
+#include "sim/check/selection.h"
 
 struct guest_core;
 struct sim_command;
@@ -37,6 +38,9 @@ struct sim_target {
     void *context;
     uint64_t capabilities;          /* SIM_CAN bits. */
     const char *snapshot_directory; /* On a member's disk. */
+    uint32_t observations;          /* enum check_observation */
+    uint64_t guarantees;            /* The checkers whose properties it claims; 0 is all. */
+    struct check_selection checks;  /* The user's choice among them. */
 
     /* Runs; all optional. */
     void (*begin_run)(struct sim_world *world);
@@ -100,5 +104,7 @@ void sim_target_close(struct sim_target *target);
 /* NULL stands for the built-in core, unless a program has called the deprecated sim_core_use. */
 const struct sim_target *sim_target_or_default(const struct sim_target *target);
 void sim_target_repeat(const struct sim_target *target, bool is_repeat);
+/* Which checkers run, unless a scenario disables some. */
+struct check_plan sim_target_checkers(const struct sim_target *target);
 
 #endif

@@ -3,6 +3,7 @@ faultline_sources(sim
     SOURCES
         client/caller.c
         client/capacity.c
+        client/final_reads.c
         client/hold.c
         client/load.c
         client/session.c

@@ -359,6 +359,12 @@ struct sim_world {
     bool has_asked_write;  /* The first of each was asked, */
     bool has_asked_change; /* and the second one made. */
     char text[256];        /* Of a refusal. */
+    struct {
+        uint32_t client;  /* 0 until the first read. */
+        uint64_t members; /* Its endpoints. */
+        uint32_t in_flight;
+        uint64_t next_round_ns;
+    } final_reads;
 };
 
 static inline bool sim_world_can(const struct sim_world *world, enum sim_capability capability)

@@ -5,6 +5,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/raft/conf_change.h"
 #include "core/raft/id_set.h"
+#include "sim/world/client/final_reads.h"
 #include "sim/world/inside.h"
 
 #include <inttypes.h>
@@ -303,8 +304,24 @@ static void probe(struct sim_world *world, const struct cluster_view *view)
     (void)sim_client_call(world, world->prober, &request, on_probe, world);
 }
 
+static uint64_t converged_members(struct sim_world *world, const struct cluster_view *views, uint32_t count)
+{
+    uint64_t members = 0;
+    for (uint32_t slot = 0; slot < count; slot++) {
+        bool is_serving = has_quorum(world, &views[slot]) && is_converged(world, &views[slot]);
+        for (uint32_t i = 0; is_serving && i < views[slot].live; i++) {
+            members |= UINT64_C(1) << (views[slot].members[i] - 1);
+        }
+    }
+    return members;
+}
+
 static void settled(struct sim_world *world, const struct cluster_view *views, uint32_t count)
 {
+    if (!sim_final_reads_done(world, converged_members(world, views, count))) {
+        world->settle_deadline_ns = world->now_ns + bound_ns(world); /* Leases may expire meanwhile. */
+        return;
+    }
     for (uint32_t slot = 0; slot < count; slot++) {
         if (!has_quorum(world, &views[slot]) || !is_converged(world, &views[slot])) {
             continue;
@@ -358,6 +375,7 @@ static void no_progress(struct sim_world *world, const struct cluster_view *view
                   "and %s (applied %" PRIu64 " to %" PRIu64 ")",
                   count_live(world, view, &newest->voters), newest->voters.count, bound_ns(world) / 1000000,
                   missing, view->applied_low, view->applied_high);
+    check_end(world->check, world->now_ns); /* The progress checker may be disabled. */
     world->is_settled = true;
 }
 

@@ -365,8 +365,10 @@ static void check_make(struct sim_world *world)
         .is_patient = is_patient(&world->options),
         .is_lease_unfenced = !cluster->lease_fencing,
         .is_lease_noted = is_lease_noted(&world->options),
-        .is_foreign = !sim_world_can(world, SIM_CAN_RAFT_MESSAGES),
-        .off = world->options.checks_off,
+        .observations = world->target->observations,
+        .guarantees = world->target->guarantees,
+        .client_side = world->target->checks.client_side,
+        .off = (world->options.checks_off & ~world->target->checks.forced) | world->target->checks.off,
         .shown = world->options.checks_shown,
         .untold = world->options.checks_untold,
     };

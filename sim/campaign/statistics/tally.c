@@ -2,6 +2,7 @@
 #include "sim/campaign/statistics/tally.h"
 
 #include "core/base/hash.h"
+#include "sim/campaign/checkers.h"
 #include "sim/campaign/memory.h"
 
 #include <assert.h>
@@ -191,6 +192,7 @@ static void add_figures(struct campaign_tally *tally, uint64_t seed, const struc
     for (size_t i = 0; i < CHECK_COUNT; i++) {
         tally->armed[i] += outcome->armed[i];
     }
+    campaign_checkers_add(&tally->checkers, outcome->checkers);
     if (outcome->lease_margin_ns < tally->lease_margin_ns) {
         tally->lease_margin_ns = outcome->lease_margin_ns;
     }

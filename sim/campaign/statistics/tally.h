@@ -136,6 +136,7 @@ struct campaign_tally {
     uint64_t *failed_seeds; /* Of all that is not held, the first CAMPAIGN_SEEDS_MAX. */
     size_t failed_seed_count;
     bool is_incomplete; /* The campaign ended before all planned seeds had run. */
+    struct check_plan checkers; /* Over all runs. */
 };
 
 void campaign_tally_init(struct campaign_tally *tally, const struct campaign_unit *unit);

@@ -1,5 +1,6 @@
 /* Passes what clients send and receive to the checkers. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/client/state.h"
 #include "sim/check/observe/filter.h"
 
 void check_invoke(struct check *check, uint64_t now, uint32_t client, uint64_t call,
@@ -8,7 +9,6 @@ void check_invoke(struct check *check, uint64_t now, uint32_t client, uint64_t c
     if (!sees(check, CHECK_SEES_APPLY)) {
         return;
     }
-    (void)client;
     if (is_told(check, CHECK_HISTORY)) {
         check_history_invoke(check, now, call, request);
     }
@@ -32,6 +32,7 @@ void check_return(struct check *check, uint64_t now, uint32_t client, uint64_t c
 void check_watched(struct check *check, uint64_t now, uint32_t client, uint64_t watch,
                    const struct wire_watch *batch)
 {
+    check_watches_batch(check, now, client, watch, batch);
     if (sees(check, CHECK_SEES_APPLY) && is_told(check, CHECK_WATCH)) {
         check_watch_batch(check, now, client, watch, batch);
     }

@@ -1,5 +1,6 @@
 /* The final checks of a run, and the figures that the checkers measured. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/client/state.h"
 #include "sim/check/observe/filter.h"
 #include "sim/check/service/durability.h"
 
@@ -19,11 +20,15 @@ void check_demanded(struct check *check)
 
 void check_end(struct check *check, uint64_t now)
 {
+    check_clients_end(check, now);
     check_durability_end(check, now);
 }
 
 int64_t check_lost(const struct check *check)
 {
+    if (check->clients && !sees(check, CHECK_SEES_APPLY)) {
+        return check_revisions_lost(check->clients);
+    }
     int64_t lost = 0;
     for (uint32_t slot = 0; slot < check->cluster_count; slot++) {
         const struct check_cluster *cluster = check->clusters[slot];
@@ -37,7 +42,7 @@ int64_t check_lost(const struct check *check)
 
 int64_t check_lease_margin(const struct check *check)
 {
-    int64_t margin = INT64_MAX;
+    int64_t margin = check->clients ? check->clients->lease_margin_ns : INT64_MAX;
     for (uint32_t slot = 0; slot < check->cluster_count; slot++) {
         int64_t of_cluster = check->clusters[slot]->lease.margin_ns;
         margin = margin < of_cluster ? margin : of_cluster;

@@ -1,11 +1,12 @@
 /* Observations of processes, disks and clocks: starts, exits and faults. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/generations.h"
 #include "sim/check/liveness/survival.h"
 #include "sim/check/observe/filter.h"
 
 void check_start(struct check *check, uint64_t now, uint32_t number, uint32_t incarnation)
 {
-    (void)now;
+    check_generations_started(check, number);
     struct check_member *member = check_member(check, number);
     check_arm(check, CHECK_ASSERTION);
     member->is_up = true;
@@ -72,6 +73,7 @@ void check_stopped(struct check *check, uint64_t now, uint32_t number, const str
 
 void check_wipe(struct check *check, uint64_t now, uint32_t number)
 {
+    check_generations_disk_lost(check, number, true);
     (void)now;
     struct check_member *member = check_member(check, number);
     if (member->identity) {
@@ -98,6 +100,7 @@ void check_wipe(struct check *check, uint64_t now, uint32_t number)
 
 void check_lie(struct check *check, uint64_t now, uint32_t number)
 {
+    check_generations_disk_lost(check, number, false);
     (void)now;
     check_member(check, number)->is_lied_to = true;
 }

@@ -43,11 +43,8 @@ static void client_send(void *context, uint32_t endpoint, uint64_t connection,
         check_deserted(world->check, world->now_ns, member, machine->number,
                        world->now_ns - machine->notice_ns);
     }
-    struct sim_frame *frame =
-        sim_frame_new(machine->world, machine->number, machine->endpoints[endpoint], connection, message);
-    frame->next = NULL;
-    *machine->outbox_end = frame;
-    machine->outbox_end = &frame->next;
+    check_client_sent(world->check, world->now_ns, machine->number, member, connection, message);
+    world->target->client_send(machine, member, connection, message);
 }
 
 static void client_set_due(void *context, uint64_t due_ns)
@@ -527,6 +524,7 @@ const char *sim_client_resume(struct sim_world *world, sim_machine_number client
     machine->is_paused = false;
     sim_disturb(machine, world->now_ns);
     sim_emit(world, SIM_EVENT_RESUME, client, NULL);
+    sim_machine_changed(machine, SIM_CHANGE_PAUSE);
     settle(machine);
     return NULL;
 }
@@ -550,6 +548,7 @@ void sim_client_arrive(struct sim_machine *machine, const struct sim_frame *fram
     if (frame->is_reset) {
         client_reset(machine->client, local_ns, endpoint, frame->connection);
     } else {
+        check_client_received(machine->world->check, machine->world->now_ns, machine->number, frame->message);
         client_receive(machine->client, local_ns, endpoint, frame->connection, frame->message);
     }
 }

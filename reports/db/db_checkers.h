@@ -1,0 +1,17 @@
+/* Which checkers ran in a scenario: rows of the table `word` whose kind is "checker ran", "checker black-box"
+ * or "checker unsupported". Merging files therefore gives the union. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef REPORTS_DB_DB_CHECKERS_H
+#define REPORTS_DB_DB_CHECKERS_H
+
+#include "sim/check/check.h"
+
+#include <sqlite3.h>
+
+struct report_db;
+
+void report_db_put_checkers(struct report_db *db, sqlite3_int64 scenario, struct check_plan plan);
+/* All zero if the file does not record them. */
+struct check_plan report_db_read_checkers(sqlite3 *handle, sqlite3_int64 scenario);
+
+#endif

@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/campaign/checkers.h"
+
+#include <string.h>
+
+void campaign_checkers_add(struct check_plan *sum, struct check_plan plan)
+{
+    sum->running |= plan.running;
+    sum->black_box |= plan.black_box;
+    sum->unsupported = (sum->unsupported | plan.unsupported) & ~sum->running;
+}
+
+bool campaign_checkers_are_known(struct check_plan plan)
+{
+    return (plan.running | plan.unsupported) != 0;
+}
+
+uint64_t campaign_checkers_disabled(struct check_plan plan)
+{
+    return CHECK_ALL & ~plan.running & ~plan.unsupported;
+}
+
+uint64_t campaign_checkers_absent(struct check_plan plan)
+{
+    return campaign_checkers_are_known(plan) ? CHECK_ALL & ~plan.running : 0;
+}
+
+static void append(char out[CAMPAIGN_CHECKERS_TEXT_MAX], const char *separator, const char *text)
+{
+    size_t used = strlen(out);
+    (void)snprintf(out + used, CAMPAIGN_CHECKERS_TEXT_MAX - used, "%s%s", used > 0 ? separator : "", text);
+}
+
+static void append_names(char out[CAMPAIGN_CHECKERS_TEXT_MAX], uint64_t checkers)
+{
+    const char *separator = ": ";
+    for (int checker = 0; checker < CHECK_COUNT; checker++) {
+        if (checkers >> checker & 1) {
+            append(out, separator, check_info((enum check_judge)checker)->name);
+            separator = ", ";
+        }
+    }
+}
+
+const char *campaign_checkers_names(uint64_t checkers, char out[CAMPAIGN_CHECKERS_TEXT_MAX])
+{
+    (void)snprintf(out, CAMPAIGN_CHECKERS_TEXT_MAX, "%s", checkers == 0 ? "none" : "");
+    append_names(out, checkers);
+    return out;
+}
+
+static const char *describe(struct check_plan plan, bool is_brief, char out[CAMPAIGN_CHECKERS_TEXT_MAX])
+{
+    static const char *const labels[] = {"ran", "ran black-box", "unsupported by the target", "disabled"};
+    const uint64_t groups[] = {plan.running & ~plan.black_box, plan.black_box, plan.unsupported,
+                               campaign_checkers_disabled(plan)};
+    out[0] = '\0';
+    for (size_t i = 0; i < sizeof groups / sizeof groups[0]; i++) {
+        int count = __builtin_popcountll(groups[i]);
+        if (count > 0) {
+            char label[48];
+            (void)snprintf(label, sizeof label, "%d %s", count, labels[i]);
+            append(out, "; ", label);
+            append_names(out, is_brief && count > CHECK_COUNT / 2 ? 0 : groups[i]);
+        }
+    }
+    return out;
+}
+
+const char *campaign_checkers_text(struct check_plan plan, char out[CAMPAIGN_CHECKERS_TEXT_MAX])
+{
+    return describe(plan, false, out);
+}
+
+void campaign_checkers_print(FILE *out, struct check_plan plan)
+{
+    char text[CAMPAIGN_CHECKERS_TEXT_MAX];
+    if (campaign_checkers_are_known(plan)) {
+        fprintf(out, "checkers: %s\n", describe(plan, true, text));
+    }
+}

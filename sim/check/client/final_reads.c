@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/client/final_reads.h"
+
+#include "sim/check/client/state.h"
+
+static void read_member(struct check_clients *clients, const struct check_final_reader *reader,
+                        uint32_t member)
+{
+    struct wire_request read = {.kind = WIRE_KV, .op.kind = KV_RANGE};
+    if (!clients->has_revisions) { /* Such stores rarely have range reads. */
+        struct seen_range all = check_seen_all(clients);
+        for (const struct seen_key *key; (key = check_seen_next(&all));) {
+            if (key->is_written) {
+                read.op.key = key->name;
+                reader->send(reader->context, 0, member, &read);
+            }
+        }
+        return;
+    }
+    read.op.key = read.op.range_end = (struct base_bytes){.data = (const uint8_t *)"", .size = 1};
+    read.op.flags = clients->final_members >> (member - 1) & 1 ? KV_KEYS_ONLY : 0;
+    reader->send(reader->context, 0, member, &read);
+    if (clients->grant_count > 0) {
+        reader->send(reader->context, 0, member, &(struct wire_request){.kind = WIRE_LEASE_LEASES});
+    }
+}
+
+bool check_final_round(struct check *check, uint64_t now, const struct check_final_reader *reader,
+                       bool may_send)
+{
+    struct check_clients *clients = check_clients_enter(check, now);
+    if (!clients || (!clients->has_revisions && clients->accesses.count == 0)) {
+        return false;
+    }
+    if (clients->final_stamp == UINT64_MAX) {
+        clients->final_stamp = clients->stamp;
+        clients->final_ns = now;
+    }
+    uint64_t unread = reader->members & ~clients->final_members;
+    if (now - clients->final_ns > reader->limit_ns) {
+        check_clients_end(check, now);
+        if (unread != 0) {
+            check->inconclusive =
+                "a member did not answer the final reads, so durability and agreement are unchecked";
+        }
+        return false;
+    }
+    uint64_t wanted = clients->needs_final_round ? reader->members : unread;
+    clients->needs_final_round &= !may_send;
+    for (uint32_t member = 1; may_send && member <= RAFT_MEMBERS_MAX; member++) {
+        if (wanted >> (member - 1) & 1) {
+            read_member(clients, reader, member);
+        }
+    }
+    bool is_lagging =
+        check->plan.black_box & CHECK_BIT(WATCH) && check_watches_probe(clients, reader, may_send);
+    return wanted != 0 || is_lagging;
+}

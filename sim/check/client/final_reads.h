@@ -1,0 +1,22 @@
+/* The reads that the client-side checkers need once all faults have healed: the whole store from each member,
+ * repeated while a lease is about to expire, a watch lags or members differ. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CHECK_CLIENT_FINAL_READS_H
+#define SIM_CHECK_CLIENT_FINAL_READS_H
+
+#include "sim/check/check.h"
+
+struct check_final_reader {
+    uint64_t members;  /* Bit n - 1 for each member n that should serve reads. */
+    uint64_t limit_ns; /* For all rounds together. */
+    void *context;
+    /* Starts a call from `client`, or from the reader's own client if that is 0. */
+    void (*send)(void *context, uint32_t client, uint32_t member, const struct wire_request *request);
+};
+
+/* Whether the checkers want another round. Call it when the reader's own calls have ended. With
+ * `may_send`, it starts that round. */
+bool check_final_round(struct check *check, uint64_t now, const struct check_final_reader *reader,
+                       bool may_send);
+
+#endif

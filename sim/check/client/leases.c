@@ -1,0 +1,251 @@
+/* Leases, as clients see them. A grant or renewal takes effect after it was sent, and a lease ends before
+ * a client learns of it, so these two times bound its life from outside. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/client/state.h"
+
+#include <inttypes.h>
+
+#define MILLION UINT64_C(1000000)
+#define TTL_MAX_S INT64_C(1000000000) /* Longer than any run, and safe to convert to nanoseconds. */
+/* The final reads wait for a lease whose TTL ends this soon, unless an election could extend it for longer
+ * than AWAITED_TTL_NS. */
+#define AWAITED_NS (10 * CHECK_SECOND_NS)
+#define AWAITED_TTL_NS (120 * CHECK_SECOND_NS)
+#define REVOCATION_NS (CHECK_SECOND_NS / 20) /* Servers limit the rate of expiries. */
+
+struct seen_lease {
+    int64_t id;
+    uint64_t stamp;
+    const struct seen_cluster *cluster; /* That acknowledged `promise`. */
+    struct check_promise promise;       /* The one that ends last. */
+    uint32_t promised_by;
+    uint32_t grant_count;  /* Above 1, the id may stand for several leases. */
+    bool is_revoked;       /* A client has sent a revocation. */
+    uint64_t refreshed_ns; /* The last time that a grant or renewal was sent or acknowledged. */
+    uint64_t gone_ns;      /* It had ended by this time; 0 if unknown. */
+    int64_t gone_revision; /* The same as a revision. */
+    uint64_t listed_by;    /* The process that last listed it, */
+    uint64_t listed_stamp; /* and when. */
+};
+
+static struct seen_lease *lease_of(struct check_clients *clients, int64_t id)
+{
+    uint32_t slot = check_table_find(&clients->lease_table, (uint64_t)id);
+    if (slot == CHECK_TABLE_NONE) {
+        slot = clients->leases.count;
+        check_table_add(&clients->lease_table, (uint64_t)id, slot);
+        *CHECK_PUSH(clients->leases) = (struct seen_lease){.id = id, .stamp = clients->stamp};
+    }
+    return &clients->leases.at[slot];
+}
+
+/* Whether the clients saw everything that was done to the lease in this cluster. */
+static bool is_tracked(const struct check_clients *clients, const struct seen_cluster *cluster,
+                       const struct seen_lease *lease)
+{
+    return lease->cluster == cluster && lease->grant_count <= 1 && lease->stamp > clients->unobserved_until;
+}
+
+/* The true time in which a clock at `rate_ppm` advances by `local_ns`. */
+static uint64_t true_duration(uint64_t local_ns, uint64_t rate_ppm)
+{
+    return local_ns / rate_ppm * MILLION + local_ns % rate_ppm * MILLION / rate_ppm;
+}
+
+static uint64_t earliest_end(const struct check_clients *clients, struct check_promise promise)
+{
+    return promise.from_ns + true_duration(promise.ttl_ns, MILLION + clients->check->options.drift_ppm);
+}
+
+static void check_not_early(struct check_clients *clients, const struct seen_lease *lease,
+                            struct check_promise promise, uint64_t gone_ns, uint32_t member,
+                            const char *evidence)
+{
+    struct check *check = clients->check;
+    bool is_unfenced = check->options.is_lease_unfenced;
+    /* Without fencing, a deposed leader renews leases that its successor has already revoked. */
+    if (lease->is_revoked || promise.ttl_ns == 0 || (is_unfenced && gone_ns < promise.from_ns)) {
+        return;
+    }
+    uint64_t end_ns = earliest_end(clients, promise);
+    int64_t margin_ns = (int64_t)gone_ns - (int64_t)end_ns;
+    clients->lease_margin_ns = margin_ns < clients->lease_margin_ns ? margin_ns : clients->lease_margin_ns;
+    check_clients_arm(clients, CHECK_LEASE);
+    if (gone_ns + (is_unfenced ? check->options.heartbeat_ns + check->options.tick_ns : 0) < end_ns) {
+        check_clients_report(clients, CHECK_LEASE, 0, member,
+                             "lease ended early: lease %" PRIx64
+                             " was gone by %s (%s), expected it to last until %s (m%" PRIu32
+                             " acknowledged a TTL of %" PRIu64 " s for a request sent at %s)",
+                             (uint64_t)lease->id, check_seconds(check, gone_ns), evidence,
+                             check_seconds(check, end_ns), lease->promised_by,
+                             promise.ttl_ns / CHECK_SECOND_NS, check_seconds(check, promise.from_ns));
+    }
+}
+
+static int64_t named_lease(const struct wire_request *request)
+{
+    return request->kind == WIRE_KV ? request->op.lease : request->lease;
+}
+
+void check_leases_sent(struct check_clients *clients, struct seen_request *request)
+{
+    const struct wire_request *sent = &request->message->request;
+    clients->grant_count += sent->kind == WIRE_LEASE_GRANT;
+    if (named_lease(sent) == 0) {
+        return;
+    }
+    struct seen_lease *lease = lease_of(clients, named_lease(sent));
+    request->promise = lease->promise;
+    lease->grant_count += sent->kind == WIRE_LEASE_GRANT;
+    lease->is_revoked |= sent->kind == WIRE_LEASE_REVOKE;
+    if (sent->kind == WIRE_LEASE_KEEPALIVE) {
+        lease->refreshed_ns = clients->now;
+    }
+}
+
+static void acknowledged(struct check_clients *clients, const struct seen_cluster *cluster,
+                         const struct seen_request *request, struct seen_lease *lease, int64_t ttl_s)
+{
+    const struct check_promise promise = {request->sent_ns,
+                                          (uint64_t)(ttl_s < TTL_MAX_S ? ttl_s : TTL_MAX_S) *
+                                              CHECK_SECOND_NS};
+    if (lease->cluster != cluster) { /* A restore brings leases back. */
+        lease->cluster = cluster;
+        lease->promise = (struct check_promise){0};
+        lease->gone_ns = 0;
+        lease->gone_revision = 0;
+    }
+    lease->refreshed_ns = clients->now;
+    if (earliest_end(clients, promise) > earliest_end(clients, lease->promise)) {
+        lease->promise = promise;
+        lease->promised_by = request->member;
+    }
+    if (lease->gone_ns != 0 && is_tracked(clients, cluster, lease)) {
+        check_not_early(clients, lease, promise, lease->gone_ns, request->member, "its keys were deleted");
+    }
+}
+
+static void ended_by(struct seen_lease *lease, int64_t revision)
+{
+    if (lease->gone_revision == 0 || revision < lease->gone_revision) {
+        lease->gone_revision = revision;
+    }
+}
+
+/* A member lists its local state, so a missing lease has ended only if the same process listed it before. */
+static void check_listing(struct check_clients *clients, const struct seen_cluster *cluster,
+                          const struct seen_request *request, const struct wire_response *response)
+{
+    uint64_t process = (uint64_t)request->member << 32 | request->incarnation;
+    for (uint32_t slot = 0; slot < response->lease_count; slot++) {
+        struct seen_lease *lease = lease_of(clients, response->leases[slot]);
+        lease->listed_by = process;
+        lease->listed_stamp = clients->stamp;
+        check_leases_alive(clients, cluster, request, lease->id);
+    }
+    for (uint32_t slot = 0; slot < clients->leases.count; slot++) {
+        struct seen_lease *lease = &clients->leases.at[slot];
+        if (lease->listed_by == process && lease->listed_stamp < request->stamp &&
+            is_tracked(clients, cluster, lease)) {
+            lease->listed_by = 0;
+            check_not_early(clients, lease, lease->promise, clients->now, request->member,
+                            check_text(clients, "m%" PRIu32 " no longer listed it", request->member));
+        }
+    }
+}
+
+void check_leases_replied(struct check_clients *clients, struct seen_cluster *cluster,
+                          const struct seen_request *request, const struct wire_response *response)
+{
+    const struct wire_request *sent = &request->message->request;
+    bool is_ok = response->status == BASE_OK;
+    if (is_ok && sent->kind == WIRE_LEASE_LEASES) {
+        check_listing(clients, cluster, request, response);
+    }
+    int64_t id = sent->kind == WIRE_LEASE_GRANT && response->lease != 0 ? response->lease : named_lease(sent);
+    if (id == 0 || (!is_ok && response->status != BASE_LEASE_NOT_FOUND)) {
+        return;
+    }
+    struct seen_lease *lease = lease_of(clients, id);
+    if (is_ok && sent->kind == WIRE_LEASE_GRANT) {
+        int64_t ttl_s = response->granted_s > 0 ? response->granted_s : response->ttl_s;
+        lease->grant_count += sent->lease != id;
+        acknowledged(clients, cluster, request, lease, ttl_s > 0 ? ttl_s : 0);
+    } else if (is_ok && sent->kind == WIRE_LEASE_KEEPALIVE && response->ttl_s > 0) {
+        acknowledged(clients, cluster, request, lease, response->ttl_s);
+    } else if (!is_tracked(clients, cluster, lease)) {
+        return;
+    } else if (is_ok && sent->kind == WIRE_LEASE_REVOKE) {
+        ended_by(lease, response->revision);
+    } else if (!is_ok || sent->kind == WIRE_LEASE_KEEPALIVE ||
+               (sent->kind == WIRE_LEASE_TIME_TO_LIVE && response->ttl_s < 0)) {
+        check_not_early(clients, lease, request->promise, clients->now, request->member,
+                        check_text(clients, "m%" PRIu32 " told client %" PRIu32 " that it does not exist",
+                                   request->member, check_client_number(request->client)));
+    }
+}
+
+void check_leases_key_gone(struct check_clients *clients, struct seen_cluster *cluster, int64_t id,
+                           const struct seen_key *key, int64_t revision, uint32_t member)
+{
+    struct seen_lease *lease = lease_of(clients, id);
+    const struct seen_revision *entry = check_revision_at(cluster, revision);
+    uint64_t gone_ns = entry ? entry->time_ns : clients->now;
+    if (!is_tracked(clients, cluster, lease)) {
+        return;
+    }
+    ended_by(lease, revision);
+    if (lease->gone_ns == 0 || gone_ns < lease->gone_ns) {
+        lease->gone_ns = gone_ns;
+        check_not_early(clients, lease, lease->promise, gone_ns, member,
+                        check_text(clients, "m%" PRIu32 " had deleted its key %s", member,
+                                   check_text_key(clients, key->name)));
+    }
+}
+
+void check_leases_key_present(struct check_clients *clients, const struct seen_cluster *cluster,
+                              const struct seen_key *key, const struct seen_version *version)
+{
+    const struct seen_lease *lease = version->lease != 0 ? lease_of(clients, version->lease) : NULL;
+    if (lease && is_tracked(clients, cluster, lease) && lease->gone_revision != 0 &&
+        version->until >= lease->gone_revision) {
+        check_clients_report(
+            clients, CHECK_LEASE, 0, version->witness.member,
+            "key outlived its lease: key %s is %s in %s, but the lease had ended by revision %" PRId64,
+            check_text_key(clients, key->name), check_text_version(clients, version),
+            check_text_witness(clients, version->witness), lease->gone_revision);
+    }
+}
+
+void check_leases_alive(struct check_clients *clients, const struct seen_cluster *cluster,
+                        const struct seen_request *request, int64_t id)
+{
+    struct check *check = clients->check;
+    if (id == 0 || request->stamp < clients->final_stamp || !(check->plan.black_box & CHECK_BIT(LEASE))) {
+        return;
+    }
+    const struct seen_lease *lease = lease_of(clients, id);
+    uint64_t ttl_ns = lease->promise.ttl_ns;
+    if (!is_tracked(clients, cluster, lease) || ttl_ns == 0 || ttl_ns > AWAITED_TTL_NS ||
+        lease->refreshed_ns > clients->final_ns ||
+        lease->refreshed_ns + ttl_ns > clients->final_ns + AWAITED_NS) {
+        return;
+    }
+    /* Each new leader restarts the TTL, and adds an election timeout. */
+    uint64_t from_ns = cluster->term_ns > clients->final_ns ? cluster->term_ns : clients->final_ns;
+    uint64_t slowest_ppm = check->options.drift_ppm < MILLION ? MILLION - check->options.drift_ppm : 1;
+    uint64_t due_ns = from_ns + true_duration(ttl_ns + check->options.election_ns, slowest_ppm) +
+                      check->frozen_ns + clients->grant_count * REVOCATION_NS + CHECK_GRACE_NS;
+    clients->needs_final_round = true;
+    check_clients_arm(clients, CHECK_LEASE);
+    if (request->sent_ns > due_ns) {
+        check_clients_report(clients, CHECK_LEASE, 0, request->member,
+                             "lease did not expire: m%" PRIu32 " still has lease %" PRIx64
+                             " or its keys at %s, expected them gone by %s (TTL %" PRIu64
+                             " s, last renewed at %s, no fault since %s)",
+                             request->member, (uint64_t)id, check_seconds(check, request->sent_ns),
+                             check_seconds(check, due_ns), ttl_ns / CHECK_SECOND_NS,
+                             check_seconds(check, lease->refreshed_ns),
+                             check_seconds(check, clients->final_ns));
+    }
+}

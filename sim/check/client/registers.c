@@ -1,0 +1,372 @@
+/* Stores without revisions. Each key is a register, and the search of sim/check/histories looks for a
+ * linearization. `history` uses all reads. `durability` uses only each key's last final read, so it also
+ * suits stores that permit stale reads. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/client/state.h"
+#include "sim/check/histories/linear.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+enum { ACCESSES_MAX = 1000000 };
+
+#define STILL_OPEN UINT64_MAX
+
+/* A value that is not `is_known` stands for an absent key here. */
+struct seen_access {
+    struct seen_key *key;
+    enum check_action action;
+    struct seen_value value;
+    struct seen_value expected; /* CHECK_CAS */
+    uint64_t sent;              /* Stamps. */
+    uint64_t returned;
+    uint64_t returned_ns;
+    uint32_t client;
+    uint32_t member;
+};
+
+struct reply {
+    struct check_clients *clients;
+    struct seen_cluster *cluster;
+    const struct seen_request *request;
+};
+
+static struct seen_access *add(const struct reply *reply, struct seen_key *key, enum check_action action,
+                               struct seen_value value)
+{
+    struct check_clients *clients = reply->clients;
+    struct seen_access *access = CHECK_PUSH(clients->accesses);
+    *access = (struct seen_access){.key = key,
+                                   .action = action,
+                                   .value = value,
+                                   .sent = reply->request->stamp,
+                                   .returned = clients->stamp,
+                                   .returned_ns = clients->now,
+                                   .client = reply->request->client,
+                                   .member = reply->request->member};
+    return access;
+}
+
+static void add_open_write(struct check_clients *clients, struct seen_key *key, struct seen_value value,
+                           uint64_t sent)
+{
+    *CHECK_PUSH(clients->accesses) = (struct seen_access){
+        .key = key, .action = CHECK_WRITE, .value = value, .sent = sent, .returned = STILL_OPEN};
+}
+
+/* After an unobserved client, the first value found in a key (NULL for a blind write) may be that client's. */
+static void adopt_value(const struct reply *reply, struct seen_key *key, const struct seen_value *found)
+{
+    struct check_clients *clients = reply->clients;
+    if (clients->unobserved_until == 0 || reply->request->stamp < clients->unobserved_until) {
+        return;
+    }
+    if (key->plain.known_stamp <= clients->unobserved_until) {
+        key->plain.known_stamp = clients->stamp;
+    }
+    if (found && reply->request->stamp < key->plain.known_stamp) {
+        add_open_write(clients, key, *found, 0);
+    }
+}
+
+static const char *value_text(struct check_clients *clients, const struct seen_value *value)
+{
+    return value->is_known ? check_text_value(clients, value) : "no value";
+}
+
+/* Replicas may lag, so only a difference that outlasts the grace period is a violation. */
+static void compare_final(const struct reply *reply, struct seen_key *key, struct seen_value value)
+{
+    struct check_clients *clients = reply->clients;
+    struct seen_register *plain = &key->plain;
+    uint32_t member = reply->request->member;
+    if (plain->final_member != 0 && plain->final_member != member &&
+        plain->written_stamp < clients->final_stamp) {
+        check_clients_arm(clients, CHECK_STORE);
+        if (value.digest != plain->final_value.digest) {
+            plain->differs_since_ns = plain->differs_since_ns ? plain->differs_since_ns : clients->now;
+            if (clients->now <= plain->differs_since_ns + CHECK_GRACE_NS) {
+                clients->needs_final_round = true;
+            } else {
+                check_clients_report(clients, CHECK_STORE, 0, member,
+                                     "members disagree: key %s has %s on m%" PRIu32 ", but %s on m%" PRIu32
+                                     ", %s after all faults healed",
+                                     check_text_key(clients, key->name), value_text(clients, &value), member,
+                                     value_text(clients, &plain->final_value), plain->final_member,
+                                     check_seconds(clients->check, clients->now - clients->final_ns));
+            }
+        }
+    }
+    plain->final_stamp = clients->stamp;
+    plain->final_member = member;
+    plain->final_value = value;
+    check_clients_arm(clients, CHECK_DURABILITY);
+}
+
+static void record_read(const struct reply *reply, struct seen_key *key, struct seen_value value)
+{
+    struct check_clients *clients = reply->clients;
+    const struct seen_request *request = reply->request;
+    bool is_final = request->stamp > clients->final_stamp;
+    (void)add(reply, key, CHECK_READ, value);
+    adopt_value(reply, key, &value);
+    if (is_final) {
+        compare_final(reply, key, value);
+    }
+    uint32_t slot = 0;
+    if (key->plain.lease == 0 || key->plain.written_stamp > request->stamp ||
+        check_intent_next(clients, key, &slot)) {
+        return;
+    }
+    if (value.is_known) {
+        check_leases_alive(clients, reply->cluster, request, key->plain.lease);
+    } else if (is_final ||
+               !(clients->check->plan.unsupported & CHECK_BIT(HISTORY))) { /* Or the read may be stale. */
+        check_leases_key_gone(clients, reply->cluster, key->plain.lease, key, 0, request->member);
+    }
+}
+
+static void record_range(const struct reply *reply, const struct kv_op *op, const struct kv_result *result)
+{
+    struct check_table listed = {0};
+    for (uint32_t slot = 0; slot < result->record_count; slot++) {
+        struct seen_key *key =
+            check_seen_key(reply->clients, op->range_end.size > 0 ? result->records[slot].key : op->key);
+        if (check_table_find(&listed, key->number) == CHECK_TABLE_NONE) {
+            check_table_add(&listed, key->number, slot);
+        }
+        record_read(reply, key, check_seen_value(result->records[slot].value));
+    }
+    bool is_complete = op->limit <= 0 || result->record_count < op->limit;
+    struct seen_range range = check_seen_range(reply->clients, op->key, op->range_end);
+    for (struct seen_key *key; is_complete && (key = check_seen_next(&range));) {
+        if (check_table_find(&listed, key->number) == CHECK_TABLE_NONE) {
+            record_read(reply, key, (struct seen_value){0});
+        }
+    }
+    check_table_release(&listed);
+}
+
+/* `guards` is the transaction whose guards held, or NULL. */
+static void record_write(const struct reply *reply, struct seen_key *key, const struct kv_op *op,
+                         const struct kv_txn *guards)
+{
+    struct check_clients *clients = reply->clients;
+    uint64_t sent = reply->request->stamp;
+    struct seen_access *access =
+        add(reply, key, CHECK_WRITE,
+            op->kind == KV_PUT ? check_seen_value(op->value) : (struct seen_value){0});
+    if (sent < clients->unobserved_until) {
+        access->returned = STILL_OPEN; /* An unobserved write may have replaced it. */
+        guards = NULL;
+    } else if (key->plain.written_stamp == clients->stamp) {
+        guards = NULL; /* They describe the key before the transaction's first write. */
+    }
+    for (uint32_t slot = 0; guards && slot < guards->compare_count; slot++) {
+        const struct kv_compare *compare = &guards->compares[slot];
+        bool is_value = compare->target == KV_COMPARE_VALUE;
+        if (compare->relation == KV_EQUAL && compare->range_end.size == 0 &&
+            base_bytes_equal(compare->key, key->name) &&
+            (is_value || (compare->target != KV_COMPARE_LEASE && compare->number == 0))) {
+            access->action = CHECK_CAS;
+            access->expected = is_value ? check_seen_value(compare->value) : (struct seen_value){0};
+        }
+    }
+    adopt_value(reply, key, access->action == CHECK_CAS ? &access->expected : NULL);
+    if (op->lease != 0) {
+        add_open_write(clients, key, (struct seen_value){0}, sent); /* The expiry. */
+    }
+    key->plain.lease = key->plain.written_stamp < sent ? op->lease : 0;
+    key->plain.written_stamp = clients->stamp;
+}
+
+static void record(const struct reply *reply, const struct kv_op *op, const struct kv_result *result,
+                   const struct kv_txn *guards)
+{
+    if (op->kind == KV_TXN) {
+        /* A driver may report only which branch ran. */
+        bool has_succeeded = result && result->succeeded;
+        const struct kv_op *ops = has_succeeded ? op->txn->success : op->txn->failure;
+        uint32_t count = has_succeeded ? op->txn->success_count : op->txn->failure_count;
+        for (uint32_t slot = 0; result && slot < count; slot++) {
+            record(reply, &ops[slot], slot < result->result_count ? &result->results[slot] : NULL,
+                   has_succeeded ? op->txn : NULL);
+        }
+    } else if (op->kind == KV_RANGE) {
+        if (result && !(op->flags & (KV_SERIALIZABLE | KV_KEYS_ONLY | KV_COUNT_ONLY)) &&
+            reply->request->stamp > reply->clients->unobserved_until) {
+            record_range(reply, op, result);
+        }
+    } else if (!(op->flags & KV_IGNORE_VALUE)) {
+        struct seen_range range = check_seen_range(reply->clients, op->key, op->range_end);
+        for (struct seen_key *key; (key = check_seen_next(&range));) {
+            record_write(reply, key, op, guards);
+        }
+    }
+}
+
+void check_registers_reply(struct check_clients *clients, struct seen_cluster *cluster,
+                           const struct seen_request *request, const struct kv_result *result)
+{
+    const struct reply reply = {clients, cluster, request};
+    if (clients->register_cluster && clients->register_cluster != cluster) {
+        check_registers_forget(clients);
+        clients->unobserved_until = clients->unobserved_count > 0 ? UINT64_MAX : clients->stamp;
+    }
+    clients->register_cluster = cluster;
+    record(&reply, &request->message->request.op, result, NULL);
+}
+
+static void add_unfinished_writes(struct check_clients *clients)
+{
+    struct seen_range all = check_seen_all(clients);
+    for (struct seen_key *key; (key = check_seen_next(&all));) {
+        uint32_t slot = 0;
+        for (const struct seen_intent *intent; (intent = check_intent_next(clients, key, &slot));) {
+            add_open_write(clients, key, intent->value, intent->write->stamp);
+            if (intent->lease != 0) {
+                add_open_write(clients, key, (struct seen_value){0}, intent->write->stamp);
+            }
+        }
+        if (clients->unobserved_until != 0) { /* Its unknown initial value may have a lease. */
+            add_open_write(clients, key, (struct seen_value){0}, 0);
+        }
+    }
+}
+
+struct event {
+    uint64_t stamp;
+    uint32_t access;
+};
+
+static int compare_events(const void *a, const void *b)
+{
+    const struct event *x = a;
+    const struct event *y = b;
+    return x->stamp != y->stamp ? (x->stamp > y->stamp) - (x->stamp < y->stamp)
+                                : (x->access > y->access) - (x->access < y->access);
+}
+
+static uint32_t value_number(struct check_recording *recording, const struct seen_value *value)
+{
+    uint8_t digest[sizeof value->digest];
+    base_store_u64(digest, value->digest);
+    return value->is_known ? check_values_enter(&recording->values,
+                                                (struct base_bytes){.data = digest, .size = sizeof digest})
+                           : CHECK_VALUE_NONE;
+}
+
+/* Each operation's `event` is the slot of its access. */
+static void fill_recording(const struct check_clients *clients, enum check_judge checker,
+                           struct check_recording *recording)
+{
+    struct event *events = check_resize(NULL, 2 * (size_t)clients->accesses.count, sizeof *events);
+    uint32_t *operations = check_resize(NULL, clients->accesses.count, sizeof *operations);
+    uint32_t count = 0;
+    for (uint32_t slot = 0; slot < clients->accesses.count; slot++) {
+        const struct seen_access *access = &clients->accesses.at[slot];
+        if (checker == CHECK_HISTORY || access->action != CHECK_READ ||
+            access->returned == access->key->plain.final_stamp) {
+            events[count++] = (struct event){access->sent, slot};
+            events[count++] = (struct event){access->returned, slot};
+        }
+    }
+    qsort(events, count, sizeof *events, compare_events);
+    for (uint32_t at = 0; at < count && events[at].stamp != STILL_OPEN; at++) {
+        uint32_t slot = events[at].access;
+        const struct seen_access *access = &clients->accesses.at[slot];
+        recording->event_count++;
+        if (events[at].stamp == access->returned) {
+            recording->operations[operations[slot]].returned = at;
+            continue;
+        }
+        operations[slot] = recording->count;
+        struct check_operation *operation = check_recording_add(recording);
+        operation->key = access->key->number;
+        operation->action =
+            checker == CHECK_DURABILITY && access->action == CHECK_CAS ? CHECK_WRITE : access->action;
+        operation->value = value_number(recording, &access->value);
+        operation->from =
+            operation->action == CHECK_CAS ? value_number(recording, &access->expected) : CHECK_VALUE_NONE;
+        operation->invoked = at;
+        operation->event = slot;
+    }
+    recording->key_count = (uint32_t)clients->keys.count;
+    free(operations);
+    free(events);
+}
+
+static void report(struct check_clients *clients, enum check_judge checker, const struct seen_access *culprit)
+{
+    const struct seen_access *last = NULL;
+    for (const struct seen_access *access = clients->accesses.at; access < culprit; access++) {
+        if (access->key == culprit->key && access->returned < culprit->sent &&
+            (checker == CHECK_HISTORY || access->action != CHECK_READ)) {
+            last = access;
+        }
+    }
+    const char *context = "no order of the writes explains that";
+    if (last) {
+        context =
+            check_text(clients,
+                       "m%" PRIu32 " had %s %s at %s, and no order of the other writes explains that",
+                       last->member, last->action == CHECK_READ ? "returned" : "acknowledged a write of",
+                       value_text(clients, &last->value), check_seconds(clients->check, last->returned_ns));
+    }
+    bool is_swap = culprit->action == CHECK_CAS;
+    check_clients_report(clients, checker, 0, culprit->member,
+                         "%s: client %" PRIu32 "'s %s of %s on m%" PRIu32 " found %s at %s, but %s",
+                         checker == CHECK_DURABILITY && last ? "acknowledged write lost" : "not linearizable",
+                         check_client_number(culprit->client), is_swap ? "compare-and-swap" : "read",
+                         check_text_key(clients, culprit->key->name), culprit->member,
+                         value_text(clients, is_swap ? &culprit->expected : &culprit->value),
+                         check_seconds(clients->check, culprit->returned_ns), context);
+}
+
+static void search(struct check_clients *clients, enum check_judge checker, bool is_last)
+{
+    if (!(clients->check->plan.black_box >> checker & 1) || clients->check->is_violated) {
+        return;
+    }
+    struct check_recording recording;
+    check_recording_init(&recording);
+    fill_recording(clients, checker, &recording);
+    struct check_linear_result result =
+        check_linear_within(&recording, is_last ? CHECK_EFFORT : CHECK_EFFORT / 1000);
+    if (result.verdict == CHECK_NOT_LINEARIZABLE) {
+        report(clients, checker, &clients->accesses.at[recording.operations[result.culprit].event]);
+    } else if (result.verdict == CHECK_NOT_JUDGED && is_last) {
+        clients->check->inconclusive =
+            "the linearizability search reached its step limit; use more keys or fewer concurrent writes";
+    }
+    check_recording_release(&recording);
+}
+
+void check_registers_search(struct check_clients *clients, bool is_last)
+{
+    uint32_t count = clients->accesses.count;
+    bool is_full = count > ACCESSES_MAX;
+    /* Searching whenever the history has grown by an eighth costs nine times one search in total. */
+    bool is_due = count > clients->accesses_checked + clients->accesses_checked / 8 &&
+                  clients->stamp < clients->final_stamp;
+    is_last |= is_full;
+    if (count == 0 || !(is_last || is_due)) {
+        return;
+    }
+    add_unfinished_writes(clients);
+    if (is_last) {
+        search(clients, CHECK_DURABILITY, true);
+    }
+    search(clients, CHECK_HISTORY, is_last);
+    clients->accesses.count = clients->accesses_checked = count;
+    if (is_full) {
+        clients->check->inconclusive =
+            "the client-side checkers keep at most 1,000,000 operations of a store without revisions";
+    }
+}
+
+void check_registers_forget(struct check_clients *clients)
+{
+    check_registers_search(clients, true);
+    clients->accesses.count = clients->accesses_checked = 0;
+}

@@ -1,0 +1,399 @@
+/* Turns the result of a range, put, delete or transaction into facts about keys, and checks its counts,
+ * order and guards against the known versions. Checking a reply twice is harmless. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/client/state.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+struct reply {
+    struct check_clients *clients;
+    struct seen_cluster *cluster;
+    const struct seen_request *request;
+    int64_t before;                          /* The revision on which the operation ran, */
+    int64_t after;                           /* and the one that it left. */
+    CHECK_LIST(const struct kv_op *) writes; /* Earlier in the same transaction. */
+    bool is_undecided;
+    bool has_unknown_deletes;
+};
+
+/* How many keys of a range exist. */
+struct bounds {
+    int64_t least;
+    int64_t most;
+};
+
+enum truth { TRUTH_NO, TRUTH_UNKNOWN, TRUTH_YES };
+
+int64_t check_reply_changes(const struct kv_op *op, const struct kv_result *result)
+{
+    if (op->kind != KV_TXN) {
+        return op->kind != KV_DELETE_RANGE   ? op->kind == KV_PUT
+               : result->count <= UINT32_MAX ? result->count
+                                             : -1;
+    }
+    const struct kv_op *ops = result->succeeded ? op->txn->success : op->txn->failure;
+    if (result->result_count != (result->succeeded ? op->txn->success_count : op->txn->failure_count)) {
+        return -1;
+    }
+    int64_t total = 0;
+    for (uint32_t slot = 0; slot < result->result_count && total >= 0; slot++) {
+        int64_t changes = check_reply_changes(&ops[slot], &result->results[slot]);
+        total = changes < 0 ? -1 : total + changes;
+    }
+    return total;
+}
+
+static void report(const struct reply *reply, const char *detail)
+{
+    check_clients_report(reply->clients, CHECK_HISTORY, 0, reply->request->member,
+                         "wrong result: %s at revision %" PRId64 " %s",
+                         check_text_request(reply->clients, reply->request), reply->after, detail);
+}
+
+static struct seen_witness witness(const struct reply *reply, enum seen_source source)
+{
+    return (struct seen_witness){source, reply->request->member, reply->request->client};
+}
+
+static void learn(const struct reply *reply, struct seen_key *key, struct seen_version version)
+{
+    check_version_learn(reply->clients, reply->cluster, key, version);
+}
+
+/* An operation sees the earlier writes of its transaction. */
+static int64_t visible_revision(const struct reply *reply, const struct kv_op *op, const struct seen_key *key)
+{
+    if (op->kind == KV_RANGE && op->revision > 0 && op->revision <= reply->before) {
+        return op->revision;
+    }
+    for (uint32_t slot = 0; slot < reply->writes.count; slot++) {
+        if (check_range_has(reply->writes.at[slot]->key, reply->writes.at[slot]->range_end, key->name)) {
+            return reply->after;
+        }
+    }
+    return reply->before;
+}
+
+static struct seen_state visible_state(const struct reply *reply, const struct kv_op *op,
+                                       struct seen_key *key)
+{
+    return check_version_at(reply->clients, reply->cluster, key, visible_revision(reply, op, key));
+}
+
+static bool must_exist(const struct seen_state *state)
+{
+    return !state->version.is_absent && !state->may_be_deleted && !state->may_be_expired;
+}
+
+static bool may_exist(const struct seen_state *state)
+{
+    return !state->version.is_absent || state->may_be_put;
+}
+
+static int order_of(int64_t a, int64_t b)
+{
+    return (a > b) - (a < b);
+}
+
+/* Negative if the range returns `a` before `b`. */
+static int sort_order(const struct kv_op *op, const struct kv_record *a, const struct kv_record *b)
+{
+    const int orders[] = {
+        [KV_SORT_KEY] = base_bytes_compare(a->key, b->key),
+        [KV_SORT_VERSION] = order_of(a->version, b->version),
+        [KV_SORT_CREATE] = order_of(a->create_revision, b->create_revision),
+        [KV_SORT_MOD] = order_of(a->mod_revision, b->mod_revision),
+        [KV_SORT_VALUE] = op->sort_target == KV_SORT_VALUE ? base_bytes_compare(a->value, b->value) : 0,
+    };
+    return op->sort_order == KV_SORT_DESCEND ? -orders[op->sort_target] : orders[op->sort_target];
+}
+
+/* Whether a range that its limit cut off at `last` would have returned the key, if it existed. */
+static bool precedes_limit(const struct reply *reply, const struct kv_op *op, struct seen_key *key,
+                           const struct kv_record *last)
+{
+    struct seen_state state = visible_state(reply, op, key);
+    const struct kv_record record = {.key = key->name,
+                                     .version = state.version.number,
+                                     .create_revision = state.version.created,
+                                     .mod_revision = state.version.revision};
+    /* Without an explicit order, etcd applies the limit before it sorts. */
+    bool is_comparable = op->sort_target == KV_SORT_KEY ||
+                         (op->sort_target != KV_SORT_VALUE && op->sort_order != KV_SORT_NONE &&
+                          !state.may_be_put && state.version.number != 0);
+    return is_comparable && sort_order(op, &record, last) < 0;
+}
+
+/* The records exist, and the keys that the reply should otherwise have listed do not. */
+static void learn_records(struct reply *reply, const struct kv_op *op, const struct kv_result *result,
+                          bool is_complete)
+{
+    struct check_clients *clients = reply->clients;
+    struct check_table listed = {0};
+    const struct kv_record *last = NULL;
+    for (uint32_t slot = 0; slot < result->record_count; slot++) {
+        const struct kv_record *record = &result->records[slot];
+        struct seen_key *key = check_seen_key(clients, record->key);
+        const char *fault = !check_range_has(op->key, op->range_end, key->name)          ? "outside its range"
+                            : check_table_find(&listed, key->number) != CHECK_TABLE_NONE ? "twice"
+                            : last && sort_order(op, last, record) > 0                   ? "out of order"
+                                                                                         : NULL;
+        if (fault) {
+            report(reply,
+                   check_text(clients, "returned key %s %s", check_text_key(clients, key->name), fault));
+            check_table_release(&listed);
+            return;
+        }
+        check_table_add(&listed, key->number, slot);
+        struct seen_version version =
+            check_version_of(record, visible_revision(reply, op, key), witness(reply, SEEN_IN_READ));
+        version.value.is_known = !(op->flags & KV_KEYS_ONLY);
+        learn(reply, key, version);
+        if (op->revision <= 0 && !(op->flags & KV_SERIALIZABLE)) {
+            check_leases_alive(clients, reply->cluster, reply->request, record->lease);
+        }
+        last = record;
+    }
+    struct seen_range range = check_seen_range(clients, op->key, op->range_end);
+    for (struct seen_key *key; (key = check_seen_next(&range));) {
+        if (check_table_find(&listed, key->number) == CHECK_TABLE_NONE &&
+            (is_complete || (last && precedes_limit(reply, op, key, last)))) {
+            learn(reply, key,
+                  check_version_absent(visible_revision(reply, op, key), false,
+                                       witness(reply, SEEN_IN_READ)));
+        }
+    }
+    check_table_release(&listed);
+}
+
+static struct bounds check_count(struct reply *reply, const struct kv_op *op, int64_t count)
+{
+    struct bounds bounds = {0};
+    struct seen_range range = check_seen_range(reply->clients, op->key, op->range_end);
+    for (struct seen_key *key; (key = check_seen_next(&range));) {
+        struct seen_state state = visible_state(reply, op, key);
+        bounds.least += must_exist(&state);
+        bounds.most += may_exist(&state);
+    }
+    reply->is_undecided |= bounds.least != bounds.most;
+    if (!check_clients_see_all(reply->clients)) { /* There may be keys that no client has named. */
+        bounds.most = op->range_end.size > 0 ? INT64_MAX : 1;
+    }
+    if (count < bounds.least || count > bounds.most) {
+        report(reply, check_text(reply->clients, "%s %" PRId64 " keys, expected at %s %" PRId64,
+                                 op->kind == KV_RANGE ? "counted" : "deleted", count,
+                                 count < bounds.least ? "least" : "most",
+                                 count < bounds.least ? bounds.least : bounds.most));
+    }
+    return bounds;
+}
+
+static void check_record_count(const struct reply *reply, const struct kv_result *result, int64_t expected)
+{
+    if (result->record_count != expected) {
+        report(reply, check_text(reply->clients, "returned %" PRIu32 " records, expected %" PRId64,
+                                 result->record_count, expected));
+    }
+}
+
+static void check_range(struct reply *reply, const struct kv_op *op, const struct kv_result *result)
+{
+    if (op->revision > reply->after) {
+        report(reply, check_text(reply->clients, "read the future revision %" PRId64, op->revision));
+        return;
+    }
+    bool is_cut_off = op->limit > 0 && result->count > op->limit;
+    bool is_complete = result->record_count == result->count;
+    check_record_count(reply, result, op->flags & KV_COUNT_ONLY ? 0 : is_cut_off ? op->limit : result->count);
+    if (!(op->flags & KV_COUNT_ONLY) && result->more != is_cut_off) {
+        report(reply, check_text(reply->clients, "returned %" PRIu32 " of %" PRId64 " keys with more = %s",
+                                 result->record_count, result->count, result->more ? "true" : "false"));
+    }
+    learn_records(reply, op, result, is_complete);
+    if (!is_complete) {
+        (void)check_count(reply, op, result->count);
+    }
+}
+
+static void check_put(struct reply *reply, const struct kv_op *op, const struct kv_result *result)
+{
+    struct seen_key *key = check_seen_key(reply->clients, op->key);
+    if (op->flags & KV_PREV_KV) {
+        learn_records(reply, op, result, true);
+    }
+    const struct kv_record record = {.value = op->value, .mod_revision = reply->after, .lease = op->lease};
+    struct seen_version version = check_version_of(&record, reply->after, witness(reply, SEEN_IN_ACK));
+    if (op->flags & (KV_IGNORE_VALUE | KV_IGNORE_LEASE)) {
+        struct seen_state old = visible_state(reply, op, key);
+        reply->is_undecided |= old.may_be_put;
+        if (!may_exist(&old)) {
+            report(reply, "kept the value or lease of a key that did not exist");
+        }
+        if (op->flags & KV_IGNORE_VALUE) {
+            version.value = old.may_be_put ? (struct seen_value){0} : old.version.value;
+        }
+        if (op->flags & KV_IGNORE_LEASE) {
+            version.has_lease = !old.may_be_put && old.version.has_lease;
+            version.lease = version.has_lease ? old.version.lease : 0;
+        }
+    }
+    learn(reply, key, version);
+}
+
+static void check_delete(struct reply *reply, const struct kv_op *op, const struct kv_result *result)
+{
+    if (op->flags & KV_PREV_KV || result->count == 0) {
+        check_record_count(reply, result, result->count);
+        learn_records(reply, op, result, true);
+    }
+    struct bounds bounds = check_count(reply, op, result->count);
+    /* The count identifies the deleted keys only if it equals one of the bounds. */
+    bool is_identified = result->count == bounds.least || result->count == bounds.most;
+    if (!is_identified) {
+        reply->has_unknown_deletes = true;
+        reply->cluster->partial =
+            reply->after > reply->cluster->partial ? reply->after : reply->cluster->partial;
+    }
+    struct seen_range range = check_seen_range(reply->clients, op->key, op->range_end);
+    for (struct seen_key *key; (key = check_seen_next(&range));) {
+        struct seen_state state = visible_state(reply, op, key);
+        if (must_exist(&state) || (may_exist(&state) && result->count == bounds.most)) {
+            learn(reply, key, check_version_absent(reply->after, true, witness(reply, SEEN_IN_ACK)));
+        } else if (may_exist(&state)) {
+            int64_t revision = is_identified ? visible_revision(reply, op, key) : reply->after;
+            learn(reply, key, check_version_absent(revision, false, witness(reply, SEEN_IN_ACK)));
+        }
+    }
+}
+
+static enum truth compare_version(const struct kv_compare *compare, const struct seen_version *version)
+{
+    bool is_known = version->is_absent || version->number != 0;
+    int order = 0;
+    switch (compare->target) {
+    case KV_COMPARE_VERSION:
+    case KV_COMPARE_CREATE:
+        /* Both are positive for a key that exists, which decides the usual comparison with 0. */
+        order = !is_known
+                    ? 1
+                    : order_of(compare->target == KV_COMPARE_VERSION ? version->number : version->created,
+                               compare->number);
+        is_known |= compare->number <= 0;
+        break;
+    case KV_COMPARE_MOD:
+        order = order_of(version->is_absent ? 0 : version->revision, compare->number);
+        is_known = true;
+        break;
+    case KV_COMPARE_LEASE:
+        order = order_of(version->lease, compare->number);
+        is_known = version->has_lease;
+        break;
+    case KV_COMPARE_VALUE:
+        if (version->is_absent) {
+            return TRUTH_NO;
+        }
+        if (version->value.size <= sizeof version->value.head) {
+            order = base_bytes_compare((struct base_bytes){.data = version->value.head,
+                                                           .size = version->value.size},
+                                       compare->value);
+            is_known = version->value.is_known;
+        } else { /* Digests have no order. */
+            order = version->value.digest != check_value_digest(compare->value);
+            is_known = version->value.is_known &&
+                       (order == 0 || compare->relation == KV_EQUAL || compare->relation == KV_NOT_EQUAL);
+        }
+        break;
+    }
+    const bool holds[] = {[KV_EQUAL] = order == 0,
+                          [KV_NOT_EQUAL] = order != 0,
+                          [KV_LESS] = (order < 0),
+                          [KV_GREATER] = (order > 0)};
+    return !is_known ? TRUTH_UNKNOWN : holds[compare->relation] ? TRUTH_YES : TRUTH_NO;
+}
+
+static enum truth both(enum truth a, enum truth b)
+{
+    return a < b ? a : b;
+}
+
+/* A guard holds for every key in its range, or for an absent key if the range is empty. */
+static enum truth evaluate_guard(const struct reply *reply, const struct kv_compare *compare)
+{
+    enum truth truth =
+        compare->range_end.size == 0 || check_clients_see_all(reply->clients) ? TRUTH_YES : TRUTH_UNKNOWN;
+    bool is_empty = true;
+    (void)check_seen_key(reply->clients, compare->key);
+    struct seen_range range = check_seen_range(reply->clients, compare->key, compare->range_end);
+    for (struct seen_key *key; (key = check_seen_next(&range));) {
+        struct seen_state state = check_version_at(reply->clients, reply->cluster, key, reply->before);
+        if (may_exist(&state)) {
+            truth = both(truth, check_state_is_certain(&state) ? compare_version(compare, &state.version)
+                                                               : TRUTH_UNKNOWN);
+            is_empty = false;
+        }
+    }
+    const struct seen_version absent = {.is_absent = true, .has_lease = true};
+    return is_empty && truth == TRUTH_YES ? compare_version(compare, &absent) : truth;
+}
+
+static void check_guards(struct reply *reply, const struct kv_txn *txn, bool has_succeeded)
+{
+    enum truth truth = TRUTH_YES;
+    struct base_bytes key = {0};
+    for (uint32_t slot = 0; slot < txn->compare_count && truth != TRUTH_NO; slot++) {
+        truth = both(truth, evaluate_guard(reply, &txn->compares[slot]));
+        key = txn->compares[slot].key;
+    }
+    reply->is_undecided |= truth == TRUTH_UNKNOWN;
+    if (truth == TRUTH_NO && has_succeeded) {
+        report(reply, check_text(reply->clients, "took the success branch, but its guard on key %s was false",
+                                 check_text_key(reply->clients, key)));
+    } else if (truth == TRUTH_YES && !has_succeeded) {
+        report(reply, "took the failure branch, but all its guards were true");
+    }
+}
+
+static void check_operation(struct reply *reply, const struct kv_op *op, const struct kv_result *result)
+{
+    if (op->kind == KV_RANGE) {
+        check_range(reply, op, result);
+    } else if (op->kind == KV_TXN) {
+        check_guards(reply, op->txn, result->succeeded);
+        for (uint32_t slot = 0; slot < result->result_count; slot++) {
+            check_operation(reply, result->succeeded ? &op->txn->success[slot] : &op->txn->failure[slot],
+                            &result->results[slot]);
+        }
+    } else {
+        (op->kind == KV_PUT ? check_put : check_delete)(reply, op, result);
+        *CHECK_PUSH(reply->writes) = op;
+    }
+}
+
+bool check_reply_contents(struct check_clients *clients, struct seen_cluster *cluster,
+                          struct seen_request *request, const struct wire_response *response)
+{
+    const struct kv_op *op = &request->message->request.op;
+    int64_t changes = check_reply_changes(op, &response->result);
+    struct reply reply = {.clients = clients,
+                          .cluster = cluster,
+                          .request = request,
+                          .before = response->revision - (changes > 0),
+                          .after = response->revision};
+    cluster->learning = changes > 0 ? reply.after : 0;
+    check_operation(&reply, op, &response->result);
+    cluster->learning = 0;
+    const struct seen_revision *entry = changes > 0 ? check_revision_at(cluster, reply.after) : NULL;
+    if (entry && entry->keys.count > changes) {
+        report(&reply,
+               check_text(clients,
+                          "changed %" PRId64 " keys, but clients saw %" PRIu32 " change at that revision",
+                          changes, entry->keys.count));
+    }
+    if (!reply.has_unknown_deletes) {
+        check_write_free(clients, request->write);
+        request->write = NULL;
+    }
+    free(reply.writes.at);
+    return !reply.is_undecided;
+}

@@ -1,0 +1,118 @@
+/* Violation messages of the client-side checkers. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/client/state.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+
+enum { KEY_SHOWN = 48 };
+
+void check_clients_arm(struct check_clients *clients, enum check_judge checker)
+{
+    clients->check->armed[checker] += clients->check->plan.black_box >> checker & 1;
+}
+
+void check_clients_report(struct check_clients *clients, enum check_judge checker, uint64_t others,
+                          uint32_t member, const char *format, ...)
+{
+    struct check *check = clients->check;
+    if (!(check->plan.black_box >> checker & 1)) {
+        if (!(others & check->plan.black_box)) {
+            return;
+        }
+        checker = (enum check_judge)__builtin_ctzll(others & check->plan.black_box);
+    }
+    char sentence[sizeof check->violation.sentence];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(sentence, sizeof sentence, format, arguments);
+    va_end(arguments);
+    uint32_t lost = check->options.is_lossy ? 0 : check->generations->lost_disk;
+    const char *note =
+        check_text(clients,
+                   "; note: the disk of m%" PRIu32
+                   " was wiped or ignored syncs (set tolerance = \"lossy\" if data loss is intended)",
+                   lost);
+    check_violate(check, checker, clients->now, member, "%s%s", sentence,
+                  lost && checker == CHECK_DURABILITY ? note : "");
+}
+
+const char *check_text(struct check_clients *clients, const char *format, ...)
+{
+    char *text = clients->texts[clients->text++ % SEEN_TEXTS];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(text, SEEN_TEXT_BYTES, format, arguments);
+    va_end(arguments);
+    return text;
+}
+
+static const char *quoted(struct check_clients *clients, const uint8_t *bytes, size_t size, size_t shown)
+{
+    char text[KEY_SHOWN + 1] = "";
+    for (size_t at = 0; at < size && at < shown; at++) {
+        text[at] = (char)(bytes[at] >= ' ' && bytes[at] <= '~' ? bytes[at] : '?');
+    }
+    return check_text(clients, "\"%s%s\"", text, size > shown ? "..." : "");
+}
+
+const char *check_text_key(struct check_clients *clients, struct base_bytes key)
+{
+    return quoted(clients, key.data, key.size, KEY_SHOWN);
+}
+
+const char *check_text_value(struct check_clients *clients, const struct seen_value *value)
+{
+    return quoted(clients, value->head, value->size, sizeof value->head);
+}
+
+const char *check_text_version(struct check_clients *clients, const struct seen_version *version)
+{
+    if (version->is_absent) {
+        return check_text(clients, "%s at revision %" PRId64, version->is_change ? "deleted" : "absent",
+                          version->revision);
+    }
+    char counters[64] = "";
+    char lease[32] = "";
+    if (version->number != 0) {
+        (void)snprintf(counters, sizeof counters, ", created %" PRId64 ", version %" PRId64, version->created,
+                       version->number);
+    }
+    if (version->lease != 0) {
+        (void)snprintf(lease, sizeof lease, ", lease %" PRIx64, (uint64_t)version->lease);
+    }
+    return check_text(clients, "%s at revision %" PRId64 " (modified %" PRId64 "%s%s)",
+                      version->value.is_known ? check_text_value(clients, &version->value) : "present",
+                      version->until, version->revision, counters, lease);
+}
+
+const char *check_text_witness(struct check_clients *clients, struct seen_witness witness)
+{
+    static const char *const sources[] = {
+        [SEEN_IN_READ] = "read", [SEEN_IN_ACK] = "acknowledged write", [SEEN_IN_WATCH] = "watch"};
+    if (witness.member == 0) {
+        return "the empty store";
+    }
+    return check_text(clients, "client %" PRIu32 "'s %s on m%" PRIu32, check_client_number(witness.client),
+                      sources[witness.source], witness.member);
+}
+
+const char *check_text_request(struct check_clients *clients, const struct seen_request *request)
+{
+    static const char *const verbs[] = {[KV_RANGE] = "read", [KV_PUT] = "put", [KV_DELETE_RANGE] = "delete"};
+    const struct wire_request *sent = &request->message->request;
+    const struct kv_op *op = &sent->op;
+    const char *what = "transaction";
+    if (sent->kind != WIRE_KV) {
+        what = check_text(clients, "%s request", wire_request_text(sent->kind));
+    } else if (op->kind != KV_TXN) {
+        bool is_all = op->key.size == 1 && op->key.data[0] == 0 && base_bytes_equal(op->key, op->range_end);
+        what = check_text(clients, "%s of %s%s", verbs[op->kind],
+                          op->range_end.size > 0 && !is_all ? "the range from " : "",
+                          is_all ? "all keys" : check_text_key(clients, op->key));
+    }
+    return check_text(clients, "client %" PRIu32 "'s %s on m%" PRIu32 " (sent at %s)",
+                      check_client_number(request->client), what, request->member,
+                      check_seconds(clients->check, request->sent_ns));
+}

@@ -1,0 +1,400 @@
+/* The client-side checkers: what requests, replies and true time reveal about a store.
+ *
+ * A revision is a write's position in the linearization, so a store with revisions needs no search. Each
+ * reply adds facts of the form "this key had this version from revision a to b", and all facts must fit
+ * one history. A revision whose author is unknown is a *gap*. It may belong to a write of unknown outcome,
+ * to a lease expiry or to an unobserved client, and it makes only those keys uncertain that such an author
+ * could have changed. A reply that depends on an uncertain key is checked again later.
+ *
+ * A *stamp* numbers the observations of a run, and orders those that share a simulated instant. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CHECK_CLIENT_STATE_H
+#define SIM_CHECK_CLIENT_STATE_H
+
+#include "sim/check/generations.h"
+#include "sim/check/state.h"
+
+#define CHECK_SECOND_NS UINT64_C(1000000000)
+/* After all faults heal, what is due must happen within this time. */
+#define CHECK_GRACE_NS (30 * CHECK_SECOND_NS)
+
+/* A growing array; all zero is empty. */
+#define CHECK_LIST(type)                                                                                     \
+    struct {                                                                                                 \
+        type *at;                                                                                            \
+        uint32_t count, capacity;                                                                            \
+    } /* NOLINT(bugprone-macro-parentheses) */
+/* Inserts a zeroed item before `slot` and returns it. */
+#define CHECK_INSERT(list, slot)                                                                             \
+    ((list).at = check_list_insert((list).at, &(list).count, &(list).capacity, slot, sizeof *(list).at),     \
+     &(list).at[slot])
+#define CHECK_PUSH(list)                                                                                     \
+    ((list).at =                                                                                             \
+         check_list_insert((list).at, &(list).count, &(list).capacity, (list).count, sizeof *(list).at),     \
+     &(list).at[(list).count - 1])
+#define CHECK_REMOVE(list, slot, removed)                                                                    \
+    check_list_remove((list).at, &(list).count, slot, removed, sizeof *(list).at)
+
+static inline void *check_list_insert(void *items, uint32_t *count, uint32_t *capacity, uint32_t slot,
+                                      size_t size)
+{
+    if (!items || *count == *capacity) {
+        *capacity = *capacity ? 2 * *capacity : 1;
+        items = check_resize(items, *capacity, size);
+    }
+    char *item = (char *)items + slot * size;
+    memmove(item + size, item, ((*count)++ - slot) * size);
+    memset(item, 0, size);
+    return items;
+}
+
+static inline void check_list_remove(void *items, uint32_t *count, uint32_t slot, uint32_t removed,
+                                     size_t size)
+{
+    if (removed > 0) {
+        char *item = (char *)items + slot * size;
+        *count -= removed;
+        memmove(item, item + removed * size, (*count - slot) * size);
+    }
+}
+
+/* A value's digest, and its first bytes for messages. */
+struct seen_value {
+    uint64_t digest;
+    uint8_t size; /* Of the value, at most sizeof head + 1. */
+    uint8_t head[14];
+    bool is_known;
+};
+
+enum seen_source { SEEN_IN_READ, SEEN_IN_ACK, SEEN_IN_WATCH };
+
+struct seen_witness {
+    enum seen_source source;
+    uint32_t member;
+    uint32_t client;
+};
+
+/* The state of a key from `revision` through `until`. */
+struct seen_version {
+    int64_t revision;
+    int64_t until;
+    int64_t created; /* create_revision; 0 if unknown. */
+    int64_t number;  /* etcd's version; 0 if unknown. */
+    int64_t lease;
+    struct seen_value value;
+    struct seen_witness witness; /* The latest. */
+    bool has_lease;              /* `lease` is known. */
+    bool is_absent;
+    bool is_change; /* The key changed at `revision`. Otherwise it was only found absent there. */
+    bool is_acknowledged;
+    bool is_explained; /* Its author is known. */
+};
+
+struct seen_history {
+    CHECK_LIST(struct seen_version) versions; /* Ascending and disjoint. */
+};
+
+/* A put or delete in a write request whose effects are not fully known. */
+struct seen_intent {
+    struct seen_write *write;
+    struct seen_key *key;
+    struct seen_key *range_end; /* NULL for a single key. */
+    struct seen_value value;
+    int64_t lease;
+    bool is_delete;
+};
+
+struct seen_intents {
+    CHECK_LIST(struct seen_intent *) list;
+};
+
+struct seen_write {
+    uint64_t stamp;
+    uint32_t slot;                /* In check_clients.writes. */
+    struct seen_cluster *cluster; /* Where it took effect; NULL until that is known. */
+    int64_t revision;
+    CHECK_LIST(struct seen_intent) intents;
+};
+
+/* A key of a store without revisions. */
+struct seen_register {
+    uint64_t known_stamp;   /* The first reply that revealed its value after an unobserved client ran. */
+    uint64_t written_stamp; /* The last acknowledgement of a write. */
+    int64_t lease;          /* Of that write, unless it overlapped another. */
+    uint64_t final_stamp;   /* The last final read, */
+    uint32_t final_member;
+    struct seen_value final_value;
+    uint64_t differs_since_ns; /* and since when final reads disagree; 0 if they never did. */
+};
+
+/* Exists from the first request or reply that names it. */
+struct seen_key {
+    struct base_bytes name;
+    uint32_t number;
+    uint64_t stamp;
+    bool is_ambiguous; /* One transaction may change it twice, which versions cannot express. */
+    bool is_written;
+    struct seen_intents intents;
+    CHECK_LIST(struct seen_history) histories; /* By cluster slot. */
+    struct seen_register plain;
+};
+
+/* What is known about a key at a revision: its last known version, and what may have happened since. */
+struct seen_state {
+    struct seen_version version;
+    bool may_be_put;
+    bool may_be_deleted; /* By a client. */
+    bool may_be_expired;
+};
+
+struct seen_revision {
+    uint64_t stamp; /* When a client first saw this revision or a later one, */
+    uint64_t time_ns;
+    uint32_t member;                    /* and where. */
+    struct seen_witness author;         /* The acknowledgement; member 0 if there was none. */
+    CHECK_LIST(struct seen_key *) keys; /* Known to have changed. */
+};
+
+struct seen_cluster {
+    uint64_t id;
+    uint32_t generation;
+    uint32_t slot;
+    int64_t base; /* `revisions` covers (base, newest]. */
+    uint64_t base_stamp;
+    int64_t newest;
+    int64_t first; /* The revision at which it began, as far as clients can tell. */
+    CHECK_LIST(struct seen_revision) revisions;
+    CHECK_LIST(int64_t) gaps; /* Ascending. */
+    int64_t partial;      /* The newest revision whose author is known, but perhaps not all its changes. */
+    int64_t learning;     /* The same, only while a reply is being processed. */
+    int64_t acknowledged; /* The newest revision of an acknowledged write. */
+    int64_t watched;      /* No watch has passed this revision. */
+    int64_t compacted;    /* The newest acknowledged compaction. */
+    uint64_t compacted_stamp;
+    raft_term term;
+    uint64_t term_ns;
+};
+
+struct seen_member {
+    struct seen_cluster *cluster; /* Of its last reply. */
+    uint32_t incarnation;
+    int64_t revision; /* The newest that this incarnation reported. */
+    uint64_t stamp;
+};
+
+/* One attempt of a call. */
+struct seen_request {
+    uint64_t key; /* In check_clients.pending. */
+    uint64_t stamp;
+    uint64_t sent_ns;
+    uint64_t connection;
+    uint32_t client;
+    uint32_t member;
+    uint32_t incarnation;
+    uint32_t generation;
+    struct check_promise promise; /* For the lease that it names, when it was sent. */
+    struct seen_write *write;
+    struct wire_message *message; /* Owned. */
+};
+
+/* A version, or a reply, to check again once more outcomes are known. */
+struct seen_recheck {
+    struct seen_recheck *next;
+    uint64_t due_ns;
+    uint32_t attempts;
+    struct seen_cluster *cluster;
+    struct seen_key *key; /* NULL for a reply. */
+    int64_t revision;
+    struct seen_request request;
+    struct wire_message *reply; /* Owned. */
+    size_t size_bytes;
+};
+
+enum { SEEN_TEXTS = 8, SEEN_TEXT_BYTES = 200 };
+
+struct check_clients {
+    struct check *check;
+    uint64_t now;
+    uint64_t stamp;
+    bool has_revisions;
+    struct base_map keys;
+    CHECK_LIST(struct seen_cluster *) clusters;
+    struct seen_member members[RAFT_MEMBERS_MAX + 1];
+
+    struct check_table pending; /* To slots of `requests`. */
+    CHECK_LIST(struct seen_request) requests;
+    uint64_t sweep_ns;
+    CHECK_LIST(struct seen_write *) writes;
+    struct seen_intents range_deletes;
+    int64_t compaction_requested;
+    struct seen_recheck *rechecks, *last_recheck;
+    size_t recheck_bytes;
+
+    uint64_t unobserved_from;  /* The stamp from which gaps may hold anything; UINT64_MAX if never. */
+    uint64_t unobserved_until; /* When the last unobserved client ended; UINT64_MAX while one runs. */
+    uint32_t unobserved_count;
+
+    struct check_table lease_table;
+    CHECK_LIST(struct seen_lease) leases;
+    uint64_t grant_count;
+    int64_t lease_margin_ns;
+
+    struct check_table watch_table;
+    CHECK_LIST(struct seen_watch) watches;
+    uint32_t closed_watch_count;
+
+    CHECK_LIST(struct seen_access) accesses; /* Only for stores without revisions. */
+    const struct seen_cluster *register_cluster;
+    uint32_t accesses_checked;
+
+    uint64_t final_stamp; /* When the final reads began; UINT64_MAX before. */
+    uint64_t final_ns;
+    uint64_t final_members; /* Those that have replied to one. */
+    bool needs_final_round;
+
+    char texts[SEEN_TEXTS][SEEN_TEXT_BYTES];
+    uint32_t text;
+};
+
+static inline bool check_state_is_certain(const struct seen_state *state)
+{
+    return !state->may_be_put && !state->may_be_deleted && !state->may_be_expired;
+}
+
+static inline bool check_clients_see_all(const struct check_clients *clients)
+{
+    return clients->unobserved_from == UINT64_MAX;
+}
+
+/* traffic.c */
+struct check_clients *check_clients_new(struct check *check);
+void check_clients_free(struct check_clients *clients);
+/* Advances time and stamp. Returns NULL if there is nothing to check any more. */
+struct check_clients *check_clients_enter(struct check *check, uint64_t now);
+void check_clients_end(struct check *check, uint64_t now);
+struct wire_message *check_message_copy(const struct wire_message *message);
+
+/* recheck.c */
+void check_recheck_version(struct check_clients *clients, struct seen_cluster *cluster, struct seen_key *key,
+                           int64_t revision);
+/* Takes over the request's message and write. */
+void check_recheck_reply(struct check_clients *clients, struct seen_cluster *cluster,
+                         struct seen_request *request, const struct wire_message *reply);
+void check_rechecks_run(struct check_clients *clients, bool is_last);
+void check_rechecks_release(struct check_clients *clients);
+
+/* report.c. Texts are valid for one message. */
+/* Reports under `checker`, or if that is off, under one of `others`, whose property is violated too. */
+void check_clients_report(struct check_clients *clients, enum check_judge checker, uint64_t others,
+                          uint32_t member, const char *format, ...) __attribute__((format(printf, 5, 6)));
+void check_clients_arm(struct check_clients *clients, enum check_judge checker);
+const char *check_text(struct check_clients *clients, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+const char *check_text_key(struct check_clients *clients, struct base_bytes key);
+const char *check_text_value(struct check_clients *clients, const struct seen_value *value);
+const char *check_text_version(struct check_clients *clients, const struct seen_version *version);
+const char *check_text_witness(struct check_clients *clients, struct seen_witness witness);
+const char *check_text_request(struct check_clients *clients, const struct seen_request *request);
+
+/* keys.c */
+struct seen_range {
+    struct base_map_cursor cursor; /* Creating a key invalidates it. */
+    struct base_bytes key;
+    struct base_bytes end;
+};
+struct seen_value check_seen_value(struct base_bytes value);
+struct seen_key *check_seen_key(struct check_clients *clients, struct base_bytes name);
+struct seen_range check_seen_range(const struct check_clients *clients, struct base_bytes key,
+                                   struct base_bytes end);
+struct seen_range check_seen_all(const struct check_clients *clients);
+struct seen_key *check_seen_next(struct seen_range *range);
+void check_seen_keys_release(struct check_clients *clients);
+
+/* writes.c */
+/* NULL if the operation cannot write. */
+struct seen_write *check_write_new(struct check_clients *clients, const struct kv_op *op);
+/* Its effects are known, or it had none. Accepts NULL. */
+void check_write_free(struct check_clients *clients, struct seen_write *write);
+/* Iterates over the intents that cover `key`; `*slot` starts at 0. */
+const struct seen_intent *check_intent_next(const struct check_clients *clients, const struct seen_key *key,
+                                            uint32_t *slot);
+
+/* revisions.c */
+struct seen_cluster *check_seen_cluster(struct check_clients *clients, uint64_t id, uint32_t generation);
+void check_seen_clusters_release(struct check_clients *clients);
+/* NULL outside (base, newest]. */
+struct seen_revision *check_revision_at(const struct seen_cluster *cluster, int64_t revision);
+/* The newest revision that any client had seen before `stamp`; 0 if that is forgotten. */
+int64_t check_revision_before(const struct seen_cluster *cluster, uint64_t stamp);
+/* The newest gap at or below `revision`; 0 if none. */
+int64_t check_revision_gap(const struct seen_cluster *cluster, int64_t revision);
+void check_revision_seen(struct check_clients *clients, struct seen_cluster *cluster, int64_t revision,
+                         uint32_t member);
+void check_revision_assign(struct seen_cluster *cluster, int64_t revision, struct seen_write *write);
+/* Acknowledged revisions that restored and forced clusters lack. */
+int64_t check_revisions_lost(const struct check_clients *clients);
+
+/* order.c */
+/* Checks a successful reply's revision against real time. `is_writer`: the request changed a key. */
+void check_order_reply(struct check_clients *clients, struct seen_cluster *cluster,
+                       const struct seen_request *request, int64_t revision, bool is_writer);
+void check_order_rejection(struct check_clients *clients, struct seen_cluster *cluster,
+                           const struct seen_request *request, enum base_status status);
+
+/* versions.c */
+struct seen_state check_version_at(const struct check_clients *clients, const struct seen_cluster *cluster,
+                                   struct seen_key *key, int64_t revision);
+struct seen_version check_version_of(const struct kv_record *record, int64_t until,
+                                     struct seen_witness witness);
+struct seen_version check_version_absent(int64_t revision, bool is_change, struct seen_witness witness);
+/* Adds a fact, and reports any fact that contradicts it. */
+void check_version_learn(struct check_clients *clients, struct seen_cluster *cluster, struct seen_key *key,
+                         struct seen_version version);
+/* Checks that the version at `revision` can follow its predecessor. False if that is still undecided. */
+bool check_version_explain(struct check_clients *clients, struct seen_cluster *cluster, struct seen_key *key,
+                           int64_t revision);
+void check_versions_trim(struct check_clients *clients, struct seen_cluster *cluster, int64_t base);
+
+/* replies.c */
+/* The number of keys that the operation changed; -1 if the result does not have the request's shape. */
+int64_t check_reply_changes(const struct kv_op *op, const struct kv_result *result);
+/* Checks the contents of a key-value reply. False if part of it is still undecided. */
+bool check_reply_contents(struct check_clients *clients, struct seen_cluster *cluster,
+                          struct seen_request *request, const struct wire_response *response);
+
+/* leases.c */
+void check_leases_sent(struct check_clients *clients, struct seen_request *request);
+void check_leases_replied(struct check_clients *clients, struct seen_cluster *cluster,
+                          const struct seen_request *request, const struct wire_response *response);
+/* Only the end of the lease explains why `key` is absent at `revision` (0 without revisions). */
+void check_leases_key_gone(struct check_clients *clients, struct seen_cluster *cluster, int64_t id,
+                           const struct seen_key *key, int64_t revision, uint32_t member);
+void check_leases_key_present(struct check_clients *clients, const struct seen_cluster *cluster,
+                              const struct seen_key *key, const struct seen_version *version);
+/* The reply to `request` shows that the lease still exists. */
+void check_leases_alive(struct check_clients *clients, const struct seen_cluster *cluster,
+                        const struct seen_request *request, int64_t id);
+
+/* watches.c */
+struct check_final_reader;
+void check_watches_sent(struct check_clients *clients, const struct seen_request *request);
+void check_watches_replied(struct check_clients *clients, struct seen_cluster *cluster,
+                           const struct seen_request *request, const struct wire_response *response);
+void check_watches_batch(struct check *check, uint64_t now, uint32_t client, uint64_t id,
+                         const struct wire_watch *batch);
+/* A change became known only now, so no watch has delivered it. */
+void check_watches_changed(struct check_clients *clients, const struct seen_cluster *cluster,
+                           const struct seen_key *key, const struct seen_version *version);
+/* Whether a watch lags. With `may_send`, tests the connection of each that does. */
+bool check_watches_probe(struct check_clients *clients, const struct check_final_reader *reader,
+                         bool may_send);
+
+/* registers.c */
+void check_registers_reply(struct check_clients *clients, struct seen_cluster *cluster,
+                           const struct seen_request *request, const struct kv_result *result);
+/* Searches for a linearization of the accesses so far. */
+void check_registers_search(struct check_clients *clients, bool is_last);
+/* Searches one last time, and discards the accesses. */
+void check_registers_forget(struct check_clients *clients);
+
+#endif

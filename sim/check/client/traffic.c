@@ -1,0 +1,268 @@
+/* Pairs each request that a client sends with its reply, and passes both to the client-side checkers. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/base/hash.h"
+#include "sim/check/client/state.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+/* A later reply is ignored, and the request's outcome stays unknown. */
+#define PENDING_NS (300 * CHECK_SECOND_NS)
+
+struct check_clients *check_clients_new(struct check *check)
+{
+    struct check_clients *clients = check_resize(NULL, 1, sizeof *clients);
+    *clients = (struct check_clients){.check = check,
+                                      .unobserved_from = UINT64_MAX,
+                                      .final_stamp = UINT64_MAX,
+                                      .lease_margin_ns = INT64_MAX};
+    base_map_init(&clients->keys, &check_memory);
+    return clients;
+}
+
+void check_clients_free(struct check_clients *clients)
+{
+    if (!clients) {
+        return;
+    }
+    for (uint32_t slot = 0; slot < clients->requests.count; slot++) {
+        free(clients->requests.at[slot].message);
+    }
+    while (clients->writes.count > 0) {
+        check_write_free(clients, clients->writes.at[clients->writes.count - 1]);
+    }
+    check_rechecks_release(clients);
+    check_seen_keys_release(clients);
+    check_seen_clusters_release(clients);
+    check_table_release(&clients->pending);
+    check_table_release(&clients->lease_table);
+    check_table_release(&clients->watch_table);
+    free(clients->requests.at);
+    free(clients->writes.at);
+    free(clients->range_deletes.list.at);
+    free(clients->leases.at);
+    free(clients->watches.at);
+    free(clients->accesses.at);
+    free(clients);
+}
+
+struct check_clients *check_clients_enter(struct check *check, uint64_t now)
+{
+    struct check_clients *clients = check->clients;
+    if (!clients || check->is_violated || check->inconclusive) {
+        return NULL;
+    }
+    clients->now = now;
+    clients->stamp++;
+    /* A new generation inherits writes that its clients never sent. */
+    if (check->generations->newest > 0 && check_clients_see_all(clients)) {
+        clients->unobserved_from = clients->stamp;
+    }
+    return clients;
+}
+
+struct wire_message *check_message_copy(const struct wire_message *message)
+{
+    return wire_flatten(message, check_resize(NULL, 1, wire_flat_size(message)));
+}
+
+static uint64_t request_key(uint32_t client, uint64_t id)
+{
+    return base_hash_u64(base_hash_u64(0, client), id);
+}
+
+static struct seen_request take_request(struct check_clients *clients, uint32_t slot)
+{
+    struct seen_request request = clients->requests.at[slot];
+    const struct seen_request *last = &clients->requests.at[--clients->requests.count];
+    check_table_remove(&clients->pending, request.key);
+    if (slot < clients->requests.count) {
+        check_table_remove(&clients->pending, last->key);
+        check_table_add(&clients->pending, last->key, slot);
+        clients->requests.at[slot] = *last;
+    }
+    return request;
+}
+
+static void drop_old_requests(struct check_clients *clients)
+{
+    clients->sweep_ns = clients->now + PENDING_NS / 10;
+    for (uint32_t slot = clients->requests.count; slot-- > 0;) {
+        if (clients->requests.at[slot].sent_ns + PENDING_NS < clients->now) {
+            free(take_request(clients, slot).message);
+        }
+    }
+}
+
+void check_client_sent(struct check *check, uint64_t now, uint32_t client, uint32_t member,
+                       uint64_t connection, const struct wire_message *message)
+{
+    struct check_clients *clients = check_clients_enter(check, now);
+    if (!clients || message->kind != WIRE_REQUEST || member > RAFT_MEMBERS_MAX) {
+        return;
+    }
+    if (now >= clients->sweep_ns) {
+        drop_old_requests(clients);
+    }
+    const struct wire_request *sent = &message->request;
+    struct seen_request *request = CHECK_PUSH(clients->requests);
+    *request = (struct seen_request){
+        .key = request_key(client, sent->id),
+        .stamp = clients->stamp,
+        .sent_ns = now,
+        .connection = connection,
+        .client = client,
+        .member = member,
+        .incarnation = check_member(check, member)->incarnation,
+        .generation = check->generations->of[member],
+        .write = sent->kind == WIRE_KV ? check_write_new(clients, &sent->op) : NULL,
+        .message = check_message_copy(message),
+    };
+    check_table_add(&clients->pending, request->key, clients->requests.count - 1);
+    if (sent->kind == WIRE_COMPACT && sent->revision > clients->compaction_requested) {
+        clients->compaction_requested = sent->revision;
+    }
+    check_leases_sent(clients, request);
+    check_watches_sent(clients, request);
+}
+
+/* The checkers keep their own list, so that a mistake in the client library's cannot hide a violation. */
+static bool is_outcome_unknown(enum base_status status)
+{
+    static const bool unknown[BASE_STATUS_COUNT] = {
+        [BASE_TIMEOUT] = true,
+        [BASE_TIMEOUT_LEADER_FAIL] = true,
+        [BASE_TIMEOUT_CONNECTION_LOST] = true,
+        [BASE_TIMEOUT_LEADER_TRANSFER] = true,
+        [BASE_LEADER_CHANGED] = true,
+        [BASE_STOPPED] = true,
+        [BASE_UNAVAILABLE] = true,
+        [BASE_CANCELED] = true,
+        [BASE_NO_SPACE] = true, /* etcd applies the write that exceeds its quota. */
+    };
+    assert(status < BASE_STATUS_COUNT);
+    return unknown[status];
+}
+
+/* NULL if unknown. gRPC errors have no header, so they count for the member's last cluster. */
+static struct seen_cluster *cluster_of(struct check_clients *clients, const struct seen_request *request,
+                                       const struct wire_response *response)
+{
+    struct seen_member *member = &clients->members[request->member];
+    struct seen_cluster *last = member->incarnation == request->incarnation ? member->cluster : NULL;
+    if (response->cluster_id == 0 && (last || response->status != BASE_OK)) {
+        return last;
+    }
+    struct seen_cluster *cluster = check_seen_cluster(clients, response->cluster_id, request->generation);
+    if (cluster != last && request->incarnation >= member->incarnation) {
+        *member = (struct seen_member){.cluster = cluster, .incarnation = request->incarnation};
+    }
+    if (response->term > cluster->term) {
+        cluster->term = response->term;
+        cluster->term_ns = clients->now;
+    }
+    return cluster;
+}
+
+static void on_key_value(struct check_clients *clients, struct seen_cluster *cluster,
+                         struct seen_request *request, const struct wire_message *reply)
+{
+    const struct wire_response *response = &reply->response;
+    check_clients_arm(clients, CHECK_HISTORY);
+    if (response->revision <= 0 && !clients->has_revisions) {
+        check_registers_reply(clients, cluster, request, &response->result);
+        check_write_free(clients, request->write);
+        check_registers_search(clients, false);
+        return;
+    }
+    clients->has_revisions = true;
+    int64_t changes = check_reply_changes(&request->message->request.op, &response->result);
+    if (changes < 0) {
+        check_clients_report(clients, CHECK_HISTORY, 0, request->member,
+                             "malformed reply: %s did not return one valid result for each operation",
+                             check_text_request(clients, request));
+        return;
+    }
+    check_order_reply(clients, cluster, request, response->revision, changes > 0);
+    if (!check_reply_contents(clients, cluster, request, response)) {
+        check_recheck_reply(clients, cluster, request, reply);
+    }
+}
+
+static void on_reply(struct check_clients *clients, struct seen_request *request,
+                     const struct wire_message *reply)
+{
+    const struct wire_response *response = &reply->response;
+    enum wire_request_kind kind = request->message->request.kind;
+    struct seen_cluster *cluster = cluster_of(clients, request, response);
+    if (kind == WIRE_KV && request->stamp > clients->final_stamp && response->status != BASE_NO_LEADER) {
+        clients->final_members |= UINT64_C(1) << (request->member - 1);
+    }
+    if (!cluster || cluster->generation < clients->check->generations->intact_from) {
+        if (cluster && cluster == clients->register_cluster) {
+            check_registers_forget(clients);
+        }
+        /* Only counted, for the figure of lost writes. */
+        if (cluster && request->write && response->status == BASE_OK &&
+            response->revision > cluster->acknowledged) {
+            cluster->acknowledged = response->revision;
+        }
+        check_write_free(clients, request->write);
+        return;
+    }
+    check_leases_replied(clients, cluster, request, response);
+    check_watches_replied(clients, cluster, request, response);
+    if (response->status != BASE_OK) {
+        check_order_rejection(clients, cluster, request, response->status);
+        check_write_free(clients, request->write);
+    } else if (kind == WIRE_KV) {
+        on_key_value(clients, cluster, request, reply);
+    } else if ((kind == WIRE_COMPACT || kind == WIRE_STATUS) && response->revision > 0 &&
+               clients->has_revisions) {
+        check_order_reply(clients, cluster, request, response->revision, false);
+    }
+}
+
+void check_client_received(struct check *check, uint64_t now, uint32_t client,
+                           const struct wire_message *message)
+{
+    struct check_clients *clients = check_clients_enter(check, now);
+    if (!clients || message->kind != WIRE_RESPONSE) {
+        return;
+    }
+    uint32_t slot = check_table_find(&clients->pending, request_key(client, message->response.id));
+    if (slot == CHECK_TABLE_NONE) {
+        return;
+    }
+    struct seen_request request = take_request(clients, slot);
+    if (!is_outcome_unknown(message->response.status)) {
+        on_reply(clients, &request, message);
+    }
+    free(request.message);
+    check_rechecks_run(clients, false);
+}
+
+void check_unobserved_client(struct check *check, uint64_t now, bool is_running)
+{
+    struct check_clients *clients = check_clients_enter(check, now);
+    if (!clients) {
+        return;
+    }
+    assert(is_running || clients->unobserved_count > 0);
+    check_registers_forget(clients);
+    clients->unobserved_count = is_running ? clients->unobserved_count + 1 : clients->unobserved_count - 1;
+    clients->unobserved_until = clients->unobserved_count > 0 ? UINT64_MAX : clients->stamp;
+    if (check_clients_see_all(clients)) {
+        clients->unobserved_from = clients->stamp;
+    }
+}
+
+void check_clients_end(struct check *check, uint64_t now)
+{
+    struct check_clients *clients = check_clients_enter(check, now);
+    if (clients) {
+        check_rechecks_run(clients, true);
+        check_registers_search(clients, true);
+    }
+}

@@ -1,0 +1,341 @@
+/* Watches, as clients see them, across reconnections. An event or progress notification at revision r
+ * asserts that the watch has delivered every matching change through r. Changes that are already known are
+ * checked at once, and the others when a later reply reveals them. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/base/hash.h"
+#include "sim/check/client/final_reads.h"
+#include "sim/check/client/state.h"
+
+#include <inttypes.h>
+
+enum { CLOSED_KEPT = 1024 };
+
+struct seen_watch {
+    uint64_t id;
+    uint32_t client;
+    uint32_t member;
+    uint64_t connection;
+    uint64_t create_stamp; /* Of its latest create request. */
+    struct seen_cluster *cluster;
+    struct base_bytes key; /* Both borrowed from the set of keys. */
+    struct base_bytes range_end;
+    uint32_t flags;
+    int64_t first; /* It has covered [first, covered]; 0 until its start is known. */
+    int64_t covered;
+    int64_t last_event; /* Beyond this revision, only progress notifications advanced it. */
+    uint64_t active_ns; /* Its creation or its last event. */
+    bool is_created;
+    bool is_closed;
+};
+
+static uint64_t watch_key(uint32_t client, uint64_t id)
+{
+    return base_hash_u64(base_hash_u64(1, client), id);
+}
+
+static struct seen_watch *find(const struct check_clients *clients, uint32_t client, uint64_t id)
+{
+    uint32_t slot = check_table_find(&clients->watch_table, watch_key(client, id));
+    return slot == CHECK_TABLE_NONE ? NULL : &clients->watches.at[slot];
+}
+
+static void close_watch(struct check_clients *clients, struct seen_watch *watch)
+{
+    clients->closed_watch_count += !watch->is_closed;
+    watch->is_closed = true;
+}
+
+static void drop_oldest_closed(struct check_clients *clients)
+{
+    uint32_t kept = 0;
+    check_table_reset(&clients->watch_table);
+    for (uint32_t slot = 0; slot < clients->watches.count; slot++) {
+        const struct seen_watch watch = clients->watches.at[slot];
+        if (watch.is_closed && clients->closed_watch_count > CLOSED_KEPT) {
+            clients->closed_watch_count--;
+        } else {
+            check_table_add(&clients->watch_table, watch_key(watch.client, watch.id), kept);
+            clients->watches.at[kept++] = watch;
+        }
+    }
+    clients->watches.count = kept;
+}
+
+static void report(struct check_clients *clients, const struct seen_watch *watch, const char *symptom,
+                   const char *detail)
+{
+    check_clients_report(clients, CHECK_WATCH, 0, watch->member,
+                         "%s: client %" PRIu32 "'s watch of %s on m%" PRIu32 " (from revision %" PRId64
+                         ") %s",
+                         symptom, check_client_number(watch->client), check_text_key(clients, watch->key),
+                         watch->member, watch->first, detail);
+}
+
+static const char *change_text(struct check_clients *clients, struct base_bytes key, bool is_delete,
+                               int64_t revision)
+{
+    return check_text(clients, "the %s of %s at revision %" PRId64, is_delete ? "delete" : "put",
+                      check_text_key(clients, key), revision);
+}
+
+static bool matches(const struct seen_watch *watch, struct base_bytes key, bool is_delete)
+{
+    return !(watch->flags & (is_delete ? KV_WATCH_NO_DELETE : KV_WATCH_NO_PUT)) &&
+           check_range_has(watch->key, watch->range_end, key);
+}
+
+static uint64_t event_key(const struct seen_key *key, int64_t revision)
+{
+    return base_hash_i64(base_hash_u64(0, key->number), revision);
+}
+
+/* Describes the first known change in (after, through] that matches the watch and is not among `delivered`,
+ * and stores its revision. NULL if there is none. */
+static const char *first_missing(struct check_clients *clients, const struct seen_watch *watch, int64_t after,
+                                 int64_t through, const struct check_table *delivered, int64_t *revision)
+{
+    const struct seen_cluster *cluster = watch->cluster;
+    for (*revision = after > cluster->base ? after : cluster->base;
+         *revision < through && *revision < cluster->newest;) {
+        const struct seen_revision *entry = check_revision_at(cluster, ++*revision);
+        for (uint32_t slot = 0; slot < entry->keys.count; slot++) {
+            struct seen_key *key = entry->keys.at[slot];
+            if (!check_range_has(watch->key, watch->range_end, key->name) ||
+                (delivered && check_table_find(delivered, event_key(key, *revision)) != CHECK_TABLE_NONE)) {
+                continue;
+            }
+            bool is_delete = check_version_at(clients, cluster, key, *revision).version.is_absent;
+            if (matches(watch, key->name, is_delete)) {
+                return change_text(clients, key->name, is_delete, *revision);
+            }
+        }
+    }
+    return NULL;
+}
+
+static void report_missing(struct check_clients *clients, const struct seen_watch *watch, const char *change,
+                           int64_t revision)
+{
+    if (revision > watch->last_event) {
+        report(clients, watch, "progress notification overtook an event",
+               check_text(clients, "reported progress to revision %" PRId64 " before it delivered %s",
+                          watch->covered, change));
+    } else {
+        report(clients, watch, revision == watch->last_event ? "incomplete revision" : "missed event",
+               check_text(clients, "delivered revision %" PRId64 " without %s", watch->last_event, change));
+    }
+}
+
+void check_watches_changed(struct check_clients *clients, const struct seen_cluster *cluster,
+                           const struct seen_key *key, const struct seen_version *version)
+{
+    int64_t revision = version->revision;
+    for (uint32_t slot = 0; revision <= cluster->watched && slot < clients->watches.count; slot++) {
+        const struct seen_watch *watch = &clients->watches.at[slot];
+        if (watch->cluster == cluster && watch->first <= revision && revision <= watch->covered &&
+            matches(watch, key->name, version->is_absent)) {
+            report_missing(clients, watch, change_text(clients, key->name, version->is_absent, revision),
+                           revision);
+        }
+    }
+}
+
+void check_watches_sent(struct check_clients *clients, const struct seen_request *request)
+{
+    const struct wire_request *sent = &request->message->request;
+    if (sent->kind != WIRE_WATCH_CREATE && sent->kind != WIRE_WATCH_CANCEL) {
+        return;
+    }
+    struct seen_watch *watch = find(clients, request->client, sent->watch);
+    if (!watch) {
+        if (clients->closed_watch_count >= 2 * CLOSED_KEPT) {
+            drop_oldest_closed(clients);
+        }
+        check_table_add(&clients->watch_table, watch_key(request->client, sent->watch),
+                        clients->watches.count);
+        watch = CHECK_PUSH(clients->watches);
+        *watch = (struct seen_watch){.id = sent->watch, .client = request->client, .flags = sent->op.flags};
+        watch->key = check_seen_key(clients, sent->op.key)->name;
+        watch->range_end = check_seen_key(clients, sent->op.range_end)->name;
+    }
+    if (sent->kind == WIRE_WATCH_CANCEL) {
+        close_watch(clients, watch);
+        return;
+    }
+    watch->member = request->member;
+    watch->connection = request->connection;
+    watch->create_stamp = request->stamp;
+    watch->is_created = false;
+}
+
+static bool is_checked(const struct check_clients *clients, const struct seen_watch *watch)
+{
+    return watch->is_created && watch->cluster->generation >= clients->check->generations->intact_from;
+}
+
+/* A change from before the final reads that the watch has yet to deliver, or NULL. */
+static const char *overdue_change(struct check_clients *clients, const struct seen_watch *watch)
+{
+    int64_t revision = 0;
+    if (watch->is_closed || !is_checked(clients, watch)) {
+        return NULL;
+    }
+    return first_missing(clients, watch, watch->covered,
+                         check_revision_before(watch->cluster, clients->final_stamp), NULL, &revision);
+}
+
+/* A reply on the watch's own connection proves that events could have arrived too. */
+static void check_not_stalled(struct check_clients *clients, const struct seen_request *request)
+{
+    uint64_t active_ns = clients->final_ns;
+    const struct seen_watch *stalled = NULL;
+    for (uint32_t slot = 0; slot < clients->watches.count; slot++) {
+        const struct seen_watch *watch = &clients->watches.at[slot];
+        if (watch->client == request->client && watch->connection == request->connection) {
+            active_ns = watch->active_ns > active_ns ? watch->active_ns : active_ns;
+            stalled = !stalled && overdue_change(clients, watch) ? watch : stalled;
+        }
+    }
+    if (stalled && request->sent_ns > active_ns + CHECK_GRACE_NS) {
+        report(clients, stalled, "watch stalled",
+               check_text(clients,
+                          "has not delivered %s, although its connection works and no fault occurred for %s",
+                          overdue_change(clients, stalled),
+                          check_seconds(clients->check, request->sent_ns - active_ns)));
+    }
+}
+
+void check_watches_replied(struct check_clients *clients, struct seen_cluster *cluster,
+                           const struct seen_request *request, const struct wire_response *response)
+{
+    const struct wire_request *sent = &request->message->request;
+    if (response->status != BASE_OK || response->revision <= 0) {
+        return;
+    }
+    if (sent->kind == WIRE_KV && request->stamp > clients->final_stamp) {
+        check_not_stalled(clients, request);
+    }
+    struct seen_watch *watch =
+        sent->kind == WIRE_WATCH_CREATE ? find(clients, request->client, sent->watch) : NULL;
+    if (!watch || watch->create_stamp != request->stamp) {
+        return;
+    }
+    /* A client that asks for "now" again never received the first confirmation. */
+    if (watch->cluster != cluster || (sent->revision == 0 && watch->covered < watch->first)) {
+        watch->cluster = cluster;
+        watch->covered = sent->revision > 0 ? sent->revision - 1 : response->revision;
+        watch->first = watch->covered + 1;
+        watch->last_event = 0;
+    }
+    watch->is_created = true;
+    watch->active_ns = clients->now;
+}
+
+/* `previous` is the revision of the event before it in the same batch. */
+static bool is_in_sequence(struct check_clients *clients, const struct seen_watch *watch,
+                           const struct kv_event *event, int64_t previous, bool is_repeated)
+{
+    int64_t revision = event->record.mod_revision;
+    bool is_wanted = matches(watch, event->record.key, event->is_delete) && revision >= watch->first;
+    if (is_wanted && !is_repeated && revision > watch->covered && revision >= previous) {
+        return true;
+    }
+    const char *change = change_text(clients, event->record.key, event->is_delete, revision);
+    if (!is_wanted) {
+        report(clients, watch, "unrequested event",
+               check_text(clients, "delivered %s, which its range, filters or start exclude", change));
+    } else if (revision > watch->last_event && revision <= watch->covered) {
+        report_missing(clients, watch, change, revision);
+    } else {
+        report(clients, watch, "event repeated or out of order",
+               check_text(clients, "delivered %s after revision %" PRId64, change,
+                          previous > 0 ? previous : watch->last_event));
+    }
+    return false;
+}
+
+static void learn_event(struct check_clients *clients, const struct seen_watch *watch, struct seen_key *key,
+                        const struct kv_event *event)
+{
+    const struct seen_witness witness = {SEEN_IN_WATCH, watch->member, watch->client};
+    int64_t revision = event->record.mod_revision;
+    check_revision_seen(clients, watch->cluster, revision, watch->member);
+    /* A missing previous value proves nothing: the server may have compacted it by itself. */
+    if (event->has_previous) {
+        check_version_learn(clients, watch->cluster, key,
+                            check_version_of(&event->previous, revision - 1, witness));
+    }
+    check_version_learn(clients, watch->cluster, key,
+                        event->is_delete ? check_version_absent(revision, true, witness)
+                                         : check_version_of(&event->record, revision, witness));
+}
+
+static void advance(struct check_clients *clients, struct seen_watch *watch, int64_t through,
+                    const struct check_table *delivered)
+{
+    int64_t revision = 0;
+    const char *change = first_missing(clients, watch, watch->covered, through, delivered, &revision);
+    watch->covered = through > watch->covered ? through : watch->covered;
+    watch->cluster->watched = through > watch->cluster->watched ? through : watch->cluster->watched;
+    if (change) {
+        report_missing(clients, watch, change, revision);
+    }
+}
+
+void check_watches_batch(struct check *check, uint64_t now, uint32_t client, uint64_t id,
+                         const struct wire_watch *batch)
+{
+    struct check_clients *clients = check_clients_enter(check, now);
+    struct seen_watch *watch = clients ? find(clients, client, id) : NULL;
+    if (watch && batch->compact_revision != 0) {
+        close_watch(clients, watch);
+        return;
+    }
+    if (!watch || !is_checked(clients, watch)) {
+        return;
+    }
+    check_clients_arm(clients, CHECK_WATCH);
+    struct check_table delivered = {0};
+    int64_t last = 0;
+    for (uint32_t slot = 0; slot < batch->event_count; slot++) {
+        const struct kv_event *event = &batch->events[slot];
+        struct seen_key *key = check_seen_key(clients, event->record.key);
+        uint64_t entry = event_key(key, event->record.mod_revision);
+        bool is_repeated = check_table_find(&delivered, entry) != CHECK_TABLE_NONE;
+        if (is_in_sequence(clients, watch, event, last, is_repeated && !key->is_ambiguous) && !is_repeated) {
+            check_table_add(&delivered, entry, slot);
+            learn_event(clients, watch, key, event);
+            last = event->record.mod_revision;
+        }
+    }
+    if (last > 0) {
+        watch->last_event = last;
+        watch->active_ns = now;
+    }
+    advance(clients, watch, batch->event_count > 0 ? last : batch->revision, &delivered);
+    check_table_release(&delivered);
+}
+
+bool check_watches_probe(struct check_clients *clients, const struct check_final_reader *reader,
+                         bool may_send)
+{
+    const struct wire_request probe = {.kind = WIRE_KV,
+                                       .op = {.kind = KV_RANGE, .key = base_bytes_of("faultline/probe")}};
+    struct check_table probed = {0};
+    /* Sending may add watches, so each is copied first. */
+    for (uint32_t slot = 0; slot < clients->watches.count; slot++) {
+        const struct seen_watch watch = clients->watches.at[slot];
+        uint64_t path = watch_key(watch.client, watch.member);
+        if (reader->members >> (watch.member - 1) & 1 &&
+            check_table_find(&probed, path) == CHECK_TABLE_NONE &&
+            clients->now < clients->final_ns + 2 * CHECK_GRACE_NS && overdue_change(clients, &watch)) {
+            check_table_add(&probed, path, slot);
+            if (may_send) {
+                reader->send(reader->context, watch.client, watch.member, &probe);
+            }
+        }
+    }
+    bool is_lagging = probed.count > 0;
+    check_table_release(&probed);
+    return is_lagging;
+}

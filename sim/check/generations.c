@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/generations.h"
+
+#include "sim/check/state.h"
+
+#include <assert.h>
+
+static uint64_t bit_of(uint32_t member)
+{
+    assert(member >= 1 && member <= RAFT_MEMBERS_MAX);
+    return UINT64_C(1) << (member - 1);
+}
+
+static void excuse_if_lossy(struct check *check, uint32_t generation)
+{
+    if (check->options.is_lossy && check->generations->intact_from <= generation) {
+        check->generations->intact_from = generation + 1;
+    }
+}
+
+void check_generations_started(struct check *check, uint32_t member)
+{
+    struct check_generations *generations = check->generations;
+    if (!generations) {
+        return;
+    }
+    if (generations->with_data & bit_of(member)) {
+        /* Damage to a disk is invisible from outside, and takes effect when the member reads it back. */
+        excuse_if_lossy(check, generations->of[member]);
+    } else {
+        generations->of[member] = generations->newest;
+        generations->with_data |= bit_of(member);
+    }
+}
+
+void check_generations_disk_lost(struct check *check, uint32_t member, bool is_wiped)
+{
+    struct check_generations *generations = check->generations;
+    if (!generations || !(generations->with_data & bit_of(member))) {
+        return;
+    }
+    generations->lost_disk = member;
+    if (is_wiped) {
+        excuse_if_lossy(check, generations->of[member]);
+        generations->with_data &= ~bit_of(member);
+        generations->wipes++;
+    }
+}
+
+void check_generations_replaced(struct check *check, uint32_t member, bool is_restored)
+{
+    struct check_generations *generations = check->generations;
+    if (!generations) {
+        return;
+    }
+    bool joins_restore =
+        is_restored && generations->restored != 0 && !(generations->restored & bit_of(member));
+    if (!joins_restore) {
+        generations->newest++;
+        generations->restored = 0;
+        generations->backup_revision = 0;
+    }
+    generations->restored |= is_restored ? bit_of(member) : 0;
+    generations->of[member] = generations->newest;
+    generations->lost_disk = 0;
+}
+
+void check_generations_backup(struct check *check, int64_t revision)
+{
+    struct check_generations *generations = check->generations;
+    if (!generations) {
+        return;
+    }
+    if (generations->backup_revision != 0 && generations->backup_revision != revision) {
+        excuse_if_lossy(check, generations->newest); /* The scenario made the members differ. */
+    }
+    generations->backup_revision = revision;
+}

@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/raft/peer_traffic.h"
+
+#include "core/base/hash.h"
+#include "sim/check/generations.h"
+#include "sim/check/state.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { FACTS_MAX = 1 << 18, NAME_BYTES = 32 };
+
+enum subject { LEADER_OF_TERM, VOTE_IN_TERM, ENTRY_DATA, PREVIOUS_TERM };
+
+struct fact {
+    uint64_t key;
+    uint64_t value;
+    uint32_t sender;
+};
+
+struct check_peers {
+    struct check_table table; /* Key to slot in `facts`. */
+    struct fact *facts;       /* A ring of the newest FACTS_MAX. */
+    uint32_t capacity;
+    uint64_t count;
+    raft_id ids[RAFT_MEMBERS_MAX + 1];
+};
+
+struct sending {
+    struct check *check;
+    uint64_t now;
+    uint32_t member;
+    uint64_t scope; /* Facts of different scopes are unrelated. */
+    const struct raft_message *message;
+};
+
+struct check_peers *check_peers_new(void)
+{
+    return base_zalloc(&check_memory, sizeof(struct check_peers));
+}
+
+void check_peers_free(struct check_peers *peers)
+{
+    if (peers) {
+        check_table_release(&peers->table);
+        free(peers->facts);
+        free(peers);
+    }
+}
+
+/* Records a fact. Returns the earlier one that it contradicts, or NULL. */
+static const struct fact *record(const struct sending *sending, enum subject subject, raft_term term,
+                                 uint64_t detail, uint64_t value)
+{
+    struct check_peers *peers = sending->check->peers;
+    uint64_t key = base_hash_u64(base_hash_u64(base_hash_u64(sending->scope, subject), term), detail);
+    uint32_t slot = check_table_find(&peers->table, key);
+    if (slot != CHECK_TABLE_NONE) {
+        return peers->facts[slot].value != value ? &peers->facts[slot] : NULL;
+    }
+    slot = (uint32_t)(peers->count % FACTS_MAX);
+    if (peers->count++ >= FACTS_MAX) {
+        check_table_remove(&peers->table, peers->facts[slot].key);
+    } else if (slot == peers->capacity) {
+        peers->capacity = check_grown(peers->capacity, slot + 1);
+        peers->facts = check_resize(peers->facts, peers->capacity, sizeof *peers->facts);
+    }
+    peers->facts[slot] = (struct fact){.key = key, .value = value, .sender = sending->member};
+    check_table_add(&peers->table, key, slot);
+    return NULL;
+}
+
+static const char *name_of(const struct check_peers *peers, raft_id id, char out[NAME_BYTES])
+{
+    (void)snprintf(out, NAME_BYTES, "member %" PRIx64, id);
+    for (uint32_t member = 1; member <= RAFT_MEMBERS_MAX; member++) {
+        if (peers->ids[member] == id) {
+            (void)snprintf(out, NAME_BYTES, "m%" PRIu32, member);
+        }
+    }
+    return out;
+}
+
+static void voted(const struct sending *sending, raft_id candidate)
+{
+    struct check *check = sending->check;
+    const struct raft_message *message = sending->message;
+    const struct fact *other = record(sending, VOTE_IN_TERM, message->term, message->from, candidate);
+    check_arm(check, CHECK_VOTE);
+    if (other) {
+        char names[2][NAME_BYTES];
+        check_violate(check, CHECK_VOTE, sending->now, sending->member,
+                      "double vote: m%" PRIu32 " voted for both %s and %s in term %" PRIu64, sending->member,
+                      name_of(check->peers, other->value, names[0]),
+                      name_of(check->peers, candidate, names[1]), message->term);
+    }
+}
+
+static void led(const struct sending *sending)
+{
+    const struct raft_message *message = sending->message;
+    const struct fact *other = record(sending, LEADER_OF_TERM, message->term, 0, message->from);
+    check_arm(sending->check, CHECK_ELECTION);
+    if (other) {
+        check_violate(sending->check, CHECK_ELECTION, sending->now, sending->member,
+                      "two leaders: m%" PRIu32 " and m%" PRIu32
+                      " both sent messages as leader of term %" PRIu64,
+                      other->sender, sending->member, message->term);
+    }
+    voted(sending, message->from);
+}
+
+/* Equal data and an equal previous term at each entry give equal prefixes, by induction. */
+static void replicated(const struct sending *sending)
+{
+    struct check *check = sending->check;
+    const struct raft_message *message = sending->message;
+    for (uint32_t slot = 0; slot < message->entry_count; slot++) {
+        const struct raft_entry *entry = &message->entries[slot];
+        raft_term previous = slot > 0 ? message->entries[slot - 1].term : message->log_term;
+        uint64_t digest = base_hash_bytes(base_hash_u64(0, entry->type),
+                                          (struct base_bytes){.data = entry->data, .size = entry->size});
+        check_arm(check, CHECK_LOG_MATCHING);
+        const struct fact *other = record(sending, ENTRY_DATA, entry->term, entry->index, digest);
+        if (other) {
+            check_violate(check, CHECK_LOG_MATCHING, sending->now, sending->member,
+                          "logs differ: m%" PRIu32 " sent entry %" PRIu64 " of term %" PRIu64
+                          " with digest %016" PRIx64 ", but m%" PRIu32 " sent it with digest %016" PRIx64,
+                          sending->member, entry->index, entry->term, digest, other->sender, other->value);
+        }
+        other = record(sending, PREVIOUS_TERM, entry->term, entry->index, previous);
+        if (other) {
+            check_violate(check, CHECK_LOG_MATCHING, sending->now, sending->member,
+                          "logs differ: entry %" PRIu64 " of term %" PRIu64 " follows term %" PRIu64
+                          " on m%" PRIu32 ", but term %" PRIu64 " on m%" PRIu32,
+                          entry->index, entry->term, previous, sending->member, other->value, other->sender);
+        }
+    }
+}
+
+void check_peer_message(struct check *check, uint64_t now, uint32_t member, uint64_t cluster_id,
+                        const struct raft_message *message)
+{
+    assert(member >= 1 && member <= RAFT_MEMBERS_MAX);
+    const struct check_generations *generations = check->generations;
+    /* Term 0 marks forwarded requests and the keepalives of a link. */
+    if (!check->peers || message->term == 0 || generations->of[member] < generations->intact_from) {
+        return;
+    }
+    /* Raft's invariants assume that disks persist, so a wipe starts a new scope. */
+    uint64_t scope = base_hash_u64(base_hash_u64(0, cluster_id),
+                                   (uint64_t)generations->of[member] << 32 | generations->wipes);
+    const struct sending sending = {check, now, member, scope, message};
+    enum raft_message_type type = message->type;
+    if (type == RAFT_MSG_VOTE || (type == RAFT_MSG_VOTE_RESP && !message->reject)) {
+        check->peers->ids[member] = message->from;
+        voted(&sending, type == RAFT_MSG_VOTE ? message->from : message->to);
+    } else if (type == RAFT_MSG_APP || type == RAFT_MSG_HEARTBEAT || type == RAFT_MSG_SNAP) {
+        check->peers->ids[member] = message->from;
+        led(&sending);
+        replicated(&sending);
+    }
+}

@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/world/client/final_reads.h"
+
+#include "sim/check/client/final_reads.h"
+#include "sim/world/inside.h"
+
+#define ROUND_NS UINT64_C(1000000000)
+#define LIMIT_NS (240 * ROUND_NS)
+
+static void on_reply(void *context, const struct wire_response *response, bool is_unknown)
+{
+    struct sim_world *world = context;
+    (void)response;
+    (void)is_unknown;
+    world->final_reads.in_flight--;
+}
+
+static void create_client(struct sim_world *world)
+{
+    struct sim_client_options options = {.timeout_ns = LIMIT_NS / 4};
+    for (uint32_t member = 1; member <= world->member_count; member++) {
+        if (world->final_reads.members >> (member - 1) & 1) {
+            options.endpoints[options.endpoint_count++] = member;
+        }
+    }
+    world->final_reads.client = sim_client_new(world, &options);
+}
+
+static void send_read(void *context, uint32_t client, uint32_t member, const struct wire_request *request)
+{
+    struct sim_world *world = context;
+    if (client != 0) {
+        (void)sim_client_call_at(world, client, member, request, NULL, NULL);
+        return;
+    }
+    if (world->final_reads.client == 0) {
+        create_client(world);
+    }
+    world->final_reads.in_flight++;
+    if (sim_client_call_at(world, world->final_reads.client, member, request, on_reply, world) == 0) {
+        world->final_reads.in_flight--;
+    }
+}
+
+bool sim_final_reads_done(struct sim_world *world, uint64_t members)
+{
+    if (world->final_reads.in_flight > 0) {
+        return false;
+    }
+    if (world->final_reads.client == 0) {
+        world->final_reads.members = members;
+    }
+    const struct check_final_reader reader = {
+        .members = members & world->final_reads.members,
+        .limit_ns = world->options.limit_ns / 2 < LIMIT_NS ? world->options.limit_ns / 2 : LIMIT_NS,
+        .context = world,
+        .send = send_read,
+    };
+    bool may_send = world->now_ns >= world->final_reads.next_round_ns;
+    if (may_send) {
+        world->final_reads.next_round_ns = world->now_ns + ROUND_NS;
+    }
+    return !check_final_round(world->check, world->now_ns, &reader, may_send);
+}

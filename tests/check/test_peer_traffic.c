@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tests/check/client_rig.h"
+
+#include <criterion/criterion.h>
+
+TestSuite(check_peer_traffic, .init = box_open, .fini = box_close);
+
+static void send(enum raft_message_type type, uint32_t from, uint32_t to, raft_term term)
+{
+    check_peer_message(box.check, ++box.now, from, box.cluster_id,
+                       &(struct raft_message){.type = type, .from = from, .to = to, .term = term});
+}
+
+/* Member n, as leader of term n + 2, sends entry 5 of term 3. */
+static void replicate(uint32_t from, raft_term previous, const char *data)
+{
+    const struct raft_entry entry = {.term = 3, .index = 5, .data = (const uint8_t *)data, .size = 1};
+    const struct raft_message message = {.type = RAFT_MSG_APP,
+                                         .from = from,
+                                         .term = from + 2,
+                                         .log_term = previous,
+                                         .index = 4,
+                                         .entry_count = 1,
+                                         .entries = &entry};
+    check_peer_message(box.check, ++box.now, from, box.cluster_id, &message);
+}
+
+Test(check_peer_traffic, late_messages_and_pre_votes_are_legal)
+{
+    replicate(2, 2, "x");
+    replicate(1, 2, "x");
+    send(RAFT_MSG_VOTE, 1, 2, 3);
+    send(RAFT_MSG_PRE_VOTE_RESP, 2, 3, 3);
+    send(RAFT_MSG_VOTE_RESP, 2, 1, 3);
+    box_expect_silence();
+}
+
+Test(check_peer_traffic, two_leaders_of_one_cluster)
+{
+    send(RAFT_MSG_HEARTBEAT, 3, 1, 2);
+    box.cluster_id++;
+    send(RAFT_MSG_HEARTBEAT, 1, 3, 2);
+    box_expect_silence();
+    send(RAFT_MSG_HEARTBEAT, 2, 3, 2);
+    box_expect(CHECK_ELECTION, "m1 and m2");
+}
+
+Test(check_peer_traffic, vote_survives_a_restart_but_not_a_wipe)
+{
+    send(RAFT_MSG_VOTE_RESP, 3, 1, 2);
+    check_wipe(box.check, box.now, 3);
+    box_restart(3);
+    send(RAFT_MSG_VOTE_RESP, 3, 2, 2);
+    box_expect_silence();
+    box_restart(3);
+    send(RAFT_MSG_VOTE, 3, 1, 2);
+    box_expect(CHECK_VOTE, "double vote");
+}
+
+Test(check_peer_traffic, entries_differ)
+{
+    replicate(1, 2, "x");
+    replicate(2, 2, "y");
+    box_expect(CHECK_LOG_MATCHING, "digest");
+}
+
+Test(check_peer_traffic, predecessors_differ)
+{
+    replicate(1, 2, "x");
+    replicate(2, 1, "x");
+    box_expect(CHECK_LOG_MATCHING, "follows term 1 on m2, but term 2 on m1");
+}
+
+Test(check_peer_traffic, forced_cluster_may_rewrite_its_log)
+{
+    replicate(1, 2, "x");
+    box_restart(2);
+    check_forced(box.check, box.now, 2);
+    replicate(2, 2, "y");
+    box_expect_silence();
+}
