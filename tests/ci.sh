@@ -1,9 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# ci.sh PROGRAM [BARE]: what `faultline init` leaves for CI does what it says: its jobs are done here, step by step as
-# they stand there, and come to the reports and the exit status of one run. With BARE, a folder for
-# a bare Debian 12 (bare.sh), each job in one of its own, from the git URL on: a quarter of an hour, part of
-# tests/run.sh --deep only. Without, installing is a matter of stand-ins.
+# ci.sh PROGRAM [BARE]: run the CI jobs that `faultline init` generates, step by step. They must give the
+# reports and exit status of a single campaign. With BARE (see bare.sh), each job runs in a fresh Debian
+# and builds from the git URL; otherwise installation is mocked.
 set -eu
 program=$(realpath -e "$1")
 source=$(cd "$(dirname "$0")/.." && pwd)
@@ -19,7 +18,7 @@ else
     export FAULTLINE_URL=file:///nowhere
     mkdir "$work/bin"
     ln -s "$program" "$work/bin/faultline"
-    # What is installed by its file has to be there; who builds a package leaves one.
+    # The mocks check that a package file is built before it is installed.
     cat >"$work/bin/apt-get" <<'END'
 #!/bin/sh
 for word; do
@@ -40,7 +39,7 @@ wrong() {
     exit 1
 }
 
-# jobs FILE STATUS: all of them in $all, for the repository there; the last one has to end so, the others with 0.
+# jobs FILE STATUS: run all jobs in $all; the last must exit with STATUS, the others with 0.
 jobs() {
     rm -rf "$all/jobs" "$all/artifacts" "$all/results"
     mkdir "$all/jobs" "$all/artifacts" "$all/results"
@@ -75,7 +74,7 @@ as_one() {
     junit=$(find "$all/artifacts" -name junit.xml)
     for found in "$report" "$junit"; do
         [ -s "$found" ] || wrong "found no report of $file, expected a page and JUnit's"
-        # In a bare Debian it is another build, which they name.
+        # Reports name the build, which differs in a bare Debian.
         [ -n "$root" ] || cmp "$all/one.${found##*.}" "$found" || wrong "found this report of $file, expected that of one run"
     done
     [ "$(grep -c '<failure' "$all/one.xml")" = "$(grep -c '<failure' "$junit")" ] || wrong "found other failures than in one run"

@@ -1,7 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# installed.sh BUILD CC: every header that is installed compiles where it is installed, and
-# so do those that lead to where a header has moved.
+# installed.sh BUILD CC: every installed header, including forwarding headers, compiles on its own.
 set -eu
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -16,7 +15,7 @@ fi
 lua=$(pkg-config --cflags lua5.4)
 status=0
 while read -r header; do
-    # The flags are words.
+    # The flags are separate words.
     # shellcheck disable=SC2086
     echo "#include \"${header#./}\"" | "$2" -std=c17 -fsyntax-only -I. $lua -x c - || status=1
 done <"$work/headers"

@@ -1,8 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# kubernetes.sh FILE: a manifest against what Kubernetes takes, without a cluster: every field by its
-# type, misspelt ones included, and every value by the models' own rules. Needs node and npm's registry;
-# part of tests/run.sh --deep only.
+# kubernetes.sh FILE: validate a manifest's field names, types and values against the Kubernetes
+# models, without a cluster. Needs node and the npm registry.
 set -eu
 manifest=$(realpath -e "$1")
 work=$(mktemp -d)
@@ -32,7 +31,7 @@ check() {
 }
 check "$manifest"
 
-# It refuses something: a field that is misspelt, and a value of another kind.
+# The validator must reject a misspelt field and a value of the wrong type.
 sed 's/completionMode:/completionMod:/' "$manifest" >misspelt.yml
 sed 's/completions: [0-9]*/completions: many/' "$manifest" >wrong.yml
 for file in misspelt.yml wrong.yml; do

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# library.sh BUILD: the installed core is a library for others: a program outside the tree links it
-# with gcc, clang and g++, with and without link-time optimisation, by pkg-config and by CMake.
+# library.sh BUILD: an external program links the installed core with gcc, clang and g++, with and
+# without link-time optimisation, through pkg-config and CMake.
 set -eu
 build=$(realpath -e "$1")
 source=$(realpath -e "$(dirname "$0")/library/one.c")
@@ -14,7 +14,7 @@ export PKG_CONFIG_PATH
 flags=$(pkg-config --cflags --libs faultline-core)
 tried=0
 
-# said PROGRAM HOW: it has to say that its proposal was committed, and nothing else.
+# said PROGRAM HOW: the program must print only that its proposal was committed.
 said() {
     found=$("./$1") || { echo "library: found status $? of the program by $2, expected 0"; exit 1; }
     [ "$found" = "committed hello" ] || { echo "library: found \"$found\" by $2, expected \"committed hello\""; exit 1; }
@@ -39,7 +39,7 @@ try g++ -std=c++17
 try clang++ -std=c++17
 [ "$tried" -ge 3 ] || { echo "library: found $tried compilers, expected gcc and g++"; exit 1; }
 
-# Of the names that a project of somebody else's may have chosen, none is taken.
+# The package must not define target names that a user's project might use.
 cat >CMakeLists.txt <<'END'
 cmake_minimum_required(VERSION 3.25)
 project(other C)

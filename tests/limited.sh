@@ -1,10 +1,9 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# limited.sh SECONDS COMMAND…: run it, and end each of its processes that takes more of a
-# processor than that. A test that hangs in a loop is found out on a busy machine as on an
-# idle one, and one that waits for its turn is not.
+# limited.sh SECONDS COMMAND…: limit the CPU time of each process of a test. Unlike a wall-clock timeout,
+# this does not depend on machine load.
 set -eu
-# dash and bash both have it; POSIX names other limits only.
+# ulimit -t is not POSIX, but dash and bash have it.
 # shellcheck disable=SC3045
 ulimit -t "$1"
 shift

@@ -1,14 +1,11 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# links.sh ROOT: what comments and pages cite is there to be opened.
+# links.sh ROOT: check the references in comments and pages.
 #
-#  - a page stands at the path that is given, from the citing file's own folder or from
-#    the root;
-#  - a section behind it (a paragraph sign and its number, several after commas, or a title in
-#    quotes) is a heading of it; a promise behind that (S13) is a row of one of its tables;
-#  - only the paper and the thesis are cited by a section alone;
-#  - in a page: relative links lead to a file and, behind #, to a heading; code in
-#    backquotes that begins like a path from the root is one, and a C file is somewhere
+#  - A cited page exists, relative to the citing file or to the root.
+#  - A section number or quoted title after it is one of its headings; a claim (S13) is a table row.
+#  - Only the Raft paper and thesis are cited by section alone.
+#  - In pages, relative links and anchors resolve, and paths and C files in backquotes exist.
 set -eu
 cd "$1"
 
@@ -52,7 +49,7 @@ function resolve(path, near) {
     }
     return clean(path) in files ? clean(path) : ""
 }
-# As a web page names a heading.
+# The anchor of a heading.
 function slug(title) {
     title = tolower(title)
     gsub(/[^a-z0-9 _-]/, "", title)
@@ -63,7 +60,7 @@ function line_at(text, place, before) {
     before = substr(text, 1, place - 1)
     return 1 + gsub(/\n/, "", before)
 }
-# What is cited behind the name of a page: sections, promises, titles.
+# Check the sections, claims and titles that follow the name of a page.
 function follow(page, rest, line, cited) {
     while (match(rest, /^[,;]?[ \n]*((and|to)[ \n]+)?(\302\247[0-9]+(\.[0-9]+)*|[SX][0-9]+[a-z]?|"[^"]*")/)) {
         cited = substr(rest, RSTART, RLENGTH)
@@ -91,7 +88,7 @@ function check_citations(text, at, name, page, place, line) {
         at = place + RLENGTH
         line = line_at(text, place)
         if (place > 1 && substr(text, place - 1, 1) ~ /[$}*]/) {
-            continue # A shell knows which.
+            continue # The path depends on shell expansion.
         }
         page = resolve(name)
         seen++
@@ -190,7 +187,7 @@ pass == "headings" {
         headings[FILENAME, title] = 1
         slugs[FILENAME, slug(title)] = 1
         if (match(title, /^\302\247[0-9.]+/)) {
-            # With 1.2 there is a 1.
+            # Section 1.2 implies section 1.
             for (number = substr(title, 1, RLENGTH); number != ""; sub(/\.?[^.]*$/, "", number)) {
                 headings[FILENAME, number] = 1
             }
@@ -221,7 +218,7 @@ FNR == 1 {
         }
         text = text $0 "\n"
     } else {
-        # Without what a comment puts before its lines.
+        # Strip comment markers.
         line = $0
         sub(/^[ \t]*(\/\*|\*|#|--|\/\/)?[ \t]*/, "", line)
         text = text line "\n"

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# outside.sh BUILD: installed, and far from any checkout, the program does its main job: it finds its
-# scenarios by name, begins a folder of somebody's own, and brings its manual and completions.
+# outside.sh BUILD: the installed program works without a checkout: it finds its scenarios by name,
+# initialises a project, and has its man page and completions.
 set -eu
 build=$(realpath -e "$1")
 tests=$(realpath -e "$(dirname "$0")")
@@ -19,7 +19,7 @@ wrong() {
     exit 1
 }
 
-# ends STATUS TEXT COMMAND…: it has to end with that status, and to say that.
+# ends STATUS TEXT COMMAND…: the command must exit with STATUS and print TEXT.
 ends() {
     expected=$1
     text=$2
@@ -31,7 +31,7 @@ ends() {
     rm out
 }
 
-# Of the scenarios only what is in the repository, not what was built there.
+# Build products in scenarios/ must not be installed.
 source=$(realpath "$tests/..")
 if git -C "$source" ls-files --cached --others --exclude-standard scenarios >listed 2>/dev/null; then
     (cd "$share/faultline" && find scenarios -type f) | sort >found
@@ -54,7 +54,7 @@ for file in .luarc.json faultline.d.lua .github/workflows/faultline.yml; do
 done
 cmp mine/faultline.d.lua "$share/faultline/scenarios/faultline.d.lua"
 ends 0 "gitlab-ci.yml" faultline init other --ci gitlab
-# Its own scenarios come before the installed ones of the same name.
+# Local scenarios take precedence over installed ones of the same name.
 mkdir -p failures
 cp mine/scenarios/first.lua failures
 ends 0 "failures/first.lua" faultline list failures

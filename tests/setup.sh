@@ -1,8 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# setup.sh ROOT: what scenarios/install.sh says: one line instead of apt's hundreds, apt's own words
-# when it fails, and without root a line that an administrator can paste. Nothing is installed: dpkg,
-# apt and id are stand-ins.
+# setup.sh ROOT: scenarios/install.sh prints one line on success, apt's output on failure, and a command
+# for an administrator without root. dpkg, apt and id are mocked, so nothing is installed.
 set -eu
 script=$(realpath -e "$1/scenarios/install.sh")
 work=$(mktemp -d)
@@ -38,23 +37,23 @@ ends() {
 }
 
 ends 0
-[ "$(cat "$work/out")" = "installing 2 packages: cmake make" ] || wrong "found this, expected one line"
+[ "$(cat "$work/out")" = "installing 2 packages: cmake make" ] || wrong "expected one line"
 grep -q "install --no-install-recommends cmake make" "$work/calls" || wrong "found no call of apt-get install"
 
 stand_in apt-get 'echo "E: no such mirror"; exit 100'
 ends 2
-grep -q "E: no such mirror" "$work/out" || wrong "found this, expected what apt said"
+grep -q "E: no such mirror" "$work/out" || wrong "expected apt's output"
 
 stand_in id 'echo 1000'
 ends 2
 grep -qx "apt-get update && apt-get install -y --no-install-recommends cmake make" "$work/out" ||
-    wrong "found this, expected a line to paste"
+    wrong "expected a line to paste"
 
-# What only tests need is asked for only by them.
+# Test dependencies are installed only with --tests.
 stand_in dpkg-query 'exit 1'
 ends 2
-! grep -q -e criterion -e clang "$work/out" || wrong "found packages of the tests, expected those of running"
+! grep -q -e criterion -e clang "$work/out" || wrong "test dependencies are installed without --tests"
 ends 2 --tests
-grep -q criterion "$work/out" || wrong "found no package of the tests, expected it with --tests"
+grep -q criterion "$work/out" || wrong "--tests does not install the test dependencies"
 ends 2 --test
-grep -q "found --test, expected" "$work/out" || wrong "found this, expected a complaint"
+grep -q "found --test, expected" "$work/out" || wrong "expected a usage error"

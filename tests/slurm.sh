@@ -1,18 +1,17 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# slurm.sh PROGRAM: a campaign as a job array of a real Slurm, four nodes on this machine, one of them
-# killed on the way: its part goes on elsewhere, and all parts come to what one run comes to. Needs root
-# and Debian's slurmctld, slurmd, slurm-client and iproute2; part of tests/run.sh --deep only. Processes and network are
-# the test's own: no other machine is reached, and what is left over ends with it.
+# slurm.sh PROGRAM: run a campaign as a job array on four local Slurm nodes and kill one. Its shard must
+# resume elsewhere, and the merged result must equal a single run's. Needs root, slurmctld, slurmd,
+# slurm-client and iproute2. Private process and network namespaces contain the daemons.
 set -eu
 program=$(realpath -e "$1")
 source=$(cd "$(dirname "$0")/.." && pwd)
 if [ "${2:-}" != inside ]; then
     exec unshare --uts --net --pid --fork --kill-child --mount-proc sh "$0" "$program" inside
 fi
-hostname localhost # Daemons listen where this name is.
+hostname localhost # The daemons listen on this name.
 ip link set lo up
-ip address add 10.0.0.1/32 dev lo # Names are looked up only where there is more than 127.0.0.1.
+ip address add 10.0.0.1/32 dev lo # Name resolution needs an address besides 127.0.0.1.
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir "$work/run" "$work/spool" "$work/state" "$work/bin"
@@ -61,7 +60,7 @@ scenario "some fail" {
 }
 LUA
 cd "$work"
-# A run that takes half a second here, and so a part of thirty that is still under way when it is killed.
+# Runs take about half a second, so a shard of thirty is still running when its node is killed.
 length=100000
 while [ "$length" -lt 100000000 ]; do
     began=$(date +%s%N)
@@ -100,7 +99,7 @@ sbatch --array=1-8 --output=task-%a.log "$source/scenarios/ci/slurm.sh" long.lua
 until_so 120 is_under_way 2
 node=$(squeue -h -r -t R -o '%K %N' | sed -n 's/^2 //p')
 had=$(sqlite3 part-2.db 'SELECT count(*) FROM run')
-# A machine that is gone: its daemons first, so that none tells of the others' end.
+# Simulate a lost node: kill its daemons first, so that they cannot report the job's exit.
 tasks=$(grep -lzx "SLURMD_NODENAME=$node" /proc/[0-9]*/environ 2>/dev/null | cut -d / -f 3)
 steps=$(for task in $tasks; do sed -n 's/^PPid:[[:space:]]*//p' "/proc/$task/status"; done | sort -u |
     while read -r process; do

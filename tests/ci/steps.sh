@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=sh
-# steps.sh: the words of what jobs.pl writes, for the script that begins with it. It runs in the job's
-# own empty folder; around it are jobs/ (what jobs.pl wrote), repository/, artifacts/ and results/.
+# steps.sh: the functions called by the scripts that jobs.pl generates. Each job runs in an empty
+# folder beside jobs/, repository/, artifacts/ and results/.
 all=$(dirname "$PWD")
 status=0
-IFS= # Names have spaces in them, and patterns are no words.
+IFS= # Names and patterns may contain spaces.
 
-# job NAME WHEN [NEEDED…]: is it run at all?
+# job NAME WHEN [NEEDED…]: decide whether the job runs.
 job() {
     result=$all/results/$1
     when=$2
@@ -20,7 +20,7 @@ job() {
     done
     trap 'end' EXIT
 }
-# What a job that did not succeed leaves, with its exit status.
+# Records the exit status of a failed job.
 end() {
     [ "$status" = 0 ] || echo "$status" >>"$result"
     exit "$status"
@@ -33,7 +33,7 @@ step() {
 checkout() {
     cp -r "$all/repository/." .
 }
-# upload WHEN NAME PATTERN: files by their names, a folder by what is in it.
+# upload WHEN NAME PATTERN: files by their names, a folder by its contents.
 upload() {
     [ "$status" = 0 ] || [ "$1" = always ] || return 0
     mkdir -p "$all/artifacts/$2"
@@ -41,7 +41,7 @@ upload() {
         [ ! -e "$file" ] || cp -r "$file" "$all/artifacts/$2/"
     done
 }
-# download PATTERN: all that was uploaded under such a name.
+# download PATTERN: fetch the artifacts whose names match.
 download() {
     for folder in "$all/artifacts/"$1; do
         [ ! -d "$folder" ] || cp -r "$folder/." .

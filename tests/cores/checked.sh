@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# checked.sh ROOT PROGRAM CC: `faultline core` sees what it is for. Mistakes are planted into the
-# tutorial's Raft, one at a time; each must be told by its check, which the sound core passes.
+# checked.sh ROOT PROGRAM CC: `faultline core` detects each bug injected into the tutorial's Raft with the
+# intended check, which the unmodified implementation passes.
 set -eu
 root=$(realpath -e "$1")
 program=$(realpath -e "$2")
@@ -13,7 +13,7 @@ cp "$root/sim/guest/core.h" "$work/faultline/core.h"
 cp "$root/scenarios/cores/tutorial/snapshots.c" "$work/sound.c"
 cd "$work"
 
-# check FILE: build it and write what is said of it to FILE.said.
+# check FILE: build it and write the result of the checks to FILE.said.
 check() {
     "$compiler" -std=gnu17 -w -O1 -I. -fPIC -shared -o "$1.so" "$1.c"
     "$program" core "./$1.so" --seeds 3 >"$1.said" 2>&1 || [ $? = 1 ]
@@ -38,7 +38,7 @@ plant() {
     fi
 }
 
-# replayed TEXT: what was planted last is found again by replay, which runs a seed more than once.
+# replayed TEXT: replay, which runs a seed more than once, also detects the last injected bug.
 replayed() {
     status=0
     "$program" replay "$root/tests/cores/one.lua" --seed 1 --core ./wrong.so >said 2>&1 || status=$?
@@ -71,7 +71,7 @@ replayed 'a.c:7: it rains'
 plant 's/^    node->role = FL_LEADER;/    for (volatile int i = 0;; i++) {}&/' \
     'one member answers' 'does not come to an end'
 
-# A process that was never there: it may be gone before its first line is written, or after.
+# A command that does not exist may exit before or after the first line is sent to it.
 for _ in 1 2 3 4 5; do
     status=0
     "$program" core 'exec:./nowhere' >said 2>&1 || status=$?

@@ -1,7 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# etcd.sh ROOT PROGRAM: etcd's own Raft is built as its Makefile says and keeps the contract; some
-# seeds hold, each the same run twice. Skipped where Go or the library is not installed.
+# etcd.sh ROOT PROGRAM: the adapter for etcd's Raft builds, satisfies the contract and runs deterministically.
 set -eu
 root=$(realpath -e "$1")
 program=$(realpath -e "$2")

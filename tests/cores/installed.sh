@@ -1,8 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# installed.sh BUILD CC CXX: what somebody with an installed package does, outside the tree: begin a
-# core in each language, build it with the header that was installed, see its first scenario fail,
-# and have it checked.
+# installed.sh BUILD CC CXX: from an installation, generate an adapter in each language, build it with
+# the installed header, see its first scenario fail, and run the contract checks.
 set -eu
 build=$(realpath -e "$1")
 work=$(mktemp -d)
@@ -20,7 +19,7 @@ wrong() {
     exit 1
 }
 
-# fails STATUS TEXT COMMAND…: it has to end with that status, and to say that.
+# fails STATUS TEXT COMMAND…: the command must exit with STATUS and print TEXT.
 fails() {
     expected=$1
     text=$2
@@ -37,7 +36,7 @@ try() {
     core=$2
     shift 2
     faultline core --new "$language" --language "$language" >/dev/null
-    rm -rf "$language/include" # The installed header has to do.
+    rm -rf "$language/include" # The installed header must suffice.
     make -C "$language" "$@" >out 2>&1 || wrong "make fails in $language"
     ! grep -i warning out || wrong "found a warning in $language"
     cd "$language"

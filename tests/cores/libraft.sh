@@ -27,4 +27,5 @@ gives $lost_write scenario run "$cores/raft.lua" --seeds 3 --core ./libraft.so -
 gives 1 '^6 scenarios' run "$cores/libraft/findings.lua" --core ./libraft.so
 found=$(sed -n 's/^ *violated  *\([0-9]\):.*/\1/p' out | tr -d '\n')
 [ "$found" = $findings ] || fail "libraft $version shows findings $found, expected $findings"
+gives 1 '^\(log-matching\|state-machine\): ' run "$cores/libraft/findings.lua" --filter 4: --core ./libraft.so
 finish

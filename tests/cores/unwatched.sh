@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# unwatched.sh ROOT PROGRAM CC: with sanitizers `faultline core` says what it cannot watch of a shared
-# object, and says nothing of the kind of a process, whose C library is its own.
+# unwatched.sh ROOT PROGRAM CC: under sanitizers, `faultline core` warns that it cannot intercept a shared
+# object's C library calls. It gives no such warning for a process.
 set -eu
 root=$(realpath -e "$1")
 program=$(realpath -e "$2")
@@ -10,7 +10,7 @@ trap 'rm -rf "$work"' EXIT
 mkdir "$work/faultline"
 cp "$root/sim/guest/core.h" "$work/faultline/core.h"
 "$3" -std=gnu17 -w -O1 -I"$work" -fPIC -shared -o "$work/core.so" "$root/scenarios/cores/tutorial/election.c"
-# told CORE: does it say so? What it finds besides is no matter here.
+# told CORE: is the warning printed? The verdict is ignored.
 told() {
     "$program" core "$1" --seeds 1 >"$work/said" 2>&1 || [ $? = 1 ]
     grep -q "cannot intercept the core's C library calls" "$work/said"

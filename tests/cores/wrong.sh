@@ -1,8 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# wrong.sh ROOT PROGRAM CC: adapters that are wrong on purpose, and what each is told, held against
-# wrong.txt. None may be told that a promise is broken. Numbers of entries are the run's affair and
-# stand there as #. REWRITE=1 writes the file anew.
+# wrong.sh ROOT PROGRAM CC: compare the diagnoses of deliberately wrong adapters with wrong.txt. None may
+# be reported as an invariant violation. Log indexes are replaced by #. REWRITE=1 regenerates the file.
 set -eu
 root=$(realpath -e "$1")
 program=$(realpath -e "$2")

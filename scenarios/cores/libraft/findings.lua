@@ -60,7 +60,8 @@ scenario "3: a member stands for election with a snapshot that is not on its dis
 scenario "4: a lone voter leads the same term again after a crash, with other entries" {
   seeds = 20,
   cluster = { members = 1 },
-  checks = { persisted = false }, -- It speaks when the first term begins without a vote on the disk.
+  -- Both would end the run before the logs diverge: at the first election, and when the learner is added.
+  checks = { persisted = false, configuration = false },
   run = function(c)
     c:await_leader()
     c:add_member { learner = true, within = 60*s }

@@ -26,6 +26,7 @@ struct campaign_subject {
 
 void campaign_subject_read(struct campaign_subject *subject, const char *sentence);
 /* Ignores 0. */
+/* Deprecated: unused, and kept only because it was released. */
 void campaign_subject_add_machine(struct campaign_subject *subject, uint64_t number);
 bool campaign_subject_has(const struct campaign_numbers *numbers, uint64_t number);
 /* Does the event concern the subject? Client calls are matched separately, by key or lease. */

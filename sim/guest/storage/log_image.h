@@ -17,6 +17,7 @@ struct guest_kept {
 };
 
 void guest_kept_init(struct guest_kept *kept, const struct base_allocator *allocator);
+/* Deprecated: unused, and kept only because it was released. */
 void guest_kept_release(struct guest_kept *kept);
 /* The last entry's index, or the snapshot's; 0: there is nothing. */
 uint64_t guest_kept_last(const struct guest_kept *kept);
