@@ -170,6 +170,7 @@ faultline_test_script(trace "campaign;sim" campaign/trace.sh $<TARGET_FILE:fault
 faultline_test_script(consumers "reports" reports/consumers.sh $<TARGET_FILE:faultline>)
 faultline_test_script(trend "reports" reports/trend.sh $<TARGET_FILE:faultline>)
 faultline_test_script(exports "reports" reports/exports.sh $<TARGET_FILE:faultline>)
+faultline_test_script(tla "reports" reports/tla.sh $<TARGET_FILE:faultline>)
 faultline_test_script(browser "reports" reports/browser.sh $<TARGET_FILE:faultline> ${CMAKE_CURRENT_BINARY_DIR}/pages)
 faultline_test_script(shrink "campaign;script" campaign/shrink.sh $<TARGET_FILE:faultline>)
 faultline_test_script(editor "script" script/editor.sh $<TARGET_FILE:faultline>)

@@ -511,12 +511,11 @@ static void on_raft_event(struct state *state, struct node *node, const struct s
         on_vote(state, node, event->fields[0], event->fields[1]);
     } else if (kind == SIM_EVENT_ROLE) {
         on_role(state, node, (enum raft_role)event->fields[0]);
-    } else if (kind == SIM_EVENT_RECEIVE && recorder->message->type == RAFT_MSG_SNAP) {
+    } else if ((kind == SIM_EVENT_RECEIVE && recorder->message->type == RAFT_MSG_SNAP) ||
+               (kind == SIM_EVENT_SNAPSHOT && event->fields[0] > node->now.state.commit)) {
         unsupported(state, "the installation of a snapshot");
     } else if (kind == SIM_EVENT_SEND || kind == SIM_EVENT_RECEIVE) {
         on_message(state, node, recorder->message, kind == SIM_EVENT_SEND);
-    } else if (kind == SIM_EVENT_SNAPSHOT && event->fields[0] > node->now.state.commit) {
-        unsupported(state, "the installation of a snapshot");
     }
 }
 

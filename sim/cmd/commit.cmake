@@ -4,10 +4,10 @@
 # Outside git, only a git archive knows its commit.
 set(text "unknown")
 execute_process(COMMAND git -C ${SOURCE} rev-parse --show-toplevel HEAD
-    OUTPUT_VARIABLE said ERROR_QUIET RESULT_VARIABLE status OUTPUT_STRIP_TRAILING_WHITESPACE)
+    OUTPUT_VARIABLE output ERROR_QUIET RESULT_VARIABLE status OUTPUT_STRIP_TRAILING_WHITESPACE)
 file(REAL_PATH ${SOURCE} source)
 file(STRINGS ${SOURCE}/sim/cmd/archived archived)
-if(status EQUAL 0 AND said MATCHES "^(.*)\n([0-9a-f]+)$" AND CMAKE_MATCH_1 STREQUAL source)
+if(status EQUAL 0 AND output MATCHES "^(.*)\n([0-9a-f]+)$" AND CMAKE_MATCH_1 STREQUAL source)
     set(commit ${CMAKE_MATCH_2})
     execute_process(COMMAND git -C ${SOURCE} status --porcelain --untracked-files=no
         OUTPUT_VARIABLE changes ERROR_QUIET)
