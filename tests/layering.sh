@@ -33,8 +33,8 @@ BEGIN {
     allow("core/client", "core/base/ core/wire/ " types)
     allow("core/member", "core/base/ core/raft/ core/wal/ core/kv/ core/lease/ core/wire/ core/disk.h core/host.h")
     allow("sim/base", "")
-    allow("sim/check", "core/ sim/check/histories/linear.h")
-    allow("sim/check/histories", "core/base/ sim/check/table.h sim/check/utf8.h")
+    allow("sim/check", "core/ sim/base/encoding.h sim/check/histories/linear.h")
+    allow("sim/check/histories", "core/base/ sim/base/ sim/check/table.h sim/check/utf8.h")
     allow("sim/disk", "core/base/ core/disk.h sim/base/")
     allow("sim/linux", "core/base/ sim/base/ sim/disk/disk.h sim/disk/posix.h")
     allow("sim/guest", "core/ sim/base/")
@@ -93,7 +93,7 @@ function fits(target, pattern) {
     folder = folder_of($1)
     good = folder_of($2) == folder
     # Targets implement the machines of a world, so they see its inside.
-    is_friend = folder ~ /^sim\/(target|server|compat)$/ && $2 == "sim/world/inside.h"
+    is_friend = folder == "sim/compat" || (folder ~ /^sim\/(target|server)$/ && $2 == "sim/world/inside.h")
     if (!good && !is_friend && $2 ~ /\/(state|inside)\.h$/) {
         printf "%s: found include \"%s\", expected no other folder to see the inside of that one\n", $1, $2
         status = 1

@@ -66,14 +66,11 @@ release() { build build-tests all gcc -DCMAKE_BUILD_TYPE=Release -DCMAKE_COMPILE
 
 step_tests() { release && check tests run_ctest build-tests -j "$jobs"; }
 
-# Each scenario with its own number of seeds. The determinism step also runs scenarios/failures.
 step_scenarios() {
     release || return
     check scenarios build-tests/faultline run scenarios/hazards scenarios/regressions --jobs "$jobs" -q
-    if is_deep; then
-        check failures build-tests/faultline run scenarios/failures --jobs "$jobs" -q
-        check failures-quick build-tests/faultline run scenarios/failures --param quick=true --jobs "$jobs" -q
-    fi
+    check first-run build-tests/faultline run scenarios/failures --param quick=true --jobs "$jobs" -q
+    ! is_deep || check failures build-tests/faultline run scenarios/failures --jobs "$jobs" -q
     check swarm build-tests/faultline run scenarios/swarm --jobs "$jobs" -q
 }
 

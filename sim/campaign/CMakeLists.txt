@@ -33,6 +33,7 @@ faultline_sources(sim
         timeline/timeline.c
         verdict.c
         workers/cpu_count.c
+        workers/load_watchdog.c
         workers/pool.c
         workers/stop.c
         workers/watchdog.c

@@ -3,6 +3,7 @@
 
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/workers/load_watchdog.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/campaign/workers/worker.h"
@@ -272,6 +273,7 @@ bool campaign_run(struct campaign *campaign, const struct campaign_options *opti
                   char error[SCRIPT_TEXT_MAX])
 {
     *campaign = (struct campaign){.options = options};
+    campaign_load_watch_limit(options->seed_ns);
     if (!campaign_plan_init(&campaign->plan, &options->plan, error)) {
         return false;
     }

@@ -2,10 +2,11 @@
 #include "sim/campaign/plan.h"
 
 #include "sim/campaign/claims.h"
-#include "sim/campaign/sharding.h"
 #include "sim/campaign/files.h"
-#include "sim/campaign/statistics/grid.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/sharding.h"
+#include "sim/campaign/statistics/grid.h"
+#include "sim/campaign/workers/load_watchdog.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -90,8 +91,10 @@ static void add_scenario(struct campaign_plan *plan, const struct script_file *f
 static bool add_file(struct campaign_plan *plan, const char *path, bool is_named,
                      const struct campaign_plan_options *options, char error[SCRIPT_TEXT_MAX])
 {
+    campaign_load_watch_begin(path);
     struct script_file *file =
         script_open_for(options->target, path, options->params, options->param_count, error);
+    campaign_load_watch_end();
     if (!file) {
         return false;
     }

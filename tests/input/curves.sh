@@ -36,6 +36,7 @@ for columns in '' "x = 'ms', y = 'share', rows = { who = 'A' }"; do
     same tr , '|'
     same tr '\n' '\r'
     same sed 's/$/\r/; 1s/^/\xef\xbb\xbf/'
+    same sed 's/1000/1\xc2\xa0000/'
     same iconv -t UTF-16
     same iconv -t UTF-16BE
     same sed 's/[^,]*/"&"/g; s/\./,/g'

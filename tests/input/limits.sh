@@ -44,6 +44,10 @@ gives 2 100000 sweep grid.lua
 { printf '{:process 0 :type :invoke :f :write :value '; printf '[%.0s' $(seq 300); } >deep.edn
 gives 2 'deep.edn:1' check deep.edn --model kv
 
+echo 'string.find(("a"):rep(100), ("a*"):rep(30) .. "b")' >slow.lua
+gives 2 'slow.lua: loading .* limit of 1 s' run slow.lua --seed-time 1s
+timeout -k 60 0.5 "$faultline" run slow.lua >out 2>&1 || true
+! grep -q 'limit of' out || fail "SIGTERM does not end a file that is still loading"
 
 # Sanitizers reserve more address space than any such limit allows.
 [ -n "${2:-}" ] || ulimit -v 400000

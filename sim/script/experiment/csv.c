@@ -163,7 +163,10 @@ static double number_with(const char *cell, char group, char point)
     size_t leading = strspn(digits, "0123456789");
     bool may_group = leading >= 1 && leading <= 3 && digits[0] != '0';
     for (const char *at = cell; *at != '\0'; at++) {
-        bool is_group = *at == group || *at == ' ' || *at == '\'';
+        /* The further bytes of a no-break space, plain or narrow. */
+        size_t space = strncmp(at, "\u00a0", 2) == 0 ? 1 : strncmp(at, "\u202f", 3) == 0 ? 2 : 0;
+        at += space;
+        bool is_group = space > 0 || *at == group || *at == ' ' || *at == '\'';
         if (size + 1 == sizeof plain || (is_group && (!may_group || strspn(at + 1, "0123456789") != 3))) {
             return (double)NAN;
         }
