@@ -2,6 +2,8 @@
 -- most up-to-date survivor (README.md S3, S17b, S18; core/member/README.md §4.5, §4.6).
 -- See https://etcd.io/docs/v3.5/op-guide/recovery/
 
+local common = require "common"
+
 local function lose_majority(c)
   local survivors, order = {}, shuffle(c:members())
   local q = #order // 2 + 1
@@ -20,7 +22,7 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("a majority is lost for good: a backup is restored, n=" .. n) {
     claims = { "majority.disaster", "backup.always" },
     measures = { ["majority.disaster"] = { "restored_in", "lost_revisions" } },
-    seeds = 50,
+    seeds = common.seeds(50, 10),
     cluster = { members = n },
     tolerance = "lossy",
     run = function(c)
@@ -69,7 +71,7 @@ end
 scenario "a majority is lost for good: the most advanced survivor goes on alone" {
   claims = { "majority.disaster" },
   measures = { ["majority.disaster"] = { "forced_in" } },
-  seeds = 50,
+  seeds = common.seeds(50, 10),
   cluster = { members = 5 },
   tolerance = "lossy",
   run = function(c)
@@ -110,7 +112,7 @@ scenario "a majority is lost for good: the most advanced survivor goes on alone"
 -- even by their ids; only the cluster's id tells them apart. It is enough.
 scenario "restored under the old token: survivors are refused all the same" {
   claims = { "majority.disaster" },
-  seeds = 100,
+  seeds = common.seeds(100, 10),
   cluster = { members = 5, token = "old" },
   tolerance = "lossy",
   run = function(c)
@@ -138,7 +140,7 @@ scenario "restored under the old token: survivors are refused all the same" {
 scenario "a backup under load and faults restores to what its member had" {
   claims = { "backup.always" },
   measures = { ["backup.always"] = { "backup_bytes" } },
-  seeds = 100,
+  seeds = common.seeds(100, 10),
   cluster = { members = 3, snapshot_entries = 200, catchup_entries = 50 },
   tolerance = "lossy",
   run = function(c)
@@ -184,7 +186,7 @@ scenario "a backup under load and faults restores to what its member had" {
 
 scenario "a restored cluster equals the source by hash" {
   claims = { "backup.always" },
-  seeds = 50,
+  seeds = common.seeds(50, 10),
   cluster = { members = 3 },
   tolerance = "lossy",
   run = function(c)
@@ -207,7 +209,7 @@ scenario "a restored cluster equals the source by hash" {
 -- new one beyond them, and a mark tells their watches that they have missed something.
 scenario "a restored cluster need not go back in time" {
   claims = { "backup.always" },
-  seeds = 50,
+  seeds = common.seeds(50, 10),
   cluster = { members = 3 },
   tolerance = "lossy",
   run = function(c)
@@ -229,7 +231,7 @@ scenario "a restored cluster need not go back in time" {
 
 scenario "a damaged, truncated or foreign backup is refused" {
   claims = { "backup.always" },
-  seeds = 100,
+  seeds = common.seeds(100, 10),
   cluster = { members = 3 },
   tolerance = "lossy",
   run = function(c)

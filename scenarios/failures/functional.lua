@@ -92,7 +92,7 @@ for _, failure in ipairs { "stop", "black-hole", "delay", "random delay" } do
           claims = { claim },
           measures = { [claim] = { "healthy_after" } },
           tags = { "functional" },
-          seeds = 20,
+          seeds = common.seeds(20),
           cluster = { members = 3, snapshot_entries = 200, catchup_entries = 100 },
           run = function(c)
             c:await_leader { within = 10*s }

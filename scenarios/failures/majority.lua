@@ -170,7 +170,7 @@ scenario("a leader that hangs with its quorum extends nothing") {
   measures = { ["majority.lease-kept"] = { "gone_after_hanging" } },
   note = "if the leader pauses together with a quorum and resumes in the same term, leases are not extended: they "
     .. "expire although no client could renew them",
-  seeds = common.seeds(50, 20),
+  seeds = common.seeds(50),
   cluster = { members = 5 },
   run = function(c)
     local leader = c:await_leader { within = 10*s }

@@ -126,7 +126,7 @@ for _, n in ipairs { 3, 5, 7 } do
     measures = { ["minority.reads-hidden"] = { "slowest_read", "reads_hidden" } },
     note = "only reads are retried: a sent write returns an unknown outcome; a read in flight to a machine that "
       .. "loses power waits 10 s for a ping",
-    seeds = common.seeds(50, 20),
+    seeds = common.seeds(50),
     cluster = { members = n },
     run = function(c)
       c:await_leader { within = 10*s }

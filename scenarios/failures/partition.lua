@@ -97,7 +97,7 @@ for _, n in ipairs { 3, 5, 7 } do
     },
     note = "two leaders of different terms can coexist for up to 2E; the old one cannot commit, serve linearizable "
       .. "reads, or renew or revoke leases",
-    seeds = common.seeds(200, 20),
+    seeds = common.seeds(200, 10),
     cluster = { members = n },
     run = function(c)
       c:await_leader { within = 10*s }
