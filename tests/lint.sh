@@ -61,10 +61,10 @@ lint_tidy() {
     # The static analyser's default budget per function takes ten times as long.
     [ "${FAULTLINE_DEEP:-}" = 1 ] && nodes=225000 || nodes=10000
     on 'c|cpp' clang-tidy -p build-lint --quiet "--extra-arg=-I$PWD/build-lint/include" \
-        --extra-arg=-Xclang --extra-arg=-analyzer-config --extra-arg=-Xclang --extra-arg=max-nodes=$nodes
+        --extra-arg=-Xclang --extra-arg=-analyzer-config --extra-arg=-Xclang "--extra-arg=max-nodes=$nodes"
 }
 
-lint_lua() { on lua luacheck -q; }
+lint_lua() { on lua luacheck -q --no-color --formatter plain; }
 
 lint_shell() { on sh shellcheck -x; }
 

@@ -12,7 +12,8 @@ cd "$work/usr/include/faultline"
 grep -h '^[a-z]' "$here"/releases/*.txt | sort -u >"$work/released"
 xargs ls <"$work/released" >/dev/null
 # Installing a header commits every later release to it, so each new one must be listed on purpose.
-xargs sed -n 's/^#include "\(.*\)"$/\1/p' <"$work/released" | cat - "$work/released" "$here/public_headers.txt" >"$work/allowed"
+xargs -a "$work/released" sed -n 's/^#include "\(.*\)"$/\1/p' |
+    cat - "$work/released" "$here/public_headers.txt" >"$work/allowed"
 if find . -name '*.h' -printf '%P\n' | grep -vxFf "$work/allowed"; then
     echo "these headers are installed, but neither released nor listed in tests/compat/public_headers.txt"
     exit 1

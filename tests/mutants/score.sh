@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154
+# shellcheck shell=sh disable=SC2154,SC2034
 # SPDX-License-Identifier: Apache-2.0
 # The --score mode of run.sh: measure how soon the default fuzz campaign detects each mutant.
 # Rows are appended to $scored one by one, so --resume can continue an interrupted measurement.
