@@ -17,6 +17,8 @@ const unsigned char script_tape_text[] = {@tape_bytes@};
 const size_t script_tape_text_size = sizeof script_tape_text;
 ]=])
 
+pkg_check_modules(FAULTLINE_SECCOMP REQUIRED IMPORTED_TARGET GLOBAL libseccomp)
+
 faultline_library(sim
     SOURCES ${script_prelude}
     TABLES
@@ -27,7 +29,7 @@ faultline_library(sim
         world/coverage.def
         world/options.def
     NEEDS faultline::core PkgConfig::FAULTLINE_LUA
-    USES PkgConfig::FAULTLINE_ZLIB PkgConfig::FAULTLINE_ZSTD ${CMAKE_DL_LIBS})
+    USES PkgConfig::FAULTLINE_SECCOMP PkgConfig::FAULTLINE_ZLIB PkgConfig::FAULTLINE_ZSTD ${CMAKE_DL_LIBS})
 
 add_subdirectory(base)
 add_subdirectory(bench)
@@ -35,6 +37,7 @@ add_subdirectory(campaign)
 add_subdirectory(check)
 add_subdirectory(disk)
 add_subdirectory(guest)
+add_subdirectory(linux)
 add_subdirectory(script)
 add_subdirectory(shrink)
 add_subdirectory(target)

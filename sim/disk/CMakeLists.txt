@@ -3,9 +3,11 @@ faultline_sources(sim
     SOURCES
         bytes.c
         disk.c
+        export.c
         fault.c
         file.c
         name.c
+        posix.c
         torn_write.c
     HEADERS
         disk.h

@@ -39,7 +39,7 @@ void sim_disk_bytes_hold(struct sim_disk *disk, struct disk_inode *inode, uint64
     inode->pieces =
         sim_disk_grow(inode->pieces, &inode->piece_capacity, (uint32_t)count, sizeof inode->pieces[0]);
     while (inode->piece_count < count) {
-        inode->pieces[inode->piece_count++] = take(disk);
+        inode->pieces[inode->piece_count++] = inode->is_sparse ? NULL : take(disk);
     }
 }
 
@@ -47,6 +47,10 @@ void sim_disk_bytes_drop(struct sim_disk *disk, struct disk_inode *inode)
 {
     while (inode->piece_count > 0) {
         struct disk_piece *piece = (struct disk_piece *)(void *)inode->pieces[--inode->piece_count];
+        if (inode->is_sparse) {
+            free(piece);
+            continue;
+        }
         piece->next = disk->spare;
         disk->spare = piece;
         disk->spare_count++;
@@ -80,7 +84,17 @@ void sim_disk_bytes_free(struct sim_disk *disk)
 uint8_t *sim_disk_byte(const struct disk_inode *inode, uint64_t offset)
 {
     assert(offset / PIECE_BYTES < inode->piece_count);
-    return inode->pieces[offset / PIECE_BYTES] + offset % PIECE_BYTES;
+    uint8_t **piece = &inode->pieces[offset / PIECE_BYTES];
+    if (!*piece) {
+        *piece = sim_allocate(PIECE_BYTES);
+    }
+    return *piece + offset % PIECE_BYTES;
+}
+
+static bool is_hole(const struct disk_inode *inode, uint64_t offset)
+{
+    assert(offset / PIECE_BYTES < inode->piece_count);
+    return !inode->pieces[offset / PIECE_BYTES];
 }
 
 /* How many of `size` bytes at `offset` stand in one piece. */
@@ -93,12 +107,19 @@ void sim_disk_bytes_read(const struct disk_inode *inode, uint64_t offset, uint8_
 {
     for (size_t run; size > 0; offset += run, bytes += run, size -= run) {
         run = run_of(offset, size);
-        memcpy(bytes, sim_disk_byte(inode, offset), run);
+        if (is_hole(inode, offset)) {
+            memset(bytes, 0, run);
+        } else {
+            memcpy(bytes, sim_disk_byte(inode, offset), run);
+        }
     }
 }
 
 void sim_disk_bytes_write(struct disk_inode *inode, uint64_t offset, const uint8_t *bytes, uint64_t size)
 {
+    if (size > 0 && offset + size > inode->data_end) {
+        inode->data_end = offset + size;
+    }
     for (size_t run; size > 0; offset += run, bytes += run, size -= run) {
         run = run_of(offset, size);
         memcpy(sim_disk_byte(inode, offset), bytes, run);
@@ -109,6 +130,8 @@ void sim_disk_bytes_zero(struct disk_inode *inode, uint64_t from, uint64_t end)
 {
     for (size_t run; from < end; from += run) {
         run = run_of(from, end - from);
-        memset(sim_disk_byte(inode, from), 0, run);
+        if (!is_hole(inode, from)) {
+            memset(sim_disk_byte(inode, from), 0, run);
+        }
     }
 }

@@ -85,8 +85,23 @@ static struct disk_device *device_of(struct sim_disk *disk, bool is_log)
     return &disk->devices[is_log && disk->is_log_apart ? SIM_DISK_LOG : SIM_DISK_DATA];
 }
 
-static bool is_log_name(const char *name)
+/* Is a component "wal", or "wal.tmp", under which name etcd creates that directory? */
+static bool has_wal_component(const char *name)
 {
+    for (size_t size; *name != '\0'; name += size + (name[size] == '/')) {
+        size = strcspn(name, "/");
+        if ((size == 3 || size == 7) && memcmp(name, "wal.tmp", size) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_log_name(const struct sim_disk *disk, const char *name)
+{
+    if (disk->has_journal) {
+        return has_wal_component(name);
+    }
     const char *end = strchr(name, '/');
     size_t size = end ? (size_t)(end - name) : strlen(name);
     return (size == 3 && memcmp(name, "wal", 3) == 0) || (size == 4 && memcmp(name, "core", 4) == 0);
@@ -121,6 +136,7 @@ static void ask_write(struct sim_disk *disk, const char *verb, bool is_log, uint
 {
     uint64_t latency = sim_dist_draw(&disk->behaviour.write, disk->random);
     ask(disk, is_log, token, latency, status)->verb = verb;
+    disk->last_status = status;
 }
 
 static struct disk_operation pop_operation(struct disk_device *device)
@@ -139,8 +155,13 @@ static void finish(struct sim_disk *disk, const struct disk_operation *operation
     }
     disk->syncs++;
     bool is_effective = operation->status == DISK_OK && !operation->is_lie;
+    /* A file's sync fails for its data. Its truncations stay, or a running process would see them undone. */
+    bool has_lost_data = operation->kind == DISK_OPERATION_SYNC && operation->status != DISK_OK;
+    if (disk->has_journal && (is_effective || has_lost_data)) {
+        sim_disk_names_commit(disk, operation->journal_end);
+    }
     if (operation->kind == DISK_OPERATION_SYNC_DIRECTORY) {
-        if (is_effective) {
+        if (is_effective && !disk->has_journal) {
             sim_disk_names_synced(disk, operation->directory, operation->upto);
         }
         return;
@@ -150,7 +171,11 @@ static void finish(struct sim_disk *disk, const struct disk_operation *operation
     } else if (operation->status == DISK_IO_ERROR && (operation->chance & 1) == 1) {
         struct sim_random random;
         sim_random_init(&random, operation->chance, 0, 0, SIM_FOR_DISK);
+        uint64_t size = disk->inodes[operation->inode].size;
         sim_disk_file_lose(disk, operation->inode, operation->upto, &random);
+        if (disk->has_journal && disk->inodes[operation->inode].size != size) {
+            sim_disk_file_truncate(disk, &disk->inodes[operation->inode], size); /* The cached size stays. */
+        }
     }
 }
 
@@ -279,7 +304,7 @@ enum disk_status sim_disk_open(struct sim_disk *disk, const char *name, disk_fil
     sim_disk_inode_keep(disk, slot);
     disk->inodes[slot].open_count++;
     disk->inodes[slot].has_failed = false;
-    disk->inodes[slot].is_log = is_log_name(name);
+    disk->inodes[slot].is_log = is_log_name(disk, name);
     *file = slot + 1;
     *size_bytes = disk->inodes[slot].size;
     return DISK_OK;
@@ -351,12 +376,13 @@ void sim_disk_write(struct sim_disk *disk, uint64_t token, disk_file file, uint6
         uint64_t lacking = is_full ? disk->used_bytes + more - behaviour->full_bytes : 0;
         size_t fitting = lacking < bytes.size ? bytes.size - (size_t)lacking : 0;
         size_t size = fails ? partial(draw, fitting) : fitting;
+        disk->last_written_bytes = size;
         if (size > 0) {
             sim_disk_file_write(disk, inode, offset, (struct base_bytes){bytes.data, size}, 0);
         }
     }
     ask_write(disk, "write", inode->is_log, token, fails ? DISK_IO_ERROR : DISK_FULL);
-    inode->has_failed = true;
+    inode->has_failed = !disk->has_journal;
 }
 
 void sim_disk_append(struct sim_disk *disk, uint64_t token, disk_file file, struct base_bytes bytes,
@@ -371,7 +397,7 @@ void sim_disk_truncate(struct sim_disk *disk, uint64_t token, disk_file file, ui
     uint64_t draw = sim_random_u64(disk->random);
     bool fails = upper_chance(draw, disk->behaviour.write_error_ppm) || inode->has_failed;
     if (fails) {
-        inode->has_failed = true;
+        inode->has_failed = !disk->has_journal;
     } else {
         sim_disk_file_truncate(disk, inode, size_bytes);
     }
@@ -412,6 +438,7 @@ void sim_disk_sync(struct sim_disk *disk, uint64_t token, disk_file file)
     struct disk_operation *operation = ask_sync(disk, inode->is_log, token);
     operation->kind = DISK_OPERATION_SYNC;
     operation->inode = file - 1;
+    operation->journal_end = inode->journal_end;
     operation->upto = inode->change_first + inode->change_count;
     sim_disk_inode_keep(disk, file - 1);
 }
@@ -452,7 +479,7 @@ void sim_disk_create(struct sim_disk *disk, uint64_t token, disk_file file, cons
     struct disk_inode *inode = sim_disk_inode_of(disk, file);
     enum disk_status status = DISK_OK;
     bool fails = name_fails(disk);
-    inode->is_log = is_log_name(name);
+    inode->is_log = is_log_name(disk, name);
     if (fails) {
         status = DISK_IO_ERROR;
     } else if (sim_disk_name_find(disk, name) != DISK_NO_SLOT) {
@@ -460,7 +487,7 @@ void sim_disk_create(struct sim_disk *disk, uint64_t token, disk_file file, cons
     } else {
         sim_disk_name_create(disk, name, file - 1);
     }
-    inode->has_failed = inode->has_failed || status != DISK_OK;
+    inode->has_failed = inode->has_failed || (status != DISK_OK && !disk->has_journal);
     ask_write(disk, "create", inode->is_log, token, status);
 }
 
@@ -472,7 +499,7 @@ void sim_disk_rename(struct sim_disk *disk, uint64_t token, const char *from, co
         sim_disk_name_rename(disk, from, to);
     }
     enum disk_status status = fails ? DISK_IO_ERROR : is_there ? DISK_OK : DISK_NOT_FOUND;
-    ask_write(disk, "rename", is_log_name(to), token, status);
+    ask_write(disk, "rename", is_log_name(disk, to), token, status);
 }
 
 void sim_disk_remove(struct sim_disk *disk, uint64_t token, const char *name)
@@ -483,15 +510,16 @@ void sim_disk_remove(struct sim_disk *disk, uint64_t token, const char *name)
         sim_disk_name_remove(disk, name);
     }
     enum disk_status status = fails ? DISK_IO_ERROR : is_there ? DISK_OK : DISK_NOT_FOUND;
-    ask_write(disk, "remove", is_log_name(name), token, status);
+    ask_write(disk, "remove", is_log_name(disk, name), token, status);
 }
 
 void sim_disk_sync_directory(struct sim_disk *disk, uint64_t token, const char *directory)
 {
-    struct disk_operation *operation = ask_sync(disk, is_log_name(directory), token);
+    struct disk_operation *operation = ask_sync(disk, is_log_name(disk, directory), token);
     operation->directory = sim_disk_directory_find(disk, directory);
     operation->upto = disk->name_change_next;
-    if (operation->directory == DISK_NO_SLOT) {
+    operation->journal_end = disk->name_change_next;
+    if (operation->directory == DISK_NO_SLOT && !disk->has_journal) {
         operation->status = DISK_NOT_FOUND;
         return;
     }

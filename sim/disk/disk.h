@@ -52,6 +52,13 @@ struct sim_disk_behaviour {
     bool is_lying;            /* A sync says done, and nothing is. */
 };
 
+/* What a file system above the disk stores with a file. Durable at once. */
+struct sim_disk_attributes {
+    uint32_t mode; /* As in struct stat; 0 for the files of a simulated core. */
+    uint64_t number;
+    int64_t modified_ns;
+};
+
 /* `host` and its context, `random` (SIM_FOR_DISK) are borrowed and outlive it. */
 struct sim_disk *sim_disk_new(const struct sim_disk_host *host, struct sim_random *random);
 void sim_disk_free(struct sim_disk *disk);
@@ -140,6 +147,10 @@ struct sim_disk_image *sim_disk_image(const struct sim_disk *disk);
 void sim_disk_image_free(struct sim_disk_image *image);
 /* Put a copy in place of everything; all of it is durable. The process must not run. */
 void sim_disk_restore(struct sim_disk *disk, const struct sim_disk_image *image);
+
+/* Write all directories and regular files, as the process sees them, into a host folder. On
+ * failure, returns false with the path in `failed`. */
+bool sim_disk_export(const struct sim_disk *disk, const char *folder, char *failed, size_t failed_size);
 
 /* --- numbers --- */
 

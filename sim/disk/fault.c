@@ -9,7 +9,9 @@
 struct image_file {
     char name[DISK_NAME_MAX];
     uint8_t *data;
+    uint64_t data_size; /* Zeros follow. */
     uint64_t size;
+    struct sim_disk_attributes attributes;
 };
 
 struct sim_disk_image {
@@ -63,6 +65,10 @@ void sim_disk_reset(struct sim_disk *disk)
     disk->is_log_apart = false;
     disk->armed_ns = UINT64_MAX;
     disk->syncs = 0;
+    disk->has_journal = false;
+    disk->journal_committed = 0;
+    disk->journal_aged = 0;
+    disk->inode_number_last = 0;
 }
 
 static void drop_operations(struct sim_disk *disk, struct disk_device *device)
@@ -110,6 +116,7 @@ void sim_disk_power_loss(struct sim_disk *disk, struct sim_random *random)
             sim_disk_file_lose(disk, slot, inode->change_first + inode->change_count, random);
         }
     }
+    disk->journal_committed = disk->name_change_next;
 }
 
 void sim_disk_wipe(struct sim_disk *disk)
@@ -194,8 +201,10 @@ struct sim_disk_image *sim_disk_image(const struct sim_disk *disk)
         struct image_file *file = &image->files[i];
         memcpy(file->name, disk->names[i].text, DISK_NAME_MAX);
         file->size = inode->size;
-        file->data = sim_allocate(inode->size);
-        sim_disk_bytes_read(inode, 0, file->data, inode->size);
+        file->attributes = inode->attributes;
+        file->data_size = inode->is_sparse ? inode->data_end : inode->size;
+        file->data = sim_allocate(file->data_size);
+        sim_disk_bytes_read(inode, 0, file->data, file->data_size);
     }
     return image;
 }
@@ -219,8 +228,11 @@ void sim_disk_restore(struct sim_disk *disk, const struct sim_disk_image *image)
         const struct image_file *file = &image->files[i];
         uint32_t slot = sim_disk_inode_new(disk);
         struct disk_inode *inode = &disk->inodes[slot];
-        sim_disk_file_write(disk, inode, 0, (struct base_bytes){file->data, file->size}, 0);
+        sim_disk_file_write(disk, inode, 0, (struct base_bytes){file->data, file->data_size}, 0);
         sim_disk_file_synced(disk, inode, inode->change_first + inode->change_count);
+        sim_disk_file_cut(disk, inode, file->size);
+        inode->attributes.mode = file->attributes.mode;
+        inode->attributes.modified_ns = file->attributes.modified_ns;
         sim_disk_name_put(disk, file->name, slot);
         sim_disk_inode_drop(disk, slot);
     }

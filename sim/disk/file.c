@@ -60,6 +60,11 @@ uint32_t sim_disk_inode_new(struct sim_disk *disk)
     inode->reference_count = 1;
     inode->open_count = 0;
     inode->has_failed = false;
+    inode->is_sparse = disk->has_journal;
+    inode->attributes = (struct sim_disk_attributes){.number = ++disk->inode_number_last};
+    inode->data_end = 0;
+    inode->journal_end = 0;
+    inode->aged_upto = 0;
     inode->size = 0;
     inode->allocated = 0;
     return slot;
@@ -170,6 +175,7 @@ void sim_disk_file_cut(struct sim_disk *disk, struct disk_inode *inode, uint64_t
         sim_disk_bytes_hold(disk, inode, size);
         sim_disk_bytes_zero(inode, inode->size, size);
     }
+    inode->data_end = disk_least(inode->data_end, size);
     set_size(disk, inode, size);
 }
 
@@ -181,6 +187,8 @@ void sim_disk_file_write(struct sim_disk *disk, struct disk_inode *inode, uint64
     change->kind = DISK_CHANGE_WRITE;
     change->size = bytes.size;
     change->misdirect = misdirect;
+    change->journal_at = disk->name_change_next;
+    inode->journal_end = disk->name_change_next;
     if (offset < inode->size) {
         uint64_t left = inode->size - offset;
         save(inode, change, left < bytes.size ? left : bytes.size);
@@ -193,8 +201,13 @@ void sim_disk_file_truncate(struct sim_disk *disk, struct disk_inode *inode, uin
     check(inode);
     struct disk_change *change = add_change(inode, size);
     change->kind = DISK_CHANGE_TRUNCATE;
-    if (size < inode->size) {
-        save(inode, change, inode->size - size);
+    if (disk->has_journal) {
+        change->journal_at = disk->name_change_next++;
+        inode->journal_end = disk->name_change_next;
+    }
+    uint64_t end = inode->is_sparse ? inode->data_end : inode->size;
+    if (size < end) {
+        save(inode, change, end - size);
     }
     sim_disk_file_cut(disk, inode, size);
 }
@@ -214,7 +227,7 @@ void sim_disk_file_tag(struct disk_inode *inode, const struct disk_tag *tags, ui
 
 uint64_t sim_disk_file_durable_bytes(const struct disk_inode *inode)
 {
-    uint64_t durable = inode->size;
+    uint64_t durable = inode->is_sparse ? inode->data_end : inode->size;
     for (uint32_t i = 0; i < inode->change_count; i++) {
         const struct disk_change *change = &inode->changes[i];
         durable = change->offset < durable ? change->offset : durable;

@@ -2,6 +2,7 @@
 #include "sim/disk/state.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 static void copy_name(char to[DISK_NAME_MAX], const char *from)
@@ -152,6 +153,7 @@ static struct disk_name_change *add_change(struct sim_disk *disk, enum disk_name
                                         .replaced = DISK_NO_SLOT};
     copy_name(change->name, name);
     keep(disk, inode);
+    disk->inodes[inode].journal_end = disk->name_change_next;
     return change;
 }
 
@@ -163,7 +165,7 @@ void sim_disk_name_create(struct sim_disk *disk, const char *name, uint32_t inod
     add_directories(disk, name, false);
 }
 
-void sim_disk_name_rename(struct sim_disk *disk, const char *from, const char *to)
+static void rename_one(struct sim_disk *disk, const char *from, const char *to)
 {
     uint32_t inode = sim_disk_name_find(disk, from);
     assert(inode != DISK_NO_SLOT);
@@ -175,6 +177,27 @@ void sim_disk_name_rename(struct sim_disk *disk, const char *from, const char *t
         assign(disk, to, inode);
         assign(disk, from, DISK_NO_SLOT);
         add_directories(disk, to, false);
+    }
+}
+
+void sim_disk_name_rename(struct sim_disk *disk, const char *from, const char *to)
+{
+    rename_one(disk, from, to);
+    if (!disk->has_journal || strcmp(from, to) == 0) {
+        return;
+    }
+    char prefix[DISK_NAME_MAX + 1];
+    size_t length = (size_t)snprintf(prefix, sizeof prefix, "%s/", from);
+    for (;;) {
+        uint32_t slot = slot_of(disk, prefix);
+        if (slot == disk->name_count || strncmp(disk->names[slot].text, prefix, length) != 0) {
+            return;
+        }
+        struct disk_name below = disk->names[slot];
+        char moved[2 * DISK_NAME_MAX];
+        (void)snprintf(moved, sizeof moved, "%s/%s", to, below.text + length);
+        disk->name_change_next--; /* One number for the whole tree makes its rename atomic. */
+        rename_one(disk, below.text, moved);
     }
 }
 
@@ -213,6 +236,23 @@ void sim_disk_names_synced(struct sim_disk *disk, uint32_t directory, uint64_t u
             continue;
         }
         disk->name_changes[kept++] = *change;
+    }
+    disk->name_change_count = kept;
+}
+
+void sim_disk_names_commit(struct sim_disk *disk, uint64_t upto)
+{
+    if (upto <= disk->journal_committed) {
+        return;
+    }
+    disk->journal_committed = upto;
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < disk->name_change_count; i++) {
+        if (disk->name_changes[i].number < upto) {
+            release_change(disk, &disk->name_changes[i]);
+        } else {
+            disk->name_changes[kept++] = disk->name_changes[i];
+        }
     }
     disk->name_change_count = kept;
 }
@@ -284,10 +324,24 @@ static void lose_directories(struct sim_disk *disk)
     disk->directory_count = kept;
 }
 
+static void lose_journal_tail(struct sim_disk *disk, struct sim_random *random)
+{
+    sim_disk_names_commit(disk, sim_random_between(random, disk->journal_committed, disk->name_change_next));
+    while (disk->name_change_count > 0) {
+        const struct disk_name_change *change = &disk->name_changes[--disk->name_change_count];
+        undo(disk, change);
+        release_change(disk, change);
+    }
+}
+
 /* Half of the time what survives is a beginning, as on a file system that keeps a
  * journal of names; else any part. */
 void sim_disk_names_lose(struct sim_disk *disk, struct sim_random *random)
 {
+    if (disk->has_journal) {
+        lose_journal_tail(disk, random);
+        return;
+    }
     uint64_t is_journal = sim_random_below(random, 2);
     uint64_t journal_count = sim_random_below(random, (uint64_t)disk->name_change_count + 1);
     for (uint32_t i = disk->name_change_count; i-- > 0;) {

@@ -9,7 +9,7 @@
 
 enum {
     DISK_SECTOR_BYTES = 512, /* Written whole or not at all. */
-    DISK_NAME_MAX = 96       /* With its terminator. */
+    DISK_NAME_MAX = 256       /* With its terminator. */
 };
 
 enum disk_change_kind { DISK_CHANGE_WRITE, DISK_CHANGE_TRUNCATE };
@@ -24,6 +24,7 @@ struct disk_change {
     uint64_t size_before; /* The file's. */
     uint64_t misdirect;   /* Not 0: a sector of it goes astray, by this seed. */
     uint32_t tag_end;     /* Tags of this and all changes before it. */
+    uint64_t journal_at;  /* The disk's name_change_next when it was made. */
 };
 
 /* A file, named or not. `pieces` are the page cache: the medium's bytes are had by
@@ -33,6 +34,11 @@ struct disk_inode {
     uint32_t open_count;
     bool has_failed; /* A write did, half done; all later ones will. */
     bool is_log;     /* It was in "wal/" or "core/" when it was created or opened. */
+    bool is_sparse;  /* A piece may be NULL, for zeros. */
+    struct sim_disk_attributes attributes;
+    uint64_t data_end;    /* Only zeros follow. */
+    uint64_t journal_end; /* Syncing it commits the journal up to this number. */
+    uint64_t aged_upto;   /* The next write-back covers the changes before this number. */
     uint8_t **pieces; /* Of one size: bytes.c. */
     uint32_t piece_count;
     uint32_t piece_capacity;
@@ -83,6 +89,7 @@ struct disk_operation {
     uint32_t inode;     /* Referenced; UINT32_MAX for none. */
     uint32_t directory; /* Its slot; directories keep theirs. */
     uint64_t upto;      /* Changes of the file, or of names, before this number. */
+    uint64_t journal_end;
     uint64_t chance;    /* The draw that decides what a failure does. */
     bool takes_time;
     bool is_lie;
@@ -128,6 +135,13 @@ struct sim_disk {
     bool is_log_apart;
     uint64_t armed_ns; /* The next event; UINT64_MAX for none. */
     uint64_t syncs;
+
+    bool has_journal;           /* See posix.h. */
+    uint64_t journal_committed; /* Name changes and truncations before this number are durable. */
+    uint64_t journal_aged;      /* The next write-back commits up to this number. */
+    uint64_t inode_number_last;
+    enum disk_status last_status;
+    uint64_t last_written_bytes;
 };
 
 #define DISK_NO_SLOT UINT32_MAX
@@ -198,6 +212,8 @@ void sim_disk_name_remove(struct sim_disk *disk, const char *name);
 /* The slot of a directory, or DISK_NO_SLOT. "" is the root. */
 uint32_t sim_disk_directory_find(const struct sim_disk *disk, const char *directory);
 void sim_disk_names_synced(struct sim_disk *disk, uint32_t directory, uint64_t upto);
+/* Journal only: everything before number `upto` is durable. */
+void sim_disk_names_commit(struct sim_disk *disk, uint64_t upto);
 /* Any of the unsynced changes may be undone. */
 void sim_disk_names_lose(struct sim_disk *disk, struct sim_random *random);
 /* A name that is durable at once: for a restored copy. */

@@ -35,7 +35,9 @@ static void undo_all(struct loss *loss)
         const struct disk_change *change = &inode->changes[i];
         sim_disk_bytes_read(inode, change->offset, loss->again + loss->again_at[i], change->size);
         sim_disk_file_cut(loss->disk, inode, change->size_before);
-        sim_disk_bytes_write(inode, change->offset, inode->saved + change->saved_at, change->saved_size);
+        if (change->saved_size > 0) {
+            sim_disk_bytes_write(inode, change->offset, inode->saved + change->saved_at, change->saved_size);
+        }
     }
 }
 
@@ -96,6 +98,27 @@ static uint64_t size_on_medium(const struct loss *loss, uint64_t size, uint32_t 
     return size;
 }
 
+/* Truncations are journalled: exactly the committed ones survive. Returns how many changes can
+ * reach the medium, since a write after a lost shrink went to blocks that the file does not own. */
+static uint32_t follow_journal(struct loss *loss, uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        const struct disk_change *change = &loss->inode->changes[i];
+        if (change->kind != DISK_CHANGE_TRUNCATE) {
+            continue;
+        }
+        if (change->journal_at < loss->disk->journal_committed) {
+            loss->size_count = loss->size_count > i ? loss->size_count : i + 1;
+            continue;
+        }
+        loss->size_count = loss->size_count < i ? loss->size_count : i;
+        if (change->offset < change->size_before) {
+            return i;
+        }
+    }
+    return count;
+}
+
 /* Which changes survive is drawn for the file first (none, all, or each for
  * itself), then for each change. Answers how many of the first survive whole. */
 static uint32_t redo_some(struct loss *loss, uint32_t slot, uint32_t count)
@@ -103,12 +126,13 @@ static uint32_t redo_some(struct loss *loss, uint32_t slot, uint32_t count)
     uint64_t of_file = sim_random_below(loss->random, 8);
     uint64_t size_count = sim_random_below(loss->random, (uint64_t)count + 1);
     loss->size_count = of_file < 2 ? 0 : of_file == 2 ? count : (uint32_t)size_count;
+    uint32_t reachable = loss->disk->has_journal ? follow_journal(loss, count) : count;
     uint64_t size = size_on_medium(loss, loss->inode->size, count);
     uint32_t whole = 0;
     for (uint32_t i = 0; i < count; i++) {
         uint64_t of_change = sim_random_below(loss->random, SURVIVAL_COUNT);
         enum survival survival = of_file < 2 ? IS_LOST : of_file == 2 ? SURVIVES : (enum survival)of_change;
-        bool all = redo_part(loss, i, survival);
+        bool all = redo_part(loss, i, i < reachable ? survival : IS_LOST);
         if (all && whole == i) {
             whole++;
         }
@@ -150,7 +174,9 @@ static void redo_later(struct loss *loss, uint32_t first)
     uint32_t tag_base = first > 0 ? inode->changes[first - 1].tag_end : 0;
     uint32_t tag_count = inode->tag_count - tag_base;
     struct disk_tag *tags = sim_allocate(tag_count * sizeof tags[0]);
-    memcpy(tags, inode->tags + tag_base, tag_count * sizeof tags[0]);
+    if (tag_count > 0) {
+        memcpy(tags, inode->tags + tag_base, tag_count * sizeof tags[0]);
+    }
     sim_disk_file_forget(inode);
     inode->change_first -= count;
     uint32_t tag_at = tag_base;

@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/disk/posix.h"
+
+#include "sim/disk/state.h"
+
+#include <assert.h>
+
+static_assert(SIM_DISK_NAME_LENGTH_MAX + 1 == DISK_NAME_MAX, "a name and its terminator");
+
+static struct disk_inode *inode_at(const struct sim_disk *disk, disk_file file)
+{
+    assert(file > 0);
+    assert(file <= disk->inode_count);
+    assert(disk->inodes[file - 1].reference_count > 0);
+    return &disk->inodes[file - 1];
+}
+
+void sim_disk_use_journal(struct sim_disk *disk)
+{
+    disk->has_journal = true;
+}
+
+disk_file sim_disk_find(const struct sim_disk *disk, const char *name)
+{
+    uint32_t slot = sim_disk_name_find(disk, name);
+    return slot == DISK_NO_SLOT ? 0 : slot + 1;
+}
+
+struct sim_disk_attributes *sim_disk_attributes(struct sim_disk *disk, disk_file file)
+{
+    return &inode_at(disk, file)->attributes;
+}
+
+uint64_t sim_disk_file_size(const struct sim_disk *disk, disk_file file)
+{
+    return inode_at(disk, file)->size;
+}
+
+uint64_t sim_disk_data_end(const struct sim_disk *disk, disk_file file)
+{
+    return inode_at(disk, file)->data_end;
+}
+
+uint32_t sim_disk_link_count(const struct sim_disk *disk, disk_file file)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < disk->name_count; i++) {
+        count += disk->names[i].inode + 1 == file;
+    }
+    return count;
+}
+
+static bool is_below(const char *name, const char *directory)
+{
+    size_t length = strlen(directory);
+    return length == 0 || (strncmp(name, directory, length) == 0 && name[length] == '/');
+}
+
+size_t sim_disk_longest_below(const struct sim_disk *disk, const char *directory)
+{
+    size_t longest = 0;
+    for (uint32_t i = 0; i < disk->name_count; i++) {
+        const char *name = disk->names[i].text;
+        if (is_below(name, directory) && strlen(name) > longest) {
+            longest = strlen(name);
+        }
+    }
+    return longest;
+}
+
+enum disk_status sim_disk_last_status(const struct sim_disk *disk)
+{
+    return disk->last_status;
+}
+
+uint64_t sim_disk_last_written_bytes(const struct sim_disk *disk)
+{
+    return disk->last_written_bytes;
+}
+
+bool sim_disk_write_back(struct sim_disk *disk)
+{
+    uint64_t now = disk->host->now(disk->host->context);
+    if (disk->behaviour.is_lying || disk->behaviour.sync_error_ppm > 0 ||
+        disk->devices[SIM_DISK_DATA].stalled_ns > now || disk->devices[SIM_DISK_LOG].stalled_ns > now) {
+        return true;
+    }
+    sim_disk_names_commit(disk, disk->journal_aged);
+    disk->journal_aged = disk->name_change_next;
+    bool is_dirty = disk->name_change_count > 0;
+    for (uint32_t slot = 0; slot < disk->inode_count; slot++) {
+        struct disk_inode *inode = &disk->inodes[slot];
+        if (inode->reference_count > 0) {
+            sim_disk_file_synced(disk, inode, inode->aged_upto);
+            inode->aged_upto = inode->change_first + inode->change_count;
+            is_dirty = is_dirty || inode->change_count > 0;
+        }
+    }
+    return is_dirty;
+}
+
+void sim_disk_peek(const struct sim_disk *disk, disk_file file, uint64_t offset, void *bytes, size_t size)
+{
+    assert(offset + size <= inode_at(disk, file)->size);
+    sim_disk_bytes_read(inode_at(disk, file), offset, bytes, size);
+}
+
+void sim_disk_poke(struct sim_disk *disk, disk_file file, uint64_t offset, struct base_bytes bytes)
+{
+    sim_disk_file_write(disk, sim_disk_inode_of(disk, file), offset, bytes, 0);
+}
+
+void sim_disk_fill(struct sim_disk *disk, disk_file file, struct base_bytes bytes)
+{
+    struct disk_inode *inode = sim_disk_inode_of(disk, file);
+    sim_disk_file_forget(inode);
+    sim_disk_file_cut(disk, inode, 0);
+    sim_disk_file_put(disk, inode, 0, bytes.data, bytes.size);
+}
+
+void sim_disk_install(struct sim_disk *disk, disk_file file, const char *name)
+{
+    sim_disk_names_commit(disk, disk->name_change_next);
+    sim_disk_name_put(disk, name, file - 1);
+}
+
+void sim_disk_erase(struct sim_disk *disk, const char *name)
+{
+    for (uint32_t i = disk->name_count; i-- > 0;) {
+        struct disk_name entry = disk->names[i];
+        if (is_below(entry.text, name) || strcmp(entry.text, name) == 0) {
+            sim_disk_name_remove(disk, entry.text);
+        }
+    }
+    sim_disk_names_commit(disk, disk->name_change_next);
+}

@@ -1,0 +1,72 @@
+# SPDX-License-Identifier: Apache-2.0
+include(CheckSymbolExists)
+check_symbol_exists(__x86_64__ "" FAULTLINE_HAS_SUPERVISOR)
+if(NOT FAULTLINE_HAS_SUPERVISOR)
+    faultline_sources(sim SOURCES other_architecture.c)
+    return()
+endif()
+
+# The stub runs inside supervised programs: no C library, sanitizer, profiling or vector register.
+set(stub_sources stub/vdso.c)
+set(stub ${CMAKE_CURRENT_BINARY_DIR}/stub)
+add_custom_command(OUTPUT ${stub}.c
+    COMMAND ${CMAKE_C_COMPILER} -std=c17 -O2 -Wall -Wextra -I${PROJECT_SOURCE_DIR} -fPIC -shared -nostdlib -s
+        -ffreestanding -fno-stack-protector -fcf-protection=none -mgeneral-regs-only
+        -Wl,-T,stub/stub.lds,--hash-style=both,--build-id=none,--no-undefined,-soname,linux-vdso.so.1
+        -o ${stub}.so ${stub_sources}
+    COMMAND ${CMAKE_COMMAND} -D INPUT=${stub}.so -D OUTPUT=${stub}.c -P stub/embed.cmake
+    DEPENDS ${stub_sources} stub/page.h stub/stub.lds stub/embed.cmake
+    WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} VERBATIM)
+add_custom_target(faultline_stub DEPENDS ${stub}.c)
+add_dependencies(faultline_sim faultline_stub)
+
+set(sources
+    dispatch.c
+    files/attributes.c
+    files/directory.c
+    files/handle.c
+    files/lock.c
+    files/mirror.c
+    files/name.c
+    files/path.c
+    files/volume.c
+    host/launch.c
+    host/preflight.c
+    host/spin.c
+    host/tracee.c
+    io/descriptor.c
+    io/device.c
+    io/epoll.c
+    io/eventfd.c
+    io/pipe.c
+    io/poll.c
+    io/queue.c
+    io/signalfd.c
+    io/transfer.c
+    kernel.c
+    net/address.c
+    net/connection.c
+    net/datagram.c
+    net/interface.c
+    net/message.c
+    net/network.c
+    net/options.c
+    net/socket.c
+    net/tcp.c
+    net/tcp_input.c
+    net/tcp_output.c
+    net/unix.c
+    process/clock.c
+    process/copy.c
+    process/exec.c
+    process/futex.c
+    process/identity.c
+    process/memory.c
+    process/process.c
+    process/scheduler.c
+    process/signal.c
+    process/signal_frame.c
+    process/timer.c
+)
+faultline_sources(sim SOURCES ${sources} ${stub}.c)
+set_source_files_properties(${sources} TARGET_DIRECTORY faultline_sim PROPERTIES COMPILE_DEFINITIONS _GNU_SOURCE)

@@ -1,0 +1,140 @@
+/* Takes a system call from its entry, through hooks, handler and retries, to its result. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/kernel.h"
+
+#include <seccomp.h>
+
+enum subject { SUBJECT_NONE, SUBJECT_FD, SUBJECT_SOCKET, SUBJECT_AT, SUBJECT_PATH };
+
+struct entry {
+    const char *name;
+    int64_t (*handler)(struct linux_thread *thread);
+    enum subject subject;
+    int result;
+};
+
+static const struct entry entries[] = {
+#define LINUX_CALL(name, subject) [SYS_##name] = {#name, linux_sys_##name, SUBJECT_##subject, 0},
+#define LINUX_LIKE(name, subject, handler) [SYS_##name] = {#name, linux_sys_##handler, SUBJECT_##subject, 0},
+#define LINUX_FIXED(name, subject, result) [SYS_##name] = {#name, NULL, SUBJECT_##subject, result},
+#include "sim/linux/calls.def"
+};
+
+enum { ENTRY_COUNT = sizeof entries / sizeof entries[0] };
+
+static const struct entry *entry_of(const struct linux_thread *thread)
+{
+    static const struct entry unknown = {0};
+    return thread->call < ENTRY_COUNT ? &entries[thread->call] : &unknown;
+}
+
+bool linux_is_call_name(const char *name)
+{
+    for (uint32_t i = 0; i < ENTRY_COUNT; i++) {
+        if (entries[i].name && strcmp(entries[i].name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Reads the program's memory directly, to keep the hook out of the digest. */
+static void find_path(struct linux_thread *thread, char path[PATH_MAX])
+{
+    enum subject subject = entry_of(thread)->subject;
+    path[0] = '\0';
+    if (thread->file) {
+        linux_file_path(thread->file, path);
+    } else if (thread->call == SYS_msync) {
+        linux_memory_path(thread->process->memory, thread->arg[0].u64, path);
+    } else if (subject == SUBJECT_AT || subject == SUBJECT_PATH) {
+        struct linux_node node;
+        path[linux_tracee_read(linux_tracee_of(thread), thread->arg[1].u64, path, PATH_MAX - 1)] = '\0';
+        if (linux_resolve_at(thread, thread->arg[0].i32, path, LINUX_MAY_BE_NEW, &node) == 0) {
+            memcpy(path, node.path, strlen(node.path) + 1);
+        }
+    }
+}
+
+static bool call_hook(struct linux_thread *thread, const char *path, bool is_after, int64_t result)
+{
+    const struct linux_host *host = &thread->kernel->host;
+    struct linux_call call = {
+        entry_of(thread)->name, path, thread->process->pid, thread->tid, is_after, result};
+    return call.name && host->call(host->context, &call);
+}
+
+bool linux_call_enter(struct linux_thread *thread)
+{
+    const struct user_regs_struct *registers = &thread->context.registers;
+    uint64_t values[] = {(uint64_t)AT_FDCWD, registers->rdi, registers->rsi, registers->rdx,
+                         registers->r10,     registers->r8,  registers->r9};
+    thread->repeat_count = thread->call == registers->orig_rax ? thread->repeat_count + 1 : 0;
+    thread->call = (uint32_t)registers->orig_rax;
+    enum subject subject = entry_of(thread)->subject;
+    memcpy(thread->arg, values + (subject == SUBJECT_PATH ? 0 : 1), sizeof thread->arg);
+    thread->is_in_call = true;
+    thread->is_retry = false;
+    thread->wait = (struct linux_wait){.deadline_ns = LINUX_NEVER};
+    if (subject == SUBJECT_FD || subject == SUBJECT_SOCKET) {
+        thread->file = linux_file_keep(linux_descriptor_file(thread->process, thread->arg[0].i32));
+    }
+    thread->kernel->usage.call_count++;
+    if (!thread->kernel->is_hooked) {
+        return false;
+    }
+    char path[PATH_MAX];
+    find_path(thread, path);
+    return call_hook(thread, path, false, 0);
+}
+
+static int64_t handle(struct linux_thread *thread)
+{
+    const struct entry *entry = entry_of(thread);
+    if (!entry->name) {
+        char *name = thread->call <= INT_MAX
+                         ? seccomp_syscall_resolve_num_arch(SCMP_ARCH_X86_64, (int)thread->call)
+                         : NULL;
+        int result = name ? linux_unsupported(thread->kernel, ENOSYS, "%s", name)
+                          : linux_unsupported(thread->kernel, ENOSYS, "system call %u", thread->call);
+        free(name);
+        return result;
+    }
+    if ((entry->subject == SUBJECT_FD || entry->subject == SUBJECT_SOCKET) && !thread->file) {
+        return -EBADF;
+    }
+    if (entry->subject == SUBJECT_SOCKET && !linux_socket_of(thread->file)) {
+        return -ENOTSOCK;
+    }
+    return entry->handler ? entry->handler(thread) : entry->result;
+}
+
+bool linux_call_continue(struct linux_thread *thread)
+{
+    struct linux_kernel *kernel = thread->kernel;
+    char path[PATH_MAX];
+    bool is_hooked = kernel->is_hooked;
+    if (is_hooked) {
+        find_path(thread, path);
+    }
+    int64_t result = handle(thread);
+    if (result == LINUX_BLOCKED) {
+        thread->is_retry = true;
+        return false;
+    }
+    thread->is_in_call = false;
+    thread->wait.futex = 0;
+    linux_file_drop(thread->file);
+    thread->file = NULL;
+    bool may_restart = result == LINUX_INTERRUPTED;
+    result = may_restart ? -EINTR : result;
+    struct user_regs_struct *registers = &thread->context.registers;
+    uint64_t record[] = {kernel->clock_ns, (uint64_t)thread->tid, thread->call, registers->rsp,
+                         (uint64_t)result};
+    linux_digest(kernel, record, sizeof record);
+    if (result != LINUX_NO_RESULT) {
+        registers->rax = (uint64_t)result;
+    }
+    linux_signal_deliver(thread, may_restart);
+    return is_hooked && call_hook(thread, path, true, result == LINUX_NO_RESULT ? 0 : result);
+}

@@ -1,0 +1,113 @@
+/* Listing directories, in order of name, and the working directory. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/kernel.h"
+
+#include <dirent.h>
+
+void linux_directory_forget(struct linux_handle *handle)
+{
+    while (handle->entry_count > 0) {
+        free(handle->entries[--handle->entry_count]);
+    }
+}
+
+static void add_entry(void *visitor, const char *name)
+{
+    struct linux_handle *handle = visitor;
+    handle->entries =
+        sim_grow(handle->entries, &handle->entry_capacity, handle->entry_count + 1, sizeof(char *));
+    handle->entries[handle->entry_count++] = linux_copy_text(name);
+}
+
+static void add_mounted(struct linux_handle *handle, const struct linux_mount *mount, const char *path)
+{
+    char host_path[PATH_MAX];
+    DIR *directory = linux_mount_translate(mount, path, host_path) ? opendir(host_path) : NULL;
+    if (directory) {
+        for (const struct dirent *entry; (entry = readdir(directory));) {
+            add_entry(handle, entry->d_name);
+        }
+        (void)closedir(directory);
+    }
+    add_entry(handle, basename(mount->path));
+}
+
+static int compare_names(const void *a, const void *b)
+{
+    return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
+/* Gathers candidates. The reader skips duplicates, and names that do not exist when it gets there. */
+static void gather(struct linux_handle *handle, const struct linux_node *node)
+{
+    linux_directory_forget(handle);
+    add_entry(handle, ".");
+    add_entry(handle, "..");
+    (void)sim_disk_list(node->volume->disk, linux_node_name(node), add_entry, handle);
+    for (const struct linux_mount *mount = handle->file.kernel->files->mounts; mount; mount = mount->next) {
+        add_mounted(handle, mount, node->path);
+    }
+    qsort(handle->entries, handle->entry_count, sizeof(char *), compare_names);
+}
+
+int64_t linux_sys_getdents64(struct linux_thread *thread)
+{
+    struct linux_handle *handle = linux_handle_of(thread->file);
+    struct linux_node node;
+    int error = linux_resolve_at(thread, thread->arg[0].i32, ".", 0, &node);
+    if (error < 0) {
+        return error;
+    }
+    if (handle->position == 0 || handle->entry_count == 0) {
+        gather(handle, &node);
+    }
+    size_t capacity = linux_min(thread->arg[2].u32, LINUX_STREAM_BYTES);
+    uint8_t *bytes = linux_buffer(thread->kernel, capacity);
+    size_t size = 0;
+    for (; handle->position < handle->entry_count; handle->position++) {
+        const char *name = handle->entries[handle->position];
+        if ((handle->position > 0 && strcmp(name, handle->entries[handle->position - 1]) == 0) ||
+            linux_resolve_at(thread, thread->arg[0].i32, name, 0, &node) < 0) {
+            continue;
+        }
+        struct dirent64 entry;
+        memset(&entry, 0, sizeof entry);
+        entry.d_ino = linux_node_number(&node);
+        entry.d_off = (off_t)handle->position + 1;
+        entry.d_reclen = (unsigned short)((offsetof(struct dirent64, d_name) + strlen(name) + 8) / 8 * 8);
+        entry.d_type = (unsigned char)IFTODT(node.mode);
+        memcpy(entry.d_name, name, strlen(name));
+        if (size + entry.d_reclen > capacity) {
+            break;
+        }
+        memcpy(bytes + size, &entry, entry.d_reclen);
+        size += entry.d_reclen;
+    }
+    return size == 0 && handle->position < handle->entry_count
+               ? -EINVAL
+               : linux_return_bytes(thread, thread->arg[1].u64, bytes, size);
+}
+
+int64_t linux_sys_getcwd(struct linux_thread *thread)
+{
+    char path[PATH_MAX];
+    linux_file_path(thread->process->directory, path);
+    size_t size = strlen(path) + 1;
+    if (size == 1 || size > thread->arg[1].u64) {
+        return size == 1 ? -ENOENT : -ERANGE;
+    }
+    return linux_return_bytes(thread, thread->arg[0].u64, path, size);
+}
+
+int64_t linux_sys_chdir(struct linux_thread *thread)
+{
+    struct linux_node node;
+    int error = thread->file ? linux_resolve_at(thread, thread->arg[0].i32, ".", 0, &node)
+                             : linux_resolve_argument(thread, 0, LINUX_FOLLOW, &node);
+    if (error < 0 || !S_ISDIR(node.mode)) {
+        return error < 0 ? error : -ENOTDIR;
+    }
+    linux_file_drop(thread->process->directory);
+    thread->process->directory = &linux_handle_open(thread->kernel, &node, O_RDONLY)->file;
+    return 0;
+}

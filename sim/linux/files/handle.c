@@ -1,0 +1,321 @@
+/* Open files: reading, writing, resizing and syncing. A write returns at once, as into a page
+ * cache. It occupies the device, so the next sync pays for it. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/kernel.h"
+
+#include <unistd.h>
+
+static struct linux_inode *open_inode(const struct linux_node *node)
+{
+    struct linux_volume *volume = node->volume;
+    struct linux_inode *inode = volume->inodes;
+    while (inode && inode->file != node->file) {
+        inode = inode->next;
+    }
+    if (!inode) {
+        inode = sim_allocate(sizeof *inode);
+        *inode = (struct linux_inode){.next = volume->inodes, .volume = volume};
+        volume->inodes = inode;
+        enum disk_status status =
+            sim_disk_open(volume->disk, linux_node_name(node), &inode->file, &(uint64_t){0});
+        assert(status == DISK_OK);
+    }
+    inode->reference_count++;
+    return inode;
+}
+
+static void close_inode(struct linux_inode *inode)
+{
+    if (!inode || --inode->reference_count > 0) {
+        return;
+    }
+    linux_mirror_close(inode);
+    sim_disk_close(inode->volume->disk, inode->file);
+    struct linux_inode **link = &inode->volume->inodes;
+    while (*link != inode) {
+        link = &(*link)->next;
+    }
+    *link = inode->next;
+    free(inode);
+}
+
+uint64_t linux_handle_size(const struct linux_handle *handle)
+{
+    return handle->inode ? sim_disk_file_size(handle->volume->disk, handle->inode->file) : handle->host_size;
+}
+
+static int64_t handle_read(struct linux_file *file, struct linux_io *io)
+{
+    struct linux_handle *handle = (struct linux_handle *)file;
+    uint64_t offset = io->has_offset ? io->offset : handle->position;
+    int64_t count;
+    if (S_ISDIR(handle->mode)) {
+        return -EISDIR;
+    }
+    if (handle->inode) {
+        size_t got = 0;
+        linux_mirror_collect(handle->inode, offset, offset + io->size);
+        enum disk_status status =
+            sim_disk_read(handle->volume->disk, handle->inode->file, offset, io->bytes, io->size, &got);
+        count = status == DISK_OK ? (int64_t)got : -EIO;
+    } else {
+        count = linux_host_read(handle->host_path, offset, io->bytes, io->size);
+    }
+    handle->position += count > 0 && !io->has_offset ? (uint64_t)count : 0;
+    return count;
+}
+
+static int check_size(const struct linux_handle *handle, uint64_t size)
+{
+    return size < LINUX_FILE_BYTES_MAX
+               ? 0
+               : linux_unsupported(handle->file.kernel, EFBIG, "a file of 4 GiB or more");
+}
+
+static int modified(struct linux_handle *handle)
+{
+    sim_disk_attributes(handle->volume->disk, handle->inode->file)->modified_ns =
+        linux_clock_wall(handle->file.kernel);
+    return linux_volume_result(handle->volume);
+}
+
+static int64_t handle_write(struct linux_file *file, struct linux_io *io)
+{
+    struct linux_handle *handle = (struct linux_handle *)file;
+    struct sim_disk *disk = handle->volume->disk;
+    uint64_t offset = file->flags & O_APPEND ? linux_handle_size(handle)
+                      : io->has_offset       ? io->offset
+                                             : handle->position;
+    if (io->size == 0 || check_size(handle, offset + io->size) < 0) {
+        return io->size == 0 ? 0 : -EFBIG;
+    }
+    sim_disk_write(disk, 0, handle->inode->file, offset, (struct base_bytes){io->bytes, io->size}, NULL, 0);
+    int error = modified(handle);
+    uint64_t count = error < 0 ? sim_disk_last_written_bytes(disk) : io->size;
+    linux_mirror_refresh(handle->inode, offset, offset + count);
+    handle->position = io->has_offset ? handle->position : offset + count;
+    return count > 0 ? (int64_t)count : error;
+}
+
+static size_t handle_available(struct linux_file *file)
+{
+    const struct linux_handle *handle = (struct linux_handle *)file;
+    return linux_handle_size(handle) - handle->position;
+}
+
+static void handle_close(struct linux_file *file)
+{
+    struct linux_handle *handle = (struct linux_handle *)file;
+    linux_locks_release(handle, handle);
+    close_inode(handle->inode);
+    linux_directory_forget(handle);
+    free(handle->entries);
+    free(handle->path);
+    free(handle->host_path);
+    free(handle);
+}
+
+static const struct linux_file_type handle_type = {S_IFREG, handle_read,      handle_write,
+                                                   NULL,    handle_available, handle_close};
+
+struct linux_handle *linux_handle_open(struct linux_kernel *kernel, const struct linux_node *node, int flags)
+{
+    struct linux_handle *handle = linux_file_new(kernel, &handle_type, sizeof *handle, flags);
+    handle->mode = node->mode;
+    handle->volume = node->volume;
+    if (node->file != 0) {
+        handle->inode = open_inode(node);
+    } else {
+        handle->path = linux_copy_text(node->path);
+        handle->host_path = linux_copy_text(node->host_path);
+        handle->host_size = node->size;
+    }
+    return handle;
+}
+
+struct linux_handle *linux_handle_of(struct linux_file *file)
+{
+    return file && file->type == &handle_type ? (struct linux_handle *)file : NULL;
+}
+
+void linux_file_path(struct linux_file *file, char path[PATH_MAX])
+{
+    const struct linux_handle *handle = linux_handle_of(file);
+    const char *name =
+        handle && handle->inode ? sim_disk_name(handle->volume->disk, handle->inode->file) : "";
+    if (handle && name[0] != '\0') {
+        (void)snprintf(path, PATH_MAX, "%s/%s", handle->volume->prefix, name);
+    } else {
+        (void)snprintf(path, PATH_MAX, "%s", handle && handle->path ? handle->path : "");
+    }
+}
+
+/* --- sizes --- */
+
+static int resize(struct linux_handle *handle, uint64_t size)
+{
+    if (size > INT64_MAX || check_size(handle, size) < 0) {
+        return size > INT64_MAX ? -EINVAL : -EFBIG;
+    }
+    uint64_t old = linux_handle_size(handle);
+    sim_disk_truncate(handle->volume->disk, 0, handle->inode->file, size);
+    int error = modified(handle);
+    if (error == 0) {
+        linux_mirror_refresh(handle->inode, linux_min(old, size), LINUX_FILE_BYTES_MAX);
+    }
+    return error;
+}
+
+static bool is_writable(const struct linux_handle *handle)
+{
+    return handle && (handle->file.flags & O_ACCMODE) != O_RDONLY;
+}
+
+int64_t linux_sys_ftruncate(struct linux_thread *thread)
+{
+    struct linux_handle *handle = linux_handle_of(thread->file);
+    return is_writable(handle) ? resize(handle, thread->arg[1].u64) : -EINVAL;
+}
+
+static int resize_node(struct linux_kernel *kernel, const struct linux_node *node, uint64_t size)
+{
+    if (!S_ISREG(node->mode) || node->file == 0) {
+        return S_ISDIR(node->mode) ? -EISDIR : node->file == 0 ? -EROFS : -EINVAL;
+    }
+    struct linux_handle *handle = linux_handle_open(kernel, node, O_WRONLY);
+    int error = resize(handle, size);
+    linux_file_drop(&handle->file);
+    return error;
+}
+
+int64_t linux_sys_truncate(struct linux_thread *thread)
+{
+    struct linux_node node;
+    int error = linux_resolve_argument(thread, 0, LINUX_FOLLOW, &node);
+    return error < 0 ? error : resize_node(thread->kernel, &node, thread->arg[2].u64);
+}
+
+int64_t linux_sys_fallocate(struct linux_thread *thread)
+{
+    struct linux_handle *handle = linux_handle_of(thread->file);
+    int mode = thread->arg[1].i32;
+    uint64_t end = thread->arg[2].u64 + thread->arg[3].u64;
+    if (thread->arg[2].i64 < 0 || thread->arg[3].i64 <= 0) {
+        return -EINVAL;
+    }
+    if (!is_writable(handle)) {
+        return handle ? -EBADF : -ESPIPE;
+    }
+    if (mode & ~FALLOC_FL_KEEP_SIZE) {
+        return linux_unsupported(thread->kernel, EOPNOTSUPP, "fallocate with mode %#x", mode);
+    }
+    if (check_size(handle, end) < 0) {
+        return -EFBIG;
+    }
+    sim_disk_allocate(handle->volume->disk, 0, handle->inode->file, end);
+    int error = linux_volume_result(handle->volume);
+    return error == 0 && mode == 0 && end > linux_handle_size(handle) ? resize(handle, end) : error;
+}
+
+int64_t linux_sys_lseek(struct linux_thread *thread)
+{
+    struct linux_handle *handle = linux_handle_of(thread->file);
+    if (!handle) {
+        return S_ISCHR(thread->file->type->mode) ? 0 : -ESPIPE;
+    }
+    uint64_t size = linux_handle_size(handle);
+    uint64_t position = thread->arg[1].u64;
+    uint32_t whence = thread->arg[2].u32;
+    if ((whence == SEEK_DATA || whence == SEEK_HOLE) && position >= size) {
+        return -ENXIO;
+    }
+    position += whence == SEEK_CUR ? handle->position : whence == SEEK_END ? size : 0;
+    if (whence > SEEK_HOLE || position > INT64_MAX) {
+        return -EINVAL;
+    }
+    handle->position = whence == SEEK_HOLE ? size : position;
+    return (int64_t)handle->position;
+}
+
+/* --- opening --- */
+
+static int prepare_existing(struct linux_kernel *kernel, const struct linux_node *node, int flags)
+{
+    if ((flags & O_CREAT) && (flags & O_EXCL)) {
+        return -EEXIST;
+    }
+    if (S_ISDIR(node->mode)) {
+        return flags & (O_ACCMODE | O_CREAT | O_TRUNC) ? -EISDIR : 0;
+    }
+    if (flags & (O_DIRECTORY | O_PATH)) {
+        return flags & O_DIRECTORY ? -ENOTDIR : 0;
+    }
+    if (!S_ISREG(node->mode)) {
+        return S_ISLNK(node->mode) ? -ELOOP : S_ISSOCK(node->mode) ? -ENXIO : 0;
+    }
+    if (node->file == 0 && (flags & O_ACCMODE)) {
+        return -EROFS;
+    }
+    return flags & O_TRUNC ? resize_node(kernel, node, 0) : 0;
+}
+
+int64_t linux_sys_openat(struct linux_thread *thread)
+{
+    bool is_creat = thread->call == SYS_creat;
+    int flags = is_creat ? O_CREAT | O_WRONLY | O_TRUNC : thread->arg[2].i32;
+    flags &= flags & O_PATH ? O_PATH | O_CLOEXEC | O_DIRECTORY | O_NOFOLLOW : ~0;
+    uint32_t mode = thread->arg[is_creat ? 2 : 3].u32 & 07777 & ~thread->process->umask;
+    if ((flags & O_TMPFILE) == O_TMPFILE) {
+        return -EOPNOTSUPP;
+    }
+    bool follows = !(flags & O_NOFOLLOW) && !((flags & O_CREAT) && (flags & O_EXCL));
+    struct linux_node node;
+    int error =
+        linux_resolve_argument(thread, 0,
+                               (follows ? LINUX_FOLLOW : 0) | (flags & O_CREAT ? LINUX_MAY_BE_NEW : 0),
+                               &node);
+    if (error == 0) {
+        error = node.mode == 0 ? linux_node_create(&node, S_IFREG | mode)
+                               : prepare_existing(thread->kernel, &node, flags);
+    }
+    if (error < 0) {
+        return error;
+    }
+    struct linux_file *file = S_ISCHR(node.mode)
+                                  ? linux_device_open(thread->process, basename(node.path), flags)
+                                  : &linux_handle_open(thread->kernel, &node, flags)->file;
+    return file ? linux_descriptor_add(thread->process, file, flags) : -ENXIO;
+}
+
+/* --- syncing --- */
+
+int64_t linux_handle_sync(struct linux_thread *thread, struct linux_handle *handle)
+{
+    struct linux_wait *wait = &thread->wait;
+    struct sim_disk *disk = handle->volume->disk;
+    if (disk != thread->kernel->options.disk) {
+        return 0;
+    }
+    if (wait->is_done) {
+        wait->is_done = false;
+        wait->ticket = 0;
+        return -wait->error;
+    }
+    if (wait->ticket == 0) {
+        wait->ticket = ++thread->kernel->scheduler.last_ticket;
+        if (S_ISDIR(handle->mode)) {
+            sim_disk_sync_directory(disk, wait->ticket,
+                                    handle->inode ? sim_disk_name(disk, handle->inode->file) : "");
+        } else {
+            linux_mirror_collect(handle->inode, 0, LINUX_FILE_BYTES_MAX);
+            sim_disk_sync(disk, wait->ticket, handle->inode->file);
+        }
+    }
+    return linux_block(thread, LINUX_UNINTERRUPTIBLE, 0, 0);
+}
+
+int64_t linux_sys_fsync(struct linux_thread *thread)
+{
+    struct linux_handle *handle = linux_handle_of(thread->file);
+    return handle ? linux_handle_sync(thread, handle) : -EINVAL;
+}

@@ -1,0 +1,143 @@
+/* Advisory locks: flock, and the byte-range locks of processes and of open files. Deadlocks are not
+ * detected. Locks on host files always succeed. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/kernel.h"
+
+#include <sys/file.h>
+
+/* flock is independent of the other locks, so it locks a byte that they cannot reach. */
+#define RANGE_END ((uint64_t)INT64_MAX + 1)
+
+struct linux_lock {
+    struct linux_lock *next;
+    const void *owner;
+    int pid;
+    int type; /* F_RDLCK, F_WRLCK or F_UNLCK. */
+    uint64_t start;
+    uint64_t end;
+};
+
+static void insert(struct linux_lock **link, struct linux_lock lock, uint64_t start, uint64_t end)
+{
+    if (start < end && lock.type != F_UNLCK) {
+        lock.next = *link;
+        lock.start = start;
+        lock.end = end;
+        *link = memcpy(sim_allocate(sizeof lock), &lock, sizeof lock);
+    }
+}
+
+static bool overlaps(const struct linux_lock *a, const struct linux_lock *b)
+{
+    return a->start < b->end && b->start < a->end;
+}
+
+static const struct linux_lock *find_conflict(const struct linux_inode *inode,
+                                              const struct linux_lock *wanted)
+{
+    for (const struct linux_lock *lock = inode && wanted->type != F_UNLCK ? inode->locks : NULL; lock;
+         lock = lock->next) {
+        if (lock->owner != wanted->owner && overlaps(lock, wanted) &&
+            (lock->type == F_WRLCK || wanted->type == F_WRLCK)) {
+            return lock;
+        }
+    }
+    return NULL;
+}
+
+static void apply(struct linux_inode *inode, struct linux_lock wanted)
+{
+    for (struct linux_lock **link = &inode->locks; *link;) {
+        struct linux_lock old = **link;
+        if (old.owner != wanted.owner || !overlaps(&old, &wanted)) {
+            link = &(*link)->next;
+            continue;
+        }
+        free(*link);
+        *link = old.next;
+        insert(link, old, wanted.end, old.end);
+        insert(link, old, old.start, wanted.start);
+        linux_wake_waiters(inode->volume->kernel, NULL);
+    }
+    insert(&inode->locks, wanted, wanted.start, wanted.end);
+}
+
+void linux_locks_release(struct linux_handle *handle, const void *owner)
+{
+    if (handle && handle->inode) {
+        apply(handle->inode, (struct linux_lock){.owner = owner, .type = F_UNLCK, .end = UINT64_MAX});
+    }
+}
+
+static int64_t acquire(struct linux_thread *thread, struct linux_lock wanted, bool waits)
+{
+    struct linux_handle *handle = linux_handle_of(thread->file);
+    if (!handle || !handle->inode) {
+        return 0;
+    }
+    if (find_conflict(handle->inode, &wanted)) {
+        return waits ? linux_block(thread, LINUX_WAITS_ANY, 0, LINUX_INTERRUPTED) : -EAGAIN;
+    }
+    if (linux_descriptor_file(thread->process, thread->arg[0].i32) != thread->file) {
+        return -EBADF; /* Closed during the wait: nothing would release the lock. */
+    }
+    apply(handle->inode, wanted);
+    return 0;
+}
+
+int64_t linux_sys_flock(struct linux_thread *thread)
+{
+    int operation = thread->arg[1].i32 & ~LOCK_NB;
+    if (operation != LOCK_SH && operation != LOCK_EX && operation != LOCK_UN) {
+        return -EINVAL;
+    }
+    struct linux_lock wanted = {NULL, thread->file, -1, F_UNLCK, RANGE_END, RANGE_END + 1};
+    (void)acquire(thread, wanted, false); /* A conversion first gives up the old lock. */
+    wanted.type = operation == LOCK_SH ? F_RDLCK : operation == LOCK_EX ? F_WRLCK : F_UNLCK;
+    return acquire(thread, wanted, !(thread->arg[1].i32 & LOCK_NB));
+}
+
+static int report_conflict(struct linux_thread *thread, const struct linux_lock *lock)
+{
+    struct flock report;
+    memset(&report, 0, sizeof report);
+    report.l_type = (short)(lock ? lock->type : F_UNLCK);
+    if (lock) {
+        report.l_start = (off_t)lock->start;
+        report.l_len = lock->end == RANGE_END ? 0 : (off_t)(lock->end - lock->start);
+        report.l_pid = lock->pid;
+    }
+    return linux_copy_out(thread, thread->arg[2].u64, &report, lock ? sizeof report : sizeof report.l_type);
+}
+
+int64_t linux_locks_control(struct linux_thread *thread, int command)
+{
+    const struct linux_handle *handle = linux_handle_of(thread->file);
+    struct flock request;
+    if (linux_copy_struct(thread, thread->arg[2].u64, &request, sizeof request) < 0) {
+        return -EFAULT;
+    }
+    uint64_t from = (uint64_t)request.l_start;
+    if (handle && request.l_whence != SEEK_SET) {
+        from += request.l_whence == SEEK_CUR ? handle->position : linux_handle_size(handle);
+    }
+    uint64_t to = request.l_len == 0 ? RANGE_END : from + (uint64_t)request.l_len;
+    if ((uint16_t)request.l_type > F_UNLCK || (uint16_t)request.l_whence > SEEK_END || from >= RANGE_END ||
+        to > RANGE_END) {
+        return -EINVAL;
+    }
+    struct linux_lock wanted = {NULL,           thread->file,        -1,
+                                request.l_type, linux_min(from, to), linux_max(from, to)};
+    if (command < F_OFD_GETLK) {
+        wanted.owner = thread->process;
+        wanted.pid = thread->process->pid;
+    }
+    if (command == F_GETLK || command == F_OFD_GETLK) {
+        return report_conflict(thread, find_conflict(handle ? handle->inode : NULL, &wanted));
+    }
+    if (wanted.type != F_UNLCK &&
+        (thread->file->flags & O_ACCMODE) == (wanted.type == F_RDLCK ? O_WRONLY : O_RDONLY)) {
+        return -EBADF;
+    }
+    return acquire(thread, wanted, command == F_SETLKW || command == F_OFD_SETLKW);
+}

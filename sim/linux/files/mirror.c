@@ -1,0 +1,99 @@
+/* Mapped files. sim_disk's memory cannot be mapped into a tracee, so a mapped file has a copy in a
+ * window of the arena. Writes go to both. Stores through a mapping are found by comparing the two
+ * before anything reads or syncs the disk's bytes, and become ordinary unsynced writes. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/kernel.h"
+
+#include <unistd.h>
+
+enum { CHUNK_BYTES = 1 << 15 };
+
+static void require(struct linux_inode *inode, bool is_done)
+{
+    if (!is_done) {
+        linux_abandon(inode->volume->kernel, "the host has no memory for a mapped file: %s", strerror(errno));
+    }
+}
+
+static int arena_fd(const struct linux_inode *inode)
+{
+    return inode->volume->kernel->arena.fd;
+}
+
+static void clear(struct linux_inode *inode, uint64_t from, uint64_t end)
+{
+    require(inode, fallocate(arena_fd(inode), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE,
+                             (off_t)(inode->window + from), (off_t)(end - from)) == 0);
+}
+
+uint64_t linux_mirror_open(struct linux_inode *inode)
+{
+    struct linux_kernel *kernel = inode->volume->kernel;
+    if (inode->window == 0) {
+        if (++kernel->files->last_window >= LINUX_WINDOW_COUNT) {
+            linux_abandon(kernel, "programs have mapped more than a million files");
+        }
+        inode->window = kernel->files->last_window * LINUX_WINDOW_BYTES;
+        linux_mirror_refresh(inode, 0, LINUX_FILE_BYTES_MAX);
+        linux_volume_changed(inode->volume);
+    }
+    return inode->window;
+}
+
+void linux_mirror_refresh(struct linux_inode *inode, uint64_t from, uint64_t end)
+{
+    if (inode->window == 0) {
+        return;
+    }
+    uint8_t bytes[CHUNK_BYTES];
+    uint64_t data_end = linux_min(end, sim_disk_data_end(inode->volume->disk, inode->file));
+    for (size_t size; from < data_end; from += size) {
+        size = linux_min(sizeof bytes, data_end - from);
+        sim_disk_peek(inode->volume->disk, inode->file, from, bytes, size);
+        require(inode, pwrite(arena_fd(inode), bytes, size, (off_t)(inode->window + from)) == (ssize_t)size);
+    }
+    if (from < end) {
+        clear(inode, from, end);
+    }
+}
+
+static void collect_chunk(struct linux_inode *inode, uint64_t from, size_t size)
+{
+    uint8_t mapped[CHUNK_BYTES];
+    uint8_t cached[CHUNK_BYTES];
+    require(inode, pread(arena_fd(inode), mapped, size, (off_t)(inode->window + from)) == (ssize_t)size);
+    sim_disk_peek(inode->volume->disk, inode->file, from, cached, size);
+    for (size_t at = 0; at < size; at += PAGE_SIZE) {
+        struct base_bytes page = {mapped + at, linux_min(PAGE_SIZE, size - at)};
+        if (memcmp(page.data, cached + at, page.size) != 0) {
+            linux_digest(inode->volume->kernel, page.data, page.size);
+            sim_disk_poke(inode->volume->disk, inode->file, from + at, page);
+            linux_volume_changed(inode->volume);
+        }
+    }
+}
+
+void linux_mirror_collect(struct linux_inode *inode, uint64_t from, uint64_t end)
+{
+    if (inode->window == 0 || !inode->has_stores) {
+        return;
+    }
+    uint64_t size = sim_disk_file_size(inode->volume->disk, inode->file);
+    end = linux_min((end + PAGE_SIZE - 1) & PAGE_MASK, size);
+    for (from &= PAGE_MASK; from < end; from += CHUNK_BYTES) {
+        off_t data =
+            lseek(arena_fd(inode), (off_t)(inode->window + from), SEEK_DATA); /* Holes are untouched. */
+        from = data < 0 ? end : (uint64_t)data - inode->window;
+        if (from < end) {
+            collect_chunk(inode, from, linux_min(CHUNK_BYTES, end - from));
+        }
+    }
+}
+
+void linux_mirror_close(struct linux_inode *inode)
+{
+    if (inode->window != 0) {
+        linux_mirror_collect(inode, 0, LINUX_FILE_BYTES_MAX);
+        clear(inode, 0, LINUX_WINDOW_BYTES);
+    }
+}

@@ -1,0 +1,221 @@
+/* Path resolution. Symbolic links, the host's too, resolve within the simulated machine, so
+ * neither they nor ".." lead out of a mount into the host. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/kernel.h"
+
+#include "core/base/hash.h"
+
+#include <unistd.h>
+
+enum { LINK_COUNT_MAX = 40 };
+
+/* The rest of `path`, if it is `prefix` or lies below it. */
+static const char *rest_of(const char *path, const char *prefix)
+{
+    size_t length = strlen(prefix);
+    return strncmp(path, prefix, length) == 0 && (path[length] == '/' || path[length] == '\0') ? path + length
+                                                                                               : NULL;
+}
+
+bool linux_mount_translate(const struct linux_mount *mount, const char *path, char host_path[PATH_MAX])
+{
+    const char *rest = rest_of(path, mount->path);
+    return rest && snprintf(host_path, PATH_MAX, "%s%s", mount->host_path, rest) < PATH_MAX;
+}
+
+const char *linux_node_name(const struct linux_node *node)
+{
+    const char *rest = node->path + strlen(node->volume->prefix);
+    return rest + (*rest == '/');
+}
+
+/* Permissions are normalized, since they depend on the umask under which a package was unpacked. */
+static bool look_on_host(const struct linux_mount *mount, struct linux_node *node)
+{
+    struct stat status;
+    int flags = strcmp(mount->path, node->path) == 0 ? 0 : AT_SYMLINK_NOFOLLOW;
+    if (!linux_mount_translate(mount, node->path, node->host_path) ||
+        fstatat(AT_FDCWD, node->host_path, &status, flags) != 0 ||
+        !(S_ISREG(status.st_mode) || S_ISDIR(status.st_mode) || S_ISLNK(status.st_mode))) {
+        node->host_path[0] = '\0';
+        return false;
+    }
+    node->mode = (status.st_mode & S_IFMT) | (status.st_mode & S_IXUSR ? 0755 : 0644);
+    node->size = S_ISDIR(status.st_mode) ? 0 : (uint64_t)status.st_size;
+    node->is_executable = mount->is_executable;
+    return true;
+}
+
+void linux_lookup(struct linux_kernel *kernel, struct linux_node *node)
+{
+    struct linux_files *files = linux_files_of(kernel);
+    node->volume = files->data.disk && rest_of(node->path, LINUX_DISK_PATH) ? &files->data : &files->root;
+    node->mode = 0;
+    node->size = 0;
+    node->is_executable = false;
+    node->host_path[0] = '\0';
+    const char *name = linux_node_name(node);
+    node->file = sim_disk_find(node->volume->disk, name);
+    if (node->file != 0) {
+        node->mode = sim_disk_attributes(node->volume->disk, node->file)->mode;
+        node->size = sim_disk_file_size(node->volume->disk, node->file);
+    } else if (name[0] == '\0') {
+        node->mode = S_IFDIR | 0700;
+    } else if (node->volume == &files->root) {
+        const struct linux_mount *mount = files->mounts;
+        while (mount && !look_on_host(mount, node)) {
+            mount = mount->next;
+        }
+    }
+}
+
+/* The loader tells libraries apart by inode number, and on most hosts /lib is /usr/lib. */
+uint64_t linux_node_number(const struct linux_node *node)
+{
+    if (node->file != 0) {
+        return sim_disk_attributes(node->volume->disk, node->file)->number;
+    }
+    const char *rest = rest_of(node->path, "/usr");
+    return base_hash_bytes(0, base_bytes_of(rest ? rest : node->path)) >> 12;
+}
+
+/* No host descriptor stays open: a cluster of JVMs would exhaust them. */
+int64_t linux_host_read(const char *host_path, uint64_t offset, void *bytes, size_t size)
+{
+    int fd = open(host_path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0) {
+        return -errno;
+    }
+    int64_t count = pread(fd, bytes, size, (off_t)offset);
+    count = count < 0 ? -errno : count;
+    (void)close(fd);
+    return count;
+}
+
+int64_t linux_node_read(const struct linux_node *node, uint64_t offset, void *bytes, size_t size)
+{
+    if (node->file == 0) {
+        return linux_host_read(node->host_path, offset, bytes, size);
+    }
+    size = linux_min(size, node->size - offset);
+    sim_disk_peek(node->volume->disk, node->file, offset, bytes, size);
+    return (int64_t)size;
+}
+
+int linux_node_target(const struct linux_node *node, const struct linux_process *process,
+                      char target[PATH_MAX])
+{
+    int64_t size;
+    if (!S_ISLNK(node->mode)) {
+        return -EINVAL;
+    }
+    if (process && process->program && strcmp(node->path, "/proc/self/exe") == 0) {
+        size = snprintf(target, PATH_MAX, "%s", process->program);
+    } else if (node->file != 0) {
+        size = linux_node_read(node, 0, target, PATH_MAX - 1);
+    } else {
+        size = readlink(node->host_path, target, PATH_MAX - 1);
+    }
+    target[size < 0 ? 0 : size] = '\0';
+    return size > 0 ? 0 : -ENOENT;
+}
+
+/* --- walking --- */
+
+static void go_up(char *path)
+{
+    size_t length = strlen(path);
+    while (path[length] != '/') {
+        length--;
+    }
+    path[linux_max(length, 1)] = '\0';
+}
+
+static int go_to(char path[PATH_MAX], const char *name, size_t size)
+{
+    size_t length = path[1] == '\0' ? 0 : strlen(path);
+    if (size > NAME_MAX || length + 1 + size >= PATH_MAX) {
+        return -ENAMETOOLONG;
+    }
+    if (size == 2 && memcmp(name, "..", 2) == 0) {
+        go_up(path);
+    } else if (size != 1 || name[0] != '.') {
+        path[length] = '/';
+        memcpy(path + length + 1, name, size);
+        path[length + 1 + size] = '\0';
+    }
+    return 0;
+}
+
+/* Replaces the link at the end of the node's path: `pending` becomes its target and then `rest`. */
+static int expand_link(struct linux_node *node, const struct linux_process *process, const char *rest,
+                       char pending[PATH_MAX])
+{
+    char target[PATH_MAX];
+    int error = linux_node_target(node, process, target);
+    if (error < 0 || strlen(target) + strlen(rest) >= PATH_MAX) {
+        return error < 0 ? error : -ENAMETOOLONG;
+    }
+    memmove(pending + strlen(target), rest, strlen(rest) + 1);
+    memcpy(pending, target, strlen(target));
+    go_up(node->path);
+    if (target[0] == '/') {
+        node->path[1] = '\0';
+    }
+    linux_lookup(node->volume->kernel, node);
+    return 0;
+}
+
+int linux_resolve(struct linux_kernel *kernel, const struct linux_process *process, const char *base,
+                  const char *path, int how, struct linux_node *node)
+{
+    char pending[PATH_MAX];
+    (void)snprintf(node->path, sizeof node->path, "%s", path[0] == '/' ? "/" : base);
+    if (path[0] == '\0' || node->path[0] == '\0') {
+        return -ENOENT;
+    }
+    linux_lookup(kernel, node);
+    int link_count = 0;
+    for (path += strspn(path, "/"); *path != '\0'; path += strspn(path, "/")) {
+        size_t size = strcspn(path, "/");
+        int error = node->mode == 0 ? -ENOENT : go_to(node->path, path, size);
+        if (error < 0) {
+            return error;
+        }
+        path += size;
+        linux_lookup(kernel, node);
+        if (S_ISLNK(node->mode) && (*path == '/' || (how & LINUX_FOLLOW))) {
+            error = ++link_count > LINK_COUNT_MAX ? -ELOOP : expand_link(node, process, path, pending);
+            path = pending;
+        } else if (*path == '/' && node->mode != 0 && !S_ISDIR(node->mode)) {
+            error = -ENOTDIR;
+        }
+        if (error < 0) {
+            return error;
+        }
+    }
+    return node->mode != 0 || (how & LINUX_MAY_BE_NEW) ? 0 : -ENOENT;
+}
+
+int linux_resolve_at(struct linux_thread *thread, int fd, const char *path, int how, struct linux_node *node)
+{
+    char base[PATH_MAX];
+    base[0] = '\0';
+    if (path[0] != '/' && path[0] != '\0') {
+        struct linux_file *file =
+            fd == AT_FDCWD ? thread->process->directory : linux_descriptor_file(thread->process, fd);
+        const struct linux_handle *handle = linux_handle_of(file);
+        if (!handle || !S_ISDIR(handle->mode)) {
+            return file ? -ENOTDIR : -EBADF;
+        }
+        linux_file_path(file, base);
+    }
+    return linux_resolve(thread->kernel, thread->process, base, path, how, node);
+}
+
+int linux_resolve_argument(struct linux_thread *thread, int slot, int how, struct linux_node *node)
+{
+    char path[PATH_MAX];
+    int error = linux_copy_string(thread, thread->arg[slot + 1].u64, path, sizeof path);
+    return error < 0 ? error : linux_resolve_at(thread, thread->arg[slot].i32, path, how, node);
+}

@@ -1,0 +1,271 @@
+/* The two volumes, their initial content, and the simulator's own access to them. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/kernel.h"
+
+/* As vm.dirty_expire_centisecs: unsynced data reaches the medium after one to two such periods. */
+#define WRITE_BACK_NS (30 * LINUX_SECOND)
+
+static uint64_t no_time(void *context)
+{
+    (void)context;
+    return 0;
+}
+
+static void no_event(void *context, uint64_t time_ns)
+{
+    (void)context;
+    (void)time_ns;
+}
+
+static void populate(struct linux_kernel *kernel)
+{
+    static const struct {
+        const char *path;
+        uint32_t mode;
+        const char *text;
+    } initial[] = {
+        {"/dev/null", S_IFCHR | 0666, ""},
+        {"/dev/zero", S_IFCHR | 0666, ""},
+        {"/dev/random", S_IFCHR | 0666, ""},
+        {"/dev/urandom", S_IFCHR | 0666, ""},
+        {"/dev/stdin", S_IFCHR | 0666, ""},
+        {"/dev/stdout", S_IFCHR | 0666, ""},
+        {"/dev/stderr", S_IFCHR | 0666, ""},
+        {"/dev/shm", S_IFDIR | 0777, ""},
+        {"/etc/passwd", S_IFREG | 0644, "root:x:0:0::/:/bin/sh\nserver:x:1000:1000::/tmp:/bin/sh\n"},
+        {"/etc/group", S_IFREG | 0644, "root:x:0:\nserver:x:1000:\n"},
+        {"/etc/nsswitch.conf", S_IFREG | 0644, "passwd: files\ngroup: files\nhosts: files\n"},
+        {"/proc/self/exe", S_IFLNK | 0777, ""},
+        {"/proc/sys/net/core/somaxconn", S_IFREG | 0444, "4096\n"},
+        {"/run", S_IFDIR | 0777, ""},
+        {"/tmp", S_IFDIR | 0777, ""},
+        {LINUX_DISK_PATH, S_IFDIR | 0700, ""},
+    };
+    static const char *const libraries[] = {"/lib", "/lib64", "/usr/lib", "/usr/lib64"};
+    for (size_t i = 0; i < sizeof initial / sizeof initial[0]; i++) {
+        (void)linux_files_install(kernel, initial[i].path, initial[i].mode, base_bytes_of(initial[i].text));
+    }
+    char text[160];
+    uint32_t ip = kernel->options.address;
+    (void)snprintf(text, sizeof text, "127.0.0.1 localhost\n%u.%u.%u.%u %s\n", ip >> 24, ip >> 16 & 255,
+                   ip >> 8 & 255, ip & 255, kernel->host_name);
+    (void)linux_kernel_write_file(kernel, "/etc/hosts", base_bytes_of(text));
+    (void)snprintf(text, sizeof text, "0-%u\n", kernel->options.cpu_count - 1);
+    (void)linux_kernel_write_file(kernel, "/sys/devices/system/cpu/online", base_bytes_of(text));
+    (void)linux_kernel_write_file(kernel, "/sys/devices/system/cpu/possible", base_bytes_of(text));
+    for (size_t i = 0; i < sizeof libraries / sizeof libraries[0]; i++) {
+        linux_kernel_mount(kernel, libraries[i], libraries[i], false);
+    }
+}
+
+struct linux_files *linux_files_of(struct linux_kernel *kernel)
+{
+    if (!kernel->files) {
+        struct linux_files *files = sim_allocate(sizeof *files);
+        kernel->files = files;
+        files->write_back_ns = LINUX_NEVER;
+        files->root_host = (struct sim_disk_host){.now = no_time, .arm = no_event};
+        sim_random_init(&files->root_random, 0, 0, 0, SIM_FOR_DISK);
+        files->root =
+            (struct linux_volume){kernel, sim_disk_new(&files->root_host, &files->root_random), "", NULL};
+        sim_disk_use_journal(files->root.disk);
+        populate(kernel);
+        files->data = (struct linux_volume){kernel, kernel->options.disk, LINUX_DISK_PATH, NULL};
+    }
+    return kernel->files;
+}
+
+void linux_files_free(struct linux_kernel *kernel)
+{
+    struct linux_files *files = kernel->files;
+    if (!files) {
+        return;
+    }
+    assert(!files->root.inodes);
+    assert(!files->data.inodes);
+    while (files->mounts) {
+        struct linux_mount *mount = files->mounts;
+        files->mounts = mount->next;
+        free(mount->path);
+        free(mount->host_path);
+        free(mount);
+    }
+    sim_disk_free(files->root.disk);
+    free(files);
+}
+
+/* --- the disk's time --- */
+
+void linux_volume_changed(struct linux_volume *volume)
+{
+    struct linux_files *files = volume->kernel->files;
+    if (volume == &files->data) {
+        files->write_back_ns = linux_min(files->write_back_ns, linux_now(volume->kernel) + WRITE_BACK_NS);
+        return;
+    }
+    struct sim_disk_done done;
+    while (sim_disk_take(volume->disk, &done)) {
+        assert(done.token == 0);
+    }
+    (void)sim_disk_write_back(volume->disk);
+}
+
+int linux_volume_result(struct linux_volume *volume)
+{
+    static const int errors[] = {
+        [DISK_NOT_FOUND] = ENOENT, [DISK_EXISTS] = EEXIST, [DISK_FULL] = ENOSPC, [DISK_IO_ERROR] = EIO};
+    linux_volume_changed(volume);
+    return -errors[sim_disk_last_status(volume->disk)];
+}
+
+uint64_t linux_files_next(const struct linux_kernel *kernel)
+{
+    return kernel->files && !kernel->is_off ? kernel->files->write_back_ns : LINUX_NEVER;
+}
+
+void linux_files_run(struct linux_kernel *kernel)
+{
+    struct linux_files *files = kernel->files;
+    if (!files || !files->data.disk) {
+        return;
+    }
+    if (linux_files_next(kernel) <= linux_now(kernel)) {
+        bool has_stores = false;
+        for (struct linux_inode *inode = files->data.inodes; inode; inode = inode->next) {
+            linux_mirror_collect(inode, 0, LINUX_FILE_BYTES_MAX);
+            has_stores = has_stores || inode->has_stores;
+        }
+        bool is_dirty = sim_disk_write_back(files->data.disk) || has_stores;
+        files->write_back_ns = is_dirty ? linux_now(kernel) + WRITE_BACK_NS : LINUX_NEVER;
+    }
+    sim_disk_settle(files->data.disk);
+}
+
+void linux_kernel_disk_changed(struct linux_kernel *kernel)
+{
+    for (struct linux_inode *inode = kernel->files ? kernel->files->data.inodes : NULL; inode;
+         inode = inode->next) {
+        if (!inode->has_stores) { /* Dirty pages stay in memory, whatever happens to the medium. */
+            linux_mirror_refresh(inode, 0, LINUX_FILE_BYTES_MAX);
+        }
+    }
+}
+
+void linux_kernel_disk_done(struct linux_kernel *kernel, uint64_t token, enum disk_status status)
+{
+    if (token == 0) {
+        return;
+    }
+    if (status != DISK_OK || sim_disk_behaviour(kernel->options.disk)->misdirect_ppm > 0) {
+        linux_kernel_disk_changed(kernel);
+    }
+    for (struct linux_thread *thread = kernel->scheduler.threads; thread; thread = thread->next) {
+        if (thread->wait.ticket == token) {
+            thread->wait.is_done = true;
+            thread->wait.error = status == DISK_OK ? 0 : EIO;
+            linux_wake(thread);
+        }
+    }
+    linux_settle(kernel);
+}
+
+/* --- the simulator's access --- */
+
+static int install_one(struct linux_kernel *kernel, const char *path, uint32_t mode, struct base_bytes bytes)
+{
+    struct linux_node node;
+    int error = linux_resolve(kernel, NULL, "/", path, LINUX_FOLLOW | LINUX_MAY_BE_NEW, &node);
+    if (error < 0 || (S_ISDIR(mode) && S_ISDIR(node.mode))) {
+        return error;
+    }
+    if (node.mode != 0 && (S_ISDIR(mode) || S_ISDIR(node.mode))) {
+        return S_ISDIR(mode) ? -ENOTDIR : -EISDIR;
+    }
+    if (strlen(linux_node_name(&node)) > SIM_DISK_NAME_LENGTH_MAX) {
+        return -ENAMETOOLONG;
+    }
+    struct sim_disk *disk = node.volume->disk;
+    disk_file file = sim_disk_reserve(disk);
+    sim_disk_attributes(disk, file)->mode = mode;
+    sim_disk_attributes(disk, file)->modified_ns = kernel->host.wall(kernel->host.context);
+    sim_disk_fill(disk, file, bytes);
+    sim_disk_install(disk, file, linux_node_name(&node));
+    sim_disk_close(disk, file);
+    return 0;
+}
+
+static int install_parents(struct linux_kernel *kernel, const char *path)
+{
+    char *copy = linux_copy_text(path);
+    int error = 0;
+    for (char *slash = strchr(copy, '/'); slash && error == 0; slash = strchr(slash + 1, '/')) {
+        *slash = '\0';
+        error = slash == copy ? 0 : install_one(kernel, copy, S_IFDIR | 0700, (struct base_bytes){0});
+        *slash = '/';
+    }
+    free(copy);
+    return error;
+}
+
+int linux_files_install(struct linux_kernel *kernel, const char *path, uint32_t mode, struct base_bytes bytes)
+{
+    int error = install_parents(kernel, path);
+    return error < 0 ? error : install_one(kernel, path, mode, bytes);
+}
+
+int linux_kernel_write_file(struct linux_kernel *kernel, const char *path, struct base_bytes bytes)
+{
+    bool is_script = bytes.size >= 2 && memcmp(bytes.data, "#!", 2) == 0;
+    return -linux_files_install(kernel, path, S_IFREG | (is_script ? 0700 : 0600), bytes);
+}
+
+int linux_kernel_make_directory(struct linux_kernel *kernel, const char *path)
+{
+    return -linux_files_install(kernel, path, S_IFDIR | 0700, (struct base_bytes){0});
+}
+
+int linux_kernel_remove_tree(struct linux_kernel *kernel, const char *path)
+{
+    struct linux_node node;
+    int error = linux_resolve(kernel, NULL, "/", path, 0, &node);
+    if (error == 0) {
+        sim_disk_erase(node.volume->disk, linux_node_name(&node));
+    }
+    return -error;
+}
+
+int linux_kernel_read_file(struct linux_kernel *kernel, const char *path, uint8_t **bytes, size_t *size)
+{
+    struct linux_node node;
+    int error = linux_resolve(kernel, NULL, "/", path, LINUX_FOLLOW, &node);
+    if (error < 0 || S_ISDIR(node.mode)) {
+        return error < 0 ? -error : EISDIR;
+    }
+    for (struct linux_inode *inode = node.volume->inodes; inode; inode = inode->next) {
+        linux_mirror_collect(inode, 0, inode->file == node.file ? node.size : 0);
+    }
+    uint8_t *content = sim_allocate(node.size + 1);
+    int64_t count = linux_node_read(&node, 0, content, node.size);
+    if (count < 0) {
+        free(content);
+        return (int)-count;
+    }
+    *bytes = content;
+    *size = (size_t)count;
+    return 0;
+}
+
+void linux_kernel_mount(struct linux_kernel *kernel, const char *path, const char *host_path,
+                        bool is_executable)
+{
+    struct linux_files *files = linux_files_of(kernel);
+    struct linux_node node;
+    if (install_parents(kernel, path) < 0 ||
+        linux_resolve(kernel, NULL, "/", path, LINUX_MAY_BE_NEW, &node) < 0) {
+        return; /* A lookup of the path fails for the same reason. */
+    }
+    struct linux_mount *mount = sim_allocate(sizeof *mount);
+    *mount = (struct linux_mount){files->mounts, linux_copy_text(node.path[1] == '\0' ? "" : node.path),
+                                  linux_copy_text(host_path), is_executable};
+    files->mounts = mount;
+}

@@ -1,0 +1,51 @@
+/* The ptrace primitives that the files of this folder share. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_LINUX_HOST_CONTROL_H
+#define SIM_LINUX_HOST_CONTROL_H
+
+#include "sim/linux/host/tracee.h"
+
+#include <sys/ptrace.h>
+
+/* A tracee gets this signal after each tick of its own processor time. Ticks trigger the search
+ * for spin loops, and have no effect that a program can see. */
+enum { LINUX_TICK_SIGNAL = SIGPROF, LINUX_TICK_US = 10000 };
+
+/* What linux_control_resume returns, beside signal numbers. */
+enum {
+    LINUX_EVENT_LOST = 0,
+    LINUX_EVENT_ENTRY = SIGTRAP | PTRACE_EVENT_SECCOMP << 8,
+    LINUX_EVENT_EXEC = SIGTRAP | PTRACE_EVENT_EXEC << 8,
+    LINUX_EVENT_RETURN = SIGTRAP | 0x80
+};
+
+enum { LINUX_SYSCALL_OPCODE = 0x050f, LINUX_XSAVE_BYTES_MAX = 1 << 15 };
+
+/* The stub ends with a syscall instruction. */
+#define LINUX_GADGET_ADDRESS (LINUX_STUB_ADDRESS + LINUX_STUB_BYTES - 16)
+
+struct linux_tracee {
+    struct linux_arena *arena;
+    pid_t pid; /* 0 once reaped. */
+    int status;
+    int event;                      /* Where it is stopped. */
+    struct user_regs_struct gadget; /* Registers that lead to a syscall instruction. */
+    struct linux_context *loaded;   /* Whose vectors the processor holds, or NULL. */
+    size_t xsave_size;
+    uint8_t xsave[LINUX_XSAVE_BYTES_MAX]; /* ptrace accepts only the processor's whole area. */
+};
+
+int linux_control_wait(struct linux_tracee *tracee);
+/* Suppresses any signal that the tracee is stopped for, and waits for its next stop. */
+int linux_control_resume(struct linux_tracee *tracee, enum __ptrace_request how);
+/* Resumes until `event`; false if the tracee is lost or faults first. */
+bool linux_control_reach(struct linux_tracee *tracee, enum __ptrace_request how, int event);
+void linux_control_get_registers(struct linux_tracee *tracee, struct user_regs_struct *registers);
+void linux_control_get_vectors(struct linux_tracee *tracee, struct linux_context *context);
+void linux_control_start_ticks(struct linux_tracee *tracee);
+
+/* Single-steps in search of a spin loop of at most `length_max` instructions. If there is one,
+ * stops at a state of it that does not depend on where the search began, and returns true. */
+bool linux_spin_park(struct linux_tracee *tracee, uint32_t length_max);
+
+#endif

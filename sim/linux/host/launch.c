@@ -1,0 +1,234 @@
+/* Starts a tracee, and removes what a new process would inherit from the host. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/host/control.h"
+
+#include "sim/base/memory.h"
+
+#include <assert.h>
+#include <elf.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <seccomp.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+#include <sys/personality.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+extern const unsigned char linux_stub[];
+extern const size_t linux_stub_size;
+
+enum { PROGRAM_FD = LINUX_ARENA_FD + 1, STACK_BYTES = 8 << 20 };
+
+static_assert(sizeof(struct linux_page) <= LINUX_PAGE_BYTES, "the stub follows the page");
+
+bool linux_arena_open(struct linux_arena *arena, struct linux_error *error)
+{
+    struct rlimit limit;
+    if (getrlimit(RLIMIT_FSIZE, &limit) == 0 && limit.rlim_cur < LINUX_WINDOW_BYTES * LINUX_WINDOW_COUNT) {
+        return linux_fail(error,
+                          "the file size limit forbids a sparse memory file; run `ulimit -f unlimited`");
+    }
+    int fd = memfd_create("faultline", MFD_CLOEXEC);
+    uint8_t *shared = MAP_FAILED;
+    if (fd >= 0 && ftruncate(fd, (off_t)(LINUX_WINDOW_BYTES * LINUX_WINDOW_COUNT)) == 0) {
+        shared = mmap(NULL, LINUX_PAGE_BYTES + LINUX_STUB_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+    }
+    if (shared == MAP_FAILED) {
+        (void)linux_fail(error, "cannot create shared memory: %s; check `ulimit -n` and `ulimit -v`",
+                         strerror(errno));
+        if (fd >= 0) {
+            (void)close(fd);
+        }
+        return false;
+    }
+    assert(LINUX_STUB_ADDRESS + linux_stub_size <= LINUX_GADGET_ADDRESS);
+    memcpy(shared + LINUX_PAGE_BYTES, linux_stub, linux_stub_size);
+    base_store_u32(shared + (LINUX_GADGET_ADDRESS - LINUX_PAGE_ADDRESS), LINUX_SYSCALL_OPCODE);
+    arena->fd = fd;
+    arena->page = (void *)shared;
+    return true;
+}
+
+void linux_arena_close(struct linux_arena *arena)
+{
+    if (arena->page) {
+        (void)munmap(arena->page, LINUX_PAGE_BYTES + LINUX_STUB_BYTES);
+        (void)close(arena->fd);
+        arena->page = NULL;
+    }
+}
+
+/* --- in the child --- */
+
+#define CONTAINER_REMEDY "start a container with --cap-add SYS_PTRACE --security-opt seccomp=unconfined"
+
+/* Reports a failure through the shared page. */
+static void require(struct linux_arena *arena, bool is_done, const char *what, const char *remedy)
+{
+    if (!is_done) {
+        struct linux_error error = {0};
+        (void)linux_fail(&error, "%s: %s; %s", what, strerror(errno), remedy);
+        memcpy(arena->page->argument, error.text, sizeof error.text);
+        _exit(EXIT_FAILURE);
+    }
+}
+
+/* The program is executed by descriptor, because its host path would move the stack. */
+static bool arrange_descriptors(int arena_fd, const char *host_path)
+{
+    if (dup2(arena_fd, LINUX_ARENA_FD) < 0 || fcntl(LINUX_ARENA_FD, F_SETFD, 0) != 0) {
+        return false;
+    }
+    closefrom(PROGRAM_FD);
+    for (int fd = 0; fd < LINUX_ARENA_FD; fd++) {
+        (void)close(fd);
+    }
+    int fd = open(host_path, O_RDONLY | O_CLOEXEC);
+    return fd >= 0 && dup3(fd, PROGRAM_FD, O_CLOEXEC) >= 0;
+}
+
+/* Every call stops for the supervisor. One by another ABI, such as int 0x80, kills the process. */
+static bool install_filter(void)
+{
+    scmp_filter_ctx filter = seccomp_init(SCMP_ACT_TRACE(0));
+    if (!filter) {
+        return false;
+    }
+    (void)seccomp_attr_set(filter, SCMP_FLTATR_API_SYSRAWRC, 1);
+    (void)seccomp_attr_set(filter, SCMP_FLTATR_CTL_SSB, 1); /* Older kernels slow filtered processes down. */
+    errno = -seccomp_load(filter);
+    return errno == 0;
+}
+
+static _Noreturn void become_tracee(struct linux_arena *arena, const struct linux_launch *launch,
+                                    pid_t parent)
+{
+    /* This covers the time until PTRACE_O_EXITKILL is set. */
+    if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent) {
+        _exit(EXIT_FAILURE);
+    }
+    (void)setpgid(0, 0);
+    (void)setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
+    require(arena, arrange_descriptors(arena->fd, launch->host_path), launch->host_path,
+            "check that it is readable");
+    require(arena, setrlimit(RLIMIT_STACK, &(struct rlimit){STACK_BYTES, STACK_BYTES}) == 0,
+            "cannot set the stack limit", "raise `ulimit -Hs` to 8192");
+    require(arena, personality(ADDR_NO_RANDOMIZE) >= 0,
+            "this host forbids disabling address randomization with personality()", CONTAINER_REMEDY);
+    require(arena, ptrace(PTRACE_TRACEME, 0, NULL, NULL) == 0, "this host forbids ptrace",
+            "run outside `strace -f` and debuggers, set kernel.yama.ptrace_scope to 0 or 1, "
+            "or " CONTAINER_REMEDY);
+    sigset_t none;
+    (void)sigemptyset(&none);
+    (void)sigprocmask(SIG_SETMASK, &none, NULL);
+    (void)raise(SIGSTOP);
+    require(arena, install_filter(), "this host forbids seccomp filters",
+            "use a kernel with CONFIG_SECCOMP_FILTER, or " CONTAINER_REMEDY);
+    require(arena, prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0, "this host cannot trap rdtsc",
+            "use a native x86-64 Linux kernel");
+    (void)syscall(SYS_execveat, PROGRAM_FD, "", launch->arguments, launch->environment, AT_EMPTY_PATH);
+    (void)prctl(PR_SET_TSC, PR_TSC_ENABLE);
+    require(arena, false, launch->host_path, "check that it runs outside Faultline");
+    abort();
+}
+
+/* --- in the supervisor --- */
+
+static bool map_shared(struct linux_tracee *tracee, uint64_t address, uint64_t size, uint64_t protection)
+{
+    uint64_t arguments[6] = {address,        size,
+                             protection,     MAP_SHARED | MAP_FIXED,
+                             LINUX_ARENA_FD, address - LINUX_PAGE_ADDRESS};
+    return linux_tracee_call(tracee, SYS_mmap, arguments) == (int64_t)address;
+}
+
+/* Borrows the program's first instruction for the call that maps the stub. */
+static bool map_stub(struct linux_tracee *tracee)
+{
+    void *entry = (void *)tracee->gadget.rip;
+    long text = ptrace(PTRACE_PEEKTEXT, tracee->pid, entry, NULL);
+    bool is_mapped = ptrace(PTRACE_POKETEXT, tracee->pid, entry, (void *)LINUX_SYSCALL_OPCODE) == 0 &&
+                     map_shared(tracee, LINUX_STUB_ADDRESS, LINUX_STUB_BYTES, PROT_READ | PROT_EXEC) &&
+                     ptrace(PTRACE_POKETEXT, tracee->pid, entry, (void *)text) == 0;
+    tracee->gadget.rip = LINUX_GADGET_ADDRESS;
+    return is_mapped && map_shared(tracee, LINUX_PAGE_ADDRESS, LINUX_PAGE_BYTES, PROT_READ | PROT_WRITE);
+}
+
+static bool rewrite_auxiliary_vector(struct linux_tracee *tracee, const struct linux_launch *launch)
+{
+    uint64_t at = tracee->gadget.rsp + 8;
+    uint64_t pair[2];
+    for (int lists = 0; lists < 2; at += 8) { /* Arguments and environment. */
+        if (linux_tracee_read(tracee, at, pair, 8) != 8) {
+            return false;
+        }
+        lists += pair[0] == 0;
+    }
+    for (; linux_tracee_read(tracee, at, pair, sizeof pair) == sizeof pair && pair[0] != AT_NULL;
+         at += sizeof pair) {
+        if (pair[0] == AT_RANDOM) {
+            (void)linux_tracee_write(tracee, pair[1], launch->random, sizeof launch->random);
+        } else if (pair[0] == AT_SYSINFO_EHDR) {
+            pair[1] = LINUX_STUB_ADDRESS;
+        } else if (pair[0] >= AT_UID && pair[0] <= AT_EGID) {
+            pair[1] = launch->user_id;
+        }
+        if (linux_tracee_write(tracee, at, pair, sizeof pair) != sizeof pair) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool take_over(struct linux_tracee *tracee, const struct linux_launch *launch,
+                      struct linux_context *context)
+{
+    long options = PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACEFORK | PTRACE_O_TRACEEXEC |
+                   PTRACE_O_TRACESYSGOOD;
+    if (linux_control_wait(tracee) == LINUX_EVENT_LOST ||
+        ptrace(PTRACE_SETOPTIONS, tracee->pid, NULL, (void *)options) != 0 ||
+        !linux_control_reach(tracee, PTRACE_CONT, LINUX_EVENT_EXEC) ||
+        !linux_control_reach(tracee, PTRACE_SYSCALL, LINUX_EVENT_RETURN)) {
+        return false;
+    }
+    linux_control_get_registers(tracee, &context->registers);
+    linux_control_get_vectors(tracee, context);
+    linux_context_reset_vectors(context);
+    tracee->gadget = context->registers;
+    return tracee->xsave_size > 0 && map_stub(tracee) && rewrite_auxiliary_vector(tracee, launch);
+}
+
+struct linux_tracee *linux_tracee_launch(struct linux_arena *arena, const struct linux_launch *launch,
+                                         struct linux_context *context, struct linux_error *error)
+{
+    char *report = arena->page->argument;
+    report[0] = '\0';
+    pid_t parent = getpid();
+    pid_t pid = fork();
+    if (pid == 0) {
+        become_tracee(arena, launch, parent);
+    }
+    if (pid < 0) {
+        (void)linux_fail(error, "cannot start a process: %s; use fewer jobs or raise `ulimit -u`",
+                         strerror(errno));
+        return NULL;
+    }
+    struct linux_tracee *tracee = sim_allocate(sizeof *tracee);
+    tracee->arena = arena;
+    tracee->pid = pid;
+    if (!take_over(tracee, launch, context)) {
+        (void)linux_fail(error, "%s",
+                         report[0] != '\0'
+                             ? report
+                             : "cannot control a child process with ptrace and process_vm_readv; use native "
+                               "x86-64 Linux, or " CONTAINER_REMEDY);
+        linux_tracee_free(tracee);
+        return NULL;
+    }
+    linux_control_start_ticks(tracee);
+    return tracee;
+}

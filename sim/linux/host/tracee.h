@@ -1,0 +1,88 @@
+/* A host process under ptrace: an address space and a processor, and nothing else.
+ *
+ * It has one host thread. Simulated threads are register sets that take turns on it, and it never
+ * receives a real signal. This folder knows nothing of the emulation. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_LINUX_HOST_TRACEE_H
+#define SIM_LINUX_HOST_TRACEE_H
+
+#include "sim/linux/linux.h"
+#include "sim/linux/stub/page.h"
+
+#include <signal.h>
+#include <sys/user.h>
+
+enum {
+    LINUX_ARENA_FD = 3,       /* In every tracee. */
+    LINUX_VECTOR_BYTES = 2688 /* An XSAVE area up to and including AVX-512. */
+};
+
+/* The arena is divided into windows. The first holds the page and the stub. */
+#define LINUX_WINDOW_BYTES (UINT64_C(1) << 40)
+#define LINUX_WINDOW_COUNT (UINT64_C(1) << 20)
+
+/* A sparse memory file that all tracees of a machine inherit. */
+struct linux_arena {
+    int fd;
+    struct linux_page *page; /* NULL while the arena is closed. */
+    uint64_t stop_count;
+    uint64_t ended_cpu_ns;
+};
+
+/* The processor state of a simulated thread. */
+struct linux_context {
+    struct user_regs_struct registers;
+    uint8_t vectors[LINUX_VECTOR_BYTES]; /* Stale while loaded: see linux_tracee_unload. */
+};
+
+enum linux_stop {
+    LINUX_STOP_CALL,    /* At a system call; orig_rax is its number. */
+    LINUX_STOP_FAULT,   /* An instruction raised a signal. */
+    LINUX_STOP_SPIN,    /* In a loop that only another thread can end. */
+    LINUX_STOP_ENDLESS, /* No system call in LINUX_COMPUTE_SECONDS_MAX of host processor time. */
+    LINUX_STOP_LOST     /* The host process is gone. */
+};
+
+enum { LINUX_COMPUTE_SECONDS_MAX = 5 };
+
+struct linux_launch {
+    const char *host_path;
+    const char *const *arguments;
+    const char *const *environment;
+    uint64_t random[2]; /* For AT_RANDOM. */
+    uint32_t user_id;
+};
+
+struct linux_tracee;
+
+/* Fills in the error and returns false. */
+bool linux_fail(struct linux_error *error, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
+bool linux_arena_open(struct linux_arena *arena, struct linux_error *error);
+void linux_arena_close(struct linux_arena *arena);
+
+/* Loads a program and sets `context` to its first instruction. NULL on failure. */
+struct linux_tracee *linux_tracee_launch(struct linux_arena *arena, const struct linux_launch *launch,
+                                         struct linux_context *context, struct linux_error *error);
+/* A copy of the address space; NULL if the host refuses. */
+struct linux_tracee *linux_tracee_fork(struct linux_tracee *tracee);
+void linux_tracee_free(struct linux_tracee *tracee);
+
+enum linux_stop linux_tracee_run(struct linux_tracee *tracee, struct linux_context *context,
+                                 siginfo_t *fault);
+/* Call before reading, changing or freeing the vectors of a context that has run. */
+void linux_tracee_unload(struct linux_tracee *tracee, struct linux_context *context);
+/* The vector state of a new process or a signal handler. */
+void linux_context_reset_vectors(struct linux_context *context);
+/* Makes vectors that come from a program's memory safe to load. */
+void linux_context_sanitize_vectors(struct linux_context *context);
+
+/* Executes a system call on the host kernel. Returns its result or -errno. */
+int64_t linux_tracee_call(struct linux_tracee *tracee, uint64_t number, const uint64_t arguments[6]);
+/* These return how many bytes were accessible. */
+size_t linux_tracee_read(struct linux_tracee *tracee, uint64_t address, void *bytes, size_t size);
+size_t linux_tracee_write(struct linux_tracee *tracee, uint64_t address, const void *bytes, size_t size);
+uint64_t linux_tracee_cpu_ns(const struct linux_tracee *tracee);
+bool linux_tracee_is_lost(struct linux_tracee *tracee);
+
+#endif

@@ -1,0 +1,117 @@
+/* Character devices, and the standard output and error of spawned processes. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/kernel.h"
+
+enum { LINE_BYTES_MAX = 1 << 22 }; /* Longer lines are split. */
+
+struct output {
+    struct linux_file file;
+    int pid;
+    int stream;
+    struct linux_queue line;
+};
+
+static void end_line(struct output *output)
+{
+    const struct linux_host *host = &output->file.kernel->host;
+    size_t size = output->line.size;
+    linux_queue_push(&output->line, "", 1);
+    if (host->output) {
+        host->output(host->context, output->pid, output->stream,
+                     (struct base_bytes){output->line.front, size});
+    }
+    linux_queue_pop(&output->line, size + 1);
+}
+
+static int64_t output_write(struct linux_file *file, struct linux_io *io)
+{
+    struct output *output = (struct output *)file;
+    for (size_t at = 0, size; at < io->size; at += size + 1) {
+        const uint8_t *newline = memchr(io->bytes + at, '\n', io->size - at);
+        size = (newline ? (size_t)(newline - io->bytes) : io->size) - at;
+        linux_queue_push(&output->line, io->bytes + at, size);
+        if (newline || output->line.size >= LINE_BYTES_MAX) {
+            end_line(output);
+        }
+    }
+    return (int64_t)io->size;
+}
+
+static uint32_t output_poll(struct linux_file *file)
+{
+    (void)file;
+    return LINUX_WRITABLE;
+}
+
+static void output_close(struct linux_file *file)
+{
+    struct output *output = (struct output *)file;
+    if (output->line.size > 0) {
+        end_line(output);
+    }
+    linux_queue_release(&output->line);
+    free(output);
+}
+
+struct linux_file *linux_output_open(struct linux_kernel *kernel, int pid, int stream)
+{
+    static const struct linux_file_type type = {.mode = S_IFIFO,
+                                                .write = output_write,
+                                                .poll = output_poll,
+                                                .close = output_close};
+    struct output *output = linux_file_new(kernel, &type, sizeof *output, O_WRONLY);
+    output->pid = pid;
+    output->stream = stream;
+    return &output->file;
+}
+
+static int64_t discard(struct linux_file *file, struct linux_io *io)
+{
+    (void)file;
+    return (int64_t)io->size;
+}
+
+static int64_t read_nothing(struct linux_file *file, struct linux_io *io)
+{
+    (void)file;
+    (void)io;
+    return 0;
+}
+
+static int64_t read_zeros(struct linux_file *file, struct linux_io *io)
+{
+    (void)file;
+    memset(io->bytes, 0, io->size);
+    return (int64_t)io->size;
+}
+
+static int64_t read_random(struct linux_file *file, struct linux_io *io)
+{
+    linux_random_bytes(file->kernel, io->bytes, io->size);
+    return (int64_t)io->size;
+}
+
+struct linux_file *linux_device_open(struct linux_process *process, const char *name, int flags)
+{
+    static const char *const streams[] = {"stdin", "stdout", "stderr"};
+    static const struct {
+        const char *name;
+        struct linux_file_type type;
+    } devices[] = {
+        {"null", {.mode = S_IFCHR, .read = read_nothing, .write = discard}},
+        {"zero", {.mode = S_IFCHR, .read = read_zeros, .write = discard}},
+        {"random", {.mode = S_IFCHR, .read = read_random, .write = discard}},
+        {"urandom", {.mode = S_IFCHR, .read = read_random, .write = discard}},
+    };
+    for (size_t i = 0; i < sizeof devices / sizeof devices[0]; i++) {
+        if (strcmp(name, devices[i].name) == 0) {
+            return linux_file_new(process->kernel, &devices[i].type, sizeof(struct linux_file), flags);
+        }
+    }
+    for (int fd = 0; fd < 3; fd++) {
+        if (strcmp(name, streams[fd]) == 0) {
+            return linux_file_keep(linux_descriptor_file(process, fd));
+        }
+    }
+    return NULL;
+}

@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/io/queue.h"
+
+#include "sim/base/memory.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+void linux_queue_push(struct linux_queue *queue, const void *bytes, size_t size)
+{
+    if (size == 0) {
+        return;
+    }
+    if (!queue->block || (size_t)(queue->front - queue->block) + queue->size + size > queue->capacity) {
+        queue->capacity = 2 * queue->size + size + 256;
+        uint8_t *block = sim_resize(NULL, queue->capacity);
+        (void)linux_queue_peek(queue, block, queue->size);
+        free(queue->block);
+        queue->block = block;
+        queue->front = block;
+    }
+    memcpy(queue->front + queue->size, bytes, size);
+    queue->size += size;
+}
+
+size_t linux_queue_peek(const struct linux_queue *queue, void *bytes, size_t size)
+{
+    size = size < queue->size ? size : queue->size;
+    if (size > 0) {
+        memcpy(bytes, queue->front, size);
+    }
+    return size;
+}
+
+void linux_queue_pop(struct linux_queue *queue, size_t size)
+{
+    assert(size <= queue->size);
+    queue->size -= size;
+    queue->front = queue->size == 0 ? queue->block : queue->front + size;
+}
+
+void linux_queue_release(struct linux_queue *queue)
+{
+    free(queue->block);
+    *queue = (struct linux_queue){0};
+}

@@ -1,0 +1,215 @@
+/* The life of a machine, and the entry points that concern all of it. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/kernel.h"
+
+#include "core/base/hash.h"
+
+#include <stdarg.h>
+
+uint64_t linux_now(const struct linux_kernel *kernel)
+{
+    return kernel->host.now(kernel->host.context);
+}
+
+void *linux_buffer(struct linux_kernel *kernel, size_t size)
+{
+    if (size >= kernel->buffer_size) {
+        free(kernel->buffer);
+        kernel->buffer_size = size + 4096;
+        kernel->buffer = sim_resize(NULL, kernel->buffer_size);
+    }
+    return kernel->buffer;
+}
+
+char *linux_copy_text(const char *text)
+{
+    size_t size = strlen(text) + 1;
+    return memcpy(sim_allocate(size), text, size);
+}
+
+void linux_digest(struct linux_kernel *kernel, const void *bytes, size_t size)
+{
+    kernel->digest = base_hash_bytes(kernel->digest, (struct base_bytes){bytes, size});
+}
+
+void linux_random_bytes(struct linux_kernel *kernel, void *bytes, size_t size)
+{
+    for (size_t at = 0; at < size; at += 8) {
+        uint64_t draw = sim_random_u64(&kernel->entropy);
+        memcpy((uint8_t *)bytes + at, &draw, linux_min(8, size - at));
+    }
+}
+
+int linux_unsupported(struct linux_kernel *kernel, int error, const char *format, ...)
+{
+    char text[256];
+    va_list list;
+    va_start(list, format);
+    (void)vsnprintf(text, sizeof text, format, list);
+    va_end(list);
+    for (uint32_t i = 0; i < LINUX_UNSUPPORTED_MAX; i++) {
+        if (!kernel->unsupported[i]) {
+            kernel->unsupported[i] = linux_copy_text(text);
+        }
+        if (strcmp(kernel->unsupported[i], text) == 0) {
+            break;
+        }
+    }
+    return -error;
+}
+
+void linux_abandon(struct linux_kernel *kernel, const char *format, ...)
+{
+    char text[768];
+    va_list list;
+    va_start(list, format);
+    (void)vsnprintf(text, sizeof text, format, list);
+    va_end(list);
+    bool is_first = !kernel->is_abandoned;
+    kernel->is_abandoned = true;
+    if (is_first && kernel->host.abandon) {
+        kernel->host.abandon(kernel->host.context, text);
+    }
+}
+
+void linux_settle(struct linux_kernel *kernel)
+{
+    if (kernel->is_running) {
+        return;
+    }
+    uint64_t next = linux_min(linux_scheduler_next(kernel), linux_network_next(kernel));
+    next = linux_min(next, linux_files_next(kernel));
+    next = linux_max(linux_process_has_exits(kernel) ? 0 : next, linux_now(kernel));
+    if (next < kernel->armed_ns) {
+        kernel->armed_ns = next;
+        kernel->host.arm(kernel->host.context, next);
+    }
+}
+
+struct linux_kernel *linux_kernel_new(const struct linux_host *host, const struct linux_options *options)
+{
+    assert(options->cpu_count <= 64);
+    struct linux_kernel *kernel = sim_allocate(sizeof *kernel);
+    kernel->host = *host;
+    kernel->options = *options;
+    kernel->options.cpu_count = options->cpu_count == 0 ? 1 : options->cpu_count;
+    (void)snprintf(kernel->host_name, sizeof kernel->host_name, "%s",
+                   options->host_name ? options->host_name : "client");
+    kernel->options.host_name = kernel->host_name;
+    kernel->last_id = 99;
+    if (options->disk) {
+        sim_disk_use_journal(options->disk);
+    }
+    linux_network_init(&kernel->network);
+    linux_kernel_set_call_cost(kernel, 0);
+    linux_kernel_power_on(kernel, options->incarnation);
+    return kernel;
+}
+
+void linux_kernel_free(struct linux_kernel *kernel)
+{
+    if (!kernel) {
+        return;
+    }
+    kernel->host.output = NULL;
+    kernel->host.tap = NULL;
+    kernel->host.abandon = NULL;
+    kernel->is_running = true;
+    linux_kernel_power_off(kernel);
+    linux_network_release(kernel);
+    linux_files_free(kernel);
+    linux_arena_close(&kernel->arena);
+    for (uint32_t i = 0; i < LINUX_UNSUPPORTED_MAX; i++) {
+        free(kernel->unsupported[i]);
+    }
+    free(kernel->buffer);
+    free(kernel);
+}
+
+bool linux_kernel_run(struct linux_kernel *kernel)
+{
+    assert(!kernel->is_running);
+    if (linux_now(kernel) < kernel->armed_ns) {
+        return false;
+    }
+    kernel->armed_ns = LINUX_NEVER;
+    kernel->is_running = true;
+    linux_network_run(kernel);
+    bool is_stopped = linux_scheduler_run(kernel);
+    linux_files_run(kernel);
+    linux_process_collect(kernel);
+    linux_connections_report(kernel);
+    kernel->is_running = false;
+    linux_settle(kernel);
+    return is_stopped;
+}
+
+void linux_kernel_clock_changed(struct linux_kernel *kernel)
+{
+    linux_clock_update(kernel);
+    linux_settle(kernel);
+}
+
+void linux_kernel_kill_all(struct linux_kernel *kernel)
+{
+    linux_process_kill_all(kernel);
+    kernel->is_paused = false;
+    kernel->armed_ns = LINUX_NEVER; /* The host may discard the events of an ended incarnation. */
+    linux_settle(kernel);
+}
+
+void linux_kernel_power_off(struct linux_kernel *kernel)
+{
+    kernel->is_off = true;
+    linux_network_abort(kernel);
+    linux_kernel_kill_all(kernel);
+}
+
+void linux_kernel_power_on(struct linux_kernel *kernel, uint32_t incarnation)
+{
+    const struct linux_options *options = &kernel->options;
+    sim_random_init(&kernel->entropy, options->seed, options->machine, incarnation, SIM_FOR_RAFT);
+    uint64_t seed = sim_random_u64(&kernel->entropy); /* The world has its own SIM_FOR_SCHEDULE stream. */
+    sim_random_init(&kernel->scheduler.random, seed, options->machine, incarnation, SIM_FOR_SCHEDULE);
+    kernel->options.incarnation = incarnation;
+    if (!kernel->scheduler.threads) {
+        kernel->clock_ns = 0; /* The host's monotonic clock may start again. */
+    }
+    kernel->is_off = false;
+    kernel->armed_ns = LINUX_NEVER;
+    linux_settle(kernel);
+}
+
+void linux_kernel_pause(struct linux_kernel *kernel, bool is_paused)
+{
+    kernel->is_paused = is_paused;
+    linux_settle(kernel);
+}
+
+void linux_kernel_hook_calls(struct linux_kernel *kernel, bool is_on)
+{
+    kernel->is_hooked = is_on && kernel->host.call;
+}
+
+uint64_t linux_kernel_digest(const struct linux_kernel *kernel)
+{
+    return kernel->digest;
+}
+
+const char *linux_kernel_unsupported(const struct linux_kernel *kernel, uint32_t slot)
+{
+    return slot < LINUX_UNSUPPORTED_MAX ? kernel->unsupported[slot] : NULL;
+}
+
+struct linux_usage linux_kernel_usage(const struct linux_kernel *kernel)
+{
+    struct linux_usage usage = kernel->usage;
+    usage.stop_count = kernel->arena.stop_count;
+    usage.host_cpu_ns = kernel->arena.ended_cpu_ns;
+    for (const struct linux_process *process = kernel->processes; process; process = process->next) {
+        if (process->memory && !process->is_borrowing) {
+            usage.host_cpu_ns += linux_tracee_cpu_ns(process->memory->tracee);
+        }
+    }
+    return usage;
+}

@@ -1,0 +1,206 @@
+/* A simulated Linux kernel: it runs unmodified x86-64 programs on one simulated machine.
+ *
+ * The kernel is event-driven, like sim_disk. Any function here may request an event through
+ * `arm`; when the event comes, the host calls linux_kernel_run. True time stands still during a
+ * run: threads execute a burst of about 50 us of simulated processor time, and the next burst
+ * starts that much later. Early and repeated runs are harmless.
+ *
+ * Addresses and ports are in host byte order. README.md describes the design. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_LINUX_LINUX_H
+#define SIM_LINUX_LINUX_H
+
+#include "sim/disk/disk.h"
+
+/* Where programs see the machine's sim_disk: "/data/a/b" is the disk's "a/b". Every other path is
+ * on a private volume without faults or latency, which survives power loss and wipes. */
+#define LINUX_DISK_PATH "/data"
+
+struct linux_kernel;
+struct linux_connection;
+
+/* A cause and, where there is one, a remedy. */
+struct linux_error {
+    char text[512];
+};
+
+/* --- preflight --- */
+
+/* Can this host supervise programs? Starts one short-lived process. Create no kernel if
+ * it cannot. */
+bool linux_check_host(struct linux_error *error);
+/* Is this host file an executable x86-64 ELF program whose loader exists? */
+bool linux_check_program(const char *host_path, struct linux_error *error);
+
+/* --- what a kernel asks of its host --- */
+
+struct linux_call {
+    const char *name; /* "fdatasync" */
+    const char *path; /* Absolute path of the file that it acts on (a rename's source), or "". */
+    int pid;
+    int tid;
+    bool is_after;
+    int64_t result; /* If is_after; an error is -errno. */
+};
+
+enum linux_tap_kind {
+    LINUX_TAP_SENT,      /* This machine's end wrote the bytes. */
+    LINUX_TAP_DELIVERED, /* They arrived here in order; the process may not have read them yet. */
+    LINUX_TAP_CLOSED     /* This end is gone, by power-off too. Its last event. */
+};
+
+struct linux_tap {
+    enum linux_tap_kind kind;
+    uint64_t connection; /* Equal at both ends, unique in the simulation. */
+    bool is_initiator;   /* This end connected; the other accepted. */
+    uint16_t port;
+    uint16_t peer_port;
+    uint32_t peer_address;
+    struct base_bytes bytes;
+};
+
+/* Callbacks must not call the kernel, except where noted. Those from `output` on may be NULL. */
+struct linux_host {
+    void *context;
+    uint64_t (*now)(void *context);       /* True time. */
+    uint64_t (*monotonic)(void *context); /* The machine's clock now. */
+    int64_t (*wall)(void *context);       /* Nanoseconds since 1970, now. */
+    /* The first true time at which the monotonic clock shows `monotonic_ns`, a future value. */
+    uint64_t (*true_time)(void *context, uint64_t monotonic_ns);
+    /* Call linux_kernel_run at this true time, now or later. It supersedes earlier requests. */
+    void (*arm)(void *context, uint64_t time_ns);
+    /* Copy the packet and pass it to linux_kernel_receive of the machine at `address` later.
+     * Packets may be dropped, duplicated and reordered, but not altered. */
+    void (*transmit)(void *context, uint32_t address, struct base_bytes packet);
+    /* A line without its newline, on stream 1 or 2. Descendants use the spawned process's pid. */
+    void (*output)(void *context, int pid, int stream, struct base_bytes line);
+    /* A spawned process exited with `status`, or by `signal` if that is not 0. Not reported for
+     * kill_all and power_off. Called at the end of a run; may call anything but run and free. */
+    void (*exited)(void *context, int pid, int status, int signal);
+    /* Before and after each system call, while linux_kernel_hook_calls is on. Returning true ends
+     * the run at once, before the thread proceeds. */
+    bool (*call)(void *context, const struct linux_call *call);
+    void (*tap)(void *context, const struct linux_tap *tap); /* TCP streams. */
+    /* The run cannot be judged. Called once; no thread of this machine runs afterwards. */
+    void (*abandon)(void *context, const char *reason);
+};
+
+struct linux_options {
+    uint64_t seed;
+    uint32_t machine; /* Unique in the simulation. */
+    uint32_t incarnation;
+    uint32_t address;
+    const char *host_name;
+    /* Borrowed, or NULL. It must be empty or hold a kernel's files, and the kernel must be freed
+     * before it is reset. The kernel calls sim_disk_settle; see linux_kernel_disk_done. */
+    struct sim_disk *disk;
+    uint32_t cpu_count;  /* What programs are told, at most 64; 0 means 1. */
+    bool is_ptrace_only; /* Use no fast path. Results and digests are the same. */
+};
+
+/* --- the machine --- */
+
+/* Powered on. Both arguments are copied. Uses no host resources before the first spawn. */
+struct linux_kernel *linux_kernel_new(const struct linux_host *host, const struct linux_options *options);
+/* Ends all processes and frees all connections, without callbacks. */
+void linux_kernel_free(struct linux_kernel *kernel);
+
+/* Fires due timers and runs one burst. Returns true if the `call` hook ended it. */
+bool linux_kernel_run(struct linux_kernel *kernel);
+void linux_kernel_receive(struct linux_kernel *kernel, struct base_bytes packet);
+/* Pass on every result of sim_disk_take. Only syncs block a thread; other tokens are 0. */
+void linux_kernel_disk_done(struct linux_kernel *kernel, uint64_t token, enum disk_status status);
+/* Call after sim_disk_rot, so that mapped files show the damage. */
+void linux_kernel_disk_changed(struct linux_kernel *kernel);
+/* Call after a change of drift, a freeze or a jump. */
+void linux_kernel_clock_changed(struct linux_kernel *kernel);
+
+/* SIGKILL for every process: sockets close or reset, the page cache stays, a pause ends. No file
+ * is open afterwards, so sim_disk_crash, and then wipe or restore, may follow. */
+void linux_kernel_kill_all(struct linux_kernel *kernel);
+/* The same without a packet; call it before sim_disk_power_loss. Packets are ignored until
+ * power_on. The simulator's connections on this machine report ECONNABORTED. */
+void linux_kernel_power_off(struct linux_kernel *kernel);
+/* Also allowed while on: it then only starts the random streams of `incarnation`. */
+void linux_kernel_power_on(struct linux_kernel *kernel, uint32_t incarnation);
+/* While paused no thread runs; TCP and the disk continue. */
+void linux_kernel_pause(struct linux_kernel *kernel, bool is_paused);
+/* Simulated processor time per system call; 0 restores the default of 1 us. */
+void linux_kernel_set_call_cost(struct linux_kernel *kernel, uint64_t cost_ns);
+/* With this probability a thread that is due to run first waits for up to `max_ns`. */
+void linux_kernel_set_thread_delays(struct linux_kernel *kernel, uint32_t ppm, uint64_t max_ns);
+/* Switching the hook changes neither the schedule nor the digest. */
+void linux_kernel_hook_calls(struct linux_kernel *kernel, bool is_on);
+/* Is this the name of an emulated system call? */
+bool linux_is_call_name(const char *name);
+
+/* --- files --- */
+
+/* Shows a host file or directory, read-only, at the absolute `path`. Directories merge, and later
+ * mounts win, so an unpacked package can be mounted at "/". Only programs under an executable
+ * mount can be started. The host's library directories are always mounted, not executable. */
+void linux_kernel_mount(struct linux_kernel *kernel, const char *path, const char *host_path,
+                        bool is_executable);
+/* These four bypass disk faults and latency, are durable at once, and work while the power is off.
+ * They return 0 or an errno value. Missing parent directories are created. Use write_file for
+ * /etc/hosts, which initially names only localhost and this machine. */
+int linux_kernel_write_file(struct linux_kernel *kernel, const char *path, struct base_bytes bytes);
+int linux_kernel_make_directory(struct linux_kernel *kernel, const char *path);
+int linux_kernel_remove_tree(struct linux_kernel *kernel, const char *path);
+/* The caller frees `*bytes`, which has a terminator after `*size` bytes. */
+int linux_kernel_read_file(struct linux_kernel *kernel, const char *path, uint8_t **bytes, size_t *size);
+
+/* --- processes --- */
+
+struct linux_command {
+    const char *program;            /* Path on the simulated machine: an ELF file or a #! script. */
+    const char *const *arguments;   /* From argv[0] on, ended by NULL. */
+    const char *const *environment; /* Ended by NULL; may be NULL. */
+    const char *directory;          /* NULL means "/". */
+    struct base_bytes input;        /* Standard input. */
+};
+
+/* Returns the simulated pid, or 0 with `error` set. */
+int linux_kernel_spawn(struct linux_kernel *kernel, const struct linux_command *command,
+                       struct linux_error *error);
+/* Returns false if there is no such process. */
+bool linux_kernel_signal(struct linux_kernel *kernel, int pid, int signal);
+
+/* --- TCP connections of the simulator's own clients --- */
+
+/* Called only at the end of linux_kernel_run. They may connect, send and close. */
+struct linux_connection_events {
+    void *context;
+    void (*connected)(void *context);
+    void (*data)(void *context, struct base_bytes bytes);
+    /* `error` is 0 at the end of the stream, or ECONNREFUSED, ECONNRESET, ETIMEDOUT and so on.
+     * The connection is freed when this returns. */
+    void (*closed)(void *context, int error);
+};
+
+struct linux_connection *linux_connect(struct linux_kernel *kernel, uint32_t address, uint16_t port,
+                                       const struct linux_connection_events *events);
+/* Queues any amount, also before `connected`. */
+void linux_connection_send(struct linux_connection *connection, struct base_bytes bytes);
+/* No callback follows. An established connection still delivers what is queued. */
+void linux_connection_close(struct linux_connection *connection);
+
+/* --- observation --- */
+
+/* Covers every system call so far: time, thread, place, result and data. */
+uint64_t linux_kernel_digest(const struct linux_kernel *kernel);
+/* The distinct unsupported requests so far, such as "io_setup" or "ioctl 0x8912"; NULL after the
+ * last. Probes that every runtime falls back from (rseq, clone3, IPv6) are not listed. */
+const char *linux_kernel_unsupported(const struct linux_kernel *kernel, uint32_t slot);
+bool linux_kernel_is_listening(const struct linux_kernel *kernel, uint16_t port);
+
+struct linux_usage {
+    uint64_t call_count;
+    uint64_t spin_count;  /* Spin loops that the scheduler interrupted. */
+    uint64_t stop_count;  /* Switches to the supervisor. Not deterministic. */
+    uint64_t host_cpu_ns; /* Of all processes, running or ended. Not deterministic. */
+};
+
+struct linux_usage linux_kernel_usage(const struct linux_kernel *kernel);
+
+#endif

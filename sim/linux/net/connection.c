@@ -1,0 +1,99 @@
+/* TCP connections of the simulator's own clients: ordinary streams, read by callbacks. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/kernel.h"
+#include "sim/linux/net/tcp.h"
+
+struct linux_connection {
+    TAILQ_ENTRY(linux_connection) in_all;
+    struct linux_kernel *kernel;
+    struct linux_stream *stream; /* NULL once closed; the next report frees the rest. */
+    struct linux_connection_events events;
+    bool is_announced;
+};
+
+struct linux_connection *linux_connect(struct linux_kernel *kernel, uint32_t address, uint16_t port,
+                                       const struct linux_connection_events *events)
+{
+    struct linux_socket *socket = linux_socket_new(kernel, AF_INET, SOCK_STREAM, 0);
+    struct linux_connection *connection = sim_allocate(sizeof *connection);
+    *connection = (struct linux_connection){.kernel = kernel,
+                                            .stream = (struct linux_stream *)socket,
+                                            .events = *events};
+    connection->stream->is_simulators = true;
+    TAILQ_INSERT_TAIL(&kernel->network.connections, connection, in_all);
+    if (kernel->is_off) {
+        linux_tcp_end(connection->stream, ECONNABORTED);
+    } else {
+        (void)linux_tcp.connect(socket,
+                                &(struct linux_address){.family = AF_INET, .ip = address, .port = port});
+    }
+    linux_settle(kernel);
+    return connection;
+}
+
+void linux_connection_send(struct linux_connection *connection, struct base_bytes bytes)
+{
+    if (connection->stream && connection->stream->state != LINUX_TCP_CLOSED) {
+        linux_tcp_queue(connection->stream, bytes);
+        linux_settle(connection->kernel);
+    }
+}
+
+void linux_connection_close(struct linux_connection *connection)
+{
+    if (connection->stream) {
+        linux_file_drop(&connection->stream->socket.file);
+        connection->stream = NULL;
+        linux_settle(connection->kernel);
+    }
+}
+
+/* Any callback may close the connection. */
+static void report(struct linux_connection *connection)
+{
+    const struct linux_connection_events *events = &connection->events;
+    if (connection->stream && connection->stream->acceptor_id != 0 && !connection->is_announced) {
+        connection->is_announced = true;
+        if (events->connected) {
+            events->connected(events->context);
+        }
+    }
+    if (connection->stream && connection->stream->socket.received.size > 0) {
+        struct linux_queue bytes = connection->stream->socket.received;
+        connection->stream->socket.received = (struct linux_queue){0};
+        linux_tcp_flush(connection->stream);
+        events->data(events->context, (struct base_bytes){bytes.front, bytes.size});
+        linux_queue_release(&bytes);
+    }
+    if (connection->stream && connection->stream->socket.is_read_shut) {
+        int error = connection->stream->has_fin ? 0 : connection->stream->socket.error;
+        linux_connection_close(connection);
+        events->closed(events->context, error);
+    }
+}
+
+static void visit_all(struct linux_kernel *kernel, void (*visit)(struct linux_connection *connection))
+{
+    for (struct linux_connection *connection = TAILQ_FIRST(&kernel->network.connections), *next; connection;
+         connection = next) {
+        visit(connection);
+        next = TAILQ_NEXT(connection, in_all);
+        if (!connection->stream) {
+            TAILQ_REMOVE(&kernel->network.connections, connection, in_all);
+            free(connection);
+        }
+    }
+}
+
+void linux_connections_report(struct linux_kernel *kernel)
+{
+    if (kernel->network.has_news) {
+        kernel->network.has_news = false;
+        visit_all(kernel, report);
+    }
+}
+
+void linux_connections_free(struct linux_kernel *kernel)
+{
+    visit_all(kernel, linux_connection_close);
+}

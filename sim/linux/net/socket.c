@@ -1,0 +1,257 @@
+/* What all sockets share, and the calls that set them up. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/kernel.h"
+
+enum { TYPE_MASK = 0xf, BACKLOG_MAX = 4096 };
+
+struct linux_socket *linux_socket_new(struct linux_kernel *kernel, int family, int type, int flags)
+{
+    const struct linux_protocol *stream = family == AF_INET ? &linux_tcp : &linux_unix_stream;
+    const struct linux_protocol *protocol = type == SOCK_STREAM ? stream : &linux_datagram;
+    struct linux_socket *socket =
+        linux_file_new(kernel, &protocol->file, protocol->size, O_RDWR | (flags & O_NONBLOCK));
+    socket->protocol = protocol;
+    socket->type = type;
+    socket->local.family = family;
+    STAILQ_INIT(&socket->backlog);
+    linux_options_init(socket);
+    return socket;
+}
+
+struct linux_socket *linux_socket_of(struct linux_file *file)
+{
+    return S_ISSOCK(file->type->mode) ? (struct linux_socket *)file : NULL;
+}
+
+/* For calls whose subject is SOCKET. */
+static struct linux_socket *subject_of(const struct linux_thread *thread)
+{
+    return (struct linux_socket *)thread->file;
+}
+
+void linux_socket_enqueue(struct linux_socket *listener, struct linux_socket *socket)
+{
+    memcpy(socket->options, listener->options, sizeof socket->options);
+    memcpy(socket->timeouts_ns, listener->timeouts_ns, sizeof socket->timeouts_ns);
+    socket->linger = listener->linger;
+    STAILQ_INSERT_TAIL(&listener->backlog, socket, in_backlog);
+    listener->backlog_count++;
+    linux_file_notify(&listener->file, LINUX_READABLE);
+}
+
+static struct linux_socket *dequeue(struct linux_socket *listener)
+{
+    struct linux_socket *socket = STAILQ_FIRST(&listener->backlog);
+    if (socket) {
+        STAILQ_REMOVE_HEAD(&listener->backlog, in_backlog);
+        listener->backlog_count--;
+    }
+    return socket;
+}
+
+static void stop_listening(struct linux_socket *listener)
+{
+    listener->is_listening = false;
+    for (struct linux_socket *socket; (socket = dequeue(listener));) {
+        socket->linger = (struct linger){.l_onoff = 1}; /* Resets it. */
+        linux_file_drop(&socket->file);
+    }
+}
+
+void linux_socket_release(struct linux_socket *socket)
+{
+    stop_listening(socket);
+    if (socket->is_bound) {
+        LIST_REMOVE(socket, in_bound);
+        socket->is_bound = false;
+    }
+    linux_queue_release(&socket->received);
+}
+
+int linux_socket_take_error(struct linux_socket *socket, int otherwise)
+{
+    int error = socket->error;
+    socket->error = 0;
+    return error != 0 ? -error : otherwise;
+}
+
+int64_t linux_socket_read_stream(struct linux_socket *socket, struct linux_io *io)
+{
+    if (socket->received.size == 0) {
+        return linux_socket_take_error(socket, socket->is_read_shut ? 0 : -EAGAIN);
+    }
+    size_t size = linux_queue_peek(&socket->received, io->bytes, io->size);
+    linux_queue_pop(&socket->received, io->flags & MSG_PEEK ? 0 : size);
+    return (int64_t)size;
+}
+
+uint32_t linux_socket_poll(const struct linux_socket *socket, bool is_writable)
+{
+    uint32_t events = socket->received.size > 0 || socket->backlog_count > 0 ? LINUX_READABLE : 0;
+    events |= is_writable && !socket->is_listening ? LINUX_WRITABLE : 0;
+    events |= socket->is_read_shut ? LINUX_READABLE | POLLRDHUP : 0;
+    events |= socket->is_read_shut && socket->is_write_shut ? POLLHUP : 0;
+    events |= socket->type == SOCK_STREAM && socket->peer.family == AF_UNSPEC && !socket->is_listening
+                  ? POLLHUP
+                  : 0;
+    return events | (socket->error != 0 ? POLLERR : 0);
+}
+
+size_t linux_socket_available(struct linux_file *file)
+{
+    return ((struct linux_socket *)file)->received.size;
+}
+
+/* --- calls --- */
+
+static int check_kind(struct linux_thread *thread)
+{
+    int family = thread->arg[0].i32;
+    int type = thread->arg[1].i32 & TYPE_MASK;
+    int protocol = thread->arg[2].i32;
+    if (thread->arg[1].i32 & ~(TYPE_MASK | O_NONBLOCK | O_CLOEXEC)) {
+        return -EINVAL;
+    }
+    if (family == AF_INET6 || family == AF_NETLINK) {
+        return -EAFNOSUPPORT; /* Resolvers probe for these. */
+    }
+    if (family != AF_INET && family != AF_UNIX) {
+        return linux_unsupported(thread->kernel, EAFNOSUPPORT, "socket family %d", family);
+    }
+    if (type != SOCK_STREAM && type != SOCK_DGRAM &&
+        !(type == SOCK_SEQPACKET && thread->call == SYS_socketpair)) {
+        return linux_unsupported(thread->kernel, ESOCKTNOSUPPORT, "socket type %d", type);
+    }
+    return protocol == 0 ||
+                   (family == AF_INET && protocol == (type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP))
+               ? 0
+               : -EPROTONOSUPPORT;
+}
+
+static struct linux_socket *new_of_kind(struct linux_thread *thread)
+{
+    return linux_socket_new(thread->kernel, thread->arg[0].i32, thread->arg[1].i32 & TYPE_MASK,
+                            thread->arg[1].i32);
+}
+
+int64_t linux_sys_socket(struct linux_thread *thread)
+{
+    int error = check_kind(thread);
+    return error < 0 ? error
+                     : linux_descriptor_add(thread->process, &new_of_kind(thread)->file, thread->arg[1].i32);
+}
+
+int64_t linux_sys_socketpair(struct linux_thread *thread)
+{
+    int error = check_kind(thread);
+    if (error < 0 || thread->arg[0].i32 != AF_UNIX) {
+        return error < 0 ? error : -EOPNOTSUPP;
+    }
+    struct linux_socket *a = new_of_kind(thread);
+    struct linux_socket *b = new_of_kind(thread);
+    linux_unix_pair(a, b);
+    return linux_descriptor_add_pair(thread, (struct linux_file *[]){&a->file, &b->file}, thread->arg[1].i32,
+                                     thread->arg[3].u64);
+}
+
+static int read_address(struct linux_thread *thread, struct linux_address *address)
+{
+    return linux_address_in(thread, (struct linux_span){thread->arg[1].u64, thread->arg[2].u64}, address);
+}
+
+int64_t linux_sys_bind(struct linux_thread *thread)
+{
+    struct linux_socket *socket = subject_of(thread);
+    struct linux_address address;
+    int error = socket->is_bound || socket->local.port != 0 ? -EINVAL : read_address(thread, &address);
+    return error < 0 ? error : linux_network_bind(socket, &address);
+}
+
+int64_t linux_sys_listen(struct linux_thread *thread)
+{
+    struct linux_socket *socket = subject_of(thread);
+    if (socket->type != SOCK_STREAM) {
+        return -EOPNOTSUPP;
+    }
+    if (socket->peer.family != AF_UNSPEC || (!socket->is_bound && socket->local.family == AF_UNIX)) {
+        return -EINVAL;
+    }
+    if (!socket->is_bound && linux_network_bind(socket, &socket->local) < 0) {
+        return -EADDRINUSE;
+    }
+    if (!socket->is_listening && !socket->options[LINUX_REUSE_PORT] &&
+        linux_network_find(thread->kernel, SOCK_STREAM, &socket->local)) {
+        return -EADDRINUSE;
+    }
+    socket->is_listening = true;
+    socket->backlog_max = (uint32_t)linux_min(thread->arg[1].u32, BACKLOG_MAX) + 1;
+    return 0;
+}
+
+int64_t linux_sys_accept4(struct linux_thread *thread)
+{
+    struct linux_socket *listener = subject_of(thread);
+    int flags = thread->call == SYS_accept4 ? thread->arg[3].i32 : 0;
+    if (!listener->is_listening || (flags & ~(O_NONBLOCK | O_CLOEXEC))) {
+        return listener->type == SOCK_DGRAM ? -EOPNOTSUPP : -EINVAL;
+    }
+    struct linux_socket *socket = STAILQ_FIRST(&listener->backlog);
+    if (!socket) {
+        return linux_await_file(thread, false, -EAGAIN);
+    }
+    int fd = linux_address_out(thread, thread->arg[1].u64, thread->arg[2].u64, &socket->peer);
+    fd = fd < 0 ? fd : linux_descriptor_add(thread->process, linux_file_keep(&socket->file), flags);
+    if (fd >= 0) {
+        (void)dequeue(listener);
+        socket->file.flags |= flags & O_NONBLOCK;
+        linux_file_drop(&socket->file);
+    }
+    return fd;
+}
+
+int64_t linux_sys_connect(struct linux_thread *thread)
+{
+    struct linux_socket *socket = subject_of(thread);
+    struct linux_address address;
+    int error = read_address(thread, &address);
+    if (error == 0 && address.family == AF_UNSPEC && socket->type != SOCK_DGRAM) {
+        return linux_unsupported(thread->kernel, EAFNOSUPPORT, "disconnecting a stream with AF_UNSPEC");
+    }
+    error = error < 0 ? error : socket->protocol->connect(socket, &address);
+    return error == -EINPROGRESS || error == -EALREADY
+               ? linux_await_file(thread, true, thread->is_retry ? -EINPROGRESS : error)
+               : error;
+}
+
+int64_t linux_sys_shutdown(struct linux_thread *thread)
+{
+    struct linux_socket *socket = subject_of(thread);
+    uint32_t how = thread->arg[1].u32;
+    if (how > SHUT_RDWR) {
+        return -EINVAL;
+    }
+    int result =
+        socket->is_connected || socket->is_listening || socket->local.family == AF_UNIX ? 0 : -ENOTCONN;
+    if (socket->is_listening && how != SHUT_WR) {
+        stop_listening(socket);
+    } else if (socket->is_connected || socket->type == SOCK_DGRAM) {
+        socket->is_read_shut = socket->is_read_shut || how != SHUT_WR;
+        socket->is_write_shut = socket->is_write_shut || how != SHUT_RD;
+        socket->protocol->shutdown(socket);
+    }
+    linux_file_notify(&socket->file, LINUX_ALL_EVENTS);
+    return result;
+}
+
+int64_t linux_sys_getsockname(struct linux_thread *thread)
+{
+    return linux_address_out(thread, thread->arg[1].u64, thread->arg[2].u64, &subject_of(thread)->local);
+}
+
+int64_t linux_sys_getpeername(struct linux_thread *thread)
+{
+    const struct linux_socket *socket = subject_of(thread);
+    return socket->is_connected
+               ? linux_address_out(thread, thread->arg[1].u64, thread->arg[2].u64, &socket->peer)
+               : -ENOTCONN;
+}

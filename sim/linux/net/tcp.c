@@ -1,0 +1,206 @@
+/* The life of a TCP stream, and its socket interface. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/net/tcp.h"
+
+#include "sim/linux/kernel.h"
+
+static struct base_bytes make_key(uint8_t key[8], uint64_t initiator_id, bool is_initiator)
+{
+    base_store_u64(key, initiator_id * 2 + is_initiator);
+    return (struct base_bytes){key, 8};
+}
+
+struct linux_stream *linux_tcp_find(struct linux_kernel *kernel, uint64_t initiator_id, bool is_initiator)
+{
+    uint8_t key[8];
+    return base_map_get(&kernel->network.streams, make_key(key, initiator_id, is_initiator));
+}
+
+void linux_tcp_open(struct linux_stream *stream, enum linux_tcp_state state)
+{
+    struct linux_kernel *kernel = stream->socket.file.kernel;
+    uint64_t id = ((uint64_t)kernel->options.machine << 42) + ((uint64_t)kernel->options.incarnation << 26) +
+                  ++kernel->network.id_count;
+    stream->state = state;
+    stream->is_initiator = state == LINUX_TCP_SYN_SENT;
+    *(stream->is_initiator ? &stream->initiator_id : &stream->acceptor_id) = id;
+    stream->timed_ns = linux_now(kernel);
+    base_map_insert(&kernel->network.streams,
+                    make_key(stream->key, stream->initiator_id, stream->is_initiator), stream);
+    linux_tcp_signal(stream, LINUX_SYN);
+    linux_tcp_flush(stream);
+}
+
+void linux_tcp_notify(struct linux_stream *stream, uint32_t events)
+{
+    if (stream->is_simulators) {
+        stream->socket.file.kernel->network.has_news = true;
+    } else {
+        linux_file_notify(&stream->socket.file, events);
+    }
+}
+
+void linux_tcp_tap(struct linux_stream *stream, enum linux_tap_kind kind, struct base_bytes bytes)
+{
+    const struct linux_socket *socket = &stream->socket;
+    const struct linux_host *host = &socket->file.kernel->host;
+    if (host->tap) {
+        host->tap(host->context,
+                  &(struct linux_tap){kind, stream->initiator_id, stream->is_initiator, socket->local.port,
+                                      socket->peer.port, socket->peer.ip, bytes});
+    }
+}
+
+void linux_tcp_end(struct linux_stream *stream, int error)
+{
+    struct linux_socket *socket = &stream->socket;
+    if (stream->state != LINUX_TCP_FRESH && stream->state != LINUX_TCP_CLOSED) {
+        (void)base_map_remove(&socket->file.kernel->network.streams,
+                              (struct base_bytes){stream->key, sizeof stream->key});
+        linux_tcp_tap(stream, LINUX_TAP_CLOSED, (struct base_bytes){0});
+    }
+    while (stream->early) {
+        struct linux_segment *segment = stream->early;
+        stream->early = segment->next;
+        free(segment);
+    }
+    linux_queue_release(&stream->outgoing);
+    if (socket->file.reference_count == 0) {
+        free(stream);
+        return;
+    }
+    stream->state = LINUX_TCP_CLOSED;
+    socket->error = error;
+    socket->is_connected = false;
+    socket->is_read_shut = true;
+    socket->is_write_shut = true;
+    linux_tcp_notify(stream, LINUX_ALL_EVENTS);
+}
+
+void linux_network_abort(struct linux_kernel *kernel)
+{
+    while (kernel->network.streams.count > 0) {
+        struct base_map_cursor cursor = base_map_seek(&kernel->network.streams, (struct base_bytes){0});
+        linux_tcp_end(base_map_next(&cursor), ECONNABORTED);
+    }
+    linux_queue_release(&kernel->network.loopback);
+    kernel->network.timer_ns = LINUX_NEVER;
+}
+
+/* --- the socket --- */
+
+/* After a failed attempt, the socket can connect again. */
+static int report_outcome(struct linux_stream *stream)
+{
+    struct linux_socket *socket = &stream->socket;
+    stream->is_connecting = false;
+    if (stream->state == LINUX_TCP_ESTABLISHED) {
+        return 0;
+    }
+    memset(&stream->state, 0, sizeof *stream - offsetof(struct linux_stream, state));
+    linux_queue_release(&socket->received);
+    socket->peer.family = AF_UNSPEC;
+    socket->is_read_shut = false;
+    socket->is_write_shut = false;
+    return linux_socket_take_error(socket, -ECONNABORTED);
+}
+
+static int tcp_connect(struct linux_socket *socket, const struct linux_address *address)
+{
+    struct linux_stream *stream = (struct linux_stream *)socket;
+    if (stream->is_connecting) {
+        return stream->state == LINUX_TCP_SYN_SENT ? -EALREADY : report_outcome(stream);
+    }
+    if (stream->state != LINUX_TCP_FRESH || socket->is_listening) {
+        return -EISCONN;
+    }
+    if (!socket->is_bound) {
+        socket->local.ip = INADDR_ANY;
+        socket->local.port = linux_network_free_port(socket->file.kernel);
+    }
+    socket->local.ip = linux_network_source(socket, address->ip);
+    if (socket->local.ip >> 24 == IN_LOOPBACKNET &&
+        !linux_network_is_local(socket->file.kernel, address->ip)) {
+        return -EINVAL;
+    }
+    socket->peer = *address;
+    stream->is_connecting = true;
+    linux_tcp_open(stream, LINUX_TCP_SYN_SENT);
+    return -EINPROGRESS;
+}
+
+static int64_t tcp_read(struct linux_file *file, struct linux_io *io)
+{
+    struct linux_stream *stream = (struct linux_stream *)file;
+    if (stream->state == LINUX_TCP_FRESH) {
+        return -ENOTCONN;
+    }
+    int64_t count = stream->has_fin && stream->socket.received.size == 0
+                        ? 0
+                        : linux_socket_read_stream(&stream->socket, io);
+    if (count > 0) {
+        linux_tcp_flush(stream);
+    }
+    return count;
+}
+
+void linux_tcp_queue(struct linux_stream *stream, struct base_bytes bytes)
+{
+    if (bytes.size > 0) {
+        linux_queue_push(&stream->outgoing, bytes.data, bytes.size);
+        stream->written += bytes.size;
+        linux_tcp_tap(stream, LINUX_TAP_SENT, bytes);
+        linux_tcp_flush(stream);
+    }
+}
+
+static int64_t tcp_write(struct linux_file *file, struct linux_io *io)
+{
+    struct linux_stream *stream = (struct linux_stream *)file;
+    if (stream->state == LINUX_TCP_FRESH || stream->socket.is_write_shut) {
+        return linux_socket_take_error(&stream->socket, -EPIPE);
+    }
+    size_t size = stream->state == LINUX_TCP_ESTABLISHED
+                      ? linux_min(io->size, LINUX_STREAM_BYTES - stream->outgoing.size)
+                      : 0;
+    linux_tcp_queue(stream, (struct base_bytes){io->bytes, size});
+    stream->was_full = stream->outgoing.size > LINUX_STREAM_BYTES / 2;
+    return size == 0 && io->size > 0 ? -EAGAIN : (int64_t)size;
+}
+
+static uint32_t tcp_poll(struct linux_file *file)
+{
+    const struct linux_stream *stream = (struct linux_stream *)file;
+    return linux_socket_poll(&stream->socket, stream->socket.is_write_shut ||
+                                                  (stream->state != LINUX_TCP_SYN_SENT && !stream->was_full));
+}
+
+void linux_tcp_update(struct linux_socket *socket)
+{
+    linux_tcp_flush((struct linux_stream *)socket);
+}
+
+static void tcp_close(struct linux_file *file)
+{
+    struct linux_stream *stream = (struct linux_stream *)file;
+    struct linux_socket *socket = &stream->socket;
+    bool resets = socket->received.size > 0 || (socket->linger.l_onoff && socket->linger.l_linger == 0);
+    linux_socket_release(socket);
+    stream->is_simulators = false;
+    if (stream->state == LINUX_TCP_ESTABLISHED && !resets) {
+        socket->is_write_shut = true;
+        linux_tcp_flush(stream);
+        return;
+    }
+    if (stream->state == LINUX_TCP_ESTABLISHED) {
+        linux_tcp_signal(stream, LINUX_RST);
+    }
+    linux_tcp_end(stream, 0);
+}
+
+const struct linux_protocol linux_tcp = {
+    .file = {S_IFSOCK, tcp_read, tcp_write, tcp_poll, linux_socket_available, tcp_close},
+    .size = sizeof(struct linux_stream),
+    .connect = tcp_connect,
+    .shutdown = linux_tcp_update,
+};

@@ -1,0 +1,192 @@
+/* What a TCP stream does with a packet. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/net/tcp.h"
+
+#include "sim/linux/kernel.h"
+
+/* --- the handshake --- */
+
+static void answer_syn(struct linux_kernel *kernel, const struct linux_packet *packet)
+{
+    struct linux_address local = {.family = AF_INET,
+                                  .ip = packet->destination,
+                                  .port = packet->destination_port};
+    const struct linux_socket *listener = linux_network_find(kernel, SOCK_STREAM, &local);
+    if (!listener || packet->flags != (LINUX_SYN | LINUX_FROM_INITIATOR)) {
+        linux_network_refuse(kernel, packet);
+    } else if (listener->backlog_count < listener->backlog_max) {
+        struct linux_stream *stream =
+            (struct linux_stream *)linux_socket_new(kernel, AF_INET, SOCK_STREAM, 0);
+        stream->socket.file.reference_count = 0; /* Until a listener takes it. */
+        stream->socket.local = local;
+        stream->socket.peer =
+            (struct linux_address){.family = AF_INET, .ip = packet->source, .port = packet->source_port};
+        stream->initiator_id = packet->initiator_id;
+        linux_tcp_open(stream, LINUX_TCP_SYN_RECEIVED);
+    }
+}
+
+/* Returns false, having freed the stream, if its listener is gone. */
+static bool establish(struct linux_stream *stream, const struct linux_packet *packet)
+{
+    struct linux_kernel *kernel = stream->socket.file.kernel;
+    if (!stream->is_initiator) {
+        struct linux_socket *listener = linux_network_find(kernel, SOCK_STREAM, &stream->socket.local);
+        if (!listener) {
+            linux_network_refuse(kernel, packet);
+            linux_tcp_end(stream, 0);
+            return false;
+        }
+        (void)linux_file_keep(&stream->socket.file);
+        linux_socket_enqueue(listener, &stream->socket);
+    }
+    stream->state = LINUX_TCP_ESTABLISHED;
+    stream->socket.is_connected = true;
+    stream->acceptor_id = packet->acceptor_id;
+    stream->round_trip_ns = stream->backoff == 0 ? linux_now(kernel) - stream->timed_ns : 0;
+    stream->backoff = 0;
+    stream->retransmit_ns = 0;
+    linux_tcp_notify(stream, LINUX_ALL_EVENTS);
+    return true;
+}
+
+/* --- an established stream --- */
+
+static void take_acknowledgement(struct linux_stream *stream, const struct linux_packet *packet, uint64_t now)
+{
+    bool advances = packet->acknowledged > stream->acknowledged && packet->acknowledged <= stream->sent_max;
+    if (advances ||
+        (packet->window_end > stream->peer_window_end && stream->sent_max == stream->acknowledged)) {
+        stream->backoff = 0;
+        stream->retransmit_ns = 0;
+        stream->progress_ns = now;
+    }
+    stream->peer_window_end = linux_max(stream->peer_window_end, packet->window_end);
+    if (advances) {
+        linux_queue_pop(&stream->outgoing,
+                        linux_min(packet->acknowledged - stream->acknowledged, stream->outgoing.size));
+        stream->acknowledged = packet->acknowledged;
+        stream->sent = linux_max(stream->sent, stream->acknowledged);
+        stream->has_filled_gap = false;
+    }
+    if (stream->timed_end != 0 && stream->acknowledged >= stream->timed_end) {
+        stream->round_trip_ns = (7 * stream->round_trip_ns + now - stream->timed_ns) / 8;
+        stream->timed_end = 0;
+    }
+    if (stream->was_full && stream->outgoing.size <= LINUX_STREAM_BYTES / 2) {
+        stream->was_full = false;
+        linux_tcp_notify(stream, LINUX_WRITABLE);
+    }
+    if ((packet->flags & LINUX_GAP) && packet->acknowledged == stream->acknowledged &&
+        !stream->has_filled_gap) {
+        stream->has_filled_gap = true; /* Fast retransmission. */
+        stream->sent = linux_max(stream->sent, linux_tcp_send_segment(stream, stream->acknowledged));
+    }
+}
+
+/* The segment starts at or before the next expected byte. */
+static void deliver(struct linux_stream *stream, uint64_t sequence, struct base_bytes data, bool has_fin)
+{
+    uint64_t known = stream->delivered - sequence;
+    if (stream->has_fin || known > data.size) {
+        return;
+    }
+    if (known < data.size) {
+        struct base_bytes fresh = {data.data + known, data.size - known};
+        linux_queue_push(&stream->socket.received, fresh.data, fresh.size);
+        stream->delivered += fresh.size;
+        linux_tcp_tap(stream, LINUX_TAP_DELIVERED, fresh);
+        linux_tcp_notify(stream, LINUX_READABLE);
+    }
+    if (has_fin) {
+        stream->has_fin = true;
+        stream->delivered++;
+        stream->socket.is_read_shut = true;
+        linux_tcp_notify(stream, LINUX_ALL_EVENTS);
+    }
+}
+
+static void keep_early(struct linux_stream *stream, const struct linux_packet *packet)
+{
+    struct linux_segment **link = &stream->early;
+    while (*link && (*link)->sequence < packet->sequence) {
+        link = &(*link)->next;
+    }
+    struct linux_segment *segment = sim_allocate(sizeof *segment + packet->data.size);
+    *segment = (struct linux_segment){*link, packet->sequence, packet->flags & LINUX_FIN, packet->data.size};
+    if (segment->size > 0) {
+        memcpy(segment->bytes, packet->data.data, segment->size);
+    }
+    *link = segment;
+}
+
+/* Returns true if the packet needs an immediate acknowledgement. */
+static bool take_data(struct linux_stream *stream, const struct linux_packet *packet)
+{
+    bool has_fin = packet->flags & LINUX_FIN;
+    if (packet->data.size == 0 && !has_fin) {
+        return packet->flags & (LINUX_SYN | LINUX_PROBE);
+    }
+    if (packet->sequence > stream->delivered) {
+        keep_early(stream, packet);
+        return true;
+    }
+    bool is_urgent = has_fin || stream->early || packet->sequence < stream->delivered;
+    deliver(stream, packet->sequence, packet->data, has_fin);
+    while (stream->early && stream->early->sequence <= stream->delivered) {
+        struct linux_segment *segment = stream->early;
+        stream->early = segment->next;
+        deliver(stream, segment->sequence, (struct base_bytes){segment->bytes, segment->size},
+                segment->has_fin);
+        free(segment);
+    }
+    return is_urgent;
+}
+
+static void proceed(struct linux_stream *stream, const struct linux_packet *packet)
+{
+    stream->heard_ns = linux_now(stream->socket.file.kernel);
+    stream->unanswered_count = 0;
+    take_acknowledgement(stream, packet, stream->heard_ns);
+    bool is_urgent = take_data(stream, packet);
+    if (stream->socket.file.reference_count == 0 && stream->socket.received.size > 0) {
+        linux_queue_release(&stream->socket.received); /* No process will read it. */
+        linux_tcp_signal(stream, LINUX_RST);
+        linux_tcp_end(stream, 0);
+        return;
+    }
+    if (is_urgent) {
+        linux_tcp_signal(stream, 0);
+    }
+    if (stream->has_fin && stream->acknowledged > stream->written) {
+        linux_tcp_end(stream, 0);
+    } else {
+        linux_tcp_flush(stream);
+    }
+}
+
+static int reset_error(const struct linux_stream *stream)
+{
+    if (stream->has_fin) {
+        return stream->socket.is_write_shut ? 0 : EPIPE;
+    }
+    return stream->state == LINUX_TCP_SYN_SENT ? ECONNREFUSED : ECONNRESET;
+}
+
+void linux_tcp_receive(struct linux_kernel *kernel, const struct linux_packet *packet)
+{
+    struct linux_stream *stream =
+        linux_tcp_find(kernel, packet->initiator_id, !(packet->flags & LINUX_FROM_INITIATOR));
+    if (!stream) {
+        answer_syn(kernel, packet);
+    } else if (!(packet->flags & (LINUX_ACK | LINUX_RST))) {
+        linux_tcp_signal(stream,
+                         stream->state == LINUX_TCP_SYN_RECEIVED ? LINUX_SYN : 0); /* A repeated SYN. */
+    } else if (stream->state != LINUX_TCP_SYN_SENT && packet->acceptor_id != stream->acceptor_id) {
+        linux_network_refuse(kernel, packet);
+    } else if (packet->flags & LINUX_RST) {
+        linux_tcp_end(stream, reset_error(stream));
+    } else if (stream->state == LINUX_TCP_ESTABLISHED || establish(stream, packet)) {
+        proceed(stream, packet);
+    }
+}

@@ -1,0 +1,76 @@
+/* Replaces this library on hosts other than x86-64 Linux. The preflight checks fail there, so no
+ * kernel is ever created, and the other functions exist only for the linker. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/linux.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+bool linux_check_host(struct linux_error *error)
+{
+    (void)snprintf(error->text, sizeof error->text,
+                   "unmodified servers run only on x86-64 Linux; use such a host, or omit --server to test "
+                   "the built-in core");
+    return false;
+}
+
+bool linux_check_program(const char *host_path, struct linux_error *error)
+{
+    (void)host_path;
+    return linux_check_host(error);
+}
+
+bool linux_is_call_name(const char *name)
+{
+    (void)name;
+    return false;
+}
+
+void linux_kernel_free(struct linux_kernel *kernel)
+{
+    (void)kernel;
+}
+
+#pragma GCC diagnostic ignored "-Wunused-parameter"
+/* NOLINTBEGIN(misc-unused-parameters) */
+#define UNREACHABLE(declaration)                                                                             \
+    declaration                                                                                              \
+    {                                                                                                        \
+        abort();                                                                                             \
+    }
+
+UNREACHABLE(struct linux_kernel *linux_kernel_new(const struct linux_host *host,
+                                                  const struct linux_options *options))
+UNREACHABLE(bool linux_kernel_run(struct linux_kernel *kernel))
+UNREACHABLE(void linux_kernel_receive(struct linux_kernel *kernel, struct base_bytes packet))
+UNREACHABLE(void linux_kernel_disk_done(struct linux_kernel *kernel, uint64_t token, enum disk_status status))
+UNREACHABLE(void linux_kernel_disk_changed(struct linux_kernel *kernel))
+UNREACHABLE(void linux_kernel_clock_changed(struct linux_kernel *kernel))
+UNREACHABLE(void linux_kernel_kill_all(struct linux_kernel *kernel))
+UNREACHABLE(void linux_kernel_power_off(struct linux_kernel *kernel))
+UNREACHABLE(void linux_kernel_power_on(struct linux_kernel *kernel, uint32_t incarnation))
+UNREACHABLE(void linux_kernel_pause(struct linux_kernel *kernel, bool is_paused))
+UNREACHABLE(void linux_kernel_set_call_cost(struct linux_kernel *kernel, uint64_t cost_ns))
+UNREACHABLE(void linux_kernel_set_thread_delays(struct linux_kernel *kernel, uint32_t ppm, uint64_t max_ns))
+UNREACHABLE(void linux_kernel_hook_calls(struct linux_kernel *kernel, bool is_on))
+UNREACHABLE(void linux_kernel_mount(struct linux_kernel *kernel, const char *path, const char *host_path,
+                                    bool is_executable))
+UNREACHABLE(int linux_kernel_write_file(struct linux_kernel *kernel, const char *path,
+                                        struct base_bytes bytes))
+UNREACHABLE(int linux_kernel_make_directory(struct linux_kernel *kernel, const char *path))
+UNREACHABLE(int linux_kernel_remove_tree(struct linux_kernel *kernel, const char *path))
+UNREACHABLE(int linux_kernel_read_file(struct linux_kernel *kernel, const char *path, uint8_t **bytes,
+                                       size_t *size))
+UNREACHABLE(int linux_kernel_spawn(struct linux_kernel *kernel, const struct linux_command *command,
+                                   struct linux_error *error))
+UNREACHABLE(bool linux_kernel_signal(struct linux_kernel *kernel, int pid, int signal))
+UNREACHABLE(struct linux_connection *linux_connect(struct linux_kernel *kernel, uint32_t address,
+                                                   uint16_t port,
+                                                   const struct linux_connection_events *events))
+UNREACHABLE(void linux_connection_send(struct linux_connection *connection, struct base_bytes bytes))
+UNREACHABLE(void linux_connection_close(struct linux_connection *connection))
+UNREACHABLE(uint64_t linux_kernel_digest(const struct linux_kernel *kernel))
+UNREACHABLE(const char *linux_kernel_unsupported(const struct linux_kernel *kernel, uint32_t slot))
+UNREACHABLE(bool linux_kernel_is_listening(const struct linux_kernel *kernel, uint16_t port))
+UNREACHABLE(struct linux_usage linux_kernel_usage(const struct linux_kernel *kernel))
+/* NOLINTEND(misc-unused-parameters) */

@@ -1,0 +1,221 @@
+/* Starting programs. execve launches a new tracee, since nothing of the old one is needed. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/kernel.h"
+
+#include "sim/base/affinity.h"
+
+enum { SCRIPT_DEPTH_MAX = 4, SCRIPT_LINE_MAX = 256, WORD_BYTES_MAX = 1 << 17, LIST_BYTES_MAX = 1 << 19 };
+
+/* Owned strings, ended by NULL. */
+struct words {
+    char **list;
+    uint32_t count;
+    uint32_t capacity;
+};
+
+struct program {
+    struct linux_node node;
+    struct words arguments;
+    struct words environment;
+    struct linux_error error; /* Set if the host is at fault. */
+};
+
+static void insert_word(struct words *words, uint32_t slot, const char *text)
+{
+    words->list = sim_grow(words->list, &words->capacity, words->count + 2, sizeof words->list[0]);
+    memmove(words->list + slot + 1, words->list + slot, (words->count - slot) * sizeof words->list[0]);
+    words->list[slot] = linux_copy_text(text);
+    words->list[++words->count] = NULL;
+}
+
+static void release_words(struct words *words)
+{
+    for (uint32_t i = 0; i < words->count; i++) {
+        free(words->list[i]);
+    }
+    free(words->list);
+}
+
+/* Turns "#!interpreter option" into the arguments "interpreter", "option", "path", and the rest. */
+static void apply_script_line(struct words *arguments, const char *path, char *line)
+{
+    size_t length = strcspn(line, "\n");
+    while (line[length - 1] == ' ' || line[length - 1] == '\t') {
+        length--;
+    }
+    line[length] = '\0';
+    char *interpreter = line + 2 + strspn(line + 2, " \t");
+    char *end = interpreter + strcspn(interpreter, " \t");
+    char *script = linux_copy_text(path);
+    free(arguments->list[0]);
+    arguments->list[0] = script;
+    if (*end != '\0') {
+        insert_word(arguments, 0, end + strspn(end, " \t"));
+    }
+    *end = '\0';
+    insert_word(arguments, 0, interpreter);
+}
+
+/* Follows scripts to the ELF file that runs them. */
+static int find_executable(struct linux_thread *thread, const char *path, struct program *program)
+{
+    struct linux_node *node = &program->node;
+    for (int depth = 0; depth <= SCRIPT_DEPTH_MAX; depth++) {
+        int error = linux_resolve_at(thread, AT_FDCWD, path, LINUX_FOLLOW, node);
+        if (error < 0) {
+            return error;
+        }
+        char line[SCRIPT_LINE_MAX + 1] = {0};
+        if (!S_ISREG(node->mode) || !(node->mode & 0111) ||
+            linux_node_read(node, 0, line, SCRIPT_LINE_MAX) < 0) {
+            return -EACCES;
+        }
+        if (memcmp(line, "\177ELF", 4) == 0) {
+            return node->is_executable
+                       ? 0
+                       : linux_unsupported(thread->kernel, EACCES,
+                                           "execve of %s, which is not an allowed program", node->path);
+        }
+        if (memcmp(line, "#!", 2) != 0) {
+            return -ENOEXEC;
+        }
+        apply_script_line(&program->arguments, path, line);
+        path = program->arguments.list[0];
+    }
+    return -ELOOP;
+}
+
+static void replace_image(struct linux_thread *thread, struct linux_tracee *tracee, const char *path)
+{
+    struct linux_process *process = thread->process;
+    linux_process_vacate(process, thread);
+    process->memory = linux_memory_new(tracee, NULL);
+    free(process->program);
+    process->program = linux_copy_text(path);
+    linux_descriptors_close(process, true);
+    for (int i = 0; i < LINUX_SIGNAL_COUNT; i++) {
+        bool is_ignored = process->actions[i].handler == (uintptr_t)SIG_IGN;
+        process->actions[i] = (struct linux_action){.handler = (uintptr_t)(is_ignored ? SIG_IGN : SIG_DFL)};
+    }
+    thread->tid = process->pid;
+    thread->clear_tid = 0;
+    thread->alternate_stack = 0;
+    thread->alternate_size = 0;
+    (void)snprintf(thread->name, sizeof thread->name, "%.15s", basename(path));
+}
+
+static int execute(struct linux_thread *thread, const char *path, struct program *program)
+{
+    struct linux_kernel *kernel = thread->kernel;
+    if (program->arguments.count == 0) {
+        insert_word(&program->arguments, 0, "");
+    }
+    int error = find_executable(thread, path, program);
+    if (error < 0) {
+        return error;
+    }
+    struct linux_launch launch = {.host_path = program->node.host_path,
+                                  .arguments = (const char *const *)program->arguments.list,
+                                  .environment = (const char *const *)program->environment.list,
+                                  .user_id = LINUX_USER_ID};
+    linux_random_bytes(kernel, launch.random, sizeof launch.random);
+    if (!linux_check_program(launch.host_path, &program->error) ||
+        !(kernel->arena.page || linux_arena_open(&kernel->arena, &program->error))) {
+        return -ENOEXEC;
+    }
+    struct linux_context context;
+    struct linux_tracee *tracee = linux_tracee_launch(&kernel->arena, &launch, &context, &program->error);
+    if (!tracee) {
+        return -ENOEXEC;
+    }
+    replace_image(thread, tracee, program->node.path);
+    thread->context = context;
+    return 0;
+}
+
+static int copy_words(struct linux_thread *thread, uint64_t address, struct words *words)
+{
+    char *text = linux_buffer(thread->kernel, WORD_BYTES_MAX);
+    for (size_t total = 0; total < LIST_BYTES_MAX; address += 8) {
+        uint64_t pointer = 0;
+        int error = address == 0 ? 0 : linux_copy_in(thread, address, &pointer, sizeof pointer);
+        if (error < 0 || pointer == 0) {
+            return error;
+        }
+        error = linux_copy_string(thread, pointer, text, WORD_BYTES_MAX);
+        if (error < 0) {
+            return error == -EFAULT ? error : -E2BIG;
+        }
+        insert_word(words, words->count, text);
+        total += strlen(text) + 1 + sizeof pointer;
+    }
+    return -E2BIG;
+}
+
+int64_t linux_sys_execve(struct linux_thread *thread)
+{
+    char path[PATH_MAX];
+    struct program program = {0};
+    int error = linux_copy_string(thread, thread->arg[1].u64, path, sizeof path);
+    error = error < 0 ? error : copy_words(thread, thread->arg[2].u64, &program.arguments);
+    error = error < 0 ? error : copy_words(thread, thread->arg[3].u64, &program.environment);
+    error = error < 0 ? error : execute(thread, path, &program);
+    release_words(&program.arguments);
+    release_words(&program.environment);
+    if (program.error.text[0] != '\0') {
+        linux_abandon(thread->kernel, "%s", program.error.text);
+    }
+    return error < 0 ? error : LINUX_NO_RESULT;
+}
+
+static void add_words(struct words *words, const char *const *list)
+{
+    for (; list && *list; list++) {
+        insert_word(words, words->count, *list);
+    }
+}
+
+static bool start(struct linux_thread *thread, const struct linux_command *command, struct linux_error *error)
+{
+    struct linux_process *process = thread->process;
+    struct program program = {0};
+    const char *directory = command->directory ? command->directory : "/";
+    if (linux_resolve(thread->kernel, NULL, "/", directory, LINUX_FOLLOW, &program.node) < 0 ||
+        !S_ISDIR(program.node.mode)) {
+        return linux_fail(error, "%s: no such directory on the simulated machine", directory);
+    }
+    process->directory = &linux_handle_open(thread->kernel, &program.node, O_RDONLY)->file;
+    (void)linux_descriptor_add(process, linux_pipe_of(thread->kernel, command->input), 0);
+    (void)linux_descriptor_add(process, linux_output_open(thread->kernel, process->pid, 1), 0);
+    (void)linux_descriptor_add(process, linux_output_open(thread->kernel, process->pid, 2), 0);
+    add_words(&program.arguments, command->arguments);
+    add_words(&program.environment, command->environment);
+    uint32_t count = program.arguments.count;
+    int result = execute(thread, command->program, &program);
+    *error = program.error;
+    if (result < 0 && error->text[0] == '\0') {
+        bool is_script = count > 0 && program.arguments.count > count;
+        (void)linux_fail(error, "cannot execute %s on the simulated machine: %s",
+                         is_script ? program.arguments.list[0] : command->program, strerror(-result));
+    }
+    release_words(&program.arguments);
+    release_words(&program.environment);
+    return result == 0;
+}
+
+int linux_kernel_spawn(struct linux_kernel *kernel, const struct linux_command *command,
+                       struct linux_error *error)
+{
+    if (kernel->is_off) {
+        return linux_fail(error, "cannot execute %s: the machine is powered off", command->program);
+    }
+    sim_place_settle();
+    struct linux_thread *thread = linux_process_new(kernel, NULL);
+    if (!start(thread, command, error)) {
+        linux_process_end(thread->process, SIGKILL);
+        return 0;
+    }
+    thread->process->is_spawned = true;
+    linux_settle(kernel);
+    return thread->tid;
+}

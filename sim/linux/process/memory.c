@@ -1,0 +1,267 @@
+/* Address spaces. The host kernel manages them; this file redirects file mappings, and remembers
+ * those of simulated files. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/kernel.h"
+
+#include <sys/mman.h>
+
+struct linux_mapping {
+    struct linux_mapping *next;
+    uint64_t start;
+    uint64_t end;
+    struct linux_handle *handle; /* Referenced. */
+    bool is_shared;
+};
+
+static uint64_t page_end(uint64_t address, uint64_t size)
+{
+    return (address + size + PAGE_SIZE - 1) & PAGE_MASK;
+}
+
+static void add_mapping(struct linux_mapping **link, struct linux_mapping mapping)
+{
+    mapping.next = *link;
+    (void)linux_file_keep(&mapping.handle->file);
+    *link = memcpy(sim_allocate(sizeof mapping), &mapping, sizeof mapping);
+}
+
+/* The lowest mapping that overlaps the range. */
+static struct linux_mapping *find_mapping(const struct linux_memory *memory, uint64_t start, uint64_t end)
+{
+    struct linux_mapping *found = NULL;
+    for (struct linux_mapping *mapping = memory->mappings; mapping && start < end; mapping = mapping->next) {
+        if (mapping->start < end && mapping->end > start && (!found || mapping->start < found->start)) {
+            found = mapping;
+        }
+    }
+    return found;
+}
+
+static void forget_range(struct linux_memory *memory, uint64_t start, uint64_t end)
+{
+    for (struct linux_mapping **link = &memory->mappings; *link;) {
+        struct linux_mapping old = **link;
+        if (old.start >= end || old.end <= start) {
+            link = &(*link)->next;
+            continue;
+        }
+        free(*link);
+        *link = old.next;
+        if (old.start < start) {
+            add_mapping(link, (struct linux_mapping){NULL, old.start, start, old.handle, old.is_shared});
+        }
+        if (old.end > end) {
+            add_mapping(link, (struct linux_mapping){NULL, end, old.end, old.handle, old.is_shared});
+        }
+        linux_file_drop(&old.handle->file);
+    }
+}
+
+struct linux_memory *linux_memory_new(struct linux_tracee *tracee, const struct linux_memory *parent)
+{
+    struct linux_memory *memory = sim_allocate(sizeof *memory);
+    memory->tracee = tracee;
+    memory->reference_count = 1;
+    for (const struct linux_mapping *mapping = parent ? parent->mappings : NULL; mapping;
+         mapping = mapping->next) {
+        add_mapping(&memory->mappings, *mapping);
+    }
+    return memory;
+}
+
+void linux_memory_drop(struct linux_memory *memory)
+{
+    if (--memory->reference_count == 0) {
+        linux_tracee_free(memory->tracee);
+        forget_range(memory, 0, UINT64_MAX);
+        free(memory);
+    }
+}
+
+void linux_memory_path(const struct linux_memory *memory, uint64_t address, char path[PATH_MAX])
+{
+    struct linux_mapping *mapping = find_mapping(memory, address, address + 1);
+    if (mapping) {
+        linux_file_path(&mapping->handle->file, path);
+    }
+}
+
+/* Passes the call, with its arguments as they are now, to the host. */
+static int64_t pass_on(struct linux_thread *thread)
+{
+    uint64_t arguments[6];
+    memcpy(arguments, thread->arg, sizeof arguments);
+    return linux_tracee_call(linux_tracee_of(thread), thread->call, arguments);
+}
+
+int64_t linux_sys_brk(struct linux_thread *thread)
+{
+    return pass_on(thread);
+}
+
+static int64_t map_host_file(struct linux_thread *thread, const char *host_path)
+{
+    struct linux_tracee *tracee = linux_tracee_of(thread);
+    memcpy(thread->kernel->arena.page->argument, host_path, strlen(host_path) + 1);
+    uint64_t path = LINUX_PAGE_ADDRESS + offsetof(struct linux_page, argument);
+    thread->arg[4].i64 = linux_tracee_call(tracee, SYS_open, (uint64_t[6]){path, O_RDONLY});
+    if (thread->arg[4].i64 < 0) {
+        return thread->arg[4].i64;
+    }
+    int64_t result = pass_on(thread);
+    (void)linux_tracee_call(tracee, SYS_close, (uint64_t[6]){thread->arg[4].u64});
+    return result;
+}
+
+static int allow_stores(struct linux_handle *handle)
+{
+    if ((handle->file.flags & O_ACCMODE) != O_RDWR || !handle->inode) {
+        return -EACCES;
+    }
+    handle->inode->has_stores = true;
+    return 0;
+}
+
+static int64_t map_file(struct linux_thread *thread, struct linux_handle *handle)
+{
+    union linux_argument *arg = thread->arg;
+    if (!handle || !S_ISREG(handle->mode)) {
+        return -ENODEV;
+    }
+    bool stores = (arg[3].i32 & MAP_SHARED) && (arg[2].i32 & PROT_WRITE);
+    if ((handle->file.flags & O_ACCMODE) == O_WRONLY || (stores && allow_stores(handle) < 0)) {
+        return -EACCES;
+    }
+    if (!handle->inode) {
+        return map_host_file(thread, handle->host_path);
+    }
+    if (arg[1].u64 > LINUX_WINDOW_BYTES || arg[5].u64 > LINUX_WINDOW_BYTES - arg[1].u64) {
+        return linux_unsupported(thread->kernel, ENOMEM, "mmap beyond the first TiB of a file");
+    }
+    arg[4].u64 = LINUX_ARENA_FD;
+    arg[5].u64 += linux_mirror_open(handle->inode);
+    return pass_on(thread);
+}
+
+int64_t linux_sys_mmap(struct linux_thread *thread)
+{
+    union linux_argument *arg = thread->arg;
+    bool is_anonymous = arg[3].i32 & MAP_ANONYMOUS;
+    struct linux_file *file = is_anonymous ? NULL : linux_descriptor_file(thread->process, arg[4].i32);
+    struct linux_handle *handle = linux_handle_of(file);
+    if (!is_anonymous && !file) {
+        return -EBADF;
+    }
+    if (arg[3].i32 & MAP_HUGETLB) {
+        return -ENOMEM;
+    }
+    /* The result must not depend on the host's free memory, and bbolt would populate 10 GiB. */
+    arg[3].i32 = (arg[3].i32 & ~(MAP_POPULATE | MAP_LOCKED)) | MAP_NORESERVE;
+    int64_t result = is_anonymous ? pass_on(thread) : map_file(thread, handle);
+    if (result == -ENOMEM) {
+        return linux_unsupported(thread->kernel, ENOMEM,
+                                 "mmap of more memory than the host allows (see `ulimit -v`)");
+    }
+    if (result >= 0) {
+        struct linux_mapping mapping = {NULL, (uint64_t)result, page_end((uint64_t)result, arg[1].u64),
+                                        handle, arg[3].i32 & MAP_SHARED};
+        forget_range(thread->process->memory, mapping.start, mapping.end);
+        if (handle && handle->inode) {
+            add_mapping(&thread->process->memory->mappings, mapping);
+        }
+    }
+    return result;
+}
+
+int64_t linux_sys_munmap(struct linux_thread *thread)
+{
+    int64_t result = pass_on(thread);
+    if (result == 0) {
+        forget_range(thread->process->memory, thread->arg[0].u64,
+                     page_end(thread->arg[0].u64, thread->arg[1].u64));
+    }
+    return result;
+}
+
+int64_t linux_sys_mremap(struct linux_thread *thread)
+{
+    struct linux_memory *memory = thread->process->memory;
+    uint64_t from = thread->arg[0].u64;
+    int64_t result = pass_on(thread);
+    if (result < 0) {
+        return result;
+    }
+    const struct linux_mapping *old = find_mapping(memory, from, from + 1);
+    struct linux_mapping *moved = NULL;
+    uint64_t end = page_end((uint64_t)result, thread->arg[2].u64);
+    if (old) {
+        add_mapping(&moved, (struct linux_mapping){NULL, (uint64_t)result, end, old->handle, old->is_shared});
+    }
+    forget_range(memory, from, page_end(from, thread->arg[1].u64));
+    forget_range(memory, (uint64_t)result, end);
+    if (moved) {
+        moved->next = memory->mappings;
+        memory->mappings = moved;
+    }
+    return result;
+}
+
+int64_t linux_sys_mprotect(struct linux_thread *thread)
+{
+    uint64_t at = thread->arg[0].u64;
+    uint64_t end = page_end(at, thread->arg[1].u64);
+    for (struct linux_mapping *mapping; (mapping = find_mapping(thread->process->memory, at, end));
+         at = mapping->end) {
+        if (mapping->is_shared && (thread->arg[2].i32 & PROT_WRITE) && allow_stores(mapping->handle) < 0) {
+            return -EACCES;
+        }
+    }
+    return pass_on(thread);
+}
+
+int64_t linux_sys_madvise(struct linux_thread *thread)
+{
+    switch (thread->arg[2].i32) {
+    case MADV_FREE: /* It would let the host's memory pressure decide what a page holds. */
+        thread->arg[2].u64 = MADV_DONTNEED;
+        return pass_on(thread);
+    case MADV_DONTNEED:
+    case MADV_DONTFORK:
+    case MADV_DOFORK:
+    case MADV_WIPEONFORK:
+    case MADV_KEEPONFORK:
+        return pass_on(thread);
+    case MADV_REMOVE:
+        return linux_unsupported(thread->kernel, EOPNOTSUPP, "madvise with MADV_REMOVE");
+    default:
+        return thread->arg[0].u64 % PAGE_SIZE == 0 && thread->arg[2].u32 <= MADV_POPULATE_WRITE ? 0 : -EINVAL;
+    }
+}
+
+/* The host checks the range; every page is then reported as resident. */
+int64_t linux_sys_mincore(struct linux_thread *thread)
+{
+    int64_t result = pass_on(thread);
+    size_t count = page_end(0, thread->arg[1].u64) / PAGE_SIZE;
+    return result < 0 ? result
+                      : linux_copy_out(thread, thread->arg[2].u64,
+                                       memset(linux_buffer(thread->kernel, count), 1, count), count);
+}
+
+/* Syncs the whole of each file that is mapped in the range. */
+int64_t linux_sys_msync(struct linux_thread *thread)
+{
+    struct linux_wait *wait = &thread->wait;
+    int64_t result = thread->is_retry ? 0 : pass_on(thread);
+    uint64_t end = page_end(thread->arg[0].u64, thread->arg[1].u64);
+    wait->progress = linux_max(wait->progress, thread->arg[0].u64);
+    while (result == 0 && (thread->arg[2].i32 & MS_SYNC)) {
+        const struct linux_mapping *mapping = find_mapping(thread->process->memory, wait->progress, end);
+        if (!mapping) {
+            break;
+        }
+        result = mapping->is_shared ? linux_handle_sync(thread, mapping->handle) : 0;
+        wait->progress = result == 0 ? mapping->end : wait->progress;
+    }
+    return result;
+}

@@ -1,0 +1,261 @@
+/* Processes, threads, signals, time and the scheduler. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_LINUX_PROCESS_PROCESS_H
+#define SIM_LINUX_PROCESS_PROCESS_H
+
+#include "sim/linux/host/tracee.h"
+#include "sim/linux/io/file.h"
+
+#include <sys/resource.h>
+
+enum { LINUX_SIGNAL_COUNT = 64, LINUX_THREAD_COUNT_MAX = 4096 };
+
+/* What a handler may return beside a result. */
+enum linux_outcome {
+    LINUX_BLOCKED = -5000,     /* The handler runs again, with is_retry, after a wake-up. */
+    LINUX_INTERRUPTED = -5001, /* EINTR, or a restart if the signal's action has SA_RESTART. */
+    LINUX_NO_RESULT = -5002    /* The registers are final, or the thread has ended. */
+};
+
+enum linux_state {
+    LINUX_RUNNABLE,
+    LINUX_WAITS,           /* For its deadline, a signal, or a wake-up meant for it. */
+    LINUX_WAITS_FILE,      /* Also for a change of thread->file. */
+    LINUX_WAITS_ANY,       /* Also for a change of any file, lock or child process. */
+    LINUX_UNINTERRUPTIBLE, /* For a sync or a vfork child. */
+    LINUX_DESCHEDULED,     /* Until resume_ns. */
+    LINUX_ENDED
+};
+
+/* A system call argument, by the type that the call gives it. */
+union linux_argument {
+    uint64_t u64;
+    int64_t i64;
+    uint32_t u32;
+    int32_t i32;
+};
+
+/* What a blocked call keeps between retries. */
+struct linux_wait {
+    uint64_t deadline_ns; /* Monotonic. */
+    bool is_wall;         /* The deadline moves when the wall clock jumps. */
+    bool is_done;         /* The futex was woken, or the sync completed. */
+    int error;
+    uint64_t ticket; /* Orders futex waiters; identifies a sync. */
+    uint64_t futex;
+    uint32_t futex_bits;
+    uint64_t progress; /* Bytes transferred, or a vfork child's pid. */
+};
+
+struct linux_signal_origin {
+    int code;
+    int pid;
+    int status;
+};
+
+struct linux_pending {
+    uint64_t set;
+    struct linux_signal_origin origins[LINUX_SIGNAL_COUNT];
+};
+
+/* The kernel's struct sigaction. */
+struct linux_action {
+    uint64_t handler;
+    uint64_t flags;
+    uint64_t restorer;
+    uint64_t mask;
+};
+
+struct linux_thread {
+    struct linux_kernel *kernel;
+    struct linux_process *process;
+    struct linux_thread *next;
+    int tid;
+    enum linux_state state;
+    uint64_t resume_ns; /* True time. */
+    struct linux_wait wait;
+
+    bool is_in_call;
+    bool is_retry;
+    uint32_t call;
+    union linux_argument arg[6];
+    struct linux_file *file; /* Of the first argument; referenced during the call. */
+
+    uint32_t spin_count;   /* Spin loops left since its last progress. */
+    uint64_t spin_state;   /* A hash of its registers in the last one. */
+    uint32_t repeat_count; /* How often in a row it has made this call before. */
+    bool was_delayed;
+    uint64_t clear_tid;
+    char name[16];
+
+    uint64_t mask;
+    uint64_t saved_mask; /* While a call such as ppoll has replaced the mask. */
+    bool has_saved_mask;
+    uint64_t alternate_stack;
+    uint64_t alternate_size;
+    struct linux_pending pending;
+    struct linux_context context;
+};
+
+/* An address space. A vfork child borrows its parent's. */
+struct linux_memory {
+    struct linux_tracee *tracee;
+    uint32_t reference_count;
+    struct linux_mapping *mappings; /* Of simulated files. */
+};
+
+/* An interval timer or a timerfd. It is in the kernel's list while it is set. */
+struct linux_timer {
+    struct linux_timer *next;
+    uint64_t deadline_ns; /* Monotonic; 0 if not set. */
+    uint64_t interval_ns;
+    uint64_t expired_count;
+    bool is_wall;
+    struct linux_file *file;       /* To notify, or else */
+    struct linux_process *process; /* to send SIGALRM to. */
+};
+
+struct linux_process {
+    struct linux_kernel *kernel;
+    struct linux_process *next;
+    struct linux_process *parent; /* NULL if spawned, orphaned or reaped. */
+    int pid;
+    int group;
+    int session;
+    bool is_spawned; /* Its exit is still to be reported to the host. */
+    bool is_borrowing;
+    bool has_ended;
+    int status; /* As wait4 reports it. */
+    uint64_t cpu_ns;
+
+    struct linux_memory *memory;
+    char *program;
+    struct linux_file *directory;
+    uint32_t umask;
+    struct linux_descriptor *descriptors;
+    uint32_t descriptor_capacity;
+    struct rlimit limits[RLIM_NLIMITS];
+
+    struct linux_timer alarm;
+    struct linux_action actions[LINUX_SIGNAL_COUNT];
+    struct linux_pending pending;
+};
+
+struct linux_scheduler {
+    struct sim_random random;
+    struct linux_thread *threads; /* In order of creation. */
+    uint32_t thread_count;
+    struct linux_thread *current;
+    uint64_t slice_calls;   /* Left to the current thread. */
+    uint64_t busy_until_ns; /* True time. */
+    uint64_t burst_start_ns;
+    uint64_t busy_calls; /* Since all threads last waited. */
+    uint64_t call_cost_ns;
+    bool is_delay_due; /* For the current thread. */
+    uint32_t delay_ppm;
+    uint64_t delay_max_ns;
+    uint64_t last_ticket;
+};
+
+static inline struct linux_tracee *linux_tracee_of(const struct linux_thread *thread)
+{
+    return thread->process->memory->tracee;
+}
+
+/* --- ../dispatch.c; both return true if the hook asks to stop --- */
+
+bool linux_call_enter(struct linux_thread *thread);
+bool linux_call_continue(struct linux_thread *thread);
+
+/* --- scheduler.c --- */
+
+bool linux_scheduler_run(struct linux_kernel *kernel);
+/* The true time of the next burst. */
+uint64_t linux_scheduler_next(struct linux_kernel *kernel);
+/* Returns `on_timeout` if the deadline has passed, `on_signal` if a signal is deliverable, and
+ * otherwise LINUX_BLOCKED. */
+int64_t linux_block(struct linux_thread *thread, enum linux_state state, int64_t on_timeout,
+                    int64_t on_signal);
+/* Lets a blocked call try again. Needless wake-ups are harmless. */
+void linux_wake(struct linux_thread *thread);
+/* Wakes the threads that wait for `file`, which may be NULL, or for anything. */
+void linux_wake_waiters(struct linux_kernel *kernel, const struct linux_file *file);
+void linux_deschedule(struct linux_thread *thread, uint64_t duration_ns);
+
+/* --- clock.c, timer.c, futex.c --- */
+
+void linux_clock_update(struct linux_kernel *kernel);
+uint64_t linux_clock_true_time(struct linux_kernel *kernel, uint64_t deadline_ns);
+int64_t linux_clock_wall(const struct linux_kernel *kernel);
+uint64_t linux_clock_from_wall(const struct linux_kernel *kernel, uint64_t wall_ns);
+/* `unit_ns` is 1 for a timespec and 1000 for a timeval. These return 0 or -errno. */
+int linux_time_in(struct linux_thread *thread, uint64_t address, uint64_t unit_ns, uint64_t *ns);
+int linux_time_out(struct linux_thread *thread, uint64_t address, uint64_t unit_ns, uint64_t ns);
+/* These set the call's deadline, except on a retry or for a null or negative timeout. */
+int linux_timeout_after(struct linux_thread *thread, uint64_t address, uint64_t unit_ns);
+int linux_timeout_at(struct linux_thread *thread, uint64_t address, bool is_wall);
+void linux_timeout_ms(struct linux_thread *thread, int ms);
+uint64_t linux_timeout_left(const struct linux_thread *thread);
+void linux_timer_set(struct linux_kernel *kernel, struct linux_timer *timer, uint64_t deadline_ns);
+void linux_timers_fire(struct linux_kernel *kernel);
+int linux_futex_wake(struct linux_thread *thread, uint64_t address, int count, uint32_t bits);
+
+/* --- process.c --- */
+
+/* A process with one thread and no memory yet. `parent` may be NULL. */
+struct linux_thread *linux_process_new(struct linux_kernel *kernel, struct linux_process *parent);
+struct linux_process *linux_process_find(struct linux_kernel *kernel, int pid);
+/* Ends all threads but `survivor`, which may be NULL, and gives up the address space. */
+void linux_process_vacate(struct linux_process *process, struct linux_thread *survivor);
+/* Ended threads and processes stay allocated until linux_process_collect. */
+void linux_process_end(struct linux_process *process, int status);
+/* Abandons the run because the tracee is gone. */
+void linux_process_lost(struct linux_process *process);
+/* `selector` is the first argument of kill or wait4. */
+bool linux_process_matches(const struct linux_process *process, const struct linux_process *caller,
+                           int selector);
+bool linux_process_has_exits(const struct linux_kernel *kernel);
+void linux_process_collect(struct linux_kernel *kernel);
+void linux_process_kill_all(struct linux_kernel *kernel);
+
+/* --- signal.c, signal_frame.c --- */
+
+static inline uint64_t linux_signal_bit(int signal)
+{
+    return UINT64_C(1) << (signal - 1);
+}
+
+void linux_signal_set_mask(struct linux_thread *thread, uint64_t mask);
+/* `thread` is NULL for a signal to the whole process. */
+void linux_signal_send(struct linux_process *process, struct linux_thread *thread, int signal,
+                       struct linux_signal_origin origin);
+bool linux_signal_is_deliverable(const struct linux_thread *thread);
+void linux_signal_describe(siginfo_t *info, int signal, struct linux_signal_origin origin);
+/* Dequeues the lowest pending signal of `set`; false if there is none. */
+bool linux_signal_take(struct linux_thread *thread, uint64_t set, siginfo_t *info);
+/* Enters the handlers of all deliverable signals, or ends the process. */
+void linux_signal_deliver(struct linux_thread *thread, bool may_restart);
+void linux_signal_fault(struct linux_thread *thread, const siginfo_t *fault);
+/* Replaces the mask for the rest of the call, unless `address` is null. Returns 0 or -errno. */
+int linux_signal_mask_call(struct linux_thread *thread, uint64_t address);
+bool linux_signal_push_frame(struct linux_thread *thread, const struct linux_action *action,
+                             const siginfo_t *info);
+
+/* --- copy.c, memory.c --- */
+
+/* Copies from and to the program, and digests the bytes. These return 0 or -errno. */
+int linux_copy_in(struct linux_thread *thread, uint64_t address, void *bytes, size_t size);
+int linux_copy_out(struct linux_thread *thread, uint64_t address, const void *bytes, size_t size);
+/* Copies in without digesting, for structs with padding or fields that callers leave unset. */
+int linux_copy_struct(struct linux_thread *thread, uint64_t address, void *bytes, size_t size);
+/* A null address is no error. */
+int linux_copy_out_optional(struct linux_thread *thread, uint64_t address, const void *bytes, size_t size);
+int linux_copy_string(struct linux_thread *thread, uint64_t address, char *text, size_t capacity);
+/* Returns `size` or -errno. */
+int64_t linux_return_bytes(struct linux_thread *thread, uint64_t address, const void *bytes, size_t size);
+/* Takes the tracee, and copies the mappings of `parent`, which may be NULL. */
+struct linux_memory *linux_memory_new(struct linux_tracee *tracee, const struct linux_memory *parent);
+void linux_memory_drop(struct linux_memory *memory);
+void linux_memory_path(const struct linux_memory *memory, uint64_t address, char path[PATH_MAX]);
+
+#endif

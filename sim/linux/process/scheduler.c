@@ -1,0 +1,265 @@
+/* The seeded scheduler. One thread runs at a time, from one system call to the next. It keeps the
+ * processor until it blocks or has used a slice of a random number of calls. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/kernel.h"
+
+#include "core/base/hash.h"
+
+enum {
+    BURST_NS = 50000,
+    SLICE_CALLS_MAX = 20,
+    /* After each so many calls without a wait, calls cost twice as much, up to a limit. Otherwise a
+     * second of busy polling would take a million calls. */
+    BUSY_CALLS = 1 << 15,
+    BUSY_DOUBLINGS_MAX = 7,
+    SPIN_COUNT_MAX = 12 /* Pauses of 1 ms, 2 ms and so on: 4 s in all. */
+};
+
+void linux_kernel_set_call_cost(struct linux_kernel *kernel, uint64_t cost_ns)
+{
+    kernel->scheduler.call_cost_ns = cost_ns == 0 ? LINUX_US : cost_ns;
+}
+
+void linux_kernel_set_thread_delays(struct linux_kernel *kernel, uint32_t ppm, uint64_t max_ns)
+{
+    kernel->scheduler.delay_ppm = ppm;
+    kernel->scheduler.delay_max_ns = max_ns;
+}
+
+/* --- waiting --- */
+
+static bool is_waiting(const struct linux_thread *thread)
+{
+    return thread->state >= LINUX_WAITS && thread->state <= LINUX_UNINTERRUPTIBLE;
+}
+
+int64_t linux_block(struct linux_thread *thread, enum linux_state state, int64_t on_timeout,
+                    int64_t on_signal)
+{
+    if (thread->wait.deadline_ns <= thread->kernel->clock_ns) {
+        return on_timeout;
+    }
+    if (state != LINUX_UNINTERRUPTIBLE && linux_signal_is_deliverable(thread)) {
+        return on_signal;
+    }
+    thread->state = state;
+    return LINUX_BLOCKED;
+}
+
+void linux_wake(struct linux_thread *thread)
+{
+    if (is_waiting(thread)) {
+        thread->state = LINUX_RUNNABLE;
+    }
+}
+
+void linux_wake_waiters(struct linux_kernel *kernel, const struct linux_file *file)
+{
+    for (struct linux_thread *thread = kernel->scheduler.threads; thread; thread = thread->next) {
+        if (thread->state == LINUX_WAITS_ANY || (thread->state == LINUX_WAITS_FILE && thread->file == file)) {
+            linux_wake(thread);
+        }
+    }
+}
+
+/* True time, including what the burst has used. */
+static uint64_t burst_now(const struct linux_kernel *kernel)
+{
+    return linux_now(kernel) + (kernel->clock_ns - kernel->scheduler.burst_start_ns);
+}
+
+void linux_deschedule(struct linux_thread *thread, uint64_t duration_ns)
+{
+    thread->state = LINUX_DESCHEDULED;
+    thread->resume_ns = burst_now(thread->kernel) + duration_ns;
+}
+
+/* --- choosing --- */
+
+static uint32_t count_runnable(struct linux_kernel *kernel)
+{
+    uint32_t count = 0;
+    linux_timers_fire(kernel);
+    for (struct linux_thread *thread = kernel->scheduler.threads; thread; thread = thread->next) {
+        if ((is_waiting(thread) && thread->wait.deadline_ns <= kernel->clock_ns) ||
+            (thread->state == LINUX_DESCHEDULED && thread->resume_ns <= burst_now(kernel))) {
+            thread->state = LINUX_RUNNABLE;
+        }
+        count += thread->state == LINUX_RUNNABLE;
+    }
+    return count;
+}
+
+static struct linux_thread *choose(struct linux_kernel *kernel)
+{
+    struct linux_scheduler *scheduler = &kernel->scheduler;
+    if (scheduler->current && scheduler->current->state == LINUX_RUNNABLE && scheduler->slice_calls > 0) {
+        return scheduler->current;
+    }
+    scheduler->current = NULL;
+    uint32_t count = count_runnable(kernel);
+    if (count == 0) {
+        scheduler->busy_calls = 0;
+        return NULL;
+    }
+    uint64_t place = sim_random_below(&scheduler->random, count);
+    for (struct linux_thread *thread = scheduler->threads; thread && !scheduler->current;
+         thread = thread->next) {
+        if (thread->state == LINUX_RUNNABLE && place-- == 0) {
+            scheduler->current = thread;
+        }
+    }
+    scheduler->slice_calls = sim_random_between(&scheduler->random, 1, SLICE_CALLS_MAX);
+    scheduler->is_delay_due = sim_random_ppm(&scheduler->random, scheduler->delay_ppm);
+    return scheduler->current;
+}
+
+/* --- running --- */
+
+/* rdtsc and rdtscp fault, and count nanoseconds. */
+static bool emulate_timestamp(struct linux_thread *thread, const siginfo_t *fault)
+{
+    struct user_regs_struct *registers = &thread->context.registers;
+    uint8_t code[3] = {0};
+    if (fault->si_signo != SIGSEGV || fault->si_code != SI_KERNEL) {
+        return false;
+    }
+    (void)linux_tracee_read(linux_tracee_of(thread), registers->rip, code, sizeof code);
+    if (memcmp(code, "\x0f\x01\xf9", 3) == 0) {
+        registers->rcx = 0;
+        registers->rip += 3;
+    } else if (memcmp(code, "\x0f\x31", 2) == 0) {
+        registers->rip += 2;
+    } else {
+        return false;
+    }
+    registers->rax = thread->kernel->clock_ns & UINT32_MAX;
+    registers->rdx = thread->kernel->clock_ns >> 32;
+    return true;
+}
+
+static void leave_spin(struct linux_thread *thread)
+{
+    struct linux_kernel *kernel = thread->kernel;
+    kernel->usage.spin_count++;
+    linux_digest(kernel, &thread->context.registers.rip, sizeof thread->context.registers.rip);
+    /* Other registers mean that the previous loop ended. */
+    uint64_t state = base_hash_bytes(0, (struct base_bytes){(const uint8_t *)&thread->context.registers,
+                                                            sizeof thread->context.registers});
+    thread->spin_count = state == thread->spin_state ? thread->spin_count : 0;
+    thread->spin_state = state;
+    if (thread->spin_count == SPIN_COUNT_MAX) {
+        linux_abandon(kernel, "a thread of %s spins endlessly without a system call, at address %#llx",
+                      thread->process->program, thread->context.registers.rip);
+    }
+    linux_deschedule(thread, LINUX_MS << thread->spin_count++);
+}
+
+/* Runs the program's own code. Returns true if the thread has reached a system call. */
+static bool execute(struct linux_thread *thread)
+{
+    struct linux_kernel *kernel = thread->kernel;
+    struct linux_scheduler *scheduler = &kernel->scheduler;
+    struct linux_page *page = kernel->arena.page;
+    page->clock_ns = kernel->clock_ns;
+    page->wall_offset_ns = kernel->wall_offset_ns;
+    page->burst_end_ns = scheduler->burst_start_ns + 2 * BURST_NS;
+    siginfo_t fault;
+    enum linux_stop stop = linux_tracee_run(linux_tracee_of(thread), &thread->context, &fault);
+    uint64_t busy_ns = LINUX_US << linux_min(scheduler->busy_calls++ / BUSY_CALLS, BUSY_DOUBLINGS_MAX);
+    uint64_t spent_ns = page->clock_ns - kernel->clock_ns + scheduler->call_cost_ns + busy_ns - LINUX_US;
+    kernel->clock_ns += spent_ns;
+    thread->process->cpu_ns += spent_ns;
+    scheduler->slice_calls--;
+    switch (stop) {
+    case LINUX_STOP_CALL:
+        thread->spin_count = 0;
+        return true;
+    case LINUX_STOP_FAULT:
+        if (!emulate_timestamp(thread, &fault)) {
+            linux_signal_fault(thread, &fault);
+        }
+        break;
+    case LINUX_STOP_SPIN:
+        leave_spin(thread);
+        break;
+    case LINUX_STOP_ENDLESS:
+        linux_abandon(kernel,
+                      "a thread of %s spins or computes for more than %d CPU-seconds without a system call",
+                      thread->process->program, LINUX_COMPUTE_SECONDS_MAX);
+        break;
+    case LINUX_STOP_LOST:
+        linux_process_lost(thread->process);
+        break;
+    }
+    return false;
+}
+
+/* Returns true if the hook asks to stop. */
+static bool step(struct linux_thread *thread)
+{
+    struct linux_scheduler *scheduler = &thread->kernel->scheduler;
+    if (thread->is_in_call) {
+        return linux_call_continue(thread);
+    }
+    if (scheduler->is_delay_due && !thread->was_delayed) {
+        thread->was_delayed = true;
+        linux_deschedule(thread, sim_random_below(&scheduler->random, scheduler->delay_max_ns));
+        return false;
+    }
+    scheduler->is_delay_due = false;
+    thread->was_delayed = false;
+    linux_signal_deliver(thread, false);
+    return thread->state == LINUX_RUNNABLE && execute(thread) &&
+           (linux_call_enter(thread) || linux_call_continue(thread));
+}
+
+static bool may_run(const struct linux_kernel *kernel)
+{
+    return kernel->scheduler.threads && !kernel->is_paused && !kernel->is_abandoned;
+}
+
+bool linux_scheduler_run(struct linux_kernel *kernel)
+{
+    struct linux_scheduler *scheduler = &kernel->scheduler;
+    if (!may_run(kernel) || linux_now(kernel) < scheduler->busy_until_ns) {
+        return false;
+    }
+    linux_clock_update(kernel);
+    scheduler->burst_start_ns = kernel->clock_ns;
+    bool is_stopped = false;
+    while (!is_stopped && may_run(kernel) && kernel->clock_ns < scheduler->burst_start_ns + BURST_NS) {
+        struct linux_thread *thread = choose(kernel);
+        if (!thread) {
+            break;
+        }
+        is_stopped = step(thread);
+        linux_network_loop_back(kernel);
+    }
+    scheduler->busy_until_ns = burst_now(kernel);
+    return is_stopped;
+}
+
+uint64_t linux_scheduler_next(struct linux_kernel *kernel)
+{
+    if (!may_run(kernel)) {
+        return LINUX_NEVER;
+    }
+    uint64_t deadline = LINUX_NEVER;
+    uint64_t resume = LINUX_NEVER;
+    for (const struct linux_thread *thread = kernel->scheduler.threads; thread; thread = thread->next) {
+        if (thread->state == LINUX_RUNNABLE) {
+            return kernel->scheduler.busy_until_ns;
+        }
+        if (is_waiting(thread)) {
+            deadline = linux_min(deadline, thread->wait.deadline_ns);
+        } else if (thread->state == LINUX_DESCHEDULED) {
+            resume = linux_min(resume, thread->resume_ns);
+        }
+    }
+    for (const struct linux_timer *timer = kernel->timers; timer; timer = timer->next) {
+        deadline = linux_min(deadline, timer->deadline_ns);
+    }
+    return linux_max(kernel->scheduler.busy_until_ns,
+                     linux_min(resume, linux_clock_true_time(kernel, deadline)));
+}

@@ -1,0 +1,279 @@
+/* Signal actions, masks and queues. A signal arrives when its thread leaves a system call or is
+ * scheduled, which is a deterministic instruction. Real-time signals do not queue up. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/kernel.h"
+
+static bool is_ignored(const struct linux_process *process, int signal)
+{
+    uint64_t handler = process->actions[signal - 1].handler;
+    bool by_default = signal == SIGCHLD || signal == SIGURG || signal == SIGWINCH || signal == SIGCONT;
+    return handler == (uintptr_t)SIG_IGN || (handler == (uintptr_t)SIG_DFL && by_default);
+}
+
+static uint64_t pending_set(const struct linux_thread *thread)
+{
+    return thread->pending.set | thread->process->pending.set;
+}
+
+void linux_signal_set_mask(struct linux_thread *thread, uint64_t mask)
+{
+    thread->mask = mask & ~(linux_signal_bit(SIGKILL) | linux_signal_bit(SIGSTOP));
+}
+
+void linux_signal_send(struct linux_process *process, struct linux_thread *thread, int signal,
+                       struct linux_signal_origin origin)
+{
+    struct linux_kernel *kernel = process->kernel;
+    if (signal == 0 || process->has_ended) {
+        return;
+    }
+    if (signal == SIGKILL) {
+        linux_process_end(process, SIGKILL);
+        return;
+    }
+    bool is_blocked = true;
+    for (struct linux_thread *other = kernel->scheduler.threads; other; other = other->next) {
+        if (other->process == process && other->state != LINUX_ENDED && (!thread || other == thread)) {
+            is_blocked = is_blocked && (other->mask & linux_signal_bit(signal));
+            linux_wake(other);
+        }
+    }
+    struct linux_pending *pending = thread ? &thread->pending : &process->pending;
+    if ((is_blocked || !is_ignored(process, signal)) && !(pending->set & linux_signal_bit(signal))) {
+        pending->set |= linux_signal_bit(signal);
+        pending->origins[signal - 1] = origin;
+    }
+    if (is_blocked) {
+        linux_signalfd_notify(process);
+    }
+}
+
+bool linux_kernel_signal(struct linux_kernel *kernel, int pid, int signal)
+{
+    struct linux_process *process = linux_process_find(kernel, pid);
+    if (!process || signal < 0 || signal > LINUX_SIGNAL_COUNT) {
+        return false;
+    }
+    linux_signal_send(process, NULL, signal, (struct linux_signal_origin){.code = SI_USER, .pid = 1});
+    linux_settle(kernel);
+    return true;
+}
+
+/* --- delivery --- */
+
+/* As on Linux, a signal to the process goes to the main thread unless that blocks it. */
+static uint64_t deliverable_set(const struct linux_thread *thread)
+{
+    uint64_t shared = thread->process->pending.set;
+    for (const struct linux_thread *other = thread->kernel->scheduler.threads; shared != 0 && other;
+         other = other->next) {
+        if (other != thread && other->tid == thread->process->pid && other->state != LINUX_ENDED) {
+            shared &= other->mask;
+        }
+    }
+    return (thread->pending.set | shared) & ~thread->mask;
+}
+
+bool linux_signal_is_deliverable(const struct linux_thread *thread)
+{
+    for (uint64_t set = deliverable_set(thread); set != 0; set &= set - 1) {
+        if (!is_ignored(thread->process, __builtin_ctzll(set) + 1)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void linux_signal_describe(siginfo_t *info, int signal, struct linux_signal_origin origin)
+{
+    memset(info, 0, sizeof *info);
+    info->si_signo = signal;
+    info->si_code = origin.code;
+    info->si_pid = origin.pid;
+    info->si_uid = origin.pid == 0 ? 0 : LINUX_USER_ID;
+    info->si_status = origin.status;
+}
+
+bool linux_signal_take(struct linux_thread *thread, uint64_t set, siginfo_t *info)
+{
+    struct linux_pending *pending = thread->pending.set & set ? &thread->pending : &thread->process->pending;
+    if (!(pending->set & set)) {
+        return false;
+    }
+    int signal = __builtin_ctzll(pending->set & set) + 1;
+    pending->set &= ~linux_signal_bit(signal);
+    linux_signal_describe(info, signal, pending->origins[signal - 1]);
+    return true;
+}
+
+static void act(struct linux_thread *thread, const siginfo_t *info)
+{
+    int signal = info->si_signo;
+    struct linux_action *action = &thread->process->actions[signal - 1];
+    linux_digest(thread->kernel, &signal, sizeof signal);
+    if (action->handler == (uintptr_t)SIG_DFL && signal >= SIGSTOP && signal <= SIGTTOU) {
+        (void)linux_unsupported(thread->kernel, 0, "stopping a process by a signal");
+    } else if (action->handler == (uintptr_t)SIG_DFL) {
+        linux_process_end(thread->process, signal);
+    } else if (linux_signal_push_frame(thread, action, info)) {
+        linux_signal_set_mask(thread, thread->mask | action->mask |
+                                          (action->flags & SA_NODEFER ? 0 : linux_signal_bit(signal)));
+        action->handler = action->flags & SA_RESETHAND ? (uintptr_t)SIG_DFL : action->handler;
+    } else if (linux_tracee_is_lost(linux_tracee_of(thread))) {
+        linux_process_lost(thread->process);
+    } else {
+        linux_process_end(thread->process, SIGSEGV);
+    }
+}
+
+void linux_signal_deliver(struct linux_thread *thread, bool may_restart)
+{
+    struct user_regs_struct *registers = &thread->context.registers;
+    if (thread->has_saved_mask && (int64_t)registers->rax != -EINTR) {
+        thread->mask = thread->saved_mask;
+    }
+    siginfo_t info;
+    while (thread->state != LINUX_ENDED && linux_signal_take(thread, deliverable_set(thread), &info)) {
+        if (is_ignored(thread->process, info.si_signo)) {
+            continue;
+        }
+        if (may_restart && (thread->process->actions[info.si_signo - 1].flags & SA_RESTART)) {
+            registers->rip -= 2;
+            registers->rax = thread->call;
+        }
+        may_restart = false;
+        act(thread, &info);
+    }
+    if (thread->has_saved_mask) {
+        thread->mask = thread->saved_mask;
+        thread->has_saved_mask = false;
+    }
+}
+
+void linux_signal_fault(struct linux_thread *thread, const siginfo_t *fault)
+{
+    if ((thread->mask & linux_signal_bit(fault->si_signo)) || is_ignored(thread->process, fault->si_signo)) {
+        linux_process_end(thread->process, fault->si_signo);
+    } else {
+        act(thread, fault);
+    }
+}
+
+/* --- calls --- */
+
+int linux_signal_mask_call(struct linux_thread *thread, uint64_t address)
+{
+    uint64_t mask;
+    if (thread->is_retry || address == 0) {
+        return 0;
+    }
+    if (linux_copy_in(thread, address, &mask, sizeof mask) < 0) {
+        return -EFAULT;
+    }
+    thread->saved_mask = thread->mask;
+    thread->has_saved_mask = true;
+    linux_signal_set_mask(thread, mask);
+    return 0;
+}
+
+int64_t linux_sys_rt_sigaction(struct linux_thread *thread)
+{
+    int signal = thread->arg[0].i32;
+    bool sets = thread->arg[1].u64 != 0;
+    if (signal < 1 || signal > LINUX_SIGNAL_COUNT || (sets && (signal == SIGKILL || signal == SIGSTOP))) {
+        return -EINVAL;
+    }
+    struct linux_action old = thread->process->actions[signal - 1];
+    struct linux_action action = old;
+    if (sets && linux_copy_in(thread, thread->arg[1].u64, &action, sizeof action) < 0) {
+        return -EFAULT;
+    }
+    thread->process->actions[signal - 1] = action;
+    if (sets && is_ignored(thread->process, signal)) {
+        thread->pending.set &= ~linux_signal_bit(signal);
+        thread->process->pending.set &= ~linux_signal_bit(signal);
+    }
+    return linux_copy_out_optional(thread, thread->arg[2].u64, &old, sizeof old);
+}
+
+int64_t linux_sys_rt_sigprocmask(struct linux_thread *thread)
+{
+    uint64_t old = thread->mask;
+    uint32_t how = thread->arg[0].u32;
+    if (thread->arg[1].u64 != 0) {
+        uint64_t set;
+        if (linux_copy_in(thread, thread->arg[1].u64, &set, sizeof set) < 0) {
+            return -EFAULT;
+        }
+        if (how > SIG_SETMASK) {
+            return -EINVAL;
+        }
+        linux_signal_set_mask(thread, how == SIG_BLOCK ? old | set : how == SIG_UNBLOCK ? old & ~set : set);
+    }
+    return linux_copy_out_optional(thread, thread->arg[2].u64, &old, sizeof old);
+}
+
+int64_t linux_sys_rt_sigpending(struct linux_thread *thread)
+{
+    uint64_t set = pending_set(thread) & thread->mask;
+    return linux_copy_out(thread, thread->arg[0].u64, &set, sizeof set);
+}
+
+int64_t linux_sys_rt_sigsuspend(struct linux_thread *thread)
+{
+    int error = linux_signal_mask_call(thread, thread->call == SYS_pause ? 0 : thread->arg[0].u64);
+    return error < 0 ? error : linux_block(thread, LINUX_WAITS, 0, -EINTR);
+}
+
+int64_t linux_sys_rt_sigtimedwait(struct linux_thread *thread)
+{
+    uint64_t set;
+    siginfo_t info;
+    int error = linux_copy_in(thread, thread->arg[0].u64, &set, sizeof set);
+    error = error < 0 ? error : linux_timeout_after(thread, thread->arg[2].u64, 1);
+    if (error < 0) {
+        return error;
+    }
+    if (!linux_signal_take(thread, set, &info)) {
+        return linux_block(thread, LINUX_WAITS, -EAGAIN, -EINTR);
+    }
+    return linux_copy_out_optional(thread, thread->arg[1].u64, &info, sizeof info) < 0 ? -EFAULT
+                                                                                       : info.si_signo;
+}
+
+int64_t linux_sys_kill(struct linux_thread *thread)
+{
+    struct linux_process *caller = thread->process;
+    int selector = thread->arg[0].i32;
+    int result = -ESRCH;
+    if (thread->arg[1].u32 > LINUX_SIGNAL_COUNT) {
+        return -EINVAL;
+    }
+    for (struct linux_process *process = thread->kernel->processes; process; process = process->next) {
+        if (linux_process_matches(process, caller, selector) && (selector != -1 || process != caller) &&
+            linux_process_find(thread->kernel, process->pid)) {
+            linux_signal_send(process, NULL, thread->arg[1].i32,
+                              (struct linux_signal_origin){SI_USER, caller->pid, 0});
+            result = 0;
+        }
+    }
+    return result;
+}
+
+int64_t linux_sys_tgkill(struct linux_thread *thread)
+{
+    bool has_pid = thread->call == SYS_tgkill;
+    const union linux_argument *arg = thread->arg + has_pid;
+    if (arg[0].i32 <= 0 || arg[1].u32 > LINUX_SIGNAL_COUNT) {
+        return -EINVAL;
+    }
+    for (struct linux_thread *target = thread->kernel->scheduler.threads; target; target = target->next) {
+        if (target->tid == arg[0].i32 && target->state != LINUX_ENDED &&
+            (!has_pid || target->process->pid == thread->arg[0].i32)) {
+            linux_signal_send(target->process, target, arg[1].i32,
+                              (struct linux_signal_origin){SI_TKILL, thread->process->pid, 0});
+            return 0;
+        }
+    }
+    return -ESRCH;
+}
