@@ -129,6 +129,7 @@ endfunction()
 
 add_subdirectory(core)
 add_subdirectory(sim)
+add_subdirectory(sim/server)
 add_subdirectory(reports)
 include(sim/compat/compat.cmake)
 
@@ -136,7 +137,7 @@ include(sim/compat/compat.cmake)
 include(sim/cmd/embedded.cmake)
 add_executable(faultline ${embedded})
 add_subdirectory(sim/cmd)
-target_link_libraries(faultline PRIVATE faultline_strict faultline::reports)
+target_link_libraries(faultline PRIVATE faultline_strict faultline_server faultline::reports)
 # Its C++ is one header of random numbers: not worth a library to load at start.
 target_link_options(faultline PRIVATE -static-libstdc++ -static-libgcc)
 # A core on trial is linked to what the program defines; sanitizers define the same.

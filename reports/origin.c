@@ -6,6 +6,7 @@
 #include "core/base/sha256.h"
 #include "reports/report.h"
 #include "reports/text.h"
+#include "sim/target/target.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -161,6 +162,10 @@ char *report_origin_new(const struct campaign_plan *plan, const struct report_wo
     json_object_set_new(all, "options", json_string(FAULTLINE_OPTIONS));
     json_object_set_new(all, "command", command_of(words));
     json_object_set_new(all, "seeds", seeds_of(words));
+    const char *server = plan->file_count > 0 ? script_file_target(plan->files[0])->identity : NULL;
+    if (server) {
+        json_object_set_new(all, "server", text_of(server));
+    }
     json_object_set_new(all, "scripts", scripts_of(plan));
     char *text = json_dumps(all, JSON_SORT_KEYS | JSON_COMPACT);
     json_decref(all);

@@ -4,6 +4,7 @@
 # Arguments are passed on to the program: sh scenarios/run.sh --seeds 20 --filter lease
 # The exit status is the run's: 0 all held, 1 violated, 2 wrong, 3 not judged.
 # --all, as the first argument, runs every seed instead of a sample.
+# --server etcd downloads etcd and tests the same claims on it, beside the model.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
 # Whoever looks for a report after this run was stopped shall not find the one before.
@@ -21,8 +22,23 @@ if [ -n "$quick" ]; then
     set -- --param quick=true "$@"
 fi
 
+server='' has_binary='' previous=''
+for argument; do
+    [ "$previous" != --server ] || server=$argument
+    case $argument in
+    --server=*) server=${argument#*=} ;;
+    --server-binary | --server-binary=*) has_binary=yes ;;
+    esac
+    previous=$argument
+done
+scenarios=scenarios/failures
+if [ -n "$server" ]; then
+    scenarios=scenarios/servers/claims
+    [ -n "$has_binary" ] || sh "$root/scenarios/servers/download.sh" "$server"
+fi
+
 cd "$root"
 status=0
-build/faultline run scenarios/failures --claims --html build/report.html --json build/report.json "$@" || status=$?
+build/faultline run "$scenarios" --claims --html build/report.html --json build/report.json "$@" || status=$?
 [ ! -f build/report.html ] || echo "build/report.html"
 exit "$status"

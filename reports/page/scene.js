@@ -361,7 +361,8 @@ function drawCounts() {
 /* --- marks --- */
 
 /* Distance from the middle of a member's lane, by row of marks. */
-const MARK_OFFSETS = { faults: -20, votes: -13, snapshots: -13, log: 12, applied: 19, leases: 26, disks: 31 };
+const MARK_OFFSETS = { faults: -20, votes: -13, snapshots: -13, log: 12, applied: 19, leases: 26, disks: 31,
+  output: 19 };
 
 function markY(lane, row) {
   const middle = middleOf(lane);
@@ -383,7 +384,7 @@ const markColours = about.kinds.map((kind, number) => {
 });
 
 function drawMark(name, x, y) {
-  if (name === "log" || name === "applied" || name === "disks") {
+  if (name === "log" || name === "applied" || name === "disks" || name === "output") {
     context.fillRect(x - 0.75, y - 3, 1.5, 6); /* By far the most: no path for them. */
     return;
   }

@@ -4,7 +4,7 @@
 
 /* What a message is about, for its colour and for the filters. */
 const MESSAGES = ["append", "heartbeat", "election", "snapshot", "forward", "client"];
-const MARKS = ["faults", "votes", "log", "applied", "leases", "snapshots", "disks"];
+const MARKS = ["faults", "votes", "log", "applied", "leases", "snapshots", "disks", "output"];
 const CALL_ROWS = 8;
 const FATE = { arrives: 1, lost: 2, missing: 3, underWay: 4 };
 
@@ -27,7 +27,7 @@ const wireClasses = words.wires.map((name) =>
 /* The row of marks an event belongs to; -1: it is drawn otherwise. */
 const markOfKind = about.kinds.map((kind, number) => {
   const drawnOtherwise = ["send", "receive", "send stream", "receive stream", "lose", "refuse frame", "invoke",
-    "return", "cut", "heal", "world", "reset", "role"];
+    "return", "cut", "heal", "world", "reset", "role", "system calls"];
   if (drawnOtherwise.includes(kind.text)) {
     return -1;
   }
@@ -46,6 +46,8 @@ const markOfKind = about.kinds.map((kind, number) => {
       return MARKS.indexOf("leases");
     case GROUPS.disks:
       return MARKS.indexOf("disks");
+    case GROUPS.output:
+      return MARKS.indexOf("output");
     default:
       return MARKS.indexOf("faults");
   }

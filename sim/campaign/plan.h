@@ -48,6 +48,10 @@ struct campaign_plan_options {
     const struct campaign_plan_options *by_scenario;
     size_t by_scenario_count;
     const char *checks; /* The argument of --checks, or NULL. It takes effect through `target`. */
+    const char *server; /* --server and its companions; each may be NULL. */
+    const char *server_binaries[8];
+    const char *server_args;
+    const char *server_build;
 };
 
 /* One scenario and its seeds, both ends included. */

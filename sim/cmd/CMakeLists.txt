@@ -2,8 +2,10 @@
 target_sources(faultline PRIVATE
     bench.c
     bench_compare.c
+    bench_server.c
     bundle.c
     check.c
+    claims_table.c
     commit.c
     completion.c
     core.c
@@ -25,6 +27,7 @@ target_sources(faultline PRIVATE
     shard.c
     shrink.c
     skeleton.c
+    target.c
     trace.c
     until_sure.c
     verify.c

@@ -11,7 +11,9 @@
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/text.h"
 #include "sim/cmd/bench_compare.h"
+#include "sim/cmd/bench_server.h"
 #include "sim/cmd/cmd.h"
+#include "sim/server/server.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
@@ -27,6 +29,7 @@ static const uint64_t second_ns = 1000000000;
 /* Where figures go: one line each. */
 struct printer {
     bool is_json;
+    const char *server_binary; /* NULL: the default etcd. */
     struct cmd_against against; /* Without a program: nobody. */
 };
 
@@ -300,6 +303,28 @@ static bool run_startup(const struct printer *printer)
     return true;
 }
 
+static bool run_server(const struct printer *printer)
+{
+    const struct server_options options = {
+        .name = "etcd", .binaries = &printer->server_binary, .binary_count = printer->server_binary != NULL};
+    char error[SERVER_ERROR_MAX];
+    struct bench_server_result result;
+    struct sim_target *target = server_open(&options, error);
+    if (!target) {
+        fprintf(stderr, "faultline bench: server: %s\n", error);
+        exit(CMD_WRONG);
+    }
+    bool is_measured = cmd_bench_server(target, &result);
+    sim_target_close(target);
+    if (is_measured) {
+        print_figure(printer, "server.idle", result.idle, "simulated s/s", 3, true);
+        print_figure(printer, "server.load", result.load, "simulated s/s", 3, true);
+        print_figure(printer, "server.startup", result.startup_s, "s", 3, true);
+        print_figure(printer, "server.memory", result.memory_mebibytes, "MiB", 3, true);
+    }
+    return is_measured;
+}
+
 static const struct bench benches[] = {
     {"raft-idle", "Raft only, 5 idle nodes", run_raft_idle},
     {"raft-load", "Raft only, 5 nodes, 1,000 proposals/s", run_raft_load},
@@ -320,6 +345,7 @@ static const struct bench benches[] = {
      run_history_impossible},
     {"recovery", "recover a log of 100,000 entries of 64 B after a crash", run_recovery},
     {"startup", "program start-up and exit", run_startup},
+    {"server", "3 real etcd members, idle and at 50 writes/s; runs only when named", run_server},
 };
 enum { BENCHES = sizeof benches / sizeof benches[0] };
 
@@ -344,6 +370,9 @@ static int run_apart(const struct bench *bench, const struct printer *printer)
     }
     int status = 0;
     bool has_ended = pid > 0 && waitpid(pid, &status, 0) == pid && WIFEXITED(status);
+    if (has_ended && WEXITSTATUS(status) == CMD_WRONG) {
+        return CMD_WRONG;
+    }
     if (!has_ended || WEXITSTATUS(status) != 0) {
         fprintf(stderr, "faultline bench: %s: not measured: the benchmark failed\n", bench->name);
         return CMD_UNJUDGED;
@@ -379,7 +408,7 @@ static int run_named(const struct campaign_arguments *arguments, const struct pr
         status = own == CMD_HELD ? status : own;
     }
     for (int i = 0; arguments->word_count == 0 && i < BENCHES; i++) {
-        int own = run_apart(&benches[i], printer);
+        int own = benches[i].run == run_server ? CMD_HELD : run_apart(&benches[i], printer);
         status = own == CMD_HELD ? status : own;
     }
     return status;
@@ -401,6 +430,13 @@ static bool set_against(void *target, const char *value)
     return value[0] != '\0';
 }
 
+static bool set_server_binary(void *target, const char *value)
+{
+    struct printer *printer = target;
+    printer->server_binary = value;
+    return value[0] != '\0';
+}
+
 static bool set_pairs(void *target, const char *value)
 {
     struct printer *printer = target;
@@ -418,6 +454,7 @@ int cmd_bench(int argc, char **argv)
         {"--json", NULL, "print JSON lines with name, value, unit, members and checks", set_json, NULL},
         {"--against", "PROGRAM", "alternate with another build; report the speedup and its range",
          set_against, "a program"},
+        {"--server-binary", "PATH", "the etcd binary for the server benchmark", set_server_binary, "a path"},
         {"--pairs", "N", "number of comparisons for --against (default: 5)", set_pairs,
          "a number from 1 to 99"},
     };

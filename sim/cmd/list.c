@@ -50,6 +50,7 @@ static const struct campaign_argument known[] = {
     {"--tag", "TAG", "scenarios with this tag", cmd_plan_set_tag, "a tag"},
     {"--claim", "ID", "scenarios that carry this claim", cmd_plan_set_claim, "a claim's id"},
     {"--param", "NAME=VALUE", "override a param() of the scripts", cmd_plan_set_param, "name=value"},
+    CMD_PLAN_SERVER,
     {"--core", "FILE|exec:COMMAND", "say which scenarios apply to this core: each is tried once",
      cmd_plan_set_core, "a shared object, or exec: and a command"},
     {"--core-options", "TEXT", "what that core is told at each start", cmd_plan_set_core_options, "a text"},
@@ -167,7 +168,7 @@ static int list_scenarios(struct list *list)
             printf("%s\n", plan.units[i].scenario->file);
         }
         print_scenario(plan.units[i].scenario);
-        if (list->plan.options.core) {
+        if (list->plan.options.core || list->plan.options.server) {
             print_fit(list, &plan.units[i], &worlds);
         }
     }

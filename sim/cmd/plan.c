@@ -1,12 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/plan.h"
 
-#include "sim/campaign/checkers.h"
 #include "sim/campaign/text.h"
 #include "sim/cmd/shard.h"
-#include "sim/guest/load.h"
 #include "sim/script/diagnostics/warnings.h"
-#include "sim/target/target.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -89,55 +86,6 @@ bool cmd_plan_set_core_options(void *target, const char *value)
     struct cmd_plan *plan = target;
     plan->options.core_options = value;
     return true;
-}
-
-static bool open_target(struct cmd_plan *plan, const char *command)
-{
-    static const struct sim_target *volatile opened; /* Reachable until the process exits. */
-    char why[1000];
-    if (!plan->options.core) {
-        return true;
-    }
-    struct guest_core *core = guest_open(plan->options.core, plan->options.core_options, why, sizeof why);
-    if (!core) {
-        fprintf(stderr, "faultline %s: --core: %s\n", command, why);
-        return false;
-    }
-    opened = sim_target_guest(core);
-    plan->options.target = opened;
-    return true;
-}
-
-bool cmd_plan_set_checks(void *target, const char *value)
-{
-    struct cmd_plan *plan = target;
-    bool is_first = !plan->options.checks;
-    plan->options.checks = value;
-    return is_first;
-}
-
-static bool select_checks(struct cmd_plan *plan, const char *command)
-{
-    char text[CAMPAIGN_CHECKERS_TEXT_MAX];
-    struct sim_target *target = &plan->checked_target;
-    *target = *sim_target_or_default(plan->options.target);
-    if (!check_selection_parse(plan->options.checks, &target->checks, text, sizeof text)) {
-        fprintf(stderr, "faultline %s: --checks: %s\n", command, text);
-        return false;
-    }
-    uint64_t unsupported = target->checks.named & sim_target_checkers(target).unsupported;
-    if (unsupported != 0) {
-        fprintf(stderr, "faultline %s: --checks: %s cannot run on %s (see faultline list --checks)\n",
-                command, campaign_checkers_names(unsupported, text), target->name);
-        return false;
-    }
-    plan->options.target = target;
-    return true;
-}
-
-bool cmd_plan_use_core(struct cmd_plan *plan, const char *command)
-{
-    return open_target(plan, command) && (!plan->options.checks || select_checks(plan, command));
 }
 
 bool cmd_plan_set_shard(void *target, const char *value)

@@ -24,12 +24,23 @@ struct cmd_plan {
 /* Say to standard error what in the files of a plan, and in parameters for them, may not be meant. */
 void cmd_plan_doubt(const struct cmd_plan *own, const struct campaign_plan *plan);
 
+/* clang-format off */
+#define CMD_PLAN_SERVER \
+    {"--server", "NAME", "run unmodified server binaries: etcd", cmd_plan_set_server, "a server's name"}, \
+    {"--server-binary", "[NAME=]PATH", "the server's binary; repeat with names for upgrades and tools", \
+     cmd_plan_set_server_binary, "a path or NAME=PATH, at most 8 times"}, \
+    {"--server-args", "TEXT", "extra command-line arguments for every member", cmd_plan_set_server_args, "text"}, \
+    {"--server-build", "ID", "warn unless the binary has this version and hash; replay lines set it", \
+     cmd_plan_set_server_build, "VERSION+HASH"}
+/* clang-format on */
+
 /* The options that choose a core, for each command that runs something. */
 #define CMD_PLAN_CORE                                                                                        \
-    {"--checks", "LIST", "checkers to run: names, safety, liveness, timing, client; -NAME disables one",     \
-     cmd_plan_set_checks, "one comma-separated list"},                                                       \
-    {"--core", "FILE|exec:COMMAND", "run members on this core (scenarios/cores/README.md)",                  \
-     cmd_plan_set_core, "a shared object, or exec: and a command"},                                          \
+    CMD_PLAN_SERVER,                                                                                         \
+        {"--checks", "LIST", "checkers to run: names, safety, liveness, timing, client; -NAME disables one", \
+         cmd_plan_set_checks, "one comma-separated list"},                                                   \
+        {"--core", "FILE|exec:COMMAND", "run members on this core (scenarios/cores/README.md)",              \
+         cmd_plan_set_core, "a shared object, or exec: and a command"},                                      \
     {                                                                                                        \
         "--core-options", "TEXT", "what that core is told at each start", cmd_plan_set_core_options,         \
             "a text"                                                                                         \
@@ -56,6 +67,10 @@ bool cmd_plan_set_seeds(void *target, const char *value);
 bool cmd_plan_set_checks(void *target, const char *value);
 bool cmd_plan_set_core(void *target, const char *value);
 bool cmd_plan_set_core_options(void *target, const char *value);
+bool cmd_plan_set_server(void *target, const char *value);
+bool cmd_plan_set_server_binary(void *target, const char *value);
+bool cmd_plan_set_server_args(void *target, const char *value);
+bool cmd_plan_set_server_build(void *target, const char *value);
 /* Members run on the core that was named, if one was. false: it cannot, and standard error says
  * why. */
 bool cmd_plan_use_core(struct cmd_plan *plan, const char *command);

@@ -26,7 +26,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { EXPORTS_MAX = 8, ROWS = 40, TEXT_MAX = 512 };
+enum { EXPORTS_MAX = 8, ROWS = 40, TEXT_MAX = 2048 };
 
 struct replay {
     struct cmd_plan plan; /* First: shared setters take it. */

@@ -19,6 +19,7 @@
 #include "sim/campaign/workers/cpu_count.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/stop.h"
+#include "sim/cmd/claims_table.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/folder.h"
@@ -543,7 +544,8 @@ static int finish(struct run *run, const struct campaign *campaign)
         explain_nothing(run);
     }
     if (!run->files.tap) {
-        if (run->printer.with_claims) {
+        if (run->printer.with_claims &&
+            !(run->plan.options.server && cmd_print_claims_beside_model(campaign, stdout))) {
             campaign_print_claims(&run->printer, campaign);
         }
         campaign_print_sum(&run->printer, campaign);

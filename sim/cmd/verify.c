@@ -49,6 +49,10 @@ static const struct campaign_argument known[] = {
     {"--sample", "K/N", "rerun every N-th run, starting with the K-th, across all grid points (default: all)",
      set_sample, "a fraction such as 1/20"},
     {"--jobs", "N", "number of worker processes (default: available CPUs)", set_jobs, "a positive number"},
+    {"--server", "NAME", "the server to run; required if the bundle was made with --server",
+     cmd_plan_set_server, "a server's name"},
+    {"--server-binary", "[NAME=]PATH", "the server's binary", cmd_plan_set_server_binary,
+     "a path or NAME=PATH"},
     {"--core", "FILE|exec:COMMAND", "the external core to run; required if the bundle was made with --core",
      cmd_plan_set_core, "a shared object or exec:COMMAND"},
 };

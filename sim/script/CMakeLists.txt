@@ -8,6 +8,7 @@ faultline_sources(sim
         bindings/cluster.c
         bindings/disaster.c
         bindings/discovery.c
+        bindings/exec.c
         bindings/fault.c
         bindings/lease.c
         bindings/load.c

@@ -115,6 +115,7 @@ static const struct {
     {"cluster", "backup", "backup|false, error?"},
     {"cluster", "restore", "member[]|false, error?"},
     {"cluster", "force_new_cluster", "boolean, error?"},
+    {"cluster", "exec", "{ status: integer, stdout: string, stderr: string }"},
     {"cluster", "lost", "integer"},
     {"cluster", "lease_margin", "duration?"},
     {"cluster", "cost", "table<string, number>"},

@@ -45,5 +45,8 @@ void script_options_read(lua_State *lua, int index, int point, const struct scri
 /* The keys that say how a network behaves; also those of c:network and c:link. */
 void script_link_read(lua_State *lua, int index, const struct script_path *path,
                       struct sim_link_options *out);
+/* The table of m:restart, over the member's current options in `out`. */
+void script_restart_read(lua_State *lua, int index, const struct script_path *path,
+                         struct sim_cluster_options *out);
 
 #endif

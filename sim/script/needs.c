@@ -59,6 +59,13 @@ void script_need_method(lua_State *lua, const char *class, const char *method)
     }
 }
 
+void script_need_options(lua_State *lua, const struct sim_cluster_options *options)
+{
+    if (options->binary[0] != '\0' || options->arguments[0] != '\0') {
+        script_need(lua, SIM_CAN_PROCESSES);
+    }
+}
+
 void script_need_world(lua_State *lua, const struct sim_options *options, const char *const *names)
 {
     for (; names && *names; names++) {
@@ -66,6 +73,12 @@ void script_need_world(lua_State *lua, const struct sim_options *options, const 
             if (strcmp(script_offers[i], *names) == 0) {
                 script_need(lua, (enum sim_capability)i);
             }
+        }
+    }
+    script_need_options(lua, &options->cluster);
+    for (uint32_t member = 1; member <= SIM_MEMBERS_MAX; member++) {
+        if (options->has_member[member]) {
+            script_need_options(lua, &options->member[member]);
         }
     }
     if (options->cluster.learners > 0) {

@@ -16,6 +16,7 @@ const struct sim_target *script_target(lua_State *lua);
 void script_need(lua_State *lua, enum sim_capability capability);
 /* The script is about to use this method or field. */
 void script_need_method(lua_State *lua, const char *class, const char *method);
+void script_need_options(lua_State *lua, const struct sim_cluster_options *options);
 /* The scenario has these options and this `needs` list, which may be NULL. */
 void script_need_world(lua_State *lua, const struct sim_options *options, const char *const *names);
 

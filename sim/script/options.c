@@ -20,6 +20,7 @@
 #define LIMITS_NS(least, most) .min = least, .max = most
 #define LIMITS_BYTES(least, most) .min = least, .max = most
 #define LIMITS_NAME(least, most) .min = least, .max = most
+#define LIMITS_WORDS LIMITS_NAME
 #define LIMITS_DELAY(least, most) .choices = NULL
 #define SCRIPT_DELAY SCRIPT_DIST
 #define KEY(key, kind, member, value, least, most, text)                                                     \
@@ -37,6 +38,12 @@ static const struct script_key cluster_keys[] = {
 
 /* One member's own: what belongs to the cluster as a whole is not among them. */
 static const struct script_key member_keys[] = {
+#define MEMBER_OPTION KEY
+#include "sim/world/options.def"
+};
+
+static const struct script_key restart_keys[] = {
+    {.name = "image", .type = SCRIPT_ANY},
 #define MEMBER_OPTION KEY
 #include "sim/world/options.def"
 };
@@ -118,6 +125,12 @@ static void read_cluster(lua_State *lua, int index, const struct script_path *pa
         struct script_path inner = script_path_in(path, "member");
         read_members(lua, &inner, out);
     }
+}
+
+void script_restart_read(lua_State *lua, int index, const struct script_path *path,
+                         struct sim_cluster_options *out)
+{
+    read_keys(lua, index, path, restart_keys, COUNT(restart_keys), out);
 }
 
 void script_link_read(lua_State *lua, int index, const struct script_path *path, struct sim_link_options *out)

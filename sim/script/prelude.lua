@@ -6,7 +6,7 @@ local client, cluster = {}, {}
 
 -- A scenario may give these names other meanings.
 local choose, ipairs, now, random, shuffle, sleep = choose, ipairs, now, random, shuffle, sleep
-local spawn, table, type, uniform = spawn, table, type, uniform
+local offers, spawn, table, type, uniform = offers, spawn, table, type, uniform
 local hex, max, number_type = string.format, math.max, math.type
 
 -- The key of a holder stands, but was its lease granted or renewed too long ago to be sure
@@ -337,7 +337,7 @@ end
 
 function faults.stall(c, length)
   local m = victim(c)
-  if m then m:stall { timer = length } end
+  if m and offers "internals" then m:stall { timer = length } end
 end
 
 function faults.disk(c, length)

@@ -125,7 +125,7 @@ local modes = {
   cluster = {
     act = "bootstrap start partition isolate cut hold release link heal network client load",
     call = [[await_healthy await_converged add_member promote remove_member change_members update_member
-      move_leader backup restore force_new_cluster]],
+      move_leader backup restore force_new_cluster exec]],
     demand = "await_leader await_applied",
   },
   member = { act = "crash power_off restart move stop pause resume wipe image stall slow disk clock", call = "defrag" },

@@ -195,6 +195,33 @@ static void read_name(lua_State *lua, int index, const struct script_path *path,
     memcpy(out, text, size + 1);
 }
 
+static void read_words(lua_State *lua, int index, const struct script_path *path,
+                       const struct script_key *key, char *out)
+{
+    if (!lua_istable(lua, index)) {
+        read_name(lua, index, path, key, out);
+        return;
+    }
+    index = lua_absindex(lua, index);
+    lua_Integer count = 0;
+    for (lua_pushnil(lua); lua_next(lua, index) != 0; lua_pop(lua, 1)) {
+        count++;
+    }
+    (void)lua_pushliteral(lua, "");
+    for (lua_Integer i = 1; i <= count; i++) {
+        (void)lua_rawgeti(lua, index, i);
+        if (!lua_isstring(lua, -1)) {
+            script_path_error(lua, path, "found a table of other values, expected a list of strings");
+        }
+        const char *before = lua_tostring(lua, -2);
+        (void)lua_pushfstring(lua, "%s'%s' ", before, luaL_gsub(lua, lua_tostring(lua, -1), "'", "'\\''"));
+        lua_replace(lua, -4);
+        lua_pop(lua, 2);
+    }
+    read_name(lua, lua_gettop(lua), path, key, out);
+    lua_pop(lua, 1);
+}
+
 void script_read_value(lua_State *lua, int index, const struct script_path *path,
                        const struct script_key *key, void *out)
 {
@@ -242,6 +269,9 @@ void script_read_value(lua_State *lua, int index, const struct script_path *path
         break;
     case SCRIPT_NAME:
         read_name(lua, index, path, key, field);
+        break;
+    case SCRIPT_WORDS:
+        read_words(lua, index, path, key, field);
         break;
     case SCRIPT_CHOICE:
         *(uint32_t *)(void *)field = read_choice(lua, index, path, key);

@@ -29,7 +29,8 @@ enum script_type {
     SCRIPT_EITHER,     /* bool, it is the second of the two `choices` */
     SCRIPT_FUNCTION,   /* nothing is stored: the reader takes it from the table */
     SCRIPT_TABLE,      /* likewise */
-    SCRIPT_ANY         /* likewise, unchecked */
+    SCRIPT_ANY,        /* likewise, unchecked */
+    SCRIPT_WORDS       /* as SCRIPT_NAME; a list of strings is joined with shell quoting */
 };
 
 /* A key that a table may have. */

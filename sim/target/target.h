@@ -35,6 +35,7 @@ enum sim_change {
 /* Entries marked "optional" may be NULL. */
 struct sim_target {
     const char *name; /* For messages: "the built-in core", "etcd 3.5.16". */
+    const char *identity; /* Versions and hashes of its binaries, or NULL. */
     void *context;
     uint64_t capabilities;          /* SIM_CAN bits. */
     const char *snapshot_directory; /* On a member's disk. */

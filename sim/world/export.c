@@ -69,6 +69,12 @@ const char *sim_world_export(struct sim_world *world, const char *folder)
                                    .failed_size = sizeof world->text};
         char path[1024];
         snprintf(path, sizeof path, "%s/m%u", folder, number);
+        if (sim_world_can(world, SIM_CAN_PROCESSES)) {
+            if (!sim_disk_export(export.machine->disk, path, world->text, sizeof world->text)) {
+                return world->text;
+            }
+            continue;
+        }
         is_made = make_folder(path);
         for (uint32_t i = 0; i < 2 && is_made; i++) {
             export.directory = directories[i];

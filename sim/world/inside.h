@@ -27,7 +27,8 @@ enum sim_item_kind {
     SIM_ITEM_DISK,  /* its disk may have finished something */
     SIM_ITEM_TIMER, /* data: struct sim_timer of a script or a load */
     SIM_ITEM_STAGE, /* a slow stage of `machine` may take its next turn */
-    SIM_ITEM_WAKE   /* the target asked to run on `machine` */
+    SIM_ITEM_WAKE,  /* the target asked to run on `machine` */
+    SIM_ITEM_REPLY  /* data: a frame that the target has already carried to the client `machine` */
 };
 
 /* What travels: one block of the pool, the message flattened behind it. */

@@ -15,6 +15,7 @@
 #define VALUE_NS(value, most) value
 #define VALUE_BYTES(value, most) value
 #define VALUE_NAME(value, most) value
+#define VALUE_WORDS VALUE_NAME
 #define VALUE_DELAY(value, most)                                                                             \
     {                                                                                                        \
         .a_ns = value                                                                                        \

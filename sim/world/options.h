@@ -28,6 +28,7 @@ static inline uint32_t sim_client_number(uint32_t machine)
 #define SIM_OPTION_NS(field, most) uint64_t field;
 #define SIM_OPTION_BYTES(field, most) uint64_t field;
 #define SIM_OPTION_NAME(field, most) char field[(most) + 1];
+#define SIM_OPTION_WORDS SIM_OPTION_NAME
 #define SIM_OPTION_DELAY(field, most) struct sim_dist field;
 
 /* A field for each row of options.def, which says what it is for. */

@@ -85,6 +85,9 @@ bool sim_world_broken(struct sim_world *world, const char *what, bool is_asserti
     if (number == 0 && !is_assertion) {
         return false;
     }
+    if (sim_world_can(world, SIM_CAN_PROCESSES)) { /* The system under test is not in this process. */
+        sim_world_halt(world, SIM_HALT_UNJUDGED, "the emulation failed: %s", what);
+    }
     sim_emit_text(world, SIM_EVENT_STOPPED, number, NULL, base_bytes_of(what));
     check_violate(world->check, CHECK_ASSERTION, world->now_ns, number, "%s %s: %s",
                   number > 0 ? world->machines[number]->name : "a client",

@@ -363,7 +363,7 @@ static void check_make(struct sim_world *world)
         .is_lossy = world->options.tolerance_lossy,
         .is_sticky = is_sticky(&world->options),
         .is_patient = is_patient(&world->options),
-        .is_lease_unfenced = !cluster->lease_fencing,
+        .is_lease_unfenced = !cluster->lease_fencing || sim_world_can(world, SIM_CAN_PROCESSES),
         .is_lease_noted = is_lease_noted(&world->options),
         .observations = world->target->observations,
         .guarantees = world->target->guarantees,
@@ -386,6 +386,32 @@ static void options_fill(struct sim_cluster_options *cluster)
     if (cluster->learners_max < cluster->learners) {
         cluster->learners_max = cluster->learners;
     }
+}
+
+void sim_member_options(const struct sim_world *world, sim_machine_number member,
+                        struct sim_cluster_options *out)
+{
+    *out = sim_machine_at(world, member)->options;
+    out->tick_ns = out->tick_ns == out->heartbeat_ns ? 0 : out->tick_ns;
+    out->election_spread_ns = out->election_spread_ns == out->election_ns ? 0 : out->election_spread_ns;
+}
+
+const char *sim_member_configure(struct sim_world *world, sim_machine_number member,
+                                 const struct sim_cluster_options *options)
+{
+    struct sim_machine *machine = sim_machine_at(world, member);
+    if (machine->is_alive) {
+        return sim_refuse(world, "%s is running already", machine->name);
+    }
+    world->options.member[member] = *options;
+    world->options.has_member[member] = true;
+    const char *refusal = sim_options_check(&world->options, world->text, sizeof world->text);
+    if (!refusal) {
+        machine->options = *options;
+        options_fill(&machine->options);
+    }
+    world->options.member[member] = machine->options;
+    return refusal;
 }
 
 static void populate(struct sim_world *world, const struct sim_options *options, uint64_t seed)
@@ -438,7 +464,7 @@ static void depopulate(struct sim_world *world)
     world->holds = NULL;
     struct sim_item item;
     while (sim_queue_pop(world->queue, &item)) {
-        if (item.kind == SIM_ITEM_FRAME) {
+        if (item.kind == SIM_ITEM_FRAME || item.kind == SIM_ITEM_REPLY) {
             sim_frame_free(world, item.data);
         }
     }
@@ -630,6 +656,9 @@ static void dispatch(struct sim_world *world, const struct sim_item *item)
         if (item->value == machine->life && machine->is_alive) {
             sim_machine_stage(machine);
         }
+        break;
+    case SIM_ITEM_REPLY:
+        sim_machine_input(machine, &(struct sim_work){.kind = SIM_WORK_FRAME, .frame = item->data});
         break;
     case SIM_ITEM_WAKE:
         world->target->wake(machine);

@@ -173,6 +173,12 @@ struct sim_boot {
 };
 /* Start a member that never ran, was wiped, or is down; `boot` may be NULL. */
 const char *sim_member_start(struct sim_world *world, sim_machine_number member, const struct sim_boot *boot);
+/* A member's options, with 0 for those that are derived from others. */
+void sim_member_options(const struct sim_world *world, sim_machine_number member,
+                        struct sim_cluster_options *out);
+/* Replaces the options of a member that is down, for all its later starts. */
+const char *sim_member_configure(struct sim_world *world, sim_machine_number member,
+                                 const struct sim_cluster_options *options);
 const char *sim_member_crash(struct sim_world *world, sim_machine_number member);
 const char *sim_member_power_off(struct sim_world *world, sim_machine_number member);
 const char *sim_member_restart(struct sim_world *world, sim_machine_number member);

@@ -14,7 +14,8 @@ enum {
     MESSAGES = CAMPAIGN_MESSAGES,
     STREAMS = CAMPAIGN_STREAMS,
     DISKS = CAMPAIGN_DISKS,
-    STARTS = CAMPAIGN_STARTS
+    STARTS = CAMPAIGN_STARTS,
+    OUTPUT = CAMPAIGN_OUTPUT
 };
 
 /* A row without its group does not compile. */

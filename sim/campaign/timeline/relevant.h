@@ -19,7 +19,8 @@ enum campaign_group {
     CAMPAIGN_STREAMS = 1 << 7,  /* Forwarded and bulk messages, resets. */
     CAMPAIGN_DISKS = 1 << 8,    /* Disks. */
     CAMPAIGN_STARTS = 1 << 9,   /* Bootstrap and identity. */
-    CAMPAIGN_ALL = (1 << 10) - 1
+    CAMPAIGN_OUTPUT = 1 << 10,  /* Servers' log lines. */
+    CAMPAIGN_ALL = (1 << 11) - 1
 };
 
 enum campaign_group campaign_group_of(enum sim_event_kind kind);

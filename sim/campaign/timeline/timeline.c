@@ -235,6 +235,43 @@ static bool is_notable_vote(struct campaign_story *timeline, const struct sim_ev
     return event->fields[1] != 0 || is_lost;
 }
 
+static void keep_log(struct campaign_story *timeline, const struct sim_event *event)
+{
+    char text[TEXT_MAX];
+    if ((timeline->judge != CHECK_ASSERTION && timeline->judge != CHECK_SURVIVAL) ||
+        !campaign_subject_has(&timeline->subject.machines, event->machine)) {
+        return;
+    }
+    (void)snprintf(text, sizeof text, "log: %.*s", (int)event->text.size, (const char *)event->text.data);
+    if (strncmp(text, "log: $ ", 7) == 0) {
+        timeline->fatal_count = 0; /* A new process. */
+    } else if (timeline->fatal_count == CAMPAIGN_LOG_ROWS - 1) {
+        return;
+    }
+    timeline->fatal_count += timeline->fatal_count > 0 || strstr(text, "panic") || strstr(text, "fatal");
+    if (timeline->log_count == CAMPAIGN_LOG_ROWS) {
+        free(timeline->log[0].text);
+        memmove(timeline->log, timeline->log + 1, --timeline->log_count * sizeof timeline->log[0]);
+    }
+    struct campaign_event *row = &timeline->log[timeline->log_count++];
+    *row = (struct campaign_event){.time_ns = event->time_ns,
+                                   .number = event->number,
+                                   .machine = event->machine,
+                                   .text = campaign_text_copy(text)};
+    campaign_names_machine(event->machine, row->member);
+}
+
+/* Moves the log lines between the `count` rows, in order. Returns the new count. */
+static size_t merge_log(struct campaign_story *timeline, struct campaign_event *rows, size_t count)
+{
+    size_t total = count + timeline->log_count;
+    for (size_t slot = total; timeline->log_count > 0; slot--) {
+        bool is_row = count > 0 && rows[count - 1].number > timeline->log[timeline->log_count - 1].number;
+        rows[slot - 1] = is_row ? rows[--count] : timeline->log[--timeline->log_count];
+    }
+    return total;
+}
+
 static void take(void *context, const struct sim_event *event)
 {
     struct campaign_story *timeline = context;
@@ -254,6 +291,8 @@ static void take(void *context, const struct sim_event *event)
     bool is_stream = event->kind == SIM_EVENT_SEND_STREAM || event->kind == SIM_EVENT_RECEIVE_STREAM;
     if (is_stream && event->machine > SIM_MEMBERS_MAX) {
         remember_message(timeline, &timeline->heard, event);
+    } else if (event->kind == SIM_EVENT_LOG) {
+        keep_log(timeline, event);
     } else if (event->kind == SIM_EVENT_RECEIVE) {
         remember_message(timeline, &timeline->received, event);
     } else if (event->kind == SIM_EVENT_VOTE) {
@@ -300,6 +339,9 @@ void campaign_story_release(struct campaign_story *timeline)
     for (size_t i = 0; i < timeline->open_count; i++) {
         free(timeline->open[i].text);
     }
+    for (size_t i = 0; i < timeline->log_count; i++) {
+        free(timeline->log[i].text);
+    }
     free(timeline->kept);
     free(timeline->open);
     free(timeline->heard.text);
@@ -311,10 +353,12 @@ void campaign_story_release(struct campaign_story *timeline)
 
 struct campaign_event *campaign_story_take(struct campaign_story *timeline, size_t *count)
 {
-    struct campaign_event *events = campaign_alloc(CAMPAIGN_STORY_ROWS * sizeof events[0]);
+    struct campaign_event *events =
+        campaign_alloc((CAMPAIGN_STORY_ROWS + CAMPAIGN_LOG_ROWS) * sizeof events[0]);
     format_message(timeline, &timeline->heard);
     format_message(timeline, &timeline->received);
     size_t taken = campaign_causes_find(timeline, events, CAMPAIGN_STORY_ROWS - 1);
+    taken = merge_log(timeline, events, taken);
     if (taken > 0) {
         char text[CAMPAIGN_STANDING_TEXT];
         campaign_standing_print(timeline->standing, text);

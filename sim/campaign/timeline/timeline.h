@@ -9,7 +9,7 @@
 #include "sim/campaign/statistics/tally.h"
 #include "sim/campaign/timeline/subject.h"
 
-enum { CAMPAIGN_STORY_ROWS = 10 };
+enum { CAMPAIGN_STORY_ROWS = 10, CAMPAIGN_LOG_ROWS = 8 };
 
 /* Why an event was kept. */
 enum campaign_reason {
@@ -48,12 +48,16 @@ struct campaign_story {
     struct campaign_standing *standing;
     uint64_t voted[SIM_MEMBERS_MAX + 1];     /* The last term in which each member voted. */
     uint64_t reached[CAMPAIGN_SUBJECTS_MAX]; /* Per entry, the bit set of members that committed it. */
+    /* For a server that exited: its last log lines, or those around its first fatal error. */
+    struct campaign_event log[CAMPAIGN_LOG_ROWS];
+    size_t log_count;
+    size_t fatal_count; /* Of those, the lines from the fatal error on. */
 };
 
 /* `failure` is borrowed for the call. */
 void campaign_story_init(struct campaign_story *timeline, const struct campaign_failure *failure);
 void campaign_story_release(struct campaign_story *timeline);
-/* At most CAMPAIGN_STORY_ROWS rows, oldest first, for campaign_events_free. */
+/* At most CAMPAIGN_STORY_ROWS rows plus log lines, oldest first, for campaign_events_free. */
 struct campaign_event *campaign_story_take(struct campaign_story *timeline, size_t *count);
 
 #endif

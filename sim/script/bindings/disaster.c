@@ -5,6 +5,7 @@
 #include "sim/script/api.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/needs.h"
 #include "sim/script/object.h"
 
 #include <inttypes.h>
@@ -24,6 +25,11 @@ struct backup_object {
 static struct base_bytes file_of(const struct backup_object *backup)
 {
     return (struct base_bytes){.data = backup->bytes, .size = backup->size};
+}
+
+static enum base_status read_backup(lua_State *lua, struct base_bytes file, struct member_backup_info *out)
+{
+    return script_target(lua)->read_backup(script_state_of(lua)->run->world, file, out);
 }
 
 static struct backup_object *push_backup(lua_State *lua, struct base_bytes file)
@@ -151,7 +157,7 @@ static void get_backup(lua_State *lua, const void *object, size_t field)
 {
     const struct backup_object *backup = object;
     struct member_backup_info info = {0};
-    bool is_good = member_backup_read(file_of(backup), &info) == BASE_OK;
+    bool is_good = read_backup(lua, file_of(backup), &info) == BASE_OK;
     if (field == FIELD_size) {
         lua_pushinteger(lua, (lua_Integer)backup->size);
         return;
@@ -218,13 +224,13 @@ static void read_own_files(lua_State *lua, struct base_bytes files[SIM_MEMBERS_M
 }
 
 /* Is every file a backup? */
-static enum base_status judge_files(const struct base_bytes files[SIM_MEMBERS_MAX + 1])
+static enum base_status judge_files(lua_State *lua, const struct base_bytes files[SIM_MEMBERS_MAX + 1])
 {
     struct member_backup_info info;
     enum base_status status = BASE_OK;
     for (uint32_t slot = 0; slot <= SIM_MEMBERS_MAX && status == BASE_OK; slot++) {
         if (slot == 0 || files[slot].data) {
-            status = member_backup_read(files[slot], &info);
+            status = read_backup(lua, files[slot], &info);
         }
     }
     return status;
@@ -333,7 +339,7 @@ int script_cluster_restore(lua_State *lua)
                                   .mark_compacted = options.mark_compacted};
     files[0] = check_file(lua, 2);
     read_own_files(lua, files);
-    enum base_status status = judge_files(files);
+    enum base_status status = judge_files(lua, files);
     if (status != BASE_OK) {
         return script_push_failure(lua, base_status_text(status), false); /* Nothing was touched. */
     }

@@ -5,6 +5,8 @@
 #include "sim/script/api.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/file.h"
+#include "sim/script/needs.h"
 #include "sim/script/object.h"
 #include "sim/script/text.h"
 #include "sim/world/stage.h"
@@ -241,11 +243,16 @@ SIMPLE(wipe)
 
 static int call_restart(lua_State *lua)
 {
-    static const struct script_key keys[] = {{"image", SCRIPT_ANY, 0, 0, 0, NULL}};
     const struct script_path path = {.call = "m:restart"};
     struct sim_world *world = NULL;
     sim_machine_number member = self(lua, "restart", &world);
-    script_read_table(lua, 2, &path, keys, 1, NULL);
+    if (!lua_isnoneornil(lua, 2)) {
+        struct sim_cluster_options options;
+        sim_member_options(world, member, &options);
+        script_restart_read(lua, 2, &path, &options);
+        script_need_options(lua, &options);
+        script_check_done(lua, "m:restart{…}", sim_member_configure(world, member, &options));
+    }
     if (lua_istable(lua, 2) && lua_getfield(lua, 2, "image") != LUA_TNIL) {
         script_check_done(lua, "m:restart{image=}", script_restart_image(lua, -1, member));
         return 0;
@@ -306,6 +313,7 @@ static int call_slow(lua_State *lua)
     }
     if (!lua_isnoneornil(lua, 3)) {
         script_read_value(lua, 3, &path, &key, &stage);
+        script_need(lua, SIM_CAN_INTERNALS);
     }
     script_check_done(lua, path.call, sim_member_slow(world, member, (uint32_t)(factor * 1000 + 0.5), stage));
     return 0;

@@ -4,6 +4,7 @@
 
 #include "sim/script/api.h"
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/needs.h"
 
 /* One `at`, in the run's arena. */
 struct script_trigger {
@@ -59,7 +60,11 @@ static int call_at_point(lua_State *lua)
     }
     if (point->word) {
         (void)lua_pushstring(lua, point->word);
-        lua_setfield(lua, -2, "step");
+        lua_setfield(lua, -2, point->path ? "call" : "step");
+    }
+    if (point->path) {
+        (void)lua_pushstring(lua, point->path);
+        lua_setfield(lua, -2, "path");
     }
     lua_call(lua, 2, 0);
     return 0;
@@ -153,6 +158,10 @@ int script_call_at(lua_State *lua)
     script_read_table(lua, 2, &path, keys, 4, &options);
     if (!sim_point_parse(point, &match, error, sizeof error)) {
         script_error(lua, "at: %s", error);
+    }
+    if (!script_target(lua)->enable_point(run->world, &match)) {
+        script_doom(lua, SCRIPT_INAPPLICABLE, "needs the injection point \"%.100s\", which %s does not offer",
+                    point, script_target(lua)->name);
     }
     struct script_trigger *trigger = base_arena_alloc(run->arena, sizeof *trigger);
     *trigger = (struct script_trigger){.match = match,

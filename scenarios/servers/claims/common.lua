@@ -1,0 +1,52 @@
+-- Helpers for scenarios that run on both the built-in model and real etcd. They rely on what
+-- clients see and on roles, and keep workloads light, because a real server costs far more CPU time.
+local common = {}
+
+---Seeds per scenario.
+---@type integer
+common.SEEDS = 8
+
+---Waits until every member serves, then for a random part of a second.
+---@param c faultline.cluster
+---@return faultline.member leader
+function common.settle(c)
+  c:await_healthy()
+  sleep(random() * s)
+  return c:await_leader()
+end
+
+---@param c faultline.cluster
+---@param member faultline.member
+---@param timeout? number
+---@return faultline.client client connected to this member only
+function common.client_of(c, member, timeout)
+  local client = c:client { endpoints = { member }, timeout = timeout, reconnect = 1*s }
+  expect(client:status(member), "the member accepts a connection")
+  return client
+end
+
+---@param member faultline.member
+function common.kill(member)
+  if random(2) == 1 then member:crash() else member:power_off() end
+end
+
+---Retries with short deadlines, because a write that goes to a dead leader only times out.
+---@param c faultline.cluster
+---@param endpoints? faultline.member[]
+---@return number seconds until a write succeeded
+function common.time_to_write(c, endpoints)
+  local began = now()
+  local client = c:client { endpoints = endpoints, timeout = 200*ms, reconnect = 1*s }
+  eventually(function() return client:put("probe", "x") end, { within = 60*s })
+  return now() - began
+end
+
+---@param client faultline.client
+---@param key string
+---@return number time at which the key was first seen to be gone
+function common.await_deletion(client, key)
+  eventually(function() return client:get(key) == nil end, { within = 60*s, every = 200*ms })
+  return now()
+end
+
+return common

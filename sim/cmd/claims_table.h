@@ -1,0 +1,14 @@
+/* The claims table for a server: its verdicts and figures beside the built-in model's. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CMD_CLAIMS_TABLE_H
+#define SIM_CMD_CLAIMS_TABLE_H
+
+#include "sim/campaign/campaign.h"
+
+#include <stdio.h>
+
+/* Runs the campaign's scenarios and seeds on the model. Returns false, having printed nothing, if
+ * the two cannot be compared. */
+bool cmd_print_claims_beside_model(const struct campaign *server, FILE *out);
+
+#endif

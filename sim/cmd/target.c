@@ -1,0 +1,123 @@
+/* Opens the system under test that the command line names. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/cmd/plan.h"
+
+#include "sim/campaign/checkers.h"
+#include "sim/campaign/run_options.h"
+#include "sim/guest/load.h"
+#include "sim/server/server.h"
+
+#include <stdio.h>
+
+bool cmd_plan_set_server(void *target, const char *value)
+{
+    ((struct cmd_plan *)target)->options.server = value;
+    return value[0] != '\0';
+}
+
+bool cmd_plan_set_server_binary(void *target, const char *value)
+{
+    struct cmd_plan *plan = target;
+    return value[0] != '\0' &&
+           campaign_run_option_add(campaign_run_option_named("--server-binary"), &plan->options, value);
+}
+
+bool cmd_plan_set_server_args(void *target, const char *value)
+{
+    ((struct cmd_plan *)target)->options.server_args = value;
+    return true;
+}
+
+bool cmd_plan_set_server_build(void *target, const char *value)
+{
+    ((struct cmd_plan *)target)->options.server_build = value;
+    return value[0] != '\0';
+}
+
+static const struct sim_target *open_core(const struct campaign_plan_options *options, const char *command)
+{
+    char why[1000];
+    struct guest_core *core = guest_open(options->core, options->core_options, why, sizeof why);
+    if (!core) {
+        fprintf(stderr, "faultline %s: --core: %s\n", command, why);
+        return NULL;
+    }
+    return sim_target_guest(core);
+}
+
+/* Sets --server-build, which carries the binaries' identity into results and replay lines. */
+static const struct sim_target *open_server(struct campaign_plan_options *options, const char *command)
+{
+    char why[SERVER_ERROR_MAX];
+    struct server_options server = {.name = options->server,
+                                    .binaries = options->server_binaries,
+                                    .arguments = options->server_args};
+    while (server.binary_count < SERVER_BINARIES_MAX && server.binaries[server.binary_count]) {
+        server.binary_count++;
+    }
+    const struct sim_target *target = server_open(&server, why);
+    if (!target) {
+        fprintf(stderr, "faultline %s: --server: %s\n", command, why);
+        return NULL;
+    }
+    if (options->server_build && strcmp(options->server_build, server_build(target)) != 0) {
+        fprintf(stderr,
+                "faultline %s: warning: the result was recorded with another binary (%s; this one is %s), so "
+                "a seed gives a different run\n",
+                command, options->server_build, server_build(target));
+    }
+    options->server_build = server_build(target);
+    return target;
+}
+
+static bool open_target(struct cmd_plan *plan, const char *command)
+{
+    static const struct sim_target *volatile opened; /* Reachable until the process exits. */
+    struct campaign_plan_options *options = &plan->options;
+    if (options->core && options->server) {
+        fprintf(stderr, "faultline %s: found --core and --server, expected one system under test\n", command);
+        return false;
+    }
+    if (!options->server && (options->server_binaries[0] || options->server_args || options->server_build)) {
+        fprintf(stderr, "faultline %s: found a --server-… option without --server; add --server etcd\n",
+                command);
+        return false;
+    }
+    opened = options->server ? open_server(options, command)
+             : options->core ? open_core(options, command)
+                             : &sim_target_builtin;
+    options->target = opened;
+    return opened != NULL;
+}
+
+bool cmd_plan_set_checks(void *target, const char *value)
+{
+    struct cmd_plan *plan = target;
+    bool is_first = !plan->options.checks;
+    plan->options.checks = value;
+    return is_first;
+}
+
+static bool select_checks(struct cmd_plan *plan, const char *command)
+{
+    char text[CAMPAIGN_CHECKERS_TEXT_MAX];
+    struct sim_target *target = &plan->checked_target;
+    *target = *sim_target_or_default(plan->options.target);
+    if (!check_selection_parse(plan->options.checks, &target->checks, text, sizeof text)) {
+        fprintf(stderr, "faultline %s: --checks: %s\n", command, text);
+        return false;
+    }
+    uint64_t unsupported = target->checks.named & sim_target_checkers(target).unsupported;
+    if (unsupported != 0) {
+        fprintf(stderr, "faultline %s: --checks: %s cannot run on %s (see faultline list --checks)\n",
+                command, campaign_checkers_names(unsupported, text), target->name);
+        return false;
+    }
+    plan->options.target = target;
+    return true;
+}
+
+bool cmd_plan_use_core(struct cmd_plan *plan, const char *command)
+{
+    return open_target(plan, command) && (!plan->options.checks || select_checks(plan, command));
+}

@@ -1,0 +1,84 @@
+/* c:exec: runs one of a server's own programs as a simulated process. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/bindings/cluster.h"
+#include "sim/script/needs.h"
+
+enum { ARGUMENTS_MAX = 256 };
+
+static const char call[] = "c:exec({program, …}, {on=, input=, within=})";
+
+/* A wait owns one flattened message, so the result travels as a response. */
+static void on_exit_status(void *context, int status, struct base_bytes output, struct base_bytes errors)
+{
+    struct script_wait *wait = context;
+    const struct base_bytes streams[] = {output, errors};
+    const struct wire_message result = {.kind = WIRE_RESPONSE, .response = {.keys = streams, .key_count = 2}};
+    wait->number = (uint64_t)status;
+    wait->answer_bytes = wire_flat_size(&result);
+    wait->answer = wire_flatten(&result, base_alloc(&script_memory, wait->answer_bytes));
+    script_wait_wake(script_state_of(wait->task->thread)->run, wait);
+}
+
+static int push_result(lua_State *lua, int status, lua_KContext context)
+{
+    static const char *const names[] = {"stdout", "stderr"};
+    const struct script_wait *wait = (const struct script_wait *)context;
+    (void)status;
+    lua_createtable(lua, 0, 3);
+    lua_pushinteger(lua, (lua_Integer)wait->number);
+    lua_setfield(lua, -2, "status");
+    for (int i = 0; i < 2; i++) {
+        struct base_bytes text = script_wait_response(wait)->keys[i];
+        (void)lua_pushlstring(lua, (const char *)text.data, text.size);
+        lua_setfield(lua, -2, names[i]);
+    }
+    return 1;
+}
+
+/* The strings stay on the stack. */
+static void read_arguments(lua_State *lua, const char *out[ARGUMENTS_MAX + 1])
+{
+    size_t count = lua_istable(lua, 2) ? lua_rawlen(lua, 2) : 0;
+    if (count == 0 || count > ARGUMENTS_MAX) {
+        script_argument_error(lua, 2, call, "a list of 1 to 256 strings");
+    }
+    luaL_checkstack(lua, ARGUMENTS_MAX + LUA_MINSTACK, call);
+    for (size_t i = 0; i < count; i++) {
+        size_t size = 0;
+        (void)lua_rawgeti(lua, 2, (lua_Integer)i + 1);
+        out[i] = lua_tolstring(lua, -1, &size);
+        if (!out[i] || strlen(out[i]) != size) {
+            script_argument_error(lua, lua_gettop(lua), call, "a string without zero bytes");
+        }
+    }
+    out[count] = NULL;
+}
+
+int script_cluster_exec(lua_State *lua)
+{
+    static const struct script_key keys[] = {
+        {"on", SCRIPT_ANY, 0, 0, 0, NULL},
+        {"input", SCRIPT_ANY, 0, 0, 0, NULL},
+        {"within", SCRIPT_NS, offsetof(struct sim_command, within_ns), 1, 0, NULL},
+    };
+    const struct script_path path = {.call = "c:exec"};
+    const char *arguments[ARGUMENTS_MAX + 1];
+    struct script_run *run = script_cluster_self(lua, "exec");
+    struct sim_command command = {.arguments = arguments,
+                                  .within_ns = script_cluster_within(run),
+                                  .done = on_exit_status};
+    script_need(lua, SIM_CAN_PROCESSES);
+    lua_settop(lua, 3);
+    script_read_table(lua, 3, &path, keys, sizeof keys / sizeof keys[0], &command);
+    if (lua_istable(lua, 3) && lua_getfield(lua, 3, "on") != LUA_TNIL) {
+        command.machine = script_check_machine(lua, -1, "c:exec: on");
+    }
+    if (lua_istable(lua, 3) && lua_getfield(lua, 3, "input") != LUA_TNIL) {
+        command.input = script_check_bytes(lua, lua_gettop(lua), "c:exec: input");
+    }
+    read_arguments(lua, arguments);
+    struct script_wait *wait = script_wait_begin(lua, path.call);
+    command.context = wait;
+    script_check_done(lua, path.call, script_target(lua)->execute(run->world, &command));
+    return script_wait(lua, wait, UINT64_MAX, push_result);
+}

@@ -1,0 +1,43 @@
+# SPDX-License-Identifier: Apache-2.0
+# Only the program and its tests link this library, so the installed ones gain no dependency.
+pkg_check_modules(FAULTLINE_GRPC REQUIRED IMPORTED_TARGET GLOBAL libnghttp2 libprotobuf-c)
+find_program(PROTOC_C protoc-c REQUIRED)
+
+# Generated at configure time, because linters need the header without a build.
+set(generated ${CMAKE_CURRENT_BINARY_DIR}/messages.pb-c.c)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS etcd/messages.proto)
+if(${CMAKE_CURRENT_SOURCE_DIR}/etcd/messages.proto IS_NEWER_THAN ${generated})
+    execute_process(COMMAND ${PROTOC_C} --c_out=${CMAKE_CURRENT_BINARY_DIR} messages.proto
+        WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/etcd COMMAND_ERROR_IS_FATAL ANY)
+endif()
+set_source_files_properties(${generated} PROPERTIES COMPILE_OPTIONS -w)
+
+add_library(faultline_server STATIC
+    ${generated}
+    arguments.c
+    binaries.c
+    buffer.c
+    clients.c
+    etcd/backup.c
+    etcd/command.c
+    etcd/etcd.c
+    etcd/log.c
+    etcd/log_line.c
+    etcd/monitor.c
+    etcd/protobuf.c
+    etcd/rafthttp.c
+    etcd/reply.c
+    etcd/request.c
+    etcd/session.c
+    etcd/traffic.c
+    grpc.c
+    lifecycle.c
+    node.c
+    points.c
+    probe.c
+    server.c
+    status.c
+    tools.c)
+target_include_directories(faultline_server SYSTEM PUBLIC ${CMAKE_CURRENT_BINARY_DIR})
+target_link_libraries(faultline_server PUBLIC faultline::sim
+    PRIVATE faultline_strict PkgConfig::FAULTLINE_GRPC)

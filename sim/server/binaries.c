@@ -1,0 +1,237 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _XOPEN_SOURCE 700
+#include "sim/server/binaries.h"
+
+#include "sim/server/driver.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+const struct server_binary *server_binary_named(const struct server_binaries *binaries, const char *name)
+{
+    for (uint32_t i = 0; i < binaries->count; i++) {
+        if (strcmp(binaries->items[i].name, name) == 0) {
+            return &binaries->items[i];
+        }
+    }
+    return NULL;
+}
+
+void server_binaries_list(const struct server_binaries *binaries, char *out, size_t size)
+{
+    size_t used = 0;
+    for (uint32_t i = 0; i < binaries->count && used < size; i++) {
+        used += (size_t)snprintf(out + used, size - used, "%s%s", i > 0 ? ", " : "", binaries->items[i].name);
+    }
+}
+
+static bool is_tool(const struct server_driver *driver, const char *name)
+{
+    for (const char *const *tool = driver->tools; *tool; tool++) {
+        if (strcmp(*tool, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool add(struct server_binaries *binaries, const struct server_driver *driver, const char *name,
+                const char *path, char error[SERVER_ERROR_MAX])
+{
+    struct linux_error cause;
+    if (server_binary_named(binaries, name)) {
+        (void)snprintf(error, SERVER_ERROR_MAX,
+                       "found two binaries named \"%s\", expected NAME=PATH with distinct names", name);
+        return false;
+    }
+    if (binaries->count == SERVER_PROGRAMS_MAX) {
+        (void)snprintf(error, SERVER_ERROR_MAX, "found more than %d programs", SERVER_PROGRAMS_MAX);
+        return false;
+    }
+    if (!linux_check_program(path, &cause)) {
+        (void)snprintf(error, SERVER_ERROR_MAX,
+                       "%s\nName an x86-64 Linux program with --server-binary PATH, or download one with: "
+                       "sh scenarios/run.sh --server %s",
+                       cause.text, driver->name);
+        return false;
+    }
+    struct server_binary *binary = &binaries->items[binaries->count];
+    if (!realpath(path, binary->host_path)) {
+        (void)snprintf(error, SERVER_ERROR_MAX, "%.800s: %s", path, strerror(errno));
+        return false;
+    }
+    (void)snprintf(binary->name, sizeof binary->name, "%s", name);
+    (void)snprintf(binary->path, sizeof binary->path, "/opt/bin/%s", name);
+    binary->is_tool = is_tool(driver, name);
+    binaries->count++;
+    return true;
+}
+
+/* "NAME=PATH", or a path, which may itself contain "=" after a slash. */
+static bool add_option(struct server_binaries *binaries, const struct server_driver *driver,
+                       const char *option, char error[SERVER_ERROR_MAX])
+{
+    static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+    char name[sizeof binaries->items[0].name] = "";
+    size_t length = strcspn(option, "=/");
+    if (option[length] != '=') {
+        return add(binaries, driver, driver->program, option, error);
+    }
+    if (length == 0 || length >= sizeof name || strspn(option, letters) != length || option[0] == '.') {
+        (void)snprintf(error, SERVER_ERROR_MAX,
+                       "found \"%.200s\", expected NAME=PATH with a name of 1 to %zu letters, digits or ._-",
+                       option, sizeof name - 1);
+        return false;
+    }
+    memcpy(name, option, length);
+    return add(binaries, driver, name, option + length + 1, error);
+}
+
+static bool find_in(const char *folder, size_t length, const char *name, char out[SERVER_PATH_MAX])
+{
+    int size = snprintf(out, SERVER_PATH_MAX, "%.*s/%s", (int)length, folder, name);
+    return length > 0 && size < SERVER_PATH_MAX && access(out, X_OK) == 0;
+}
+
+static bool find_beside(const char *file, const char *name, char out[SERVER_PATH_MAX])
+{
+    const char *slash = strrchr(file, '/');
+    return slash && find_in(file, (size_t)(slash - file), name, out);
+}
+
+/* Looks where scenarios/servers/download.sh unpacks packages, then on PATH. */
+static bool find(const struct server_driver *driver, const char *name, char out[SERVER_PATH_MAX])
+{
+    char self[SERVER_PATH_MAX];
+    char unpacked[256];
+    (void)snprintf(unpacked, sizeof unpacked, "../build/servers/%s/usr/bin/%s", driver->name, name);
+    if ((realpath("/proc/self/exe", self) && find_beside(self, unpacked, out)) ||
+        find_in(".", 1, unpacked + strlen("../"), out)) {
+        return true;
+    }
+    for (const char *path = getenv("PATH"); path && *path; path += strspn(path, ":")) {
+        size_t length = strcspn(path, ":");
+        if (find_in(path, length, name, out)) {
+            return true;
+        }
+        path += length;
+    }
+    return false;
+}
+
+/* The unnamed binary. Without one: the first of several named ones, or the installed server, so
+ * that a single name is the version to upgrade to. */
+static bool choose_initial(struct server_binaries *binaries, const struct server_driver *driver,
+                           char error[SERVER_ERROR_MAX])
+{
+    char path[SERVER_PATH_MAX];
+    uint32_t server_count = 0;
+    for (uint32_t i = 0; i < binaries->count; i++) {
+        if (!binaries->items[i].is_tool && server_count++ == 0) {
+            binaries->initial = &binaries->items[i];
+        }
+    }
+    if (server_count < 2 && !server_binary_named(binaries, driver->program) &&
+        find(driver, driver->program, path) && !add(binaries, driver, driver->program, path, error)) {
+        return false;
+    }
+    const struct server_binary *unnamed = server_binary_named(binaries, driver->program);
+    binaries->initial = unnamed ? unnamed : binaries->initial;
+    if (!binaries->initial) {
+        (void)snprintf(error, SERVER_ERROR_MAX,
+                       "found no %s binary under build/servers or on PATH.\nName one with --server-binary "
+                       "PATH, install it, or download it with: sh scenarios/run.sh --server %s",
+                       driver->program, driver->name);
+    }
+    return binaries->initial != NULL;
+}
+
+/* Tools are optional. If any lies beside the server, the others are not taken from elsewhere,
+ * where they would belong to another version. */
+static void add_tools(struct server_binaries *binaries, const struct server_driver *driver)
+{
+    char path[SERVER_PATH_MAX];
+    char ignored[SERVER_ERROR_MAX];
+    const char *server = binaries->initial->host_path;
+    bool is_beside = false;
+    for (const char *const *tool = driver->tools; *tool; tool++) {
+        is_beside |= find_beside(server, *tool, path);
+    }
+    for (const char *const *tool = driver->tools; *tool; tool++) {
+        if (is_beside ? find_beside(server, *tool, path) : find(driver, *tool, path)) {
+            (void)add(binaries, driver, *tool, path, ignored);
+        }
+    }
+}
+
+static bool hash_file(const char *path, char out[2 * BASE_SHA256_SIZE + 1])
+{
+    uint8_t bytes[65536];
+    struct base_sha256 sha;
+    FILE *file = fopen(path, "rb");
+    if (!file) {
+        return false;
+    }
+    base_sha256_init(&sha);
+    while (!feof(file) && !ferror(file)) {
+        base_sha256_put(&sha, (struct base_bytes){bytes, fread(bytes, 1, sizeof bytes, file)});
+    }
+    bool is_read = !ferror(file);
+    (void)fclose(file);
+    base_sha256_end(&sha, bytes);
+    for (size_t i = 0; i < BASE_SHA256_SIZE; i++) {
+        (void)snprintf(out + 2 * i, 3, "%02x", bytes[i]);
+    }
+    return is_read;
+}
+
+static bool identify(struct server_binaries *binaries, const struct server_driver *driver,
+                     struct server_binary *binary, char error[SERVER_ERROR_MAX])
+{
+    char hash[2 * BASE_SHA256_SIZE + 1];
+    char line[160];
+    if (!hash_file(binary->host_path, hash)) {
+        (void)snprintf(error, SERVER_ERROR_MAX, "%.800s: %s", binary->host_path, strerror(errno));
+        return false;
+    }
+    (void)snprintf(binary->version, sizeof binary->version, "unknown");
+    driver->inspect(binary);
+    size_t used = strlen(binaries->identity);
+    (void)snprintf(line, sizeof line, "%s%s %s sha256:%s", used > 0 ? ", " : "", binary->name,
+                   binary->version, hash);
+    (void)snprintf(binaries->identity + used, sizeof binaries->identity - used, "%s", line);
+    used = strlen(binaries->build);
+    (void)snprintf(line, sizeof line, "%s%s+%.12s", used > 0 ? "," : "", binary->version, hash);
+    (void)snprintf(binaries->build + used, sizeof binaries->build - used, "%s", line);
+    return true;
+}
+
+bool server_binaries_init(struct server_binaries *binaries, const struct server_driver *driver,
+                          const struct server_options *options, char error[SERVER_ERROR_MAX])
+{
+    for (uint32_t i = 0; i < options->binary_count; i++) {
+        if (!add_option(binaries, driver, options->binaries[i], error)) {
+            return false;
+        }
+    }
+    if (!choose_initial(binaries, driver, error)) {
+        return false;
+    }
+    add_tools(binaries, driver);
+    for (uint32_t i = 0; i < binaries->count; i++) {
+        if (!binaries->items[i].is_tool && !identify(binaries, driver, &binaries->items[i], error)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+void server_binaries_release(struct server_binaries *binaries)
+{
+    for (uint32_t i = 0; i < binaries->count; i++) {
+        free(binaries->items[i].help);
+    }
+}

@@ -1,0 +1,72 @@
+/* What the server target needs to know about one product. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SERVER_DRIVER_H
+#define SIM_SERVER_DRIVER_H
+
+#include "sim/linux/linux.h"
+#include "sim/server/arguments.h"
+#include "sim/target/target.h"
+
+struct server_binary;
+struct server_node;
+
+/* One client connection. A driver's own session type starts with this. */
+struct server_session {
+    struct linux_kernel *kernel;
+    uint32_t address;
+    uint64_t timeout_ns; /* Of each request. */
+    void *context;
+    /* Takes WIRE_WELCOME, WIRE_PONG, WIRE_RESPONSE and WIRE_WATCH. NULL means that the connection
+     * is lost: nothing follows, and the owner closes the session later. Must not call the session. */
+    void (*deliver)(void *context, const struct wire_message *message);
+};
+
+/* A process to start: a binary, or NULL, and its arguments from argv[0] on. */
+struct server_command {
+    const struct server_binary *binary;
+    struct server_arguments arguments;
+    struct server_arguments environment;
+};
+
+struct server_driver {
+    const char *name;
+    const char *program;      /* The server binary's file name. */
+    const char *const *tools; /* Other programs that a scenario may run; NULL-terminated. */
+    const char *snapshot_directory;
+    uint64_t capabilities;
+    uint32_t observations; /* For check_options. */
+    uint64_t guarantees;
+    size_t member_size; /* Of the zeroed state in server_node.driver_state. */
+
+    /* Fills in the version, and whatever else the driver needs to know about a binary. */
+    void (*inspect)(struct server_binary *binary);
+    /* Builds a member's command line, or halts the run. `before` runs to completion first. */
+    void (*command)(struct server_node *node, struct server_command *before, struct server_command *server);
+    /* Completes the environment of a tool that a scenario runs. */
+    void (*tool)(struct server_node *node, struct server_command *command);
+
+    void (*started)(struct server_node *node);
+    void (*output)(struct server_node *node, const char *line);
+    void (*traffic)(struct server_node *node, const struct linux_tap *tap);
+    /* A client has received this reply from the member. */
+    void (*replied)(struct server_node *node, const struct wire_response *response);
+    /* The member's status may have changed. */
+    void (*refresh)(struct server_node *node);
+    /* Explains an exit as "CLASS: detail", with the classes of member_end_of. Any other text
+     * means that the exit is unexplained. */
+    void (*explain_exit)(const struct server_node *node, char *out, size_t size);
+    void (*ended)(struct server_node *node);   /* The process is about to be killed, or has exited. */
+    void (*release)(struct server_node *node); /* The kernel is about to be freed. */
+
+    struct server_session *(*open)(const struct server_session *settings);
+    void (*send)(struct server_session *session, const struct wire_message *message);
+    /* While paused, the session reads nothing, so flow control stops the server's writes. */
+    void (*pause)(struct server_session *session, bool is_paused);
+    void (*close)(struct server_session *session);
+
+    enum base_status (*read_backup)(struct base_bytes file, struct member_backup_info *out);
+};
+
+extern const struct server_driver etcd_driver;
+
+#endif

@@ -1,0 +1,73 @@
+/* The parts of the etcd driver. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SERVER_ETCD_ETCD_H
+#define SIM_SERVER_ETCD_ETCD_H
+
+#include "sim/server/state.h"
+
+#define ETCD_DATA_DIRECTORY LINUX_DISK_PATH "/etcd"
+
+enum { ETCD_CLIENT_PORT = 2379, ETCD_PEER_PORT = 2380 };
+
+/* What the log of the current process has shown. */
+struct etcd_log {
+    bool reports_roles;
+    bool reports_configuration;
+    bool is_removed;
+    char fatal[224]; /* The first fatal error. */
+};
+
+struct etcd_monitor {
+    struct server_session *session;
+    bool is_on;
+    bool is_lost;
+    bool is_stale; /* The status may have changed since the last poll was sent. */
+    uint32_t pending_count;
+    uint64_t timer;
+    uint64_t changed_ns;
+    uint64_t polled_ns;
+};
+
+/* What the current process has been told by leaders. */
+struct etcd_heard {
+    raft_index append_commit;
+    raft_index heartbeat_commit;
+};
+
+/* In server_node.driver_state. */
+struct etcd_member {
+    struct etcd_log log;
+    struct etcd_monitor monitor;
+    struct etcd_heard heard;
+    struct etcd_tap *taps;
+};
+
+/* command.c */
+void etcd_inspect(struct server_binary *binary);
+void etcd_command(struct server_node *node, struct server_command *before, struct server_command *server);
+void etcd_tool(struct server_node *node, struct server_command *command);
+
+/* log.c */
+void etcd_output(struct server_node *node, const char *line);
+void etcd_explain_exit(const struct server_node *node, char *out, size_t size);
+
+/* monitor.c */
+void etcd_monitor_start(struct server_node *node);
+void etcd_monitor_stop(struct server_node *node);
+void etcd_refresh(struct server_node *node);
+void etcd_replied(struct server_node *node, const struct wire_response *response);
+
+/* traffic.c */
+void etcd_traffic(struct server_node *node, const struct linux_tap *event);
+void etcd_taps_free(struct server_node *node);
+
+/* session.c */
+struct server_session *etcd_session_open(const struct server_session *settings);
+void etcd_session_send(struct server_session *base, const struct wire_message *message);
+void etcd_session_pause(struct server_session *base, bool is_paused);
+void etcd_session_close(struct server_session *base);
+
+/* backup.c */
+enum base_status etcd_read_backup(struct base_bytes file, struct member_backup_info *out);
+
+#endif

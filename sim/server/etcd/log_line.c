@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/etcd/log_line.h"
+
+#include "core/raft/id_set.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* The text after the first occurrence of `marker`, or NULL. */
+static const char *after(const char *text, const char *marker)
+{
+    const char *at = text ? strstr(text, marker) : NULL;
+    return at ? at + strlen(marker) : NULL;
+}
+
+static bool starts(const char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
+static uint64_t number(const char *text, const char *marker, int base)
+{
+    const char *at = after(text, marker);
+    return at ? strtoull(at, NULL, base) : 0;
+}
+
+/* The length of a JSON string's content. */
+static int string_length(const char *text)
+{
+    int length = 0;
+    while (text[length] != '\0' && text[length] != '"') {
+        length += text[length] == '\\' && text[length + 1] != '\0' ? 2 : 1;
+    }
+    return length;
+}
+
+/* The message without time, level and logger. Warnings quote users' keys, so everything else is
+ * matched at the start of the message. */
+static const char *message_of(const char *line)
+{
+    const char *message = line[0] == '{'         ? after(line, "\"msg\":\"")
+                          : starts(line, "raft") ? after(line, ": ")
+                                                 : after(after(line, " | "), ": ");
+    return message ? message : line;
+}
+
+static bool is_fatal(const char *line, const char *message)
+{
+    static const char *const line_starts[] = {"panic: ",
+                                              "fatal error: ",
+                                              "unexpected fault address",
+                                              "{\"level\":\"fatal\"",
+                                              "{\"level\":\"panic\"",
+                                              "flag provided but not defined",
+                                              "flag needs an argument",
+                                              "bad flag syntax",
+                                              "invalid value ",
+                                              "invalid boolean "};
+    const char *bar = strchr(line, '|');
+    for (size_t i = 0; i < sizeof line_starts / sizeof line_starts[0]; i++) {
+        if (starts(line, line_starts[i])) {
+            return true;
+        }
+    }
+    return (line[0] != '{' && bar && bar - line >= 3 && starts(bar - 3, " C |")) ||
+           starts(message, "failed to verify flags") || starts(message, "error verifying flags") ||
+           starts(message, "failed to start\"") || starts(message, "couldn't find local name") ||
+           starts(message, "--initial-cluster ") || starts(message, "--initial-advertise-peer-urls ");
+}
+
+static void take_fatal(const char *line, const char *message, struct etcd_line *out)
+{
+    const char *error = after(line, "\"error\":\"");
+    out->kind = ETCD_LINE_FATAL;
+    if (line[0] != '{') {
+        (void)snprintf(out->text, sizeof out->text, "%s", message);
+    } else if (error && starts(message, "discovery failed")) { /* Its heading for any start-up error. */
+        (void)snprintf(out->text, sizeof out->text, "%.*s", string_length(error), error);
+    } else {
+        (void)snprintf(out->text, sizeof out->text, "%.*s%s%.*s", string_length(message), message,
+                       error ? ": " : "", error ? string_length(error) : 0, error ? error : "");
+    }
+}
+
+static void read_ids(const char *text, struct raft_id_set *out)
+{
+    while (text && out->count < RAFT_MEMBERS_MAX) {
+        char *end = NULL;
+        raft_id id = strtoull(text, &end, 10);
+        if (id == RAFT_NONE) {
+            return;
+        }
+        (void)raft_id_set_add(out, id);
+        text = end;
+    }
+}
+
+/* The Raft library's own lines: a member id, then `rest`. */
+static void take_raft(const char *rest, struct etcd_line *out)
+{
+    static const char *const roles[] = {[RAFT_FOLLOWER] = " became follower",
+                                        [RAFT_CANDIDATE] = " became candidate",
+                                        [RAFT_LEADER] = " became leader",
+                                        [RAFT_PRE_CANDIDATE] = " became pre-candidate"};
+    for (size_t role = 0; role < sizeof roles / sizeof roles[0]; role++) {
+        if (starts(rest, roles[role])) {
+            out->kind = ETCD_LINE_ROLE;
+            out->role = (enum raft_role)role;
+            out->term = number(rest, " at term ", 10);
+        }
+    }
+    if (starts(rest, " switched to configuration ")) {
+        out->kind = ETCD_LINE_CONFIGURATION;
+        read_ids(after(rest, "voters=("), &out->configuration.voters);
+        read_ids(after(rest, "learners=("), &out->configuration.learners);
+    }
+}
+
+void etcd_line_parse(const char *line, struct etcd_line *out)
+{
+    const char *message = message_of(line);
+    *out = (struct etcd_line){.kind = ETCD_LINE_OTHER};
+    if (is_fatal(line, message)) {
+        take_fatal(line, message, out);
+    } else if (starts(message, "starting member ") || starts(message, "restarting member ") ||
+               starts(message, "forcing restart of member ")) {
+        out->kind = ETCD_LINE_IDENTITY;
+        out->id = number(message, "member ", 16);
+        out->cluster_id = number(message, " in cluster ", 16);
+    } else if (starts(message, "starting local member") || starts(message, "restarting local member") ||
+               starts(message, "forcing restart member")) {
+        out->kind = ETCD_LINE_IDENTITY;
+        out->id = number(message, "\"local-member-id\":\"", 16);
+        out->cluster_id = number(message, "\"cluster-id\":\"", 16);
+    } else if (starts(message, "raft.node: ")) {
+        out->kind = ETCD_LINE_LEADER;
+        out->id = number(message, strstr(message, " changed leader ") ? " to " : " elected leader ", 16);
+        out->term = number(message, " at term ", 10);
+    } else if (starts(message, "newRaft ")) {
+        out->kind = ETCD_LINE_RECOVERED;
+        out->commit = number(message, "commit: ", 10);
+        out->last_index = number(message, "lastindex: ", 10);
+        out->term = number(message, "lastterm: ", 10);
+    } else if (strstr(message, "has been permanently removed from the cluster")) {
+        out->kind = ETCD_LINE_REMOVED;
+    } else {
+        take_raft(message + strspn(message, "0123456789abcdef"), out);
+    }
+}

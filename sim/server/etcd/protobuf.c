@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/etcd/protobuf.h"
+
+static void *allocate(void *arena, size_t size)
+{
+    return base_arena_alloc(arena, size > 0 ? size : 1);
+}
+
+static void keep(void *arena, void *block)
+{
+    (void)arena;
+    (void)block;
+}
+
+void *etcd_unpack(struct base_arena *arena, const ProtobufCMessageDescriptor *type, struct base_bytes bytes)
+{
+    ProtobufCAllocator allocator = {.alloc = allocate, .free = keep, .allocator_data = arena};
+    return protobuf_c_message_unpack(type, &allocator, bytes.size, bytes.data);
+}
+
+ProtobufCBinaryData etcd_pack(struct base_arena *arena, const ProtobufCMessage *message)
+{
+    uint8_t *data = allocate(arena, protobuf_c_message_get_packed_size(message));
+    return (ProtobufCBinaryData){.len = protobuf_c_message_pack(message, data), .data = data};
+}
+
+void *etcd_array(struct base_arena *arena, size_t count, size_t size)
+{
+    return memset(allocate(arena, count * size), 0, count * size);
+}

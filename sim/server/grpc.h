@@ -1,0 +1,55 @@
+/* A gRPC client connection over simulated TCP, on libnghttp2. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SERVER_GRPC_H
+#define SIM_SERVER_GRPC_H
+
+#include "sim/linux/linux.h"
+
+struct grpc_channel;
+struct grpc_stream;
+
+enum grpc_code {
+    GRPC_OK = 0,
+    GRPC_CANCELLED = 1,
+    GRPC_INVALID_ARGUMENT = 3,
+    GRPC_DEADLINE_EXCEEDED = 4,
+    GRPC_UNIMPLEMENTED = 12,
+    GRPC_UNAVAILABLE = 14
+};
+
+/* Callbacks may open, write to and cancel streams, but not free the channel. */
+struct grpc_events {
+    void *context;
+    void (*ready)(void *context);
+    void (*pong)(void *context);
+    void (*message)(void *call, struct base_bytes bytes);
+    /* The stream is freed afterwards. */
+    void (*finished)(void *call, int code, const char *text);
+    /* The last callback: open streams do not finish. */
+    void (*lost)(void *context);
+};
+
+struct grpc_request {
+    const char *path;
+    const char *flag;    /* A metadata key that is sent with the value "true", or NULL. */
+    uint64_t timeout_ns; /* 0: none. */
+    bool is_streaming;   /* More messages may follow the first. */
+    struct base_bytes message;
+    void *call; /* Passed to the callbacks. */
+};
+
+struct grpc_channel *grpc_channel_new(struct linux_kernel *kernel, uint32_t address, uint16_t port,
+                                      const struct grpc_events *events);
+void grpc_channel_free(struct grpc_channel *channel);
+/* Sends what the functions below have queued. Not needed in a callback. */
+void grpc_channel_flush(struct grpc_channel *channel);
+void grpc_channel_pause(struct grpc_channel *channel, bool is_paused);
+void grpc_channel_ping(struct grpc_channel *channel);
+
+/* Returns NULL if the connection takes no more streams. */
+struct grpc_stream *grpc_stream_open(struct grpc_channel *channel, const struct grpc_request *request);
+void grpc_stream_write(struct grpc_stream *stream, struct base_bytes message);
+/* No callback follows, and the stream must not be used again. */
+void grpc_stream_cancel(struct grpc_stream *stream);
+
+#endif

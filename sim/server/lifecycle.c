@@ -1,0 +1,153 @@
+/* Starts and ends a member's process, and decides whether an exit is a finding. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/state.h"
+
+#include <signal.h>
+#include <stdio.h>
+
+static const struct server_binary *choose_binary(const struct server_node *node)
+{
+    const struct server_binaries *binaries = &node->server->binaries;
+    const char *name = node->machine->options.binary;
+    const struct server_binary *binary = name[0] ? server_binary_named(binaries, name) : binaries->initial;
+    if (!binary) {
+        char names[300];
+        server_binaries_list(binaries, names, sizeof names);
+        sim_world_halt(node->world, SIM_HALT_USAGE,
+                       "binary: found \"%s\", expected one of: %s. Add one with --server-binary NAME=PATH",
+                       name, names);
+    }
+    return binary;
+}
+
+static void check_process_limit(struct sim_world *world)
+{
+    uint32_t count = 0;
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        count += world->machines[number]->is_alive;
+    }
+    if (count > SERVER_PROCESSES_MAX) {
+        sim_world_halt(world, SIM_HALT_USAGE, "found more than %d running members, the limit for --server",
+                       SERVER_PROCESSES_MAX);
+    }
+}
+
+static void spawn_server(struct server_node *node)
+{
+    node->pid = server_node_spawn(node, &node->next, (struct base_bytes){0});
+    node->server->driver->started(node);
+}
+
+void server_start(struct sim_machine *machine)
+{
+    struct sim_world *world = machine->world;
+    struct server_node *node = server_node_of(machine);
+    struct server_command before = {0};
+    server_node_boot(node);
+    server_status_reset(node);
+    node->last_line[0] = '\0';
+    node->next.binary = choose_binary(node);
+    check_process_limit(world);
+    if (world->halt != SIM_HALT_NONE) {
+        return;
+    }
+    node->server->driver->command(node, &before, &node->next);
+    /* A later flag overrides an earlier one, so the most specific come last. */
+    (void)server_arguments_split(&node->next.arguments, node->server->arguments);
+    if (!server_arguments_split(&node->next.arguments, machine->options.arguments)) {
+        sim_world_halt(world, SIM_HALT_USAGE, "args: found an unclosed quote in: %s",
+                       machine->options.arguments);
+    }
+    if (machine->restore) {
+        check_restoring(world->check, machine->number);
+        sim_disaster_started(machine);
+    } else if (machine->is_forced) {
+        check_forced(world->check, world->now_ns, machine->number);
+    }
+    if (world->halt != SIM_HALT_NONE) {
+        server_command_release(&before);
+    } else if (before.binary) {
+        node->pid = server_node_spawn(node, &before, (struct base_bytes){0});
+    } else {
+        spawn_server(node);
+    }
+}
+
+void server_stop(struct sim_machine *machine)
+{
+    struct server_node *node = server_node_of(machine);
+    (void)linux_kernel_signal(node->kernel, node->pid, SIGTERM);
+}
+
+void server_kill(struct sim_machine *machine)
+{
+    struct server_node *node = machine->target_state;
+    if (!node) {
+        return; /* The end of the run has already freed it. */
+    }
+    node->pid = 0;
+    node->has_exited = false;
+    node->status.is_ready = false;
+    server_command_release(&node->next);
+    node->server->driver->ended(node);
+    linux_kernel_kill_all(node->kernel);
+    server_tools_end(node, true);
+    server_node_record_digest(node);
+}
+
+/* Failing fast is correct once any disk has returned errors or lost synced data. */
+static bool has_disk_excuse(const struct sim_machine *machine)
+{
+    const struct sim_world *world = machine->world;
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        if (world->machines[number]->is_harmed) {
+            return true;
+        }
+    }
+    return machine->has_forgotten;
+}
+
+static void describe_exit(const struct server_node *node, char *out, size_t size)
+{
+    out[0] = '\0';
+    if (!node->next.binary) {
+        node->server->driver->explain_exit(node, out, size);
+    }
+    bool is_clean = node->exit_signal == SIGTERM || (node->exit_signal == 0 && node->exit_status == 0);
+    if (out[0] != '\0') {
+        return;
+    }
+    if (node->machine->is_leaving && is_clean) {
+        (void)snprintf(out, size, "stopped");
+    } else if (node->next.binary) {
+        (void)snprintf(out, size, "restore: %.200s", node->last_line);
+    } else {
+        (void)snprintf(out, size, "%s %d%s%.200s", node->exit_signal != 0 ? "signal" : "exit status",
+                       node->exit_signal != 0 ? node->exit_signal : node->exit_status,
+                       node->last_line[0] ? " after: " : "", node->last_line);
+    }
+}
+
+void server_exited(struct server_node *node)
+{
+    struct sim_machine *machine = node->machine;
+    struct sim_world *world = node->world;
+    node->has_exited = false;
+    if (node->next.binary && node->exit_status == 0 && node->exit_signal == 0) {
+        spawn_server(node);
+        return;
+    }
+    describe_exit(node, machine->exit, sizeof machine->exit);
+    machine->end = member_end_of(base_bytes_of(machine->exit));
+    sim_emit_text(world, SIM_EVENT_STOPPED, machine->number, NULL, base_bytes_of(machine->exit));
+    /* Only a scenario that configures members itself can have meant one to be misconfigured. */
+    bool is_scripted = world->options.cluster.start_none || machine->boot.has_peers;
+    if (machine->end == MEMBER_END_OPTIONS && !is_scripted) {
+        sim_world_halt(world, SIM_HALT_USAGE, "%s on %s rejects its %s", world->target->name, machine->name,
+                       machine->exit);
+    } else if (machine->end == MEMBER_END_OTHER && !has_disk_excuse(machine)) {
+        check_violate(world->check, CHECK_ASSERTION, world->now_ns, machine->number,
+                      "%s exited unexpectedly: %s", machine->name, machine->exit);
+    }
+    sim_machine_end(machine, SIM_DOOM_NONE, false);
+}

@@ -1,0 +1,345 @@
+/* Attaches a simulated kernel to the clock, network and disk of a machine. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/state.h"
+
+#include "sim/base/memory.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { NETWORK = 10, THREAD_DELAY_PPM = 20000, CALL_COST_NS = 1000 };
+
+/* 10.MOVES.x.y, where x.y is the machine's number. These exist only inside the simulation. */
+uint32_t server_address(uint32_t machine, uint32_t move_count)
+{
+    return (uint32_t)NETWORK << 24 | move_count << 16 | machine;
+}
+
+uint32_t server_machine_at(const struct sim_world *world, uint32_t address)
+{
+    uint32_t number = address & 0xffff;
+    const struct sim_machine *machine = number <= world->machine_count ? world->machines[number] : NULL;
+    return machine && server_address(number, machine->address) == address ? number : 0;
+}
+
+static uint64_t now(void *context)
+{
+    return ((const struct server_node *)context)->world->now_ns;
+}
+
+static uint64_t monotonic(void *context)
+{
+    return sim_machine_now(((const struct server_node *)context)->machine);
+}
+
+static int64_t wall(void *context)
+{
+    const struct server_node *node = context;
+    return node->wall_base_ns + sim_clock_wall(&node->machine->clock, node->world->now_ns);
+}
+
+static uint64_t true_time(void *context, uint64_t monotonic_ns)
+{
+    return sim_clock_true(&((const struct server_node *)context)->machine->clock, monotonic_ns);
+}
+
+static void arm(void *context, uint64_t time_ns)
+{
+    struct server_node *node = context;
+    node->due_ns = time_ns < node->world->now_ns ? node->world->now_ns : time_ns;
+    if (node->due_ns < node->event_ns) {
+        node->event_ns = node->due_ns;
+        sim_push(node->world, node->event_ns, SIM_ITEM_WAKE, node->machine->number, NULL, 0);
+    }
+}
+
+static void transmit(void *context, uint32_t address, struct base_bytes packet)
+{
+    const struct server_node *node = context;
+    uint32_t to = server_machine_at(node->world, address);
+    if (to != 0 && sim_has_link(node->world, node->machine->number, to)) {
+        sim_packet_send(node->world, node->machine->number, to, packet);
+    }
+}
+
+static void output(void *context, int pid, int stream, struct base_bytes line)
+{
+    struct server_node *node = context;
+    char text[SERVER_LINE_MAX];
+    size_t size = line.size < sizeof text ? line.size : sizeof text - 1;
+    for (size_t i = 0; i < size; i++) {
+        text[i] = (char)(line.data[i] < ' ' ? ' ' : line.data[i]);
+    }
+    text[size] = '\0';
+    if (size > 0) {
+        sim_emit_text(node->world, SIM_EVENT_LOG, node->machine->number, NULL, base_bytes_of(text));
+    }
+    if (!server_tool_output(node, pid, stream, line) && pid == node->pid && size > 0) {
+        (void)snprintf(node->last_line, sizeof node->last_line, "%.255s", text);
+        node->server->driver->output(node, text);
+    }
+}
+
+static void exited(void *context, int pid, int status, int signal)
+{
+    struct server_node *node = context;
+    if (!server_tool_exited(node, pid, signal != 0 ? 128 + signal : status) && pid == node->pid) {
+        node->has_exited = true;
+        node->exit_status = status;
+        node->exit_signal = signal;
+    }
+}
+
+static bool call(void *context, const struct linux_call *system_call)
+{
+    struct server_node *node = context;
+    server_pass_call(node, system_call);
+    return node->machine->doom != SIM_DOOM_NONE || node->deferred != 0;
+}
+
+static void tap(void *context, const struct linux_tap *event)
+{
+    struct server_node *node = context;
+    node->server->driver->traffic(node, event);
+}
+
+static void abandon(void *context, const char *reason)
+{
+    const struct server_node *node = context;
+    sim_world_halt(node->world, SIM_HALT_UNJUDGED, "%s: %s", node->machine->name, reason);
+}
+
+/* Lists each member's next address too, because resolvers cache this file. */
+static void write_hosts(const struct server_node *node)
+{
+    struct base_buffer text = {.allocator = &server_memory};
+    server_buffer_add(&text, base_bytes_of("127.0.0.1 localhost\n"));
+    for (uint32_t number = 1; number <= SIM_MEMBERS_MAX; number++) {
+        const struct sim_machine *member = node->world->machines[number];
+        char line[80];
+        (void)snprintf(line, sizeof line, "%d.0.0.%" PRIu32 " m%" PRIu32 "\n", NETWORK, number, number);
+        server_buffer_add(&text, base_bytes_of(line));
+        for (uint32_t move = 1; member && move <= member->address + 1; move++) {
+            (void)snprintf(line, sizeof line, "%d.%" PRIu32 ".0.%" PRIu32 " m%" PRIu32 "-%" PRIu32 "\n",
+                           NETWORK, move, number, number, move);
+            server_buffer_add(&text, base_bytes_of(line));
+        }
+    }
+    (void)linux_kernel_write_file(node->kernel, "/etc/hosts", base_buffer_view(&text));
+    base_buffer_release(&text);
+}
+
+static void create_kernel(struct server_node *node)
+{
+    const struct sim_machine *machine = node->machine;
+    const struct server_binaries *binaries = &node->server->binaries;
+    node->address = server_address(machine->number, machine->address);
+    const struct linux_host host = {.context = node,
+                                    .now = now,
+                                    .monotonic = monotonic,
+                                    .wall = wall,
+                                    .true_time = true_time,
+                                    .arm = arm,
+                                    .transmit = transmit,
+                                    .output = output,
+                                    .exited = exited,
+                                    .call = call,
+                                    .tap = machine->is_client ? NULL : tap,
+                                    .abandon = abandon};
+    const struct linux_options options = {.seed = node->world->seed,
+                                          .machine = machine->number,
+                                          .incarnation = machine->life,
+                                          .address = node->address,
+                                          .host_name = machine->name,
+                                          .disk = machine->disk};
+    node->kernel = linux_kernel_new(&host, &options);
+    for (uint32_t i = 0; i < binaries->count; i++) {
+        linux_kernel_mount(node->kernel, binaries->items[i].path, binaries->items[i].host_path, true);
+    }
+}
+
+static void free_kernel(struct server_node *node)
+{
+    if (!node->machine->is_client) {
+        node->server->driver->release(node);
+    }
+    node->server->cpu_ns += linux_kernel_usage(node->kernel).host_cpu_ns;
+    linux_kernel_free(node->kernel);
+}
+
+struct server_node *server_node_of(struct sim_machine *machine)
+{
+    if (machine->target_state) {
+        return machine->target_state;
+    }
+    struct sim_world *world = machine->world;
+    struct server_node *node = sim_allocate(sizeof *node);
+    machine->target_state = node;
+    node->machine = machine;
+    node->world = world;
+    node->server = world->target->context;
+    node->due_ns = UINT64_MAX;
+    node->event_ns = UINT64_MAX;
+    /* Monotonic clocks start at random values, but wall clocks start synchronised. */
+    node->wall_base_ns = SERVER_EPOCH_NS + (int64_t)world->now_ns - (int64_t)sim_machine_now(machine);
+    node->driver_state = machine->is_client ? NULL : sim_allocate(node->server->driver->member_size);
+    create_kernel(node);
+    return node;
+}
+
+void server_node_boot(struct server_node *node)
+{
+    struct sim_machine *machine = node->machine;
+    const struct server_run *run = node->world->target_state;
+    if (node->address != server_address(machine->number, machine->address)) {
+        server_tools_end(node, true);
+        free_kernel(node);
+        create_kernel(node);
+        for (uint32_t number = 1; number <= node->world->member_count; number++) {
+            write_hosts(server_node_of(node->world->machines[number]));
+        }
+    }
+    uint64_t delay_ns = machine->options.thread_delay_ns;
+    linux_kernel_power_on(node->kernel, machine->life);
+    linux_kernel_hook_calls(node->kernel, run->hooks_calls);
+    linux_kernel_set_thread_delays(node->kernel, delay_ns > 0 ? THREAD_DELAY_PPM : 0, delay_ns);
+    server_changed(machine, SIM_CHANGE_SPEED);
+}
+
+void server_node_free(struct server_node *node)
+{
+    server_tools_end(node, false);
+    server_command_release(&node->next);
+    free_kernel(node);
+    node->machine->target_state = NULL;
+    free(node->driver_state);
+    free(node->member_list);
+    free(node->terms);
+    free(node);
+}
+
+void server_command_release(struct server_command *command)
+{
+    server_arguments_release(&command->arguments);
+    server_arguments_release(&command->environment);
+    command->binary = NULL;
+}
+
+int server_node_spawn(struct server_node *node, struct server_command *command, struct base_bytes input)
+{
+    const struct linux_command start = {.program = command->binary->path,
+                                        .arguments = (const char *const *)command->arguments.items,
+                                        .environment = (const char *const *)command->environment.items,
+                                        .input = input};
+    struct base_buffer line = {.allocator = &server_memory};
+    struct linux_error error;
+    base_put_u8(&line, '$');
+    for (uint32_t i = 0; i < command->arguments.count; i++) {
+        base_put_u8(&line, ' ');
+        server_buffer_add(&line, base_bytes_of(command->arguments.items[i]));
+    }
+    output(node, -1, 0, base_buffer_view(&line));
+    base_buffer_release(&line);
+    write_hosts(node);
+    int pid = linux_kernel_spawn(node->kernel, &start, &error);
+    if (pid == 0) {
+        abandon(node, error.text);
+    }
+    server_command_release(command);
+    return pid;
+}
+
+void server_node_record_digest(struct server_node *node)
+{
+    node->digest_ns = node->world->now_ns;
+    sim_emit(node->world, SIM_EVENT_SYSCALLS, node->machine->number,
+             (uint64_t[]){linux_kernel_digest(node->kernel)});
+}
+
+void server_changed(struct sim_machine *machine, enum sim_change change)
+{
+    struct server_node *node = server_node_of(machine);
+    if (node->is_in_kernel) {
+        node->deferred |= 1u << change;
+        return;
+    }
+    switch (change) {
+    case SIM_CHANGE_PAUSE:
+        linux_kernel_pause(node->kernel, machine->is_paused);
+        server_clients_pause(node);
+        break;
+    case SIM_CHANGE_CLOCK:
+        linux_kernel_clock_changed(node->kernel);
+        break;
+    case SIM_CHANGE_SPEED:
+        linux_kernel_set_call_cost(node->kernel,
+                                   (uint64_t)CALL_COST_NS * machine->slow_thousandths / SIM_USUAL_PACE);
+        break;
+    case SIM_CHANGE_FILES:
+        linux_kernel_disk_changed(node->kernel);
+        break;
+    case SIM_CHANGE_WIPE:
+        linux_kernel_kill_all(node->kernel); /* A tool may have files open. */
+        server_tools_end(node, true);
+        node->term_count = 0;
+        break;
+    case SIM_CHANGE_POWER_OFF:
+        linux_kernel_power_off(node->kernel);
+        server_tools_end(node, true);
+        break;
+    }
+}
+
+/* A scenario's callback may inject a fault from inside the kernel. It takes effect on leaving. */
+static struct server_node *enter(struct sim_machine *machine)
+{
+    struct server_node *node = server_node_of(machine);
+    node->is_in_kernel = true;
+    machine->is_in_step = true;
+    return node;
+}
+
+static void leave(struct server_node *node)
+{
+    node->is_in_kernel = false;
+    node->machine->is_in_step = false;
+    for (uint32_t change = 0; node->deferred != 0; change++) {
+        if ((node->deferred >> change & 1) != 0) {
+            node->deferred &= ~(1u << change);
+            server_changed(node->machine, (enum sim_change)change);
+        }
+    }
+    sim_machine_execute(node->machine);
+    if (node->has_exited) {
+        server_exited(node);
+    }
+}
+
+void server_wake(struct sim_machine *machine)
+{
+    struct server_node *node = server_node_of(machine);
+    uint64_t now_ns = node->world->now_ns;
+    if (node->event_ns != now_ns) {
+        return; /* Superseded by an earlier wake-up. */
+    }
+    node->event_ns = UINT64_MAX;
+    if (node->due_ns > now_ns) {
+        arm(node, node->due_ns);
+        return;
+    }
+    node->due_ns = UINT64_MAX;
+    (void)linux_kernel_run(enter(machine)->kernel);
+    leave(node);
+    /* Regular digests locate a divergence in time. */
+    if (node->pid != 0 && now_ns - node->digest_ns >= SERVER_SECOND) {
+        server_node_record_digest(node);
+    }
+}
+
+void server_packet(struct sim_machine *machine, struct base_bytes bytes)
+{
+    struct server_node *node = enter(machine);
+    linux_kernel_receive(node->kernel, bytes);
+    leave(node);
+}

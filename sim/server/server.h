@@ -1,0 +1,25 @@
+/* Unmodified server binaries as a target. README.md describes the design. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SERVER_SERVER_H
+#define SIM_SERVER_SERVER_H
+
+#include "sim/target/target.h"
+
+enum { SERVER_BINARIES_MAX = 8, SERVER_ERROR_MAX = 1024 };
+
+/* Strings are borrowed for the life of the target. */
+struct server_options {
+    const char *name;            /* "etcd" */
+    const char *const *binaries; /* "PATH" or "NAME=PATH". */
+    uint32_t binary_count;
+    const char *arguments; /* Appended to every member's command line; may be NULL. */
+};
+
+/* Returns NULL with a cause and a remedy in `error`. Release with sim_target_close. */
+struct sim_target *server_open(const struct server_options *options, char error[SERVER_ERROR_MAX]);
+/* A short form of sim_target.identity, one word in a shell: "3.5.16+1f2e3d4c5b6a". */
+const char *server_build(const struct sim_target *target);
+/* The host CPU time that server processes have used in all finished runs. */
+uint64_t server_cpu_ns(const struct sim_target *target);
+
+#endif

@@ -1,0 +1,136 @@
+/* The inside of the server target, shared by its files and by drivers. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SERVER_STATE_H
+#define SIM_SERVER_STATE_H
+
+#include "sim/server/binaries.h"
+#include "sim/server/buffer.h"
+#include "sim/server/driver.h"
+#include "sim/world/inside.h"
+
+#define SERVER_MS UINT64_C(1000000)
+#define SERVER_SECOND (1000 * SERVER_MS)
+#define SERVER_EPOCH_NS INT64_C(1704067200000000000) /* Every run starts at 2024-01-01T00:00:00Z. */
+
+enum {
+    SERVER_PROCESSES_MAX = 16, /* Members that run at once, and likewise tools: within 1 GiB. */
+    SERVER_LINE_MAX = 2048,    /* Longer log lines are cut. */
+    SERVER_LOOPBACK = 0x7f000001
+};
+
+/* Outlives runs. */
+struct server {
+    struct sim_target target;
+    char name[96];
+    const struct server_driver *driver;
+    struct server_binaries binaries;
+    const char *arguments;
+    uint64_t cpu_ns;
+};
+
+/* In sim_world.target_state. */
+struct server_run {
+    bool hooks_calls;
+    uint32_t operator_machine; /* Runs tools; 0 until it is needed. */
+    uint32_t tool_count;
+    bool has_run_tool;
+    struct server_backup *backups;
+};
+
+/* A backup does not name its cluster, so the run remembers where each came from. */
+struct server_backup {
+    struct server_backup *next;
+    uint32_t checksum;
+    uint64_t cluster_id;
+};
+
+/* One machine, in sim_machine.target_state. */
+struct server_node {
+    struct sim_machine *machine;
+    struct sim_world *world;
+    struct server *server;
+    struct linux_kernel *kernel;
+    uint32_t address;
+    int64_t wall_base_ns;
+    uint64_t due_ns;   /* When the kernel wants to run. */
+    uint64_t event_ns; /* The earliest queued wake-up. */
+    uint64_t digest_ns;
+    bool is_in_kernel;
+    uint32_t deferred; /* Bits of enum sim_change that arrived while in the kernel. */
+    struct server_connection *connections;
+    struct server_tool *tools;
+
+    /* A member's process. */
+    int pid;
+    struct server_command next; /* Starts when `pid` has exited successfully. */
+    bool has_exited;
+    int exit_status;
+    int exit_signal;
+    char last_line[256];
+    void *driver_state;
+
+    /* A member's status, as last seen. */
+    struct member_status status;
+    struct raft_conf_state configuration;
+    struct wire_message *member_list; /* A flattened response, or NULL. */
+    uint64_t hash;
+    int64_t hash_revision;
+    bool wants_hash;
+    raft_term *terms; /* By log index; 0 is unknown. */
+    uint32_t term_count, term_capacity;
+};
+
+/* node.c: a machine's kernel, attached to the world's clock, network and disk. */
+uint32_t server_address(uint32_t machine, uint32_t move_count);
+/* The machine that has this address now, or 0. */
+uint32_t server_machine_at(const struct sim_world *world, uint32_t address);
+struct server_node *server_node_of(struct sim_machine *machine);
+/* Prepares the kernel for a new incarnation of the member. */
+void server_node_boot(struct server_node *node);
+void server_node_free(struct server_node *node);
+void server_node_record_digest(struct server_node *node);
+/* Starts and releases the command. Returns its pid, or 0 after halting the run. */
+int server_node_spawn(struct server_node *node, struct server_command *command, struct base_bytes input);
+void server_command_release(struct server_command *command);
+void server_wake(struct sim_machine *machine);
+void server_packet(struct sim_machine *machine, struct base_bytes bytes);
+void server_changed(struct sim_machine *machine, enum sim_change change);
+
+/* lifecycle.c */
+void server_start(struct sim_machine *machine);
+void server_stop(struct sim_machine *machine);
+void server_kill(struct sim_machine *machine);
+void server_exited(struct server_node *node);
+
+/* points.c */
+bool server_enable_point(struct sim_world *world, const struct sim_point_match *match);
+void server_pass_call(struct server_node *node, const struct linux_call *call);
+
+/* clients.c */
+void server_client_send(struct sim_machine *client, uint32_t member, uint64_t connection,
+                        const struct wire_message *message);
+void server_clients_pause(struct server_node *node);
+void server_clients_close(struct server_node *node);
+enum base_status server_read_backup(const struct sim_world *world, struct base_bytes file,
+                                    struct member_backup_info *out);
+
+/* tools.c */
+const char *server_execute(struct sim_world *world, const struct sim_command *command);
+/* Both return false if `pid` is not a tool's. */
+bool server_tool_output(struct server_node *node, int pid, int stream, struct base_bytes line);
+bool server_tool_exited(struct server_node *node, int pid, int status);
+/* The machine's processes are gone. `tells` is false when the run is over. */
+void server_tools_end(struct server_node *node, bool tells);
+
+/* status.c: drivers report what they have seen; changes become events and injection points. */
+void server_saw_identity(struct server_node *node, uint64_t cluster_id, raft_id member_id);
+void server_saw_role(struct server_node *node, enum raft_role role, raft_term term, raft_id leader);
+void server_saw_vote(struct server_node *node, raft_term term, raft_id vote);
+void server_saw_commit(struct server_node *node, raft_index index);
+void server_saw_entry(struct server_node *node, raft_index index, raft_term term);
+void server_saw_configuration(struct server_node *node, const struct raft_conf_state *configuration);
+void server_saw_members(struct server_node *node, const struct wire_response *response);
+void server_status_reset(struct server_node *node);
+void server_status_bind(struct sim_target *target);
+
+#endif

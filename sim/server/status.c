@@ -1,0 +1,177 @@
+/* A server's status as last seen from outside. Checkers do not rely on it: it serves scenarios,
+ * injection points and the diagram. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/state.h"
+
+#include "core/raft/id_set.h"
+#include "sim/base/memory.h"
+
+#include <stdlib.h>
+
+enum { INDEX_MAX = 1 << 22 }; /* Terms of later entries are not recorded. */
+
+static void update_station(struct server_node *node)
+{
+    static const enum sim_station stations[] = {[RAFT_FOLLOWER] = SIM_FOLLOWER,
+                                                [RAFT_CANDIDATE] = SIM_CANDIDATE,
+                                                [RAFT_LEADER] = SIM_LEADER,
+                                                [RAFT_PRE_CANDIDATE] = SIM_PRE_CANDIDATE};
+    node->machine->is_learner = node->status.is_learner;
+    node->machine->station = node->status.is_learner ? SIM_LEARNER : stations[node->status.raft.role];
+    node->world->has_changed = true;
+}
+
+void server_status_reset(struct server_node *node)
+{
+    node->status = (struct member_status){0};
+    node->configuration = (struct raft_conf_state){0};
+    node->hash_revision = 0;
+    free(node->member_list);
+    node->member_list = NULL;
+    update_station(node);
+}
+
+void server_saw_identity(struct server_node *node, uint64_t cluster_id, raft_id member_id)
+{
+    struct sim_machine *machine = node->machine;
+    if (!machine->is_booting || member_id == RAFT_NONE) {
+        return;
+    }
+    machine->has_forgotten &= member_id == machine->member_id;
+    machine->is_booting = false;
+    machine->cluster_id = cluster_id;
+    machine->member_id = member_id;
+    node->status.cluster_id = cluster_id;
+    node->status.member_id = member_id;
+    node->world->has_changed = true;
+    sim_learn_id(node->world, member_id, machine->number);
+    sim_emit(node->world, SIM_EVENT_IDENTITY, machine->number, (uint64_t[]){cluster_id, member_id});
+}
+
+void server_saw_role(struct server_node *node, enum raft_role role, raft_term term, raft_id leader)
+{
+    struct raft_status_report *raft = &node->status.raft;
+    bool is_new_role = role != raft->role || term != raft->hard_state.term;
+    if (term < raft->hard_state.term || (!is_new_role && leader == raft->leader)) {
+        return;
+    }
+    raft->hard_state.vote = term == raft->hard_state.term ? raft->hard_state.vote : RAFT_NONE;
+    raft->hard_state.term = term;
+    raft->role = role;
+    raft->leader = leader;
+    update_station(node);
+    sim_emit(node->world, SIM_EVENT_ROLE, node->machine->number, (uint64_t[]){role, term, leader});
+    if (role == RAFT_LEADER && !node->machine->is_booting) {
+        sim_host_led(node->world, node->machine->cluster_id);
+    }
+    if (is_new_role) {
+        sim_machine_notice(node->machine, SIM_VERB_ROLE, sim_point_role(role), term, 0);
+    }
+}
+
+void server_saw_vote(struct server_node *node, raft_term term, raft_id vote)
+{
+    struct raft_hard_state *state = &node->status.raft.hard_state;
+    if (term == state->term && vote != state->vote) {
+        state->vote = vote;
+        node->world->has_changed = true;
+        sim_emit(node->world, SIM_EVENT_VOTE, node->machine->number, (uint64_t[]){term, vote});
+    }
+}
+
+void server_saw_commit(struct server_node *node, raft_index index)
+{
+    struct raft_status_report *raft = &node->status.raft;
+    if (index > raft->hard_state.commit) {
+        raft->hard_state.commit = index;
+        raft->last_index = index > raft->last_index ? index : raft->last_index;
+        node->world->has_changed = true;
+        sim_emit(node->world, SIM_EVENT_COMMIT, node->machine->number, (uint64_t[]){index});
+        sim_machine_notice(node->machine, SIM_VERB_COMMIT, 0, 0, index);
+    }
+}
+
+void server_saw_entry(struct server_node *node, raft_index index, raft_term term)
+{
+    if (index < INDEX_MAX) {
+        node->terms = sim_grow(node->terms, &node->term_capacity, (uint32_t)index + 1, sizeof *node->terms);
+        while (node->term_count <= index) {
+            node->terms[node->term_count++] = 0;
+        }
+        node->terms[index] = term;
+    }
+}
+
+static bool is_same_set(const struct raft_id_set *a, const struct raft_id_set *b)
+{
+    return a->count == b->count && memcmp(a->ids, b->ids, a->count * sizeof a->ids[0]) == 0;
+}
+
+void server_saw_configuration(struct server_node *node, const struct raft_conf_state *configuration)
+{
+    if (is_same_set(&configuration->voters, &node->configuration.voters) &&
+        is_same_set(&configuration->learners, &node->configuration.learners)) {
+        return;
+    }
+    node->configuration = *configuration;
+    node->status.is_learner = raft_id_set_has(&configuration->learners, node->machine->member_id);
+    update_station(node);
+    node->world->recorder.configuration = &node->configuration;
+    sim_emit(node->world, SIM_EVENT_CONFIGURATION, node->machine->number,
+             (uint64_t[]){configuration->voters.count, configuration->learners.count});
+}
+
+void server_saw_members(struct server_node *node, const struct wire_response *response)
+{
+    const struct wire_message message = {.kind = WIRE_RESPONSE, .response = *response};
+    free(node->member_list);
+    node->member_list = wire_flatten(&message, sim_allocate(wire_flat_size(&message)));
+    node->world->has_changed = true;
+}
+
+static void get_status(const struct sim_machine *machine, struct member_status *out)
+{
+    *out = ((const struct server_node *)machine->target_state)->status;
+}
+
+static const struct raft_conf_state *configuration(const struct sim_machine *machine)
+{
+    const struct server_node *node = machine->target_state;
+    return node->configuration.voters.count > 0 ? &node->configuration : NULL;
+}
+
+static const struct wire_member *members(const struct sim_machine *machine, uint32_t *count)
+{
+    const struct wire_message *list = ((const struct server_node *)machine->target_state)->member_list;
+    *count = list ? list->response.member_count : 0;
+    return list ? list->response.members : NULL;
+}
+
+static bool term_at(const struct sim_machine *machine, raft_index index, raft_term *term)
+{
+    const struct server_node *node = machine->target_state;
+    *term = index < node->term_count && index <= node->status.raft.last_index ? node->terms[index] : 0;
+    return *term != 0;
+}
+
+/* An outdated hash differs between members, so that a comparison cannot pass on old data. */
+static uint64_t hash(const struct sim_machine *machine, bool with_membership)
+{
+    struct server_node *node = machine->target_state;
+    (void)with_membership;
+    if (node->hash_revision != 0 && node->hash_revision == node->status.revision) {
+        return node->hash;
+    }
+    node->wants_hash = true;
+    node->server->driver->refresh(node);
+    return machine->number;
+}
+
+void server_status_bind(struct sim_target *target)
+{
+    target->status = get_status;
+    target->configuration = configuration;
+    target->members = members;
+    target->term_at = term_at;
+    target->hash = hash;
+}

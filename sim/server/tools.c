@@ -1,0 +1,143 @@
+/* Runs a product's own command-line tools as simulated processes. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "sim/server/state.h"
+
+#include "sim/base/memory.h"
+
+#include <signal.h>
+#include <stdlib.h>
+
+enum { OUTPUT_MIB_MAX = 16 };
+
+struct server_tool {
+    struct server_tool *next;
+    struct server_node *node;
+    struct sim_command command; /* Only the callback outlives server_execute. */
+    int pid;
+    uint64_t timer;
+    struct base_buffer streams[2];
+};
+
+static struct server_tool **find(struct server_node *node, int pid)
+{
+    struct server_tool **at = &node->tools;
+    while (*at && (*at)->pid != pid) {
+        at = &(*at)->next;
+    }
+    return at;
+}
+
+static void finish(struct server_tool **at, int status, bool tells)
+{
+    struct server_tool *tool = *at;
+    struct sim_world *world = tool->node->world;
+    struct server_run *run = world->target_state;
+    *at = tool->next;
+    run->tool_count--;
+    if (tells) {
+        sim_world_cancel(world, tool->timer);
+        server_node_record_digest(tool->node);
+        if (run->tool_count == 0) {
+            check_unobserved_client(world->check, world->now_ns, false);
+        }
+        for (uint32_t number = 1; number <= world->member_count; number++) {
+            tool->node->server->driver->refresh(server_node_of(world->machines[number]));
+        }
+        tool->command.done(tool->command.context, status, base_buffer_view(&tool->streams[0]),
+                           base_buffer_view(&tool->streams[1]));
+    }
+    base_buffer_release(&tool->streams[0]);
+    base_buffer_release(&tool->streams[1]);
+    free(tool);
+}
+
+static void on_deadline(void *context)
+{
+    struct server_tool *tool = context;
+    tool->timer = 0;
+    (void)linux_kernel_signal(tool->node->kernel, tool->pid, SIGKILL);
+}
+
+static struct sim_machine *machine_for(struct sim_world *world, sim_machine_number number)
+{
+    struct server_run *run = world->target_state;
+    if (number == 0 && run->operator_machine == 0) {
+        run->operator_machine = sim_machine_add(world, true)->number;
+    }
+    return sim_machine_at(world, number != 0 ? number : run->operator_machine);
+}
+
+const char *server_execute(struct sim_world *world, const struct sim_command *command)
+{
+    const struct server *server = world->target->context;
+    struct server_run *run = world->target_state;
+    struct server_command start = {.binary = server_binary_named(&server->binaries, command->arguments[0])};
+    if (!start.binary) {
+        char names[120];
+        server_binaries_list(&server->binaries, names, sizeof names);
+        return sim_refuse(world,
+                          "found \"%.40s\", expected one of: %s. Add one with --server-binary NAME=PATH",
+                          command->arguments[0], names);
+    }
+    if (run->tool_count == SERVER_PROCESSES_MAX) {
+        return sim_refuse(world, "found more than %d programs at once, which is the limit",
+                          SERVER_PROCESSES_MAX);
+    }
+    struct sim_machine *machine = machine_for(world, command->machine);
+    if (!machine->is_powered) {
+        return sim_refuse(world, "%s is powered off", machine->name);
+    }
+    struct server_node *node = server_node_of(machine);
+    for (const char *const *argument = command->arguments; *argument; argument++) {
+        server_arguments_add(&start.arguments, "%s", *argument);
+    }
+    server->driver->tool(node, &start);
+    if (run->tool_count++ == 0) {
+        check_unobserved_client(world->check, world->now_ns, true);
+    }
+    run->has_run_tool = true;
+    sim_announce(world);
+    sim_operator_acted(world);
+    struct server_tool *tool = sim_allocate(sizeof *tool);
+    *tool = (struct server_tool){.next = node->tools,
+                                 .node = node,
+                                 .command = *command,
+                                 .streams = {{.allocator = &server_memory}, {.allocator = &server_memory}}};
+    node->tools = tool;
+    tool->pid = server_node_spawn(node, &start, command->input);
+    tool->timer = sim_world_at(world, world->now_ns + command->within_ns, on_deadline, tool);
+    return NULL;
+}
+
+bool server_tool_output(struct server_node *node, int pid, int stream, struct base_bytes line)
+{
+    struct server_tool *tool = *find(node, pid);
+    if (tool) {
+        struct base_buffer *buffer = &tool->streams[stream == 2];
+        server_buffer_add(buffer, line);
+        base_put_u8(buffer, '\n');
+        if (buffer->size > (size_t)OUTPUT_MIB_MAX << 20) {
+            sim_world_halt(node->world, SIM_HALT_USAGE,
+                           "c:exec: found more than %d MiB of output, which is the limit", OUTPUT_MIB_MAX);
+        }
+    }
+    return tool != NULL;
+}
+
+bool server_tool_exited(struct server_node *node, int pid, int status)
+{
+    struct server_tool **at = find(node, pid);
+    if (!*at) {
+        return false;
+    }
+    finish(at, status, true);
+    return true;
+}
+
+void server_tools_end(struct server_node *node, bool tells)
+{
+    while (node->tools) {
+        finish(&node->tools, 128 + SIGKILL, tells);
+    }
+}

@@ -1,0 +1,41 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# commands.sh PROGRAM: every command takes the server options, and results identify the binary.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/common.sh"
+
+write_case 'local cli = c:client() cli:put("a", 1) cli:put("k", "v") sleep(0.3) expect(cli:get("k") == "w")'
+on_etcd 1 'server-build 3\.[0-9.]*+[0-9a-f]\{12\}' run case.lua --json r.json --html r.html --db r.db \
+    --server-args '--snapshot-count 100'
+has "$(sha256sum "$etcd" | cut -d' ' -f1)" r.json
+line=$(grep -m 1 ' replay case.lua' out)
+status=0
+PATH=${faultline%/*}:$PATH sh -c "$line -v --disks disks --html run.html --trace run.trace" >out 2>&1 || status=$?
+[ $status = 1 ] || fail "the replay line: status $status"
+has 's  m1  *log .*--snapshot-count 100'
+has 's  m1  *log .*became leader'
+! grep -q 'another binary' out || fail "a warning about the same binary"
+gives 0 'became leader' trace run.trace --kind log
+gives 1 'server-build' report r.db
+"${etcd}ctl" snapshot status disks/m1/etcd/member/snap/db -w json >out 2>&1 || fail "etcdctl on --disks"
+has '"revision":3'
+on_etcd 1 'recorded with another binary' replay case.lua --seed 1 --server-build 3.0.0+0123456789ab
+on_etcd 0 'small.lua' shrink case.lua --seed 1 -o small.lua --jobs 1
+on_etcd 1 '^expect' replay small.lua --seed 1
+
+write_case 'expect(c:client():put("k", "v"))'
+on_etcd 0 '1 held' run case.lua --verify
+on_etcd 0 '1 held' fuzz case.lua --seeds 1
+for shard in 1 2; do on_etcd 0 '1 held' run case.lua --seeds 2 --shard $shard/2 --db $shard.db; done
+gives 0 '2 runs' merge 1.db 2.db -o all.db
+{ cat "$etcd" && echo; } >other
+chmod +x other
+gives 0 '1 held' run case.lua --seeds 2 --shard 2/2 --db other.db --server etcd --server-binary ./other
+gives 2 'server-b' merge 1.db other.db -o mixed.db
+echo 'experiment "e" { grid = { n = { 1 } }, trials = 2, cluster = { members = 1 },
+  run = function(c) record("revision", c:client():put("k", "v")) end }' >experiment.lua
+on_etcd 0 '1 held' sweep experiment.lua --tables -o tables
+gives 0 'tables.tar.gz' bundle tables
+on_etcd 0 '2 of 2' verify tables.tar.gz
+finish

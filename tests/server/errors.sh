@@ -1,0 +1,49 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# errors.sh PROGRAM CC: wrong input exits with 2, an untrustworthy run with 3, a crash with 1.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/common.sh"
+
+write_case 'c:await_leader { within = 1 }'
+gives 2 'expected etcd' run case.lua --server nonsense
+gives 2 'without --server' run case.lua --server-binary "$etcd"
+gives 2 'scenarios/run.sh --server etcd' run case.lua --server etcd --server-binary ./missing
+printf '#!/bin/sh\n' >script
+chmod +x script
+gives 2 'ELF' run case.lua --server etcd --server-binary ./script
+on_etcd 2 'one system under test' run case.lua --core x.so
+on_etcd 2 'two binaries' run case.lua --server-binary "$etcd"
+on_etcd 2 'unclosed quote' run case.lua --server-args "'"
+on_etcd 2 'not defined: -nonsense' run case.lua --server-args --nonsense
+
+# impostor STATUS PATTERN STATEMENTS: a C program in etcd's place.
+impostor() {
+    printf '#include <stdio.h>\n#include <stdlib.h>\n#include <sys/syscall.h>\n#include <unistd.h>
+        int main(int argc, char **argv) { if (argc > 2) { %s } return 0; }\n' "$3" | "$cc" -x c -o impostor -
+    gives "$1" "$2" run case.lua --server etcd --server-binary ./impostor
+}
+cc=$2
+impostor 1 'm1 exited unexpectedly: panic: broken' 'fputs("panic: broken\nmain.go:7\n", stderr); return 2;'
+has 'log: main.go:7'
+impostor 1 'exit status 0' ''
+impostor 1 'signal 6' 'abort();'
+impostor 3 'unsupported system call (io_setup)' 'if (syscall(SYS_io_setup, 0, 0) < 0) abort();'
+impostor 3 'm1: .*\(spin\|loop\)' 'for (volatile long i = 0;; i++) {}'
+if grep -q rdrand /proc/cpuinfo; then
+    impostor 3 'diverged' 'long r; __asm__ volatile("rdrand %0" : "=r"(r)); printf("%ld\n", r);'
+fi
+write_case 'sleep(1)'
+impostor 3 'ever came up' 'for (;;) sleep(1);'
+
+write_case 'c[1]:crash() c[1]:restart { binary = "/bin/sh" }'
+on_etcd 2 'case.lua:1: binary: found "/bin/sh"' run case.lua
+write_case 'at("syscall fdatasink", print)'
+on_etcd 2 'fdatasink' run case.lua
+write_case '' 'members = 17'
+on_etcd 2 'more than 16' run case.lua
+write_case '' 'async_storage = true'
+on_etcd 0 'cluster.async_storage' list case.lua
+write_case 'at("apply Put", print)'
+on_etcd 0 'injection point "apply Put"' list case.lua
+finish
