@@ -119,6 +119,7 @@ target_compile_definitions(test_reports PRIVATE GOLDEN_FOLDER="${CMAKE_CURRENT_S
 faultline_test_program(view reports SOURCES reports/page_read.c reports/view.c ARGUMENTS ${PROJECT_SOURCE_DIR})
 target_link_libraries(view PRIVATE PkgConfig::FAULTLINE_JANSSON)
 
+include(linux/tests.cmake)
 faultline_test(sim . SOURCES disk_rig.c test_clock.c test_disk.c test_disk_random.c test_disk_wal.c test_dist.c
     test_memory.c test_queue.c test_random.c test_record.c test_trace.c test_world.c)
 

@@ -52,6 +52,7 @@ struct linux_handle {
     struct linux_file file;
     uint32_t mode;
     uint64_t position;
+    bool owes_error; /* An I/O error cut the last write short; the next one reports it. */
     struct linux_volume *volume;
     struct linux_inode *inode; /* NULL for a host file or the top of a volume, which have */
     char *path;                /* a fixed path. */

@@ -89,11 +89,16 @@ static int64_t handle_write(struct linux_file *file, struct linux_io *io)
     if (io->size == 0 || check_size(handle, offset + io->size) < 0) {
         return io->size == 0 ? 0 : -EFBIG;
     }
+    if (handle->owes_error) {
+        handle->owes_error = false;
+        return -EIO;
+    }
     sim_disk_write(disk, 0, handle->inode->file, offset, (struct base_bytes){io->bytes, io->size}, NULL, 0);
     int error = modified(handle);
     uint64_t count = error < 0 ? sim_disk_last_written_bytes(disk) : io->size;
     linux_mirror_refresh(handle->inode, offset, offset + count);
     handle->position = io->has_offset ? handle->position : offset + count;
+    handle->owes_error = count > 0 && error == -EIO;
     return count > 0 ? (int64_t)count : error;
 }
 

@@ -1,0 +1,225 @@
+/* TCP, UDP and Unix sockets. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tests/linux/guest/guest.h"
+
+#include <net/if.h>
+#include <netdb.h>
+#include <netinet/tcp.h>
+#include <sys/ioctl.h>
+#include <sys/un.h>
+
+static int bound(int type, struct sockaddr_in *address)
+{
+    int fd = socket(AF_INET, type, 0);
+    *address = (struct sockaddr_in){.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    CALL(bind, fd, address, sizeof *address);
+    CALL(getsockname, fd, address, &(socklen_t){sizeof *address});
+    return fd;
+}
+
+static int option(int fd, int level, int name)
+{
+    int value;
+    return getsockopt(fd, level, name, &value, &(socklen_t){sizeof value}) < 0 ? -1 : value;
+}
+
+static void tcp_pair(int ends[2])
+{
+    struct sockaddr_in address;
+    int listener = bound(SOCK_STREAM, &address);
+    listen(listener, 1);
+    ends[0] = socket(AF_INET, SOCK_STREAM, 0);
+    CALL(connect, ends[0], &address, sizeof address);
+    ends[1] = accept(listener, NULL, NULL);
+    close(listener);
+}
+
+static void unix_pair(int ends[2])
+{
+    SHOW(socketpair(AF_UNIX, SOCK_STREAM, 0, ends));
+}
+
+CASE(connecting)
+{
+    struct sockaddr_in address;
+    struct sockaddr_in other;
+    socklen_t size = sizeof other;
+    int listener = bound(SOCK_STREAM | SOCK_NONBLOCK, &address);
+    int fd = socket(AF_INET, SOCK_STREAM, 0);
+    SHOW(socket(AF_INET, SOCK_STREAM, IPPROTO_UDP));
+    SHOW(listen(creat("a", 0600), 1));
+    CALL(bind, fd, &address, size);
+    CALL(bind, fd, &address, 3);
+    CALL(bind, listener, &address, size);
+    SHOW(accept(listener, NULL, NULL));
+    SHOW(guest_events(fd, 0));
+    SHOW(read(fd, guest_text, 1));
+    SHOW(send(fd, "x", 1, MSG_NOSIGNAL));
+    SHOW(shutdown(fd, SHUT_WR));
+    CALL(getpeername, fd, &other, &size);
+    CALL(connect, fd, &address, size);
+    int hasty = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+    CALL(connect, hasty, &address, size);
+    SHOW(guest_events(hasty, POLLOUT));
+    SHOW(option(hasty, SOL_SOCKET, SO_ERROR));
+    SHOW(option(hasty, SOL_SOCKET, SO_ERROR));
+    SHOW(setsockopt(listener, SOL_TCP, TCP_NODELAY, &(int){5}, 4));
+    SHOW(setsockopt(listener, SOL_TCP, TCP_KEEPIDLE, &(int){0}, 4));
+    SHOW(setsockopt(listener, SOL_SOCKET, SO_KEEPALIVE, &(int){1}, 1));
+    SHOW(listen(listener, 4));
+    SHOW(accept(listener, NULL, NULL));
+    CALL(connect, fd, &address, size);
+    CALL(connect, fd, &address, size);
+    SHOW(guest_events(listener, POLLIN));
+    int accepted = CALL(accept4, listener, &other, &size, SOCK_CLOEXEC);
+    SHOW(size + ntohl(other.sin_addr.s_addr) + fcntl(accepted, F_GETFL));
+    SHOW(option(accepted, SOL_TCP, TCP_NODELAY) + option(listener, SOL_SOCKET, SO_ACCEPTCONN));
+    SHOW(option(accepted, SOL_TCP, TCP_INFO) & 255);
+    CALL(getpeername, fd, &other, &size);
+    SHOW(other.sin_port == address.sin_port);
+    fd = socket(AF_INET, SOCK_STREAM, 0);
+    CALL(connect, fd, &address, size);
+    guest_events(listener, POLLIN);
+    close(listener);
+    SHOW(read(fd, guest_text, 1));
+    struct ifreq request = {.ifr_name = "lo"};
+    SHOW(ioctl(fd, SIOCGIFFLAGS, &request));
+    SHOW(request.ifr_flags);
+}
+
+static void exercise_stream(void (*make)(int ends[2]))
+{
+    int ends[2];
+    make(ends);
+    SHOW(recv(ends[1], guest_text, 9, MSG_DONTWAIT));
+    SHOW(write(ends[0], "hello", 5));
+    SHOW(recv(ends[1], guest_text, 2, MSG_PEEK));
+    SHOW(shutdown(ends[0], SHUT_WR));
+    SHOW(write(ends[0], "x", 1));
+    SHOW(guest_events(ends[1], POLLRDHUP));
+    SHOW(recv(ends[1], guest_text, 9, MSG_WAITALL));
+    SHOW(read(ends[1], guest_text, 9));
+    SHOW(setsockopt(ends[0], SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){0, 2000}, sizeof(struct timeval)));
+    SHOW(read(ends[0], guest_text, 9));
+    SHOW(write(ends[1], "back", 4));
+    close(ends[1]);
+    SHOW(guest_events(ends[0], POLLHUP));
+    SHOW(read(ends[0], guest_text, 9));
+    puts(guest_text);
+
+    make(ends); /* Closing with unread bytes resets. */
+    SHOW(write(ends[0], "x", 1));
+    guest_events(ends[1], POLLIN);
+    close(ends[1]);
+    SHOW(guest_events(ends[0], POLLHUP));
+    SHOW(read(ends[0], guest_text, 9));
+    SHOW(read(ends[0], guest_text, 9));
+
+    make(ends); /* So does writing to a closed peer. */
+    close(ends[1]);
+    SHOW(guest_events(ends[0], POLLRDHUP));
+    SHOW(write(ends[0], "x", 1));
+    SHOW(guest_events(ends[0], POLLHUP));
+    SHOW(read(ends[0], guest_text, 9));
+    SHOW(write(ends[0], "x", 1));
+
+    static char large[5 << 20];
+    make(ends);
+    if (fork() == 0) {
+        large[sizeof large - 1]++;
+        _exit(write(ends[0], large, sizeof large) != sizeof large);
+    }
+    usleep(2000);
+    SHOW(recv(ends[1], large, sizeof large, MSG_WAITALL));
+    SHOW(large[sizeof large - 1]);
+    wait(NULL);
+}
+
+CASE(streams)
+{
+    signal(SIGPIPE, SIG_IGN);
+    exercise_stream(tcp_pair);
+    exercise_stream(unix_pair);
+}
+
+CASE(datagrams)
+{
+    struct sockaddr_in addresses[3];
+    socklen_t size = sizeof addresses[0];
+    int a = bound(SOCK_DGRAM, &addresses[0]);
+    int b = bound(SOCK_DGRAM, &addresses[1]);
+    struct iovec parts[] = {{guest_text, 1}, {guest_text + 1, 2}};
+    struct msghdr header = {.msg_name = &addresses[2],
+                            .msg_namelen = size,
+                            .msg_iov = parts,
+                            .msg_iovlen = 2};
+    SHOW(write(a, "x", 1));
+    SHOW(listen(a, 1));
+    CALL(sendto, a, guest_text, 65508L, 0, &addresses[1], size);
+    CALL(sendto, a, "first", 5L, 0, &addresses[1], size);
+    SHOW(recv(b, guest_text, 1, MSG_PEEK | MSG_TRUNC));
+    SHOW(recvmsg(b, &header, 0));
+    printf("%s %d %d\n", guest_text, header.msg_flags, addresses[2].sin_port == addresses[0].sin_port);
+    SHOW(sendmsg(b, &header, 0));
+    struct mmsghdr batch[] = {{header, 0}, {header, 0}};
+    SHOW(sendmmsg(b, batch, 2, 0));
+    SHOW(recvmmsg(a, batch, 2, 0, NULL));
+    SHOW(batch[1].msg_len + read(a, guest_text, 9));
+    CALL(connect, a, &addresses[1], size);
+    SHOW(send(a, "", 0, 0));
+    SHOW(read(b, guest_text, 9));
+    CALL(connect, b, &addresses[1], size); /* It keeps its port, and no longer hears from `a`. */
+    SHOW(write(a, "x", 1));
+    SHOW(read(a, guest_text, 9));
+}
+
+CASE(unix_names)
+{
+    struct sockaddr_un address = {AF_UNIX, "socket"};
+    for (int type = SOCK_STREAM; type <= SOCK_DGRAM; type++) {
+        socklen_t size = sizeof address;
+        int server = socket(AF_UNIX, type, 0);
+        int client = socket(AF_UNIX, type, 0);
+        CALL(connect, client, &address, size);
+        CALL(bind, server, &address, size);
+        CALL(bind, client, &address, size);
+        SHOW(open("socket", O_RDONLY));
+        SHOW(listen(server, 1));
+        CALL(connect, client, &address, size);
+        CALL(getpeername, client, guest_text, &size);
+        printf("%u %s\n", size, guest_text + 2);
+        SHOW(write(client, "abc", 3));
+        SHOW(read(type == SOCK_STREAM ? accept(server, NULL, NULL) : server, guest_text, 9));
+        close(server);
+        CALL(connect, socket(AF_UNIX, type, 0), &address, size);
+        unlink("socket");
+    }
+    int ends[2];
+    SHOW(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, ends));
+    SHOW(write(ends[0], "ab", 2) + write(ends[0], "ab", 2));
+    close(ends[0]);
+    while (SHOW(read(ends[1], guest_text, 9)) > 0) {
+    }
+}
+
+/* Simulated only: echoes on port 7 of this machine's name, and says how each connection ended. */
+CASE(echo)
+{
+    struct addrinfo *found;
+    gethostname(guest_text, 64);
+    int listener = socket(AF_INET, SOCK_STREAM, 0);
+    if (getaddrinfo(guest_text, "7", NULL, &found) != 0 ||
+        bind(listener, found->ai_addr, found->ai_addrlen) != 0) {
+        abort();
+    }
+    setsockopt(listener, SOL_SOCKET, SO_KEEPALIVE, &(int){1}, 4);
+    setsockopt(listener, SOL_TCP, TCP_KEEPIDLE, &(int){30}, 4);
+    listen(listener, 8);
+    for (int fd; (fd = accept(listener, NULL, NULL)) >= 0; close(fd)) {
+        ssize_t size;
+        while ((size = read(fd, guest_text, sizeof guest_text)) > 0) {
+            send(fd, guest_text, size, MSG_NOSIGNAL);
+        }
+        SHOW(size);
+    }
+}

@@ -1,0 +1,115 @@
+/* The host's kernel is the oracle: each case prints the same results natively and simulated. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tests/linux/support.h"
+
+static const char *const cases[] = {"contents",    "names",     "attributes",    "locks",    "mappings",
+                                    "descriptors", "epoll",     "select",        "clocks",   "threads",
+                                    "processes",   "signals",   "interruptions", "identity", "connecting",
+                                    "streams",     "datagrams", "unix_names"};
+
+enum { CASE_COUNT = sizeof cases / sizeof cases[0] };
+
+static const char *run_natively(const char *name)
+{
+    static char text[1 << 16];
+    int ends[2];
+    cr_assert(pipe(ends) == 0 && mkdir(name, 0700) == 0);
+    pid_t pid = fork();
+    if (pid == 0) {
+        sigset_t none;
+        sigemptyset(&none);
+        sigprocmask(SIG_SETMASK, &none, NULL);
+        umask(022);
+        dup2(ends[1], 1);
+        closefrom(3);
+        _exit(chdir(name) || execl(GUEST, "guest", name, NULL));
+    }
+    close(ends[1]);
+    FILE *from = fdopen(ends[0], "r");
+    text[fread(text, 1, sizeof text - 1, from)] = '\0';
+    fclose(from);
+    int status;
+    cr_assert(waitpid(pid, &status, 0) == pid && status == 0, "%s fails natively:\n%s", name, text);
+    return text;
+}
+
+static struct rig_machine *simulate(const char *name, struct linux_options options,
+                                    bool (*hook)(struct rig_machine *, const struct linux_call *))
+{
+    char line[64];
+    snprintf(line, sizeof line, "guest %s", name);
+    struct rig_machine *machine = &rig_new(options)->machines[1];
+    machine->rig->hook = hook;
+    linux_kernel_hook_calls(machine->kernel, hook != NULL);
+    linux_kernel_set_thread_delays(machine->kernel, options.seed % 2 == 0 ? 100000 : 0, RIG_MS);
+    rig_spawn(machine, GUEST, line);
+    support_finish(machine);
+    const char *unsupported = linux_kernel_unsupported(machine->kernel, 0);
+    cr_expect_null(unsupported, "%s: %s", name, unsupported);
+    return machine;
+}
+
+static void expect_same_lines(const char *name, const char *native, const char *simulated)
+{
+    for (int line = 1; *native != '\0' || *simulated != '\0'; line++) {
+        int a = strcspn(native, "\n");
+        int b = strcspn(simulated, "\n");
+        if (a != b || memcmp(native, simulated, a) != 0) {
+            cr_expect_fail("%s, line %d:\nnative    %.*s\nsimulated %.*s", name, line, a, native, b,
+                           simulated);
+        }
+        native += a + (native[a] != '\0');
+        simulated += b + (simulated[b] != '\0');
+    }
+}
+
+Test(linux_calls, agree_with_the_host, .init = support_enter_folder, .fini = support_leave_folder)
+{
+    for (int i = 0; i < CASE_COUNT; i++) {
+        const char *native = run_natively(cases[i]);
+        cr_assert_str_not_empty(native);
+        for (uint64_t seed = 1; seed <= (support_is_deep() ? 50 : 2); seed++) {
+            struct rig_machine *machine = simulate(cases[i], (struct linux_options){.seed = seed}, NULL);
+            expect_same_lines(cases[i], native, machine->output.data);
+            rig_free(machine->rig);
+        }
+    }
+}
+
+static const char *unseen[] = {
+#define LINUX_CALL(name, subject) #name,
+#define LINUX_LIKE(name, subject, handler) #name,
+#define LINUX_FIXED(name, subject, result)
+#include "sim/linux/calls.def"
+};
+
+static bool tick_off(struct rig_machine *machine, const struct linux_call *call)
+{
+    (void)machine;
+    for (size_t i = 0; i < sizeof unseen / sizeof unseen[0]; i++) {
+        unseen[i] = unseen[i] && strcmp(unseen[i], call->name) == 0 ? NULL : unseen[i];
+    }
+    return false;
+}
+
+Test(linux_calls, cases_cover_every_handler)
+{
+    for (int i = 0; i < CASE_COUNT; i++) {
+        rig_free(simulate(cases[i], (struct linux_options){.seed = 1}, tick_off)->rig);
+    }
+    for (size_t i = 0; i < sizeof unseen / sizeof unseen[0]; i++) {
+        cr_expect_null(unseen[i], "no case calls %s", unseen[i]);
+    }
+}
+
+Test(linux_calls, digest_depends_on_neither_hook_nor_fast_path)
+{
+    for (int i = 0; i < CASE_COUNT; i++) {
+        struct rig *fast = simulate(cases[i], (struct linux_options){.seed = 4}, NULL)->rig;
+        struct rig *slow =
+            simulate(cases[i], (struct linux_options){.seed = 4, .is_ptrace_only = true}, tick_off)->rig;
+        cr_expect_eq(rig_digest(fast), rig_digest(slow), "%s", cases[i]);
+        rig_free(fast);
+        rig_free(slow);
+    }
+}

@@ -1,0 +1,160 @@
+/* TCP between machines, under faults that loopback cannot show. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tests/linux/support.h"
+
+static struct rig_machine *server;
+static struct rig *rig;
+static struct rig_client client;
+
+static void start_with(uint64_t seed, uint32_t loss_ppm)
+{
+    server = support_start(seed, "guest echo");
+    rig = server->rig;
+    rig->loss_ppm = loss_ppm;
+    rig_run(rig, NULL, RIG_SECOND);
+    cr_assert(linux_kernel_is_listening(server->kernel, 7));
+    rig_connect(&client, server, 7);
+    cr_assert(rig_run(rig, &client.is_connected, 200 * RIG_SECOND));
+    rig_run(rig, NULL, RIG_MS);
+}
+
+static void start(void)
+{
+    start_with(1, 0);
+}
+
+static void stop(void)
+{
+    rig_disconnect(&client);
+    rig_free(rig);
+}
+
+static uint64_t ms_until(const bool *flag)
+{
+    uint64_t from = rig->now_ns;
+    cr_assert(rig_run(rig, flag, 2000 * RIG_SECOND));
+    return (rig->now_ns - from) / RIG_MS;
+}
+
+static void send_text(const char *text)
+{
+    client.has_data = false;
+    linux_connection_send(client.connection, base_bytes_of(text));
+}
+
+static uint8_t large[3 << 20];
+
+static void send_large(void)
+{
+    for (size_t at = 0; at < sizeof large; at += 4) {
+        base_store_u32(large + at, at);
+    }
+    for (size_t at = 0, size; at < sizeof large; at += size) {
+        size = 1 + sim_random_below(&rig->random, (sizeof large - at) / 8);
+        linux_connection_send(client.connection, (struct base_bytes){large + at, size});
+    }
+}
+
+static void expect_large(void)
+{
+    rig_run(rig, NULL, 600 * RIG_SECOND);
+    cr_assert_eq(client.received.size, sizeof large);
+    cr_assert_eq(memcmp(client.received.data, large, sizeof large), 0);
+    cr_assert_eq(server->tapped[LINUX_TAP_SENT], sizeof large);
+    cr_assert_eq(server->tapped[LINUX_TAP_DELIVERED], sizeof large);
+}
+
+Test(linux_tcp, streams_survive_loss_duplicates_and_reordering)
+{
+    for (uint64_t seed = 1; seed <= (support_is_deep() ? 200 : 8); seed++) {
+        start_with(seed, seed % 4 * 50000);
+        rig->jitter_ns = 5 * RIG_MS;
+        send_large();
+        expect_large();
+        linux_kernel_kill_all(server->kernel);
+        rig_run(rig, NULL, 600 * RIG_SECOND);
+        cr_assert(client.is_closed && client.error == 0);
+        cr_assert(server->tapped[LINUX_TAP_CLOSED] == 1 && rig->machines[0].tapped[LINUX_TAP_CLOSED] == 1);
+        stop();
+    }
+}
+
+Test(linux_tcp, damaged_packets_harm_only_their_connection)
+{
+    for (uint64_t seed = 1; seed <= (support_is_deep() ? 200 : 8); seed++) {
+        start_with(seed, 0);
+        rig->damage_ppm = 200000;
+        send_large();
+        rig_run(rig, NULL, 10 * RIG_SECOND);
+        rig->damage_ppm = 0;
+        rig_disconnect(&client);
+        rig_connect(&client, server, 7);
+        cr_assert_eq(ms_until(&client.is_connected), 0);
+        stop();
+    }
+}
+
+Test(linux_tcp, a_paused_reader_closes_the_window_without_a_timeout, .init = start, .fini = stop)
+{
+    linux_kernel_pause(server->kernel, true);
+    send_large();
+    cr_assert_not(rig_run(rig, &client.is_closed, 3000 * RIG_SECOND));
+    cr_assert_eq(server->tapped[LINUX_TAP_DELIVERED], 1 << 20);
+    server->is_cut = true; /* The window update is lost, and the client's probe must find it. */
+    linux_kernel_pause(server->kernel, false);
+    rig_run(rig, NULL, RIG_SECOND);
+    server->is_cut = false;
+    expect_large();
+}
+
+Test(linux_tcp, a_round_trip_takes_two_packets, .init = start, .fini = stop)
+{
+    uint64_t before = rig->packet_count;
+    for (int i = 0; i < 10; i++) {
+        send_text("x");
+        cr_assert_eq(ms_until(&client.has_data), 0);
+    }
+    cr_assert_eq(rig->packet_count - before, 20);
+}
+
+Test(linux_tcp, retransmissions_back_off_and_give_up, .init = start, .fini = stop)
+{
+    server->is_cut = true;
+    send_text("x");
+    rig_run(rig, NULL, 4 * RIG_SECOND);
+    server->is_cut = false;
+    cr_assert_eq(ms_until(&client.has_data) / 100, 22); /* 0.2 + 0.4 + 0.8 + 1.6 + 3.2 s */
+    server->is_cut = true;
+    send_text("y");
+    cr_assert_eq(ms_until(&client.is_closed) / 10000, 92); /* tcp_retries2: 924.6 s */
+    cr_assert_eq(client.error, ETIMEDOUT);
+}
+
+Test(linux_tcp, keepalive_finds_a_dead_peer, .init = start, .fini = stop)
+{
+    server->is_cut = true;
+    rig_run(rig, NULL, (30 + 9 * 75 - 1) * RIG_SECOND);
+    cr_assert_str_empty(server->output.data);
+    rig_run(rig, NULL, 2 * RIG_SECOND);
+    cr_assert_str_eq(server->output.data, "size = -1 ETIMEDOUT\n");
+}
+
+Test(linux_tcp, power_loss_is_silent_until_the_next_packet, .init = start, .fini = stop)
+{
+    rig_power_cycle(server);
+    cr_assert_not(rig_run(rig, &client.is_closed, 100 * RIG_SECOND));
+    send_text("x");
+    cr_assert_eq(ms_until(&client.is_closed), 0);
+    cr_assert_eq(client.error, ECONNRESET);
+}
+
+Test(linux_tcp, connecting_is_refused_or_times_out, .init = start, .fini = stop)
+{
+    for (int is_off = 0; is_off < 2; is_off++) {
+        rig_disconnect(&client);
+        rig_connect(&client, server, 8);
+        cr_assert_eq(ms_until(&client.is_closed), is_off ? 127000 : 0);
+        cr_assert_eq(client.error, is_off ? ETIMEDOUT : ECONNREFUSED);
+        linux_kernel_power_off(server->kernel);
+    }
+}

@@ -1,0 +1,18 @@
+# SPDX-License-Identifier: Apache-2.0
+if(NOT FAULTLINE_HAS_SUPERVISOR)
+    return()
+endif()
+
+# The guest stands for a released program, so it has no sanitizers.
+set(guest_sources events.c files.c main.c processes.c simulated.c sockets.c)
+list(TRANSFORM guest_sources PREPEND linux/guest/)
+add_executable(linux_guest ${guest_sources})
+target_include_directories(linux_guest PRIVATE ${PROJECT_SOURCE_DIR})
+target_compile_definitions(linux_guest PRIVATE _GNU_SOURCE)
+target_compile_options(linux_guest PRIVATE -Wall -Wextra -U_FORTIFY_SOURCE)
+
+faultline_test(linux . SOURCES rig.c support.c test_calls.c test_storage.c test_supervisor.c test_tcp.c
+    NEEDS PkgConfig::FAULTLINE_SECCOMP)
+target_compile_definitions(test_linux PRIVATE _GNU_SOURCE GUEST="$<TARGET_FILE:linux_guest>")
+add_dependencies(test_linux linux_guest)
+set_tests_properties(linux_calls linux_storage linux_supervisor linux_tcp PROPERTIES SKIP_RETURN_CODE 77)
