@@ -51,7 +51,7 @@ const char *check_name(struct check *check, const struct check_identity *identit
 
 const char *check_name_of(struct check *check, struct check_cluster *cluster, raft_id id)
 {
-    return id == RAFT_NONE ? "nobody" : check_name(check, check_identity_of(cluster, id));
+    return id == RAFT_NONE ? "no member" : check_name(check, check_identity_of(cluster, id));
 }
 
 const char *check_seconds(struct check *check, uint64_t time_ns)

@@ -13,7 +13,8 @@ Test(check_election, two_leaders_of_a_term)
     rig_wait(&rig, RIG_SECOND);
     check_role(rig.check, rig.now, 2, RAFT_LEADER, 5, rig_id(2));
     EXPECT(CHECK_ELECTION);
-    cr_assert_str_eq(rig_sentence(&rig), "m2 became leader of term 5, but m1 has led term 5 since 1.000 s");
+    cr_assert_str_eq(rig_sentence(&rig),
+                     "two leaders: m2 became leader of term 5, but m1 has led term 5 since 1.000 s");
     rig_release(&rig);
 }
 
@@ -43,7 +44,8 @@ Test(check_election, leader_without_a_majority)
     rig_send(&rig, 2, 1, &grant);
     rig_lead(&rig, 1, 5);
     EXPECT(CHECK_ELECTION);
-    cr_assert_str_eq(rig_sentence(&rig), "m1 became leader of term 5 by the votes of 2 of 4 voters");
+    cr_assert_str_eq(rig_sentence(&rig),
+                     "elected without a quorum: m1 became leader of term 5 with the votes of 2 of 4 voters");
     rig_release(&rig);
 }
 
@@ -83,8 +85,8 @@ Test(check_vote, stands_without_asking)
     struct rig rig;
     stand(&rig, 1, RAFT_MSG_PRE_VOTE_RESP, 5);
     EXPECT(CHECK_VOTE);
-    cr_assert_str_eq(rig_sentence(&rig),
-                     "m1 stands for election in term 5, but only 2 of 4 voters have said that it could win");
+    cr_assert_str_eq(rig_sentence(&rig), "campaign without pre-votes: m1 started an election in term 5 with "
+                                         "pre-votes from 2 of 4 voters, expected a majority");
     rig_release(&rig);
     stand(&rig, 3, RAFT_MSG_PRE_VOTE_RESP, 4); /* That was another time. */
     EXPECT(CHECK_VOTE);
@@ -126,7 +128,8 @@ Test(check_election, each_half_elects_while_joint)
     rig_send(&rig, 2, 1, &grant);
     rig_lead(&rig, 1, 5);
     EXPECT(CHECK_ELECTION);
-    cr_assert_str_eq(rig_sentence(&rig), "m1 became leader of term 5 by the votes of 0 of 1 voters");
+    cr_assert_str_eq(rig_sentence(&rig),
+                     "elected without a quorum: m1 became leader of term 5 with the votes of 0 of 1 voters");
     rig_release(&rig);
 }
 

@@ -64,8 +64,8 @@ Test(check_sheet, other_texts_stay)
 Test(check_sheet, wrong_rows)
 {
     refused("op,key,start\nput,x\nput,a,b,1\n", 3,
-            "found more cells than the table has names, expected quotes around a cell with a separator in "
-            "it");
+            "found more cells than the table has columns, expected quotes around a cell that contains "
+            "a separator");
     refused("\nop,key,start\n\n", 2, "found a table without rows, expected an event or a call in each");
-    refused("op,key,start\nput,\"x,1\n", 2, "found a quote without its end, expected a cell of a table");
+    refused("op,key,start\nput,\"x,1\n", 2, "found an unterminated quote, expected a cell of a table");
 }

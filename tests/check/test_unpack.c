@@ -63,7 +63,7 @@ Test(check_unpack, gzip_one_after_the_other)
     size_t size = pack(plain, 5, packed, sizeof packed);
     size += pack(plain + 5, strlen(plain) - 5, packed + size, sizeof packed - size);
     gives_plain(packed, size);
-    refused(packed, size - 4, "found a gzip file that is cut short or damaged, expected a whole one");
+    refused(packed, size - 4, "found a gzip file that is truncated or damaged, expected an intact file");
 }
 
 Test(check_unpack, zstd)
@@ -71,7 +71,7 @@ Test(check_unpack, zstd)
     char packed[400];
     size_t size = ZSTD_compress(packed, sizeof packed, plain, strlen(plain), 3);
     gives_plain(packed, size);
-    refused(packed, size - 4, "found a zstd file that is cut short or damaged, expected a whole one");
+    refused(packed, size - 4, "found a zstd file that is truncated or damaged, expected an intact file");
 }
 
 Test(check_unpack, utf16_with_a_mark_and_without)
@@ -105,7 +105,7 @@ Test(check_unpack, what_grows_beyond_measure_is_refused)
     unsigned char *packed = malloc(ROOM);
     memset(bytes, ' ', SIZE);
     size_t size = pack(bytes, SIZE, packed, ROOM);
-    refused(packed, size, "found a packed file that grows more than 500-fold, expected a history");
+    refused(packed, size, "found a compressed file that grows more than 500-fold, expected a history");
     free(bytes);
     free(packed);
 }
@@ -113,10 +113,10 @@ Test(check_unpack, what_grows_beyond_measure_is_refused)
 Test(check_unpack, others_are_named)
 {
     refused("PK\x03\x04....", 8,
-            "found a zip archive, expected text in UTF-8 or UTF-16, plain or packed with gzip or zstd");
+            "found a zip archive, expected text in UTF-8 or UTF-16, plain or compressed with gzip or zstd");
     refused("\x7f"
             "ELF\x02\x01\x01\0\0\0",
-            10, "found a byte of zero, expected text in UTF-8 or UTF-16, plain or packed with gzip or zstd");
+            10, "found a NUL byte, expected text in UTF-8 or UTF-16, plain or compressed with gzip or zstd");
     struct check_file_text text;
     cr_assert_not(check_unpack("/nowhere/at/all", &text));
     cr_assert_str_eq(text.error, "found No such file or directory, expected a file that can be read");

@@ -35,7 +35,7 @@ void check_configs_reset(struct check_configs *set, struct check_shape shape)
     for (uint32_t place = 0; place < set->count && set->count < set->cell_count / 8; place++) {
         uint32_t at = home(set, check_configs_row(set, place));
         while (set->cells[at] != 0) {
-            set->cells[at] = 0; /* Whole runs: everything in them goes. */
+            set->cells[at] = 0; /* Clear the whole probe sequence. */
             at = (at + 1) & (set->cell_count - 1);
         }
     }
@@ -66,7 +66,7 @@ static void grow(struct check_configs *set)
     }
 }
 
-/* Whatever can still be done from b can be done from a as well. */
+/* Whether a permits every continuation that b does. */
 static bool covers(struct check_shape shape, const uint64_t *a, const uint64_t *b)
 {
     if (memcmp(a, b, shape.fixed * sizeof *a) != 0) {

@@ -64,14 +64,14 @@ void check_data_skip(struct check_data *data)
         data->line += c == '\n';
         if (c == 0xef && data->end - data->at >= 3 &&
             memcmp(data->bytes + data->at, "\xef\xbb\xbf", 3) == 0) {
-            data->at += 2; /* A byte-order mark, wherever files were joined. */
+            data->at += 2; /* Concatenated files may have a byte-order mark anywhere. */
         } else if (!is_space(c)) {
             return;
         }
     }
 }
 
-/* A word goes on until something that cannot be in one. */
+/* A word ends at the first delimiter. */
 static bool is_word(int c)
 {
     switch (c) {
@@ -151,7 +151,7 @@ static uint32_t read_word(struct check_data *data)
     }
     size_t from = data->at;
     if (check_data_peek(data) == '\\' && data->at + 1 < data->end) {
-        data->at += 2; /* EDN's characters: any may follow. */
+        data->at += 2; /* An EDN character literal may contain a delimiter. */
     }
     while (is_word(check_data_peek(data))) {
         data->at++;
@@ -219,8 +219,7 @@ static uint32_t read_list(struct check_data *data, bool is_set, uint32_t depth)
     }
 }
 
-/* What begins with a hash: a set, a value with a tag before it, one to be passed over,
- * or an object that can only be looked at: #<Name and more>. */
+/* A hash introduces a set, a tagged value, a discarded value or an unreadable object (#<Name ...>). */
 static uint32_t read_tagged(struct check_data *data, uint32_t depth)
 {
     data->at++;
@@ -270,7 +269,7 @@ static uint32_t read_value(struct check_data *data, uint32_t depth)
         return read_list(data, false, depth);
     case '#':
         return read_tagged(data, depth);
-    case '^': /* What is said about the value behind it. */
+    case '^': /* Metadata for the next value. */
         data->at++;
         return read_value(data, depth + 1) == CHECK_DATUM_NONE ? CHECK_DATUM_NONE
                                                                : read_value(data, depth + 1);

@@ -40,7 +40,7 @@ static void set_value(const struct report *report, struct check_etcd_call *call,
     call->value = has_text(text) ? text : NULL;
 }
 
-/* What a range read: one key, there or not, or all that were there. */
+/* A single-key range also shows absence; a wider one shows only the keys that it returned. */
 static void add_range(struct report *report, const struct check_datum *range,
                       const struct check_datum *answer)
 {
@@ -59,8 +59,8 @@ static void add_range(struct report *report, const struct check_datum *range,
     }
 }
 
-/* What a transaction did, or may have done. Reads in one that writes as well are passed
- * over: which of them came first is not told. */
+/* The actual or possible effects of a transaction. Reads in a writing transaction are skipped, because
+ * their order relative to its writes is unknown. */
 static void add_operations(struct report *report, const struct check_datum *operations,
                            const struct check_datum *results)
 {
@@ -103,7 +103,7 @@ uint32_t check_etcd_report_read(const struct check_data *data, const struct chec
     const struct check_datum *range = field(&report, event->request, "Range");
     const struct check_datum *transaction = field(&report, event->request, "Txn");
     if (has_text(field(&report, response, "ClientError"))) {
-        return 0; /* Refused: nothing was done and nothing told. */
+        return 0; /* A rejected request has no effect and no result. */
     }
     report.revision =
         event->type == CHECK_EVENT_OK ? check_event_number(field(&report, response, "Revision")) : 0;

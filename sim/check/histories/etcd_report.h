@@ -1,25 +1,25 @@
-/* The requests that etcd's own robustness tests report (client-N/operations.json): what
- * each says of single keys. */
+/* Converts the requests in etcd's robustness reports (client-N/operations.json) into operations on single
+ * keys. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_HISTORIES_ETCD_REPORT_H
 #define SIM_CHECK_HISTORIES_ETCD_REPORT_H
 
 #include "sim/check/histories/event.h"
 
-enum { CHECK_ETCD_CALLS_MAX = 512 }; /* Keys of one request that are looked at. */
+enum { CHECK_ETCD_CALLS_MAX = 512 }; /* The most keys checked per request. */
 
 struct check_etcd_call {
     const struct check_datum *key;
-    const struct check_datum *value; /* Long ones are told by their hash; neither: "". */
+    const struct check_datum *value; /* Long values are given as a hash; "" if neither is present. */
     const struct check_datum *hash;
     bool is_write;
-    bool is_absent;   /* Deleted, or not there to be read. */
-    bool is_dated;    /* Read at a revision that was named. */
-    int64_t revision; /* 0: nobody was told the outcome. */
+    bool is_absent;   /* Deleted, or read as absent. */
+    bool is_dated;    /* A read at an explicit revision. */
+    int64_t revision; /* 0 if the outcome is unknown. */
     int64_t modified;
 };
 
-/* How many calls were put into `calls`, which has room for CHECK_ETCD_CALLS_MAX. */
+/* Fills `calls`, an array of CHECK_ETCD_CALLS_MAX, and returns the number used. */
 uint32_t check_etcd_report_read(const struct check_data *data, const struct check_event *event,
                                 struct check_etcd_call *calls);
 

@@ -5,14 +5,14 @@
 
 #include <string.h>
 
-/* What a name in a map stands for. */
+/* The meaning of a field name. */
 enum field {
     FIELD_OTHER,
     FIELD_PROCESS,
     FIELD_TYPE,
-    FIELD_PERHAPS_TYPE, /* If its value is one. */
+    FIELD_PERHAPS_TYPE, /* Only if its value is valid as such. */
     FIELD_FUNCTION,
-    FIELD_PERHAPS_FUNCTION, /* Unless another name says it. */
+    FIELD_PERHAPS_FUNCTION, /* Unless another field provides it. */
     FIELD_KEY,
     FIELD_VALUE,
     FIELD_ARGUMENTS, /* A value, or a map with one. */
@@ -23,7 +23,7 @@ enum field {
     FIELD_BEGAN,
     FIELD_ENDED,
     FIELD_LASTED,
-    FIELD_ASKED,    /* When, or what: as others say it or not. */
+    FIELD_ASKED,    /* A time or a value, depending on the other fields. */
     FIELD_ANSWERED, /* Likewise. */
     FIELD_INPUT,
     FIELD_FOUND,
@@ -36,7 +36,7 @@ enum field {
     FIELD_DELETED,
 };
 
-/* Names in small letters, without '-' and '_'. Those of times may end in a unit. */
+/* Lower case, without '-' and '_'. Names of times may end in a unit. */
 static const struct {
     const char *name;
     enum field field;
@@ -123,7 +123,7 @@ static const struct {
     {"deleted", FIELD_DELETED},
 };
 
-/* --- small things --- */
+/* --- helpers --- */
 
 void check_events_init(struct check_events *events, const char *bytes, size_t size)
 {
@@ -169,8 +169,8 @@ static uint8_t small(uint8_t c)
     return c >= 'A' && c <= 'Z' ? (uint8_t)(c - 'A' + 'a') : c;
 }
 
-/* A name in small letters and without '-', '_', blanks, brackets and a keyword's colon; too long
- * ones are none of ours. */
+/* Normalises a name: lower case, without '-', '_', blanks, brackets or a keyword's colon. Overlong names
+ * match nothing. */
 static size_t simplify(struct base_bytes text, char *out, size_t capacity)
 {
     size_t size = 0;
@@ -237,7 +237,7 @@ bool check_event_has_names(const struct base_bytes *all, uint32_t count)
     return has_function && has_type;
 }
 
-/* As HTTP says it. */
+/* An HTTP status code. */
 static enum check_event_type type_of_code(const char *code)
 {
     bool is_code = strlen(code) == 3 && strspn(code, "0123456789") == 3;
@@ -282,7 +282,7 @@ static void set_process(struct check_event *event, struct base_bytes text)
 
 /* --- maps --- */
 
-/* What a map says beside the event itself: how a whole call went. */
+/* The fields that describe a complete operation's outcome. */
 struct whole {
     const struct check_datum *began;
     const struct check_datum *ended;
@@ -290,7 +290,7 @@ struct whole {
     const struct check_datum *asked; /* A time or what it was, and */
     const struct check_datum *answered;
     const struct check_datum *type;
-    const struct check_datum *kind; /* A type that is none of ours. */
+    const struct check_datum *kind; /* An unrecognised type. */
     const struct check_datum *input;
     bool is_undone;
     bool is_unknown;
@@ -403,7 +403,7 @@ static void set_fields(struct check_events *events, const struct check_datum *ma
     }
 }
 
-/* A call that was answered, and not with a yes. */
+/* The operation completed unsuccessfully. */
 static enum check_event_type type_undone(const struct check_event *event)
 {
     char function[32];
@@ -418,7 +418,7 @@ static bool is_read(struct base_bytes function)
     return name[0] == 'g' || strcmp(name, "r") == 0 || strncmp(name, "rea", 3) == 0;
 }
 
-/* "ok", "fail", "unknown" as a result say how the call went, unless that is all a read tells. */
+/* A result of "ok", "fail" or "unknown" is the outcome, unless it is a read's only value. */
 static bool is_outcome(const struct check_event *event, const struct whole *whole)
 {
     struct base_bytes function =
@@ -433,7 +433,7 @@ static bool is_outcome(const struct check_event *event, const struct whole *whol
     return i < sizeof words / sizeof words[0] && (event->value || !is_read(function));
 }
 
-/* Some names stand for times or for what was said, as the others leave it. */
+/* Resolves the fields that may be either times or values. */
 static void settle(struct check_event *event, struct whole *whole)
 {
     const struct check_datum *asked = whole->asked;
@@ -459,7 +459,7 @@ static void settle(struct check_event *event, struct whole *whole)
     }
 }
 
-/* A map that stands for more than itself, not a document. */
+/* A map of fields, as opposed to a stored document. */
 static bool has_fields(struct check_events *events, const struct check_datum *map)
 {
     const struct check_datum *all = events->data.all;
@@ -470,7 +470,7 @@ static bool has_fields(struct check_events *events, const struct check_datum *ma
     return has_any;
 }
 
-/* What was asked, and what was answered, may be maps of their own. */
+/* The input and the output may be nested maps. */
 static void open_maps(struct check_events *events, struct check_event *event, struct whole *whole)
 {
     const struct check_datum *output = event->result;
@@ -489,7 +489,7 @@ static void open_maps(struct check_events *events, struct check_event *event, st
     }
 }
 
-/* A call with both its times: what was asked and answered may be maps of their own. */
+/* An operation with start and end times. */
 static bool set_whole(struct check_events *events, struct check_event *event, struct whole *whole)
 {
     struct check_data *data = &events->data;
@@ -528,7 +528,7 @@ static bool set_whole(struct check_events *events, struct check_event *event, st
     return true;
 }
 
-/* false: refused. */
+/* Returns false on invalid input. */
 static bool set_map(struct check_events *events, const struct check_datum *map, struct check_event *event)
 {
     struct whole whole = {0};
@@ -536,7 +536,7 @@ static bool set_map(struct check_events *events, const struct check_datum *map, 
     set_fields(events, map, event, &whole);
     settle(event, &whole);
     event->type = whole.type ? type_of(whole.type->text) : CHECK_EVENT_NONE;
-    bool is_lost = event->type == CHECK_EVENT_INFO && !event->has_time; /* It has no end to tell. */
+    bool is_lost = event->type == CHECK_EVENT_INFO && !event->has_time; /* It never completed. */
     if (whole.began && (whole.ended || !whole.type || is_lost)) {
         return set_whole(events, event, &whole);
     }
@@ -550,7 +550,7 @@ static bool set_map(struct check_events *events, const struct check_datum *map, 
     if (event->type == CHECK_EVENT_OK && whole.is_undone) {
         event->type = type_undone(event);
     } else if (event->type == CHECK_EVENT_OK && whole.is_unknown && !check_event_is(whole.type, "ok")) {
-        event->type = CHECK_EVENT_INFO; /* The call's end, and not a good one. */
+        event->type = CHECK_EVENT_INFO; /* An unsuccessful completion. */
     }
     return true;
 }
@@ -583,7 +583,7 @@ static bool is_letter(char c)
     return c >= 'a' && c <= 'z';
 }
 
-/* Is what ends before `at`, blanks aside, a process? `*from` is where it begins. */
+/* Whether a process name ends before `at`, ignoring blanks. Stores its start in `*from`. */
 static bool find_process(const char *bytes, size_t begin, size_t at, size_t *from)
 {
     while (at > begin && is_blank(bytes[at - 1])) {
@@ -601,7 +601,7 @@ static bool find_process(const char *bytes, size_t begin, size_t at, size_t *fro
     return at < end && (at == begin || is_blank(bytes[at - 1]));
 }
 
-/* Something that an event stands behind in a log, or the line's beginning. */
+/* The start of the line, or the end of a log prefix. */
 static bool is_before_event(const char *bytes, size_t begin, size_t at)
 {
     while (at > begin && is_blank(bytes[at - 1])) {
@@ -613,8 +613,7 @@ static bool is_before_event(const char *bytes, size_t begin, size_t at)
            (size >= 12 && memcmp(bytes + at - 12, "jepsen.util:", 12) == 0);
 }
 
-/* Where "PROCESS :type" begins in a line; `end` when nowhere. What only looks like one is
- * for the reader to refuse. */
+/* Finds "PROCESS :type" in a line, or returns `end`. The parser rejects false matches. */
 static size_t find_event(const char *bytes, size_t begin, size_t end)
 {
     for (size_t at = begin; at + 1 < end; at++) {
@@ -641,8 +640,7 @@ static size_t find_event(const char *bytes, size_t begin, size_t end)
     return end;
 }
 
-/* A log's columns are parted by tabs; a value that is not written to be read back is what
- * stands in its own. */
+/* Log columns are separated by tabs. An unparsable value is taken as the text of its column. */
 static void widen(struct check_data *data, size_t from, const struct check_datum *value)
 {
     size_t end = from;
@@ -695,7 +693,7 @@ static size_t line_end(const struct check_events *events, size_t at)
     return end ? (size_t)(end - events->data.bytes) : events->end;
 }
 
-/* A log's lines begin with a date, of milliseconds at best. */
+/* Log timestamps have at best millisecond precision. */
 static void read_clock(struct check_event *event, const char *bytes, size_t from, size_t end)
 {
     for (size_t at = from; at + 19 < end && at < from + 16; at++) {
@@ -708,7 +706,7 @@ static void read_clock(struct check_event *event, const char *bytes, size_t from
     }
 }
 
-/* The line at `at`: an event, or the log's own doing. */
+/* Parses the line at `at`, which may be an unrelated log message. */
 static enum check_events_status read_line(struct check_events *events, struct check_event *event)
 {
     struct check_data *data = &events->data;
@@ -732,7 +730,7 @@ static enum check_events_status read_line(struct check_events *events, struct ch
 
 /* --- the text --- */
 
-/* Does the text begin with something other than data, and has a line with an event? */
+/* Whether the text starts with something other than data and has a line with an event. */
 static bool is_log(const struct check_events *events)
 {
     const struct check_data *data = &events->data;
@@ -750,7 +748,7 @@ static bool is_log(const struct check_events *events)
     return false;
 }
 
-/* A bracket around the events, or the beginning of a row? */
+/* Distinguishes a bracket around all events from the start of a row. */
 static bool is_row(const struct check_data *data)
 {
     struct check_data inner = *data;
@@ -777,7 +775,7 @@ static bool read_datum(struct check_events *events, struct check_event *event)
     return is_event;
 }
 
-/* Histories may be a field of a map: {"seed": 7, "history": [...]}. Is this the name of one? */
+/* Whether this field of an enclosing map holds the history, as in {"seed": 7, "history": [...]}. */
 static bool is_history(const struct check_datum *name)
 {
     static const char *const all[] = {"history", "events",  "operations", "ops",
@@ -790,7 +788,7 @@ static bool is_history(const struct check_datum *name)
     return false;
 }
 
-/* Past a name and its value, or up to the list that is the history. false: neither. */
+/* Skips a field, or stops at the list of events. Returns false if neither is possible. */
 static bool skip_entry(struct check_events *events, bool *is_found)
 {
     struct check_data *data = &events->data;
@@ -810,7 +808,7 @@ static bool skip_entry(struct check_events *events, bool *is_found)
     return *is_found || value;
 }
 
-/* Does the text begin with a map around its history? It is read from there on then. */
+/* Whether a map encloses the history. If so, parsing continues at its list of events. */
 static bool enter(struct check_events *events)
 {
     struct check_data *data = &events->data;
@@ -850,7 +848,7 @@ enum check_events_status check_events_next(struct check_events *events, struct c
             return status;
         }
         if (c == ']' || c == ')' || ((c == '[' || c == '(') && !is_row(data))) {
-            data->at++; /* The whole may be one list. */
+            data->at++; /* All events may be in one list. */
             continue;
         }
         if (events->number == 0 && !events->is_inside && c == '{' && enter(events)) {

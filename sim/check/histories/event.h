@@ -1,5 +1,5 @@
-/* The events of a recorded history, one after the other, whatever form they are written
- * in: maps and rows as EDN or JSON, the lines of a log, and calls with both their times. */
+/* Iterates over the events of a recorded history in any supported format: EDN or JSON maps and rows, log
+ * lines, and operations with start and end times. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_HISTORIES_EVENT_H
 #define SIM_CHECK_HISTORIES_EVENT_H
@@ -17,28 +17,28 @@ enum check_event_type {
 };
 
 struct check_event {
-    uint32_t number; /* Its place among the text's, from 0. */
+    uint32_t number; /* Its position in the file, from 0. */
     uint32_t line;
     size_t from; /* Its bytes in the text: [from, to). */
     size_t to;
     enum check_event_type type;
-    bool is_whole;   /* A call with both its times: `type` says how it ended. */
-    bool has_end;    /* Something is said of its end, if only that nobody knows. */
-    bool is_nemesis; /* The test's own doing. */
+    bool is_whole;   /* It has start and end times; `type` is its outcome. */
+    bool has_end;    /* An end is recorded, possibly as unknown. */
+    bool is_nemesis; /* Not a client operation. */
     struct base_bytes process;
     struct base_bytes function;
-    const struct check_datum *key; /* NULL: nothing was said. */
+    const struct check_datum *key; /* NULL if absent. */
     const struct check_datum *value;
-    const struct check_datum *result;   /* What was answered, where that stands apart. */
-    const struct check_datum *expected; /* A cas's pair, where its parts have names. */
+    const struct check_datum *result;   /* The result, if it has its own field. */
+    const struct check_datum *expected; /* Named operands of a compare-and-swap. */
     const struct check_datum *wanted;
     const struct check_datum *request;  /* Of etcd's robustness reports, with their own */
     const struct check_datum *response; /* request and response in them. */
     bool is_missing;                    /* There was no such key. */
     bool has_time;
-    bool is_coarse;            /* The line's order tells more than its time. */
-    struct check_moment time;  /* When it was, or began, */
-    struct check_moment ended; /* and when a whole call ended. */
+    bool is_coarse;            /* Line order is more precise than its timestamp. */
+    struct check_moment time;  /* The event's time, or the operation's start. */
+    struct check_moment ended; /* The operation's end. */
     int64_t index;             /* -1: none. */
     int64_t revision;
     int64_t modified;
@@ -47,29 +47,29 @@ struct check_event {
 
 struct check_events {
     struct check_data data;
-    struct check_table fields; /* What names mean, by their bytes. */
+    struct check_table fields; /* A cache of field names. */
     size_t end;
     uint32_t number;
-    bool is_log;               /* Only lines count. */
+    bool is_log;               /* The text is parsed line by line. */
     bool is_inside;            /* The history is a field of a map. */
-    struct base_bytes initial; /* What that says each register begins with; no data: nothing. */
+    struct base_bytes initial; /* The initial register value in that map, if any. */
 };
 
 enum check_events_status { CHECK_EVENTS_ONE, CHECK_EVENTS_END, CHECK_EVENTS_WRONG };
 
 void check_events_init(struct check_events *events, const char *bytes, size_t size);
 void check_events_release(struct check_events *events);
-/* The next event; it lives until the one after. CHECK_EVENTS_WRONG: data.error at
- * data.line says what stands there. */
+/* Reads the next event, which is valid until the next call. On CHECK_EVENTS_WRONG, see data.error and
+ * data.line. */
 enum check_events_status check_events_next(struct check_events *events, struct check_event *event);
 
-/* The value behind a name in a map, NULL when it is not there. */
+/* The value of a map's field, or NULL. */
 const struct check_datum *check_event_field(const struct check_data *data, const struct check_datum *map,
                                             const char *name);
-/* A whole number, 0 for anything else. */
+/* The integer value, or 0 for anything else. */
 int64_t check_event_number(const struct check_datum *datum);
 bool check_event_is(const struct check_datum *datum, const char *text);
-/* Do these name what an event or a call needs, as the head of a table does? */
+/* Whether these names could be the header of a table of events or operations. */
 bool check_event_has_names(const struct base_bytes *names, uint32_t count);
 
 #endif

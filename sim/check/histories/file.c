@@ -108,7 +108,7 @@ static struct verdict judge_recording(struct check_recording *recording, uint64_
         const struct check_operation *culprit = &recording->operations[result.culprit];
         verdict.status = VIOLATED;
         verdict.word = "not linearizable";
-        verdict.why = "the last of these answers cannot be explained";
+        verdict.why = "no order of these operations explains the last result";
         verdict.is_from_nowhere = is_from_nowhere(recording, culprit);
         verdict.has_other_type = verdict.is_from_nowhere && has_other_type(recording, culprit);
         const struct check_operation *failed = failed_source(recording, culprit);
@@ -139,7 +139,7 @@ static struct verdict judge_revisions(const struct check_revisions *revised)
         [CHECK_REVISED_FINE] = "",
         [CHECK_REVISED_TWICE] = "two writes made one revision",
         [CHECK_REVISED_OLD] = "a later revision was returned before this operation began",
-        [CHECK_REVISED_CONTENT] = "a read saw what was not there at its revision",
+        [CHECK_REVISED_CONTENT] = "a read returned a value that the key did not have at that revision",
     };
     struct check_revised_result result = check_revisions_judge(revised);
     struct verdict verdict = {.word = "linearizable",

@@ -435,7 +435,7 @@ static bool take_event(struct reader *reader, const struct check_event *event)
     if (event->type == CHECK_EVENT_INVOKE) {
         if (check_table_find(&reader->open, process) != CHECK_TABLE_NONE) {
             return refuse(reader, event, base_bytes_of("invoke"),
-                          "the answer to what this process asked before");
+                          "the completion of this process's previous operation");
         }
         check_table_add(&reader->open, process, count);
         return begin(reader, event);

@@ -19,7 +19,7 @@ static bool is_digit(uint8_t c)
     return c >= '0' && c <= '9';
 }
 
-/* Digits behind a point, as billionths; more than nine are passed over. */
+/* Parses a fraction as billionths, ignoring digits after the ninth. */
 static size_t read_fraction(struct base_bytes text, size_t at, uint32_t *billionths)
 {
     uint32_t worth = BILLION / 10;
@@ -36,7 +36,7 @@ static bool read_decimal(struct base_bytes text, struct check_moment *moment)
     uint64_t whole = 0;
     for (; at < text.size && is_digit(text.data[at]); at++) {
         if (whole > (uint64_t)INT64_MAX / 10 - 1) {
-            *moment = (struct check_moment){.whole = INT64_MAX}; /* As good as never. */
+            *moment = (struct check_moment){.whole = INT64_MAX}; /* Effectively never. */
             return true;
         }
         whole = whole * 10 + (uint64_t)(text.data[at] - '0');
@@ -92,7 +92,7 @@ static int64_t days_of(int64_t year, int64_t month, int64_t day)
     return 365 * year + year / 4 - year / 100 + year / 400 + day_of_year - 719468;
 }
 
-/* 2024-01-31T12:30:59.123+02:00; a space for the T and a comma for the point will do. */
+/* 2024-01-31T12:30:59.123+02:00; a space may replace the T, and a comma the point. */
 static bool read_date(struct base_bytes text, struct check_moment *moment)
 {
     static const struct {

@@ -13,7 +13,7 @@ struct check_moment {
     uint32_t billionths;
 };
 
-/* false: it is no time. A number too large for anything is INT64_MAX. */
+/* Returns false if it is not a time. Larger numbers saturate at INT64_MAX. */
 bool check_moment_read(struct base_bytes text, struct check_moment *moment);
 /* <0, 0, >0. */
 int check_moment_compare(struct check_moment a, struct check_moment b);

@@ -1,4 +1,4 @@
-/* The order of events that their times give, where that of the lines says nothing. */
+/* Orders events by timestamp, for histories whose line order is meaningless. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_HISTORIES_ORDER_H
 #define SIM_CHECK_HISTORIES_ORDER_H
@@ -7,7 +7,7 @@
 #include "sim/check/histories/moment.h"
 #include "sim/check/histories/revisions.h"
 
-/* The beginning or the end of a call. */
+/* An invocation or a completion. */
 struct check_instant {
     struct check_moment time;
     uint32_t call;
@@ -22,8 +22,8 @@ struct check_order {
 
 void check_order_release(struct check_order *order);
 void check_order_add(struct check_order *order, struct check_moment time, uint32_t call, bool is_return);
-/* Give every call its places, in whichever of the two there are calls; how many places
- * there are. At one time calls begin before others end: they may have met. */
+/* Assigns event positions to the operations of whichever history is not empty, and returns their number.
+ * At equal times invocations come first, so such operations count as concurrent. */
 uint32_t check_order_settle(struct check_order *order, struct check_recording *recording,
                             struct check_revisions *revised);
 

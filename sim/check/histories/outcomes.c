@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { ROUNDS_MAX = 16 }; /* What one finds out tells of another; chains are short. */
+enum { ROUNDS_MAX = 16 }; /* One resolution may enable another, but such chains are short. */
 
 void check_outcomes_release(struct check_outcomes *outcomes)
 {
@@ -27,7 +27,7 @@ static void see(struct check_outcomes *outcomes, uint32_t value, uint32_t when)
     sighting->first = when < sighting->first ? when : sighting->first;
     sighting->last = when > sighting->last ? when : sighting->last;
     if (value == CHECK_VALUE_EMPTY) {
-        see(outcomes, CHECK_VALUE_NONE, when); /* It may be told of what is not there. */
+        see(outcomes, CHECK_VALUE_NONE, when); /* An absent key may read as empty. */
     }
 }
 
@@ -46,7 +46,7 @@ static void count_in(struct check_outcomes *outcomes, const struct check_act *ac
     }
 }
 
-/* What the sightings say of an open call; false: nothing new. */
+/* Tries to resolve an open operation. Returns whether it did. */
 static bool settle(struct check_outcomes *outcomes, struct check_act *act)
 {
     struct check_sighting *made = sighting_of(outcomes, act->value);
@@ -75,7 +75,7 @@ void check_outcomes_settle(struct check_outcomes *outcomes, uint32_t value_count
                            uint32_t count, uint32_t initial)
 {
     bool has_open = false;
-    bool is_plain = true; /* Of what was appended, and of what was not found, values tell too little. */
+    bool is_plain = true; /* Appends and failed compare-and-swaps do not identify a value. */
     for (uint32_t i = 0; i < count; i++) {
         bool is_open = acts[i].returned == CHECK_NEVER;
         bool is_idle = acts[i].is_refused && acts[i].from == CHECK_VALUE_ANY; /* It did nothing. */
@@ -113,9 +113,9 @@ void check_outcomes_settle(struct check_outcomes *outcomes, uint32_t value_count
 
 /* --- contradictions --- */
 
-/* Of the calls that were answered so far, the two that began last and left different values. */
+/* Among completed operations, the two last invoked that left different values. */
 struct left {
-    uint32_t began[2]; /* The place behind it; 0: there is none. */
+    uint32_t began[2]; /* The position of the invocation + 1; 0 if none. */
     uint32_t value[2];
 };
 
@@ -132,7 +132,7 @@ static void leave(struct left *left, const struct check_act *act)
     }
 }
 
-enum { AT_FIRST = 1, BEHIND = 2 }; /* Until when a value can have been put there: 0 never, else BEHIND it. */
+enum { AT_FIRST = 1, BEHIND = 2 }; /* The latest possible write: 0 never, else its position + BEHIND. */
 
 static uint32_t later(uint32_t made, const struct check_act *act)
 {
@@ -140,7 +140,7 @@ static uint32_t later(uint32_t made, const struct check_act *act)
     return until > made ? until : made;
 }
 
-/* Something else was there after the last that can have made it, and before this was asked. */
+/* Whether another value came between the last possible write of `value` and the call. */
 static bool is_contradicted(const struct left *before, uint32_t made, uint32_t value)
 {
     uint32_t began = before->began[before->value[0] == value && before->began[0] > 0];
@@ -153,18 +153,18 @@ uint32_t check_outcomes_contradicted(uint32_t value_count, const struct check_ac
 {
     for (uint32_t i = first; i < first + count; i++) {
         if (acts[i].action == CHECK_APPEND) {
-            return event_count; /* It makes values of its own. */
+            return event_count; /* Appends create values that no operation names. */
         }
     }
     uint32_t *made = check_resize(NULL, value_count, sizeof *made);
-    struct left *before = check_resize(NULL, count, sizeof *before); /* When a call began. */
+    struct left *before = check_resize(NULL, count, sizeof *before); /* At each invocation. */
     struct left left = {.began = {0}};
     uint32_t found = event_count;
     memset(made, 0, value_count * sizeof *made);
     made[initial] = AT_FIRST;
     for (uint32_t i = 0; i < event_count && found == event_count; i++) {
         const struct check_act *act = &acts[events[i].act];
-        uint32_t told = act->action == CHECK_CAS ? act->from : act->value;
+        uint32_t observed = act->action == CHECK_CAS ? act->from : act->value;
         if (act->is_refused) {
             continue;
         }
@@ -173,8 +173,8 @@ uint32_t check_outcomes_contradicted(uint32_t value_count, const struct check_ac
             made[act->value] = act->action == CHECK_READ ? made[act->value] : later(made[act->value], act);
             continue;
         }
-        if (act->action != CHECK_WRITE && told > CHECK_VALUE_ANY && !act->is_settled &&
-            is_contradicted(&before[events[i].act - first], made[told], told)) {
+        if (act->action != CHECK_WRITE && observed > CHECK_VALUE_ANY && !act->is_settled &&
+            is_contradicted(&before[events[i].act - first], made[observed], observed)) {
             found = i;
         }
         leave(&left, act);

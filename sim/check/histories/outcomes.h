@@ -1,19 +1,18 @@
-/* What became of calls whose outcome nobody was told, as far as the others' answers show
- * it: a write that nobody saw can be left out, and one that alone can have put what
- * somebody saw was done by then. The search is spared both. */
+/* Resolves unknown outcomes before the search. A write whose value was never observed is omitted. A write
+ * that is the only source of an observed value completed by that observation. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_HISTORIES_OUTCOMES_H
 #define SIM_CHECK_HISTORIES_OUTCOMES_H
 
 #include "sim/check/histories/search.h"
 
-/* What is known of one value, of the register at hand. */
+/* Statistics of one value in the current register. */
 struct check_sighting {
-    uint32_t round;     /* Of the register that this is about. */
-    uint32_t makers;    /* Calls that may have put it there, */
-    uint32_t expecting; /* and open ones that would go on from it. */
-    uint32_t first;     /* When an answer first told of it, CHECK_NEVER never, */
-    uint32_t last;      /* and last. */
+    uint32_t round;     /* Identifies the register. */
+    uint32_t makers;    /* Operations that may have written it. */
+    uint32_t expecting; /* Open compare-and-swaps that expect it. */
+    uint32_t first;     /* Its first observation, or CHECK_NEVER. */
+    uint32_t last;      /* Its last observation. */
 };
 
 struct check_outcomes {
@@ -23,14 +22,13 @@ struct check_outcomes {
 };
 
 void check_outcomes_release(struct check_outcomes *outcomes);
-/* The calls of one register, which begins as `initial`. Open ones that cannot matter are
- * left out; those that must have taken effect return where that was seen. */
+/* Marks one register's irrelevant open operations as omitted, and gives a return time to those that must
+ * have taken effect. */
 void check_outcomes_settle(struct check_outcomes *outcomes, uint32_t value_count, struct check_act *acts,
                            uint32_t count, uint32_t initial);
-/* The first answer that no order can explain, for what it tells had surely been overwritten before
- * its call began, or nobody can have put it there; as a place among the events of one register,
- * whose calls are acts[first] to acts[first + count - 1]. `event_count`: none is that plain, and a
- * search has to tell. */
+/* Finds the first reply whose value was never written, or was certainly overwritten before the call.
+ * Returns its position in `events`, or `event_count` if a search is needed. The register's operations are
+ * acts[first] to acts[first + count - 1]. */
 uint32_t check_outcomes_contradicted(uint32_t value_count, const struct check_act *acts, uint32_t first,
                                      uint32_t count, const struct check_act_event *events,
                                      uint32_t event_count, uint32_t initial);

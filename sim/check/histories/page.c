@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { STEP = 90, LANE = 34, LEFT = 120 }; /* Pixels of an event, of a process, and before them. */
+enum { STEP = 90, LANE = 34, LEFT = 120 }; /* Pixels per event, per process, and of the left margin. */
 
 static const char head[] =
     "<!doctype html>\n<html lang=\"en\"><meta charset=\"utf-8\"><title>faultline check</title>\n"
@@ -52,7 +52,7 @@ static uint32_t place_of(const uint32_t *events, uint32_t count, uint32_t event)
     return place;
 }
 
-/* Fit to print, in `out` of CHECK_SHOWN_SIZE. */
+/* Writes the printable name to `out`, which has CHECK_SHOWN_SIZE bytes. */
 static const char *process_of(const struct check_shown *call, char *out)
 {
     const char *process = call->process ? call->process : "?";
@@ -60,7 +60,7 @@ static const char *process_of(const struct check_shown *call, char *out)
     return out;
 }
 
-/* A lane for each process, in order of their first calls; how many there are. */
+/* Assigns a lane to each process, in order of appearance. Returns the number of lanes. */
 static uint32_t find_lanes(const struct check_show *show, uint32_t *lanes)
 {
     uint32_t count = 0;

@@ -8,15 +8,15 @@
 #include <string.h>
 
 enum {
-    EVENT_STEPS = 1 << 12,   /* What an event may cost in any history; effort is for more. */
-    WINDOW_EVENTS = 1 << 7,  /* A piece that is judged by itself. */
-    WINDOW_CONFIGS = 1 << 11 /* Configurations at one instant for that. */
+    EVENT_STEPS = 1 << 12,   /* Steps per event that do not count as effort. */
+    WINDOW_EVENTS = 1 << 7,  /* The size of a window checked in isolation. */
+    WINDOW_CONFIGS = 1 << 11 /* The limit on configurations in such a window. */
 };
 #define WINDOW_STEPS (UINT64_C(1) << 21)
-#define MEMORY_WORDS (UINT64_C(1) << 27) /* Of what is remembered, at most. */
+#define MEMORY_WORDS (UINT64_C(1) << 27) /* The limit for the memo and for the stack. */
 
-/* A row's head: what the register holds, the event to come (depth first only), and
- * whether the last value was put there for nobody so far. */
+/* A row's header holds the register's value, the next event (depth first only), and whether that value is
+ * still unobserved. */
 #define UNSEEN (UINT64_C(1) << 63)
 enum { AT_SHIFT = 32 };
 
@@ -45,8 +45,8 @@ static void drop(uint64_t *mask, uint32_t slot)
     mask[slot / 64] &= ~(UINT64_C(1) << slot % 64);
 }
 
-/* Behind the head: calls that took effect, calls that may be taken for done, and how
- * many of each kind of open ones were used. */
+/* After the header come the mask of applied operations, the mask of covered ones, and the use counts of
+ * open ones. */
 static uint64_t *used_of(uint64_t *row)
 {
     return row + 1;
@@ -98,7 +98,7 @@ static void grow_masks(struct check_search *search)
     }
 }
 
-/* --- what happens, forwards and backwards --- */
+/* --- moving through the events --- */
 
 static bool is_reader(const struct check_act *act)
 {
@@ -161,7 +161,7 @@ static void go_to(struct check_search *search, uint32_t at)
     }
 }
 
-/* The kind of an open call: those of one content are one. */
+/* Identical open operations share a kind. */
 static uint32_t kind_of(struct check_search *search, uint32_t number)
 {
     const struct check_act *act = &search->acts[number];
@@ -233,13 +233,13 @@ void check_search_load(struct check_search *search, struct check_act *acts,
 
 /* --- taking effect --- */
 
-static bool is_told(const struct check_search *search, uint32_t state, uint32_t value)
+static bool reads_as(const struct check_search *search, uint32_t state, uint32_t value)
 {
     return state == value ||
            (search->is_absent_empty && state == CHECK_VALUE_NONE && value == CHECK_VALUE_EMPTY);
 }
 
-/* Let a call take effect in `state`; false when it could not have answered so. */
+/* Applies an operation to `state`. Returns false if its reply contradicts that state. */
 static bool take_effect(struct check_search *search, const struct check_act *act, uint32_t *state)
 {
     bool is_any = *state == CHECK_VALUE_ANY;
@@ -248,7 +248,7 @@ static bool take_effect(struct check_search *search, const struct check_act *act
         if (is_any && !(search->is_absent_empty && act->value == CHECK_VALUE_EMPTY)) {
             *state = act->value;
         }
-        return is_any || is_told(search, *state, act->value);
+        return is_any || reads_as(search, *state, act->value);
     case CHECK_WRITE:
         *state = act->value;
         return true;
@@ -256,7 +256,7 @@ static bool take_effect(struct check_search *search, const struct check_act *act
         if (act->is_refused) {
             return is_any || *state != act->from;
         }
-        if (!is_any && !is_told(search, *state, act->from)) {
+        if (!is_any && !reads_as(search, *state, act->from)) {
             return false;
         }
         *state = act->value;
@@ -268,7 +268,7 @@ static bool take_effect(struct check_search *search, const struct check_act *act
     return false;
 }
 
-/* A call that changes nothing and fits takes effect at once: that forecloses nothing. */
+/* Applies matching read-only operations at once, which excludes no linearization. */
 static bool settle_readers(struct check_search *search, uint64_t *row)
 {
     bool is_any = state_of(row) == CHECK_VALUE_ANY;
@@ -287,10 +287,9 @@ static bool settle_readers(struct check_search *search, uint64_t *row)
     return is_seen;
 }
 
-/* `search->row` becomes what `from` is after the call; false: it cannot be, or is no use.
- * All that is under way and can be covered is, when a write comes: it may have taken
- * effect just before. So a value that nobody saw need not have been there at all. What
- * returns now is not covered: it may as well come last, and the write later. */
+/* Builds in `search->row` the successor of `from`. Returns false if it is impossible or redundant. A write
+ * covers all pending writes, since they may have happened just before it, so an unobserved value is never
+ * worth overwriting. The returning operation is not covered: it can equally come last. */
 static bool apply(struct check_search *search, const uint64_t *from, const struct check_act *act)
 {
     search->steps += 1 + search->now.shape.width / 8;
@@ -320,9 +319,9 @@ static bool apply(struct check_search *search, const uint64_t *from, const struc
     return true;
 }
 
-/* Each way on from `from` is handed to `take`, the surest last. */
-static void each_way(struct check_search *search, const uint64_t *from,
-                     void (*take)(struct check_search *search, uint32_t wanted), uint32_t wanted)
+/* Passes each successor of `from` to `take`, the most promising last. */
+static void each_successor(struct check_search *search, const uint64_t *from,
+                           void (*take)(struct check_search *search, uint32_t wanted), uint32_t wanted)
 {
     search->wanted = wanted;
     for (uint32_t kind = 0; kind < search->open_count; kind++) {
@@ -357,7 +356,7 @@ static void swap_sets(struct check_search *search)
     check_configs_reset(&search->next, search->now.shape);
 }
 
-/* A call is over: what it left in a row is nobody's any more. */
+/* Clears the bits of an operation that has returned. */
 static void forget(struct check_search *search, uint64_t *row, uint32_t slot)
 {
     drop(used_of(row), slot);
@@ -375,8 +374,8 @@ static void take_broad(struct check_search *search, uint32_t wanted)
     }
 }
 
-/* The call in `wanted` returns: it has taken effect by now. false: too much at once,
- * and nothing has happened. */
+/* The operation in `wanted` returns, so it must have taken effect. Returns false, without advancing, if
+ * there are too many configurations. */
 static bool end_call(struct check_search *search, uint32_t wanted, uint32_t configs_max)
 {
     size_t size = search->now.shape.width * sizeof search->row[0];
@@ -393,7 +392,7 @@ static bool end_call(struct check_search *search, uint32_t wanted, uint32_t conf
     }
     for (uint32_t place = 0; place < search->seen.count; place++) {
         memcpy(search->from, check_configs_row(&search->seen, place), size);
-        each_way(search, search->from, take_broad, wanted);
+        each_successor(search, search->from, take_broad, wanted);
         if (search->seen.count > configs_max || search->next.count > configs_max) {
             check_configs_reset(&search->next, search->now.shape);
             return false;
@@ -420,8 +419,8 @@ static void begin_call(struct check_search *search)
     swap_sets(search);
 }
 
-/* Nearly all calls of a history with many keys meet no other: no set is needed for
- * those. false: this one is not so simple. */
+/* The fast path for an operation that overlaps no other, as most do with many keys. Returns false if it
+ * does not apply. */
 static bool call_alone(struct check_search *search)
 {
     const struct check_act_event *events = search->events + search->at;
@@ -446,8 +445,8 @@ static bool call_alone(struct check_search *search)
     return true;
 }
 
-/* Walk on to `to`, or to the event that nothing gets past (now.count is 0 then). false:
- * it became too much, and `at` is where. */
+/* Advances to `to`, or to the event that no configuration passes (now.count is then 0). Returns false if
+ * it reached a limit. */
 static bool walk(struct check_search *search, uint32_t to, uint32_t configs_max, uint64_t steps_max)
 {
     uint64_t steps = search->steps;
@@ -469,8 +468,8 @@ static bool walk(struct check_search *search, uint32_t to, uint32_t configs_max,
     return true;
 }
 
-/* The set is one row: the register holds `state`, and what is under way is as good as done
- * or still to come, when that is not known. */
+/* Starts from one configuration with value `state`, in which each pending operation may or may not have
+ * taken effect. */
 static void start(struct check_search *search, uint32_t at, uint32_t state)
 {
     go_to(search, at);
@@ -503,11 +502,11 @@ static void take_deep(struct check_search *search, uint32_t wanted)
     push(search, search->row);
 }
 
-/* What returns has to take effect by now, unless it may be taken for done: that comes
- * first, for it leaves the register as it is. */
+/* The returning operation must take effect unless it is covered. The covered case is tried first, because
+ * it leaves the register unchanged. */
 static void choose(struct check_search *search, const uint64_t *row, uint32_t wanted)
 {
-    each_way(search, row, take_deep, wanted);
+    each_successor(search, row, take_deep, wanted);
     memcpy(search->row, row, search->now.shape.width * sizeof *row);
     if (has(covered_of(search, search->row), wanted)) {
         drop(covered_of(search, search->row), wanted);
@@ -516,7 +515,7 @@ static void choose(struct check_search *search, const uint64_t *row, uint32_t wa
     }
 }
 
-/* Let a row go on for as long as nothing needs to be chosen. */
+/* Advances a configuration to its next choice. */
 static void advance(struct check_search *search, uint64_t *row)
 {
     for (; search->at < search->event_count; go_forward(search)) {
@@ -536,8 +535,9 @@ static void advance(struct check_search *search, uint64_t *row)
     }
 }
 
-/* On from the rows in `now`, which are where the search is. */
-static enum check_linear_verdict dive(struct check_search *search, uint64_t effort, uint32_t *stop)
+/* Continues depth first from the configurations in `now`. */
+static enum check_linear_verdict search_depth_first(struct check_search *search, uint64_t effort,
+                                                    uint32_t *stop)
 {
     uint64_t steps_max = search->steps + effort;
     size_t width = search->now.shape.width;
@@ -573,9 +573,9 @@ static enum check_linear_verdict dive(struct check_search *search, uint64_t effo
     return verdict;
 }
 
-/* --- one piece by itself --- */
+/* --- windows in isolation --- */
 
-/* Is [from, stop] impossible, whatever went before? */
+/* Whether [from, stop] is not linearizable from any state. */
 static bool is_impossible(struct check_search *search, uint32_t from, uint32_t stop)
 {
     start(search, from, CHECK_VALUE_ANY);
@@ -583,7 +583,7 @@ static bool is_impossible(struct check_search *search, uint32_t from, uint32_t s
            search->at == stop;
 }
 
-/* Where there is too much to search, a piece may still be impossible by itself. */
+/* A history that is too large to search may still contain a window that is not linearizable. */
 static bool find_impossible(struct check_search *search, uint64_t effort, uint32_t *stop)
 {
     uint64_t steps_max = search->steps + effort;
@@ -607,7 +607,7 @@ uint32_t check_search_narrow(struct check_search *search, uint32_t stop)
     while (width < stop && !is_impossible(search, stop - width, stop)) {
         width *= 2;
     }
-    uint32_t low = width < stop ? stop - width : 0; /* From the beginning it is. */
+    uint32_t low = width < stop ? stop - width : 0; /* The whole prefix is known to fail. */
     uint32_t high = stop;
     while (low + 1 < high) {
         uint32_t middle = low + (high - low) / 2;
@@ -624,7 +624,7 @@ uint32_t check_search_narrow(struct check_search *search, uint32_t stop)
 enum check_linear_verdict check_search_run(struct check_search *search, uint32_t initial, uint64_t effort,
                                            uint32_t *stop)
 {
-    /* The more effort there is, the more of it goes into breadth. */
+    /* A higher effort allows a wider breadth-first search. */
     uint32_t configs_max = 1;
     while ((uint64_t)configs_max * 64 < effort && configs_max < 1 << 18) {
         configs_max *= 2;
@@ -633,7 +633,7 @@ enum check_linear_verdict check_search_run(struct check_search *search, uint32_t
     enum check_linear_verdict verdict = CHECK_LINEARIZABLE;
     start(search, 0, initial);
     if (!walk(search, search->event_count, configs_max, usual + effort)) {
-        verdict = dive(search, effort + (uint64_t)search->event_count * 64, stop);
+        verdict = search_depth_first(search, effort + (uint64_t)search->event_count * 64, stop);
         if (verdict == CHECK_NOT_JUDGED && find_impossible(search, effort, stop)) {
             verdict = CHECK_NOT_LINEARIZABLE;
         }

@@ -23,7 +23,7 @@ struct sheet {
 /* --- cells --- */
 
 struct cell {
-    struct base_bytes text; /* Without its quotes; a quote in it stands twice. */
+    struct base_bytes text; /* Without its enclosing quotes; inner quotes are still doubled. */
     bool is_quoted;
     bool is_last;
 };
@@ -80,7 +80,7 @@ static bool is_any(struct base_bytes text, const char *const *words)
     return false;
 }
 
-/* 12, -3, 0.5 and 1e9; with a decimal comma where cells are parted by something else. */
+/* 12, -3, 0.5 or 1e9. A decimal comma is accepted unless commas separate the cells. */
 static bool is_number(const struct sheet *sheet, struct base_bytes text)
 {
     size_t points = 0;
@@ -97,7 +97,7 @@ static bool is_number(const struct sheet *sheet, struct base_bytes text)
     return digits > 0 && points <= 1;
 }
 
-/* A list or a map, whole: what a cas has for a value. */
+/* A complete list or map, such as the operands of a compare-and-swap. */
 static bool is_data(struct base_bytes text)
 {
     struct check_data data = {.bytes = (const char *)text.data, .end = text.size, .line = 1};
@@ -136,7 +136,7 @@ static void put_cell(struct sheet *sheet, const struct cell *cell)
 
 /* --- lines --- */
 
-/* The names in the line at `at`. false: it is no header. */
+/* Reads the column names at `at`. Returns false if the line is not a header. */
 static bool read_header(struct sheet *sheet)
 {
     struct cell cell;
@@ -150,7 +150,7 @@ static bool read_header(struct sheet *sheet)
     return sheet->name_count > 2 && check_event_has_names(sheet->names, sheet->name_count);
 }
 
-/* Above it there may be a title and empty lines. */
+/* A title and empty lines may precede the header. */
 static bool find_header(struct sheet *sheet, uint32_t *header_line)
 {
     static const char separators[] = {',', ';', '\t', '|'};
@@ -186,7 +186,7 @@ static const char *unfold_row(struct sheet *sheet)
     put(sheet, "{", 1);
     do {
         if (!read_cell(sheet, &cell)) {
-            return "found a quote without its end, expected a cell of a table";
+            return "found an unterminated quote, expected a cell of a table";
         }
         if (count < sheet->name_count && sheet->names[count].size > 0) {
             put_quoted(sheet, &(struct cell){.text = sheet->names[count]});
@@ -194,8 +194,8 @@ static const char *unfold_row(struct sheet *sheet)
             put_cell(sheet, &cell);
             put(sheet, ", ", 2);
         } else if (count >= sheet->name_count && cell.text.size > 0) {
-            return "found more cells than the table has names, expected quotes around a cell with a "
-                   "separator in it";
+            return "found more cells than the table has columns, expected quotes around a cell that contains "
+                   "a separator";
         }
         count++;
     } while (!cell.is_last);

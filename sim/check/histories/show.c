@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { PRINTED_MAX = 160 }; /* Of one value. */
+enum { PRINTED_MAX = 160 }; /* Bytes per value. */
 
 void check_show_release(struct check_show *show)
 {
@@ -35,7 +35,7 @@ void check_show_add(struct check_show *show, uint32_t asked, uint32_t answered, 
 
 /* --- reading --- */
 
-/* One of the events to be looked for. */
+/* An event to recover. */
 struct wanted {
     uint32_t event;
     uint32_t call;
@@ -74,7 +74,7 @@ static char *keep_value(struct check_value_buffer *buffer, const struct check_da
     return keep(text.data, text.size);
 }
 
-/* The event's own bytes; what goes over several lines, on one. */
+/* The event's source text, joined into one line. */
 static char *source_of(const struct check_events *events, const struct check_event *event)
 {
     char *text = keep((const uint8_t *)events->data.bytes + event->from, event->to - event->from);
@@ -167,7 +167,7 @@ void check_show_read(struct check_show *show, const struct check_import *import)
     }
     qsort(wanted, count, sizeof *wanted, compare);
     struct check_value_buffer buffer = {0};
-    uint32_t before = 0; /* Events of the texts before. */
+    uint32_t before = 0; /* Events in earlier files. */
     uint32_t next = 0;
     for (uint32_t number = 0; number < import->text_count && next < count; number++) {
         struct check_events events;
@@ -187,7 +187,7 @@ void check_show_read(struct check_show *show, const struct check_import *import)
 
 /* --- printing --- */
 
-/* More text behind what is in `out`, cut to PRINTED_MAX and fit to print. */
+/* Appends printable text, truncated to PRINTED_MAX. */
 static void put(char *out, size_t capacity, const char *text)
 {
     size_t end = strlen(out);

@@ -16,7 +16,7 @@
 
 enum { PIECE = 1 << 16, UNPACKED_FREE = 64 << 20 };
 
-/* What is read, and what comes of it. */
+/* The input stream and its decompressed output. */
 struct source {
     FILE *file;
     unsigned char piece[PIECE];
@@ -52,7 +52,7 @@ static bool make_room(struct source *source, bool is_packed)
         return false;
     }
     if (is_packed && text->size > UNPACKED_FREE && text->size / CHECK_UNPACKED_MAX > source->total) {
-        return refuse(text, "a packed file that grows more than 500-fold", "a history");
+        return refuse(text, "a compressed file that grows more than 500-fold", "a history");
     }
     if (source->capacity - text->size < PIECE) {
         source->capacity = source->capacity ? source->capacity * 2 : 4 * (size_t)PIECE;
@@ -78,7 +78,7 @@ static bool read_plain(struct source *source)
     return true;
 }
 
-/* One packed file may follow another. */
+/* Compressed streams may be concatenated. */
 static bool read_gzip(struct source *source)
 {
     z_stream stream = {0};
@@ -108,7 +108,7 @@ static bool read_gzip(struct source *source)
     } while (is_whole && read_piece(source));
     (void)inflateEnd(&stream);
     return (is_whole && status == Z_STREAM_END) ||
-           refuse(source->text, "a gzip file that is cut short or damaged", "a whole one");
+           refuse(source->text, "a gzip file that is truncated or damaged", "an intact file");
 }
 
 static bool read_zstd(struct source *source)
@@ -140,7 +140,7 @@ static bool read_zstd(struct source *source)
     } while (is_whole && read_piece(source));
     (void)ZSTD_freeDStream(stream);
     return (is_whole && left == 0) ||
-           refuse(source->text, "a zstd file that is cut short or damaged", "a whole one");
+           refuse(source->text, "a zstd file that is truncated or damaged", "an intact file");
 }
 
 /* --- encodings --- */
@@ -161,7 +161,7 @@ static bool make_plain(struct check_file_text *text)
     for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
         if (text->size >= others[i].size && memcmp(text->bytes, others[i].magic, others[i].size) == 0) {
             return refuse(text, others[i].found,
-                          "text in UTF-8 or UTF-16, plain or packed with gzip or zstd");
+                          "text in UTF-8 or UTF-16, plain or compressed with gzip or zstd");
         }
     }
     if (sim_encoding_is_utf16(text->bytes, text->size)) {
@@ -176,7 +176,7 @@ static bool make_plain(struct check_file_text *text)
         for (const char *at = text->bytes; at < zero; at++) {
             text->line += *at == '\n';
         }
-        return refuse(text, "a byte of zero", "text in UTF-8 or UTF-16, plain or packed with gzip or zstd");
+        return refuse(text, "a NUL byte", "text in UTF-8 or UTF-16, plain or compressed with gzip or zstd");
     }
     sim_encoding_fix_newlines(text->bytes, text->size);
     return true;

@@ -1,5 +1,5 @@
-/* Files as people keep them, made plain text: packed with gzip or zstd, in UTF-8 or
- * UTF-16, with lines that end in any way; a table's rows as maps. */
+/* Loads a history as UTF-8 text: decompresses gzip and zstd, decodes UTF-16, normalises line endings and
+ * converts CSV rows to maps. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_HISTORIES_UNPACK_H
 #define SIM_CHECK_HISTORIES_UNPACK_H
@@ -8,20 +8,20 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Limits: of a text, and of what may come out of a packed file, as a multiple of its size.
- * Histories get to a tenth of that; what is made to fill the memory, far beyond. */
+/* Limits on the text's size and on the compression ratio. Real histories reach a tenth of that ratio;
+ * decompression bombs far exceed it. */
 #define CHECK_TEXT_MAX (UINT64_C(8) << 30)
 enum { CHECK_UNPACKED_MAX = 500 };
 
 struct check_file_text {
     char *bytes; /* Owned. */
     size_t size;
-    uint32_t line;   /* Of the error, 0 when it is about the whole. */
-    char error[160]; /* Why there is none: what was found, and what was expected. */
+    uint32_t line;   /* Of the error; 0 if it concerns the whole file. */
+    char error[160]; /* What was found, and what was expected. */
     bool is_table;   /* It was CSV, whose cells have no types. */
 };
 
-/* Read `path` ("-": standard input). false: `error` says why, and there is nothing to free. */
+/* Reads `path` ("-" is standard input). On failure, sets `error` and leaves nothing to free. */
 bool check_unpack(const char *path, struct check_file_text *text);
 
 #endif

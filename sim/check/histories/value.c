@@ -24,7 +24,7 @@ static uint32_t hex_of(const uint8_t *at)
     return number;
 }
 
-/* One escape, from its backslash on; the bytes it takes, of `left`. */
+/* Decodes the escape at a backslash. Returns the bytes consumed, at most `left`. */
 static size_t unescape(const uint8_t *at, size_t left, char *out, size_t *size)
 {
     static const char letters[] = "n\nt\tr\rb\bf\f";
@@ -51,7 +51,7 @@ static size_t unescape(const uint8_t *at, size_t left, char *out, size_t *size)
     return 2;
 }
 
-/* Space, commas and JSON's colons say nothing but that something new begins. */
+/* White space, commas and JSON's colons are only separators. */
 static size_t squeeze(struct base_bytes text, char *out)
 {
     size_t size = 0;
@@ -156,7 +156,7 @@ static size_t add_scalar(struct check_value_buffer *buffer, size_t used, const s
 static size_t add_datum(struct check_value_buffer *buffer, size_t used, const struct check_data *data,
                         const struct check_datum *datum);
 
-/* The parts stand behind `used`, each as long as `sizes` says: by their bytes from now on. */
+/* Sorts the parts after `used` bytewise; `sizes` has their lengths. */
 static void sort_parts(char *text, size_t size, const size_t *sizes, uint32_t count)
 {
     struct part *parts = check_resize(NULL, count, sizeof *parts);

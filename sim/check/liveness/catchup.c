@@ -1,8 +1,7 @@
-/* A window begins when somebody is found able to catch up, and ends when it has applied
- * what its leader had committed at the beginning; then the next one begins. A snapshot
- * moves the goal to what is committed as it comes in: a follower that is given one after
- * another, and never follows from the log, is as far behind at the end as it was. The
- * window's length has a bound, which whoever knows the world tells. */
+/* A window opens when a follower can reach its leader, and closes when the follower has applied what the
+ * leader had committed at that time. Installing a snapshot moves the target to the current commit index,
+ * so a follower that only ever receives snapshots never catches up. The simulation supplies the window's
+ * bound (sim/world/probes/reachability.c). */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/liveness/catchup.h"
 
@@ -40,9 +39,9 @@ void check_reachable(struct check *check, uint64_t now, uint32_t number, const s
 {
     struct check_member *member = check_member_known(check, number);
     struct check_catchup *catchup = &member->catchup;
-    bool goes_on = catchup->is_open && catchup->leader == way->leader && catchup->term == way->term &&
-                   way->since_ns <= catchup->since_ns;
-    if (!goes_on || !member->is_applied_known) {
+    bool continues = catchup->is_open && catchup->leader == way->leader && catchup->term == way->term &&
+                     way->since_ns <= catchup->since_ns;
+    if (!continues || !member->is_applied_known) {
         begin(check, member, now, way);
         return;
     }
@@ -51,14 +50,13 @@ void check_reachable(struct check *check, uint64_t now, uint32_t number, const s
         begin(check, member, now, way);
         return;
     }
-    /* What must be sent and written since then is given its time as well. */
+    /* Entries appended since the window opened extend the bound. */
     uint64_t bound_ns = way->bound_ns + (way->work_ns - catchup->work_ns);
     if (now - catchup->since_ns > bound_ns && !check->options.is_exceeded) {
         check_found(check, member->cluster, CHECK_CATCH_UP, now, number,
-                    "m%" PRIu32 " and its leader m%" PRIu32
-                    " have been able to talk for %s, undisturbed, and "
-                    "m%" PRIu32 " has applied %" PRIu64 " entries of the %" PRIu64
-                    " it is to catch up with (%" PRIu32 " snapshots came in; expected within %s)",
+                    "follower did not catch up: m%" PRIu32 " and its leader m%" PRIu32
+                    " have been connected without faults for %s, but m%" PRIu32 " has applied %" PRIu64
+                    " of %" PRIu64 " entries (%" PRIu32 " snapshots installed; expected within %s)",
                     number, way->leader, check_seconds(check, now - catchup->since_ns), number,
                     member->applied, catchup->target, catchup->snapshots, check_seconds(check, bound_ns));
     }
@@ -69,23 +67,23 @@ void check_unreachable(struct check *check, uint32_t number)
     check_member(check, number)->catchup.is_open = false;
 }
 
-/* What was under way when the leader began, or came twice, is refused as well. */
+/* Allows for duplicates, and for messages in flight when the term began. */
 enum { REFUSALS = 10 };
 
 void check_catchup_refused(struct check *check, uint64_t now, struct check_member *member,
                            const struct raft_message *message)
 {
     struct check_refusals *last = &member->refusals;
-    bool goes_on = last->to == message->to && last->term == message->term && message->index < last->index;
+    bool continues = last->to == message->to && last->term == message->term && message->index < last->index;
     *last = (struct check_refusals){.to = message->to,
                                     .term = message->term,
                                     .index = message->index,
-                                    .count = goes_on ? last->count + 1 : 1};
+                                    .count = continues ? last->count + 1 : 1};
     if (last->count > REFUSALS + message->term) {
         check_found(check, member->cluster, CHECK_CATCH_UP, now, member->number,
-                    "m%" PRIu32 " has refused entries %" PRIu64
-                    " times, older ones each time, and there have been %" PRIu64
-                    " terms: its leader does not learn where their logs part",
+                    "slow log backtracking: m%" PRIu32 " rejected appends %" PRIu64
+                    " times at decreasing indexes, expected about one rejection for each of %" PRIu64
+                    " terms",
                     member->number, last->count, message->term);
     }
 }

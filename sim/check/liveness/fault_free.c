@@ -5,13 +5,13 @@
 
 #include <inttypes.h>
 
-/* What an operator asked for may take a request's time to begin. */
+/* An administrative request may take this long to have an effect. */
 #define REQUEST_NS UINT64_C(5000000000)
-/* What the longest of many small delays may add to an answer; a heartbeat adds ten times as much. */
+/* Allows for the sum of small delays. Waiting for a heartbeat takes ten times as long. */
 #define SLACK_NS UINT64_C(1000000)
-/* So many at once, and whoever comes soon after, wait for the processor. */
-#define CROWD 20
-#define CROWD_NS UINT64_C(100000000)
+/* With this many concurrent requests, they and those that follow shortly queue for the CPU. */
+#define BUSY_REQUESTS 20
+#define BUSY_NS UINT64_C(100000000)
 
 void check_calm_release(struct check_calm *calm)
 {
@@ -48,21 +48,20 @@ void check_calm_role(struct check *check, uint64_t now, const struct check_membe
                      enum raft_role role, raft_term term)
 {
     struct check_calm *calm = &check->calm;
-    bool stands = role == RAFT_CANDIDATE || role == RAFT_PRE_CANDIDATE;
+    bool campaigns = role == RAFT_CANDIDATE || role == RAFT_PRE_CANDIDATE;
     bool steps_down = member->role == RAFT_LEADER && role != RAFT_LEADER;
     if (role == member->role && term == member->term) {
-        /* Its vote has told of the term: whoever stands once more has not followed the leader. */
-        calm->moved_ns = stands ? now : calm->moved_ns;
+        /* check_vote has already recorded the new term. A member that campaigns again has no leader. */
+        calm->moved_ns = campaigns ? now : calm->moved_ns;
         return;
     }
-    if ((stands || steps_down) && check_calm_since(check, now)) {
+    if ((campaigns || steps_down) && check_calm_since(check, now)) {
         uint64_t begun_ns = calm->since_ns > calm->moved_ns ? calm->since_ns : calm->moved_ns;
-        check_found(
-            check, member->cluster, CHECK_STEADY, now, member->number,
-            "m%" PRIu32 " %s term %" PRIu64
-            ", but nothing has failed, nobody has asked for it, and one leader has been followed for %s",
-            member->number, stands ? "stands for election after" : "leads no more in", member->term,
-            check_seconds(check, now - begun_ns));
+        check_found(check, member->cluster, CHECK_STEADY, now, member->number,
+                    "unstable leadership: m%" PRIu32 " %s term %" PRIu64
+                    ", although the leader was stable, with no fault or administrative request, for %s",
+                    member->number, campaigns ? "started an election after" : "stepped down in", member->term,
+                    check_seconds(check, now - begun_ns));
     }
     calm->moved_ns = now;
 }
@@ -74,9 +73,9 @@ void check_calm_moved(struct check *check, uint64_t now)
 
 /* --- prompt --- */
 
-/* Does its answer wait for nothing but messages, syncs and processors? */
-static bool is_prompt(const struct check *check, uint64_t now, const struct check_member *member,
-                      const struct wire_request *request)
+/* Whether the reply depends only on messages, syncs and CPU time. */
+static bool has_latency_bound(const struct check *check, uint64_t now, const struct check_member *member,
+                              const struct wire_request *request)
 {
     switch (request->kind) {
     case WIRE_KV:
@@ -92,7 +91,7 @@ static bool is_prompt(const struct check *check, uint64_t now, const struct chec
     case WIRE_COMPACT:
         return !request->physical;
     case WIRE_LEASE_KEEPALIVE:
-    case WIRE_LEASE_TIME_TO_LIVE: /* One that is due is waited for, until it is gone. */
+    case WIRE_LEASE_TIME_TO_LIVE: /* For an expiring lease, the server waits until it is revoked. */
         return check_lease_lasts(check, now, member->cluster, request->lease, REQUEST_NS / 5) ||
                check_lease_is_over(now, member->cluster, request->lease, REQUEST_NS / 5);
     case WIRE_LEASE_CHECKPOINT:
@@ -113,8 +112,8 @@ static bool is_prompt(const struct check *check, uint64_t now, const struct chec
     return false;
 }
 
-/* Does it ask for another leader, other members, or a member that does nothing else? */
-static bool is_operation(enum wire_request_kind kind)
+/* Whether the request may change the leader or the membership, or block a member. */
+static bool is_administrative(enum wire_request_kind kind)
 {
     return kind == WIRE_MOVE_LEADER || kind == WIRE_DEFRAGMENT || kind == WIRE_BACKUP ||
            kind == WIRE_MEMBER_ADD || kind == WIRE_MEMBER_REMOVE || kind == WIRE_MEMBER_CHANGE;
@@ -124,15 +123,15 @@ void check_calm_request(struct check *check, uint64_t now, const struct check_me
                         const struct wire_request *request)
 {
     struct check_calm *calm = &check->calm;
-    if (is_operation(request->kind)) {
+    if (is_administrative(request->kind)) {
         calm->asked_ns = now;
     }
-    /* Only what is asked of a cluster at rest can be held to it. */
-    if (!calm->is_at_rest || calm->rest.answer_ns == 0 || !is_prompt(check, now, member, request) ||
+    /* The bound applies only to requests that arrive in a fault-free period. */
+    if (!calm->is_at_rest || calm->rest.answer_ns == 0 || !has_latency_bound(check, now, member, request) ||
         !check_calm_since(check, now)) {
         return;
     }
-    if (calm->questions.count >= CROWD) {
+    if (calm->questions.count >= BUSY_REQUESTS) {
         calm->crowded_ns = now;
     }
     check_questions_add(&calm->questions, &(struct check_question){.member = member->number,
@@ -142,27 +141,27 @@ void check_calm_request(struct check *check, uint64_t now, const struct check_me
                                                                    .since_ns = now});
 }
 
-/* Has it waited for longer than it takes, in a cluster that has been at rest all the while? */
-static void judge_wait(struct check *check, uint64_t now, const struct check_question *question,
-                       const char *what)
+/* Applies the latency bound if no fault occurred while the request waited. */
+static void verify_latency(struct check *check, uint64_t now, const struct check_question *pending,
+                           const char *what)
 {
     const struct check_calm *calm = &check->calm;
-    uint64_t waited_ns = now - question->since_ns;
-    bool is_crowded = calm->crowded_ns != 0 && question->since_ns < calm->crowded_ns + CROWD_NS;
-    if (is_crowded || !check_calm_since(check, question->since_ns) || calm->rest.answer_ns == 0) {
+    uint64_t waited_ns = now - pending->since_ns;
+    bool is_crowded = calm->crowded_ns != 0 && pending->since_ns < calm->crowded_ns + BUSY_NS;
+    if (is_crowded || !check_calm_since(check, pending->since_ns) || calm->rest.answer_ns == 0) {
         return;
     }
     check_arm(check, CHECK_PROMPT);
     if (waited_ns > calm->rest.answer_ns + SLACK_NS) {
-        check_found(check, check_member(check, question->member)->cluster, CHECK_PROMPT, now,
-                    question->member,
-                    "m%" PRIu32 " %s a request (%s) after %s, but with nothing failing it takes %s at most",
-                    question->member, what, wire_request_text(question->kind),
-                    check_seconds(check, waited_ns), check_seconds(check, calm->rest.answer_ns));
+        check_found(check, check_member(check, pending->member)->cluster, CHECK_PROMPT, now, pending->member,
+                    "latency bound exceeded: m%" PRIu32
+                    " %s a request (%s) after %s, expected at most %s in a fault-free period",
+                    pending->member, what, wire_request_text(pending->kind), check_seconds(check, waited_ns),
+                    check_seconds(check, calm->rest.answer_ns));
     }
 }
 
-/* Does it say that the cluster cannot just now? */
+/* Whether the status reports temporary unavailability. */
 static bool is_unavailable(enum base_status status)
 {
     switch ((int)status) {
@@ -183,16 +182,16 @@ void check_calm_response(struct check *check, uint64_t now, const struct check_m
                          uint32_t client, const struct wire_response *response)
 {
     struct check_questions *questions = &check->calm.questions;
-    const struct check_question *question =
+    const struct check_question *pending =
         check_questions_find(questions, member->number, client, response->id);
-    if (question) {
-        judge_wait(check, now, question, "answered");
-        if (is_unavailable(response->status) && check_calm_since(check, question->since_ns)) {
+    if (pending) {
+        verify_latency(check, now, pending, "answered");
+        if (is_unavailable(response->status) && check_calm_since(check, pending->since_ns)) {
             check_found(check, member->cluster, CHECK_PROMPT, now, member->number,
-                        "m%" PRIu32 " refused a request (%s) with \"%s\", but nothing fails", member->number,
-                        wire_request_text(question->kind), base_status_text(response->status));
+                        "unavailable without a fault: m%" PRIu32 " rejected a request (%s) with \"%s\"",
+                        member->number, wire_request_text(pending->kind), base_status_text(response->status));
         }
-        check_questions_take(questions, question);
+        check_questions_take(questions, pending);
     }
 }
 
@@ -202,13 +201,13 @@ void check_unserved(struct check *check, uint64_t now, uint32_t client, const st
     const struct check_calm *calm = &check->calm;
     bool is_plain = request->kind == WIRE_KV || request->kind == WIRE_LEASE_GRANT ||
                     request->kind == WIRE_LEASE_LEASES || request->kind == WIRE_MEMBER_LIST;
-    bool is_crowded = calm->crowded_ns != 0 && since_ns < calm->crowded_ns + CROWD_NS;
+    bool is_crowded = calm->crowded_ns != 0 && since_ns < calm->crowded_ns + BUSY_NS;
     if (!is_plain || is_crowded || calm->rest.answer_ns == 0 || !check_calm_since(check, since_ns) ||
         !(is_unavailable(status) || status == BASE_NOT_SUPPORTED_FOR_LEARNER)) {
         return;
     }
     check_found(check, NULL, CHECK_PROMPT, now, client,
-                "client %" PRIu32 "'s call (%s) of %s has failed with \"%s\", but nothing fails",
+                "unavailable without a fault: client %" PRIu32 "'s call (%s), made at %s, failed with \"%s\"",
                 check_client_number(client), wire_request_text(request->kind), check_seconds(check, since_ns),
                 base_status_text(status));
 }
@@ -218,8 +217,8 @@ void check_calm_forget(struct check *check, uint32_t member, uint32_t client)
     check_questions_forget(&check->calm.questions, member, client);
 }
 
-/* What was committed at the last look is applied by now: half an election timeout later. */
-static void judge_followers(struct check *check, uint64_t now)
+/* Every member must have applied what was committed at the previous sample. */
+static void verify_followers(struct check *check, uint64_t now)
 {
     const struct check_calm *calm = &check->calm;
     bool is_due = calm->leader != 0 && check_calm_since(check, calm->look_ns) && calm->rest.answer_ns != 0 &&
@@ -228,8 +227,8 @@ static void judge_followers(struct check *check, uint64_t now)
         const struct check_member *member = check->members[number];
         if (member && member->is_up && member->is_applied_known && member->applied < calm->committed) {
             check_found(check, member->cluster, CHECK_PROMPT, now, number,
-                        "m%" PRIu32 " has applied entry %" PRIu64 ", but %s ago m%" PRIu32
-                        " had committed %" PRIu64 ", and nothing fails",
+                        "follower lags without a fault: m%" PRIu32 " has applied entry %" PRIu64
+                        ", but %s ago m%" PRIu32 " had committed %" PRIu64,
                         number, member->applied, check_seconds(check, now - calm->look_ns), calm->leader,
                         calm->committed);
             return;
@@ -237,7 +236,7 @@ static void judge_followers(struct check *check, uint64_t now)
     }
 }
 
-/* The leader's commit, to be looked at again. */
+/* Samples the leader's commit index. */
 static void note_commit(struct check *check, uint64_t now)
 {
     struct check_calm *calm = &check->calm;
@@ -271,13 +270,13 @@ void check_rest(struct check *check, uint64_t now, const struct check_rest *rest
         }
     }
     for (uint32_t slot = calm->questions.count; slot > 0; slot--) {
-        const struct check_question *question = &calm->questions.list[slot - 1];
-        if (now - question->since_ns > rest->answer_ns) {
-            judge_wait(check, now, question, "has not answered");
+        const struct check_question *pending = &calm->questions.list[slot - 1];
+        if (now - pending->since_ns > rest->answer_ns) {
+            verify_latency(check, now, pending, "has not answered");
         }
     }
     if (calm->leader == 0 || now - calm->look_ns > rest->answer_ns + 2 * rest->heartbeat_ns) {
-        judge_followers(check, now);
+        verify_followers(check, now);
         note_commit(check, now);
     }
 }

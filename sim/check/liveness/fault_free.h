@@ -1,11 +1,10 @@
-/* A cluster at rest: nothing fails, as far as whoever made the world can see. Two judges
- * demand more of it than of any other.
+/* Timing heuristics for fault-free periods, which sim/world/probes/fault_free.c detects.
  *
- * `steady`: a leader that hears a quorum in time stays one, and nobody stands for election
- * without a cause (core/raft/README.md §1.3, §1.5). What an operator asks for is a cause.
+ * `steady`: no leader steps down and no member campaigns, unless an administrative request causes it
+ * (core/raft/README.md §1.3, §1.5).
  *
- * `prompt`: a request is answered within the messages and syncs that it takes, and not with
- * the next heartbeat, and what is committed is applied everywhere a heartbeat later. */
+ * `prompt`: a reply waits only for its messages and syncs, never for the next heartbeat, and all members
+ * apply a committed entry within a heartbeat. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_LIVENESS_FAULT_FREE_H
 #define SIM_CHECK_LIVENESS_FAULT_FREE_H
@@ -17,12 +16,12 @@ struct check_member;
 
 struct check_calm {
     bool is_at_rest;
-    struct check_rest rest; /* While it is; */
-    uint64_t since_ns;      /* since then. */
-    uint64_t moved_ns;      /* The last change of roles, or of the membership. */
-    uint64_t crowded_ns; /* When so many waited last that a processor had to take them in turn; 0: never. */
-    uint64_t asked_ns;   /* The last time that an operator asked for one; 0 never. */
-    uint64_t look_ns;    /* The leader had committed so much then. */
+    struct check_rest rest; /* The bounds of the current period. */
+    uint64_t since_ns;      /* Its start. */
+    uint64_t moved_ns;      /* The last change of a role or of the membership. */
+    uint64_t crowded_ns;    /* When requests last queued for the CPU; 0 if never. */
+    uint64_t asked_ns;      /* The last administrative request; 0 if none. */
+    uint64_t look_ns;       /* When `leader` and `committed` were sampled. */
     uint32_t leader;
     raft_index committed;
     struct check_questions questions;
@@ -30,10 +29,9 @@ struct check_calm {
 
 void check_calm_release(struct check_calm *calm);
 void check_calm_reset(struct check_calm *calm);
-/* Has everybody followed one leader, undisturbed, since `from_ns` at the latest, and for as
- * long before as an election takes? */
+/* Whether the cluster has been fault-free, with one leader, since an election's duration before `from_ns`. */
 bool check_calm_since(const struct check *check, uint64_t from_ns);
-/* Its role is about to change. */
+/* Call before the member's role changes. */
 void check_calm_role(struct check *check, uint64_t now, const struct check_member *member,
                      enum raft_role role, raft_term term);
 /* The membership changes. */
@@ -42,7 +40,7 @@ void check_calm_request(struct check *check, uint64_t now, const struct check_me
                         const struct wire_request *request);
 void check_calm_response(struct check *check, uint64_t now, const struct check_member *member,
                          uint32_t client, const struct wire_response *response);
-/* The member begins anew, or `client` (0: anybody) has hung up: nobody waits any more. */
+/* Drops the pending requests of `client` (0: all clients) after a restart or disconnection. */
 void check_calm_forget(struct check *check, uint32_t member, uint32_t client);
 
 #endif

@@ -8,7 +8,7 @@
 void check_leading_heard(uint64_t now, struct check_member *member, const struct raft_message *message)
 {
     if (member->role == RAFT_LEADER && message->term == member->led_term) {
-        /* Of two that share a place the later one counts: then too few are known to have answered. */
+        /* Ids may collide. That undercounts responses, and so cannot cause a false alarm. */
         member->answered[message->from % RAFT_MEMBERS_MAX] =
             (struct check_answered){.id = message->from, .time_ns = now};
     }
@@ -34,8 +34,8 @@ void check_leading_joined(uint64_t now, struct check_member *member)
     }
 }
 
-/* How many of one half of the configuration have answered since then, `member` itself among them; 0 where it
- * has no vote. */
+/* Counts the voters of one half of the configuration that responded since `since_ns`, including the
+ * leader. Returns 0 if the leader is not a voter. */
 static uint32_t count_answered(const struct check_member *member, const struct check_electorate *half,
                                uint64_t since_ns)
 {
@@ -57,7 +57,7 @@ bool check_leading_is_backed(const struct check_member *member, uint64_t since_n
     for (uint32_t slot = 0; slot < 2 && member->role == RAFT_LEADER; slot++) {
         const struct check_electorate *half = &member->halves[slot];
         if (half->count == 0) {
-            continue; /* Not joint, or never told. */
+            continue; /* The configuration is not joint, or is unknown. */
         }
         count = count_answered(member, half, since_ns);
         if (count < half->count / 2 + 1) {
@@ -74,8 +74,8 @@ void check_leading_role(struct check *check, uint64_t now, const struct check_me
     if (role != RAFT_LEADER && term == member->led_term && now >= patience_ns &&
         check_leading_is_backed(member, now - patience_ns)) {
         check_found(check, member->cluster, CHECK_STEADY, now, member->number,
-                    "m%" PRIu32 " leads no more in term %" PRIu64
-                    ", but a majority has answered it within the last %s",
+                    "unstable leadership: m%" PRIu32 " stepped down in term %" PRIu64
+                    ", although a quorum responded within the last %s",
                     member->number, term, check_seconds(check, patience_ns));
     }
 }

@@ -1,6 +1,6 @@
-/* Whoever leads and hears a quorum in time leads on, whatever fails meanwhile (thesis §6.2; etcd:
- * checkQuorum): a part of the judge `steady`. A leader counts ticks of its own, so only an answer that
- * came within half of an election timeout counts as one in time. */
+/* Part of `steady`: a leader in contact with a quorum does not step down, even during faults (thesis §6.2;
+ * etcd: checkQuorum). Leaders count time in their own ticks, so only responses within half an election
+ * timeout count. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_LIVENESS_LEADER_STABILITY_H
 #define SIM_CHECK_LIVENESS_LEADER_STABILITY_H
@@ -10,18 +10,18 @@
 struct check;
 struct check_member;
 
-/* The last answer that a leader had from somebody in the term that it leads. */
+/* A follower's last response in the leader's current term. */
 struct check_answered {
     raft_id id;
     uint64_t time_ns;
 };
 
 void check_leading_heard(uint64_t now, struct check_member *member, const struct raft_message *message);
-/* Who belongs to the cluster has changed: a newcomer has had no time to speak, and counts as one that has. */
+/* The membership changed. New members have had no time to respond, so they count as active. */
 void check_leading_joined(uint64_t now, struct check_member *member);
-/* Does it lead, and have so many answered since then that it is to lead on? */
+/* Whether the member is leader and a quorum has responded since `since_ns`. */
 bool check_leading_is_backed(const struct check_member *member, uint64_t since_ns);
-/* Its role is about to change. */
+/* Call before the member's role changes. */
 void check_leading_role(struct check *check, uint64_t now, const struct check_member *member,
                         enum raft_role role, raft_term term);
 

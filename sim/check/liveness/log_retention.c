@@ -5,12 +5,12 @@
 
 #include <inttypes.h>
 
-/* A member looks after its log every hundred entries, and once a snapshot is written. */
-#define ENTRIES_ON 200
-#define ENTRIES_DUE 5 /* Whether a snapshot is due it asks itself with each. */
+/* A member trims its log every hundred entries and after each snapshot. */
+#define GRACE_ENTRIES 200
+#define ENTRIES_DUE 5 /* It tests after each entry whether a snapshot is due. */
 #define SPARE_ENTRIES 200
-#define TIME_ON_NS UINT64_C(1000000000)
-/* The newest might turn out damaged: the log goes on from the one before it then. */
+#define GRACE_NS UINT64_C(1000000000)
+/* The older snapshot is the fallback if the newest is damaged. */
 #define SNAPSHOTS 2
 
 static bool is_surplus(const struct check_kept *kept, enum check_surplus kind)
@@ -32,33 +32,36 @@ static bool is_surplus(const struct check_kept *kept, enum check_surplus kind)
     return false;
 }
 
-static void find(struct check *check, uint64_t now, const struct check_kept *kept, enum check_surplus kind,
-                 uint64_t since_ns)
+static void report(struct check *check, uint64_t now, const struct check_kept *kept, enum check_surplus kind,
+                   uint64_t since_ns)
 {
     struct check_cluster *cluster = check_member(check, kept->member)->cluster;
     const char *time = check_seconds(check, now - since_ns);
     switch (kind) {
     case CHECK_SURPLUS_LOG:
         check_found(check, cluster, CHECK_THRIFT, now, kept->member,
-                    "m%" PRIu32 " has applied entry %" PRIu64 " and keeps %" PRIu64
-                    " behind it for others, but has had entry %" PRIu64 " and all since in memory for %s",
+                    "log not trimmed: m%" PRIu32 " has applied entry %" PRIu64 " and should retain %" PRIu64
+                    " entries, but has kept its log from entry %" PRIu64 " in memory for %s",
                     kept->member, kept->applied, kept->behind, kept->log_first, time);
         break;
     case CHECK_SURPLUS_SEGMENT:
         check_found(check, cluster, CHECK_THRIFT, now, kept->member,
-                    "m%" PRIu32 " has %" PRIu32 " snapshots on its disk, the oldest of entry %" PRIu64
-                    ", and for %s all the same a segment that ends with entry %" PRIu64,
+                    "segment not deleted: m%" PRIu32 " has %" PRIu32
+                    " snapshots, the oldest at entry %" PRIu64
+                    ", but for %s has kept a segment that ends at entry %" PRIu64,
                     kept->member, kept->snapshots, kept->snapshot_old, time, kept->segment_last);
         break;
     case CHECK_SURPLUS_SNAPSHOT:
         check_found(check, cluster, CHECK_THRIFT, now, kept->member,
-                    "m%" PRIu32 " has had %" PRIu32 " snapshots on its disk for %s, and nobody is sent one",
+                    "snapshots not deleted: m%" PRIu32 " has kept %" PRIu32
+                    " snapshots for %s, expected at most 2",
                     kept->member, kept->snapshots, time);
         break;
     case CHECK_SURPLUS_UNCUT:
         check_found(check, cluster, CHECK_THRIFT, now, kept->member,
-                    "m%" PRIu32 " has applied entry %" PRIu64 ", but its last snapshot is of entry %" PRIu64
-                    ": one of each %" PRIu64 " has been due for %s",
+                    "snapshot overdue: m%" PRIu32 " has applied entry %" PRIu64
+                    ", but its last snapshot is at entry %" PRIu64 "; expected one every %" PRIu64
+                    " entries (overdue for %s)",
                     kept->member, kept->applied, kept->snapshot, kept->every, time);
         break;
     case CHECK_SURPLUSES:
@@ -66,7 +69,7 @@ static void find(struct check *check, uint64_t now, const struct check_kept *kep
     }
 }
 
-/* What the member should let go of, or replace. */
+/* Identifies what the member should release or replace. */
 static raft_index subject_of(const struct check_kept *kept, enum check_surplus kind)
 {
     switch (kind) {
@@ -92,8 +95,8 @@ void check_kept(struct check *check, uint64_t now, const struct check_kept *kept
         thrift->started_ns = member->started_ns;
         thrift->found = member->incarnation > 1 ? kept->snapshot : 0;
     }
-    /* For an election timeout it keeps what a snapshot may be followed by, and its disk takes its time. */
-    uint64_t pause_ns = TIME_ON_NS + calm->rest.patience_ns;
+    /* A member retains the entries after a snapshot for an election timeout, and deletion takes time. */
+    uint64_t pause_ns = GRACE_NS + calm->rest.patience_ns;
     for (int slot = 0; slot < CHECK_SURPLUSES; slot++) {
         enum check_surplus kind = (enum check_surplus)slot;
         struct check_surplus_note *note = &thrift->notes[slot];
@@ -106,10 +109,10 @@ void check_kept(struct check *check, uint64_t now, const struct check_kept *kept
         } else if (note->applied == 0) {
             note->applied = now - note->since_ns >= pause_ns ? kept->applied : 0;
         } else if (note->worked_ns == 0) {
-            raft_index enough = kind == CHECK_SURPLUS_UNCUT ? ENTRIES_DUE : ENTRIES_ON;
+            raft_index enough = kind == CHECK_SURPLUS_UNCUT ? ENTRIES_DUE : GRACE_ENTRIES;
             note->worked_ns = kept->applied - note->applied >= enough ? now : 0;
         } else if (now - note->worked_ns >= pause_ns) {
-            find(check, now, kept, kind, note->since_ns);
+            report(check, now, kept, kind, note->since_ns);
         }
     }
     if (kept->snapshot > 0) {

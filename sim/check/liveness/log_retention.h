@@ -1,5 +1,5 @@
-/* What nobody can ask for any more is given back: a disk and a memory that only fill up end
- * every member some day. Demanded of a cluster at rest, while it goes on working. */
+/* `thrift`: members release log entries, segments and snapshots that are no longer needed, so memory and
+ * disk use stay bounded. Checked in fault-free periods while writes continue. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_LIVENESS_LOG_RETENTION_H
 #define SIM_CHECK_LIVENESS_LOG_RETENTION_H
@@ -14,17 +14,17 @@ enum check_surplus {
     CHECK_SURPLUSES
 };
 
-/* What a member has kept too much of. */
+/* Tracks one item that a member retains unnecessarily. */
 struct check_surplus_note {
-    raft_index what;    /* The same one, */
-    uint64_t since_ns;  /* since then; 0: nothing. */
-    raft_index applied; /* It had applied so much some time later; 0: that is to come, */
-    uint64_t worked_ns; /* and enough to look after it by then; 0: not yet. */
+    raft_index what;    /* The item's index. */
+    uint64_t since_ns;  /* When it was first seen; 0 if there is none. */
+    raft_index applied; /* The applied index after a grace period; 0 until then. */
+    uint64_t worked_ns; /* When enough further entries were applied to trigger cleanup; 0 until then. */
 };
 
 struct check_thrift {
-    uint64_t started_ns; /* In the life that began then */
-    raft_index found; /* it found this snapshot, and older ones that may be of use until it has a new one. */
+    uint64_t started_ns; /* The start of the current incarnation. */
+    raft_index found;    /* The snapshot that it started with. Older ones may stay until it writes another. */
     struct check_surplus_note notes[CHECK_SURPLUSES];
 };
 

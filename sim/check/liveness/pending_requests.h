@@ -8,23 +8,23 @@
 #include "sim/check/table.h"
 
 struct check_question {
-    uint64_t key; /* Of (member, client, request id). */
+    uint64_t key; /* A hash of member, client and request id. */
     uint32_t member;
     uint32_t client;
     uint64_t id;
     enum wire_request_kind kind;
     uint64_t since_ns;
-    /* Only of those in struct check: */
-    uint32_t turns; /* By when it is answered (check_reply_turns). */
-    bool has_keys;  /* The keys of a lease are asked for. */
+    /* The remaining fields are set only in check.open. */
+    uint32_t turns; /* The deadline, in request timeouts (check_reply_turns). */
+    bool has_keys;  /* It asks for the keys of a lease. */
     bool needs_leader;
-    uint64_t alarm; /* Of enum wire_alarm. */
+    uint64_t alarm; /* enum wire_alarm */
     uint64_t watch;
-    int64_t revision; /* To be compacted. */
-    raft_id subject;  /* To be taken out. */
+    int64_t revision; /* The revision to compact. */
+    raft_id subject;  /* The member to remove. */
     int64_t lease;
-    struct check_promise promise; /* What was promised of that lease, */
-    int64_t newest;               /* and the newest revision that there was. */
+    struct check_promise promise; /* The lease's acknowledged TTL on arrival. */
+    int64_t newest;               /* The newest revision on arrival. */
 };
 
 struct check_questions {
@@ -37,11 +37,11 @@ struct check_questions {
 void check_questions_release(struct check_questions *questions);
 void check_questions_reset(struct check_questions *questions);
 void check_questions_add(struct check_questions *questions, const struct check_question *asked);
-/* The one with this request id; NULL: there is none. */
+/* Returns NULL if no such request is pending. */
 const struct check_question *check_questions_find(const struct check_questions *questions, uint32_t member,
                                                   uint32_t client, uint64_t id);
 void check_questions_take(struct check_questions *questions, const struct check_question *question);
-/* Those of a client (0: anybody) to a member. */
+/* Drops the member's requests from `client`, or from all clients if that is 0. */
 void check_questions_forget(struct check_questions *questions, uint32_t member, uint32_t client);
 
 #endif

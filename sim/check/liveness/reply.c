@@ -21,7 +21,7 @@ uint32_t check_reply_turns(const struct wire_request *request)
     case WIRE_WATCH_CANCEL:
     case WIRE_WATCH_PROGRESS:
         return 1;
-    case WIRE_LEASE_KEEPALIVE: /* They may have to be passed on. */
+    case WIRE_LEASE_KEEPALIVE: /* These may be forwarded to the leader. */
     case WIRE_LEASE_TIME_TO_LIVE:
     case WIRE_MEMBER_ADD:
     case WIRE_MEMBER_REMOVE:
@@ -44,12 +44,12 @@ uint32_t check_reply_turns(const struct wire_request *request)
 void check_reply_void(struct check *check, uint32_t member, uint32_t client)
 {
     for (uint32_t slot = 0; slot < check->open.count; slot++) {
-        struct check_question *question = &check->open.list[slot];
-        question->turns = question->member == member && question->client == client ? 0 : question->turns;
+        struct check_question *pending = &check->open.list[slot];
+        pending->turns = pending->member == member && pending->client == client ? 0 : pending->turns;
     }
 }
 
-static void dismiss(const struct check_member *member, raft_id id)
+static void count_removal(const struct check_member *member, raft_id id)
 {
     const struct check_cluster *cluster = member->cluster;
     for (uint32_t slot = 0; slot < cluster->identity_count; slot++) {
@@ -60,42 +60,43 @@ static void dismiss(const struct check_member *member, raft_id id)
 void check_reply_departure(const struct check_member *member, const struct wire_request *request)
 {
     if (request->kind == WIRE_MEMBER_REMOVE) {
-        dismiss(member, request->member.id);
+        count_removal(member, request->member.id);
     }
     for (uint32_t i = 0; i < request->change_count; i++) {
         if (request->kind == WIRE_MEMBER_CHANGE && request->changes[i].kind == WIRE_CHANGE_REMOVE) {
-            dismiss(member, request->changes[i].member.id);
+            count_removal(member, request->changes[i].member.id);
         }
     }
 }
 
 void check_reply_departed(struct check *check, uint64_t now, const struct check_member *member)
 {
-    /* It runs on for a second once it knows. Whoever does not lead waits for the leader's answer, which may come too
-     * late; and of several requests the one that counts may be another. */
+    /* A removed member runs for one more second. A follower may get the leader's reply too late, and with
+     * several removal requests it is unknown which one took effect. */
     if (member->resigned_ns == 0 || member->identity->dismissals != 1 || member->working_ns == 0) {
         return;
     }
     for (uint32_t slot = 0; slot < check->open.count; slot++) {
-        const struct check_question *question = &check->open.list[slot];
-        if (question->member == member->number && question->subject == member->identity->id &&
-            question->turns > 0 && question->since_ns >= member->working_ns &&
-            question->since_ns >= member->resigned_ns) {
+        const struct check_question *pending = &check->open.list[slot];
+        if (pending->member == member->number && pending->subject == member->identity->id &&
+            pending->turns > 0 && pending->since_ns >= member->working_ns &&
+            pending->since_ns >= member->resigned_ns) {
             check_found(check, member->cluster, CHECK_REPLY, now, member->number,
-                        "m%" PRIu32 " was taken out and has ended, but has not told client %" PRIu32
-                        ", which asked it for that %s before",
-                        member->number, check_client_number(question->client),
-                        check_seconds(check, now - question->since_ns));
+                        "missing reply: m%" PRIu32
+                        " exited after its removal without replying to client %" PRIu32
+                        ", which requested the removal %s earlier",
+                        member->number, check_client_number(pending->client),
+                        check_seconds(check, now - pending->since_ns));
             return;
         }
     }
 }
 
-/* Since when does it wait for what its member owes it? */
-static uint64_t owed_since(const struct check_member *member, const struct check_question *question)
+/* The timeout of a forwarded request restarts with each leader change. */
+static uint64_t timeout_start(const struct check_member *member, const struct check_question *pending)
 {
-    bool is_anew = question->turns > 1 && question->since_ns < member->moved_ns;
-    return is_anew ? member->moved_ns : question->since_ns;
+    bool is_restarted = pending->turns > 1 && pending->since_ns < member->moved_ns;
+    return is_restarted ? member->moved_ns : pending->since_ns;
 }
 
 void check_working(struct check *check, uint64_t now, uint32_t number, uint64_t patience_ns)
@@ -110,17 +111,17 @@ void check_working(struct check *check, uint64_t now, uint32_t number, uint64_t 
         member->working_ns = now;
     }
     for (uint32_t slot = 0; slot < check->open.count; slot++) {
-        const struct check_question *question = &check->open.list[slot];
-        if (question->member != number || question->since_ns < member->working_ns || question->turns == 0) {
+        const struct check_question *pending = &check->open.list[slot];
+        if (pending->member != number || pending->since_ns < member->working_ns || pending->turns == 0) {
             continue;
         }
         check_arm(check, CHECK_REPLY);
-        if (now - owed_since(member, question) > question->turns * patience_ns) {
+        if (now - timeout_start(member, pending) > pending->turns * patience_ns) {
             check_found(check, member->cluster, CHECK_REPLY, now, number,
-                        "m%" PRIu32 " has had a request (%s) of client %" PRIu32
-                        " for %s and has not said a word, but has worked all the while",
-                        number, wire_request_text(question->kind), check_client_number(question->client),
-                        check_seconds(check, now - question->since_ns));
+                        "missing reply: m%" PRIu32 " has left a request (%s) of client %" PRIu32
+                        " unanswered for %s while healthy, expected a reply within the request timeout",
+                        number, wire_request_text(pending->kind), check_client_number(pending->client),
+                        check_seconds(check, now - pending->since_ns));
             return;
         }
     }
@@ -139,7 +140,7 @@ void check_leaving(struct check *check, uint64_t now, uint32_t number, uint64_t 
     check_arm(check, CHECK_REPLY);
     if (now - member->leaving_ns > patience_ns) {
         check_found(check, member->cluster, CHECK_REPLY, now, number,
-                    "m%" PRIu32 " was told to stop %s ago and has worked all the while, but still runs",
+                    "shutdown stalled: m%" PRIu32 " was asked to stop %s ago and is healthy, but still runs",
                     number, check_seconds(check, now - member->leaving_ns));
     }
 }

@@ -1,6 +1,6 @@
-/* A member that works answers each call, with an error if need be, within the time that a
- * request may take, whatever becomes of the others (core/member/README.md §2: 5 s and two
- * election timeouts, as in etcd). Nobody waits for ever. */
+/* `reply`: a healthy member replies to each request within the request timeout, with an error if
+ * necessary, whatever happens to its peers. As in etcd, the timeout is 5 s plus two election timeouts
+ * (core/member/README.md §2). */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_LIVENESS_REPLY_H
 #define SIM_CHECK_LIVENESS_REPLY_H
@@ -10,14 +10,14 @@
 struct check;
 struct check_member;
 
-/* How many times as long as a request may take is its member's patience? 0: it depends on how much there
- * is to do. Where it is more than one, that begins anew with each leader. */
+/* How many request timeouts the reply may take; 0 if that depends on the amount of data. Above 1, the
+ * request may be forwarded and the count restarts with each leader. */
 uint32_t check_reply_turns(const struct wire_request *request);
-/* The client has hung up: it may be answered or not. */
+/* The client disconnected, so replies to it are optional. */
 void check_reply_void(struct check *check, uint32_t member, uint32_t client);
-/* Members are to be taken out by this request, if it is one of that kind. */
+/* Counts the removals that the request asks for. */
 void check_reply_departure(const struct check_member *member, const struct wire_request *request);
-/* It has ended, as it was taken out: has it told whoever asked it for that while it led? */
+/* The member exited after its removal. If it accepted that request as leader, it must have replied. */
 void check_reply_departed(struct check *check, uint64_t now, const struct check_member *member);
 
 #endif

@@ -8,9 +8,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-/* The shortest lease is renewed three times a second, a watch is tried ten times. What was held up
- * on its way comes all at once, but was asked for with pauses: it is the whole time that counts. */
-enum { AT_ONCE = 100, A_SECOND = 20 };
+/* The shortest lease is renewed three times a second, and a watch retries ten times a second. Delayed
+ * requests arrive in bursts, so the limit applies to the average rate. */
+enum { BURST = 100, PER_SECOND = 20 };
 
 #define SECOND_NS UINT64_C(1000000000)
 
@@ -27,8 +27,7 @@ void check_restraint_reset(struct check_restraint *restraint)
     restraint->count = 0;
 }
 
-/* The watches of a lock that a client waits for have another number each time: they are one habit where they are about
- * the same key, since the same revision. */
+/* A lock waiter uses a new watch id for each attempt, so its watches are identified by key and revision. */
 static uint64_t watched(const struct wire_request *request)
 {
     bool is_own = request->watch >= CLIENT_OWN_WATCHES;
@@ -36,8 +35,8 @@ static uint64_t watched(const struct wire_request *request)
                   : request->watch;
 }
 
-static struct check_habit *habit_of(struct check_restraint *restraint, uint32_t client,
-                                    const struct wire_request *request, uint64_t now)
+static struct check_habit *counter_of(struct check_restraint *restraint, uint32_t client,
+                                      const struct wire_request *request, uint64_t now)
 {
     bool is_renewal = request->kind == WIRE_LEASE_KEEPALIVE;
     uint64_t subject = is_renewal ? (uint64_t)request->lease : watched(request);
@@ -59,27 +58,27 @@ void check_restraint_invoke(struct check *check, uint64_t now, uint32_t client,
                             const struct wire_request *request)
 {
     if (request->kind == WIRE_LEASE_KEEPALIVE) {
-        habit_of(&check->restraint, client, request, now)->is_told = true;
+        counter_of(&check->restraint, client, request, now)->is_told = true;
     }
 }
 
 void check_restraint_request(struct check *check, uint64_t now, uint32_t member, uint32_t client,
                              const struct wire_request *request)
 {
-    struct check_habit *habit = habit_of(&check->restraint, client, request, now);
-    habit->count++;
-    if (habit->is_told) {
+    struct check_habit *counter = counter_of(&check->restraint, client, request, now);
+    counter->count++;
+    if (counter->is_told) {
         return;
     }
     check_arm(check, CHECK_RESTRAINT);
-    if (habit->count > AT_ONCE + (now - habit->since_ns) / (SECOND_NS / A_SECOND)) {
+    if (counter->count > BURST + (now - counter->since_ns) / (SECOND_NS / PER_SECOND)) {
         bool is_renewal = request->kind == WIRE_LEASE_KEEPALIVE;
         check_found(check, check_member(check, member)->cluster, CHECK_RESTRAINT, now, member,
-                    "client %" PRIu32 " has asked m%" PRIu32 " and others to %s %" PRIx64 " %" PRIu64
-                    " times in %s, without pauses",
+                    "no backoff: client %" PRIu32 " asked m%" PRIu32 " and its peers to %s %" PRIx64
+                    " %" PRIu64 " times in %s, expected at most 100 plus 20 per second",
                     check_client_number(client), member, is_renewal ? "renew lease" : "create watch",
-                    is_renewal ? (uint64_t)request->lease : request->watch, habit->count,
-                    check_seconds(check, now - habit->since_ns));
+                    is_renewal ? (uint64_t)request->lease : request->watch, counter->count,
+                    check_seconds(check, now - counter->since_ns));
     }
 }
 
@@ -87,8 +86,8 @@ void check_strayed(struct check *check, uint64_t now, uint32_t member, uint32_t 
 {
     check_arm(check, CHECK_RESTRAINT);
     check_found(check, check_member(check, member)->cluster, CHECK_RESTRAINT, now, member,
-                "client %" PRIu32 " calls m%" PRIu32
-                ", which is not in the list of members that it was given",
+                "unknown endpoint: client %" PRIu32 " connected to m%" PRIu32
+                ", which is not in its endpoint list",
                 check_client_number(client), member);
 }
 
@@ -99,7 +98,8 @@ void check_deserted(struct check *check, uint64_t now, uint32_t member, uint32_t
     }
     check_arm(check, CHECK_RESTRAINT);
     check_found(check, check_member(check, member)->cluster, CHECK_RESTRAINT, now, member,
-                "client %" PRIu32 " hangs up on m%" PRIu32 ", and nothing has failed since %s",
+                "needless disconnect: client %" PRIu32 " closed its connection to m%" PRIu32
+                ", although no fault has occurred since %s",
                 check_client_number(client), member, check_seconds(check, since_ns));
 }
 
@@ -109,8 +109,8 @@ void check_restraint_answered(struct check_member *member, raft_id from)
     last->under_way -= last->under_way > 0;
 }
 
-/* Late answers in any order may each ask for them anew, and so does that to a heartbeat. */
-enum { RESENT = 100, RESENT_A_HEARTBEAT = 3 };
+/* Each late or reordered response, and each heartbeat response, may trigger a retransmission. */
+enum { RESENT = 100, RESENT_PER_HEARTBEAT = 3 };
 
 void check_restraint_sent(struct check *check, uint64_t now, struct check_member *member,
                           const struct raft_message *message)
@@ -121,7 +121,7 @@ void check_restraint_sent(struct check *check, uint64_t now, struct check_member
         return;
     }
     if (last->to != message->to || last->term != message->term || last->index != message->index) {
-        /* Answers to what was sent in an earlier term ask for nothing. */
+        /* Responses from an earlier term trigger no retransmission. */
         uint64_t under_way = last->term == message->term ? last->under_way : 0;
         *last = (struct check_repetition){.to = message->to,
                                           .term = message->term,
@@ -133,16 +133,16 @@ void check_restraint_sent(struct check *check, uint64_t now, struct check_member
     last->under_way++;
     last->count++;
     if (last->count <= RESENT) {
-        return; /* As nearly always. */
+        return;
     }
     check_arm(check, CHECK_RESTRAINT);
     uint64_t heartbeats = (now - last->since_ns) / check->options.heartbeat_ns;
-    /* Whoever has lost what it held refuses for ever, each time at once. */
-    if (last->count > RESENT + last->held_up + RESENT_A_HEARTBEAT * heartbeats &&
+    /* A follower that lost its log rejects every append at once, indefinitely. */
+    if (last->count > RESENT + last->held_up + RESENT_PER_HEARTBEAT * heartbeats &&
         !check_loss_is_unsound(check, check_identity_of(member->cluster, message->to))) {
         check_found(check, member->cluster, CHECK_RESTRAINT, now, member->number,
-                    "m%" PRIu32 " has sent %s the entries behind %" PRIu64 " %" PRIu64
-                    " times in %s, without pauses",
+                    "no backoff: m%" PRIu32 " resent %s the entries after index %" PRIu64 " %" PRIu64
+                    " times in %s, expected at most 100 plus 3 per heartbeat",
                     member->number, check_name_of(check, member->cluster, message->to), message->index,
                     last->count, check_seconds(check, now - last->since_ns));
     }

@@ -1,5 +1,5 @@
-/* What a client does by itself, again and again, it does with pauses: it renews a lease every
- * third of its TTL, and tries a watch anew after a while. So does a leader with entries. */
+/* `restraint`: clients limit the rate of keepalives and watch retries, and leaders limit the rate of
+ * retransmissions. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_LIVENESS_RETRY_RATE_H
 #define SIM_CHECK_LIVENESS_RETRY_RATE_H
@@ -10,11 +10,11 @@
 struct check;
 struct check_member;
 
-/* How often a client has asked for one thing since it first did. */
+/* Counts one client's requests for one lease or watch. */
 struct check_habit {
     uint64_t since_ns;
     uint64_t count;
-    bool is_told; /* The scenario renews it as well: such a call is tried again and again. */
+    bool is_told; /* The scenario also renews it, and its calls retry at their own rate. */
 };
 
 struct check_restraint {
@@ -24,28 +24,28 @@ struct check_restraint {
     uint32_t capacity;
 };
 
-/* The last entries that a leader has sent to somebody, and how often one after the other. */
+/* A leader's consecutive transmissions of the same entries to one follower. */
 struct check_repetition {
     raft_id to;
     raft_term term;
-    raft_index index; /* They are behind this one. */
+    raft_index index; /* The entries follow this index. */
     uint64_t since_ns;
     uint64_t count;
-    uint64_t under_way; /* Messages to it that are not answered yet, */
-    uint64_t held_up;   /* and how many of them there were as these went out first. */
+    uint64_t under_way; /* Messages to the follower that are in flight. */
+    uint64_t held_up;   /* Those in flight at the first transmission. */
 };
 
-/* Entries are on their way: the same ones go out again after a heartbeat, not sooner. */
+/* The leader sent an append. */
 void check_restraint_sent(struct check *check, uint64_t now, struct check_member *member,
                           const struct raft_message *message);
-/* `from` has answered one of them. */
+/* The leader received an append response from `from`. */
 void check_restraint_answered(struct check_member *member, raft_id from);
 void check_restraint_release(struct check_restraint *restraint);
 void check_restraint_reset(struct check_restraint *restraint);
-/* The scenario has a client do something. */
+/* The scenario made a call through this client. */
 void check_restraint_invoke(struct check *check, uint64_t now, uint32_t client,
                             const struct wire_request *request);
-/* A member hears a client renew a lease, or create a watch. */
+/* A member received a keepalive or a watch creation. */
 void check_restraint_request(struct check *check, uint64_t now, uint32_t member, uint32_t client,
                              const struct wire_request *request);
 

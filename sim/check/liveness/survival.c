@@ -6,8 +6,7 @@
 
 #include <inttypes.h>
 
-/* Has anybody of its cluster lost what no core can keep? What that one says or sends is
- * then no proof against whoever stops. */
+/* Whether any member of the cluster lost durable data. Its messages may then make a correct peer exit. */
 static bool is_cluster_unsound(const struct check *check, const struct check_member *member)
 {
     for (uint32_t slot = 0; slot < check->cluster_count; slot++) {
@@ -22,44 +21,43 @@ static bool is_cluster_unsound(const struct check *check, const struct check_mem
     return false;
 }
 
-/* Why it must not stop for that; NULL: it may. */
-static const char *judge(const struct check *check, const struct check_member *member,
-                         const struct check_stop *stop)
+/* Returns why the exit is a violation, or NULL. */
+static const char *why_unexpected(const struct check *check, const struct check_member *member,
+                                  const struct check_stop *stop)
 {
     switch (stop->end) {
     case MEMBER_END_DISK:
-        return stop->is_harmed ? NULL : "its disk had no other fault than crashes and power losses";
+        return stop->is_harmed ? NULL : "its disk suffered only crashes and power losses";
     case MEMBER_END_LOG:
     case MEMBER_END_SNAPSHOT:
     case MEMBER_END_CORRUPT:
         return stop->is_anyone_harmed || is_cluster_unsound(check, member) ||
                        (member->cluster && member->cluster->is_restored)
                    ? NULL
-                   : "no disk of the cluster had another fault than crashes and power losses";
+                   : "the cluster's disks suffered only crashes and power losses";
     case MEMBER_END_REMOVED:
-        return !member->identity || check_configuration_is_out(check, member) ? NULL
-                                                                              : "nobody has removed it";
+        return !member->identity || check_configuration_is_out(check, member) ? NULL : "it was not removed";
     case MEMBER_END_STOPPED:
-        return stop->is_asked ? NULL : "nobody has asked it to";
+        return stop->is_asked ? NULL : "it was not asked to stop";
     case MEMBER_END_BOOTSTRAP:
-        return member->disk.index == 0 || stop->is_harmed ? NULL : "it has a log to go on from";
+        return member->disk.index == 0 || stop->is_harmed ? NULL : "it has a log to recover from";
     case MEMBER_END_OTHER:
     case MEMBER_END_OPTIONS:
     case MEMBER_END_RESTORE:
     case MEMBER_END_COUNT:
         break;
     }
-    return NULL; /* Somebody has configured it so. */
+    return NULL; /* The scenario's configuration caused the exit. */
 }
 
 void check_survival_stopped(struct check *check, uint64_t now, struct check_member *member,
                             const struct check_stop *stop)
 {
-    const char *why = judge(check, member, stop);
+    const char *why = why_unexpected(check, member, stop);
     check_arm(check, CHECK_SURVIVAL);
     if (why) {
         check_found(check, member->cluster, CHECK_SURVIVAL, now, member->number,
-                    "m%" PRIu32 " stopped by itself after %s, though %s: %s", member->number,
+                    "unexpected exit: m%" PRIu32 " exited after %s, although %s: %s", member->number,
                     check_seconds(check, now - member->started_ns), why, stop->words);
     }
 }

@@ -1,5 +1,4 @@
-/* The judge of members that stop by themselves: none does so whose disk suffered nothing
- * worse than crashes and power losses, and who still belongs to its cluster
+/* `survival`: a current member does not exit on its own if its disk suffered only crashes and power losses
  * (core/member/README.md §2.5). */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_LIVENESS_SURVIVAL_H

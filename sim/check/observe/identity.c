@@ -19,8 +19,8 @@ void check_joined(struct check *check, uint64_t now, uint32_t number)
     check_configuration_joined(check, now, check_member_known(check, number));
 }
 
-/* Is somebody else of its cluster at work? */
-static bool has_company(const struct check *check, const struct check_member *member)
+/* Whether another member of its cluster is running. */
+static bool has_running_peer(const struct check *check, const struct check_member *member)
 {
     for (uint32_t number = 0; number < check->member_capacity; number++) {
         const struct check_member *other = check->members[number];
@@ -40,7 +40,7 @@ void check_restoring(struct check *check, uint32_t number)
     struct check_member *member = check_member_known(check, number);
     const struct check_cluster *cluster = member->cluster;
     bool is_used = cluster->is_restored ? member->identity->is_restored : cluster->founders.count > 0;
-    if (is_used && !has_company(check, member)) {
+    if (is_used && !has_running_peer(check, member)) {
         raft_id id = member->identity->id;
         member->identity->machine = 0;
         member->identity = NULL;
@@ -50,7 +50,7 @@ void check_restoring(struct check *check, uint32_t number)
     member->cluster->is_restored = true;
 }
 
-/* The newest of that id that was there before `cluster`. */
+/* The newest cluster with that id that is older than `cluster`. */
 static struct check_cluster *cluster_before(const struct check *check, const struct check_cluster *cluster,
                                             uint64_t id)
 {
@@ -71,11 +71,11 @@ void check_restored(struct check *check, uint64_t now, uint32_t number, const st
     struct check_member *member = check_member_known(check, number);
     struct check_cluster *cluster = member->cluster;
     if (cluster->parent || cluster->store.applied > 0) {
-        return; /* Another member of it was first. */
+        return; /* Another member has already initialised the cluster. */
     }
     cluster->parent = cluster_before(check, cluster, restored->cluster_id);
     cluster->begun_revision = restored->revision;
-    cluster->store.compacted = restored->revision + restored->bump; /* At most. */
+    cluster->store.compacted = restored->revision + restored->bump; /* An upper bound. */
     if (cluster->parent) {
         check_store_adopt(&cluster->store, &cluster->parent->store, restored);
         check_lease_adopt(&cluster->lease, &cluster->parent->lease, restored->index, now);
@@ -98,9 +98,9 @@ void check_forced(struct check *check, uint64_t now, uint32_t number)
     member->identity->machine = 0;
     member->identity = NULL;
     check_identify(member, cluster, id);
-    cluster->founders = (struct check_electorate){.count = 1}; /* It goes on alone. */
+    cluster->founders = (struct check_electorate){.count = 1}; /* It is the only voter. */
     cluster->founders.voters[0] = member->identity;
-    /* What is beyond the commit it gives up: its disk holds what it says it does. */
+    /* It discards uncommitted entries, so the restart defines its durable state. */
     member->disk = (struct check_tip){0};
     member->disk_cut = 0;
     member->disk_term = 0;

@@ -52,13 +52,13 @@ void check_receive(struct check *check, uint64_t now, uint32_t number, uint32_t 
             check_calm_request(check, now, member, from, &message->request);
         }
     } else if (message->kind == WIRE_HELLO) {
-        check_watch_lost(check, number, from); /* It has given up the connection before, if there was one. */
+        check_watch_lost(check, number, from); /* A new connection replaces the previous one. */
     } else if (message->kind <= WIRE_SNAPSHOT_CHUNK && message->cluster_id != member->cluster->id) {
         check_bootstrap_foreign(member, now, message);
     } else if (message->kind == WIRE_RAFT) {
         check_bootstrap_familiar(member, message->from);
         if (message->to != member->identity->id) {
-            return; /* It is for whoever the machine was before. */
+            return; /* Addressed to the machine's previous member id. */
         }
         if (message->raft.type == RAFT_MSG_PRE_VOTE) {
             check_pre_vote_asked(check, now, member, &message->raft);

@@ -65,8 +65,7 @@ void check_stopped(struct check *check, uint64_t now, uint32_t number, const str
         }
         check_survival_stopped(check, now, member, stop);
     }
-    member->is_power_lost |=
-        stop->end == MEMBER_END_DISK; /* A part of what it could not write may be there. */
+    member->is_power_lost |= stop->end == MEMBER_END_DISK; /* The failed write may be partial. */
     member->is_up = false;
     member->role = RAFT_FOLLOWER;
 }
@@ -83,13 +82,12 @@ void check_wipe(struct check *check, uint64_t now, uint32_t number)
     member->disk_cut = 0;
     member->disk_term = 0;
     member->disk_vote = RAFT_NONE;
-    member->is_power_lost = true; /* What was put in its place is told by the next start. */
+    member->is_power_lost = true; /* The next start reveals what the disk holds. */
     member->is_lied_to = false;
     if (!member->identity) {
         return;
     }
-    /* Its votes stay given. What it begins with if it comes back under this id is
-     * another matter: that it is less is what wiping means. */
+    /* Its votes still count. It may restart in a lower term, however, since its disk is empty. */
     member->identity->machine = 0;
     member->identity->is_wiped = true;
     member->identity->promised_term = 0;

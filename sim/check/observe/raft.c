@@ -11,7 +11,7 @@ void check_role(struct check *check, uint64_t now, uint32_t number, enum raft_ro
         return;
     }
     struct check_member *member = check_member_known(check, number);
-    /* Who leads on in another term has yet to win that one. */
+    /* Each term needs its own election, even for a member that stays leader. */
     bool is_won = role == RAFT_LEADER && (member->role != RAFT_LEADER || member->led_term != term);
     check_calm_role(check, now, member, role, term);
     check_leading_role(check, now, member, role, term);
@@ -34,7 +34,7 @@ void check_role(struct check *check, uint64_t now, uint32_t number, enum raft_ro
         check_persisted_won(check, now, member);
         check_log_complete(check, now, member);
     } else if (leader != RAFT_NONE && leader != member->identity->id) {
-        check_bootstrap_moved(check, now, member, leader, "follows a leader");
+        check_bootstrap_moved(check, now, member, leader, "followed a leader");
     }
 }
 
@@ -114,8 +114,7 @@ static void resolve(struct check_cluster *cluster, struct check_electorate *half
     }
 }
 
-/* Another core changes who votes, and only it knows when that is in force: majorities of this
- * cluster are not counted from here on. */
+/* The target does not reveal when a membership change takes effect, so quorums can no longer be counted. */
 static void forget_voters(struct check *check, struct check_cluster *cluster)
 {
     cluster->is_changing = true;
@@ -159,7 +158,7 @@ void check_configuration(struct check *check, uint64_t now, uint32_t number,
         return;
     }
     check_leading_joined(now, member);
-    /* Who leaves and comes back is replicated to from the beginning. */
+    /* Replication to a re-added member starts from scratch. */
     for (uint32_t slot = 0; slot < cluster->identity_count; slot++) {
         struct check_identity *identity = cluster->identities[slot];
         if (!is_in(configuration, identity->id)) {
@@ -189,7 +188,7 @@ void check_restarted(struct check *check, uint64_t now, uint32_t number,
         member->cluster->is_inheriting = false;
         member->cluster->inherited = status->hard_state.commit;
         check_lease_adopt(&member->cluster->lease, &member->cluster->parent->lease, status->applied, now);
-        if (status->applied > 0) { /* Its snapshot may be of after a compaction. */
+        if (status->applied > 0) { /* Its snapshot may include a compaction. */
             member->cluster->store.compacted = member->cluster->parent->store.compacted;
         }
     }
@@ -217,6 +216,6 @@ void check_durable(struct check *check, uint64_t now, uint32_t number, const str
     }
     if (!sees(check, CHECK_SEES_MESSAGES) && tag->record == DISK_HARD_STATE && tag->vote != RAFT_NONE) {
         check_vote_promised(check, now, member, tag->term, tag->vote);
-        check->has_votes = true; /* Whoever writes down its own writes down those it gives. */
+        check->has_votes = true; /* A core that persists its own vote persists those that it grants. */
     }
 }

@@ -38,7 +38,7 @@ void check_apply(struct check *check, uint64_t now, uint32_t number, const struc
         check_history_inherit(member, proposal, status);
     }
     if (!is_first || entry->index <= member->cluster->inherited) {
-        return; /* It took effect before, and was judged then. */
+        return; /* It was checked when it was first applied. */
     }
     if (proposal && is_told(check, CHECK_HISTORY)) {
         check_history_apply(check, now, member, entry->index, proposal, status);
@@ -70,7 +70,7 @@ void check_snapshot(struct check *check, uint64_t now, uint32_t number, raft_ind
         check_log_installed(check, now, member, (struct check_tip){.index = index, .term = term});
         member->stream = (struct check_stream){0};
         check_catchup_installed(check, member);
-        /* Whoever waits for an entry that is in it is not told, and waits for its own timeout. */
+        /* Requests whose entries are in the snapshot get no reply until they time out. */
         check_calm_forget(check, number, 0);
     }
     check_configuration_snapshot(check, now, member, index);

@@ -38,7 +38,7 @@ void check_bootstrap_moved(struct check *check, uint64_t now, struct check_membe
     check_arm(check, CHECK_BOOTSTRAP);
     if (is_theirs) {
         check_found(check, member->cluster, CHECK_BOOTSTRAP, now, member->number,
-                    "m%" PRIu32 " of cluster %" PRIx64 " %s by the word of member %" PRIx64
+                    "clusters mixed: m%" PRIu32 " of cluster %" PRIx64 " %s in response to member %" PRIx64
                     " of cluster %" PRIx64,
                     member->number, member->cluster->id, what, member->foreign_from, member->foreign_cluster);
     }
@@ -74,8 +74,8 @@ static void judge_quorum(struct check *check, uint64_t now, uint32_t client, str
     check_arm(check, CHECK_BOOTSTRAP);
     if (known < founders->count / 2 + 1) {
         check_found(check, cluster, CHECK_BOOTSTRAP, now, client,
-                    "cluster %" PRIx64 " answered client %" PRIu32 ", but only %" PRIu32 " of the %" PRIu32
-                    " voters it began with ever shared its membership",
+                    "served without a quorum: cluster %" PRIx64 " replied to client %" PRIu32
+                    ", but only %" PRIu32 " of its %" PRIu32 " initial voters ever shared its membership",
                     cluster->id, check_client_number(client), known, founders->count);
     }
 }
@@ -99,8 +99,8 @@ void check_bootstrap_served(struct check *check, uint64_t now, uint32_t client, 
         uint32_t shared = shared_machine(cluster, other);
         if (shared != 0) {
             check_found(check, cluster, CHECK_BOOTSTRAP, now, client,
-                        "clusters %" PRIx64 " and %" PRIx64 " both serve, and m%" PRIu32
-                        " is a member of both",
+                        "clusters mixed: clusters %" PRIx64 " and %" PRIx64
+                        " both serve requests, and m%" PRIu32 " is a member of both",
                         cluster->id, other->id, shared);
         }
     }

@@ -104,10 +104,10 @@ static void differ(struct check *check, uint64_t now, struct check_member *membe
 {
     const struct raft_conf_state *own = &member->standing.state;
     check_found(check, member->cluster, CHECK_CONFIGURATION, now, member->number,
-                "m%" PRIu32 " has a configuration of %" PRIu32 " voters (%" PRIu32 " outgoing) and %" PRIu32
-                " learners after entry %" PRIu64 ", but on m%" PRIu32 " another one of %" PRIu32
-                " voters (%" PRIu32 " outgoing) and %" PRIu32
-                " learners is in force there since entry %" PRIu64,
+                "configurations differ: m%" PRIu32 " has %" PRIu32 " voters (%" PRIu32
+                " outgoing) and %" PRIu32 " learners after entry %" PRIu64 ", but m%" PRIu32
+                " has a different set of %" PRIu32 " voters (%" PRIu32 " outgoing) and %" PRIu32
+                " learners there, since entry %" PRIu64,
                 member->number, own->voters.count, own->voters_outgoing.count, own->learners.count, index,
                 known->machine, known->state.voters.count, known->state.voters_outgoing.count,
                 known->state.learners.count, known->index);
@@ -129,8 +129,8 @@ static void judge_return(struct check *check, uint64_t now, struct check_member 
             for (uint32_t earlier = 0; earlier < slot; earlier++) {
                 if (has(&epochs->list[earlier].state, id)) {
                     check_found(check, member->cluster, CHECK_CONFIGURATION, now, member->number,
-                                "member %" PRIx64 " is added again by entry %" PRIu64
-                                ", but an id that was removed must never return",
+                                "member id reused: the removed member %" PRIx64
+                                " is added again by entry %" PRIu64,
                                 id, new->index);
                     return;
                 }
@@ -180,8 +180,8 @@ void check_configuration_applied(struct check *check, uint64_t now, struct check
     insert(epochs, slot, &epoch);
     if (before.voters.count > 0 && !do_overlap(&before, &standing->state)) {
         check_found(check, member->cluster, CHECK_CONFIGURATION, now, member->number,
-                    "entry %" PRIu64 " turns a configuration of %" PRIu32 " voters into one of %" PRIu32
-                    ", and a majority of one need not meet a majority of the other",
+                    "quorums do not overlap: entry %" PRIu64 " changes a configuration of %" PRIu32
+                    " voters into one of %" PRIu32 ", and their majorities can be disjoint",
                     entry->index, before.voters.count, standing->state.voters.count);
     }
     judge_return(check, now, member, &before, slot);
@@ -215,8 +215,8 @@ void check_configuration_append(struct check *check, uint64_t now, struct check_
         check_arm(check, CHECK_CONFIGURATION);
         if (standing->appended > member->applied) {
             check_found(check, member->cluster, CHECK_CONFIGURATION, now, member->number,
-                        "m%" PRIu32 " leads term %" PRIu64 " and appends a configuration change at %" PRIu64
-                        ", but has not applied the one at %" PRIu64 " yet",
+                        "concurrent membership changes: m%" PRIu32 ", leader of term %" PRIu64
+                        ", appended a change at index %" PRIu64 " before applying the one at index %" PRIu64,
                         member->number, member->term, entry->index, standing->appended);
         }
     }
@@ -236,13 +236,15 @@ void check_configuration_stands(struct check *check, uint64_t now, struct check_
     check_arm(check, CHECK_CONFIGURATION);
     if (standing->appended > member->applied && standing->appended <= member->commit) {
         check_found(check, member->cluster, CHECK_CONFIGURATION, now, member->number,
-                    "m%" PRIu32 " stands for election after term %" PRIu64
-                    ", but has yet to apply the committed configuration change at %" PRIu64,
+                    "campaign with a stale configuration: m%" PRIu32
+                    " started an election after term %" PRIu64
+                    " before applying the committed change at index %" PRIu64,
                     member->number, member->term, standing->appended);
     } else if (standing->restored > member->applied) {
         check_found(check, member->cluster, CHECK_CONFIGURATION, now, member->number,
-                    "m%" PRIu32 " stands for election after term %" PRIu64
-                    ", but has yet to install the snapshot at %" PRIu64,
+                    "campaign with a stale configuration: m%" PRIu32
+                    " started an election after term %" PRIu64
+                    " before installing the snapshot at index %" PRIu64,
                     member->number, member->term, standing->restored);
     }
 }
@@ -272,8 +274,8 @@ void check_configuration_joined(struct check *check, uint64_t now, struct check_
         if (was_in && !is_in && epoch->time_ns < member->started_ns &&
             is_known(check, member, epoch->index)) {
             check_found(check, member->cluster, CHECK_REMOVED, now, member->number,
-                        "m%" PRIu32 " joins as member %" PRIx64 ", but entry %" PRIu64
-                        " removed that one, %s before m%" PRIu32 " was started",
+                        "removed member rejoined: m%" PRIu32 " joined as member %" PRIx64
+                        ", which entry %" PRIu64 " had removed %s before m%" PRIu32 " started",
                         member->number, id, epoch->index,
                         check_seconds(check, member->started_ns - epoch->time_ns), member->number);
             return;

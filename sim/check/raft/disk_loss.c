@@ -9,7 +9,7 @@
 void check_loss_suffered(struct check_member *member)
 {
     struct check_identity *identity = member->identity;
-    /* A drive that lies claims to hold what the member wrote to it. */
+    /* A disk that ignores syncs reports everything written as durable. */
     struct check_tip held = member->is_lied_to && member->is_log_known ? member->log : member->disk;
     if (held.term > identity->lost.term ||
         (held.term == identity->lost.term && held.index > identity->lost.index)) {
@@ -25,7 +25,7 @@ bool check_loss_held(struct check_cluster *cluster, const struct check_identity 
            check_lineage_holds(&cluster->lineage, identity->lost, entry) != CHECK_HOLDS_NO;
 }
 
-/* The voters by the newest configuration that took effect. */
+/* The voters of the newest applied configuration. */
 static const struct raft_id_set *voters_of(const struct check_cluster *cluster, struct raft_id_set *founders)
 {
     const struct check_epochs *epochs = &cluster->epochs;
@@ -44,7 +44,7 @@ bool check_loss_is_unsound(const struct check *check, const struct check_identit
     return identity->has_lost || (identity->machine != 0 && check->members[identity->machine]->is_lied_to);
 }
 
-/* How many of the voters are like that. */
+/* Counts the voters whose disks lost data or ignore syncs. */
 static uint32_t unsound_count(const struct check *check, const struct check_cluster *cluster,
                               const struct raft_id_set *voters)
 {
@@ -56,7 +56,7 @@ static uint32_t unsound_count(const struct check *check, const struct check_clus
     return count;
 }
 
-static uint32_t survived_count(const struct raft_id_set *voters)
+static uint32_t tolerated_count(const struct raft_id_set *voters)
 {
     return voters->count == 0 ? 0 : (voters->count - 1) / 2;
 }
@@ -68,11 +68,11 @@ bool check_loss_lies(const struct check *check, const struct check_member *membe
     }
     struct raft_id_set founders;
     const struct raft_id_set *voters = voters_of(member->cluster, &founders);
-    return unsound_count(check, member->cluster, voters) <= survived_count(voters);
+    return unsound_count(check, member->cluster, voters) <= tolerated_count(voters);
 }
 
-/* What a broken promise of these has nothing to do with what disks hold. */
-static bool is_apart(enum check_judge judge)
+/* Whether the checker's violations are independent of disk contents. */
+static bool is_disk_independent(enum check_judge judge)
 {
     return judge == CHECK_ASSERTION || judge == CHECK_EXPECT || judge == CHECK_PROGRESS;
 }
@@ -80,28 +80,27 @@ static bool is_apart(enum check_judge judge)
 void check_loss_tell(const struct check *check, const struct check_cluster *cluster, enum check_judge judge,
                      char *out, size_t size)
 {
-    if (!cluster || is_apart(judge) || check->options.is_lossy) {
+    if (!cluster || is_disk_independent(judge) || check->options.is_lossy) {
         return;
     }
     struct raft_id_set founders;
     const struct raft_id_set *voters = voters_of(cluster, &founders);
     uint32_t lost = unsound_count(check, cluster, voters);
-    const struct check_identity *back = NULL;
+    const struct check_identity *rejoined = NULL;
     for (uint32_t slot = 0; slot < cluster->identity_count; slot++) {
         const struct check_identity *identity = cluster->identities[slot];
-        back = identity->has_lost && identity->machine != 0 ? identity : back;
+        rejoined = identity->has_lost && identity->machine != 0 ? identity : rejoined;
     }
-    static const char hint[] = "a scenario that means that says tolerance = \"lossy\"";
-    if (lost > survived_count(voters)) {
+    static const char hint[] = "set tolerance = \"lossy\" if this is intended";
+    if (lost > tolerated_count(voters)) {
         (void)snprintf(out, size,
-                       "; but the disks of %" PRIu32 " of %" PRIu32
-                       " voters lost what they held, or lie about it, "
-                       "and a cluster survives that of a minority only: %s",
+                       "; note: the disks of %" PRIu32 " of %" PRIu32
+                       " voters lost data or ignore syncs, and Raft tolerates that only on a minority; %s",
                        lost, voters->count, hint);
-    } else if (back) {
+    } else if (rejoined) {
         (void)snprintf(out, size,
-                       "; but m%" PRIu32 " came back under its old id without what its disk had held, which "
-                       "no cluster is sure to survive: %s",
-                       back->machine, hint);
+                       "; note: m%" PRIu32
+                       " rejoined under its old id after losing data, which Raft does not tolerate; %s",
+                       rejoined->machine, hint);
     }
 }

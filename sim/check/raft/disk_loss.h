@@ -1,7 +1,6 @@
-/* What faults took from disks beyond what a crash or a power loss takes: a directory was
- * deleted or put back, a drive lied about its syncs. No core can keep what is gone, so it
- * is held against how many disks a cluster survives, and not against the core; where a
- * scenario went past that, a finding says so. */
+/* Tracks data loss beyond crashes and power losses: wiped directories, stale images and ignored syncs. No
+ * implementation can prevent such loss, so it counts against the cluster's fault tolerance. A violation
+ * carries a note if the scenario exceeded that tolerance. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_RAFT_DISK_LOSS_H
 #define SIM_CHECK_RAFT_DISK_LOSS_H
@@ -14,19 +13,18 @@ struct check_electorate;
 struct check_identity;
 struct check_member;
 
-/* The directory of `member` is gone, or its drive lied and lost power: what it had
- * promised is not there any more. */
+/* The member lost acknowledged data: its directory was replaced, or it lost power while its disk ignored
+ * syncs. */
 void check_loss_suffered(struct check_member *member);
-/* Had the disk of `identity` held `entry` when it lost what it held? */
+/* Whether `entry` was among the data that the member lost. */
 bool check_loss_held(struct check_cluster *cluster, const struct check_identity *identity,
                      struct check_tip entry);
-/* Has its disk lost what it held, or never held what its drive says? */
+/* Whether the member's disk has lost data or ignores syncs. */
 bool check_loss_is_unsound(const struct check *check, const struct check_identity *identity);
-/* Is what the disk of `member` fails to hold the drive's fault, and no more than the cluster
- * survives? A scenario that shows what comes of it (`shows`) is told all the same. */
+/* Whether ignored syncs on a tolerable minority excuse the member's missing data. Never true for a checker
+ * that the scenario lists in `shows`. */
 bool check_loss_lies(const struct check *check, const struct check_member *member, enum check_judge judge);
-/* "; …" behind a finding that the core need not be the cause of, as more disks lost what
- * they held than the cluster survives; nothing when they did not. */
+/* Writes a note for a violation message if disk loss exceeded what Raft tolerates. */
 void check_loss_tell(const struct check *check, const struct check_cluster *cluster, enum check_judge judge,
                      char *out, size_t size);
 

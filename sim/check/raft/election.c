@@ -40,10 +40,10 @@ static void judge_majority(struct check *check, uint64_t now, struct check_membe
         uint32_t count = count_votes(half, member);
         if (half->count > 0 && count < half->count / 2 + 1) {
             check_found(check, member->cluster, CHECK_ELECTION, now, member->number,
-                        "m%" PRIu32 " became leader of term %" PRIu64 " by the %svotes of %" PRIu32
-                        " of %" PRIu32 " voters",
-                        member->number, member->term, !check_observes(check, CHECK_SEES_MESSAGES) ? "durable " : "", count,
-                        half->count);
+                        "elected without a quorum: m%" PRIu32 " became leader of term %" PRIu64
+                        " with the %svotes of %" PRIu32 " of %" PRIu32 " voters",
+                        member->number, member->term,
+                        !check_observes(check, CHECK_SEES_MESSAGES) ? "durable " : "", count, half->count);
         }
     }
 }
@@ -60,8 +60,8 @@ void check_election_won(struct check *check, uint64_t now, struct check_member *
         const struct check_reign *reign = &election->reigns[slot - 1];
         if (reign->leader != member->identity) {
             check_found(check, member->cluster, CHECK_ELECTION, now, member->number,
-                        "m%" PRIu32 " became leader of term %" PRIu64 ", but %s has led term %" PRIu64
-                        " since %s",
+                        "two leaders: m%" PRIu32 " became leader of term %" PRIu64
+                        ", but %s has led term %" PRIu64 " since %s",
                         member->number, member->term, check_name(check, reign->leader), member->term,
                         check_seconds(check, reign->since_ns));
         }
@@ -94,10 +94,12 @@ void check_election_moved(struct check *check, uint64_t now, uint32_t client, st
     }
     check_arm(check, CHECK_ELECTION);
     if (!has_led && election->count > 0) {
-        check_found(check, cluster, CHECK_ELECTION, now, client,
-                    "client %" PRIu32 " was told that %s leads, as it had asked for %s before, but it has not led since",
-                    check_client_number(client), check_name_of(check, cluster, heir),
-                    check_seconds(check, now - asked_ns));
+        check_found(
+            check, cluster, CHECK_ELECTION, now, client,
+            "leadership not transferred: client %" PRIu32
+            "'s transfer to %s was acknowledged, but that member has not led in the %s since the request",
+            check_client_number(client), check_name_of(check, cluster, heir),
+            check_seconds(check, now - asked_ns));
     }
 }
 
@@ -105,8 +107,8 @@ void check_vote_term(struct check *check, uint64_t now, struct check_member *mem
 {
     if (term < member->term) {
         check_found(check, member->cluster, CHECK_VOTE, now, member->number,
-                    "m%" PRIu32 " went back to term %" PRIu64 " from term %" PRIu64, member->number, term,
-                    member->term);
+                    "term decreased: m%" PRIu32 " went back to term %" PRIu64 " from term %" PRIu64,
+                    member->number, term, member->term);
     }
     member->term = term;
 }
@@ -121,7 +123,8 @@ void check_vote_cast(struct check *check, uint64_t now, struct check_member *mem
     check_arm(check, CHECK_VOTE);
     if (member->voted_term == term && member->voted != RAFT_NONE && member->voted != vote) {
         check_found(check, member->cluster, CHECK_VOTE, now, member->number,
-                    "m%" PRIu32 " votes for %s in term %" PRIu64 ", but has voted for %s in it",
+                    "double vote: m%" PRIu32 " voted for %s in term %" PRIu64
+                    ", but had already voted for %s",
                     member->number, check_name_of(check, member->cluster, vote), term,
                     check_name_of(check, member->cluster, member->voted));
     }
@@ -172,14 +175,17 @@ void check_pre_vote_granted(struct check *check, uint64_t now, const struct chec
     uint32_t slot = weak_slot(&member->weak, message->to, message->term);
     if (slot < CHECK_WEAK && member->weak.asked[slot].is_bound) {
         check_found(check, member->cluster, CHECK_STICKY, now, member->number,
-                    "m%" PRIu32 " says that %s could win term %" PRIu64 ", but %s when it was asked",
+                    "disruptive pre-vote: m%" PRIu32 " granted %s a pre-vote for term %" PRIu64
+                    ", although it %s",
                     member->number, check_name_of(check, member->cluster, message->to), message->term,
-                    member->role == RAFT_LEADER ? "led, and heard a majority" : "had just heard its leader");
+                    member->role == RAFT_LEADER ? "was leader and in contact with a quorum"
+                                                : "had just heard from its leader");
     }
     if (slot < CHECK_WEAK && member->weak.asked[slot].is_weak) {
         check_found(check, member->cluster, CHECK_VOTE, now, member->number,
-                    "m%" PRIu32 " says that %s could win term %" PRIu64
-                    ", whose log lacks what its own has: entries up to %" PRIu64 " of term %" PRIu64,
+                    "pre-vote for a stale log: m%" PRIu32 " granted %s a pre-vote for term %" PRIu64
+                    ", but the candidate's log is behind its own, which ends at entry %" PRIu64
+                    " of term %" PRIu64,
                     member->number, check_name_of(check, member->cluster, message->to), message->term,
                     member->log.index, member->log.term);
     }
@@ -230,8 +236,8 @@ void check_backing_needed(struct check *check, uint64_t now, const struct check_
         uint32_t count = count_backing(half, member);
         if (half->count > 0 && count < half->count / 2 + 1) {
             check_found(check, member->cluster, CHECK_VOTE, now, member->number,
-                        "m%" PRIu32 " stands for election in term %" PRIu64 ", but only %" PRIu32 " of %" PRIu32
-                        " voters have said that it could win",
+                        "campaign without pre-votes: m%" PRIu32 " started an election in term %" PRIu64
+                        " with pre-votes from %" PRIu32 " of %" PRIu32 " voters, expected a majority",
                         member->number, member->term, count, half->count);
         }
     }
@@ -249,8 +255,8 @@ void check_vote_asked(struct check *check, uint64_t now, struct check_member *me
     check_arm(check, CHECK_VOTE);
     if (message->index != log.index || message->log_term != log.term) {
         check_found(check, member->cluster, CHECK_VOTE, now, member->number,
-                    "m%" PRIu32 " asks for votes with a log that ends at entry %" PRIu64 " of term %" PRIu64
-                    ", but it ends at entry %" PRIu64 " of term %" PRIu64,
+                    "wrong vote request: m%" PRIu32 " claimed that its log ends at entry %" PRIu64
+                    " of term %" PRIu64 ", but it ends at entry %" PRIu64 " of term %" PRIu64,
                     member->number, message->index, message->log_term, log.index, log.term);
     }
 }
@@ -265,7 +271,8 @@ void check_vote_promised(struct check *check, uint64_t now, struct check_member 
     check_arm(check, CHECK_VOTE);
     if (record->term == term && record->vote != vote) {
         check_found(check, member->cluster, CHECK_VOTE, now, member->number,
-                    "m%" PRIu32 " gave its vote of term %" PRIu64 " to %s, but had given it to %s",
+                    "double vote: m%" PRIu32 " gave its vote of term %" PRIu64
+                    " to %s, but had given it to %s",
                     member->number, term, check_name_of(check, member->cluster, vote),
                     check_name_of(check, member->cluster, record->vote));
     } else if (record->term < term) {
@@ -288,16 +295,19 @@ void check_vote_restarted(struct check *check, uint64_t now, struct check_member
     check_arm(check, CHECK_VOTE);
     if (check->has_disk && state->term < durable) {
         check_found(check, member->cluster, CHECK_VOTE, now, member->number,
-                    "m%" PRIu32 " begins with term %" PRIu64 ", but term %" PRIu64 " was durable on its disk",
+                    "term lost: m%" PRIu32 " restarted in term %" PRIu64 ", but term %" PRIu64
+                    " was durable on its disk",
                     member->number, state->term, durable);
     } else if (state->term < promised) {
         check_found(check, member->cluster, CHECK_VOTE, now, member->number,
-                    "m%" PRIu32 " begins with term %" PRIu64 ", but had made promises in term %" PRIu64,
+                    "term lost: m%" PRIu32 " restarted in term %" PRIu64
+                    ", but had voted or acknowledged entries in term %" PRIu64,
                     member->number, state->term, promised);
     } else if (state->term == member->disk_term && member->disk_vote != RAFT_NONE &&
                state->vote != member->disk_vote) {
         check_found(check, member->cluster, CHECK_VOTE, now, member->number,
-                    "m%" PRIu32 " begins term %" PRIu64 " with a vote for %s, but one for %s was durable",
+                    "vote lost: m%" PRIu32 " restarted in term %" PRIu64
+                    " with a vote for %s, but a vote for %s was durable",
                     member->number, state->term, check_name_of(check, member->cluster, state->vote),
                     check_name_of(check, member->cluster, member->disk_vote));
     }

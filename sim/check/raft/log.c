@@ -53,7 +53,7 @@ static void drop(struct check *check, uint64_t now, struct check_member *member,
     bool is_bound = index <= member->commit || member->term >= committed_in(cluster, index);
     if (held != 0 && held == committed && is_bound) {
         check_found(check, cluster, CHECK_COMMIT, now, member->number,
-                    "m%" PRIu32 " drops entry %" PRIu64 " of term %" PRIu64 ", but it is committed",
+                    "committed entry discarded: m%" PRIu32 " dropped entry %" PRIu64 " of term %" PRIu64,
                     member->number, index, held);
     }
 }
@@ -65,8 +65,8 @@ void check_log_append(struct check *check, uint64_t now, struct check_member *me
     if (entry->index <= member->log.index && member->is_log_known) {
         if (member->role == RAFT_LEADER) {
             check_found(check, cluster, CHECK_APPEND_ONLY, now, member->number,
-                        "m%" PRIu32 " leads term %" PRIu64 " and writes entry %" PRIu64
-                        " again, its log ended at %" PRIu64,
+                        "leader overwrote its log: m%" PRIu32 ", leader of term %" PRIu64
+                        ", rewrote entry %" PRIu64 "; its last index was %" PRIu64,
                         member->number, member->term, entry->index, member->log.index);
         }
         drop(check, now, member, entry->index);
@@ -79,8 +79,8 @@ void check_log_append(struct check *check, uint64_t now, struct check_member *me
     bool is_next = entry->index == member->log.index + 1 && (member->is_log_known || entry->index == 1);
     if (!is_next && member->is_log_known) {
         check_found(check, cluster, CHECK_LOG_MATCHING, now, member->number,
-                    "m%" PRIu32 " appended entry %" PRIu64 ", but its log ends at %" PRIu64, member->number,
-                    entry->index, member->log.index);
+                    "gap in the log: m%" PRIu32 " appended entry %" PRIu64 ", but its log ends at %" PRIu64,
+                    member->number, entry->index, member->log.index);
     }
     bool is_before_known = is_next && (member->log.term != 0 || member->log.index == 0);
     uint64_t digest = check_entry_digest(entry);
@@ -90,13 +90,13 @@ void check_log_append(struct check *check, uint64_t now, struct check_member *me
         check_arm(check, CHECK_LOG_MATCHING);
     } else if (added == CHECK_ADDED_CONTENT) {
         check_found(check, cluster, CHECK_LOG_MATCHING, now, member->number,
-                    "m%" PRIu32 " appended an entry %" PRIu64 " of term %" PRIu64
-                    " that differs from the one of that index and term seen before",
+                    "logs differ: m%" PRIu32 " appended entry %" PRIu64 " of term %" PRIu64
+                    " with other contents than an earlier entry of that index and term",
                     member->number, entry->index, entry->term);
     } else if (added == CHECK_ADDED_BEFORE) {
         check_found(check, cluster, CHECK_LOG_MATCHING, now, member->number,
-                    "m%" PRIu32 " appended entry %" PRIu64 " of term %" PRIu64 " after one of term %" PRIu64
-                    ", but elsewhere that entry follows another",
+                    "logs differ: m%" PRIu32 " appended entry %" PRIu64 " of term %" PRIu64
+                    " after an entry of term %" PRIu64 ", but it follows a different term in another log",
                     member->number, entry->index, entry->term, member->log.term);
     }
     member->log = (struct check_tip){.index = entry->index, .term = entry->term};
@@ -110,11 +110,13 @@ void check_log_truncate(struct check *check, uint64_t now, struct check_member *
     }
     if (member->role == RAFT_LEADER) {
         check_found(check, member->cluster, CHECK_APPEND_ONLY, now, member->number,
-                    "m%" PRIu32 " leads term %" PRIu64 " and cuts its log from entry %" PRIu64 " on",
+                    "leader truncated its log: m%" PRIu32 ", leader of term %" PRIu64
+                    ", deleted entry %" PRIu64 " and all later entries",
                     member->number, member->term, index);
     } else if (index <= member->commit) {
         check_found(check, member->cluster, CHECK_COMMIT, now, member->number,
-                    "m%" PRIu32 " cuts its log from entry %" PRIu64 " on, but has committed up to %" PRIu64,
+                    "committed entry discarded: m%" PRIu32 " truncated its log from entry %" PRIu64
+                    ", but had committed up to %" PRIu64,
                     member->number, index, member->commit);
     }
     drop(check, now, member, index);
@@ -132,8 +134,8 @@ static void require_committed(struct check *check, uint64_t now, struct check_me
     }
     if (check_lineage_holds(&cluster->lineage, cluster->committed, entry) == CHECK_HOLDS_NO) {
         check_found(check, cluster, CHECK_STATE_MACHINE, now, member->number,
-                    "m%" PRIu32 " %s entry %" PRIu64 " of term %" PRIu64
-                    ", but the one committed there is of term %" PRIu64,
+                    "conflict with the committed log: m%" PRIu32 " %s entry %" PRIu64 " of term %" PRIu64
+                    ", but the committed entry has term %" PRIu64,
                     member->number, what, entry.index, entry.term,
                     check_lineage_term(&cluster->lineage, cluster->committed, entry.index));
     }
@@ -149,7 +151,8 @@ void check_log_restore(struct check *check, uint64_t now, struct check_member *m
     }
     if (member->is_log_known && index < member->commit) {
         check_found(check, cluster, CHECK_MONOTONE, now, member->number,
-                    "m%" PRIu32 " went back to a snapshot at %" PRIu64 ", but has committed up to %" PRIu64,
+                    "commit index decreased: m%" PRIu32 " restored a snapshot at index %" PRIu64
+                    ", but had committed up to %" PRIu64,
                     member->number, index, member->commit);
     }
     lose(member, (index < member->commit ? index : member->commit) + 1);
@@ -176,8 +179,8 @@ void check_log_restarted(struct check *check, uint64_t now, struct check_member 
      * wrote it. Its first entries may be of an older term, or fewer. */
     if (check->has_disk && (tip.term < disk.term || (tip.term == disk.term && tip.index < disk.index))) {
         check_found(check, cluster, CHECK_PERSISTED, now, member->number,
-                    "m%" PRIu32 " begins with a log up to entry %" PRIu64 " of term %" PRIu64
-                    ", but entry %" PRIu64 " of term %" PRIu64 " was durable on its disk",
+                    "durable entry lost: m%" PRIu32 " restarted with a log up to entry %" PRIu64
+                    " of term %" PRIu64 ", but entry %" PRIu64 " of term %" PRIu64 " was durable on its disk",
                     member->number, tip.index, tip.term, disk.index, disk.term);
     }
     member->log = tip;
@@ -194,7 +197,7 @@ void check_log_restarted(struct check *check, uint64_t now, struct check_member 
     if (cluster->committed.index == 0) {
         cluster->committed = commit;
     } else {
-        require_committed(check, now, member, commit, "begins with a commit of");
+        require_committed(check, now, member, commit, "restarted with its commit index at");
     }
 }
 
@@ -217,9 +220,9 @@ void check_log_complete(struct check *check, uint64_t now, struct check_member *
                                .term = check_lineage_term(&cluster->lineage, cluster->committed, index)};
     if (wanted.term != 0 && check_lineage_holds(&cluster->lineage, member->log, wanted) == CHECK_HOLDS_NO) {
         check_found(check, cluster, CHECK_COMPLETENESS, now, member->number,
-                    "m%" PRIu32 " became leader of term %" PRIu64 " with a log up to entry %" PRIu64
-                    " of term %" PRIu64 ", which lacks entry %" PRIu64 " of term %" PRIu64
-                    " committed in term %" PRIu64,
+                    "leader lacks a committed entry: m%" PRIu32 " became leader of term %" PRIu64
+                    " with a log up to entry %" PRIu64 " of term %" PRIu64 ", which lacks entry %" PRIu64
+                    " of term %" PRIu64 " committed in term %" PRIu64,
                     member->number, member->term, member->log.index, member->log.term, index, wanted.term,
                     cluster->boundaries[slot - 1].term);
     }
@@ -242,9 +245,9 @@ void check_log_voted(struct check *check, uint64_t now, struct check_member *mem
     const struct check_tip *own = was_now ? &member->voted_log : &member->log;
     if (theirs->term < own->term || (theirs->term == own->term && theirs->index < own->index)) {
         check_found(check, member->cluster, CHECK_COMPLETENESS, now, member->number,
-                    "m%" PRIu32 " votes for m%" PRIu32 " in term %" PRIu64
-                    ", whose log ends with entry %" PRIu64 " of term %" PRIu64 ", but has entry %" PRIu64
-                    " of term %" PRIu64 " itself",
+                    "vote for a stale log: m%" PRIu32 " voted for m%" PRIu32 " in term %" PRIu64
+                    ", whose log ends at entry %" PRIu64 " of term %" PRIu64
+                    "; its own ends at entry %" PRIu64 " of term %" PRIu64,
                     member->number, candidate->number, member->term, theirs->index, theirs->term, own->index,
                     own->term);
     }
@@ -278,24 +281,26 @@ static void extend_committed(struct check *check, uint64_t now, struct check_mem
     }
     if (check_lineage_holds(&cluster->lineage, tip, cluster->committed) == CHECK_HOLDS_NO) {
         check_found(check, cluster, CHECK_STATE_MACHINE, now, member->number,
-                    "m%" PRIu32 " committed entry %" PRIu64 " of term %" PRIu64
-                    " in a log that lacks entry %" PRIu64 " of term %" PRIu64 ", which is committed",
+                    "conflict with the committed log: m%" PRIu32 " committed entry %" PRIu64
+                    " of term %" PRIu64 " in a log that lacks the committed entry %" PRIu64
+                    " of term %" PRIu64,
                     member->number, tip.index, tip.term, cluster->committed.index, cluster->committed.term);
         return;
     }
     if (member->role == RAFT_LEADER) {
         if (tip.term != member->term) {
             check_found(check, cluster, CHECK_COMMIT, now, member->number,
-                        "m%" PRIu32 " leads term %" PRIu64 " and committed entry %" PRIu64 " of term %" PRIu64
-                        ", but with none of its own term after it (§5.4.2)",
+                        "earlier term committed by counting replicas: m%" PRIu32 ", leader of term %" PRIu64
+                        ", committed entry %" PRIu64 " of term %" PRIu64
+                        " without an entry of its own term (Raft §5.4.2)",
                         member->number, member->term, tip.index, tip.term);
         }
         check_persisted_quorum(check, now, member, tip);
         note_boundary(cluster, member->term, tip.index);
     } else if (cluster->boundary_count > 0) {
         check_found(check, cluster, CHECK_COMMIT, now, member->number,
-                    "m%" PRIu32 " follows and committed entry %" PRIu64 " of term %" PRIu64
-                    ", but leaders have committed no further than %" PRIu64,
+                    "follower ahead of the commit index: m%" PRIu32 " committed entry %" PRIu64
+                    " of term %" PRIu64 ", but no leader has committed beyond %" PRIu64,
                     member->number, tip.index, tip.term, cluster->committed.index);
     }
     cluster->committed = tip;
@@ -307,7 +312,8 @@ void check_log_commit(struct check *check, uint64_t now, struct check_member *me
     check_arm(check, CHECK_MONOTONE);
     if (index < member->commit) {
         check_found(check, cluster, CHECK_MONOTONE, now, member->number,
-                    "m%" PRIu32 " committed up to %" PRIu64 ", but had committed up to %" PRIu64,
+                    "commit index decreased: m%" PRIu32 " committed up to %" PRIu64
+                    ", but had committed up to %" PRIu64,
                     member->number, index, member->commit);
     }
     member->commit = index;
@@ -316,8 +322,9 @@ void check_log_commit(struct check *check, uint64_t now, struct check_member *me
     }
     if (index > member->log.index) {
         check_found(check, cluster, CHECK_COMMIT, now, member->number,
-                    "m%" PRIu32 " committed up to %" PRIu64 ", but its log ends at %" PRIu64, member->number,
-                    index, member->log.index);
+                    "commit index beyond the log: m%" PRIu32 " committed up to %" PRIu64
+                    ", but its log ends at %" PRIu64,
+                    member->number, index, member->log.index);
         return;
     }
     struct check_tip tip = {.index = index,
@@ -357,11 +364,12 @@ void check_log_apply(struct check *check, uint64_t now, struct check_member *mem
     struct check_tip tip = {.index = entry->index, .term = entry->term};
     if (member->is_applied_known && entry->index <= member->applied) {
         check_found(check, cluster, CHECK_MONOTONE, now, member->number,
-                    "m%" PRIu32 " applied entry %" PRIu64 ", but had applied up to %" PRIu64, member->number,
-                    entry->index, member->applied);
+                    "applied index decreased: m%" PRIu32 " applied entry %" PRIu64
+                    ", but had applied up to %" PRIu64,
+                    member->number, entry->index, member->applied);
     } else if (member->is_applied_known && entry->index > member->applied + 1) {
         check_found(check, cluster, CHECK_STATE_MACHINE, now, member->number,
-                    "m%" PRIu32 " applied entry %" PRIu64 " after entry %" PRIu64 ": it left some out",
+                    "entries skipped: m%" PRIu32 " applied entry %" PRIu64 " directly after entry %" PRIu64,
                     member->number, entry->index, member->applied);
     }
     member->applied = entry->index;
@@ -376,8 +384,8 @@ void check_log_apply(struct check *check, uint64_t now, struct check_member *mem
         check_arm(check, CHECK_STATE_MACHINE);
         if (known != check_entry_digest(entry)) {
             check_found(check, cluster, CHECK_STATE_MACHINE, now, member->number,
-                        "m%" PRIu32 " applied an entry %" PRIu64 " of term %" PRIu64
-                        " that differs from the one committed there",
+                        "wrong entry applied: m%" PRIu32 " applied entry %" PRIu64 " of term %" PRIu64
+                        " with other contents than the committed entry",
                         member->number, entry->index, entry->term);
         }
     }
@@ -389,7 +397,8 @@ void check_log_installed(struct check *check, uint64_t now, struct check_member 
     require_committed(check, now, member, tip, "installed a snapshot up to");
     if (member->is_applied_known && tip.index < member->applied) {
         check_found(check, member->cluster, CHECK_MONOTONE, now, member->number,
-                    "m%" PRIu32 " installed a snapshot up to %" PRIu64 ", but had applied up to %" PRIu64,
+                    "applied index decreased: m%" PRIu32 " installed a snapshot up to %" PRIu64
+                    ", but had applied up to %" PRIu64,
                     member->number, tip.index, member->applied);
     }
     member->applied = tip.index;
@@ -410,15 +419,15 @@ void check_log_match(struct check *check, uint64_t now, struct check_member *mem
     check_arm(check, CHECK_MONOTONE);
     if (match < identity->match) {
         check_found(check, member->cluster, CHECK_MONOTONE, now, member->number,
-                    "m%" PRIu32 " leads term %" PRIu64 " and takes %s to hold its log up to %" PRIu64
-                    ", but knew of %" PRIu64,
+                    "match index decreased: m%" PRIu32 ", leader of term %" PRIu64
+                    ", lowered the match index of %s to %" PRIu64 " from %" PRIu64,
                     member->number, member->term, check_name(check, identity), match, identity->match);
     }
     identity->match = match;
     if (member->is_log_known && match > member->log.index) {
         check_found(check, member->cluster, CHECK_MONOTONE, now, member->number,
-                    "m%" PRIu32 " leads term %" PRIu64 " and takes %s to hold its log up to %" PRIu64
-                    ", but it ends at %" PRIu64,
+                    "match index beyond the log: m%" PRIu32 ", leader of term %" PRIu64
+                    ", set the match index of %s to %" PRIu64 ", but its own log ends at %" PRIu64,
                     member->number, member->term, check_name(check, identity), match, member->log.index);
         return;
     }

@@ -15,14 +15,14 @@ void check_addresses_release(struct check_addresses *addresses)
 
 /* --- sets of ids --- */
 
-static void put_in(struct raft_id_set *set, raft_id id)
+static void add_id(struct raft_id_set *set, raft_id id)
 {
     if (!check_is_listed(set, id) && set->count < RAFT_MEMBERS_MAX) {
         set->ids[set->count++] = id;
     }
 }
 
-static void take_out(struct raft_id_set *set, raft_id id)
+static void remove_id(struct raft_id_set *set, raft_id id)
 {
     uint32_t kept = 0;
     for (uint32_t slot = 0; slot < set->count; slot++) {
@@ -42,54 +42,54 @@ static bool is_same_set(const struct raft_id_set *a, const struct raft_id_set *b
     return is_same;
 }
 
-/* Learners, and those who become one when a joint configuration is left. */
+/* Includes voters that become learners when the joint configuration ends. */
 static struct raft_id_set learners_of(const struct raft_conf_state *state)
 {
     struct raft_id_set learners = state->learners;
     for (uint32_t slot = 0; slot < state->learners_next.count; slot++) {
-        put_in(&learners, state->learners_next.ids[slot]);
+        add_id(&learners, state->learners_next.ids[slot]);
     }
     return learners;
 }
 
-/* --- what was asked for --- */
+/* --- requested changes --- */
 
-/* Who is to vote and who to learn. */
-struct seats {
+/* The membership that a request should produce. */
+struct roles {
     struct raft_id_set voters;
     struct raft_id_set learners;
 };
 
-/* One change; the words for what cannot be, or NULL. */
-static const char *change_seats(struct seats *seats, enum wire_change_kind kind, raft_id id, bool is_learner)
+/* Applies one change. Returns why it is invalid, or NULL. */
+static const char *apply_change(struct roles *roles, enum wire_change_kind kind, raft_id id, bool is_learner)
 {
-    bool votes = check_is_listed(&seats->voters, id);
-    bool learns = check_is_listed(&seats->learners, id);
+    bool votes = check_is_listed(&roles->voters, id);
+    bool learns = check_is_listed(&roles->learners, id);
     switch (kind) {
     case WIRE_CHANGE_ADD:
-        put_in(is_learner ? &seats->learners : &seats->voters, id);
-        return votes || learns ? "adds a member that is there already" : NULL;
+        add_id(is_learner ? &roles->learners : &roles->voters, id);
+        return votes || learns ? "adds an existing member" : NULL;
     case WIRE_CHANGE_REMOVE:
-        take_out(&seats->voters, id);
-        take_out(&seats->learners, id);
-        return votes || learns ? NULL : "removes a member that is not there";
+        remove_id(&roles->voters, id);
+        remove_id(&roles->learners, id);
+        return votes || learns ? NULL : "removes an unknown member";
     case WIRE_CHANGE_PROMOTE:
-        take_out(&seats->learners, id);
-        put_in(&seats->voters, id);
-        return learns ? NULL : "promotes a member that is no learner";
+        remove_id(&roles->learners, id);
+        add_id(&roles->voters, id);
+        return learns ? NULL : "promotes a member that is not a learner";
     case WIRE_CHANGE_DEMOTE:
-        take_out(&seats->voters, id);
-        put_in(&seats->learners, id);
-        return votes ? NULL : "demotes a member that does not vote";
+        remove_id(&roles->voters, id);
+        add_id(&roles->learners, id);
+        return votes ? NULL : "demotes a member that is not a voter";
     case WIRE_CHANGE_UPDATE:
-        return votes || learns ? NULL : "gives an address to a member that is not there";
+        return votes || learns ? NULL : "updates the address of an unknown member";
     case WIRE_CHANGE_KIND_COUNT:
         break;
     }
     return NULL;
 }
 
-/* The changes that a request asks for; `single` is the room for one. */
+/* Lists a request's changes; `single` is storage for a request with only one. */
 static uint32_t changes_of(const struct wire_request *request, struct wire_change *single,
                            const struct wire_change **changes)
 {
@@ -135,13 +135,13 @@ static void note_address(struct check_cluster *cluster, raft_index index, const 
     memcpy(address->url, subject->peer_url.data, size);
 }
 
-/* --- the verdicts --- */
+/* --- checks --- */
 
-static void judge(struct check *check, uint64_t now, struct check_member *member, raft_index index,
-                  const struct wire_request *request, const struct raft_conf_state *before,
-                  const struct raft_conf_state *after)
+static void verify_change(struct check *check, uint64_t now, struct check_member *member, raft_index index,
+                          const struct wire_request *request, const struct raft_conf_state *before,
+                          const struct raft_conf_state *after)
 {
-    struct seats seats = {.voters = before->voters, .learners = learners_of(before)};
+    struct roles roles = {.voters = before->voters, .learners = learners_of(before)};
     struct wire_change single = {0};
     const struct wire_change *changes = NULL;
     uint32_t count = request ? changes_of(request, &single, &changes) : 0;
@@ -149,28 +149,31 @@ static void judge(struct check *check, uint64_t now, struct check_member *member
     raft_id subject = RAFT_NONE;
     for (uint32_t i = 0; i < count && !wrong; i++) {
         subject = changes[i].member.id;
-        wrong = change_seats(&seats, changes[i].kind, subject, changes[i].member.is_learner);
+        wrong = apply_change(&roles, changes[i].kind, subject, changes[i].member.is_learner);
     }
     struct raft_id_set learners = learners_of(after);
     if (wrong) {
         check_found(check, member->cluster, CHECK_CONFIGURATION, now, member->number,
-                    "entry %" PRIu64 " %s: %s", index, wrong, check_name_of(check, member->cluster, subject));
-    } else if (!is_same_set(&seats.voters, &after->voters) || !is_same_set(&seats.learners, &learners)) {
+                    "invalid membership change: entry %" PRIu64 " %s: %s", index, wrong,
+                    check_name_of(check, member->cluster, subject));
+    } else if (!is_same_set(&roles.voters, &after->voters) || !is_same_set(&roles.learners, &learners)) {
         check_found(check, member->cluster, CHECK_CONFIGURATION, now, member->number,
-                    "entry %" PRIu64 " (%s) turns %" PRIu32 " voters and %" PRIu32 " learners into %" PRIu32
-                    " and %" PRIu32 ", but asks for %" PRIu32 " and %" PRIu32,
+                    "wrong membership: entry %" PRIu64 " (%s) changed %" PRIu32 " voters and %" PRIu32
+                    " learners into %" PRIu32 " and %" PRIu32 ", expected the requested sets of %" PRIu32
+                    " and %" PRIu32,
                     index, request ? wire_request_text(request->kind) : "no request", before->voters.count,
-                    before->learners.count, after->voters.count, learners.count, seats.voters.count,
-                    seats.learners.count);
+                    before->learners.count, after->voters.count, learners.count, roles.voters.count,
+                    roles.learners.count);
     } else if (learners.count > learners_of(before).count && check->options.learners_max > 0 &&
                learners.count > check->options.learners_max) {
         check_found(check, member->cluster, CHECK_CONFIGURATION, now, member->number,
-                    "entry %" PRIu64 " makes %" PRIu32 " learners, and %" PRIu32 " are allowed", index,
-                    learners.count, check->options.learners_max);
+                    "too many learners: entry %" PRIu64 " results in %" PRIu32
+                    " learners, expected at most %" PRIu32,
+                    index, learners.count, check->options.learners_max);
     }
 }
 
-/* Is it a change of the configuration? `*request` is what it carries; NULL: nothing. */
+/* Decodes a configuration change. `*request` is the client request that it carries, or NULL. */
 static bool read_change(const struct raft_entry *entry, struct base_arena *arena,
                         struct wire_proposal *proposal, const struct wire_request **request)
 {
@@ -185,8 +188,8 @@ static bool read_change(const struct raft_entry *entry, struct base_arena *arena
     return true;
 }
 
-/* What a leader has both applied and on its own disk it knows itself to hold. */
-static raft_index held_for_sure(const struct check_member *leader)
+/* A lower bound on the leader's own match index. */
+static raft_index own_match_index(const struct check_member *leader)
 {
     return leader->applied < leader->disk.index ? leader->applied : leader->disk.index;
 }
@@ -202,7 +205,7 @@ void check_membership_proposed(struct check *check, uint64_t now, const struct c
     struct wire_change single = {0};
     const struct wire_change *changes = NULL;
     uint32_t count = request ? changes_of(request, &single, &changes) : 0;
-    raft_index held = held_for_sure(leader);
+    raft_index held = own_match_index(leader);
     for (uint32_t i = 0; i < count; i++) {
         const struct check_identity *learner = check_identity_of(leader->cluster, changes[i].member.id);
         if (changes[i].kind != WIRE_CHANGE_PROMOTE || learner->is_wiped || learner->has_lost) {
@@ -212,8 +215,9 @@ void check_membership_proposed(struct check *check, uint64_t now, const struct c
         raft_index has = machine ? (machine->is_log_known ? machine->log : machine->disk).index : 0;
         if (has < held - held / 10) {
             check_found(check, leader->cluster, CHECK_CONFIGURATION, now, leader->number,
-                        "m%" PRIu32 " leads term %" PRIu64 " and promotes %s by entry %" PRIu64
-                        ", whose log ends at %" PRIu64 " of %" PRIu64,
+                        "lagging learner promoted: m%" PRIu32 ", leader of term %" PRIu64
+                        ", promoted %s in entry %" PRIu64 ", but the learner's log ends at %" PRIu64
+                        ", expected nine tenths of %" PRIu64,
                         leader->number, leader->term, check_name(check, learner), entry->index, has, held);
         }
     }
@@ -241,9 +245,9 @@ void check_membership_applied(struct check *check, uint64_t now, struct check_me
             note_address(member->cluster, entry->index, &changes[i].member);
         }
     }
-    /* The founding entries are in force all at once where they are written. */
+    /* The bootstrap entries of term 1 take effect together, as soon as they are written. */
     if (entry->term > 1 && before->voters.count > 0) {
-        judge(check, now, member, entry->index, request, before, after);
+        verify_change(check, now, member, entry->index, request, before, after);
         if (count > 0) {
             check_history_changed(check, now, member, entry->index, request);
         }
@@ -256,11 +260,11 @@ bool check_membership_is_made(const struct wire_response *response, const struct
 {
     const struct wire_member *found = NULL;
     for (uint32_t i = 0; i < response->member_count; i++) {
-        const struct wire_member *told = &response->members[i];
+        const struct wire_member *listed = &response->members[i];
         bool is_it = change->kind == WIRE_CHANGE_ADD
-                         ? base_bytes_equal(told->peer_url, change->member.peer_url) && told->id != former
-                         : told->id == change->member.id;
-        found = is_it ? told : found;
+                         ? base_bytes_equal(listed->peer_url, change->member.peer_url) && listed->id != former
+                         : listed->id == change->member.id;
+        found = is_it ? listed : found;
     }
     switch (change->kind) {
     case WIRE_CHANGE_ADD:
@@ -289,9 +293,10 @@ void check_membership_changed(struct check *check, uint64_t now, uint32_t client
         check_arm(check, CHECK_CONFIGURATION);
         if (!check_membership_is_made(response, &changes[i], RAFT_NONE)) {
             check_found(check, cluster, CHECK_CONFIGURATION, now, client,
-                        "client %" PRIu32 " was told by %s that it is done (%s), but not by the %" PRIu32
-                        " members in the same answer",
-                        client, check_name_of(check, cluster, response->member_id),
+                        "membership change missing: client %" PRIu32
+                        " got an acknowledgement from %s (%s), but the %" PRIu32
+                        " members in that reply do not reflect it",
+                        check_client_number(client), check_name_of(check, cluster, response->member_id),
                         wire_request_text(request->kind), response->member_count);
             return;
         }
@@ -322,30 +327,30 @@ void check_membership_told(struct check *check, uint64_t now, uint32_t client,
     check_arm(check, CHECK_CONFIGURATION);
     if (response->applied < known_index) {
         check_found(check, cluster, CHECK_CONFIGURATION, now, client,
-                    "client %" PRIu32
-                    " asked who the members are, and %s answered what it knows after entry %" PRIu64
-                    ", but somebody had been told before of a change by entry %" PRIu64,
-                    client, check_name_of(check, cluster, response->member_id), response->applied,
-                    known_index);
+                    "stale member list: client %" PRIu32 " got a list from %s as of entry %" PRIu64
+                    ", but a client had already seen the change in entry %" PRIu64,
+                    check_client_number(client), check_name_of(check, cluster, response->member_id),
+                    response->applied, known_index);
         return;
     }
     for (uint32_t i = 0; i < response->member_count; i++) {
-        const struct wire_member *told = &response->members[i];
+        const struct wire_member *listed = &response->members[i];
         const struct check_address *known = NULL;
         for (uint32_t slot = 0; slot < addresses->count; slot++) {
             const struct check_address *address = &addresses->list[slot];
             bool is_later = !known || address->index >= known->index;
-            if (address->id == told->id && address->index <= response->applied && is_later) {
+            if (address->id == listed->id && address->index <= response->applied && is_later) {
                 known = address;
             }
         }
-        if (known && known->digest != base_hash_bytes(1, told->peer_url)) {
+        if (known && known->digest != base_hash_bytes(1, listed->peer_url)) {
             check_found(check, cluster, CHECK_CONFIGURATION, now, client,
-                        "client %" PRIu32 " was told by %s, after entry %" PRIu64
-                        ", that %s lives at %.*s, but entry %" PRIu64 " says %s",
-                        client, check_name_of(check, cluster, response->member_id), response->applied,
-                        check_name_of(check, cluster, told->id), (int)told->peer_url.size,
-                        (const char *)told->peer_url.data, known->index, known->url);
+                        "wrong peer address: client %" PRIu32 " got a list from %s, as of entry %" PRIu64
+                        ", that has %s at %.*s, but entry %" PRIu64 " set it to %s",
+                        check_client_number(client), check_name_of(check, cluster, response->member_id),
+                        response->applied, check_name_of(check, cluster, listed->id),
+                        (int)listed->peer_url.size, (const char *)listed->peer_url.data, known->index,
+                        known->url);
             return;
         }
     }

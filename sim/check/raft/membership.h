@@ -1,6 +1,5 @@
-/* The judge of who belongs to the cluster: who votes, who learns and where a member lives
- * change by the request that says so, and by nothing else; a promotion needs a learner that
- * was there, a removal a member (core/member/README.md §2.9). A part of `configuration`. */
+/* Part of `configuration`: voters, learners and addresses change only as valid requests specify
+ * (core/member/README.md §2.9). */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_RAFT_MEMBERSHIP_H
 #define SIM_CHECK_RAFT_MEMBERSHIP_H
@@ -10,7 +9,7 @@
 struct check_cluster;
 struct check_member;
 
-/* Where a member lives from an entry on. */
+/* A member's peer address from `index` onwards. */
 struct check_address {
     raft_index index;
     raft_id id;
@@ -18,7 +17,7 @@ struct check_address {
     char url[40];
 };
 
-/* Of one cluster, by index. */
+/* One cluster's addresses, in log order. */
 struct check_addresses {
     struct check_address *list;
     uint32_t count;
@@ -26,21 +25,22 @@ struct check_addresses {
 };
 
 void check_addresses_release(struct check_addresses *addresses);
-/* A leader appended `entry`. Whoever it promotes must be there: its log is not further behind than a learner's
- * may be. */
+/* A leader appended `entry`. Any learner that it promotes must have caught up. */
 void check_membership_proposed(struct check *check, uint64_t now, const struct check_member *leader,
                                const struct raft_entry *entry);
 /* `entry` took effect for the first time, and turned the configuration `before` into `after`. */
 void check_membership_applied(struct check *check, uint64_t now, struct check_member *member,
                               const struct raft_entry *entry, enum base_status status,
                               const struct raft_conf_state *before, const struct raft_conf_state *after);
-/* A client was told that the change it asked for is made, and who the members are now. */
+/* A client's membership change was acknowledged. The reply's member list must reflect it. */
 void check_membership_changed(struct check *check, uint64_t now, uint32_t client,
                               const struct wire_request *request, const struct wire_response *response,
                               struct check_cluster *cluster);
-/* What a request asks to be changed, whoever asks; 0: nothing. Who joins has no id yet. */
+/* A digest of the requested changes, or 0 if there are none. It omits the ids of new members, which the
+ * server assigns. */
 uint64_t check_membership_digest(const struct wire_request *request);
-/* A client was told who the members are. `known_index`: the last change that anybody had been told of when it asked. */
+/* A client received the member list. `known_index` is the last change that any client had seen before the
+ * request. */
 void check_membership_told(struct check *check, uint64_t now, uint32_t client,
                            const struct wire_response *response, struct check_cluster *cluster,
                            raft_index known_index);

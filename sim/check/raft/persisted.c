@@ -76,8 +76,8 @@ static void grant(struct check *check, uint64_t now, struct check_member *member
     if (durable_term(member) < message->term ||
         (member->disk_term == message->term && member->disk_vote != message->to)) {
         check_found(check, member->cluster, CHECK_PERSISTED, now, member->number,
-                    "m%" PRIu32 " sent %s its vote of term %" PRIu64 ", but its disk knows of term %" PRIu64
-                    " and a vote for %s",
+                    "vote not durable: m%" PRIu32 " sent %s its vote of term %" PRIu64
+                    ", but its durable state is term %" PRIu64 " with a vote for %s",
                     member->number, check_name_of(check, member->cluster, message->to), message->term,
                     member->disk_term, check_name_of(check, member->cluster, member->disk_vote));
     }
@@ -91,8 +91,8 @@ static void acknowledge(struct check *check, uint64_t now, struct check_member *
     }
     if (member->identity->promised_term > message->term) {
         check_found(check, member->cluster, CHECK_VOTE, now, member->number,
-                    "m%" PRIu32 " acknowledged entry %" PRIu64 " in term %" PRIu64
-                    ", but has voted or acknowledged in term %" PRIu64 " before",
+                    "acknowledgement in an old term: m%" PRIu32 " acknowledged entry %" PRIu64
+                    " in term %" PRIu64 ", after voting or acknowledging in term %" PRIu64,
                     member->number, message->index, message->term, member->identity->promised_term);
     } else {
         member->identity->promised_term = message->term;
@@ -103,8 +103,8 @@ static void acknowledge(struct check *check, uint64_t now, struct check_member *
     check_arm(check, CHECK_PERSISTED);
     if (durable_term(member) < message->term) {
         check_found(check, member->cluster, CHECK_PERSISTED, now, member->number,
-                    "m%" PRIu32 " acknowledged entry %" PRIu64 " in term %" PRIu64
-                    ", but its disk knows of term %" PRIu64,
+                    "term not durable: m%" PRIu32 " acknowledged entry %" PRIu64 " in term %" PRIu64
+                    ", but its durable state is term %" PRIu64,
                     member->number, message->index, message->term, durable_term(member));
     }
     if (member->disk.term > message->term) {
@@ -112,7 +112,7 @@ static void acknowledge(struct check *check, uint64_t now, struct check_member *
     }
     if (member->disk.index < message->index) {
         check_found(check, member->cluster, CHECK_PERSISTED, now, member->number,
-                    "m%" PRIu32 " acknowledged entry %" PRIu64
+                    "entry not durable: m%" PRIu32 " acknowledged entry %" PRIu64
                     " to %s, but its disk holds entries up to %" PRIu64,
                     member->number, message->index, check_name_of(check, member->cluster, message->to),
                     member->disk.index);
@@ -126,7 +126,7 @@ static void acknowledge(struct check *check, uint64_t now, struct check_member *
                                  check_lineage_term(&member->cluster->lineage, member->log, message->index)};
     if (held.term != 0 && !is_durable(member, held)) {
         check_found(check, member->cluster, CHECK_PERSISTED, now, member->number,
-                    "m%" PRIu32 " acknowledged entry %" PRIu64 " of term %" PRIu64
+                    "entry not durable: m%" PRIu32 " acknowledged entry %" PRIu64 " of term %" PRIu64
                     ", but its disk holds one of term %" PRIu64,
                     member->number, held.index, held.term,
                     check_lineage_term(&member->cluster->lineage, member->disk, held.index));
@@ -144,8 +144,8 @@ static void stand(struct check *check, uint64_t now, struct check_member *member
     check_arm(check, CHECK_PERSISTED);
     if (durable_term(member) < message->term) {
         check_found(check, member->cluster, CHECK_PERSISTED, now, member->number,
-                    "m%" PRIu32 " asked %s for its vote in term %" PRIu64
-                    ", but its disk knows of term %" PRIu64,
+                    "term not durable: m%" PRIu32 " asked %s for its vote in term %" PRIu64
+                    ", but its durable state is term %" PRIu64,
                     member->number, check_name_of(check, member->cluster, message->to), message->term,
                     durable_term(member));
     }
@@ -200,8 +200,8 @@ void check_persisted_won(struct check *check, uint64_t now, struct check_member 
         check_vote_promised(check, now, member, member->term, member->identity->id);
     } else if (!won_by_others(member)) {
         check_found(check, member->cluster, CHECK_PERSISTED, now, member->number,
-                    "m%" PRIu32 " became leader of term %" PRIu64
-                    " by its own vote, but its disk knows of term %" PRIu64 " and a vote for %s",
+                    "vote not durable: m%" PRIu32 " counted its own vote to become leader of term %" PRIu64
+                    ", but its durable state is term %" PRIu64 " with a vote for %s",
                     member->number, member->term, member->disk_term,
                     check_name_of(check, member->cluster, member->disk_vote));
     }
@@ -227,8 +227,9 @@ void check_persisted_match(struct check *check, uint64_t now, struct check_membe
     check_arm(check, CHECK_PERSISTED);
     if (held.term != 0 && !is_durable(holder, held) && !check_loss_held(member->cluster, peer, held)) {
         check_found(check, member->cluster, CHECK_PERSISTED, now, member->number,
-                    "m%" PRIu32 " leads term %" PRIu64 " and counts entry %" PRIu64 " of term %" PRIu64
-                    " as on %s, whose disk holds entries up to %" PRIu64 " of term %" PRIu64,
+                    "replica not durable: m%" PRIu32 ", leader of term %" PRIu64 ", counted entry %" PRIu64
+                    " of term %" PRIu64 " as replicated on %s, whose disk holds entries up to %" PRIu64
+                    " of term %" PRIu64,
                     member->number, member->term, held.index, held.term, check_name(check, peer),
                     holder->disk.index, holder->disk.term);
     }
@@ -281,8 +282,9 @@ void check_persisted_quorum(struct check *check, uint64_t now, struct check_memb
         uint32_t count = count_durable(check, half, member->cluster, tip);
         if (count < half->count / 2 + 1) {
             check_found(check, member->cluster, CHECK_COMMIT, now, member->number,
-                        "m%" PRIu32 " leads term %" PRIu64 " and committed entry %" PRIu64 " of term %" PRIu64
-                        ", but it is durable on %" PRIu32 " of %" PRIu32 " voters",
+                        "committed without a quorum: m%" PRIu32 ", leader of term %" PRIu64
+                        ", committed entry %" PRIu64 " of term %" PRIu64 ", but it is durable on %" PRIu32
+                        " of %" PRIu32 " voters",
                         member->number, member->term, tip.index, tip.term, count, half->count);
         }
     }

@@ -5,10 +5,11 @@
 
 #include <inttypes.h>
 
-/* A member's first timeout may be shorter (etcd: advanceTicks). It is over by then, unless the member was paused. */
+/* A member's first election timeout may be shortened (etcd: advanceTicks). It has passed after this time,
+ * unless the member was paused. */
 #define START_NS UINT64_C(10000000000)
 
-/* A member that was removed is not listened to. */
+/* Members ignore messages from a removed leader. */
 static bool is_voter(const struct check_member *member, raft_id id)
 {
     for (uint32_t half = 0; half < 2; half++) {
@@ -23,18 +24,18 @@ static bool is_voter(const struct check_member *member, raft_id id)
 
 bool check_sticky_is_bound(const struct check *check, uint64_t now, const struct check_member *member)
 {
-    uint64_t patience_ns = check->options.election_ns / 2;
+    uint64_t window_ns = check->options.election_ns / 2;
     const struct check_heard *heard = &member->heard;
-    bool hears = heard->leader_ns != 0 && heard->term == member->term && now - heard->leader_ns < patience_ns;
+    bool hears = heard->leader_ns != 0 && heard->term == member->term && now - heard->leader_ns < window_ns;
     return check->options.is_sticky &&
-           (hears || (now >= patience_ns && check_leading_is_backed(member, now - patience_ns)));
+           (hears || (now >= window_ns && check_leading_is_backed(member, now - window_ns)));
 }
 
 void check_sticky_received(uint64_t now, struct check_member *member, const struct raft_message *message)
 {
     enum raft_message_type type = message->type;
     if (type == RAFT_MSG_SNAP) {
-        return; /* Only announced: Raft hears of it once its state is there. */
+        return; /* Raft receives the message only after the snapshot's data has arrived. */
     }
     if (type == RAFT_MSG_APP || type == RAFT_MSG_HEARTBEAT) {
         if (message->term >= member->term && is_voter(member, message->from)) {
@@ -47,7 +48,7 @@ void check_sticky_received(uint64_t now, struct check_member *member, const stru
         raft_term next = message->term + 1;
         member->identity->handed[next % CHECK_VOTES_KEPT] = next;
     } else if (type != RAFT_MSG_VOTE && type != RAFT_MSG_PRE_VOTE && message->term > member->term) {
-        member->heard.leader_ns = 0; /* There is a later term, and nobody said who leads that. */
+        member->heard.leader_ns = 0; /* A later term has begun, and its leader is unknown. */
         member->heard.told_term = message->term;
     }
 }
@@ -61,7 +62,7 @@ void check_sticky_voted(struct check *check, uint64_t now, struct check_member *
     }
     if (vote == RAFT_NONE && member->role == RAFT_LEADER && heard->told_term < term &&
         check_sticky_is_bound(check, now, member)) {
-        heard->leader_ns = now; /* Somebody asks for its vote, and it is to go on itself. */
+        heard->leader_ns = now; /* A leader with a quorum must ignore vote requests too. */
         heard->term = member->led_term;
         heard->next_term = 0;
     }
@@ -83,8 +84,9 @@ void check_sticky_voted(struct check *check, uint64_t now, struct check_member *
     uint64_t silence_ns = now - heard->leader_ns;
     if (silence_ns < check->options.election_ns / 2) {
         check_found(check, member->cluster, CHECK_STICKY, now, member->number,
-                    "m%" PRIu32 " votes for %s in term %" PRIu64 ", but heard the leader of term %" PRIu64
-                    " %.1f ms before, and an election timeout is %.0f ms",
+                    "disruptive vote: m%" PRIu32 " voted for %s in term %" PRIu64
+                    ", although it heard from the leader of term %" PRIu64
+                    " only %.1f ms earlier (election timeout %.0f ms)",
                     member->number, check_name_of(check, member->cluster, vote), term, heard->term,
                     (double)silence_ns / 1e6, (double)check->options.election_ns / 1e6);
     }
@@ -94,8 +96,8 @@ void check_sticky_stands(struct check *check, uint64_t now, const struct check_m
 {
     const struct check_heard *heard = &member->heard;
     uint64_t since_ns = heard->voted_ns > heard->leader_ns ? heard->voted_ns : heard->leader_ns;
-    /* Its time can be over in the very instant in which it hears somebody. Where a processor is slow, what the
-     * leader said waits, and all the ticks since then come behind it. */
+    /* The timeout may expire at the instant that a message arrives. On a slow CPU, a queued heartbeat is
+     * followed at once by all the ticks that accumulated behind it. */
     if (member->role != RAFT_FOLLOWER || since_ns == 0 || since_ns == now || !check->options.is_patient ||
         !heard->is_settled || member->is_hindered ||
         member->identity->handed[term % CHECK_VOTES_KEPT] == term) {
@@ -104,10 +106,10 @@ void check_sticky_stands(struct check *check, uint64_t now, const struct check_m
     check_arm(check, CHECK_STICKY);
     if (now - since_ns < check->options.election_ns / 2) {
         check_found(check, member->cluster, CHECK_STICKY, now, member->number,
-                    "m%" PRIu32 " stands for election in term %" PRIu64
-                    ", but %s %.1f ms before, and an election timeout is %.0f ms",
+                    "premature election: m%" PRIu32 " campaigned in term %" PRIu64
+                    ", although it %s only %.1f ms earlier (election timeout %.0f ms)",
                     member->number, term,
-                    heard->voted_ns > heard->leader_ns ? "gave its vote" : "heard its leader",
+                    heard->voted_ns > heard->leader_ns ? "granted a vote" : "heard from its leader",
                     (double)(now - since_ns) / 1e6, (double)check->options.election_ns / 1e6);
     }
 }

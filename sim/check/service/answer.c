@@ -113,7 +113,7 @@ static bool same_record(struct check_trial *trial, const struct kv_record *recor
                         const struct check_change *version, bool keys_only)
 {
     if (!base_bytes_equal(record->key, version->key->name)) {
-        return fail(trial, "found key \"%.*s\" where \"%.*s\" stands", shown(record->key),
+        return fail(trial, "returned key \"%.*s\", expected \"%.*s\"", shown(record->key),
                     (const char *)record->key.data, shown(version->key->name),
                     (const char *)version->key->name.data);
     }
@@ -126,9 +126,11 @@ static bool same_record(struct check_trial *trial, const struct kv_record *recor
                     (uint64_t)record->lease, version->revision, version->version, (uint64_t)version->lease);
     }
     if (!keys_only && check_value_digest(record->value) != version->value) {
-        return fail(trial, "found the value \"%.*s\" of \"%.*s\", which was not put at revision %" PRId64,
-                    shown(record->value), (const char *)record->value.data, shown(record->key),
-                    (const char *)record->key.data, version->revision);
+        return fail(
+            trial,
+            "returned the value \"%.*s\" for \"%.*s\", which differs from the value put at revision %" PRId64,
+            shown(record->value), (const char *)record->value.data, shown(record->key),
+            (const char *)record->key.data, version->revision);
     }
     return true;
 }
@@ -166,7 +168,7 @@ static bool sorted_is_right(struct check_trial *trial, const struct kv_op *op, c
             return true;
         }
         if (!version || !check_range_has(op->key, op->range_end, record->key)) {
-            return fail(trial, "found \"%.*s\", which is not there", shown(record->key),
+            return fail(trial, "returned \"%.*s\", which does not exist in the range", shown(record->key),
                         (const char *)record->key.data);
         }
         if (!same_record(trial, record, version, (op->flags & KV_KEYS_ONLY) != 0)) {
@@ -183,7 +185,7 @@ static bool sorted_is_right(struct check_trial *trial, const struct kv_op *op, c
             order = base_bytes_compare(record->value, before->value);
         }
         if (op->sort_order == KV_SORT_DESCEND ? order > 0 : order < 0) {
-            return fail(trial, "found \"%.*s\" out of the order asked for", shown(record->key),
+            return fail(trial, "returned \"%.*s\" out of the requested order", shown(record->key),
                         (const char *)record->key.data);
         }
     }
@@ -240,10 +242,11 @@ static bool range_is_right(struct check_trial *trial, const struct kv_op *op, co
                     result->record_count, result->count, expected, count);
     }
     if (op->limit > 0 && !(op->flags & KV_COUNT_ONLY) && result->more != (count > op->limit)) {
-        return fail(trial, "says that there %s more", result->more ? "is" : "is no");
+        return fail(trial, "wrongly reported that there %s more data", result->more ? "is" : "is no");
     }
     if (!is_plain && ahead >= result->record_count && result->record_count > 0) {
-        return fail(trial, "found %" PRIu32 " records, but %" PRIu32 " others come before the last of them",
+        return fail(trial,
+                    "returned %" PRIu32 " records, but omitted %" PRIu32 " that sort before the last one",
                     result->record_count, ahead + 1 - result->record_count);
     }
     return is_plain || sorted_is_right(trial, op, result);
@@ -281,12 +284,13 @@ static bool previous_is_right(struct check_trial *trial, const struct kv_op *op,
                               const struct check_change *version)
 {
     if (!(op->flags & KV_PREV_KV)) {
-        return result->record_count == 0 || fail(trial, "told what \"%.*s\" was before, and was not asked to",
-                                                 shown(op->key), (const char *)op->key.data);
+        return result->record_count == 0 ||
+               fail(trial, "returned the previous value of \"%.*s\" without prev_kv", shown(op->key),
+                    (const char *)op->key.data);
     }
     if (slot >= result->record_count) {
-        return fail(trial, "did not tell what \"%.*s\" was before", shown(version->key->name),
-                    (const char *)version->key->name.data);
+        return fail(trial, "omitted the previous value of \"%.*s\" despite prev_kv",
+                    shown(version->key->name), (const char *)version->key->name.data);
     }
     return same_record(trial, &result->records[slot], version, false);
 }
@@ -306,7 +310,8 @@ static const struct check_change *next_change(struct check_trial *trial)
 static bool try_put(struct check_trial *trial, const struct kv_op *op, const struct kv_result *result)
 {
     if (!trial->is_writer) {
-        return fail(trial, "put \"%.*s\" without a change", shown(op->key), (const char *)op->key.data);
+        return fail(trial, "put \"%.*s\" without creating a revision", shown(op->key),
+                    (const char *)op->key.data);
     }
     const struct check_change *before = seen_name(trial, op->key);
     const struct check_change *change = next_change(trial);
@@ -318,14 +323,14 @@ static bool try_put(struct check_trial *trial, const struct kv_op *op, const str
     int64_t lease = op->flags & KV_IGNORE_LEASE && before ? before->lease : op->lease;
     bool is_inherited = op->flags & (KV_IGNORE_VALUE | KV_IGNORE_LEASE) && !before;
     if (!is_inherited && (change->value != value || change->lease != lease)) {
-        return fail(trial, "put \"%.*s\", but another value or lease stands at revision %" PRId64,
+        return fail(trial, "put \"%.*s\", but the store has another value or lease at revision %" PRId64,
                     shown(op->key), (const char *)op->key.data, trial->revision);
     }
     if (before && !trial->is_open && !previous_is_right(trial, op, result, 0, before)) {
         return false;
     }
     if (!before && !trial->is_open && op->flags & KV_PREV_KV && result->record_count > 0) {
-        return fail(trial, "told of a \"%.*s\" before it existed", shown(op->key),
+        return fail(trial, "returned a previous value for \"%.*s\", which did not exist", shown(op->key),
                     (const char *)op->key.data);
     }
     trial->sub++;
@@ -349,7 +354,7 @@ static bool try_delete(struct check_trial *trial, const struct kv_op *op, const 
             continue;
         }
         if (!trial->is_writer) {
-            return fail(trial, "left \"%.*s\" of revision %" PRId64, shown(key->name),
+            return fail(trial, "did not delete \"%.*s\" of revision %" PRId64, shown(key->name),
                         (const char *)key->name.data, version->revision);
         }
         const struct check_change *change = next_change(trial);
@@ -475,7 +480,7 @@ static bool try_txn(struct check_trial *trial, const struct kv_txn *txn, const s
     const struct kv_op *ops = result->succeeded ? txn->success : txn->failure;
     uint32_t count = result->succeeded ? txn->success_count : txn->failure_count;
     if (result->result_count != count) {
-        return fail(trial, "gave %" PRIu32 " results, expected %" PRIu32, result->result_count, count);
+        return fail(trial, "returned %" PRIu32 " results, expected %" PRIu32, result->result_count, count);
     }
     for (uint32_t slot = 0; slot < count; slot++) {
         if (!try_op(trial, &ops[slot], &result->results[slot])) {

@@ -18,8 +18,8 @@ void check_durability_settled(struct check *check, uint64_t now, struct check_me
     }
     if (revision < cluster->history.acknowledged) {
         check_found(check, cluster, CHECK_DURABILITY, now, member->number,
-                    "m%" PRIu32 " ended at revision %" PRId64 " (entry %" PRIu64 "), but revision %" PRId64
-                    " was acknowledged",
+                    "acknowledged write lost: m%" PRIu32 " ended at revision %" PRId64 " (entry %" PRIu64
+                    "), but revision %" PRId64 " was acknowledged",
                     member->number, revision, applied, cluster->history.acknowledged);
     }
 }
@@ -35,8 +35,9 @@ void check_durability_end(struct check *check, uint64_t now)
         if (settled > 0 && cluster->settled_count == 0 && cluster->history.acknowledged > 0 &&
             !check->options.is_exceeded) {
             check_found(check, cluster, CHECK_DURABILITY, now, 0,
-                        "cluster %" PRIx64 " is gone, but had acknowledged revision %" PRId64, cluster->id,
-                        cluster->history.acknowledged);
+                        "acknowledged write lost: cluster %" PRIx64
+                        " is gone, but had acknowledged revision %" PRId64,
+                        cluster->id, cluster->history.acknowledged);
         }
     }
 }

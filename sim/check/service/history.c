@@ -128,7 +128,7 @@ static bool take_call(struct check_calls *calls, uint64_t number, struct check_c
 static const char *verb(const struct wire_request *request)
 {
     if (request->kind != WIRE_KV) {
-        return check_membership_digest(request) != 0 ? "change of members" : "call";
+        return check_membership_digest(request) != 0 ? "membership change" : "call";
     }
     switch (request->op.kind) {
     case KV_RANGE:
@@ -166,9 +166,9 @@ void check_history_apply(struct check *check, uint64_t now, struct check_member 
     if (!ask || ask->applied == ask->asked) {
         struct base_bytes key = proposal->request.op.key;
         check_found(check, member->cluster, CHECK_HISTORY, now, member->number,
-                    "entry %" PRIu64 " is a %s of \"%.*s\" that took effect %s", index,
+                    "unrequested write: entry %" PRIu64 " is a %s of \"%.*s\" that took effect %s", index,
                     verb(&proposal->request), (int)(key.size < 64 ? key.size : 64), (const char *)key.data,
-                    ask ? "more often than it was called for" : "though no client has called for it");
+                    ask ? "more often than clients requested it" : "although no client requested it");
         return;
     }
     ask->applied++;
@@ -183,9 +183,9 @@ void check_history_changed(struct check *check, uint64_t now, struct check_membe
         ask->applied++;
     } else if (check->calls.is_used) {
         check_found(check, member->cluster, CHECK_HISTORY, now, member->number,
-                    "entry %" PRIu64 " is a change of members (%s) that took effect %s", index,
-                    wire_request_text(request->kind),
-                    ask ? "more often than it was called for" : "though no client has called for it");
+                    "unrequested write: entry %" PRIu64 " is a membership change (%s) that took effect %s",
+                    index, wire_request_text(request->kind),
+                    ask ? "more often than clients requested it" : "although no client requested it");
     }
 }
 
@@ -208,14 +208,16 @@ static void settle_write(struct check *check, uint64_t now, uint32_t client, con
     struct base_bytes key = subject_of(request);
     if (is_ok && ask->applied == 0) {
         check_found(check, cluster, CHECK_HISTORY, now, client,
-                    "client %" PRIu32 "'s %s of \"%.*s\" was acknowledged, but no member has applied it",
+                    "premature acknowledgement: client %" PRIu32
+                    "'s %s of \"%.*s\" was acknowledged, but no member has applied it",
                     check_client_number(client), verb(request), (int)key.size, (const char *)key.data);
     } else if (is_ok) {
         ask->applied--;
     } else if (ask->applied > ask->asked) {
         ask->applied = ask->asked;
         check_found(check, cluster, CHECK_HISTORY, now, client,
-                    "client %" PRIu32 "'s %s of \"%.*s\" was refused, but has taken effect",
+                    "rejected write applied: client %" PRIu32
+                    "'s %s of \"%.*s\" was rejected, but took effect",
                     check_client_number(client), verb(request), (int)key.size, (const char *)key.data);
     }
     forget_ask(&check->calls, ask);
@@ -235,8 +237,8 @@ static void judge_serial(struct check *check, uint64_t now, uint32_t client, con
     }
     if (response->revision < identity->serialized_revision && identity->serialized_ns < call->invoke_ns) {
         check_found(check, cluster, CHECK_HISTORY, now, client,
-                    "%s answered a serializable read at revision %" PRId64
-                    ", but had answered one at %" PRId64 " before it was asked",
+                    "revision decreased: %s served a serializable read at revision %" PRId64
+                    ", after serving one at revision %" PRId64,
                     check_name(check, identity), response->revision, identity->serialized_revision);
     }
 }
@@ -250,8 +252,8 @@ static bool bounds_hold(struct check *check, uint64_t now, uint32_t client, cons
     bool is_serial = request->kind == WIRE_KV && kv_is_serializable(&request->op);
     if (revision > cluster->store.revision) {
         check_found(check, cluster, CHECK_HISTORY, now, client,
-                    "client %" PRIu32 "'s %s was answered at revision %" PRId64
-                    ", but there are only %" PRId64,
+                    "revision without a write: client %" PRIu32 "'s %s returned revision %" PRId64
+                    ", but the newest is %" PRId64,
                     check_client_number(client), verb(request), revision, cluster->store.revision);
         return false;
     }
@@ -262,8 +264,8 @@ static bool bounds_hold(struct check *check, uint64_t now, uint32_t client, cons
     bool is_ordered = request->kind == WIRE_KV || request->kind == WIRE_COMPACT;
     if (is_ordered && call->cluster == cluster->slot && revision < call->floor) {
         check_found(check, cluster, CHECK_HISTORY, now, client,
-                    "client %" PRIu32 "'s %s was answered at revision %" PRId64 ", but revision %" PRId64
-                    " had been seen before it was called",
+                    "stale result: client %" PRIu32 "'s %s returned revision %" PRId64
+                    ", but revision %" PRId64 " had been seen before it was called",
                     check_client_number(client), verb(request), revision, call->floor);
         return false;
     }
@@ -280,13 +282,13 @@ static void judge_writer(struct check *check, uint64_t now, uint32_t client, con
     }
     if (call->cluster == cluster->slot && revision <= call->newest) {
         check_found(check, cluster, CHECK_HISTORY, now, client,
-                    "client %" PRIu32 "'s %s was acknowledged with revision %" PRId64
-                    ", but revision %" PRId64 " was there when it was called",
+                    "revision reused: client %" PRIu32 "'s %s was acknowledged with revision %" PRId64
+                    ", but revision %" PRId64 " existed before it was called",
                     check_client_number(client), verb(request), revision, call->newest);
     }
     if (check_store_claim(&cluster->store, revision)) {
         check_found(check, cluster, CHECK_HISTORY, now, client,
-                    "client %" PRIu32 "'s %s was acknowledged with revision %" PRId64
+                    "revision reused: client %" PRIu32 "'s %s was acknowledged with revision %" PRId64
                     ", but another write was acknowledged with it",
                     check_client_number(client), verb(request), revision);
     }
@@ -305,15 +307,15 @@ static void judge_refusal(struct check *check, uint64_t now, uint32_t client, co
     }
     if (response->status == BASE_FUTURE_REVISION && revision > 0 && revision <= call->floor) {
         check_found(check, cluster, CHECK_HISTORY, now, client,
-                    "client %" PRIu32 "'s %s of revision %" PRId64
-                    " was refused as future, but revision %" PRId64 " had been seen before",
+                    "stale result: client %" PRIu32 "'s %s of revision %" PRId64
+                    " was rejected as a future revision, but revision %" PRId64 " had been seen before",
                     check_client_number(client), verb(request), revision, call->floor);
     } else if (response->status == BASE_COMPACTED &&
                revision + (request->kind == WIRE_KV) > cluster->store.compacted) {
         /* The revision of a compaction can still be read. */
         check_found(check, cluster, CHECK_HISTORY, now, client,
-                    "client %" PRIu32 "'s %s of revision %" PRId64
-                    " was refused as compacted, but compaction got to %" PRId64,
+                    "wrong error: client %" PRIu32 "'s %s of revision %" PRId64
+                    " was rejected as compacted, but the compacted revision is %" PRId64,
                     check_client_number(client), verb(request), revision, cluster->store.compacted);
     }
 }
@@ -329,7 +331,7 @@ static void judge_answer(struct check *check, uint64_t now, uint32_t client, con
     if (verdict == CHECK_WRONG) {
         struct base_bytes key = request->op.key;
         check_found(check, cluster, CHECK_HISTORY, now, client,
-                    "client %" PRIu32 "'s %s of \"%.*s\" at revision %" PRId64 " %s",
+                    "wrong result: client %" PRIu32 "'s %s of \"%.*s\" at revision %" PRId64 " %s",
                     check_client_number(client), verb(request), (int)(key.size < 64 ? key.size : 64),
                     (const char *)key.data, response->revision, trial.reason);
     } else if (call->is_write && trial.is_writer && trial.sub > 0) {

@@ -169,7 +169,8 @@ static void require_no_keys(struct check *check, uint64_t now, struct check_memb
         const struct check_change *version = check_store_version(store, key, store->revision, INT64_MAX);
         if (version && version->lease == id) {
             check_found(check, member->cluster, CHECK_LEASE, now, member->number,
-                        "lease %" PRIx64 " was revoked, but its key \"%.*s\" of revision %" PRId64 " is left",
+                        "key outlived its lease: lease %" PRIx64
+                        " was revoked, but its key \"%.*s\" of revision %" PRId64 " remains",
                         (uint64_t)id, (int)(key->name.size < 64 ? key->name.size : 64),
                         (const char *)key->name.data, version->revision);
             return;
@@ -185,7 +186,8 @@ void check_lease_attached(struct check *check, uint64_t now, struct check_member
         return;
     }
     check_found(check, member->cluster, CHECK_LEASE, now, member->number,
-                "m%" PRIu32 " put key \"%.*s\" with lease %" PRIx64 ", but there is no such lease",
+                "key without a lease: m%" PRIu32 " put key \"%.*s\" with lease %" PRIx64
+                ", but there is no such lease",
                 member->number, (int)(key.size < 64 ? key.size : 64), (const char *)key.data, (uint64_t)id);
 }
 
@@ -211,8 +213,8 @@ static void revoked(struct check *check, uint64_t now, struct check_member *memb
     }
     if (now + allowance(check) < bound) {
         check_found(check, cluster, CHECK_LEASE, now, member->number,
-                    "lease %" PRIx64
-                    " was revoked at %s, but was promised until %s (renewed at %s, TTL %" PRId64 " s)",
+                    "lease ended early: lease %" PRIx64
+                    " was revoked at %s, expected it to last until %s (renewed at %s, TTL %" PRId64 " s)",
                     (uint64_t)id, check_seconds(check, now), check_seconds(check, bound),
                     check_seconds(check, record->renewed_ns), record->ttl_s);
     }
@@ -265,7 +267,8 @@ static void judge_note(struct check *check, uint64_t now, struct check_member *m
         record->unnoted_work_ns = lease->work_ns;
     } else if (lease->work_ns - record->unnoted_work_ns > LOST_ATTEMPTS_S * SECOND_NS) {
         check_found(check, member->cluster, CHECK_LEASE, now, lease->primary,
-                    "lease %" PRIx64 " has until %s, but nobody has written down since %s what is left of it",
+                    "checkpoint overdue: lease %" PRIx64
+                    " lasts until %s, but its remaining TTL has not been checkpointed since %s",
                     (uint64_t)record->id, check_seconds(check, end), check_seconds(check, record->noted_ns));
     }
 }
@@ -297,8 +300,8 @@ static void sweep(struct check *check, uint64_t now, struct check_member *member
             record->late_work_ns = lease->work_ns;
         } else if (lease->work_ns - record->late_work_ns > LOST_ATTEMPTS_S * SECOND_NS) {
             check_found(check, member->cluster, CHECK_LEASE, now, lease->primary,
-                        "lease %" PRIx64
-                        " is still there at %s, but was due by %s (renewed at %s, TTL %" PRId64 " s)",
+                        "lease did not expire: lease %" PRIx64
+                        " still exists at %s, but was due by %s (renewed at %s, TTL %" PRId64 " s)",
                         (uint64_t)record->id, check_seconds(check, now), check_seconds(check, due),
                         check_seconds(check, record->renewed_ns), record->ttl_long_s);
         }
@@ -325,9 +328,9 @@ void check_lease_rest(struct check *check, uint64_t now, struct check_cluster *c
         uint64_t due = record->is_present ? upper_bound(check, lease, record, pending) : UINT64_MAX;
         if (now > due && check_calm_since(check, due - SLACK_S * SECOND_NS)) {
             check_found(check, cluster, CHECK_LEASE, now, lease->primary,
-                        "lease %" PRIx64
-                        " is still there at %s, but was due by %s (renewed at %s, TTL %" PRId64
-                        " s), and nothing has failed since",
+                        "lease did not expire: lease %" PRIx64
+                        " still exists at %s, but was due by %s (renewed at %s, TTL %" PRId64
+                        " s) in a fault-free period",
                         (uint64_t)record->id, check_seconds(check, now), check_seconds(check, due),
                         check_seconds(check, record->renewed_ns), record->ttl_long_s);
             return;
@@ -481,8 +484,8 @@ void check_lease_renewed(struct check *check, uint64_t now, struct check_member 
     struct check_lease_record *record = find(lease, id);
     if (!record && !member->cluster->parent && !member->cluster->store.is_partial) {
         check_found(check, member->cluster, CHECK_LEASE, now, member->number,
-                    "m%" PRIu32 " renewed lease %" PRIx64 ", which nobody was ever granted", member->number,
-                    (uint64_t)id);
+                    "unknown lease renewed: m%" PRIu32 " renewed lease %" PRIx64 ", which was never granted",
+                    member->number, (uint64_t)id);
     }
     if (!record || lease->primary != member->number) {
         return;
@@ -532,8 +535,8 @@ void check_lapsed(struct check *check, uint64_t now, uint32_t client, int64_t le
         }
     }
     check_found(check, NULL, CHECK_LEASE, now, client,
-                "client %" PRIu32 " keeps lease %" PRIx64
-                " alive and had it at %s, but has it no more, and nothing has failed since",
+                "lease lost despite keepalives: client %" PRIu32 " lost lease %" PRIx64
+                ", which it held at %s, in a fault-free period",
                 check_client_number(client), (uint64_t)lease, check_seconds(check, since_ns));
 }
 
@@ -555,12 +558,14 @@ static void promised(struct check *check, uint64_t now, uint32_t client, const s
     check_arm(check, CHECK_LEASE);
     if (record->gone_ns < call->invoke_ns && !check->options.is_lease_unfenced) {
         check_found(check, cluster, CHECK_LEASE, now, client,
-                    "client %" PRIu32 " renewed lease %" PRIx64 " by a call of %s, but it was gone since %s",
+                    "revoked lease renewed: client %" PRIu32 " renewed lease %" PRIx64
+                    " with a request sent at %s, but it was revoked at %s",
                     check_client_number(client), (uint64_t)id, check_seconds(check, call->invoke_ns),
                     check_seconds(check, record->gone_ns));
     } else if (record->gone_ns >= call->invoke_ns && record->gone_ns + allowance(check) < bound) {
         check_found(check, cluster, CHECK_LEASE, now, client,
-                    "lease %" PRIx64 " was revoked at %s, but client %" PRIu32 " was promised %s",
+                    "lease ended early: lease %" PRIx64
+                    " was revoked at %s, but the TTL acknowledged to client %" PRIu32 " lasts until %s",
                     (uint64_t)id, check_seconds(check, record->gone_ns), check_client_number(client),
                     check_seconds(check, bound));
     }
@@ -575,8 +580,8 @@ static void denied(struct check *check, uint64_t now, uint32_t client, const str
     bool is_certain = !check->options.is_lease_unfenced && record && record->known_ns != 0;
     if (is_certain && record->is_present && record->known_ns < call->invoke_ns) {
         check_found(check, cluster, CHECK_LEASE, now, client,
-                    "client %" PRIu32 " was told at %s that there is no lease %" PRIx64
-                    ", but it was granted by entry %" PRIu64 ", and nobody has revoked it",
+                    "live lease not found: client %" PRIu32 " was told at %s that there is no lease %" PRIx64
+                    ", but entry %" PRIu64 " granted it and it was not revoked",
                     check_client_number(client), check_seconds(check, now), (uint64_t)id, record->granted);
         return;
     }
@@ -587,8 +592,8 @@ static void denied(struct check *check, uint64_t now, uint32_t client, const str
     check_arm(check, CHECK_LEASE);
     if (now + allowance(check) < bound) {
         check_found(check, cluster, CHECK_LEASE, now, client,
-                    "client %" PRIu32 " was told at %s that there is no lease %" PRIx64
-                    ", but it was promised until %s",
+                    "lease ended early: client %" PRIu32 " was told at %s that there is no lease %" PRIx64
+                    ", expected it to last until %s",
                     check_client_number(client), check_seconds(check, now), (uint64_t)id,
                     check_seconds(check, bound));
     }
@@ -602,8 +607,8 @@ static void judge_grant(struct check *check, uint64_t now, uint32_t client,
     least_s = least_s < request->ttl_s ? request->ttl_s : least_s;
     if (granted_s < least_s) {
         check_found(check, cluster, CHECK_LEASE, now, client,
-                    "client %" PRIu32 " was granted a lease of %" PRId64 " s, but asked for %" PRId64
-                    " s and %" PRId64 " s is the least",
+                    "TTL too short: client %" PRIu32 " was granted a lease of %" PRId64
+                    " s for a request of %" PRId64 " s, expected at least %" PRId64 " s",
                     check_client_number(client), granted_s, request->ttl_s, least_s);
     }
 }
@@ -616,7 +621,8 @@ static void judge_done(struct check *check, uint64_t now, uint32_t client, struc
     bool is_grant = kind == WIRE_LEASE_GRANT;
     if (is_grant ? !record || record->granted == 0 : record && record->is_present) {
         check_found(check, cluster, CHECK_LEASE, now, client,
-                    "client %" PRIu32 " was told that lease %" PRIx64 " is %s, but no member has done that",
+                    "premature acknowledgement: client %" PRIu32 " was told that lease %" PRIx64
+                    " is %s, but no member has applied that",
                     check_client_number(client), (uint64_t)id, is_grant ? "granted" : "revoked");
     }
 }

@@ -45,8 +45,9 @@ static void judge_token(struct check *check, uint64_t now, uint32_t client, stru
     if (!check->options.is_lossy &&
         (revision < token->revision || (revision == token->revision && client != token->client))) {
         check_found(check, NULL, CHECK_LOCK, now, client,
-                    "client %" PRIu32 " was given the lock \"%.*s\" with the fencing token %" PRId64
-                    ", but client %" PRIu32 " had been given it with %" PRId64,
+                    "fencing token did not increase: client %" PRIu32
+                    " acquired the lock \"%.*s\" with token %" PRId64 ", after client %" PRIu32
+                    " acquired it with token %" PRId64,
                     check_client_number(client), shown(name), (const char *)name.data, revision,
                     check_client_number(token->client), token->revision);
     }
@@ -67,11 +68,10 @@ void check_lock_take(struct check *check, uint64_t now, uint32_t client, struct 
         const struct check_hold *hold = &lock->holds[slot];
         if (hold->name == digest && hold->client != client) {
             check_found(check, NULL, CHECK_LOCK, now, client,
-                        "client %" PRIu32 " holds the lock \"%.*s\", but client %" PRIu32
+                        "two holders: client %" PRIu32 " holds the lock \"%.*s\", but client %" PRIu32
                         " has held it since %s",
                         check_client_number(client), shown(name), (const char *)name.data,
-                        check_client_number(hold->client),
-                        check_seconds(check, hold->since_ns));
+                        check_client_number(hold->client), check_seconds(check, hold->since_ns));
         } else if (hold->name == digest) {
             return; /* Taken twice by the same client: it holds it once. */
         }

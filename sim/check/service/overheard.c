@@ -50,8 +50,8 @@ void check_overheard_response(struct check *check, uint64_t now, struct check_me
     if (!open) {
         if (response->status != BASE_NO_LEADER) { /* That may also be the end of a watch. */
             check_found(check, member->cluster, CHECK_REPLY, now, member->number,
-                        "m%" PRIu32 " answered client %" PRIu32
-                        " once more, or what that has not asked (request %" PRIu64 ", \"%s\")",
+                        "duplicate or unsolicited reply: m%" PRIu32 " replied to client %" PRIu32
+                        " without a pending request (request %" PRIu64 ", \"%s\")",
                         member->number, check_client_number(client), response->id,
                         base_status_text(response->status));
         }

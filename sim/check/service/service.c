@@ -12,16 +12,16 @@
     (KIND(MEMBER_ADD) | KIND(MEMBER_REMOVE) | KIND(MEMBER_UPDATE) | KIND(MEMBER_PROMOTE) |                   \
      KIND(MEMBER_CHANGE))
 #define PROPOSED (KIND(KV) | KIND(COMPACT) | KIND(LEASE_GRANT) | KIND(LEASE_REVOKE) | KIND(ALARM) | CHANGES)
-#define PATIENT                                                                                              \
+#define WAITS_FOR_LEADER                                                                                     \
     (KIND(KV) | KIND(COMPACT) | KIND(LEASE_GRANT) | KIND(LEASE_REVOKE) | KIND(MEMBER_LIST) | KIND(ALARM))
-#define NOBODY KIND(LEASE_CHECKPOINT) /* No client asks for one. */
+#define INTERNAL_ONLY KIND(LEASE_CHECKPOINT) /* Clients never send this kind. */
 
 enum {
-    ALARMS_MAX = 32,    /* So many are kept at once. */
-    REQUEST_TIME_S = 5, /* A request is given up no sooner (core/member/README.md §2). */
+    ALARMS_MAX = 32,    /* The most that a member keeps active. */
+    REQUEST_TIME_S = 5, /* The shortest request timeout (core/member/README.md §2). */
 };
 
-/* The calls that a refusal can be about; 0: any. */
+/* The request kinds that may fail with each status; 0 is any. */
 static const uint32_t subjects[BASE_STATUS_COUNT] = {
     [BASE_LEADER_CHANGED] = KIND(KV) | KIND(MEMBER_LIST),
     [BASE_NOT_LEADER] = KIND(MOVE_LEADER),
@@ -41,9 +41,9 @@ static const uint32_t subjects[BASE_STATUS_COUNT] = {
     [BASE_LEASE_NOT_FOUND] = KIND(KV) | KIND(LEASE_REVOKE) | KIND(LEASE_KEEPALIVE) | KIND(LEASE_TIME_TO_LIVE),
     [BASE_LEASE_EXISTS] = KIND(LEASE_GRANT),
     [BASE_LEASE_TTL_TOO_LARGE] = KIND(LEASE_GRANT),
-    [BASE_LEASE_FENCED] = NOBODY,
-    [BASE_NOT_PRIMARY] = NOBODY,
-    [BASE_CLUSTER_ID_MISMATCH] = NOBODY,
+    [BASE_LEASE_FENCED] = INTERNAL_ONLY,
+    [BASE_NOT_PRIMARY] = INTERNAL_ONLY,
+    [BASE_CLUSTER_ID_MISMATCH] = INTERNAL_ONLY,
     [BASE_MEMBER_REMOVED] = CHANGES,
     [BASE_MEMBER_EXISTS] = CHANGES,
     [BASE_PEER_URL_EXISTS] = CHANGES,
@@ -79,7 +79,7 @@ void check_alarms_apply(struct check_cluster *cluster, raft_index index, const s
         (struct check_alarm){.index = index, .alarm = request->alarm, .member = request->member.id};
 }
 
-/* Those that are on after an entry. */
+/* Collects the alarms that are active after entry `index`. */
 static uint32_t alarms_at(const struct check_alarms *alarms, raft_index index, struct check_alarm *on)
 {
     uint32_t count = 0;
@@ -105,23 +105,23 @@ static const char *alarm_word(uint64_t alarm)
     return alarm == WIRE_ALARM_CORRUPT ? "corrupt" : "no space";
 }
 
-static void judge_alarms(struct check *check, uint64_t now, const struct check_member *member,
-                         const struct wire_response *response)
+static void verify_alarms(struct check *check, uint64_t now, const struct check_member *member,
+                          const struct wire_response *response)
 {
     struct check_alarm on[ALARMS_MAX];
     uint32_t count = alarms_at(&member->cluster->alarms, response->applied, on);
     uint32_t found = 0;
     for (uint32_t i = 0; i < count; i++) {
         for (uint32_t slot = 0; slot < response->member_count; slot++) {
-            const struct wire_member *told = &response->members[slot];
-            found += told->id == on[i].member &&
-                     base_bytes_equal(told->name, base_bytes_of(alarm_word(on[i].alarm)));
+            const struct wire_member *listed = &response->members[slot];
+            found += listed->id == on[i].member &&
+                     base_bytes_equal(listed->name, base_bytes_of(alarm_word(on[i].alarm)));
         }
     }
     if (found != count || response->member_count != count) {
         check_found(check, member->cluster, CHECK_STORE, now, member->number,
-                    "m%" PRIu32 " told of %" PRIu32 " alarms after entry %" PRIu64 ", but %" PRIu32
-                    " are on by then, %" PRIu32 " of them among those",
+                    "wrong alarm list: m%" PRIu32 " listed %" PRIu32 " alarms after entry %" PRIu64
+                    ", expected %" PRIu32 "; %" PRIu32 " of them match",
                     member->number, response->member_count, response->applied, count, found);
     }
 }
@@ -145,7 +145,7 @@ static bool is_granted(const struct check_lease_record *record, raft_index index
            (record->is_present || record->revoked > index);
 }
 
-/* Are as many told as there are, and the same? Thousands may be, so nobody is looked for in the list. */
+/* Compares sums of hashes, because searching a list of thousands for each lease is quadratic. */
 static bool is_same_list(const struct check_lease *lease, const struct wire_response *response)
 {
     uint32_t count = 0;
@@ -162,8 +162,8 @@ static bool is_same_list(const struct check_lease *lease, const struct wire_resp
     return count == response->lease_count && rest == 0;
 }
 
-static void judge_leases(struct check *check, uint64_t now, const struct check_member *member,
-                         const struct wire_response *response)
+static void verify_leases(struct check *check, uint64_t now, const struct check_member *member,
+                          const struct wire_response *response)
 {
     const struct check_lease *lease = &member->cluster->lease;
     if (is_same_list(lease, response)) {
@@ -180,8 +180,8 @@ static void judge_leases(struct check *check, uint64_t now, const struct check_m
         count += is_there;
         if (is_there && at == response->lease_count) {
             check_found(check, member->cluster, CHECK_LEASE, now, member->number,
-                        "m%" PRIu32 " listed %" PRIu32 " leases after entry %" PRIu64 ", and not %" PRIx64
-                        ", which was granted by entry %" PRIu64,
+                        "wrong lease list: m%" PRIu32 " listed %" PRIu32 " leases after entry %" PRIu64
+                        ", but omitted lease %" PRIx64 ", which was granted by entry %" PRIu64,
                         member->number, response->lease_count, response->applied, (uint64_t)record->id,
                         record->granted);
             return;
@@ -189,12 +189,13 @@ static void judge_leases(struct check *check, uint64_t now, const struct check_m
     }
     if (response->lease_count != count) {
         check_found(check, member->cluster, CHECK_LEASE, now, member->number,
-                    "m%" PRIu32 " listed %" PRIu32 " leases after entry %" PRIu64 ", but there are %" PRIu32,
+                    "wrong lease list: m%" PRIu32 " listed %" PRIu32 " leases after entry %" PRIu64
+                    ", expected %" PRIu32,
                     member->number, response->lease_count, response->applied, count);
     }
 }
 
-/* Has the key had the lease all the time since that revision? */
+/* Whether the key has been attached to the lease continuously since that revision. */
 static bool has_kept(const struct check_store *store, const struct check_key *key, int64_t lease,
                      int64_t since)
 {
@@ -202,7 +203,7 @@ static bool has_kept(const struct check_store *store, const struct check_key *ke
     return version && version->lease == lease && version->revision <= since;
 }
 
-/* Or at any? */
+/* Whether it was attached at any time since then. */
 static bool has_had(const struct check_store *store, const struct check_key *key, int64_t lease,
                     int64_t since)
 {
@@ -214,36 +215,36 @@ static bool has_had(const struct check_store *store, const struct check_key *key
     return version && version->lease == lease;
 }
 
-static void found_key(struct check *check, uint64_t now, const struct check_member *member,
-                      const struct check_question *question, struct base_bytes name, const char *what)
+static void report_key(struct check *check, uint64_t now, const struct check_member *member,
+                       const struct check_question *pending, struct base_bytes name, const char *what)
 {
     check_found(check, member->cluster, CHECK_LEASE, now, member->number,
-                "m%" PRIu32 " told which keys lease %" PRIx64 " has, and %s \"%.*s\"", member->number,
-                (uint64_t)question->lease, what, (int)(name.size < 64 ? name.size : 64),
+                "wrong key list: m%" PRIu32 " listed the keys of lease %" PRIx64 " and %s \"%.*s\"",
+                member->number, (uint64_t)pending->lease, what, (int)(name.size < 64 ? name.size : 64),
                 (const char *)name.data);
 }
 
-/* Somebody else may have answered, and others may have written meanwhile. */
-static void judge_keys(struct check *check, uint64_t now, const struct check_member *member,
-                       const struct check_question *question, const struct wire_response *response)
+/* The request may have been forwarded, so the reply may reflect any revision since it arrived. */
+static void verify_keys(struct check *check, uint64_t now, const struct check_member *member,
+                        const struct check_question *pending, const struct wire_response *response)
 {
-    enum { REVISIONS_MAX = 200 }; /* To look through. */
+    enum { REVISIONS_MAX = 200 }; /* Bounds the cost of the scan. */
     const struct check_store *store = &member->cluster->store;
-    int64_t since = question->newest;
-    uint64_t rest = 0; /* Of those that have it all the while, the ones that were not told. */
+    int64_t since = pending->newest;
+    uint64_t rest = 0; /* The sum of the hashes of attached keys that the reply omits. */
     if (since < store->known_from || store->revision - since > REVISIONS_MAX) {
         return;
     }
     for (uint32_t at = 0; at < response->key_count; at++) {
         const struct check_key *key = check_store_key(store, response->keys[at]);
-        if (!key || !has_had(store, key, question->lease, since)) {
-            found_key(check, now, member, question, response->keys[at], "named one without it,");
+        if (!key || !has_had(store, key, pending->lease, since)) {
+            report_key(check, now, member, pending, response->keys[at], "included the unattached key");
             return;
         }
-        rest -= has_kept(store, key, question->lease, since) ? key->hash : 0;
+        rest -= has_kept(store, key, pending->lease, since) ? key->hash : 0;
     }
     for (uint32_t slot = 0; slot < store->key_count; slot++) {
-        rest += has_kept(store, store->keys[slot], question->lease, since) ? store->keys[slot]->hash : 0;
+        rest += has_kept(store, store->keys[slot], pending->lease, since) ? store->keys[slot]->hash : 0;
     }
     for (uint32_t slot = 0; slot < store->key_count && rest != 0; slot++) {
         const struct check_key *key = store->keys[slot];
@@ -251,14 +252,14 @@ static void judge_keys(struct check *check, uint64_t now, const struct check_mem
         while (at < response->key_count && !base_bytes_equal(response->keys[at], key->name)) {
             at++;
         }
-        if (at == response->key_count && has_kept(store, key, question->lease, since)) {
-            found_key(check, now, member, question, key->name, "left out");
+        if (at == response->key_count && has_kept(store, key, pending->lease, since)) {
+            report_key(check, now, member, pending, key->name, "omitted");
             return;
         }
     }
 }
 
-/* --- refusals --- */
+/* --- rejections --- */
 
 static bool is_voter(const struct check_member *member)
 {
@@ -270,80 +271,85 @@ static bool is_voter(const struct check_member *member)
     return slot < voters->count;
 }
 
-/* By its clock, however fast that runs. */
+/* Assumes the fastest clock of the run. */
 static bool is_too_soon(const struct check *check, uint64_t waited_ns)
 {
     return waited_ns / 1000 * (1000000 + check->options.drift_ppm) / 1000000 <
            REQUEST_TIME_S * UINT64_C(1000000);
 }
 
-/* Why it cannot be so; NULL: it can. */
-static const char *objection(const struct check *check, uint64_t now, const struct check_member *member,
-                             const struct check_question *question, const struct wire_response *response)
+/* Returns why the error is invalid, or NULL. */
+static const char *why_invalid(const struct check *check, uint64_t now, const struct check_member *member,
+                               const struct check_question *pending, const struct wire_response *response)
 {
     uint32_t about = subjects[response->status];
-    if (about != 0 && (about >> question->kind & 1) == 0) {
-        return "that is about other calls";
+    if (about != 0 && (about >> pending->kind & 1) == 0) {
+        return "that error does not apply to this kind of request";
     }
     switch ((int)response->status) {
     case BASE_TIMEOUT:
     case BASE_TIMEOUT_LEADER_FAIL:
     case BASE_TIMEOUT_CONNECTION_LOST:
     case BASE_TIMEOUT_LEADER_TRANSFER:
-        return is_too_soon(check, now - question->since_ns) ? "it has had it for less than 5 s" : NULL;
+        return is_too_soon(check, now - pending->since_ns) ? "the request had waited for less than 5 s"
+                                                           : NULL;
     case BASE_NOT_LEADER:
-        return now > question->since_ns ? "it had begun to hand the leadership over" : NULL;
-    case BASE_NO_LEADER: /* Another core may give up what it is told to propose. */
-        return (PATIENT >> question->kind & 1) != 0 && !question->needs_leader && check_observes(check, CHECK_SEES_TIMING)
-                   ? "it was to wait for one"
+        return now > pending->since_ns ? "it had already started the leadership transfer" : NULL;
+    case BASE_NO_LEADER: /* An external core may drop proposals. */
+        return (WAITS_FOR_LEADER >> pending->kind & 1) != 0 && !pending->needs_leader &&
+                       check_observes(check, CHECK_SEES_TIMING)
+                   ? "the request did not set require_leader"
                    : NULL;
-    case BASE_NOT_SUPPORTED_FOR_LEARNER: /* A snapshot tells it who votes, once its disk has that. */
-        return is_voter(member) && member->applied >= member->standing.restored ? "it is no learner" : NULL;
+    case BASE_NOT_SUPPORTED_FOR_LEARNER: /* A snapshot's configuration takes effect only once it is installed. */
+        return is_voter(member) && member->applied >= member->standing.restored ? "it is not a learner"
+                                                                                : NULL;
     case BASE_CORRUPT:
         return member->cluster->parent || is_known_corrupt(member->cluster, response->applied)
                    ? NULL
-                   : "nobody has raised that alarm";
+                   : "no corruption alarm is active";
     default:
         return NULL;
     }
 }
 
 void check_service_answered(struct check *check, uint64_t now, const struct check_member *member,
-                            const struct check_question *question, const struct wire_response *response)
+                            const struct check_question *pending, const struct wire_response *response)
 {
     const struct check_cluster *cluster = member->cluster;
     if (response->status != BASE_OK) {
-        const char *wrong = objection(check, now, member, question, response);
+        const char *wrong = why_invalid(check, now, member, pending, response);
         check_arm(check, CHECK_REFUSAL);
         if (wrong) {
             check_found(check, member->cluster, CHECK_REFUSAL, now, member->number,
-                        "m%" PRIu32 " refused a request (%s) with \"%s\", but %s", member->number,
-                        wire_request_text(question->kind), base_status_text(response->status), wrong);
+                        "invalid error: m%" PRIu32 " rejected a request (%s) with \"%s\", but %s",
+                        member->number, wire_request_text(pending->kind), base_status_text(response->status),
+                        wrong);
         }
         return;
     }
-    if (question->kind == WIRE_COMPACT && question->revision > cluster->store.compacted) {
+    if (pending->kind == WIRE_COMPACT && pending->revision > cluster->store.compacted) {
         check_found(check, member->cluster, CHECK_HISTORY, now, member->number,
-                    "m%" PRIu32 " said that all before revision %" PRId64
-                    " is compacted, but compaction got to %" PRId64,
-                    member->number, question->revision, cluster->store.compacted);
+                    "premature acknowledgement: m%" PRIu32 " acknowledged a compaction at revision %" PRId64
+                    ", but the compacted revision is %" PRId64,
+                    member->number, pending->revision, cluster->store.compacted);
     }
-    bool is_of_lease = question->kind == WIRE_LEASE_KEEPALIVE || question->kind == WIRE_LEASE_TIME_TO_LIVE;
-    if (is_of_lease && response->lease != question->lease) {
+    bool is_of_lease = pending->kind == WIRE_LEASE_KEEPALIVE || pending->kind == WIRE_LEASE_TIME_TO_LIVE;
+    if (is_of_lease && response->lease != pending->lease) {
         check_found(check, member->cluster, CHECK_LEASE, now, member->number,
-                    "m%" PRIu32 " was asked about lease %" PRIx64 " (%s), and answered about %" PRIx64,
-                    member->number, (uint64_t)question->lease, wire_request_text(question->kind),
+                    "wrong lease in reply: m%" PRIu32 " was asked about lease %" PRIx64
+                    " (%s), but replied about lease %" PRIx64,
+                    member->number, (uint64_t)pending->lease, wire_request_text(pending->kind),
                     (uint64_t)response->lease);
     }
     if (cluster->parent || cluster->store.is_partial) {
-        return; /* It began with what nobody has told of. */
+        return; /* Its initial alarms and leases are unknown. */
     }
-    if (question->kind == WIRE_ALARM && question->alarm == WIRE_ALARM_LIST) {
-        judge_alarms(check, now, member, response);
-    } else if (question->kind == WIRE_LEASE_LEASES) {
-        judge_leases(check, now, member, response);
-    } else if (question->kind == WIRE_LEASE_TIME_TO_LIVE && question->has_keys && response->ttl_s >= 0 &&
+    if (pending->kind == WIRE_ALARM && pending->alarm == WIRE_ALARM_LIST) {
+        verify_alarms(check, now, member, response);
+    } else if (pending->kind == WIRE_LEASE_LEASES) {
+        verify_leases(check, now, member, response);
+    } else if (pending->kind == WIRE_LEASE_TIME_TO_LIVE && pending->has_keys && response->ttl_s >= 0 &&
                !check->options.is_lease_unfenced) {
-        judge_keys(check, now, member, question, response);
+        verify_keys(check, now, member, pending, response);
     }
 }

@@ -1,6 +1,5 @@
-/* What a member answers beside the records of its store: why it refuses, and its lists of alarms, of
- * leases and of the keys of one. Each answer is held against what the log says up to the entry that
- * the member had applied when it answered. */
+/* Checks error codes, and the lists of alarms, leases and a lease's keys. Each reply is compared with the
+ * log up to the member's applied index. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_SERVICE_SERVICE_H
 #define SIM_CHECK_SERVICE_SERVICE_H
@@ -12,10 +11,10 @@ struct check_cluster;
 struct check_member;
 struct check_question;
 
-/* What became of the alarms by an entry. */
+/* An entry that changed the alarms. */
 struct check_alarm {
     raft_index index;
-    uint64_t alarm; /* Of enum wire_alarm: raised, or all cleared. */
+    uint64_t alarm; /* enum wire_alarm: raises one, or clears all. */
     raft_id member;
 };
 

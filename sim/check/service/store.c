@@ -272,12 +272,13 @@ static void follow(struct check *check, uint64_t now, struct check_member *membe
     int64_t created = change->is_delete ? 0 : before ? before->create_revision : change->revision;
     if (change->is_delete && !before) {
         check_found(check, member->cluster, CHECK_STORE, now, member->number,
-                    "m%" PRIu32 " deleted key \"%.*s\" at revision %" PRId64 ", but it did not exist",
+                    "invalid change: m%" PRIu32 " deleted key \"%.*s\" at revision %" PRId64
+                    ", but it did not exist",
                     member->number, (int)change->key->name.size, (const char *)change->key->name.data,
                     change->revision);
     } else if (change->version != version || change->create_revision != created) {
         check_found(check, member->cluster, CHECK_STORE, now, member->number,
-                    "m%" PRIu32 " made version %" PRId64 " (created at %" PRId64
+                    "wrong key version: m%" PRIu32 " wrote version %" PRId64 " (created at %" PRId64
                     ") of key \"%.*s\" at revision %" PRId64 ", expected version %" PRId64
                     " (created at %" PRId64 ")",
                     member->number, change->version, change->create_revision, (int)change->key->name.size,
@@ -299,7 +300,7 @@ static void enter(struct check *check, uint64_t now, struct check_member *member
             store->is_partial = true; /* A cluster made from a backup. */
         } else {
             check_found(check, member->cluster, CHECK_STORE, now, member->number,
-                        "m%" PRIu32 " made change %" PRIu32 " of revision %" PRId64
+                        "revision out of sequence: m%" PRIu32 " made change %" PRIu32 " of revision %" PRId64
                         ", but the newest revision is %" PRId64,
                         member->number, change.sub, change.revision, store->revision);
         }
@@ -336,9 +337,9 @@ static void compare(struct check *check, uint64_t now, struct check_member *memb
         return;
     }
     check_found(check, member->cluster, CHECK_STORE, now, member->number,
-                "m%" PRIu32 " %s key \"%.*s\" (version %" PRId64 ", lease %" PRIx64 ") as change %" PRIu32
-                " of revision %" PRId64 ", but elsewhere that %s \"%.*s\" (version %" PRId64
-                ", lease %" PRIx64 ")",
+                "members disagree: m%" PRIu32 " %s key \"%.*s\" (version %" PRId64 ", lease %" PRIx64
+                ") as change %" PRIu32 " of revision %" PRId64
+                ", but the first member to apply it %s \"%.*s\" (version %" PRId64 ", lease %" PRIx64 ")",
                 member->number, change->is_delete ? "deleted" : "put", (int)(name.size < 64 ? name.size : 64),
                 (const char *)name.data, change->version, (uint64_t)change->lease, change->sub,
                 change->revision, known->is_delete ? "deleted" : "put",
@@ -356,7 +357,8 @@ static void complete(struct check *check, uint64_t now, struct check_member *mem
         return;
     }
     check_found(check, member->cluster, CHECK_STORE, now, member->number,
-                "m%" PRIu32 " made %" PRId64 " changes at revision %" PRId64 ", but elsewhere there are more",
+                "members disagree: m%" PRIu32 " made %" PRId64 " changes at revision %" PRId64
+                ", but the first member to apply it made more",
                 member->number, stream->sub + 1, stream->revision);
 }
 
@@ -373,8 +375,8 @@ void check_store_change(struct check *check, uint64_t now, struct check_member *
             complete(check, now, member);
         } else if (!is_more) {
             check_found(check, member->cluster, CHECK_STORE, now, member->number,
-                        "m%" PRIu32 " made change %" PRId64 " of revision %" PRId64 " after change %" PRId64
-                        " of revision %" PRId64,
+                        "revision out of sequence: m%" PRIu32 " made change %" PRId64 " of revision %" PRId64
+                        " after change %" PRId64 " of revision %" PRId64,
                         member->number, sub, change.revision, stream->sub, stream->revision);
             stream->is_known = false;
         }
@@ -403,8 +405,8 @@ void check_store_refused(struct check *check, uint64_t now, struct check_member 
     check_arm(check, CHECK_REFUSAL);
     if (stream->changes > 0 || (stream->is_applied_known && revision != stream->applied_revision)) {
         check_found(check, member->cluster, CHECK_REFUSAL, now, member->number,
-                    "m%" PRIu32 " refused entry %" PRIu64 " (%s), but changed %" PRIu32
-                    " keys by it and is at revision %" PRId64 " now",
+                    "rejected entry had an effect: m%" PRIu32 " rejected entry %" PRIu64
+                    " (%s), but changed %" PRIu32 " keys and is now at revision %" PRId64,
                     member->number, index, base_status_text(status), stream->changes, revision);
     }
 }
@@ -419,7 +421,8 @@ void check_store_made(struct check *check, uint64_t now, struct check_member *me
     }
     if (kind != WIRE_LEASE_REVOKE) {
         check_found(check, member->cluster, CHECK_STORE, now, member->number,
-                    "m%" PRIu32 " changed %" PRIu32 " keys by an entry that asks for no change (%s)",
+                    "invalid change: m%" PRIu32 " changed %" PRIu32
+                    " keys while applying a request that writes none (%s)",
                     member->number, stream->changes, wire_request_text(kind));
         return;
     }
@@ -427,7 +430,8 @@ void check_store_made(struct check *check, uint64_t now, struct check_member *me
         const struct check_change *change = at < store->kept ? NULL : check_store_get(store, at);
         if (change && !change->is_delete) {
             check_found(check, member->cluster, CHECK_LEASE, now, member->number,
-                        "m%" PRIu32 " revoked a lease, and its key \"%.*s\" was written by that, not deleted",
+                        "key outlived its lease: m%" PRIu32
+                        " revoked a lease and wrote its key \"%.*s\" instead of deleting it",
                         member->number, (int)(change->key->name.size < 64 ? change->key->name.size : 64),
                         (const char *)change->key->name.data);
             return;
@@ -470,8 +474,9 @@ static void compare_effect(struct check *check, uint64_t now, struct check_membe
     bool is_full = known->status == BASE_NO_SPACE || effect.status == BASE_NO_SPACE;
     if (known->revision != effect.revision || (known->status != effect.status && !is_full)) {
         check_found(check, member->cluster, CHECK_STORE, now, member->number,
-                    "m%" PRIu32 " applied entry %" PRIu64 " with \"%s\" at revision %" PRId64
-                    ", but elsewhere it gave \"%s\" at revision %" PRId64,
+                    "members disagree: m%" PRIu32 " applied entry %" PRIu64
+                    " with \"%s\" at revision %" PRId64
+                    ", but the first member to apply it got \"%s\" at revision %" PRId64,
                     member->number, index, base_status_text(effect.status), effect.revision,
                     base_status_text(known->status), known->revision);
     }
@@ -485,12 +490,13 @@ bool check_store_apply(struct check *check, uint64_t now, struct check_member *m
     struct check_effect effect = {.revision = revision, .status = status};
     if (stream->is_applied_known && revision < stream->applied_revision) {
         check_found(check, member->cluster, CHECK_STORE, now, member->number,
-                    "m%" PRIu32 " went back to revision %" PRId64 " from %" PRId64 " at entry %" PRIu64,
+                    "revision decreased: m%" PRIu32 " went back to revision %" PRId64 " from %" PRId64
+                    " at entry %" PRIu64,
                     member->number, revision, stream->applied_revision, entry->index);
     } else if (stream->is_applied_known && revision > stream->applied_revision + 1) {
         check_found(check, member->cluster, CHECK_STORE, now, member->number,
-                    "m%" PRIu32 " went on to revision %" PRId64 " from %" PRId64 " by entry %" PRIu64
-                    " alone",
+                    "revision skipped: m%" PRIu32 " advanced to revision %" PRId64 " from %" PRId64
+                    " in entry %" PRIu64 ", expected at most one revision per entry",
                     member->number, revision, stream->applied_revision, entry->index);
     }
     stream->is_applied_known = true;
@@ -520,8 +526,8 @@ void check_store_hash(struct check *check, uint64_t now, struct check_member *me
         check_arm(check, CHECK_STORE);
         if (print->hash != hash || (print->revision >= 0 && revision >= 0 && print->revision != revision)) {
             check_found(check, member->cluster, CHECK_STORE, now, member->number,
-                        "m%" PRIu32 " has store %016" PRIx64 " at revision %" PRId64 " after entry %" PRIu64
-                        ", but m%" PRIu32 " had store %016" PRIx64 " at revision %" PRId64 " there",
+                        "members disagree: m%" PRIu32 " has store hash %016" PRIx64 " at revision %" PRId64
+                        " after entry %" PRIu64 ", but m%" PRIu32 " had %016" PRIx64 " at revision %" PRId64,
                         member->number, hash, revision, index, print->machine, print->hash, print->revision);
         }
         return;

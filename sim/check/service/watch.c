@@ -122,7 +122,7 @@ void check_watch_create(struct check *check, uint64_t now, uint32_t client,
         watcher->next = request->revision > 0 ? request->revision : 0;
     } else if (goes_on && !watcher->is_over) {
         check_found(check, NULL, CHECK_WATCH, now, client,
-                    "client %" PRIu32 "'s watch %" PRIu64 " goes on from revision %" PRId64
+                    "wrong resumption: client %" PRIu32 "'s watch %" PRIu64 " resumed from revision %" PRId64
                     ", but was delivered up to %" PRId64,
                     check_client_number(client), request->watch, request->revision, watcher->next - 1);
     }
@@ -206,12 +206,13 @@ struct batch_run {
     uint64_t at; /* The next change to be delivered. */
 };
 
-static void found(const struct batch_run *run, const char *what, int64_t revision, int64_t other)
+static void found(const struct batch_run *run, const char *what, int64_t revision, const char *versus,
+                  int64_t other)
 {
     check_found(run->check, run->cluster, CHECK_WATCH, run->now, run->watcher->client,
-                "client %" PRIu32 "'s watch %" PRIu64 " of \"%.*s\" %s (revision %" PRId64 ", %" PRId64 ")",
+                "client %" PRIu32 "'s watch %" PRIu64 " of \"%.*s\" %s revision %" PRId64 " (%s %" PRId64 ")",
                 check_client_number(run->watcher->client), run->watcher->watch, (int)run->watcher->key_size,
-                run->watcher->range ? (const char *)run->watcher->range : "", what, revision, other);
+                run->watcher->range ? (const char *)run->watcher->range : "", what, revision, versus, other);
 }
 
 /* Step over what the watch does not want; NULL at the end of what is known. */
@@ -237,33 +238,36 @@ static bool take_event(struct batch_run *run, const struct kv_event *event, bool
     int64_t revision = event->record.mod_revision;
     bool may_equal = !is_first || watcher->is_torn;
     if (revision < watcher->last || (revision == watcher->last && !may_equal)) {
-        found(run, "went back, or over a revision twice", revision, watcher->last);
+        found(run, "repeated or reordered an event at", revision, "it had already delivered", watcher->last);
         return false;
     }
     if (revision < watcher->next && !(revision == watcher->last && may_equal)) {
-        found(run, "got an event from before it begins", revision, watcher->next);
+        found(run, "delivered an event before its start, at", revision, "expected at least", watcher->next);
         return false;
     }
     const struct check_change *change = next_wanted(run, revision);
     if (!change) {
-        found(run, "got an event that no member made", revision, run->cluster->store.revision);
+        found(run, "delivered an event that no member applied, at", revision, "the newest is",
+              run->cluster->store.revision);
         return false;
     }
     if (change->revision < revision) {
-        found(run, "left out a change", change->revision, revision);
+        found(run, "missed an event at", change->revision, "it continued with", revision);
         return false;
     }
     if (!is_event(change, event)) {
-        found(run, "got another event than was made, or left one out", revision, (int64_t)change->sub);
+        found(run, "delivered a wrong event, or missed one, at", revision, "expected change",
+              (int64_t)change->sub);
         return false;
     }
     if (event->has_previous && revision > run->cluster->store.known_from &&
         !is_previous(&run->cluster->store, change, &event->previous)) {
-        found(run, "got another previous version than there was", revision, event->previous.mod_revision);
+        found(run, "delivered a wrong previous value at", revision, "its mod_revision is",
+              event->previous.mod_revision);
         return false;
     }
     if (!event->has_previous && lacks_previous(&run->cluster->store, watcher, change)) {
-        found(run, "got no previous version, but there was one", revision, (int64_t)change->sub);
+        found(run, "omitted the previous value at", revision, "change", (int64_t)change->sub);
         return false;
     }
     watcher->last = revision;
@@ -305,7 +309,7 @@ static void take_events(struct batch_run *run, const struct wire_watch *batch)
     watcher->is_torn = batch->fragment;
     watcher->next = watcher->last + 1;
     if (more && !batch->fragment) {
-        found(run, "got part of a revision", watcher->last, (int64_t)more->sub);
+        found(run, "delivered only part of", watcher->last, "it omitted change", (int64_t)more->sub);
     }
 }
 
@@ -315,7 +319,7 @@ static void take_progress(struct batch_run *run, const struct wire_watch *batch)
     struct check_watcher *watcher = run->watcher;
     const struct check_store *store = &run->cluster->store;
     if (batch->revision > store->revision) {
-        found(run, "was told of progress beyond all revisions", batch->revision, store->revision);
+        found(run, "reported progress to the future", batch->revision, "the newest is", store->revision);
         return;
     }
     if (watcher->next > 0 && is_kept(store, watcher->next)) {
@@ -323,7 +327,8 @@ static void take_progress(struct batch_run *run, const struct wire_watch *batch)
         run->at = check_store_sequence(store, watcher->next);
         const struct check_change *missed = next_wanted(run, batch->revision);
         if (missed) {
-            found(run, "was told of progress past a change it never got", batch->revision, missed->revision);
+            found(run, "reported progress to", batch->revision, "overtaking an event at revision",
+                  missed->revision);
             watcher->is_over = true;
             return;
         }
@@ -337,10 +342,11 @@ static void take_end(struct batch_run *run, const struct wire_watch *batch)
 {
     const struct check_watcher *watcher = run->watcher;
     if (batch->compact_revision > run->cluster->store.compacted) {
-        found(run, "ended by a compaction that nobody made", batch->compact_revision,
-              run->cluster->store.compacted);
+        found(run, "was cancelled for a nonexistent compaction at", batch->compact_revision,
+              "the compacted revision is", run->cluster->store.compacted);
     } else if (watcher->next >= batch->compact_revision) {
-        found(run, "ended by a compaction that does not reach it", batch->compact_revision, watcher->next);
+        found(run, "was needlessly cancelled for a compaction at", batch->compact_revision,
+              "its next revision is", watcher->next);
     }
     run->watcher->is_over = true;
 }
@@ -422,8 +428,8 @@ void check_watch_unwanted(struct check *check, uint64_t now, uint32_t place, boo
         watcher->unwanted_ns = is_unwanted ? now : 0;
     } else if (now - watcher->unwanted_ns > TELL_NS + 2 * check->calm.rest.patience_ns) {
         check_found(check, check_member(check, watcher->member)->cluster, CHECK_WATCH, now, watcher->member,
-                    "m%" PRIu32 " still has watch %" PRIu64 " of client %" PRIu32
-                    ", which gave it up %s ago, with nothing failing",
+                    "watch leaked: m%" PRIu32 " still has watch %" PRIu64 " of client %" PRIu32
+                    ", which cancelled it %s ago in a fault-free period",
                     watcher->member, watcher->watch, check_client_number(watcher->client),
                     check_seconds(check, now - watcher->unwanted_ns));
     }
@@ -467,7 +473,8 @@ void check_watch_rest(struct check *check, uint64_t now, uint32_t client, uint64
         watcher->owed = change->revision;
         watcher->owed_ns = now;
     } else if (now - watcher->owed_ns > TELL_NS + 2 * check->calm.rest.patience_ns) {
-        found(&run, "was not told of a change, with nothing failing", change->revision, watcher->next);
+        found(&run, "stalled in a fault-free period, before the event at", change->revision,
+              "its next revision is", watcher->next);
         watcher->is_over = true;
     }
 }

@@ -1,33 +1,32 @@
-/* Is the cluster at rest? It is when nothing fails that anybody can see: every member that
- * its leader knows of runs soundly and is linked to every other one, nobody else runs, no
- * clock is far off, hardly anything is lost, and a heartbeat and its answer take a part of an
- * election timeout only. Looked at every half election timeout; what is done in between ends
- * it at once (sim_disturb). Judges demand more of a cluster at rest (sim/check/liveness/fault_free.h). */
+/* Detects fault-free periods, in which the checks of sim/check/liveness/fault_free.h apply. Exactly the
+ * leader's members are running; all are healthy and connected; drift and loss are small; and a heartbeat
+ * round fits in half an election timeout. Sampled every half election timeout; a fault ends the period at
+ * once (sim_disturb). */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/raft/conf_change.h"
 #include "sim/world/inside.h"
 
 enum {
-    LOSS_PPM = 1000,   /* Five heartbeats in a row are never lost, then. */
-    SMALL_BYTES = 512, /* Of messages: below, entries wait for each other's acknowledgements. */
+    LOSS_PPM = 1000,   /* At this rate, five consecutive heartbeats are practically never lost. */
+    SMALL_BYTES = 512, /* With smaller messages, entries wait for each other's acknowledgements. */
     FEW_INFLIGHT = 2,
-    HOPS = 9,       /* A follower's read waits for the round before its own, each there and back twice, */
-    SYNCS = 12,     /* and a member that syncs does nothing else: */
-    SYNC_PART = 10, /* where a sync takes more of a heartbeat, nobody can say how many wait. */
+    HOPS = 9,       /* A follower's read may wait for the previous read's two round trips. */
+    SYNCS = 12,     /* A sync blocks its member, so a request may wait for several. */
+    SYNC_PART = 10, /* The queue is unbounded if a sync exceeds this fraction of a heartbeat. */
 };
 
-/* A read whose answer was lost is asked for once more after half a second, and others wait behind it. */
+/* A lost ReadIndex is retried after half a second, and later reads wait for it. */
 #define LOST_READ_NS UINT64_C(600000000)
 
-/* What the slowest of all takes. */
-struct pace {
+/* Worst-case delays over all members and links. */
+struct delays {
     uint64_t one_way_ns;
     uint64_t sync_ns;
     uint64_t heartbeat_ns, election_least_ns, election_most_ns;
-    uint64_t state_ns;                    /* What the leader's state takes on its way to whoever lacks it. */
-    bool is_prompt;                       /* Nothing holds up a single call. */
-    const struct sim_link_options *known; /* Most links share theirs: so that their longest delay */
-    uint64_t known_ns;                    /* is worked out once. */
+    uint64_t state_ns;                    /* A snapshot transfer. */
+    bool is_prompt;                       /* The latency bound applies. */
+    const struct sim_link_options *known; /* Most links share their options, */
+    uint64_t known_ns;                    /* so their longest delay is cached. */
 };
 
 static uint64_t greater(uint64_t a, uint64_t b)
@@ -35,37 +34,38 @@ static uint64_t greater(uint64_t a, uint64_t b)
     return a > b ? a : b;
 }
 
-static bool is_way_at_rest(const struct sim_machine *from, const struct sim_machine *to, struct pace *pace)
+static bool is_link_healthy(const struct sim_machine *from, const struct sim_machine *to,
+                            struct delays *delays)
 {
     const struct sim_link *link = &from->out[to->number];
     const struct sim_link_options *options = sim_options_of(from->world, link);
-    if (!pace->known || options != pace->known) {
-        pace->known = options;
-        pace->known_ns = sim_reach_longest(&options->latency);
+    if (!delays->known || options != delays->known) {
+        delays->known = options;
+        delays->known_ns = sim_reach_longest(&options->latency);
     }
-    uint64_t one_way_ns = pace->known_ns;
-    /* What left while the link was slower holds up all behind it. */
+    uint64_t one_way_ns = delays->known_ns;
+    /* Frames sent while the link was slower delay all later ones. */
     bool is_late = link->last_arrival_ns > from->world->now_ns + one_way_ns;
-    pace->one_way_ns = greater(pace->one_way_ns, one_way_ns);
-    pace->is_prompt &= options->loss_ppm == 0 && options->corrupt_ppm == 0 && options->reorder_ppm == 0;
+    delays->one_way_ns = greater(delays->one_way_ns, one_way_ns);
+    delays->is_prompt &= options->loss_ppm == 0 && options->corrupt_ppm == 0 && options->reorder_ppm == 0;
     return !is_late && !link->is_cut && !link->is_held && options->bandwidth_bytes == 0 &&
            options->loss_ppm + options->corrupt_ppm <= LOSS_PPM && sim_reach_is_known(from, to, true);
 }
 
-static bool is_member_at_rest(const struct sim_machine *machine, struct pace *pace)
+static bool is_member_healthy(const struct sim_machine *machine, struct delays *delays)
 {
     const struct sim_cluster_options *options = &machine->options;
-    pace->heartbeat_ns = greater(pace->heartbeat_ns, options->heartbeat_ns);
-    pace->election_most_ns =
-        greater(pace->election_most_ns, options->election_ns + options->election_spread_ns);
-    if (pace->election_least_ns > options->election_ns) {
-        pace->election_least_ns = options->election_ns;
+    delays->heartbeat_ns = greater(delays->heartbeat_ns, options->heartbeat_ns);
+    delays->election_most_ns =
+        greater(delays->election_most_ns, options->election_ns + options->election_spread_ns);
+    if (delays->election_least_ns > options->election_ns) {
+        delays->election_least_ns = options->election_ns;
     }
-    pace->is_prompt &= options->max_inflight > FEW_INFLIGHT && options->max_message_bytes >= SMALL_BYTES;
+    delays->is_prompt &= options->max_inflight > FEW_INFLIGHT && options->max_message_bytes >= SMALL_BYTES;
     return !sim_reach_holds_back(machine) && sim_reach_is_undisturbed(machine);
 }
 
-/* The leader that everybody who runs belongs to; NULL: not so. */
+/* The leader whose configuration has exactly as many members as are running, or NULL. */
 static const struct sim_machine *common_leader(const struct sim_world *world)
 {
     const struct sim_machine *leader = NULL;
@@ -87,7 +87,7 @@ static const struct sim_machine *common_leader(const struct sim_world *world)
     return leader;
 }
 
-static bool is_at_rest(const struct sim_world *world, struct pace *pace)
+static bool is_fault_free(const struct sim_world *world, struct delays *delays)
 {
     const struct sim_machine *leader = common_leader(world);
     if (!leader || !check_observes(world->check, CHECK_SEES_TIMING)) {
@@ -99,35 +99,36 @@ static bool is_at_rest(const struct sim_world *world, struct pace *pace)
         if (!from->is_alive) {
             continue;
         }
-        if (!is_member_at_rest(from, pace) || !raft_conf_has(state, from->member_id)) {
+        if (!is_member_healthy(from, delays) || !raft_conf_has(state, from->member_id)) {
             return false;
         }
         for (uint32_t b = 1; b <= world->member_count; b++) {
             const struct sim_machine *to = world->machines[b];
-            if (a != b && to->is_alive && !is_way_at_rest(from, to, pace)) {
+            if (a != b && to->is_alive && !is_link_healthy(from, to, delays)) {
                 return false;
             }
         }
     }
-    pace->state_ns = sim_reach_state_ns(leader, 2 * pace->one_way_ns + pace->sync_ns);
-    return 2 * (pace->one_way_ns + pace->sync_ns) + pace->heartbeat_ns <= pace->election_least_ns / 2;
+    delays->state_ns = sim_reach_state_ns(leader, 2 * delays->one_way_ns + delays->sync_ns);
+    return 2 * (delays->one_way_ns + delays->sync_ns) + delays->heartbeat_ns <= delays->election_least_ns / 2;
 }
 
 void sim_calm_look(struct sim_world *world)
 {
     const struct sim_disk_options *disk = &world->options.disk;
-    struct pace pace = {.election_least_ns = UINT64_MAX,
-                        .is_prompt = true,
-                        .sync_ns = sim_reach_longest(&disk->write) + sim_reach_longest(&disk->sync)};
-    if (!is_at_rest(world, &pace)) {
+    struct delays delays = {.election_least_ns = UINT64_MAX,
+                            .is_prompt = true,
+                            .sync_ns = sim_reach_longest(&disk->write) + sim_reach_longest(&disk->sync)};
+    if (!is_fault_free(world, &delays)) {
         check_disturbed(world->check);
         return;
     }
-    bool is_prompt = pace.is_prompt && pace.sync_ns * SYNC_PART <= pace.heartbeat_ns;
+    bool is_prompt = delays.is_prompt && delays.sync_ns * SYNC_PART <= delays.heartbeat_ns;
     const struct check_rest rest = {
-        .patience_ns = greater(pace.election_most_ns + pace.election_least_ns, LOST_READ_NS) + pace.state_ns,
-        .answer_ns = is_prompt ? HOPS * pace.one_way_ns + SYNCS * pace.sync_ns + 2000000 : 0,
-        .heartbeat_ns = pace.heartbeat_ns,
+        .patience_ns =
+            greater(delays.election_most_ns + delays.election_least_ns, LOST_READ_NS) + delays.state_ns,
+        .answer_ns = is_prompt ? HOPS * delays.one_way_ns + SYNCS * delays.sync_ns + 2000000 : 0,
+        .heartbeat_ns = delays.heartbeat_ns,
     };
     check_rest(world->check, world->now_ns, &rest);
     sim_thrift_look(world);

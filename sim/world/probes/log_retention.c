@@ -1,4 +1,4 @@
-/* What do members keep? Their files tell, and Raft's own log. */
+/* Measures the log entries, segments and snapshots that each member retains. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/member/snapshot.h"
 #include "core/wal/text.h"
@@ -6,8 +6,8 @@
 
 struct files {
     struct check_kept kept;
-    uint64_t oldest, next; /* Sequences of the two oldest segments; UINT64_MAX: there is none. */
-    raft_index next_first; /* Where the second begins the first has ended. */
+    uint64_t oldest, next; /* Sequence numbers of the two oldest segments; UINT64_MAX if absent. */
+    raft_index next_first; /* The first index of the second segment. */
     uint64_t snapshot_term;
 };
 
@@ -21,7 +21,7 @@ static void visit_segment(void *visitor, const char *name)
     }
     if (sequence < files->oldest) {
         files->next = files->oldest;
-        files->next_first = files->kept.segment_last; /* The first entry of the oldest, so far. */
+        files->next_first = files->kept.segment_last; /* Until the scan ends, the oldest one's first index. */
         files->oldest = sequence;
         files->kept.segment_last = first;
     } else if (sequence < files->next) {
@@ -48,7 +48,7 @@ static void visit_snapshot(void *visitor, const char *name)
     }
 }
 
-/* A state this large is written again only when the log has grown with it. */
+/* A large snapshot is rewritten only after the log has grown in proportion. */
 static bool is_snapshot_large(struct sim_disk *disk, const struct files *files)
 {
     struct wal_text name;

@@ -1,14 +1,12 @@
-/* Who can catch up? Looked at every half election timeout; what a judge may hold a
- * member to depends on it (sim/check/liveness/catchup.c).
+/* Finds, every half election timeout, the followers that must catch up (sim/check/liveness/catchup.c).
  *
- * A member and its leader can talk when both run at their usual pace on sound disks, know
- * each other's address, no fault stands on the ways between them, and neither they nor
- * the ways have more waiting than they get done. How long it may take: 30 election
- * timeouts and 10 s; 50 times the way there and back and a sync; four times what the leader's
- * state and log need on the link; what the state takes in pieces; and for each entry eight times what it costs a
- * processor and four times its share of a full window's round. Entries that come meanwhile
- * add as much: where they use a quarter of what there is, the bound runs ahead of time, and
- * nothing is demanded. */
+ * A follower and its leader qualify if both run at normal speed on healthy disks, know each other's
+ * address, and have fault-free links without a backlog.
+ *
+ * The bound is the sum of: 30 election timeouts and 10 s; 50 round trips with a sync; four times the
+ * transmission time of the leader's state and log; a chunked snapshot transfer; and per entry, eight times
+ * its CPU cost and four times its share of a full window's round trip. New entries add to it at the same
+ * rate, so a load above a quarter of capacity suspends the check. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/member/database.h"
 #include "core/member/self.h"
@@ -35,7 +33,7 @@ static bool is_same_dist(const struct sim_dist *a, const struct sim_dist *b)
            a->point_count == b->point_count;
 }
 
-static bool is_disk_sound(const struct sim_machine *machine)
+static bool is_disk_healthy(const struct sim_machine *machine)
 {
     const struct sim_disk_behaviour *disk = sim_disk_behaviour(machine->disk);
     const struct sim_disk_options *usual = &machine->world->options.disk;
@@ -45,19 +43,19 @@ static bool is_disk_sound(const struct sim_machine *machine)
            is_same_dist(&disk->sync, &usual->sync);
 }
 
-static bool runs_well(const struct sim_machine *machine)
+static bool is_healthy(const struct sim_machine *machine)
 {
     return machine->is_alive && !machine->is_paused && !machine->is_booting &&
            machine->slow_thousandths == SIM_USUAL_PACE && machine->slow_stages == 0 &&
-           machine->work_count <= WAITING_MAX && is_disk_sound(machine);
+           machine->work_count <= WAITING_MAX && is_disk_healthy(machine);
 }
 
 bool sim_reach_is_sound(const struct sim_machine *machine)
 {
-    return !machine->is_leaving && runs_well(machine);
+    return !machine->is_leaving && is_healthy(machine);
 }
 
-static bool is_left_alone(const struct sim_machine *machine)
+static bool is_undisturbed(const struct sim_machine *machine)
 {
     int64_t drift_ppm = machine->clock.drift_ppm;
     return machine->disturbed_ns <= machine->world->now_ns && drift_ppm <= DRIFT_PPM &&
@@ -66,7 +64,7 @@ static bool is_left_alone(const struct sim_machine *machine)
 
 bool sim_reach_is_undisturbed(const struct sim_machine *machine)
 {
-    return sim_reach_is_sound(machine) && is_left_alone(machine);
+    return sim_reach_is_sound(machine) && is_undisturbed(machine);
 }
 
 bool sim_reach_holds_back(const struct sim_machine *machine)
@@ -84,17 +82,17 @@ bool sim_reach_is_known(const struct sim_machine *from, const struct sim_machine
     return !must_be;
 }
 
-static const struct sim_link_options *way_options(const struct sim_machine *from,
-                                                  const struct sim_machine *to)
+static const struct sim_link_options *link_options(const struct sim_machine *from,
+                                                   const struct sim_machine *to)
 {
     return sim_options_of(from->world, &from->out[to->number]);
 }
 
-static bool is_way_sound(const struct sim_machine *from, const struct sim_machine *to)
+static bool is_link_healthy(const struct sim_machine *from, const struct sim_machine *to)
 {
     const struct sim_world *world = from->world;
     const struct sim_link *link = &from->out[to->number];
-    const struct sim_link_options *options = way_options(from, to);
+    const struct sim_link_options *options = link_options(from, to);
     return !link->is_cut && !link->is_held && options->loss_ppm == 0 && options->duplicate_ppm == 0 &&
            options->reorder_ppm == 0 && options->corrupt_ppm == 0 &&
            link->free_ns <= world->now_ns + 5 * SECOND_NS;
@@ -105,7 +103,7 @@ uint64_t sim_reach_longest(const struct sim_dist *dist)
     return sim_dist_at(dist, UINT64_MAX - (UINT64_MAX >> 16));
 }
 
-/* What a newcomer is sent at most; adding it up costs more than all else here. */
+/* The most that a new member receives. Expensive to compute. */
 static uint64_t whole_bytes(const struct sim_machine *leader)
 {
     struct member_status status;
@@ -113,26 +111,26 @@ static uint64_t whole_bytes(const struct sim_machine *leader)
     return status.state_bytes + status.log_bytes;
 }
 
-/* What `bytes` take on the link, four times. */
-static uint64_t carriage_ns(const struct sim_link_options *there, uint64_t bytes)
+/* Four times the transmission time of `bytes`. */
+static uint64_t transmission_ns(const struct sim_link_options *there, uint64_t bytes)
 {
     return there->bandwidth_bytes == 0 ? 0 : bytes * 4000 / there->bandwidth_bytes * (SECOND_NS / 1000);
 }
 
 uint64_t sim_reach_state_ns(const struct sim_machine *leader, uint64_t round_ns)
 {
-    /* A piece goes once the one before it has arrived, which is looked for every 5 ms
-     * (core/member/snapshot.h): twice a round and a look. */
+    /* Each chunk waits for the previous one, which is polled every 5 ms (core/member/snapshot.h). Allow
+     * twice that. */
     enum { PIECE_BYTES = 64 * 1024, LOOK_NS = 5000000 };
     return (1 + member_store_bytes(leader->member) / PIECE_BYTES) * 2 * (round_ns + LOOK_NS);
 }
 
-static struct check_way way_of(const struct sim_machine *leader, const struct sim_machine *member)
+static struct check_way catch_up_bound(const struct sim_machine *leader, const struct sim_machine *member)
 {
     const struct sim_world *world = leader->world;
     const struct sim_cpu_options *cpu = &world->options.cpu;
-    const struct sim_link_options *there = way_options(leader, member);
-    const struct sim_link_options *back = way_options(member, leader);
+    const struct sim_link_options *there = link_options(leader, member);
+    const struct sim_link_options *back = link_options(member, leader);
     struct raft_status_report report;
     member_get_report(leader->member, &report);
     raft_index applied = member_applied(member->member);
@@ -148,9 +146,9 @@ static struct check_way way_of(const struct sim_machine *leader, const struct si
         .term = report.hard_state.term,
         .since_ns = since_ns > world->disturbed_ns ? since_ns : world->disturbed_ns,
         .bound_ns = BOUND_ELECTIONS * world->options.cluster.election_ns + 10 * SECOND_NS + 50 * round_ns +
-                    (there->bandwidth_bytes == 0 ? 0 : carriage_ns(there, whole_bytes(leader))) +
+                    (there->bandwidth_bytes == 0 ? 0 : transmission_ns(there, whole_bytes(leader))) +
                     sim_reach_state_ns(leader, round_ns) + missing * entry_ns,
-        .work_ns = carriage_ns(there, leader->appended_bytes) + leader->appended * entry_ns,
+        .work_ns = transmission_ns(there, leader->appended_bytes) + leader->appended * entry_ns,
     };
 }
 
@@ -174,18 +172,18 @@ const struct sim_machine *sim_reach_leader(const struct sim_world *world, const 
     return leader;
 }
 
-static bool can_talk(const struct sim_machine *leader, const struct sim_machine *member)
+static bool can_replicate(const struct sim_machine *leader, const struct sim_machine *member)
 {
     const struct raft_conf_state *configuration = member_configuration(leader->member);
     return sim_reach_is_sound(leader) && configuration && raft_conf_has(configuration, member->member_id) &&
            sim_reach_is_known(leader, member, true) && sim_reach_is_known(member, leader, false) &&
-           is_way_sound(leader, member) && is_way_sound(member, leader);
+           is_link_healthy(leader, member) && is_link_healthy(member, leader);
 }
 
-/* How long a request may take a member that works, by its own clock; 0: it does not, or does nothing else. */
-static uint64_t patience_of(const struct sim_machine *machine)
+/* The time allowed for a reply; 0 if the member is unhealthy or defragmenting. */
+static uint64_t reply_bound(const struct sim_machine *machine)
 {
-    if (!runs_well(machine) || !is_left_alone(machine) || member_is_defragmenting(machine->member)) {
+    if (!is_healthy(machine) || !is_undisturbed(machine) || member_is_defragmenting(machine->member)) {
         return 0;
     }
     return member_request_timeout(machine->member) + machine->options.election_ns + SECOND_NS;
@@ -203,7 +201,7 @@ void sim_reach_look(struct sim_world *world)
         sim_calm_look(world);
         for (uint32_t number = 1; number <= world->member_count; number++) {
             const struct sim_machine *machine = world->machines[number];
-            uint64_t patience_ns = patience_of(machine);
+            uint64_t patience_ns = reply_bound(machine);
             check_working(world->check, world->now_ns, number, machine->is_leaving ? 0 : patience_ns);
             check_leaving(world->check, world->now_ns, number, machine->is_leaving ? patience_ns : 0);
         }
@@ -220,8 +218,8 @@ void sim_reach_look(struct sim_world *world)
         if (!leader || leader->cluster_id != member->cluster_id) {
             leader = sim_reach_leader(world, member);
         }
-        if (leader && leader != member && can_talk(leader, member)) {
-            const struct check_way way = way_of(leader, member);
+        if (leader && leader != member && can_replicate(leader, member)) {
+            const struct check_way way = catch_up_bound(leader, member);
             check_reachable(world->check, world->now_ns, number, &way);
         } else {
             check_unreachable(world->check, number);
