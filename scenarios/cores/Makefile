@@ -14,7 +14,7 @@ libraft:
 tutorial/%.so: tutorial/%.c include/faultline/core.h
 	$(CC) $(CFLAGS) -Iinclude -shared -o $@ $<
 
-# As it will stand once Faultline is installed.
+# The same include path as in an installation.
 include/faultline/core.h: ../../sim/guest/core.h
 	mkdir -p $(@D)
 	cp $< $@

@@ -1,5 +1,5 @@
--- For cores on trial that can change who is a member, and let leaders hand over. Scenarios that a
--- core offers nothing for do not apply to it.
+-- Scenarios for external cores with membership changes or leadership transfer. A scenario does not apply
+-- to a core that lacks its capability.
 --
 --   faultline run scenarios/cores/membership.lua --core ./mine.so
 
@@ -20,7 +20,7 @@ local function restart(members)
   end
 end
 
--- Whoever was asked to lead calls an election at once. Others may call theirs at that time.
+-- A transfer target campaigns immediately, possibly at the same time as other candidates.
 scenario "leaders hand over while others call elections" {
   tags = { "core", "transfer" }, seeds = 500, limit = 10*min, cluster = cluster(choose { 3, 3, 5 }),
   run = function(c)
@@ -33,8 +33,8 @@ scenario "leaders hand over while others call elections" {
         end
       end
       sleep(random(0.0, 2.0))
-      local heir = choose(c:members())
-      spawn(function() c:move_leader(heir) end)
+      local target = choose(c:members())
+      spawn(function() c:move_leader(target) end)
       sleep(random(0.0, 1.0))
     end
     c:network { loss = 0, latency = { 0.5*ms, 2*ms } }
@@ -67,7 +67,7 @@ scenario "members come and go while others fail" {
   end,
 }
 
--- A newcomer is told of the founders. Its leader is none of them, and has to hear from it all the same.
+-- A new member knows only the initial members, but must respond to a leader that is not one of them.
 scenario "a newcomer follows a leader that came later" {
   tags = { "core", "change", "transfer" }, seeds = 20, cluster = cluster(3),
   run = function(c)
@@ -86,11 +86,11 @@ scenario "a newcomer follows a leader that came later" {
   end,
 }
 
--- Alone it need ask nobody. What it wrote for its learner may be gone when it is back, and its next
--- entries need a term of their own.
+-- A sole voter needs no votes, but still needs a new term after a restart: it may have lost entries that
+-- its learner holds.
 scenario "the only voter crashes, a learner goes on following" {
   tags = { "core", "change" }, seeds = 50, limit = 10*min, cluster = cluster(1),
-  checks = { persisted = false }, -- It is told by what the learner gets to hold.
+  checks = { persisted = false }, -- Let the learner's diverging log show the bug.
   run = function(c)
     c:await_leader()
     c:add_member { learner = true, within = 60*s }
@@ -108,15 +108,15 @@ scenario "the only voter crashes, a learner goes on following" {
   end,
 }
 
--- The old leader takes a change of members that nobody else hears of. The next leader's log puts that
--- right; the entry that says who the members were may be gone into a snapshot.
+-- The next leader overwrites an unreplicated membership change. The entry with the previous configuration
+-- may have been compacted by then.
 scenario "a change of members is taken back" {
   tags = { "core", "change" }, seeds = 50,
   cluster = {
     members = 3, pre_vote = random(2) == 1,
     snapshot_entries = choose { 5, 20, 10000 }, catchup_entries = choose { 1, 5 },
   },
-  checks = { commit = false }, -- What is committed by counting copies would be found earlier.
+  checks = { commit = false }, -- Keeps an unrelated commit bug from ending the run first.
   run = function(c)
     local old = c:await_leader()
     local cli = c:client { endpoints = { old }, timeout = 2*s }
@@ -130,34 +130,35 @@ scenario "a change of members is taken back" {
   end,
 }
 
--- The old leader hands over, hears nobody, and steps down; a rival asks for its vote, and then the
--- heir. A core that still favours the heir votes for both, and has two leaders in one term.
+-- The leader starts a transfer, loses its quorum and steps down. A rival requests its vote, then the
+-- transfer target does. A core that still favours the target votes twice and gets two leaders in one
+-- term.
 scenario "a leader that hands over gives one vote in a term" {
   tags = { "core", "transfer" }, seeds = 200,
   cluster = { members = 3, pre_vote = false },
-  checks = { vote = false }, -- The second vote is found before the second leader.
+  checks = { vote = false }, -- It would end the run before the second leader appears.
   run = function(c)
     local old = c:await_leader()
     local since = now()
     c:client():put("a", "1")
     sleep(500*ms)
-    local heir, rival = c:followers()[1], c:followers()[2]
+    local target, rival = c:followers()[1], c:followers()[2]
     when(function(m) return m == old and m.role ~= "leader" end, function()
       c:release(old, rival)
       c:release(rival, old)
     end)
     at("after:send MsgVoteResp", {}, function(m)
-      if m == old then c:release(heir, old) end
+      if m == old then c:release(target, old) end
     end)
-    -- Only the heir hears the old leader, and nobody is heard by it.
-    for _, link in ipairs { { old, rival }, { rival, old }, { heir, old }, { rival, heir }, { heir, rival } } do
+    -- Only the link from the old leader to the target delivers messages.
+    for _, link in ipairs { { old, rival }, { rival, old }, { target, old }, { rival, target }, { target, rival } } do
       c:hold(link[1], link[2])
     end
-    -- It looks for a majority once in an election timeout, and finds none the second time.
+    -- The leader checks its quorum once per election timeout; the second check fails.
     sleep(since + random(1.5, 2.0) - now())
-    spawn(function() c:move_leader(heir) end)
+    spawn(function() c:move_leader(target) end)
     sleep(5*s)
-    for _, link in ipairs { { heir, old }, { rival, heir }, { heir, rival } } do
+    for _, link in ipairs { { target, old }, { rival, target }, { target, rival } } do
       c:release(link[1], link[2])
     end
   end,

@@ -1,15 +1,14 @@
--- The stock campaign for a core on trial. It asks for propose and nothing else: what needs
--- members that come and go, or leaders that hand over, is in membership.lua.
+-- Standard scenarios for an external core. They need only `propose`; membership changes and leadership
+-- transfer are in membership.lua.
 --
 --   faultline run scenarios/cores/raft.lua --core ./mine.so
 --
--- A load writes and reads all the while, and its history is judged. `rounds` times something is
--- broken and heals; in the end the world does, and the cluster has to get on.
+-- Each injects and heals a fault `rounds` times under load. Afterwards the cluster must make progress.
 
 local sizes = { 3, 3, 5 }
 local rounds = param("rounds", 4)
 
--- Each seed has its own: few keys, so that a lost write is soon read; snapshots often or never.
+-- Drawn per seed. Snapshots range from frequent to never.
 local function cluster()
   return {
     members = choose(sizes),
@@ -28,7 +27,7 @@ local function calm(c)
   sleep(random(0.0, 1.5))
 end
 
--- A scenario in rounds: `strike` breaks something for a while and heals it.
+-- Define a scenario in which `strike` injects a fault and heals it, once per round.
 local function trial(name, strike, options)
   local made = { tags = { "core" }, seeds = 200, limit = 10*min, cluster = cluster() }
   for key, value in pairs(options or {}) do made[key] = value end
@@ -76,7 +75,7 @@ trial("the power fails everywhere", function(c)
   restart(shuffle(c:members()))
 end)
 
--- It goes on writing what nobody else gets, and finds others in charge when it is back.
+-- The isolated leader keeps appending entries that it cannot replicate.
 trial("a leader is cut off and comes back", function(c)
   local old = c:leader() or c:await_leader()
   c:isolate(old)
@@ -129,7 +128,7 @@ trial("disks are slow, and leaders fail meanwhile", function(c)
   for _, m in ipairs(c:members()) do m:disk { sync = { 0.5*ms, 3*ms } } end
 end)
 
--- What was written for one leader is durable when the next one is there.
+-- Writes for one leader become durable only after the next is elected.
 trial("disks are slow, and leaders change meanwhile", function(c)
   for _, m in ipairs(c:members()) do
     if random(3) > 1 then m:disk { sync = { 1*ms, random(20, 1500) * ms } } end
@@ -144,7 +143,7 @@ trial("disks are slow, and leaders change meanwhile", function(c)
   for _, m in ipairs(c:members()) do m:disk { sync = { 0.5*ms, 3*ms } } end
 end)
 
--- What it began with is on some disks and not on others.
+-- The leader's first entry reaches only some disks.
 trial("a new leader fails at once", function(c)
   local struck = 0
   when(function(m) return m.role == "leader" end, function(m)
@@ -172,7 +171,7 @@ trial("a new leader fails at once", function(c)
   sleep(6*s)
 end)
 
--- Votes are where a core has to keep its word across a restart.
+-- A vote must survive a restart.
 trial("members die as they vote", function(c)
   at("after:send MsgVoteResp", { nth = random(1, 3) }, function(m)
     if random(2) == 1 then return end
@@ -191,7 +190,7 @@ trial("members die as they vote", function(c)
   sleep(2*s)
 end)
 
--- A leader that goes in good order may hand over first, while others call elections.
+-- A stopping leader may transfer leadership while other members campaign.
 trial("members are stopped in good order, over bad links", function(c)
   c:network { loss = random(0.0, 0.2), latency = { 1*ms, random(2, 300) * ms } }
   for _ = 1, random(1, 3) do
@@ -210,12 +209,12 @@ trial("all of it at once", function(c)
               kinds = { "crash", "power_off", "pause", "partition", "isolate", "cut", "disk", "slow" } }
 end)
 
--- A member that fell behind is sent a snapshot, and its disk is slow. Until the snapshot is there it
--- has no log to stand for election with.
+-- A lagging member with a slow disk receives a snapshot. It must not campaign until the snapshot is
+-- durable.
 scenario "a leader fails while its snapshot is on the way to a disk" {
   tags = { "core" }, seeds = 50,
   cluster = { members = 3, pre_vote = random(2) == 1, snapshot_entries = random(1, 5), catchup_entries = 1 },
-  checks = { commit = false }, -- What is committed by counting copies would be found earlier.
+  checks = { commit = false }, -- Keeps an unrelated commit bug from ending the run first.
   run = function(c)
     local leader = c:await_leader()
     local behind = c:followers()[1]
@@ -234,12 +233,12 @@ scenario "a leader fails while its snapshot is on the way to a disk" {
   end,
 }
 
--- A leader comes back with writes that nobody else has, just as another one is elected. If that one
--- takes them for copies of its own entries, it acknowledges what is on one disk alone.
+-- A deposed leader rejoins with unreplicated entries during an election. If the new leader counts them as
+-- replicas of its own, it acknowledges a write that is on one disk only.
 scenario "what a client was told stays, though an old leader comes back" {
   tags = { "core" }, seeds = 20,
   cluster = { members = 3 },
-  -- Judges that look into the core would speak earlier; here the client does.
+  -- Disable the checkers so that the client observes the lost write.
   checks = {
     commit = false, persisted = false, completeness = false, ["state-machine"] = false, ["log-matching"] = false,
     monotone = false, store = false, history = false, durability = false, progress = false, assertion = false,
@@ -250,9 +249,9 @@ scenario "what a client was told stays, though an old leader comes back" {
     c:client():put("door", "open")
 
     c:isolate(old)
-    local lonely = c:client { endpoints = { old }, timeout = 1*s }
-    for i = 1, 50 do spawn(function() lonely:put("lost", tostring(i)) end) end
-    -- The others elect one of them. The third goes down, and the old leader is back.
+    local isolated = c:client { endpoints = { old }, timeout = 1*s }
+    for i = 1, 50 do spawn(function() isolated:put("lost", tostring(i)) end) end
+    -- After the election, crash the third member and reconnect the old leader.
     at("role:leader", {}, function(m)
       if new or m == old then return end
       new = m
@@ -262,7 +261,7 @@ scenario "what a client was told stays, though an old leader comes back" {
       c:heal()
       c:link(old, new, { latency = 30*ms })
     end)
-    at("commit", {}, function(m) -- It says "ok", and so far only its own disk has the write.
+    at("commit", {}, function(m) -- With the bug, only the new leader's disk has the write now.
       if m == new and old.alive then old:power_off() end
     end)
     eventually(function() return new end, { within = 20*s, every = 1*ms })
@@ -277,6 +276,6 @@ scenario "what a client was told stays, though an old leader comes back" {
       found = reader:get("door")
       return found
     end, { within = 30*s })
-    expect(not is_acknowledged or found == "shut", "what was acknowledged is there")
+    expect(not is_acknowledged or found == "shut", "the acknowledged write survives")
   end,
 }

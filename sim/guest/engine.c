@@ -69,7 +69,7 @@ static bool engine_change(void *context, uint64_t number, const struct wire_chan
         }
         guest->machine.add_peer(guest->machine.context, change->member.id, change->member.peer_url);
     }
-    /* When it is in force where is the core's own business: nobody counts votes from here on. */
+    /* Only the core knows when the change takes effect, so quorums can no longer be counted. */
     guest->observer.raft.configuration(guest->observer.raft.context, &unknown);
     guest_asks_add(&guest->asks, &ask, payload);
     return true;
@@ -86,7 +86,7 @@ static bool engine_transfer(void *context, raft_id to)
 static bool engine_is_reached(const void *context, raft_id id)
 {
     const struct guest *guest = context;
-    bool is_told = guest->told.leader != UINT64_MAX; /* Else nobody knows who should have heard. */
+    bool is_told = guest->told.leader != UINT64_MAX; /* Without a known leader, assume contact. */
     return !is_told || (guest->heard & UINT64_C(1) << (id % 64)) != 0;
 }
 
@@ -111,7 +111,7 @@ static void engine_status(const void *context, struct raft_status_report *out)
         .last_index = last,
         .last_term = guest_kept_term(kept, last),
     };
-    if (last == 0) { /* It keeps its log itself, or none. */
+    if (last == 0) { /* The core does not store its log through `append`. */
         out->last_index = out->hard_state.commit;
     }
 }

@@ -1,4 +1,4 @@
-/* What the member around a core asks of it. */
+/* Connects the built-in server to an external core. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_GUEST_ENGINE_H
 #define SIM_GUEST_ENGINE_H
@@ -6,7 +6,7 @@
 #include "sim/guest/state.h"
 
 void guest_engine_init(struct guest *guest);
-/* The number of who lives at an address: "http://m3:2380" is 3. */
+/* Returns the machine number in a peer URL: 3 for "http://m3:2380". */
 uint64_t guest_id_of(struct base_bytes url);
 
 #endif

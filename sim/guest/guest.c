@@ -32,7 +32,7 @@ static void enter(struct guest *guest)
     }
 }
 
-/* The step is over: what the core says of itself is asked now, and told in its place. */
+/* Ends a step. The core's state is read now, and reported in order with the step's effects. */
 static void leave(struct guest *guest)
 {
     const struct fl_core *core = guest_table(guest->core);
@@ -48,7 +48,7 @@ static void leave(struct guest *guest)
 void guest_call_done(struct guest *guest, const struct guest_waiter *waiter, enum fl_status status)
 {
     if (waiter->done->call != waiter->call) {
-        guest_breach(guest, "a `done` was given back or changed before it was called");
+        guest_breach(guest, "a `done` was freed or overwritten before it was called");
         return;
     }
     enter(guest);
@@ -56,7 +56,7 @@ void guest_call_done(struct guest *guest, const struct guest_waiter *waiter, enu
     leave(guest);
 }
 
-/* --- what is due --- */
+/* --- timers --- */
 
 static bool is_sooner(const struct guest_timer *a, const struct guest_timer *b)
 {
@@ -115,7 +115,7 @@ static void set_due(struct guest *guest)
     }
 }
 
-/* --- what the disk has done --- */
+/* --- completions --- */
 
 void guest_ready_add(struct guest *guest, const struct guest_waiter *waiter, enum fl_status status)
 {
@@ -137,7 +137,7 @@ static void on_written(void *context, void *waiter, enum fl_status status)
     if (!own) {
         guest->is_standing = false;
         if (status != FL_OK) {
-            guest_stop(guest, "disk: a write that must be durable on return has failed");
+            guest_stop(guest, "disk: a blocking write failed");
         }
         return;
     }
@@ -145,7 +145,7 @@ static void on_written(void *context, void *waiter, enum fl_status status)
     base_free(guest->allocator, own, sizeof *own);
 }
 
-/* --- going on --- */
+/* --- scheduling --- */
 
 static bool call_ready(struct guest *guest)
 {
@@ -186,7 +186,7 @@ static bool call_ask(struct guest *guest)
     return true;
 }
 
-/* Everything that can happen at this instant: effects first, then whoever waits to be called. */
+/* Runs effects, then completions, then requests, until none is ready or the member blocks. */
 void guest_go_on(struct guest *guest)
 {
     while (!guest->is_stopped && !guest->is_standing) {
@@ -222,7 +222,7 @@ void guest_breach(struct guest *guest, const char *format, ...)
     }
 }
 
-/* --- the member around it --- */
+/* --- the server's host --- */
 
 static void member_sets_due(void *context, uint64_t due_ns)
 {
@@ -243,8 +243,7 @@ static void pass_add_peer(void *context, raft_id id, struct base_bytes url)
     guest->machine.add_peer(guest->machine.context, id, url);
 }
 
-/* Who was removed may not know it, and its core may be the one to say so: it stays in reach until
- * another member lives there. */
+/* The core may still have to notify a removed member, so it stays reachable until its machine is reused. */
 static void pass_remove_peer(void *context, raft_id id)
 {
     (void)context;
@@ -285,7 +284,7 @@ static bool pass_is_way_full(void *context, raft_id to)
 static void pass_set_tick(void *context, uint64_t ticks)
 {
     (void)context;
-    (void)ticks; /* A core counts no ticks: it asks for its timers. */
+    (void)ticks; /* External cores set their own timers. */
 }
 
 static void pass_wake(void *context, enum host_stage stage)
@@ -366,15 +365,15 @@ static void start_core(struct guest *guest)
     const struct guest_kept *kept = guest_store_kept(guest->store);
     const struct member_config *config = &guest->config;
     uint64_t peers[RAFT_MEMBERS_MAX];
-    bool is_founder = false;
+    bool is_initial = false;
     for (uint32_t i = 0; i < config->peer_count; i++) {
         peers[i] = guest_id_of(base_bytes_of(config->peers[i].url));
-        is_founder |= peers[i] == guest->id;
+        is_initial |= peers[i] == guest->id;
     }
     struct fl_start start = {
         .size = sizeof start,
         .id = guest->id,
-        .is_new = is_founder && guest->life == 1,
+        .is_new = is_initial && guest->life == 1,
         .peers = peers,
         .peer_count = config->peer_count,
         .tick_ns = config->tick_ns,
@@ -418,8 +417,8 @@ void guest_begin(struct guest *guest, uint64_t now_ns)
     guest->observer.raft.configuration(guest->observer.raft.context, member_configuration(guest->member));
     start_core(guest);
     if (!guest->node && !guest->is_stopped) {
-        guest->report.gave_up(guest->report.context, "the core will not start");
-        guest_stop(guest, "the core will not start");
+        guest->report.gave_up(guest->report.context, "the core's `start` failed");
+        guest_stop(guest, "the core's `start` failed");
         return;
     }
     guest_go_on(guest);
@@ -442,11 +441,11 @@ void guest_leave(struct guest *guest, uint64_t now_ns)
 
 static void receive_core(struct guest *guest, const struct wire_message *message)
 {
-    if (message->to != guest->id) { /* It was for a member that lived here earlier. */
+    if (message->to != guest->id) { /* Addressed to an earlier member on this machine. */
         return;
     }
     const struct raft_message *raft = &message->raft;
-    if (raft->type == RAFT_MSG_PROP) { /* Another member's client asked; its core sent it on to us. */
+    if (raft->type == RAFT_MSG_PROP) { /* A forwarded proposal. */
         const struct raft_entry *entry = &raft->entries[0];
         const struct guest_ask ask = {.kind = GUEST_ASK_PROPOSE,
                                       .is_forwarded = true,
@@ -493,7 +492,7 @@ void guest_disk_done(struct guest *guest, uint64_t now_ns, uint64_t token, enum 
 void guest_due(struct guest *guest, uint64_t now_ns)
 {
     guest->now_ns = now_ns;
-    guest->due_ns = HOST_NEVER; /* The machine has nothing set any more. */
+    guest->due_ns = HOST_NEVER; /* The machine's timer has fired. */
     if (guest->member_due_ns <= now_ns) {
         guest->member_due_ns = HOST_NEVER;
         member_due(guest->member, now_ns);

@@ -3,12 +3,12 @@
 
 #include <string.h>
 
-/* The first row that has a word in the label decides. */
+/* The first row whose word occurs in the label applies. */
 static const struct {
     const char *word;
     enum raft_message_type request, answer;
 } kinds[] = {
-    {"app", RAFT_MSG_APP, RAFT_MSG_APP_RESP}, /* First: "MsgAppResp" has a "pre" in it. */
+    {"app", RAFT_MSG_APP, RAFT_MSG_APP_RESP}, /* First, because "MsgAppResp" contains "pre". */
     {"pre", RAFT_MSG_PRE_VOTE, RAFT_MSG_PRE_VOTE_RESP},
     {"vote", RAFT_MSG_VOTE, RAFT_MSG_VOTE_RESP},
     {"heartbeat", RAFT_MSG_HEARTBEAT, RAFT_MSG_HEARTBEAT_RESP},

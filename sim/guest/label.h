@@ -1,12 +1,11 @@
-/* Labels of messages are free words; those that mean what a message of ours does count as one,
- * so that a scenario which waits for "append" waits for a core's as well. */
+/* Maps a core's message labels to Raft message types, so that injection points match them. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_GUEST_LABEL_H
 #define SIM_GUEST_LABEL_H
 
 #include "core/raft/types.h"
 
-/* Of a label that says nothing, or NULL: an append, as most messages are. */
+/* An unknown or NULL label counts as an append. */
 enum raft_message_type guest_label_type(const char *label);
 
 #endif

@@ -15,15 +15,15 @@
 #include <time.h>
 
 struct guest_core {
-    void *object; /* NULL: a command. */
+    void *object; /* NULL for a process. */
     const struct fl_core *table;
     const char *options;
-    uint64_t known;                  /* Bits by machine. */
-    uint64_t ids[GUEST_MACHINES];    /* Of the member that is on a machine; 0: the first one, */
-    uint64_t coming[GUEST_MACHINES]; /* and of the one that was added there last. */
+    uint64_t known;                 /* One bit per machine. */
+    uint64_t ids[GUEST_MACHINES];   /* Each machine's member id; 0 for its first member. */
+    uint64_t added[GUEST_MACHINES]; /* The id most recently added on each machine. */
 };
 
-/* What the C library makes once and keeps must not lie in memory that goes with a member. */
+/* The C library's lazy allocations must not land in a member's heap. */
 static void warm_up(void)
 {
     static char out[1 << 16];
@@ -37,7 +37,7 @@ static bool check_table(const char *path, const struct fl_core *table, char *why
 {
     const struct {
         const char *name;
-        bool is_there;
+        bool is_present;
     } needed[] = {{"name", table->name},
                   {"start", table->start},
                   {"receive", table->receive},
@@ -49,9 +49,9 @@ static bool check_table(const char *path, const struct fl_core *table, char *why
         return false;
     }
     for (size_t i = 0; i < sizeof needed / sizeof needed[0]; i++) {
-        if (!needed[i].is_there) {
-            (void)snprintf(why, why_size, "%s: found no faultline_core.%s, expected one: every core has it",
-                           path, needed[i].name);
+        if (!needed[i].is_present) {
+            (void)snprintf(why, why_size, "%s: found no faultline_core.%s, which is required", path,
+                           needed[i].name);
             return false;
         }
     }
@@ -61,7 +61,7 @@ static bool check_table(const char *path, const struct fl_core *table, char *why
 static bool open_object(struct guest_core *core, const char *path, char *why, uint32_t why_size)
 {
     char here[4096];
-    /* Without a slash it would be looked for among the system's libraries. */
+    /* Without a slash, dlopen would search the system directories. */
     (void)snprintf(here, sizeof here, "%s%s", strchr(path, '/') ? "" : "./", path);
     guest_statics_before();
     core->object = dlopen(here, RTLD_NOW | RTLD_LOCAL);
@@ -129,7 +129,7 @@ void guest_run_begin(struct guest_core *core, uint8_t pattern)
 {
     core->known = 0;
     memset(core->ids, 0, sizeof core->ids);
-    memset(core->coming, 0, sizeof core->coming);
+    memset(core->added, 0, sizeof core->added);
     guest_memory_pattern(pattern);
 }
 
@@ -166,7 +166,7 @@ uint64_t guest_id_at(struct guest_core *core, uint32_t machine, bool is_blank)
 {
     uint32_t slot = machine - 1;
     if (is_blank) {
-        core->ids[slot] = core->coming[slot];
+        core->ids[slot] = core->added[slot];
     }
     return core->ids[slot] == 0 ? machine : core->ids[slot];
 }
@@ -186,5 +186,5 @@ void guest_meet(struct guest_core *core, uint64_t id)
 void guest_expect(struct guest_core *core, uint64_t id)
 {
     guest_meet(core, id);
-    core->coming[guest_machine_of(id) - 1] = id;
+    core->added[guest_machine_of(id) - 1] = id;
 }

@@ -1,4 +1,4 @@
-/* The core on trial: one for each process of the testbed, chosen on the command line. */
+/* Loads an external core and tracks its member ids. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_GUEST_LOAD_H
 #define SIM_GUEST_LOAD_H
@@ -10,32 +10,32 @@
 
 struct guest_core;
 
-/* A shared object that exports `faultline_core`, or "exec:COMMAND" (lockstep.h). NULL: `why` says
- * what is wrong with it. The strings live as long as the core. */
+/* Opens a shared object that exports `faultline_core`, or "exec:COMMAND" (lockstep.h). On failure,
+ * returns NULL and fills `why`. The strings must outlive the core. */
 struct guest_core *guest_open(const char *path, const char *options, char *why, uint32_t why_size);
 void guest_close(struct guest_core *core);
 
-/* Does it run in this process? Else the C library is its own. */
+/* True for a shared object, false for a process. */
 bool guest_is_object(const struct guest_core *core);
 const struct fl_core *guest_table(const struct guest_core *core);
 const char *guest_options(const struct guest_core *core);
 
-/* A run begins: memory that is new to a core holds the pattern, and nobody has been heard of. */
+/* Resets the member ids and sets the fill pattern of fresh memory. */
 void guest_run_begin(struct guest_core *core, uint8_t pattern);
-/* The member's process is gone. */
+/* Releases an incarnation's resources. */
 void guest_life_end(const struct guest_core *core, uint32_t number);
-/* The next run is one to hold another against, or that other one: see sim_core_repeat. */
+/* Says whether the next run is the first or second of a determinism check. */
 void guest_repeat(const struct guest_core *core, bool is_again);
-/* Members that a core may write to; and let it know of one more. */
+/* Query and extend the set of valid message destinations. */
 bool guest_is_known(const struct guest_core *core, uint64_t id);
 void guest_meet(struct guest_core *core, uint64_t id);
 
-/* A founder's id is its machine's number. A member that was removed keeps its id for ever: the next
- * one on its machine has another, for it has forgotten how the first one voted. */
+/* An initial member's id is its machine number. A later member on that machine gets a new id, because it
+ * does not remember the earlier member's votes. */
 enum { GUEST_MACHINES = 64 };
 uint64_t guest_id_after(uint64_t first, uint32_t earlier);
 uint32_t guest_machine_of(uint64_t id);
-/* One is being added, and begins once its machine's disk is blank. */
+/* Announces a new member, which takes this id when it starts on an empty disk. */
 void guest_expect(struct guest_core *core, uint64_t id);
 /* The id of the member that starts on a machine. */
 uint64_t guest_id_at(struct guest_core *core, uint32_t machine, bool is_blank);

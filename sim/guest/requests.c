@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/guest/requests.h"
 
-enum { KEPT_MAX = 1 << 16 }; /* Of a core that never answers. */
+enum { KEPT_MAX = 1 << 16 }; /* Bounds memory if a core never answers. */
 
 static struct guest_ask *at(const struct guest_asks *asks, uint64_t request)
 {

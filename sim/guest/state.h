@@ -1,4 +1,4 @@
-/* The inside of a guest, shared by the files that are its parts. */
+/* The state of struct guest, shared within sim/guest. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_GUEST_STATE_H
 #define SIM_GUEST_STATE_H
@@ -11,11 +11,11 @@
 
 struct guest_timer {
     uint64_t due_ns;
-    uint64_t number; /* Of two that are due at once, the one that was asked for first. */
+    uint64_t number; /* Breaks ties in order of creation. */
     struct guest_waiter waiter;
 };
 
-/* Something is over, and the core is to hear of it. */
+/* A completion waiting to be delivered. */
 struct guest_ready {
     struct guest_waiter waiter;
     enum fl_status status;
@@ -23,52 +23,52 @@ struct guest_ready {
 
 struct guest {
     struct guest_core *core;
-    void *node; /* The core's. */
+    void *node; /* Returned by the core's `start`. */
     const struct base_allocator *allocator;
     struct host machine;
     struct host_observer observer;
     struct guest_report report;
-    uint32_t number; /* The machine's. */
-    uint64_t id;     /* The member's. */
+    uint32_t number; /* Machine number. */
+    uint64_t id;     /* Assigned by the server. */
     uint32_t life;
     uint64_t now_ns;
 
-    /* The server around the core. */
+    /* The server that hosts the core. */
     struct member *member;
     struct member_config config;
     struct member_engine engine;
-    struct host host; /* As the member sees it. */
+    struct host host; /* The server's view of the machine. */
     uint64_t member_due_ns;
 
-    /* The core's own view, and what it asked for. */
+    /* The core's interface and pending effects. */
     struct fl_host table;
     struct guest_effects effects;
-    uint32_t step_first; /* Where the effects of the step under way begin. */
+    uint32_t step_first; /* The position of the current step's first effect. */
     struct guest_asks asks;
     struct guest_store *store;
-    struct base_arena arena;  /* Of the command under way. */
-    struct base_buffer taken; /* What `take` answered last. */
-    uint64_t logged;          /* The last entry, once all that was asked is done, */
-    uint64_t covered;         /* and the last one in a snapshot. */
-    uint64_t applied;         /* The last command that took effect, or that a snapshot held. */
-    uint64_t unrestored;      /* The last one in a snapshot that is to be restored first; 0: none. */
+    struct base_arena arena;  /* For decoding the current command. */
+    struct base_buffer taken; /* The last result of `take`. */
+    uint64_t logged;          /* The last log index, including pending effects. */
+    uint64_t covered;         /* The snapshot's index, likewise. */
+    uint64_t applied;         /* The last index applied or restored. */
+    uint64_t unrestored;      /* The index of a snapshot that awaits `restore`, or 0. */
 
     struct guest_timer *timers; /* A heap. */
     uint32_t timer_count, timer_capacity;
     uint64_t timer_number;
     struct guest_ready *ready;
     uint32_t ready_count, ready_capacity;
-    uint64_t due_ns; /* What the machine was told. */
+    uint64_t due_ns; /* The machine's timer. */
 
-    struct fl_state told; /* What was told of it last, */
-    bool has_told;        /* if anything was. */
-    uint64_t unreachable; /* Bits by id: the next message to them does not go out. */
-    uint64_t heard;       /* Likewise: something has come, and no connection to them broke since. */
-    bool is_inside;       /* A step of the core's is under way. */
-    bool is_standing;     /* A write must be durable before anything else happens. */
+    struct fl_state told; /* The last reported state. */
+    bool has_told;
+    uint64_t unreachable; /* One bit per peer: the next send to it fails. */
+    uint64_t heard;       /* One bit per peer: heard from since its connection last broke. */
+    bool is_inside;       /* The core is executing. */
+    bool is_standing;     /* Blocked on a write. */
     bool is_leaving;
     bool is_stopped;
-    bool has_io_error; /* The core was told of one: it may give up. */
+    bool has_io_error; /* Justifies a fatal error of the core. */
 };
 
 /* guest.c */

@@ -52,7 +52,7 @@ static void on_gave_up(void *context, const char *reason)
     struct sim_world *world = machine->world;
     if (!machine->is_harmed && !machine->has_forgotten) {
         check_violate(world->check, CHECK_ASSERTION, world->now_ns, machine->number,
-                      "%s says that it cannot go on: %s", machine->name, reason);
+                      "%s stopped with a fatal error: %s", machine->name, reason);
     }
 }
 

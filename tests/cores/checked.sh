@@ -57,9 +57,9 @@ plant 's/^    node->host\.set_vote(.*/    (void)vote;/' \
 plant 's/compact(node);$/(void)compact;/' \
     'catches up by a snapshot' 'snapshots saved: none'
 plant 's/^static void lead(struct node \*node)$/void *fopen(const char *, const char *); &/; s/^    node->role = FL_LEADER;/    fopen("votes", "w");&/' \
-    'three members elect a leader' 'reaches out of the simulation: fopen'
+    'three members elect a leader' 'makes a forbidden call: fopen'
 plant 's/^    node->role = FL_LEADER;/    abort();&/' \
-    'three members elect a leader' 'ends its process: abort, called by wrong.so+0x'
+    'three members elect a leader' 'terminated: abort, called by wrong.so+0x'
 plant 's/^    node->role = FL_LEADER;/    *(volatile int *)8 = 1;&/' \
     'three members elect a leader' 'signal 11 in wrong.so+0x'
 replayed 'signal 11 in wrong.so+0x'
@@ -75,7 +75,7 @@ plant 's/^    node->role = FL_LEADER;/    for (volatile int i = 0;; i++) {}&/' \
 for _ in 1 2 3 4 5; do
     status=0
     "$program" core 'exec:./nowhere' >said 2>&1 || status=$?
-    if [ "$status" != 2 ] || ! grep -q 'exec:./nowhere: died over its first line: .*not found' said; then
+    if [ "$status" != 2 ] || ! grep -q 'exec:./nowhere: exited before its first reply: .*not found' said; then
         echo "checked: found exit status $status for a program that is not there, expected 2 and why:"
         cat said
         exit 1

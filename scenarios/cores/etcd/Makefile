@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make -C scenarios/cores/etcd: the program `etcd-raft`, etcd's own Raft as a core for `faultline run --core`.
-# Needs golang-go and golang-etcd-server-dev, and no network: the library is taken from where Debian has it.
+# Needs golang-go and golang-etcd-server-dev, and no network: it uses Debian's copy of the library.
 packages := /usr/share/gocode
 
 etcd-raft: main.go lines.go log.go Makefile

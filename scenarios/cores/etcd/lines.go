@@ -14,13 +14,12 @@ import (
 	pb "go.etcd.io/etcd/raft/raftpb"
 )
 
-// Lockstep's lines, read and written without reflection: a step of Raft takes less time than
-// encoding/json does.
+// Reads and writes the JSON lines without reflection, because encoding/json is slower than a Raft step.
 
 const collectEvery = 4000 // Lines.
 
-// A field's value in a line of flat JSON, as it stands there; of a string, what is between the
-// quotes. Only "start" nests, and whoever reads that one takes encoding/json.
+// field returns a raw value from a flat JSON line, without the quotes of a string. Only "start" has
+// nested values, and it is parsed with encoding/json.
 func field(line []byte, name string) []byte {
 	at := bytes.Index(line, []byte(`"`+name+`":`))
 	if at < 0 {
@@ -50,7 +49,7 @@ func decode(text []byte) []byte {
 	return out[:size]
 }
 
-// The answer to one line, while it is being written.
+// answer builds one output line.
 type answer struct{ out []byte }
 
 func (a *answer) text(parts ...string) *answer {
@@ -74,7 +73,7 @@ func (a *answer) bytes(name string, value []byte) *answer {
 	return a.text(`"`)
 }
 
-// An effect begins; its fields follow, and end().
+// do starts an effect. Add its fields, then call end.
 func (a *answer) do(effect string) *answer {
 	if a.out[len(a.out)-1] == '}' {
 		a.text(",")
@@ -84,7 +83,7 @@ func (a *answer) do(effect string) *answer {
 
 func (a *answer) end() { a.text("}") }
 
-// A command's data is the testbed's base64, which nobody here needs to decode.
+// Commands stay in base64, because the adapter never inspects them.
 func (a *answer) entry(e *pb.Entry) {
 	a.text(`{"index":`)
 	a.out = strconv.AppendUint(a.out, e.Index, 10)
@@ -98,8 +97,8 @@ func (a *answer) entry(e *pb.Entry) {
 	}
 }
 
-// Reads a line and writes one, for ever. Go's own reads tell the scheduler, which wakes a thread to
-// go on with other work; there is none. That also means that the collector cannot run by itself.
+// serve replies to each input line. It uses raw system calls, since Go's I/O would wake another thread on
+// every line. The garbage collector must therefore be run explicitly.
 func serve(step func(line []byte) []byte) {
 	debug.SetGCPercent(-1)
 	runtime.GOMAXPROCS(1)

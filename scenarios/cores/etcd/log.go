@@ -7,10 +7,10 @@ import (
 	"strings"
 )
 
-// What the library says becomes lines of the trace; what it dies of ends the process.
+// logger sends the library's log to the trace and panics on fatal errors.
 type logger struct{ n *node }
 
-// Text that can stand in a line of JSON as it is.
+// plain replaces the characters that a JSON string would have to escape.
 func plain(text string) string {
 	return strings.Map(func(r rune) rune {
 		if r == '"' || r == '\\' || r < ' ' {

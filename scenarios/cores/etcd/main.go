@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// etcd's own Raft, unchanged, as a core of Faultline, by lockstep. What its documentation asks of
-// whoever uses a RawNode is done here as etcd's server does it.
+// A process adapter for etcd's unmodified Raft library. It drives a RawNode as etcd's server does.
 package main
 
 import (
@@ -23,27 +22,26 @@ import (
 
 // Kinds of entries.
 const (
-	command = iota // A client's: the only ones that the testbed looks into.
-	nothing        // What a new leader begins with.
-	change         // Of the configuration.
+	command = iota // A client command.
+	noop           // A new leader's first entry.
+	change         // A configuration change.
 )
 
-// To a member that was removed and does not know it; and from one that has not heard anything for
-// long, as etcd's transport dials.
+// Transport messages: a notice to a removed member, and an idle member's attempt to reconnect.
 const (
-	farewell = "removed"
-	hello    = "hello"
+	removalNotice = "removed"
+	hello         = "hello"
 )
 
-// As etcd's server has them.
+// The values of etcd's server.
 const (
 	messageBytes = 1 << 20
 	inflight     = 512
-	stayTicks    = 10 // How long a member that was removed stays, so that others hear of it.
-	readTicks    = 5  // After so many a read is asked for again: the question may be lost.
+	stayTicks    = 10 // A removed member keeps running this long, so that its peers learn of the commit.
+	readTicks    = 5  // The retry interval of a ReadIndex request.
 )
 
-// The library draws its election timeouts from here, and offers no other way to seed it.
+// The library's generator of election timeouts, which it offers no way to seed.
 type lockedRand struct {
 	mu   sync.Mutex
 	rand *rand.Rand
@@ -54,10 +52,10 @@ var globalRand *lockedRand
 
 func (r *lockedRand) seed(seed int64) { r.rand = rand.New(rand.NewSource(seed)) }
 
-// What a snapshot holds of the adapter's own.
+// The adapter's metadata in a snapshot.
 type own struct {
 	Members pb.ConfState
-	Gone    []uint64 // Who was removed, and may not have heard of it.
+	Gone    []uint64 // Removed members.
 }
 
 type start struct {
@@ -85,30 +83,29 @@ type start struct {
 	}
 }
 
-// The founders are in the configuration before the first entry; MemoryStorage cannot say so.
+// storage adds an initial configuration, which MemoryStorage cannot express.
 type storage struct {
 	*raft.MemoryStorage
-	founders pb.ConfState
+	initial pb.ConfState
 }
 
 func (s *storage) InitialState() (pb.HardState, pb.ConfState, error) {
 	state, members, err := s.MemoryStorage.InitialState()
 	if len(members.Voters) == 0 {
-		members = s.founders
+		members = s.initial
 	}
 	return state, members, err
 }
 
-// As in etcd's server one question stands for all reads that came before it, and the next one waits:
-// each costs a round of heartbeats.
+// Reads are batched as in etcd's server, because each ReadIndex request costs a round of heartbeats.
 type reads struct {
-	next, asked []uint64 // Their requests.
-	question    uint64
-	index       uint64 // What has to be applied before they are answered; 0: not known yet.
+	next, asked []uint64 // Request numbers.
+	round       uint64
+	index       uint64 // The read index, or 0 until it is known.
 	askedTicks  uint64
 }
 
-// A request that waits for an entry with these data.
+// A request that waits for the entry with this data.
 type proposal struct {
 	data    string
 	request uint64
@@ -128,24 +125,24 @@ type node struct {
 	config    start
 	store     *storage
 	members   pb.ConfState
-	kept      pb.HardState // As it is in the store.
-	writing   *raft.Ready  // Nothing else is begun until its writes are durable; messages are taken.
-	leads     bool         // When that began.
-	told      state
+	kept      pb.HardState // As last written.
+	writing   *raft.Ready  // Until this is durable, messages are stepped but no other Ready starts.
+	leads     bool         // The node was leader when the write started.
+	reported  state
 	applied   uint64
-	snapshot  uint64 // The last entry that it covers.
-	heard     uint64 // When it last received something, in ticks.
+	snapshot  uint64 // The snapshot's last index.
+	heard     uint64 // The tick of the last received message.
 	ticks     uint64
 	removed   bool
 	gone      []uint64
-	waiting   []pb.Message      // Snapshots to send, as etcd does: made anew, or a new member is not in them.
-	held      []func()          // What is proposed as soon as there is a leader.
-	proposals map[string]uint64 // Requests that wait for an entry with these data.
-	asked     []proposal        // The same and those that are over, the oldest first.
+	waiting   []pb.Message      // These need a fresh snapshot, because an old one may lack a new member.
+	held      []func()          // Proposals that wait for a leader.
+	proposals map[string]uint64 // Pending requests by entry data.
+	asked     []proposal        // In order of expiry, including finished ones.
 	reads     reads
 	handovers []handover
 	leaving   bool
-	isDue     bool // A tick. One loop of etcd's server takes both the ticks and the writes.
+	isDue     bool // A tick is pending. In etcd's server, one loop handles both ticks and writes.
 }
 
 func kindOf(e *pb.Entry) uint64 {
@@ -153,13 +150,12 @@ func kindOf(e *pb.Entry) uint64 {
 		return change
 	}
 	if len(e.Data) == 0 {
-		return nothing
+		return noop
 	}
 	return command
 }
 
-// What the store holds, as the library wants to see it: its log begins behind an entry of which it
-// knows index and term.
+// restored rebuilds the storage. The library needs the index and term of the entry before the first.
 func restored(s *start) *storage {
 	store := &storage{raft.NewMemoryStorage(), pb.ConfState{Voters: s.Peers}}
 	entries := make([]pb.Entry, len(s.Entries))
@@ -229,21 +225,21 @@ func (n *node) begin(line []byte) {
 	})
 	check(err)
 	n.raw = raw
-	// Clocks of machines do not tick together.
+	// Stagger the members' ticks.
 	n.do("after").number("delay_ns", uint64(globalRand.rand.Int63n(int64(n.config.Tick)))).text(`,"done":"tick"`).end()
 }
 
-// One line that was read.
+// step handles one input line.
 func (n *node) step(line []byte) {
 	switch event := string(field(line, "event")); event {
 	case "receive":
 		from, text := number(line, "from"), field(line, "message")
-		if string(text) == farewell {
+		if string(text) == removalNotice {
 			n.removed = true
 			return
 		}
-		if contains(n.gone, from) { // etcd's transport answers so.
-			n.do("send").number("to", from).text(`,"message":"`, farewell, `","label":"removed"`).end()
+		if contains(n.gone, from) { // As etcd's transport does.
+			n.do("send").number("to", from).text(`,"message":"`, removalNotice, `","label":"removed"`).end()
 			return
 		}
 		n.heard = n.ticks
@@ -252,10 +248,10 @@ func (n *node) step(line []byte) {
 		}
 		var m pb.Message
 		check(m.Unmarshal(decode(text)))
-		n.raw.Step(m) // What it refuses is of no use: a message from a member that is gone.
+		n.raw.Step(m) // It fails only for messages from removed members.
 	case "propose":
 		data, request := append([]byte(nil), field(line, "command")...), number(line, "request")
-		n.whenLed(func() { n.ask(string(data), request, n.raw.Propose(data)) })
+		n.withLeader(func() { n.ask(string(data), request, n.raw.Propose(data)) })
 	case "done":
 		n.done(line, string(field(line, "done")))
 	case "read":
@@ -279,8 +275,8 @@ func (n *node) done(line []byte, mark string) {
 	}
 	switch {
 	case mark == "written":
-		n.carryOn()
-		if n.isDue { // What was committed is told before the tick can depose the leader.
+		n.finishReady()
+		if n.isDue { // Report the commit index before the tick can depose the leader.
 			n.isDue = false
 			n.do("after").number("delay_ns", 0).text(`,"done":"late"`).end()
 		}
@@ -331,8 +327,8 @@ func (n *node) reply(request uint64, status string) {
 	n.do("answer").number("request", request).text(`,"status":"`, status, `"`).end()
 }
 
-// As the library's own Node does: without a leader a proposal waits.
-func (n *node) whenLed(propose func()) {
+// As in raft.Node, a proposal waits until there is a leader.
+func (n *node) withLeader(propose func()) {
 	if n.raw.BasicStatus().Lead == raft.None {
 		n.held = append(n.held, propose)
 		return
@@ -340,7 +336,7 @@ func (n *node) whenLed(propose func()) {
 	propose()
 }
 
-// How long etcd's server works on a request.
+// The request timeout of etcd's server.
 func (n *node) waitTime() uint64 { return uint64(5*time.Second) + 2*n.config.Election }
 
 func (n *node) ask(data string, request uint64, err error) {
@@ -349,7 +345,7 @@ func (n *node) ask(data string, request uint64, err error) {
 		return
 	}
 	n.proposals[data] = request
-	// Whoever asked is told after waitTime() that it takes too long; here it is forgotten later.
+	// Keep the request until well after the client has timed out.
 	n.asked = append(n.asked, proposal{data, request, n.ticks + 2*n.waitTime()/n.config.Tick})
 }
 
@@ -362,7 +358,7 @@ func (n *node) expire() {
 	}
 }
 
-func (n *node) readContext() string { return fmt.Sprintf("%d %d", n.config.Random, n.reads.question) }
+func (n *node) readContext() string { return fmt.Sprintf("%d %d", n.config.Random, n.reads.round) }
 
 func (n *node) askRead() {
 	n.reads.askedTicks = n.ticks
@@ -371,7 +367,7 @@ func (n *node) askRead() {
 
 func (n *node) askNext() {
 	if r := &n.reads; len(r.asked) == 0 && len(r.next) > 0 {
-		*r = reads{asked: r.next, question: r.question + 1}
+		*r = reads{asked: r.next, round: r.round + 1}
 		n.askRead()
 	}
 }
@@ -384,11 +380,11 @@ func (n *node) change(line []byte) {
 	wanted := pb.ConfChange{Type: kinds[string(field(line, "role"))], NodeID: number(line, "id"), Context: []byte(context)}
 	data, err := wanted.Marshal()
 	check(err)
-	n.whenLed(func() {
+	n.withLeader(func() {
 		entries := []pb.Entry{{Type: pb.EntryConfChange, Data: data}}
 		err := n.raw.Step(pb.Message{Type: pb.MsgProp, From: n.config.ID, Entries: entries})
 		if err == nil && entries[0].Type == pb.EntryNormal {
-			err = errors.New("another change is under way") // The leader makes an entry of nothing out of this one.
+			err = errors.New("another change is pending") // The leader replaced it with a no-op.
 		}
 		n.ask(context, request, err)
 	})
@@ -409,8 +405,8 @@ func (n *node) answerHandovers() {
 	n.handovers = nil
 }
 
-// As etcd's server stops: a leader hands over to the voter that has most of the log, and goes when
-// somebody else leads, or after a while.
+// As in etcd's server, a stopping leader transfers leadership to the most up-to-date voter, and exits
+// when there is a new leader or after a timeout.
 func (n *node) leave() {
 	to, most := raft.None, uint64(0)
 	if n.raw.BasicStatus().RaftState == raft.StateLeader {
@@ -441,22 +437,22 @@ func (n *node) answerReads() {
 	}
 }
 
-// What the library wants done.
+// Ready handling.
 
-// "Write HardState, Entries, and Snapshot to persistent storage", then "send all Messages", then
-// "apply"; a leader may send while it writes, but for a new term, which one that votes alone has.
-func (n *node) carryOut(rd *raft.Ready) {
+// Write, then send, then apply. A leader may send while it writes, unless its term is not yet durable,
+// which happens to a sole voter.
+func (n *node) startReady(rd *raft.Ready) {
 	isNew := !raft.IsEmptyHardState(rd.HardState) && rd.HardState.Term != n.kept.Term
 	n.writing, n.leads = rd, n.raw.BasicStatus().RaftState == raft.StateLeader && !isNew
 	if n.leads {
 		n.send(rd.Messages)
 	}
 	if !n.write(rd) {
-		n.carryOn()
+		n.finishReady()
 	}
 }
 
-func (n *node) carryOn() {
+func (n *node) finishReady() {
 	rd := n.writing
 	n.writing = nil
 	check(n.store.Append(rd.Entries))
@@ -486,7 +482,7 @@ func (n *node) send(messages []pb.Message) {
 		check(err)
 		n.do("send").number("to", m.To).number("term", m.Term).number("index", m.Index+uint64(len(m.Entries)))
 		n.text(`,"label":"`, m.Type.String(), `"`).bytes("message", data).end()
-		if m.Type == pb.MsgSnap { // Had it arrived, its answer would be here by then.
+		if m.Type == pb.MsgSnap { // Treat it as lost unless a response arrives by then.
 			n.do("after").number("delay_ns", n.config.Election).text(`,"done":"snapshot `, strconv.FormatUint(m.To, 10), `"`).end()
 		}
 	}
@@ -499,8 +495,8 @@ func (n *node) writeSnapshot(effect string, s *pb.Snapshot) {
 	n.number("term", s.Metadata.Term).text(`,"own":`, string(text), `,"state":"`, string(s.Data), `"}`)
 }
 
-// A commit index alone is not worth a write: an old one is as good after a restart, but for the
-// configuration. Says whether there is something to wait for.
+// write reports whether it started a write. A stale commit index is harmless after a restart, so a new
+// one is written only with a term, a vote or a configuration change.
 func (n *node) write(rd *raft.Ready) bool {
 	if !raft.IsEmptySnap(rd.Snapshot) {
 		n.install(&rd.Snapshot)
@@ -512,7 +508,7 @@ func (n *node) write(rd *raft.Ready) bool {
 	last, _ := n.store.LastIndex()
 	if now := rd.HardState; !raft.IsEmptyHardState(now) && (must || now.Term != n.kept.Term || now.Vote != n.kept.Vote) {
 		if len(rd.Entries) > 0 && now.Commit >= rd.Entries[0].Index {
-			now.Commit = n.told.commit // One that votes alone counts what is yet to be written.
+			now.Commit = n.reported.commit // A sole voter counts entries that are not yet written.
 		}
 		n.kept = now
 		n.do("set_vote").number("term", now.Term).number("vote", now.Vote).number("commit", now.Commit)
@@ -520,7 +516,7 @@ func (n *node) write(rd *raft.Ready) bool {
 			n.text(`,"done":"written"`).end()
 			return true
 		}
-		n.text(`,"done":""`).end() // Writes end in their order.
+		n.text(`,"done":""`).end() // Writes complete in order.
 	}
 	if len(rd.Entries) == 0 {
 		return false
@@ -553,7 +549,7 @@ func (n *node) apply(e *pb.Entry) {
 	n.applied = e.Index
 	data := e.Data
 	switch kindOf(e) {
-	case nothing:
+	case noop:
 		return
 	case command:
 		n.do("apply").text(`,"entry":`)
@@ -577,7 +573,7 @@ func (n *node) apply(e *pb.Entry) {
 	}
 }
 
-// Snapshots: the state was taken when everything up to `applied` was in it.
+// save stores a snapshot of the state at n.applied.
 func (n *node) save(data []byte) {
 	s, err := n.store.CreateSnapshot(n.applied, &n.members, data)
 	check(err)
@@ -597,7 +593,7 @@ func (n *node) save(data []byte) {
 	n.send(messages)
 }
 
-// For the judges.
+// State reports.
 
 func contains(list []uint64, id uint64) bool {
 	for _, other := range list {
@@ -619,11 +615,11 @@ func (n *node) role(now raft.StateType) string {
 	case contains(n.members.Learners, n.config.ID):
 		return "learner"
 	}
-	return "follower" // Also while it asks whether an election is worth it (PreVote).
+	return "follower" // Includes pre-candidates.
 }
 
-// A leader counts itself before it has written, but nobody hears of it until then. Those that have
-// written may be enough without it.
+// The library counts the leader's copy before it is durable, but does not act on that until it is.
+// committed returns the index that the durable copies alone justify.
 func (n *node) committed(s *raft.BasicStatus, stored uint64) uint64 {
 	commit := stored
 	if s.RaftState == raft.StateLeader {
@@ -641,19 +637,19 @@ func (n *node) committed(s *raft.BasicStatus, stored uint64) uint64 {
 			commit = matches[len(matches)/2]
 		}
 		if term, err := n.store.Term(commit); err == nil && term < s.Term {
-			commit = 0 // Only an entry of its own term commits the older ones.
+			commit = 0 // Only an entry of the current term commits earlier ones.
 		}
 	}
 	if commit > s.Commit {
 		commit = s.Commit
 	}
-	if commit < n.told.commit {
-		commit = n.told.commit
+	if commit < n.reported.commit {
+		commit = n.reported.commit
 	}
 	return commit
 }
 
-func (n *node) tell() {
+func (n *node) report() {
 	s := n.raw.BasicStatus()
 	stored, _ := n.store.LastIndex()
 	last := stored
@@ -666,20 +662,19 @@ func (n *node) tell() {
 	}
 	role := s.RaftState
 	if role == raft.StateLeader && n.writing != nil && !n.leads {
-		role = raft.StateCandidate // Likewise.
+		role = raft.StateCandidate // It does not act as leader until its term is durable.
 	}
 	now := state{n.role(role), s.Term, s.Vote, s.Lead, last, stored, commit, n.applied}
-	if now == n.told {
+	if now == n.reported {
 		return
 	}
-	n.told = now
+	n.reported = now
 	n.text(`,"state":{"role":"`, now.role, `"`).number("term", now.term).number("vote", now.vote)
 	n.number("leader", now.leader).number("last", now.last).number("stored", now.stored)
 	n.number("commit", now.commit).number("applied", now.index).end()
 }
 
-// Everything that follows from a line, until the library wants nothing more or has to wait for the
-// disk.
+// finish processes Ready batches until none is left or one waits for the disk.
 func (n *node) finish() []byte {
 	for n.writing == nil && (n.isDue || n.raw.HasReady() || n.isHeldBack()) {
 		if n.isDue {
@@ -696,7 +691,7 @@ func (n *node) finish() []byte {
 		}
 		if n.raw.HasReady() {
 			rd := n.raw.Ready()
-			n.carryOut(&rd)
+			n.startReady(&rd)
 		}
 	}
 	n.answerHandovers()
@@ -707,14 +702,14 @@ func (n *node) finish() []byte {
 		n.do("take").text(`,"done":"taken"`).end()
 	}
 	n.text("]")
-	n.tell()
+	n.report()
 	n.text("}\n")
 	return n.out
 }
 
 func (n *node) isHeldBack() bool { return len(n.held) > 0 && n.raw.BasicStatus().Lead != raft.None }
 
-// What the library dies of ends this life, not the process: it may be asked to live another.
+// A panic ends the incarnation. The process survives, because it is reused.
 func (n *node) died(out *[]byte) {
 	if reason := recover(); reason != nil {
 		n.out = append(n.out[:0], `{"effects":[`...)

@@ -1,4 +1,4 @@
--- How fast lockstep is: `time faultline run speed.lua --jobs 1 --core 'exec:./etcd-raft'`, two simulated minutes.
+-- Benchmark of the process protocol: `time faultline run speed.lua --jobs 1 --core 'exec:./etcd-raft'`.
 scenario "100 requests a second" {
   seeds = 1, limit = 10*min,
   cluster = { members = 3 },

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make -C scenarios/cores/libraft: libraft.so, Debian's libraft as a core for `faultline run --core`.
-# Needs libraft-dev. The library is linked statically, so that each member has its statics to itself.
+# Needs libraft-dev. The library is linked statically, so that each member has its own static data.
 root := ../../..
 header := $(root)/sim/guest/core.h
 archive := $(shell gcc -print-file-name=libraft.a)
@@ -11,7 +11,7 @@ sources := adapter.c io.c node.c requests.c wire.c stderr.c
 libraft.so: $(sources) io.h node.h release.h requests.h wire.h include/faultline/core.h Makefile
 	$(CC) $(CFLAGS) -Iinclude -shared -o $@ $(sources) -Wl,--exclude-libs,ALL $(archive)
 
-# As it will stand once Faultline is installed.
+# The same include path as in an installation.
 include/faultline/core.h: $(header)
 	mkdir -p $(@D)
 	cp $< $@

@@ -1,6 +1,5 @@
-/* Debian's libraft, unmodified, as a core of Faultline. SPDX-License-Identifier: Apache-2.0
- *
- * The library asks for its world through two tables: raft_io is in io.c, raft_fsm here. */
+/* An adapter for Debian's unmodified libraft. It implements raft_fsm here and raft_io in io.c.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "io.h"
 #include "release.h"
 #include "requests.h"
@@ -14,7 +13,7 @@ enum { INSTALL_ELECTIONS = 5 };
 
 /* ---- raft_fsm */
 
-/* The library does not say which entry it is: it applies them one after the other. */
+/* The library passes no index, but applies entries in order. */
 static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *buffer, void **result)
 {
     struct node *node = fsm->data;
@@ -41,7 +40,7 @@ static int fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *buffers[], uns
     return 0;
 }
 
-/* It comes right after the load or the snapshot_put of the same snapshot. */
+/* Always follows the load or snapshot_put of the same snapshot. */
 static int fsm_restore(struct raft_fsm *fsm, struct raft_buffer *buffer)
 {
     struct node *node = fsm->data;
@@ -70,7 +69,7 @@ static void fill_tables(struct node *node)
         .version = 1, .data = node, .apply = fsm_apply, .snapshot = fsm_snapshot, .restore = fsm_restore};
 }
 
-static void take_over(struct node *node, const struct fl_start *start)
+static void recover(struct node *node, const struct fl_start *start)
 {
     node->term = start->term;
     node->vote = start->vote;
@@ -96,12 +95,12 @@ static void configure(struct raft *raft, const struct fl_start *start)
     raft_set_heartbeat_timeout(raft, (unsigned)(start->heartbeat_ns / NS_PER_MS));
     raft_set_install_snapshot_timeout(raft, INSTALL_ELECTIONS * election_ms);
     raft_set_snapshot_threshold(raft, (unsigned)start->snapshot_entries);
-    /* 0 would say that the snapshot comes from a leader. */
+    /* 0 would mark the snapshot as received from a leader. */
     raft_set_snapshot_trailing(raft, start->kept_entries > 0 ? (unsigned)start->kept_entries : 1);
     raft_set_pre_vote(raft, start->pre_vote);
 }
 
-static bool is_founder(const struct fl_start *start)
+static bool is_initial_member(const struct fl_start *start)
 {
     for (size_t i = 0; i < start->peer_count; i++) {
         if (start->peers[i] == start->id)
@@ -110,19 +109,18 @@ static bool is_founder(const struct fl_start *start)
     return false;
 }
 
-/* A founder that died before its first entry was durable does it again. */
+/* An initial member bootstraps again if it crashed before its first entry was durable. */
 static void maybe_bootstrap(struct node *node, const struct fl_start *start)
 {
-    struct raft_configuration founders;
+    struct raft_configuration initial;
     char address[ADDRESS_BYTES];
-    if (!is_founder(start) || start->entry_count > 0 || start->snapshot != NULL)
+    if (!is_initial_member(start) || start->entry_count > 0 || start->snapshot != NULL)
         return;
-    raft_configuration_init(&founders);
+    raft_configuration_init(&initial);
     for (size_t i = 0; i < start->peer_count; i++)
-        raft_configuration_add(&founders, start->peers[i], node_address(start->peers[i], address),
-                               RAFT_VOTER);
-    raft_bootstrap(&node->raft, &founders);
-    raft_configuration_close(&founders);
+        raft_configuration_add(&initial, start->peers[i], node_address(start->peers[i], address), RAFT_VOTER);
+    raft_bootstrap(&node->raft, &initial);
+    raft_configuration_close(&initial);
 }
 
 static void *core_start(const struct fl_host *host, const struct fl_start *start)
@@ -131,7 +129,7 @@ static void *core_start(const struct fl_host *host, const struct fl_start *start
     char address[ADDRESS_BYTES];
     node->host = *host;
     fill_tables(node);
-    take_over(node, start);
+    recover(node, start);
     if (raft_init(&node->raft, &node->io, &node->fsm, start->id, node_address(start->id, address)) != 0)
         return NULL;
     node->tracer = release_tracer(node, strstr(start->options, "trace") != NULL);
@@ -155,35 +153,35 @@ static void core_receive(void *context, uint64_t from, struct fl_bytes bytes)
     if (node->stopped || node->on_close != NULL)
         return;
     if (!wire_decode(bytes, &message)) {
-        node_stop(node, "a message of %zu bytes from %s is none of this adapter's", bytes.size,
+        node_stop(node, "a message of %zu bytes from %s is malformed", bytes.size,
                   node_address(from, address));
         return;
     }
     message.server_id = from;
     message.server_address = node_address(from, address);
     node->on_receive(&node->io, &message);
-    node_look(node);
+    node_poll(node);
 }
 
 static void closed(struct raft *raft)
 {
-    node_stop((struct node *)raft->data, "it has left");
+    node_stop((struct node *)raft->data, "shut down");
 }
 
-static void close_over(struct wait *wait, int status)
+static void close_now(struct wait *wait, int status)
 {
     struct node *node = wait->node;
     (void)status;
     if (node->is_closed)
         return;
     node->is_closed = true;
-    raft_close(&node->raft, closed); /* Ends a transfer that is under way: handed_over comes again. */
+    raft_close(&node->raft, closed); /* Cancels a pending transfer, which calls handed_over again. */
 }
 
-/* Not from within the library, which may be about to look at what it closes. */
+/* Deferred, because the library may still use what raft_close frees. */
 static void close_soon(struct node *node)
 {
-    node->host.after(node->host.context, 0, &wait_new(node, NULL, close_over)->done);
+    node->host.after(node->host.context, 0, &wait_new(node, NULL, close_now)->done);
 }
 
 static void handed_over(struct raft_transfer *transfer)
@@ -191,7 +189,7 @@ static void handed_over(struct raft_transfer *transfer)
     close_soon(transfer->data);
 }
 
-/* As dqlite does it: a leader hands over first, to whom it likes. */
+/* As in dqlite, a leader first transfers leadership to a voter of the library's choice. */
 static void core_leave(void *context)
 {
     struct node *node = context;
@@ -201,7 +199,7 @@ static void core_leave(void *context)
     node->handover.data = node;
     if (raft_transfer(&node->raft, &node->handover, 0, handed_over) != 0)
         close_soon(node);
-    node_look(node);
+    node_poll(node);
 }
 
 static enum fl_role role_of(const struct node *node)

@@ -1,9 +1,9 @@
--- What was found in libraft 0.15.0, each as small as it gets. Causes and fixes are in README.md, by these
--- numbers. A library in which one is mended holds its scenario.
+-- Minimal scenarios for the bugs found in libraft 0.15.0, numbered as in README.md. Each passes on a
+-- release that fixes its bug.
 --
 --   faultline run findings.lua --core ./libraft.so
 
--- replicationQuorum() counts copies and looks at no term (§5.4.2).
+-- replicationQuorum() counts replicas without comparing terms (§5.4.2).
 scenario "1: a new leader commits entries of earlier terms by counting copies" {
   seeds = 20,
   cluster = { members = 3 },
@@ -16,31 +16,31 @@ scenario "1: a new leader commits entries of earlier terms by counting copies" {
   end,
 }
 
--- recvAppendEntries() answers a heartbeat with the end of the log: 50 entries that a deposed leader had
--- alone. replicationUpdate() takes them for copies of the new leader's.
+-- recvAppendEntries() responds to a heartbeat with its last log index, which includes 50 entries of a
+-- deposed leader. replicationUpdate() counts them as replicas of the new leader's entries.
 scenario "2: what an old leader has left in its log counts as a copy" {
   seeds = 20,
   cluster = { members = 3 },
   run = function(c)
     local old, new = c:await_leader(), nil
     c:isolate(old)
-    local lonely = c:client { endpoints = { old }, timeout = 1*s }
-    for i = 1, 50 do spawn(function() lonely:put("a", tostring(i)) end) end
+    local isolated = c:client { endpoints = { old }, timeout = 1*s }
+    for i = 1, 50 do spawn(function() isolated:put("a", tostring(i)) end) end
     at("role:leader", { nth = 1 }, function(m)
       new = m
       for _, third in ipairs(c:members()) do
         if third ~= old and third ~= new then third:crash() end
       end
       c:heal()
-      c:link(old, new, { latency = 30*ms }) -- Time enough for a write before it answers.
+      c:link(old, new, { latency = 30*ms }) -- Leaves time for a write before the response.
     end)
     eventually(function() return new end, { every = 1*ms })
     c:client { endpoints = { new }, timeout = 1*s }:put("b", "1")
   end,
 }
 
--- replicationInstallSnapshot() puts the snapshot in the place of the log in memory before it is on the
--- disk; tickFollower() does not wait for it.
+-- replicationInstallSnapshot() replaces the in-memory log before the snapshot is durable, and
+-- tickFollower() does not wait for the write.
 scenario "3: a member stands for election with a snapshot that is not on its disk" {
   seeds = 20,
   cluster = { members = 3, snapshot_entries = 1, catchup_entries = 1 },
@@ -56,11 +56,11 @@ scenario "3: a member stands for election with a snapshot that is not on its dis
   end,
 }
 
--- convertToCandidate() leads at once where there is one voter, in the term that it finds on its disk.
+-- convertToCandidate() makes a sole voter leader without incrementing its term.
 scenario "4: a lone voter leads the same term again after a crash, with other entries" {
   seeds = 20,
   cluster = { members = 1 },
-  -- Both would end the run before the logs diverge: at the first election, and when the learner is added.
+  -- It would end the run at the first election, before the logs diverge.
   checks = { persisted = false, configuration = false },
   run = function(c)
     c:await_leader()
@@ -74,7 +74,7 @@ scenario "4: a lone voter leads the same term again after a crash, with other en
   end,
 }
 
--- membershipRollback() reads the entry that said who the members were. A snapshot has taken its place.
+-- membershipRollback() reads the previous configuration entry, which has been compacted.
 scenario "5: to take back a change of members after a snapshot ends the process" {
   seeds = 20,
   cluster = { members = 3, snapshot_entries = 5, catchup_entries = 1 },
@@ -91,26 +91,26 @@ scenario "5: to take back a change of members after a snapshot ends the process"
   end,
 }
 
--- electionVote() favours the heir of a transfer that is under way, whomever it has voted for.
+-- electionVote() grants a vote to the transfer target even after voting for another candidate.
 scenario "6: a leader that hands over votes twice in a term, and two are elected" {
   seeds = 100,
   cluster = { members = 3, pre_vote = false },
-  checks = { vote = false }, -- The second vote is found before the second leader.
+  checks = { vote = false }, -- It would end the run before the second leader appears.
   run = function(c)
     local old = c:await_leader()
     local since = now()
     sleep(500*ms)
-    local heir, rival = c:followers()[1], c:followers()[2]
-    for _, link in ipairs { { rival, old }, { old, rival }, { heir, old }, { heir, rival }, { rival, heir } } do
+    local target, rival = c:followers()[1], c:followers()[2]
+    for _, link in ipairs { { rival, old }, { old, rival }, { target, old }, { target, rival }, { rival, target } } do
       c:hold(link[1], link[2])
     end
     when(function(m) return m == old and m.role ~= "leader" end, function()
       c:release(old, rival)
       c:release(rival, old)
     end)
-    at("after:send MsgVoteResp", { member = old, nth = 1 }, function() c:release(heir, old) end)
+    at("after:send MsgVoteResp", { member = old, nth = 1 }, function() c:release(target, old) end)
     sleep(since + random(1.5, 2.0) - now())
-    spawn(function() c:move_leader(heir) end)
+    spawn(function() c:move_leader(target) end)
     sleep(3*s)
   end,
 }

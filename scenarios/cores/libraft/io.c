@@ -1,15 +1,13 @@
-/* The library's table raft_io, filled with what struct fl_host offers. SPDX-License-Identifier: Apache-2.0
+/* Implements raft_io on struct fl_host. SPDX-License-Identifier: Apache-2.0
  *
- * What it must keep to is written in the library's docs/io.rst, and what that leaves open is done as
- * the library's own backend, src/uv*.c, does it:
+ * It follows the library's docs/io.rst and, where that is silent, its libuv backend (src/uv*.c):
  *
  *   set_term, set_vote   durable on return
- *   append, truncate     in the order asked; append has no index, so its place is counted here
- *   snapshot_put         with `trailing` 0 the snapshot replaces the whole log
- *   send                 its callback comes later, never from within
+ *   append, truncate     performed in order; append has no index, so the adapter tracks it
+ *   snapshot_put         with `trailing` 0, the snapshot replaces the whole log
+ *   send                 never calls back synchronously
  *
- * A write that fails ends the member, as it ends etcd's: what the library then does with its log
- * in memory depends on the backend. */
+ * A failed write stops the member, because the library's recovery from one depends on the backend. */
 #include "io.h"
 
 #include "release.h"
@@ -87,10 +85,10 @@ static void tick(struct fl_done *done, enum fl_status status)
         return;
     node->host.after(node->host.context, (uint64_t)node->tick_ms * NS_PER_MS, &node->tick);
     node->on_tick(&node->io);
-    node_look(node);
+    node_poll(node);
 }
 
-/* Machines do not tick together: the first comes after a part of the interval. */
+/* A random first delay staggers the members' ticks. */
 static int io_start(struct raft_io *io, unsigned msecs, raft_io_tick_cb on_tick, raft_io_recv_cb on_receive)
 {
     struct node *node = node_of(io);
@@ -156,7 +154,7 @@ static int io_append(struct raft_io *io, struct raft_io_append *request, const s
     return 0;
 }
 
-/* The first entry of every founder: who they are. The start that follows loads it. */
+/* Writes the initial configuration as entry 1, which the following start loads. */
 static int io_bootstrap(struct raft_io *io, const struct raft_configuration *configuration)
 {
     struct node *node = node_of(io);
@@ -178,7 +176,7 @@ static int io_bootstrap(struct raft_io *io, const struct raft_configuration *con
 static int io_recover(struct raft_io *io, const struct raft_configuration *configuration)
 {
     (void)io, (void)configuration;
-    return RAFT_INVALID; /* Nobody asks for it. */
+    return RAFT_INVALID; /* Never called. */
 }
 
 static void nothing_over(struct wait *wait, int status)
@@ -292,10 +290,10 @@ static int io_send(struct raft_io *io, struct raft_io_send *request, const struc
                    raft_io_send_cb cb)
 {
     struct node *node = node_of(io);
-    /* The library answers "the leader", also when it knows none. Its own backend would read the
-     * address, which is NULL, and die. */
+    /* The library replies to the leader even if it knows none. Its libuv backend would crash on the NULL
+     * address. */
     if (message->server_id == 0) {
-        node->host.log(node->host.context, "the library sends to server 0, which is nobody");
+        node->host.log(node->host.context, "the library sends to the invalid server id 0");
         return RAFT_NOCONNECTION;
     }
     struct wire_summary summary = wire_summary(message);

@@ -1,4 +1,4 @@
-/* What the library asks of its host: time, messages, a disk. SPDX-License-Identifier: Apache-2.0 */
+/* The library's I/O backend: timers, messages and storage. SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORES_LIBRAFT_IO_H
 #define CORES_LIBRAFT_IO_H
 

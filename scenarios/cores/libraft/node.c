@@ -37,13 +37,13 @@ void node_stop(struct node *node, const char *format, ...)
     node->host.stop(node->host.context, reason);
 }
 
-void node_look(struct node *node)
+void node_poll(struct node *node)
 {
     if (!node->stopped && !node->is_closed)
         release_run_callbacks(&node->raft);
     if (raft_state(&node->raft) == RAFT_UNAVAILABLE && node->on_close == NULL)
-        node_stop(node, "the library turned itself off: %s",
-                  raft_errmsg(&node->raft)[0] != 0 ? raft_errmsg(&node->raft) : "it does not say why");
+        node_stop(node, "the library became unavailable: %s",
+                  raft_errmsg(&node->raft)[0] != 0 ? raft_errmsg(&node->raft) : "no error message");
 }
 
 const char *node_address(uint64_t id, char text[ADDRESS_BYTES])
@@ -62,7 +62,7 @@ const struct raft_server *node_server(const struct node *node, uint64_t id)
     return NULL;
 }
 
-/* ---- the log's places */
+/* ---- log indexes */
 
 raft_index log_next(const struct log *log)
 {
@@ -95,9 +95,9 @@ void log_drop_before(struct log *log, raft_index first)
     log->first = first;
 }
 
-/* ---- what takes time */
+/* ---- asynchronous operations */
 
-/* Closed is what has no callback to wait for. */
+/* Closing completes once no callback is pending. */
 static void maybe_close(struct node *node)
 {
     if (node->on_close != NULL && node->pending == 0 && !node->stopped)
@@ -114,7 +114,7 @@ static void wait_over(struct fl_done *done, enum fl_status status)
     if (!node->stopped)
         wait->finish(wait, status == FL_OK ? 0 : RAFT_NOCONNECTION);
     free(wait);
-    node_look(node);
+    node_poll(node);
     maybe_close(node);
 }
 

@@ -1,4 +1,4 @@
-/* One member: what the library and Faultline ask about each other meanwhile. SPDX-License-Identifier: Apache-2.0 */
+/* The adapter's state for one member. SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORES_LIBRAFT_NODE_H
 #define CORES_LIBRAFT_NODE_H
 
@@ -10,7 +10,7 @@
 
 enum { NS_PER_MS = 1000000, ADDRESS_BYTES = 24, REASON_BYTES = 400 };
 
-/* The log as the store has it, after all that was asked of it. */
+/* The stored log, including writes in flight. */
 struct log {
     raft_index first; /* Index of terms[0]. */
     raft_term *terms;
@@ -29,7 +29,7 @@ struct node {
     struct raft_io io;
     struct raft_fsm fsm;
     struct raft_tracer tracer;
-    const struct fl_entry *entries; /* What the store held; gone after the start. */
+    const struct fl_entry *entries; /* The recovered entries; valid only during start. */
     size_t entry_count;
     uint64_t term, vote; /* As last written. */
     struct log log;
@@ -51,29 +51,29 @@ struct node {
 /* Zeroed, never NULL. */
 void *node_allocate(size_t size);
 struct fl_bytes node_copy(const void *data, size_t size);
-/* The member cannot go on; only the first reason is told. */
+/* Stops the member. Only the first reason is reported. */
 void node_stop(struct node *node, const char *format, ...) __attribute__((format(printf, 2, 3)));
-/* After each call into the library: when an error leaves it without a way on, it turns unavailable
- * for good and says why only here. */
-void node_look(struct node *node);
-/* The library wants an address for each id: the id as text. */
+/* Call after each library call. After a fatal error, the library becomes unavailable without any
+ * callback. */
+void node_poll(struct node *node);
+/* The library needs an address for each server; the id in decimal serves as one. */
 const char *node_address(uint64_t id, char text[ADDRESS_BYTES]);
 /* NULL: the library's configuration has no such server. */
 const struct raft_server *node_server(const struct node *node, uint64_t id);
 
 raft_index log_next(const struct log *log);
-/* 0: it is not there. */
+/* Returns 0 if the log lacks the entry. */
 raft_term log_term(const struct log *log, raft_index index);
 void log_push(struct log *log, raft_term term);
 void log_drop_before(struct log *log, raft_index first);
 
-/* One wait of the library: `finish` knows which of its requests `request` is. */
+/* A pending operation. `finish` knows the type of `request`. */
 struct wait {
     struct fl_done done;
     struct node *node;
     void *request;
     void (*finish)(struct wait *wait, int status);
-    struct saved *snapshot; /* Of snapshot_put: what is durable when it is over. */
+    struct saved *snapshot; /* For snapshot_put: the snapshot being written. */
     uint64_t first_kept;
 };
 

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A request of the testbed's: the library gives back the part of it that is its own. */
+/* A simulator request. The library's callbacks receive the embedded struct. */
 struct request {
     union {
         struct raft_apply apply;
@@ -16,7 +16,7 @@ struct request {
     };
     struct node *node;
     uint64_t number;
-    uint64_t id; /* Of whom a change or a transfer is about. */
+    uint64_t id; /* The target of a change or transfer. */
     int role;
 };
 
@@ -28,16 +28,16 @@ static struct request *request_new(struct node *node, uint64_t number)
     return request;
 }
 
-static void request_over(struct request *request, enum fl_status status)
+static void request_done(struct request *request, enum fl_status status)
 {
     request->node->host.answer(request->node->host.context, request->number, status);
     free(request);
 }
 
-static void apply_over(struct raft_apply *apply, int status, void *result)
+static void apply_done(struct raft_apply *apply, int status, void *result)
 {
     (void)result;
-    request_over((struct request *)apply, status == 0 ? FL_OK : FL_LOST);
+    request_done((struct request *)apply, status == 0 ? FL_OK : FL_LOST);
 }
 
 void requests_propose(void *context, uint64_t number, struct fl_bytes command)
@@ -48,36 +48,36 @@ void requests_propose(void *context, uint64_t number, struct fl_bytes command)
     if (buffer.base == NULL)
         abort();
     memcpy(buffer.base, command.data, command.size);
-    if (raft_apply(&node->raft, &request->apply, &buffer, 1, apply_over) != 0) {
+    if (raft_apply(&node->raft, &request->apply, &buffer, 1, apply_done) != 0) {
         raft_free(buffer.base);
-        request_over(request, FL_REFUSED);
+        request_done(request, FL_REFUSED);
     }
-    node_look(node);
+    node_poll(node);
 }
 
-static void barrier_over(struct raft_barrier *barrier, int status)
+static void barrier_done(struct raft_barrier *barrier, int status)
 {
-    request_over((struct request *)barrier, status == 0 ? FL_OK : FL_REFUSED);
+    request_done((struct request *)barrier, status == 0 ? FL_OK : FL_REFUSED);
 }
 
-/* The library has no reads. A barrier goes through the log: what was acknowledged before it is applied. */
+/* The library has no read API. A log barrier ensures that all acknowledged writes are applied. */
 void requests_read(void *context, uint64_t number)
 {
     struct node *node = context;
     struct request *request = request_new(node, number);
-    if (raft_barrier(&node->raft, &request->barrier, barrier_over) != 0)
-        request_over(request, FL_REFUSED);
-    node_look(node);
+    if (raft_barrier(&node->raft, &request->barrier, barrier_done) != 0)
+        request_done(request, FL_REFUSED);
+    node_poll(node);
 }
 
-static void change_over(struct raft_change *change, int status)
+static void change_done(struct raft_change *change, int status)
 {
-    request_over((struct request *)change, status == 0 ? FL_OK : FL_LOST);
+    request_done((struct request *)change, status == 0 ? FL_OK : FL_LOST);
 }
 
 static void promote(struct wait *wait, int status);
 
-/* A promotion that failed is tried again, as long as this server leads. */
+/* A failed promotion is retried while this server is leader. */
 static void promoted(struct raft_change *change, int status)
 {
     struct request *request = (struct request *)change;
@@ -97,7 +97,7 @@ static void promote(struct wait *wait, int status)
         promoted(&request->change, RAFT_CANTCHANGE);
 }
 
-/* Whoever asked starts the new server after the answer. Only then can it catch up, and vote. */
+/* The operator starts the new server after the response; only then can it catch up and be promoted. */
 static void standing_by(struct raft_change *change, int status)
 {
     struct request *request = (struct request *)change;
@@ -106,12 +106,12 @@ static void standing_by(struct raft_change *change, int status)
     promoted(change, status == 0 && request->role == RAFT_VOTER ? RAFT_CANTCHANGE : 0);
 }
 
-/* A server comes in as a spare, which is sent nothing; so it stands by first. */
+/* A new server is a spare, which receives no entries, so it becomes a standby first. */
 static void added(struct raft_change *change, int status)
 {
     struct request *request = (struct request *)change;
     if (status != 0 || raft_assign(&request->node->raft, change, request->id, RAFT_STANDBY, standing_by) != 0)
-        request_over(request, FL_LOST);
+        request_done(request, FL_LOST);
 }
 
 void requests_change(void *context, uint64_t number, uint64_t id, enum fl_role role)
@@ -124,24 +124,24 @@ void requests_change(void *context, uint64_t number, uint64_t id, enum fl_role r
     request->id = id;
     request->role = role == FL_LEARNER ? RAFT_STANDBY : RAFT_VOTER;
     if (role == FL_REMOVED)
-        status = raft_remove(&node->raft, &request->change, id, change_over);
+        status = raft_remove(&node->raft, &request->change, id, change_done);
     else if (server == NULL)
         status = raft_add(&node->raft, &request->change, id, node_address(id, address), added);
     else
-        status = raft_assign(&node->raft, &request->change, id, request->role, change_over);
+        status = raft_assign(&node->raft, &request->change, id, request->role, change_done);
     if (status != 0)
-        request_over(request, FL_REFUSED);
-    node_look(node);
+        request_done(request, FL_REFUSED);
+    node_poll(node);
 }
 
-/* The library tells that it is over, not how. */
-static void transfer_over(struct raft_transfer *transfer)
+/* The callback has no status, so the outcome is read from the current leader. */
+static void transfer_done(struct raft_transfer *transfer)
 {
     struct request *request = (struct request *)transfer;
     raft_id leader = 0;
     const char *address = NULL;
     raft_leader(&request->node->raft, &leader, &address);
-    request_over(request, leader == request->id ? FL_OK : FL_LOST);
+    request_done(request, leader == request->id ? FL_OK : FL_LOST);
 }
 
 void requests_transfer(void *context, uint64_t number, uint64_t to)
@@ -149,7 +149,7 @@ void requests_transfer(void *context, uint64_t number, uint64_t to)
     struct node *node = context;
     struct request *request = request_new(node, number);
     request->id = to;
-    if (raft_transfer(&node->raft, &request->transfer, to, transfer_over) != 0)
-        request_over(request, FL_REFUSED);
-    node_look(node);
+    if (raft_transfer(&node->raft, &request->transfer, to, transfer_done) != 0)
+        request_done(request, FL_REFUSED);
+    node_poll(node);
 }

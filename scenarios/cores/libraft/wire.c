@@ -68,7 +68,7 @@ static uint64_t get(struct reader *reader)
     return value;
 }
 
-/* Never NULL, since the library frees it; of an empty one there is a byte. */
+/* Allocates at least one byte, because the library expects a non-NULL buffer. */
 static void *own(size_t size)
 {
     void *data = raft_malloc(size > 0 ? size : 1);
@@ -126,7 +126,7 @@ static void put_entries(struct writer *writer, const struct raft_append_entries 
     }
 }
 
-/* All entries of a message lie in one block, their batch: the library frees it by the first of them. */
+/* A message's entries share one allocation, which the library frees through the first entry. */
 static void get_entries(struct reader *reader, struct raft_append_entries *append)
 {
     uint64_t count = get(reader);

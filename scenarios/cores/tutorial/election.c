@@ -1,4 +1,4 @@
-/* Raft, stage 1 of 4: elections. There is a leader, and never two in a term.
+/* Raft, stage 1 of 4: elections. At most one leader is elected per term.
  * SPDX-License-Identifier: Apache-2.0
  *
  * "§" is a section of the Raft paper: Ongaro and Ousterhout, In Search of an Understandable
@@ -11,7 +11,7 @@ enum { MEMBERS_MAX = 64 };
 enum type { VOTE, VOTE_RESULT, HEARTBEAT };
 static const char *const labels[] = {"vote", "vote_result", "heartbeat"};
 
-/* Travels as it is, since all members run the same program. */
+/* Sent as raw bytes, since all members run the same program. */
 struct message {
     uint64_t type, term, yes;
 };
@@ -45,7 +45,7 @@ static void postpone_election(struct node *node)
                      node->host.random(node->host.context) % node->election;
 }
 
-/* Somebody is in a later term. */
+/* Steps down on seeing a higher term. */
 static void follow(struct node *node, uint64_t term)
 {
     node->term = term;
@@ -111,14 +111,14 @@ static void on_vote_result(struct node *node, size_t peer, const struct message 
 
 static void on_heartbeat(struct node *node, size_t peer, const struct message *message)
 {
-    if (message->term < node->term) /* Its sender was deposed: the new leader will tell it. */
+    if (message->term < node->term) /* The sender is deposed, and will hear from the new leader. */
         return;
     node->role = FL_FOLLOWER;
     node->leader = node->peers[peer];
     postpone_election(node);
 }
 
-/* ---- What the testbed calls. */
+/* ---- Callbacks. */
 
 static void on_tick(struct fl_done *done, enum fl_status status)
 {

@@ -1,4 +1,4 @@
--- Stage 1: elections. Nobody writes yet, so safety alone is judged, and what is asked for here.
+-- Stage 1: elections. The core accepts no writes yet, so progress is not checked.
 
 local function trial(name, run)
   scenario(name) { tags = { "tutorial" }, seeds = 100, tolerance = "exceeded", cluster = { members = 3 }, run = run }
@@ -7,7 +7,7 @@ end
 trial("somebody is elected, and stays", function(c)
   local leader = c:await_leader { within = 5*s }
   sleep(10*s)
-  expect(c:leader() == leader, "nobody has a reason to call another election")
+  expect(c:leader() == leader, "the leader is stable without faults")
 end)
 
 trial("a leader that is cut off is replaced", function(c)

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Raft, stage 1 of 4: elections. There is a leader, and never two in a term.
+"""Raft, stage 1 of 4: elections. At most one leader is elected per term.
 
 faultline run election.lua --core 'exec:./election.py'
 "§" is a section of the Raft paper: Ongaro and Ousterhout, In Search of an Understandable
@@ -24,13 +24,13 @@ class Node:
         self.role, self.leader = "follower", 0
         self.votes = set()
         self.postpone_election()
-        self.want("after", delay_ns=self.random.randrange(self.heartbeat), done="tick")
+        self.emit("after", delay_ns=self.random.randrange(self.heartbeat), done="tick")
 
-    def want(self, do, **fields):
+    def emit(self, do, **fields):
         self.effects.append({"do": do, **fields})
 
     def send(self, to, label, **fields):
-        self.want("send", to=to, label=label, term=self.term, message={"type": label, "term": self.term, **fields})
+        self.emit("send", to=to, label=label, term=self.term, message={"type": label, "term": self.term, **fields})
 
     # Elections (§5.2).
 
@@ -38,7 +38,7 @@ class Node:
         self.deadline = self.now + self.election + self.random.randrange(self.election)
 
     def follow(self, term):
-        """Somebody is in a later term."""
+        """Steps down on seeing a higher term."""
         self.term, self.vote = term, 0
         self.role, self.leader = "follower", 0
 
@@ -76,14 +76,14 @@ class Node:
             self.send(peer, "heartbeat")
 
     def on_heartbeat(self, sender, message):
-        if message["term"] == self.term:  # Else its sender was deposed: the new leader will tell it.
+        if message["term"] == self.term:  # Otherwise the sender is deposed.
             self.role, self.leader = "follower", sender
             self.postpone_election()
 
     # Events.
 
     def propose(self, event):
-        self.want("answer", request=event["request"], status="refused")
+        self.emit("answer", request=event["request"], status="refused")
 
     def receive(self, event):
         message = event["message"]
@@ -92,7 +92,7 @@ class Node:
         getattr(self, "on_" + message["type"])(event["from"], message)
 
     def done(self, _event):
-        self.want("after", delay_ns=self.heartbeat, done="tick")
+        self.emit("after", delay_ns=self.heartbeat, done="tick")
         if self.role == "leader":
             self.send_heartbeats()
         elif self.now >= self.deadline:

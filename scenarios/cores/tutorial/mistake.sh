@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# mistake.sh N [OPTION…]: put mistake N into its stage, build it, and run that stage's scenarios
+# mistake.sh N [OPTION…]: apply mistake N to its stage, build it, and run that stage's scenarios
 # on it; options go to `faultline run`. The program is $FAULTLINE, the one in build/ unless set.
 set -eu
 cd "$(dirname "$0")"

@@ -1,4 +1,4 @@
--- Stage 3: persistence. Processes die, and begin again with what their disk holds.
+-- Stage 3: persistence. Members crash and recover from their disks.
 
 local function trial(name, run)
   scenario(name) { tags = { "tutorial" }, seeds = 100, cluster = { members = 3 }, run = run }
@@ -9,7 +9,7 @@ trial("all crash, and what was acknowledged is there", function(c)
   cli:put("answer", "42")
   for _, m in ipairs(c:members()) do m:crash() end
   for _, m in ipairs(c:members()) do m:restart() end
-  expect(cli:get("answer") == "42", "an acknowledged write outlives everybody's death")
+  expect(cli:get("answer") == "42", "an acknowledged write survives a crash of all members")
 end)
 
 local function restart(m)

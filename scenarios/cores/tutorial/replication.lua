@@ -1,5 +1,5 @@
--- Stage 2: replication. Members lose touch and find it again; nobody dies. So votes need not be
--- durable yet, and the judge who sees to that says nothing.
+-- Stage 2: replication. There are partitions but no crashes, so votes need not be durable yet and the
+-- `persisted` checker is disabled.
 
 local function trial(name, run)
   scenario(name) {
@@ -11,7 +11,7 @@ trial("what is written is read, at every member", function(c)
   local cli = c:client()
   cli:put("answer", "42")
   for _, m in ipairs(c:members()) do
-    expect(c:client { endpoints = { m } }:get("answer") == "42", "it is there")
+    expect(c:client { endpoints = { m } }:get("answer") == "42", "every member returns the write")
   end
 end)
 
@@ -22,7 +22,7 @@ trial("an acknowledged write outlives the rule of its leader", function(c)
     local old = c:await_leader()
     c:isolate(old)
     c:await_leader { other_than = old }
-    expect(cli:get("answer") == tostring(i), "the new leader has it")
+    expect(cli:get("answer") == tostring(i), "the new leader has the write")
     c:heal()
   end
 end)

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Raft, stage 2 of 4: replication. A leader's log is everybody's, as long as nobody dies.
+"""Raft, stage 2 of 4: replication. Followers copy the leader's log. Crashes are not handled.
 
 faultline run replication.lua --core 'exec:./replication.py'
 "§" is a section of the Raft paper: Ongaro and Ousterhout, In Search of an Understandable
@@ -10,7 +10,7 @@ import json
 import random
 import sys
 
-COMMAND, NOTHING = 0, 1  # Kinds of entries: a client's command; what a new leader begins with.
+COMMAND, NOOP = 0, 1  # Entry kinds: a client command, or a new leader's first entry.
 
 
 class Node:
@@ -27,17 +27,17 @@ class Node:
         self.role, self.leader = "follower", 0
         self.commit = self.applied = 0
         self.votes = set()
-        self.next, self.match = {}, {}  # For each other member, while this one leads.
-        self.asked = set()  # Who owes an answer: one message at a time.
-        self.waiting = {}  # Index of an entry: the request that waits for it.
+        self.next, self.match = {}, {}  # Per peer; used by the leader.
+        self.in_flight = set()  # At most one message per peer is in flight.
+        self.waiting = {}  # Pending requests by log index.
         self.postpone_election()
-        self.want("after", delay_ns=self.random.randrange(self.heartbeat), done="tick")
+        self.emit("after", delay_ns=self.random.randrange(self.heartbeat), done="tick")
 
-    def want(self, do, **fields):
+    def emit(self, do, **fields):
         self.effects.append({"do": do, **fields})
 
     def send(self, to, label, **fields):
-        self.want("send", to=to, label=label, term=self.term, message={"type": label, "term": self.term, **fields})
+        self.emit("send", to=to, label=label, term=self.term, message={"type": label, "term": self.term, **fields})
 
     # The log.
 
@@ -49,11 +49,11 @@ class Node:
 
     def append(self, entry):
         self.log.append(entry)
-        self.want("append", entries=[entry])  # Durable before whatever is wanted next.
+        self.emit("append", entries=[entry])  # Durable before the next effect.
 
     def truncate(self, start):
         del self.log[start:]
-        self.want("truncate", **{"from": start})
+        self.emit("truncate", **{"from": start})
 
     # Elections (§5.2).
 
@@ -61,11 +61,11 @@ class Node:
         self.deadline = self.now + self.election + self.random.randrange(self.election)
 
     def follow(self, term):
-        """Somebody is in a later term."""
+        """Steps down on seeing a higher term."""
         self.term, self.vote = term, 0
         self.role, self.leader = "follower", 0
         for request in self.waiting.values():
-            self.want("answer", request=request, status="lost")
+            self.emit("answer", request=request, status="lost")
         self.waiting = {}
 
     def campaign(self):
@@ -98,8 +98,8 @@ class Node:
         self.role, self.leader = "leader", self.id
         self.next = {peer: self.last() + 1 for peer in self.others}
         self.match = {peer: 0 for peer in self.others}
-        self.asked = set()
-        self.extend(NOTHING, None)  # So that older entries can be committed, too (§8).
+        self.in_flight = set()
+        self.extend(NOOP, None)  # Committing it also commits earlier entries (§8).
 
     # Replication (§5.3).
 
@@ -109,20 +109,20 @@ class Node:
 
     def replicate(self):
         for peer in self.others:
-            if peer not in self.asked:
+            if peer not in self.in_flight:
                 self.send_next(peer)
         self.advance()
 
     def send_next(self, peer):
-        """The next entry, if there is one: without, it is a heartbeat."""
-        self.asked.add(peer)
+        """Send the next entry, or a heartbeat if there is none."""
+        self.in_flight.add(peer)
         before = self.next[peer] - 1
         entry = self.log[before + 1] if before < self.last() else None
         self.send(peer, "append", before=before, before_term=self.log[before]["term"], entry=entry,
                   commit=self.commit)
 
     def hear_leader(self, sender, message):
-        """False: the sender was deposed, and does not know it yet."""
+        """Returns false if the sender is a deposed leader."""
         if message["term"] < self.term:
             self.send(sender, "append_result", ok=False, match=0)
             return False
@@ -138,9 +138,9 @@ class Node:
             self.send(sender, "append_result", ok=False, match=min(self.last(), match - 1))
             return
         if entry:
-            match += 1  # Beyond it nothing was compared.
+            match += 1  # Later entries have not been compared.
             if not self.has(match, entry["term"]):
-                if match <= self.last():  # What a deposed leader left.
+                if match <= self.last():  # Conflicting entries of a deposed leader.
                     self.truncate(match)
                 self.append(entry)
         self.commit = max(self.commit, min(message["commit"], match))
@@ -153,13 +153,13 @@ class Node:
         if message["ok"]:
             self.match[sender] = max(self.match[sender], message["match"])
         self.next[sender] = (self.match[sender] if message["ok"] else message["match"]) + 1
-        self.asked.discard(sender)
+        self.in_flight.discard(sender)
         if self.next[sender] <= self.last():
             self.send_next(sender)
         self.advance()
 
     def advance(self):
-        """Commit what a majority holds, if it is of this term (§5.4.2)."""
+        """Commit the highest entry on a majority, if it is from the current term (§5.4.2)."""
         held = sorted([self.last(), *self.match.values()])
         index = held[(len(held) - 1) // 2]
         if index > self.commit and self.log[index]["term"] == self.term:
@@ -171,15 +171,15 @@ class Node:
             self.applied += 1
             entry = self.log[self.applied]
             if entry["kind"] == COMMAND:
-                self.want("apply", entry=entry)
+                self.emit("apply", entry=entry)
             if self.applied in self.waiting:
-                self.want("answer", request=self.waiting.pop(self.applied), status="ok")
+                self.emit("answer", request=self.waiting.pop(self.applied), status="ok")
 
     # Events.
 
     def propose(self, event):
         if self.role != "leader":
-            self.want("answer", request=event["request"], status="refused")
+            self.emit("answer", request=event["request"], status="refused")
             return
         self.waiting[self.last() + 1] = event["request"]
         self.extend(COMMAND, event["command"])
@@ -191,9 +191,9 @@ class Node:
         getattr(self, "on_" + message["type"])(event["from"], message)
 
     def done(self, _event):
-        self.want("after", delay_ns=self.heartbeat, done="tick")
+        self.emit("after", delay_ns=self.heartbeat, done="tick")
         if self.role == "leader":
-            self.asked = set()  # Whoever did not answer is asked again.
+            self.in_flight = set()  # Retry unanswered messages.
             self.replicate()
         elif self.now >= self.deadline:
             self.campaign()

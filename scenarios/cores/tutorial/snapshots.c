@@ -1,4 +1,4 @@
-/* Raft, stage 4 of 4: snapshots. The log no longer grows for ever. SPDX-License-Identifier: Apache-2.0
+/* Raft, stage 4 of 4: snapshots. Compaction bounds the log. SPDX-License-Identifier: Apache-2.0
  *
  * "§" is a section of the Raft paper: Ongaro and Ousterhout, In Search of an Understandable
  * Consensus Algorithm, extended version, 2014. */
@@ -7,20 +7,20 @@
 #include <string.h>
 
 enum { MEMBERS_MAX = 64 };
-enum kind { COMMAND, NOTHING }; /* A client's command; what a new leader begins with. */
+enum kind { COMMAND, NOOP }; /* A client command, or a new leader's first entry. */
 enum type { VOTE, VOTE_RESULT, APPEND, APPEND_RESULT, SNAPSHOT };
 static const char *const labels[] = {"vote", "vote_result", "append", "append_result", "snapshot"};
 
-/* Travels as it is, since all members run the same program. Bytes of an entry or a snapshot follow. */
+/* Sent as raw bytes, since all members run the same program. Entry or snapshot data may follow. */
 struct message {
     uint64_t type, term, yes, commit;
-    uint64_t index, index_term;      /* The sender's last entry; the one before that sent; the match. */
-    uint64_t entry_term, entry_kind; /* Of the entry that is sent along; term 0: there is none. */
+    uint64_t index, index_term;      /* Vote: last entry. Append: previous entry. Result: match index. */
+    uint64_t entry_term, entry_kind; /* The attached entry; term 0 if there is none. */
 };
 
 struct slot {
     struct fl_entry entry;
-    uint64_t request; /* Waits for the entry, unless 0. */
+    uint64_t request; /* The request waiting for this entry, or 0. */
 };
 
 struct node {
@@ -29,18 +29,18 @@ struct node {
     uint64_t id, peers[MEMBERS_MAX], heartbeat, election, snapshot_entries;
     size_t peer_count;
 
-    /* What outlives the process (§5, figure 2). */
+    /* Persistent state (§5, figure 2). */
     uint64_t term, vote;
     struct fl_snapshot snapshot;
-    struct slot *log; /* Its head stands for all that is gone. */
+    struct slot *log; /* Position 0 is the last compacted entry. */
     size_t count;
 
-    /* What does not. */
+    /* Volatile state. */
     enum fl_role role;
     uint64_t leader, deadline, commit, applied;
     bool votes[MEMBERS_MAX];
-    uint64_t next[MEMBERS_MAX], match[MEMBERS_MAX]; /* Of each peer, while this one leads. */
-    bool asked[MEMBERS_MAX];                        /* It owes an answer: one message at a time. */
+    uint64_t next[MEMBERS_MAX], match[MEMBERS_MAX]; /* Per peer; used by the leader. */
+    bool in_flight[MEMBERS_MAX];                    /* At most one message per peer is in flight. */
 };
 
 static struct fl_bytes copy(struct fl_bytes bytes)
@@ -71,7 +71,7 @@ static bool has(const struct node *node, uint64_t index, uint64_t term)
 
 static void push(struct node *node, struct fl_entry entry)
 {
-    if ((node->count & (node->count - 1)) == 0) /* Full: its room is a power of two. */
+    if ((node->count & (node->count - 1)) == 0) /* The capacity doubles at each power of two. */
         node->log = realloc(node->log, (2 * node->count + 1) * sizeof *node->log);
     entry.bytes = copy(entry.bytes);
     node->log[node->count++] = (struct slot){entry, 0};
@@ -94,16 +94,16 @@ static void append(struct node *node, struct fl_entry entry)
 
 /* ---- Messages. */
 
-static void send(struct node *node, size_t peer, struct message message, struct fl_bytes along)
+static void send(struct node *node, size_t peer, struct message message, struct fl_bytes payload)
 {
     if (node->peers[peer] == node->id)
         return;
     message.term = node->term;
-    size_t size = sizeof message + along.size;
+    size_t size = sizeof message + payload.size;
     char *bytes = malloc(size);
     memcpy(bytes, &message, sizeof message);
-    if (along.size > 0)
-        memcpy(bytes + sizeof message, along.data, along.size);
+    if (payload.size > 0)
+        memcpy(bytes + sizeof message, payload.data, payload.size);
     node->host.send(node->host.context, node->peers[peer], (struct fl_bytes){bytes, size},
                     labels[message.type], node->term, message.index, NULL);
     free(bytes);
@@ -117,17 +117,17 @@ static void postpone_election(struct node *node)
                      node->host.random(node->host.context) % node->election;
 }
 
-static void remember(struct node *node, uint64_t term, uint64_t vote)
+static void persist_vote(struct node *node, uint64_t term, uint64_t vote)
 {
     node->term = term;
     node->vote = vote;
     node->host.set_vote(node->host.context, term, vote, 0, NULL);
 }
 
-/* Somebody is in a later term. */
+/* Steps down on seeing a higher term. */
 static void follow(struct node *node, uint64_t term)
 {
-    remember(node, term, 0);
+    persist_vote(node, term, 0);
     node->role = FL_FOLLOWER;
     node->leader = 0;
     for (size_t i = 0; i < node->count; i++) {
@@ -150,7 +150,7 @@ static void count_votes(struct node *node)
 
 static void campaign(struct node *node)
 {
-    remember(node, node->term + 1, node->id);
+    persist_vote(node, node->term + 1, node->id);
     node->role = FL_CANDIDATE;
     node->leader = 0;
     postpone_election(node);
@@ -171,7 +171,7 @@ static void on_vote(struct node *node, size_t peer, const struct message *messag
     bool free_to_vote = node->vote == 0 || node->vote == node->peers[peer];
     bool granted = message->term == node->term && free_to_vote && up_to_date;
     if (granted) {
-        remember(node, node->term, node->peers[peer]);
+        persist_vote(node, node->term, node->peers[peer]);
         postpone_election(node);
     }
     send(node, peer, (struct message){.type = VOTE_RESULT, .yes = granted}, (struct fl_bytes){0});
@@ -195,7 +195,7 @@ static int ascending(const void *a, const void *b)
     return left < right ? -1 : left > right;
 }
 
-/* Commit what a majority holds, if it is of this term (§5.4.2). */
+/* Commit the highest entry on a majority, if it is from the current term (§5.4.2). */
 static void advance(struct node *node)
 {
     uint64_t held[MEMBERS_MAX];
@@ -209,12 +209,12 @@ static void advance(struct node *node)
     }
 }
 
-/* The next entry, if there is one: without, it is a heartbeat. */
+/* Send the next entry, or a heartbeat if there is none. */
 static void send_next(struct node *node, size_t peer)
 {
     uint64_t before = node->next[peer] - 1;
-    node->asked[peer] = true;
-    if (before < node->log[0].entry.index) { /* The next entry is gone (§7). */
+    node->in_flight[peer] = true;
+    if (before < node->log[0].entry.index) { /* The next entry is compacted (§7). */
         struct message message = {.type = SNAPSHOT,
                                   .index = node->snapshot.index,
                                   .index_term = node->snapshot.term};
@@ -238,7 +238,7 @@ static void send_next(struct node *node, size_t peer)
 static void replicate(struct node *node)
 {
     for (size_t i = 0; i < node->peer_count; i++) {
-        if (!node->asked[i])
+        if (!node->in_flight[i])
             send_next(node, i);
     }
     advance(node);
@@ -258,9 +258,9 @@ static void lead(struct node *node)
     for (size_t i = 0; i < node->peer_count; i++) {
         node->next[i] = last(node)->index + 1;
         node->match[i] = 0;
-        node->asked[i] = false;
+        node->in_flight[i] = false;
     }
-    extend(node, NOTHING, 0, (struct fl_bytes){0}); /* So that older entries can be committed, too (§8). */
+    extend(node, NOOP, 0, (struct fl_bytes){0}); /* Committing it also commits earlier entries (§8). */
 }
 
 static void answer_leader(struct node *node, size_t peer, bool yes, uint64_t match)
@@ -269,7 +269,7 @@ static void answer_leader(struct node *node, size_t peer, bool yes, uint64_t mat
          (struct fl_bytes){0});
 }
 
-/* False: the sender was deposed, and does not know it yet. */
+/* Returns false if the sender is a deposed leader. */
 static bool hear_leader(struct node *node, size_t peer, const struct message *message)
 {
     if (message->term < node->term) {
@@ -287,15 +287,15 @@ static void on_append(struct node *node, size_t peer, const struct message *mess
     uint64_t head = node->log[0].entry.index, end = last(node)->index, match = message->index;
     if (!hear_leader(node, peer, message))
         return;
-    /* What is before the head was committed long ago. */
+    /* Compacted entries are committed, so they match. */
     if (match >= head && !has(node, match, message->index_term)) {
         answer_leader(node, peer, false, end < match ? end : match - 1);
         return;
     }
     if (message->entry_term != 0) {
-        match++; /* Beyond it nothing was compared. */
+        match++; /* Later entries have not been compared. */
         if (match > head && !has(node, match, message->entry_term)) {
-            if (match <= end) { /* What a deposed leader left. */
+            if (match <= end) { /* Conflicting entries of a deposed leader. */
                 node->host.truncate(node->host.context, match, NULL);
                 cut(node, match - head, end + 1 - match);
             }
@@ -317,7 +317,7 @@ static void on_append_result(struct node *node, size_t peer, const struct messag
     if (message->yes && message->index > node->match[peer])
         node->match[peer] = message->index;
     node->next[peer] = (message->yes ? node->match[peer] : message->index) + 1;
-    node->asked[peer] = false;
+    node->in_flight[peer] = false;
     if (node->next[peer] <= last(node)->index)
         send_next(node, peer);
     advance(node);
@@ -372,7 +372,7 @@ static void apply(struct node *node)
         compact(node);
 }
 
-/* ---- What the testbed calls. */
+/* ---- Callbacks. */
 
 static void on_tick(struct fl_done *done, enum fl_status status)
 {
@@ -380,7 +380,7 @@ static void on_tick(struct fl_done *done, enum fl_status status)
     (void)status;
     node->host.after(node->host.context, node->heartbeat, &node->tick);
     if (node->role == FL_LEADER) {
-        memset(node->asked, 0, sizeof node->asked); /* Whoever did not answer is asked again. */
+        memset(node->in_flight, 0, sizeof node->in_flight); /* Retry unanswered messages. */
         replicate(node);
     } else if (node->host.now(node->host.context) >= node->deadline)
         campaign(node);
@@ -417,7 +417,7 @@ static void receive(void *context, uint64_t from, struct fl_bytes bytes)
 {
     struct node *node = context;
     const struct message *message = bytes.data;
-    struct fl_bytes along = {message + 1, bytes.size - sizeof *message};
+    struct fl_bytes payload = {message + 1, bytes.size - sizeof *message};
     size_t peer = 0;
     while (peer < node->peer_count && node->peers[peer] != from)
         peer++;
@@ -433,13 +433,13 @@ static void receive(void *context, uint64_t from, struct fl_bytes bytes)
         on_vote_result(node, peer, message);
         break;
     case APPEND:
-        on_append(node, peer, message, along);
+        on_append(node, peer, message, payload);
         break;
     case APPEND_RESULT:
         on_append_result(node, peer, message);
         break;
     case SNAPSHOT:
-        on_snapshot(node, peer, message, along);
+        on_snapshot(node, peer, message, payload);
         break;
     }
 }

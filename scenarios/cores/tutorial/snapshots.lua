@@ -1,4 +1,4 @@
--- Stage 4: snapshots. Logs stay short, and who was away for long gets a snapshot instead.
+-- Stage 4: snapshots. Logs are compacted, and a lagging member catches up from a snapshot.
 
 local function trial(name, run)
   scenario(name) {
@@ -13,8 +13,8 @@ trial("the beginning of the log is gone", function(c)
   for i = 1, 100 do cli:put("answer", tostring(i)) end
   c:await_converged()
   for _, m in ipairs(c:members()) do
-    expect(not m:term_at(2), "a snapshot has replaced it")
-    expect(m:term_at(m.last_index), "what came after is there")
+    expect(not m:term_at(2), "entry 2 is compacted")
+    expect(m:term_at(m.last_index), "the last entry is retained")
   end
 end)
 

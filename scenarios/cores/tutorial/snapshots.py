@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Raft, stage 4 of 4: snapshots. The log no longer grows for ever.
+"""Raft, stage 4 of 4: snapshots. Compaction bounds the log.
 
 faultline run snapshots.lua --core 'exec:./snapshots.py'
 "§" is a section of the Raft paper: Ongaro and Ousterhout, In Search of an Understandable
@@ -10,7 +10,7 @@ import json
 import random
 import sys
 
-COMMAND, NOTHING = 0, 1  # Kinds of entries: a client's command; what a new leader begins with.
+COMMAND, NOOP = 0, 1  # Entry kinds: a client command, or a new leader's first entry.
 
 
 class Node:
@@ -23,28 +23,28 @@ class Node:
         self.now = start["now"]
         self.effects = []
 
-        # What outlives the process (§5, figure 2).
+        # Persistent state (§5, figure 2).
         self.term, self.vote = start["term"], start["vote"]
         self.snapshot = start["snapshot"] or {"index": 0, "term": 0}
-        self.log = [self.snapshot] + start["entries"]  # Its head stands for all that is gone.
+        self.log = [self.snapshot] + start["entries"]  # Position 0 is the last compacted entry.
 
-        # What does not.
+        # Volatile state.
         self.role, self.leader = "follower", 0
         self.commit = self.applied = self.snapshot["index"]
         self.votes = set()
-        self.next, self.match = {}, {}  # For each other member, while this one leads.
-        self.asked = set()  # Who owes an answer: one message at a time.
-        self.waiting = {}  # Index of an entry: the request that waits for it.
+        self.next, self.match = {}, {}  # Per peer; used by the leader.
+        self.in_flight = set()  # At most one message per peer is in flight.
+        self.waiting = {}  # Pending requests by log index.
         if start["snapshot"]:
-            self.want("restore", snapshot=self.snapshot)
+            self.emit("restore", snapshot=self.snapshot)
         self.postpone_election()
-        self.want("after", delay_ns=self.random.randrange(self.heartbeat), done="tick")
+        self.emit("after", delay_ns=self.random.randrange(self.heartbeat), done="tick")
 
-    def want(self, do, **fields):
+    def emit(self, do, **fields):
         self.effects.append({"do": do, **fields})
 
     def send(self, to, label, **fields):
-        self.want("send", to=to, label=label, term=self.term, message={"type": label, "term": self.term, **fields})
+        self.emit("send", to=to, label=label, term=self.term, message={"type": label, "term": self.term, **fields})
 
     # The log.
 
@@ -59,32 +59,32 @@ class Node:
 
     def append(self, entry):
         self.log.append(entry)
-        self.want("append", entries=[entry])  # Durable before whatever is wanted next.
+        self.emit("append", entries=[entry])  # Durable before the next effect.
 
     def truncate(self, start):
         del self.log[start - self.log[0]["index"]:]
-        self.want("truncate", **{"from": start})
+        self.emit("truncate", **{"from": start})
 
     # Elections (§5.2).
 
     def postpone_election(self):
         self.deadline = self.now + self.election + self.random.randrange(self.election)
 
-    def remember(self, term, vote):
+    def persist_vote(self, term, vote):
         self.term, self.vote = term, vote
-        self.want("set_vote", term=term, vote=vote)
+        self.emit("set_vote", term=term, vote=vote)
 
     def follow(self, term):
-        """Somebody is in a later term."""
-        self.remember(term, 0)
+        """Steps down on seeing a higher term."""
+        self.persist_vote(term, 0)
         self.role, self.leader = "follower", 0
         for request in self.waiting.values():
-            self.want("answer", request=request, status="lost")
+            self.emit("answer", request=request, status="lost")
         self.waiting = {}
 
     def campaign(self):
         self.role, self.leader, self.votes = "candidate", 0, {self.id}
-        self.remember(self.term + 1, self.id)
+        self.persist_vote(self.term + 1, self.id)
         self.postpone_election()
         for peer in self.others:
             self.send(peer, "vote", last=[self.log[-1]["term"], self.last()])
@@ -98,7 +98,7 @@ class Node:
         up_to_date = message["last"] >= [self.log[-1]["term"], self.last()]  # §5.4.1
         granted = message["term"] == self.term and self.vote in (0, sender) and up_to_date
         if granted:
-            self.remember(self.term, sender)
+            self.persist_vote(self.term, sender)
             self.postpone_election()
         self.send(sender, "vote_result", granted=granted)
 
@@ -112,8 +112,8 @@ class Node:
         self.role, self.leader = "leader", self.id
         self.next = {peer: self.last() + 1 for peer in self.others}
         self.match = {peer: 0 for peer in self.others}
-        self.asked = set()
-        self.extend(NOTHING, None)  # So that older entries can be committed, too (§8).
+        self.in_flight = set()
+        self.extend(NOOP, None)  # Committing it also commits earlier entries (§8).
 
     # Replication (§5.3).
 
@@ -123,15 +123,15 @@ class Node:
 
     def replicate(self):
         for peer in self.others:
-            if peer not in self.asked:
+            if peer not in self.in_flight:
                 self.send_next(peer)
         self.advance()
 
     def send_next(self, peer):
-        """The next entry, if there is one: without, it is a heartbeat."""
-        self.asked.add(peer)
+        """Send the next entry, or a heartbeat if there is none."""
+        self.in_flight.add(peer)
         before = self.next[peer] - 1
-        if before < self.log[0]["index"]:  # The next entry is gone (§7).
+        if before < self.log[0]["index"]:  # The next entry is compacted (§7).
             self.send(peer, "snapshot", snapshot=self.snapshot)
             return
         entry = self.entry(before + 1) if before < self.last() else None
@@ -139,7 +139,7 @@ class Node:
                   commit=self.commit)
 
     def hear_leader(self, sender, message):
-        """False: the sender was deposed, and does not know it yet."""
+        """Returns false if the sender is a deposed leader."""
         if message["term"] < self.term:
             self.send(sender, "append_result", ok=False, match=0)
             return False
@@ -151,14 +151,14 @@ class Node:
         if not self.hear_leader(sender, message):
             return
         match, entry = message["before"], message["entry"]
-        # What is before the head was committed long ago.
+        # Compacted entries are committed, so they match.
         if match >= self.log[0]["index"] and not self.has(match, message["before_term"]):
             self.send(sender, "append_result", ok=False, match=min(self.last(), match - 1))
             return
         if entry:
-            match += 1  # Beyond it nothing was compared.
+            match += 1  # Later entries have not been compared.
             if match > self.log[0]["index"] and not self.has(match, entry["term"]):
-                if match <= self.last():  # What a deposed leader left.
+                if match <= self.last():  # Conflicting entries of a deposed leader.
                     self.truncate(match)
                 self.append(entry)
         self.commit = max(self.commit, min(message["commit"], match))
@@ -171,13 +171,13 @@ class Node:
         if message["ok"]:
             self.match[sender] = max(self.match[sender], message["match"])
         self.next[sender] = (self.match[sender] if message["ok"] else message["match"]) + 1
-        self.asked.discard(sender)
+        self.in_flight.discard(sender)
         if self.next[sender] <= self.last():
             self.send_next(sender)
         self.advance()
 
     def advance(self):
-        """Commit what a majority holds, if it is of this term (§5.4.2)."""
+        """Commit the highest entry on a majority, if it is from the current term (§5.4.2)."""
         held = sorted([self.last(), *self.match.values()])
         index = held[(len(held) - 1) // 2]
         if index > self.commit and self.entry(index)["term"] == self.term:
@@ -189,11 +189,11 @@ class Node:
             self.applied += 1
             entry = self.entry(self.applied)
             if entry["kind"] == COMMAND:
-                self.want("apply", entry=entry)
+                self.emit("apply", entry=entry)
             if self.applied in self.waiting:
-                self.want("answer", request=self.waiting.pop(self.applied), status="ok")
+                self.emit("answer", request=self.waiting.pop(self.applied), status="ok")
         if self.applied - self.log[0]["index"] >= self.snapshot_entries:
-            self.want("take", done=["taken", self.applied, self.entry(self.applied)["term"]])
+            self.emit("take", done=["taken", self.applied, self.entry(self.applied)["term"]])
 
     # Snapshots (§7).
 
@@ -201,7 +201,7 @@ class Node:
         if index <= self.log[0]["index"]:
             return
         self.snapshot = {"index": index, "term": term, "own": None, "state": state}
-        self.want("save", snapshot=self.snapshot, first_kept=index + 1)
+        self.emit("save", snapshot=self.snapshot, first_kept=index + 1)
         self.log = [self.snapshot] + self.log[index + 1 - self.log[0]["index"]:]
 
     def on_snapshot(self, sender, message):
@@ -210,8 +210,8 @@ class Node:
         snapshot = message["snapshot"]
         index = snapshot["index"]
         if index > self.commit and not self.has(index, snapshot["term"]):
-            self.want("save", snapshot=snapshot)
-            self.want("restore", snapshot=snapshot)
+            self.emit("save", snapshot=snapshot)
+            self.emit("restore", snapshot=snapshot)
             self.snapshot, self.log = snapshot, [snapshot]
             self.commit = self.applied = index
         self.send(sender, "append_result", ok=True, match=index)
@@ -220,7 +220,7 @@ class Node:
 
     def propose(self, event):
         if self.role != "leader":
-            self.want("answer", request=event["request"], status="refused")
+            self.emit("answer", request=event["request"], status="refused")
             return
         self.waiting[self.last() + 1] = event["request"]
         self.extend(COMMAND, event["command"])
@@ -236,9 +236,9 @@ class Node:
             _, index, term = event["done"]
             self.taken(index, term, event["state"])
             return
-        self.want("after", delay_ns=self.heartbeat, done="tick")
+        self.emit("after", delay_ns=self.heartbeat, done="tick")
         if self.role == "leader":
-            self.asked = set()  # Whoever did not answer is asked again.
+            self.in_flight = set()  # Retry unanswered messages.
             self.replicate()
         elif self.now >= self.deadline:
             self.campaign()

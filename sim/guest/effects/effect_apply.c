@@ -6,7 +6,7 @@
 
 #include <inttypes.h>
 
-/* --- messages, timers, words --- */
+/* --- messages and exits --- */
 
 static void do_send(struct guest *guest, const struct guest_effect *effect)
 {
@@ -29,7 +29,7 @@ static void do_send(struct guest *guest, const struct guest_effect *effect)
         };
         guest->machine.send(guest->machine.context, effect->to, &message);
     }
-    guest->unreachable &= ~peer; /* The next one is tried again. */
+    guest->unreachable &= ~peer; /* The next send reconnects. */
     if (effect->waiter.done) {
         guest_ready_add(guest, &effect->waiter, is_reached ? FL_OK : FL_UNREACHABLE);
     }
@@ -46,7 +46,7 @@ static void do_stop(struct guest *guest, const struct guest_effect *effect)
 
 /* --- the store --- */
 
-/* Whoever gives no `done` stands still until the write is durable. */
+/* A write without a `done` blocks the member until it is durable. */
 static void *waiter_for(struct guest *guest, const struct guest_effect *effect)
 {
     if (!effect->waiter.done) {
@@ -95,25 +95,25 @@ static void do_save(struct guest *guest, const struct guest_effect *effect)
         guest->observer.raft.restore(guest->observer.raft.context, &installed);
         guest->unrestored = snapshot->index > guest->applied ? snapshot->index : 0;
     } else {
-        guest_told_own(guest, snapshot->index); /* Entries of its own that end it are about to go. */
+        guest_told_own(guest, snapshot->index); /* Before compaction drops them. */
     }
     guest_store_save(guest->store, snapshot, effect->to, waiter_for(guest, effect));
 }
 
 /* --- the state machine --- */
 
-/* What an adapter does wrong when it applies this entry now; false: nothing. */
-static bool is_out_of_turn(struct guest *guest, uint64_t index)
+/* Reports a contract violation and returns true if the entry may not be applied now. */
+static bool is_out_of_order(struct guest *guest, uint64_t index)
 {
     const struct guest_kept *kept = guest_store_kept(guest->store);
     const struct fl_entry *next = guest_kept_entry(kept, guest->applied + 1);
     if (index <= guest->applied) {
-        guest_breach(guest, "`apply` was given entry %" PRIu64 ", but entry %" PRIu64 " was applied before",
+        guest_breach(guest, "`apply` was given entry %" PRIu64 ", but entry %" PRIu64 " was already applied",
                      index, guest->applied);
     } else if (guest->unrestored != 0) {
         guest_breach(guest,
                      "`apply` was given entry %" PRIu64 ", but the snapshot up to entry %" PRIu64
-                     " was not restored before: each life begins with an empty state machine",
+                     " was not restored first: each incarnation starts with an empty state machine",
                      index, guest->unrestored);
     } else if (next && next->kind == 0 && next->index < index) {
         guest_breach(guest,
@@ -131,15 +131,15 @@ static void do_apply(struct guest *guest, const struct guest_effect *effect)
     struct wire_proposal proposal;
     base_arena_reset(&guest->arena);
     const struct base_bytes payload = {.data = entry->bytes.data, .size = entry->bytes.size};
-    bool is_ours = wire_proposal_decode(payload, &guest->arena, &proposal) == BASE_OK;
-    if (is_ours && proposal.proposer == guest->id) {
+    bool is_valid = wire_proposal_decode(payload, &guest->arena, &proposal) == BASE_OK;
+    if (is_valid && proposal.proposer == guest->id) {
         guest_asks_applied(&guest->asks, proposal.id);
     }
     guest_told_own(guest, entry->index - 1);
-    if (!is_ours) {
-        guest_breach(guest, "`apply` was given entry %" PRIu64 " with a command that nobody proposed",
+    if (!is_valid) {
+        guest_breach(guest, "`apply` was given entry %" PRIu64 " with a command that was never proposed",
                      entry->index);
-    } else if (!is_out_of_turn(guest, entry->index)) {
+    } else if (!is_out_of_order(guest, entry->index)) {
         const struct raft_entry own = {.index = entry->index,
                                        .term = entry->term,
                                        .data = entry->bytes.data,
@@ -155,7 +155,7 @@ static void do_restore(struct guest *guest, const struct guest_effect *effect)
     const struct base_bytes state = {.data = effect->snapshot.state.data,
                                      .size = effect->snapshot.state.size};
     if (!member_engine_load(guest->member, guest->now_ns, &snapshot, state)) {
-        guest_breach(guest, "`restore` was given a state that `take` never answered");
+        guest_breach(guest, "`restore` was given a state that `take` never returned");
         return;
     }
     guest->applied = snapshot.index;
@@ -164,9 +164,9 @@ static void do_restore(struct guest *guest, const struct guest_effect *effect)
 
 /* --- answers --- */
 
-/* Where nobody says who leads, each member is asked in turn, with a pause after each round; 0:
- * for long enough. */
-static uint64_t next_to_ask(const struct guest *guest, const struct guest_ask *ask, uint64_t *pause_ns)
+/* For a core that reports no leader: tries the voters in turn, with backoff after each round. Returns 0
+ * to give up. */
+static uint64_t next_voter(const struct guest *guest, const struct guest_ask *ask, uint64_t *pause_ns)
 {
     enum { ROUNDS = 50, PAUSES = 10 };
     const struct raft_id_set *voters = &member_configuration(guest->member)->voters;
@@ -182,13 +182,13 @@ static uint64_t next_to_ask(const struct guest *guest, const struct guest_ask *a
     return voters->ids[place % voters->count];
 }
 
-/* Another member may lead by now: whoever is refused here is heard there. */
-static void pass_on(struct guest *guest, const struct guest_ask *ask)
+/* Forwards a refused proposal to the leader. */
+static void forward(struct guest *guest, const struct guest_ask *ask)
 {
     uint64_t leader = guest->told.leader;
     uint64_t pause_ns = 0;
     if (leader == UINT64_MAX) {
-        leader = next_to_ask(guest, ask, &pause_ns);
+        leader = next_voter(guest, ask, &pause_ns);
     }
     if (leader == 0 || leader == guest->id) {
         if (!ask->is_forwarded) {
@@ -218,13 +218,13 @@ static void pass_on(struct guest *guest, const struct guest_ask *ask)
 static void answer_proposal(struct guest *guest, const struct guest_ask *ask, enum fl_status status)
 {
     if (ask->is_forwarded && !(status == FL_REFUSED && guest->told.leader == UINT64_MAX)) {
-        return; /* Its client waits elsewhere, and is told once that member has applied it. */
+        return; /* The originating member responds when it applies the entry. */
     }
     if (status == FL_OK && !ask->is_applied) {
-        guest_breach(guest, "`answer` said that proposal %" PRIu64 " has taken effect, before it was applied",
+        guest_breach(guest, "`answer` reported success for proposal %" PRIu64 " before it was applied",
                      ask->request);
     } else if (status == FL_REFUSED && !ask->is_applied) {
-        pass_on(guest, ask);
+        forward(guest, ask);
     } else if (status != FL_OK) {
         member_engine_refused(guest->member, guest->now_ns, ask->number, true);
     }
@@ -234,7 +234,7 @@ static void do_answer(struct guest *guest, const struct guest_effect *effect)
 {
     struct guest_ask *ask = guest_asks_find(&guest->asks, effect->to);
     if (!ask) {
-        guest_breach(guest, "`answer` was given request %" PRIu64 ", which nobody asked or which is answered",
+        guest_breach(guest, "`answer` was given request %" PRIu64 ", which is unknown or already answered",
                      effect->to);
         return;
     }
@@ -251,7 +251,7 @@ static void do_answer(struct guest *guest, const struct guest_effect *effect)
         }
         break;
     case GUEST_ASK_CHANGE:
-        if (is_done) { /* The other members learn of it from the log. */
+        if (is_done) { /* Replicate the change to the servers' member lists. */
             const struct guest_ask told = {.kind = GUEST_ASK_PROPOSE, .number = ask->number};
             guest_asks_add(&guest->asks, &told, ask->payload);
             member_engine_changed(guest->member, guest->now_ns, told.number);
@@ -260,9 +260,9 @@ static void do_answer(struct guest *guest, const struct guest_effect *effect)
         }
         break;
     case GUEST_ASK_TRANSFER:
-        break; /* Whoever waits for it looks at who leads. */
+        break; /* The server watches for the new leader instead. */
     }
-    ask = guest_asks_find(&guest->asks, effect->to); /* It moves when the member asks for more. */
+    ask = guest_asks_find(&guest->asks, effect->to); /* New requests may have moved the ring. */
     if (ask) {
         guest_asks_end(&guest->asks, ask);
     }

@@ -1,11 +1,11 @@
-/* What a core wished for comes true, one effect after the other. */
+/* Performs the effects that a core has recorded. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_GUEST_EFFECTS_EFFECT_APPLY_H
 #define SIM_GUEST_EFFECTS_EFFECT_APPLY_H
 
 #include "sim/guest/state.h"
 
-/* Carry out the first effect. */
+/* Performs the oldest pending effect. */
 void guest_deed(struct guest *guest);
 
 #endif

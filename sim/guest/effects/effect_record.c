@@ -7,8 +7,8 @@
 
 #include <inttypes.h>
 
-/* Only in a step of its own does a core ask for anything. */
-static bool is_asking(struct guest *guest, const char *what)
+/* Host functions are valid only during a call into the core. */
+static bool may_record(struct guest *guest, const char *what)
 {
     if (!guest->is_inside) {
         guest_breach(guest, "`%s` was called outside a call into the core", what);
@@ -21,7 +21,7 @@ static struct guest_waiter waiter_of(struct fl_done *done)
     return (struct guest_waiter){.done = done, .call = done ? done->call : NULL};
 }
 
-static void wish(struct guest *guest, const struct guest_effect *effect)
+static void record(struct guest *guest, const struct guest_effect *effect)
 {
     guest_effects_push(&guest->effects, effect);
 }
@@ -41,43 +41,44 @@ static uint64_t table_random(void *context)
 static void table_after(void *context, uint64_t delay_ns, struct fl_done *done)
 {
     struct guest *guest = context;
-    if (!is_asking(guest, "after")) {
+    if (!may_record(guest, "after")) {
         return;
     }
     if (!done || !done->call) {
         guest_breach(guest, "`after` was given no `done` to call");
         return;
     }
-    wish(guest, &(struct guest_effect){.kind = GUEST_AFTER, .delay_ns = delay_ns, .waiter = waiter_of(done)});
+    record(guest,
+           &(struct guest_effect){.kind = GUEST_AFTER, .delay_ns = delay_ns, .waiter = waiter_of(done)});
 }
 
 static void table_send(void *context, uint64_t to, struct fl_bytes message, const char *label, uint64_t term,
                        uint64_t index, struct fl_done *done)
 {
     struct guest *guest = context;
-    if (!is_asking(guest, "send")) {
+    if (!may_record(guest, "send")) {
         return;
     }
     if (to == guest->id || !guest_is_known(guest->core, to)) {
         guest_breach(guest, "a message was sent to %" PRIu64 ", %s", to,
-                     to == guest->id ? "the sender itself" : "and there is no such member");
+                     to == guest->id ? "the sender itself" : "which is not a member");
         return;
     }
-    wish(guest, &(struct guest_effect){.kind = GUEST_SEND,
-                                       .to = to,
-                                       .message = message,
-                                       .label = label,
-                                       .term = term,
-                                       .index = index,
-                                       .waiter = waiter_of(done)});
+    record(guest, &(struct guest_effect){.kind = GUEST_SEND,
+                                         .to = to,
+                                         .message = message,
+                                         .label = label,
+                                         .term = term,
+                                         .index = index,
+                                         .waiter = waiter_of(done)});
 }
 
 static void table_log(void *context, const char *text)
 {
     struct guest *guest = context;
-    if (is_asking(guest, "log") && text) {
-        wish(guest,
-             &(struct guest_effect){.kind = GUEST_LOG, .message = {.data = text, .size = strlen(text) + 1}});
+    if (may_record(guest, "log") && text) {
+        record(guest, &(struct guest_effect){.kind = GUEST_LOG,
+                                             .message = {.data = text, .size = strlen(text) + 1}});
     }
 }
 
@@ -85,47 +86,49 @@ static void table_stop(void *context, const char *reason)
 {
     struct guest *guest = context;
     const char *text = reason ? reason : "no reason given";
-    if (is_asking(guest, "stop")) {
-        wish(guest,
-             &(struct guest_effect){.kind = GUEST_STOP, .message = {.data = text, .size = strlen(text) + 1}});
+    if (may_record(guest, "stop")) {
+        record(guest, &(struct guest_effect){.kind = GUEST_STOP,
+                                             .message = {.data = text, .size = strlen(text) + 1}});
     }
 }
 
 static void table_set_vote(void *context, uint64_t term, uint64_t vote, uint64_t commit, struct fl_done *done)
 {
     struct guest *guest = context;
-    if (is_asking(guest, "set_vote")) {
-        wish(guest,
-             &(struct guest_effect){
-                 .kind = GUEST_VOTE, .term = term, .vote = vote, .index = commit, .waiter = waiter_of(done)});
+    if (may_record(guest, "set_vote")) {
+        record(guest, &(struct guest_effect){.kind = GUEST_VOTE,
+                                             .term = term,
+                                             .vote = vote,
+                                             .index = commit,
+                                             .waiter = waiter_of(done)});
     }
 }
 
 static void table_append(void *context, const struct fl_entry *entries, size_t count, struct fl_done *done)
 {
     struct guest *guest = context;
-    if (!is_asking(guest, "append")) {
+    if (!may_record(guest, "append")) {
         return;
     }
     for (size_t i = 0; i < count; i++) {
         if (entries[i].index != guest->logged + 1) {
             guest_breach(guest,
                          "`append` was given entry %" PRIu64 ", but the log ends with entry %" PRIu64
-                         ": what stands there is to be truncated first, and none left out",
+                         ": appends must be contiguous, so truncate before overwriting",
                          entries[i].index, guest->logged);
             return;
         }
         guest->logged++;
     }
-    wish(guest, &(struct guest_effect){.kind = GUEST_APPEND,
-                                       .message = {.data = entries, .size = count * sizeof *entries},
-                                       .waiter = waiter_of(done)});
+    record(guest, &(struct guest_effect){.kind = GUEST_APPEND,
+                                         .message = {.data = entries, .size = count * sizeof *entries},
+                                         .waiter = waiter_of(done)});
 }
 
 static void table_truncate(void *context, uint64_t from, struct fl_done *done)
 {
     struct guest *guest = context;
-    if (!is_asking(guest, "truncate")) {
+    if (!may_record(guest, "truncate")) {
         return;
     }
     if (from == 0 || from <= guest->covered) {
@@ -134,20 +137,20 @@ static void table_truncate(void *context, uint64_t from, struct fl_done *done)
         return;
     }
     guest->logged = from - 1 < guest->logged ? from - 1 : guest->logged;
-    wish(guest, &(struct guest_effect){.kind = GUEST_TRUNCATE, .to = from, .waiter = waiter_of(done)});
+    record(guest, &(struct guest_effect){.kind = GUEST_TRUNCATE, .to = from, .waiter = waiter_of(done)});
 }
 
 static void table_save(void *context, const struct fl_snapshot *snapshot, uint64_t first_kept,
                        struct fl_done *done)
 {
     struct guest *guest = context;
-    if (!is_asking(guest, "save")) {
+    if (!may_record(guest, "save")) {
         return;
     }
     if (snapshot->index == 0 || snapshot->index < guest->covered) {
         guest_breach(guest,
                      "`save` was given a snapshot up to entry %" PRIu64 ", but one up to entry %" PRIu64
-                     " is there",
+                     " is already saved",
                      snapshot->index, guest->covered);
         return;
     }
@@ -160,37 +163,39 @@ static void table_save(void *context, const struct fl_snapshot *snapshot, uint64
     }
     guest->covered = snapshot->index;
     guest->logged = first_kept == UINT64_MAX ? snapshot->index : guest->logged;
-    wish(guest, &(struct guest_effect){
-                    .kind = GUEST_SAVE, .to = first_kept, .snapshot = *snapshot, .waiter = waiter_of(done)});
+    record(guest, &(struct guest_effect){.kind = GUEST_SAVE,
+                                         .to = first_kept,
+                                         .snapshot = *snapshot,
+                                         .waiter = waiter_of(done)});
 }
 
 static void table_apply(void *context, const struct fl_entry *entry)
 {
     struct guest *guest = context;
-    if (!is_asking(guest, "apply")) {
+    if (!may_record(guest, "apply")) {
         return;
     }
     if (entry->kind != 0) {
         guest_breach(guest,
                      "`apply` was given entry %" PRIu64 " of kind %" PRIu32
-                     ", but only commands (kind 0) are the state machine's",
+                     ", but only commands (kind 0) can be applied",
                      entry->index, entry->kind);
         return;
     }
-    wish(guest, &(struct guest_effect){.kind = GUEST_APPLY, .entry = *entry});
+    record(guest, &(struct guest_effect){.kind = GUEST_APPLY, .entry = *entry});
 }
 
 static struct fl_bytes table_take(void *context)
 {
     struct guest *guest = context;
-    if (!is_asking(guest, "take")) {
+    if (!may_record(guest, "take")) {
         return (struct fl_bytes){0};
     }
-    const struct guest_within *under_way = guest_within();
-    const struct guest_within inside = under_way ? *under_way : (struct guest_within){0};
+    const struct guest_within *step = guest_within();
+    const struct guest_within inside = step ? *step : (struct guest_within){0};
     guest_within_leave();
     guest_take_ahead(guest);
-    if (under_way) {
+    if (step) {
         guest_within_enter(&inside);
     }
     return (struct fl_bytes){.data = guest->taken.data, .size = guest->taken.size};
@@ -199,16 +204,16 @@ static struct fl_bytes table_take(void *context)
 static void table_restore(void *context, const struct fl_snapshot *snapshot)
 {
     struct guest *guest = context;
-    if (is_asking(guest, "restore")) {
-        wish(guest, &(struct guest_effect){.kind = GUEST_RESTORE, .snapshot = *snapshot});
+    if (may_record(guest, "restore")) {
+        record(guest, &(struct guest_effect){.kind = GUEST_RESTORE, .snapshot = *snapshot});
     }
 }
 
 static void table_answer(void *context, uint64_t request, enum fl_status status)
 {
     struct guest *guest = context;
-    if (is_asking(guest, "answer")) {
-        wish(guest, &(struct guest_effect){.kind = GUEST_ANSWER, .to = request, .status = status});
+    if (may_record(guest, "answer")) {
+        record(guest, &(struct guest_effect){.kind = GUEST_ANSWER, .to = request, .status = status});
     }
 }
 

@@ -1,4 +1,4 @@
-/* The table through which a core sees its machine: it records, deeds.h carries out. */
+/* Implements struct fl_host by recording effects, which effect_apply.h performs. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_GUEST_EFFECTS_EFFECT_RECORD_H
 #define SIM_GUEST_EFFECTS_EFFECT_RECORD_H

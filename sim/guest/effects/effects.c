@@ -5,7 +5,7 @@
 
 enum { ALIGN = 8 };
 
-/* Copies one behind the other; without a block it only counts. */
+/* Packs copies into one block. With a NULL block it only measures their size. */
 struct packer {
     uint8_t *block;
     size_t used;

@@ -1,5 +1,4 @@
-/* What a core asked for in its steps and what has not been done yet: in order, with copies of
- * the bytes. */
+/* The queue of effects that a core has requested, with copies of their data. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_GUEST_EFFECTS_EFFECTS_H
 #define SIM_GUEST_EFFECTS_EFFECTS_H
@@ -22,9 +21,9 @@ enum guest_effect_kind {
     GUEST_STATE
 };
 
-/* A `done` of the core's. It lives in the core's memory, so what it was is remembered. */
+/* A completion callback. `call` is copied to detect a `done` that was freed or overwritten. */
 struct guest_waiter {
-    struct fl_done *done; /* NULL: nobody waits. */
+    struct fl_done *done; /* May be NULL. */
     void (*call)(struct fl_done *done, enum fl_status status);
 };
 
@@ -53,13 +52,13 @@ struct guest_effects {
     uint32_t first, count, capacity;
 };
 
-/* With copies of all that it borrows. */
+/* Copies all data that the effect points to. */
 void guest_effects_push(struct guest_effects *effects, const struct guest_effect *effect);
-/* The one at `place` behind the first. */
+/* Position 0 is the oldest effect. */
 struct guest_effect *guest_effects_at(const struct guest_effects *effects, uint32_t place);
-/* Put another one before the one at `place`; it borrows nothing. */
+/* Inserts before `place`. Does not copy data. */
 void guest_effects_insert(struct guest_effects *effects, uint32_t place, const struct guest_effect *effect);
-/* Take the first; its copies are the taker's to drop. */
+/* Removes the oldest effect. The caller frees its data with guest_effect_drop. */
 struct guest_effect guest_effects_take(struct guest_effects *effects);
 void guest_effect_drop(const struct guest_effects *effects, struct guest_effect *effect);
 

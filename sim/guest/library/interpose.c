@@ -1,10 +1,9 @@
-/* The C library as a core on trial gets it. The program defines these functions itself, so a
- * shared object that it loads is linked to them: while a core's step is under way memory, clock
- * and random numbers are its machine's, and what leads out of the simulation ends the run.
- * Else they do what they always do.
+/* Replaces C library functions for a shared-object core. During a step, memory, time and random numbers
+ * come from the simulated machine, and calls that escape the simulation end the run. At other times the
+ * functions behave normally.
  *
- * Only the program has this file; in a library it would be in everybody's way. A build with
- * sanitizers goes without, since those have functions of their own in the same places. */
+ * Only the executable links this file, so that users of the library keep their allocator. Sanitizer
+ * builds omit it, because sanitizers replace the same functions. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _GNU_SOURCE /* RTLD_NEXT, memfd_create */
 #include "sim/guest/library/interpose.h"
@@ -122,7 +121,7 @@ int clock_gettime(clockid_t clock, struct timespec *out)
 {
     static int (*next)(clockid_t clock, struct timespec * out);
     const struct guest_within *inside = guest_within();
-    /* Processor time is asked for by who watches the run, in the middle of a step as well. */
+    /* The watchdog reads the CPU clock during steps. */
     if (!inside || clock == CLOCK_PROCESS_CPUTIME_ID) {
         next = next ? next : NEXT(clock_gettime);
         return next(clock, out);
@@ -205,28 +204,26 @@ int getentropy(void *bytes, size_t size)
     return getrandom(bytes, size, 0) == (ssize_t)size ? 0 : -1;
 }
 
-/* --- ways out --- */
+/* --- forbidden calls --- */
 
-/* The core's step ends here, and why. */
-static void break_off(const char *why, const char *name, const void *caller)
+static void abort_step(const char *why, const char *name, const void *caller)
 {
     char text[300];
     char place[220];
     guest_within_leave();
-    guest_place((const char *)caller - 1, place, sizeof place); /* It is where the call returns to. */
+    guest_place((const char *)caller - 1, place, sizeof place); /* `caller` is a return address. */
     (void)snprintf(text, sizeof text, "the core %s: %s, called by %s", why, name, place);
     guest_within_broken(text);
 }
 
 static void refuse(const char *name, const void *caller)
 {
-    break_off("reaches out of the simulation", name, caller);
+    abort_step("makes a forbidden call", name, caller);
 }
 
-/* A way out that a core must not take; everybody else's is as it was. A type cannot stand in
- * parentheses. */
+/* Defines a function that a core must not call. Types cannot be parenthesised. */
 /* NOLINTBEGIN(bugprone-macro-parentheses) */
-#define WAY_OUT(result, name, parameters, arguments)                                                         \
+#define FORBIDDEN(result, name, parameters, arguments)                                                       \
     result name parameters                                                                                   \
     {                                                                                                        \
         static result(*next) parameters;                                                                     \
@@ -238,18 +235,18 @@ static void refuse(const char *name, const void *caller)
     }
 /* NOLINTEND(bugprone-macro-parentheses) */
 
-WAY_OUT(int, pthread_create,
-        (pthread_t *restrict thread, const pthread_attr_t *restrict options, void *(*start)(void *),
-         void *restrict argument),
-        (thread, options, start, argument))
-WAY_OUT(pid_t, fork, (void), ())
-WAY_OUT(int, socket, (int domain, int type, int protocol), (domain, type, protocol))
-WAY_OUT(unsigned, sleep, (unsigned seconds), (seconds))
-WAY_OUT(int, usleep, (useconds_t us), (us))
-WAY_OUT(int, nanosleep, (const struct timespec *time, struct timespec *left), (time, left))
-WAY_OUT(int, creat, (const char *path, mode_t mode), (path, mode))
+FORBIDDEN(int, pthread_create,
+          (pthread_t *restrict thread, const pthread_attr_t *restrict options, void *(*start)(void *),
+           void *restrict argument),
+          (thread, options, start, argument))
+FORBIDDEN(pid_t, fork, (void), ())
+FORBIDDEN(int, socket, (int domain, int type, int protocol), (domain, type, protocol))
+FORBIDDEN(unsigned, sleep, (unsigned seconds), (seconds))
+FORBIDDEN(int, usleep, (useconds_t us), (us))
+FORBIDDEN(int, nanosleep, (const struct timespec *time, struct timespec *left), (time, left))
+FORBIDDEN(int, creat, (const char *path, mode_t mode), (path, mode))
 
-/* The device that everybody reads random numbers from is the machine's; -1: another file. */
+/* Opens a simulated random device. Returns -1 for any other path. */
 static int open_random(const struct guest_within *inside, const char *path)
 {
     uint8_t bytes[4096];
@@ -315,13 +312,13 @@ FILE *fopen(const char *restrict path, const char *restrict mode)
     return next(path, mode);
 }
 
-/* --- ends --- */
+/* --- exits --- */
 
-/* A core ends its member's process, not ours. */
+/* These end the member, not the simulator. */
 _Noreturn void abort(void)
 {
     if (guest_within()) {
-        break_off("ends its process", "abort", __builtin_return_address(0));
+        abort_step("terminated", "abort", __builtin_return_address(0));
     }
     (void)signal(SIGABRT, SIG_DFL);
     (void)raise(SIGABRT);
@@ -332,7 +329,7 @@ _Noreturn void exit(int status)
 {
     static void (*next)(int status);
     if (guest_within()) {
-        break_off("ends its process", "exit", __builtin_return_address(0));
+        abort_step("terminated", "exit", __builtin_return_address(0));
     }
     next = next ? next : (void (*)(int))(uintptr_t)next_of("exit");
     next(status);

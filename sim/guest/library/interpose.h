@@ -1,12 +1,11 @@
-/* What the program does for a core on trial besides. */
+/* Whether this build intercepts a core's C library calls. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_GUEST_LIBRARY_INTERPOSE_H
 #define SIM_GUEST_LIBRARY_INTERPOSE_H
 
 #include <stdbool.h>
 
-/* Does a core on trial get its machine's memory, clock and random numbers from the C library, and is
- * each way out of the simulation watched (interpose.c)? Not in a build with sanitizers. */
+/* False in sanitizer builds; see interpose.c. */
 bool guest_interposes(void);
 
 #endif

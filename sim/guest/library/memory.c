@@ -12,18 +12,18 @@
 enum {
     MACHINES = 65,
     CLASSES = 128,
-    STEP_BYTES = 16 << 20, /* Memory is asked of the system in such pieces. */
-    GIVEN_BACK = 0xdf,
+    STEP_BYTES = 16 << 20, /* Heaps grow in steps of this size. */
+    FREED_PATTERN = 0xdf,
     ALIGN = 16
 };
 
 static const uintptr_t base = UINT64_C(0x200000000000);
 
-/* In front of each block. One that had to be aligned has a second head, which leads to it. */
-struct head {
-    uint32_t class;  /* ALIGNED: `size` is the distance to the block's own. */
-    uint32_t number; /* The machine. */
-    uint64_t size;   /* Asked for. */
+/* Precedes each block. An over-aligned block has a second header that points to the first. */
+struct header {
+    uint32_t class;  /* If ALIGNED, `size` is the offset from the enclosing block. */
+    uint32_t number; /* Machine number. */
+    uint64_t size;   /* As requested. */
 };
 
 enum { ALIGNED = INT32_MAX };
@@ -32,15 +32,15 @@ struct free_block {
     struct free_block *next;
 };
 
-struct part {
+struct heap {
     uint64_t used, mapped;
     struct free_block *free[CLASSES];
 };
 
-static struct part parts[MACHINES];
+static struct heap heaps[MACHINES];
 static uint8_t fresh;
 
-/* Four sizes to each power of two. */
+/* There are four size classes per power of two. */
 static uint32_t class_of(size_t size, size_t *rounded)
 {
     uint32_t class = 0;
@@ -64,18 +64,18 @@ static uint8_t *start_of(uint32_t number)
     return (uint8_t *)(base + number * GUEST_MEMORY_MAX);
 }
 
-static bool make_room(uint32_t number, uint64_t size)
+static bool grow_heap(uint32_t number, uint64_t size)
 {
-    struct part *part = &parts[number];
-    uint64_t wanted = (part->used + size + STEP_BYTES - 1) / STEP_BYTES * STEP_BYTES;
-    if (wanted <= part->mapped) {
+    struct heap *heap = &heaps[number];
+    uint64_t wanted = (heap->used + size + STEP_BYTES - 1) / STEP_BYTES * STEP_BYTES;
+    if (wanted <= heap->mapped) {
         return true;
     }
     if (wanted > GUEST_MEMORY_MAX) {
         return false;
     }
-    uint8_t *at = start_of(number) + part->mapped;
-    void *got = mmap(at, wanted - part->mapped, PROT_READ | PROT_WRITE,
+    uint8_t *at = start_of(number) + heap->mapped;
+    void *got = mmap(at, wanted - heap->mapped, PROT_READ | PROT_WRITE,
                      MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_FIXED_NOREPLACE, -1, 0);
     if (got == MAP_FAILED && errno == ENOMEM) {
         /* A limit of this machine must not become a finding about the implementation. */
@@ -85,36 +85,36 @@ static bool make_room(uint32_t number, uint64_t size)
     if (got != at) {
         return false;
     }
-    part->mapped = wanted;
+    heap->mapped = wanted;
     return true;
 }
 
-static struct head *head_of(const void *block)
+static struct header *header_of(const void *block)
 {
-    struct head *head = (struct head *)(uintptr_t)block - 1;
-    return head->class == ALIGNED ? (struct head *)((uint8_t *)(head + 1) - head->size) - 1 : head;
+    struct header *header = (struct header *)(uintptr_t)block - 1;
+    return header->class == ALIGNED ? (struct header *)((uint8_t *)(header + 1) - header->size) - 1 : header;
 }
 
-static void *take_plain(uint32_t number, size_t size)
+static void *allocate(uint32_t number, size_t size)
 {
-    struct part *part = &parts[number];
+    struct heap *heap = &heaps[number];
     size_t rounded = 0;
     if (size > GUEST_MEMORY_MAX / 2) {
         return NULL;
     }
-    uint32_t class = class_of(size + sizeof(struct head), &rounded);
-    struct head *head = (struct head *)part->free[class];
-    if (head) {
-        part->free[class] = part->free[class]->next;
-    } else if (make_room(number, rounded)) {
-        head = (struct head *)(start_of(number) + part->used);
-        part->used += rounded;
+    uint32_t class = class_of(size + sizeof(struct header), &rounded);
+    struct header *header = (struct header *)heap->free[class];
+    if (header) {
+        heap->free[class] = heap->free[class]->next;
+    } else if (grow_heap(number, rounded)) {
+        header = (struct header *)(start_of(number) + heap->used);
+        heap->used += rounded;
     } else {
         return NULL;
     }
-    *head = (struct head){.class = class, .number = number, .size = size};
-    memset(head + 1, fresh, size);
-    return head + 1;
+    *header = (struct header){.class = class, .number = number, .size = size};
+    memset(header + 1, fresh, size);
+    return header + 1;
 }
 
 void guest_memory_pattern(uint8_t pattern)
@@ -124,44 +124,44 @@ void guest_memory_pattern(uint8_t pattern)
 
 void guest_memory_drop(uint32_t number)
 {
-    struct part *part = &parts[number];
-    if (part->used > STEP_BYTES) {
-        (void)madvise(start_of(number), part->mapped, MADV_DONTNEED);
+    struct heap *heap = &heaps[number];
+    if (heap->used > STEP_BYTES) {
+        (void)madvise(start_of(number), heap->mapped, MADV_DONTNEED);
     }
-    part->used = 0;
-    memset(part->free, 0, sizeof part->free);
+    heap->used = 0;
+    memset(heap->free, 0, sizeof heap->free);
 }
 
 void *guest_memory_take(uint32_t number, size_t size, size_t alignment)
 {
     if (alignment <= ALIGN) {
-        return take_plain(number, size);
+        return allocate(number, size);
     }
-    uint8_t *block = take_plain(number, size + alignment + sizeof(struct head));
+    uint8_t *block = allocate(number, size + alignment + sizeof(struct header));
     if (!block) {
         return NULL;
     }
-    uintptr_t place = ((uintptr_t)block + sizeof(struct head) + alignment - 1) & ~(alignment - 1);
-    struct head *second = (struct head *)place - 1;
-    *second = (struct head){.class = ALIGNED, .number = number, .size = place - (uintptr_t)block};
+    uintptr_t place = ((uintptr_t)block + sizeof(struct header) + alignment - 1) & ~(alignment - 1);
+    struct header *second = (struct header *)place - 1;
+    *second = (struct header){.class = ALIGNED, .number = number, .size = place - (uintptr_t)block};
     return second + 1;
 }
 
 void guest_memory_give(void *block)
 {
-    struct head *head = head_of(block);
-    struct free_block *given = (struct free_block *)head;
-    struct part *part = &parts[head->number];
-    uint32_t class = head->class;
-    memset(head + 1, GIVEN_BACK, head->size);
-    given->next = part->free[class];
-    part->free[class] = given;
+    struct header *header = header_of(block);
+    struct free_block *freed = (struct free_block *)header;
+    struct heap *heap = &heaps[header->number];
+    uint32_t class = header->class;
+    memset(header + 1, FREED_PATTERN, header->size);
+    freed->next = heap->free[class];
+    heap->free[class] = freed;
 }
 
 size_t guest_memory_size(const void *block)
 {
-    const struct head *head = head_of(block);
-    return head->size - (size_t)((const uint8_t *)block - (const uint8_t *)(head + 1));
+    const struct header *header = header_of(block);
+    return header->size - (size_t)((const uint8_t *)block - (const uint8_t *)(header + 1));
 }
 
 bool guest_memory_has(const void *block)

@@ -1,9 +1,7 @@
-/* The memory of cores on trial: a part for each machine, at the same place in every run, dropped
- * whole when the process dies.
+/* Heaps for shared-object cores: one per machine, at a fixed address, reset when the incarnation ends.
  *
- * Blocks are cut from the front and come back by size, so addresses depend on nothing but what
- * the core did. Fresh memory holds a pattern that the run chose, and memory that was given back
- * another one: whoever reads either is seen by its behaviour. */
+ * Addresses depend only on the core's own calls. Fresh and freed memory are filled with different
+ * patterns, so that reading either changes the core's behaviour. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_GUEST_LIBRARY_MEMORY_H
 #define SIM_GUEST_LIBRARY_MEMORY_H
@@ -12,19 +10,19 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Of one core; beyond it, there is none left. */
+/* The limit per member. */
 #define GUEST_MEMORY_MAX (UINT64_C(4) << 30)
 
-/* What fresh memory holds from now on. */
+/* Sets the fill pattern of fresh memory. */
 void guest_memory_pattern(uint8_t pattern);
-/* All of a machine's. */
+/* Frees everything that a machine has allocated. */
 void guest_memory_drop(uint32_t number);
 
-/* As the C library's, for the machine. `alignment` is a power of two. NULL: there is none left. */
+/* `alignment` is a power of two. Returns NULL when the heap is full. */
 void *guest_memory_take(uint32_t number, size_t size, size_t alignment);
 void guest_memory_give(void *block);
 size_t guest_memory_size(const void *block);
-/* Is the block a core's? */
+/* Whether the address is in a core's heap. */
 bool guest_memory_has(const void *block);
 
 #endif

@@ -13,14 +13,14 @@ void guest_place(const void *address, char *out, size_t size)
     Dl_info own = {0};
     (void)dladdr((const void *)(uintptr_t)guest_place, &own);
     if (dladdr(address, &from) == 0 || !from.dli_fname) {
-        (void)snprintf(out, size, "what is no code");
+        (void)snprintf(out, size, "an invalid code address");
         return;
     }
     const char *slash = strrchr(from.dli_fname, '/');
     const char *file = slash ? slash + 1 : from.dli_fname;
     if (from.dli_fbase == own.dli_fbase || strncmp(file, "libc.", 5) == 0 ||
         strncmp(file, "libmimalloc", 11) == 0) {
-        (void)snprintf(out, size, "malloc, free, memcpy or the like");
+        (void)snprintf(out, size, "malloc, free, memcpy or a similar function");
     } else if (from.dli_sname) {
         (void)snprintf(out, size, "%.100s in %.100s", from.dli_sname, file);
     } else {

@@ -1,12 +1,12 @@
-/* Where in a core on trial something happened, as its author can look it up. */
+/* Describes a code address in an external core. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_GUEST_LIBRARY_SOURCE_LOCATION_H
 #define SIM_GUEST_LIBRARY_SOURCE_LOCATION_H
 
 #include <stddef.h>
 
-/* "on_append in mine.so"; or "mine.so+0x1a2b", for addr2line, where the function has no name to
- * the outside. What the core called is not told further: its names differ between machines. */
+/* Writes "on_append in mine.so", or "mine.so+0x1a2b" if the function is not exported. C library functions
+ * are not named, because their names differ between machines. */
 void guest_place(const void *address, char *out, size_t size);
 
 #endif

@@ -1,6 +1,5 @@
-/* Few pages of them are ever written: libraft has 130 kB, nearly all of it room for texts that nobody
- * asks for. So a page is copied from the first time on that it is found changed; before, it is what was
- * loaded, for everybody. */
+/* Cores modify few pages of their static data (libraft has 130 kB, mostly unused buffers), so a page is
+ * swapped only once some member has changed it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _GNU_SOURCE /* dl_iterate_phdr */
 #include "sim/guest/library/statics.h"
@@ -14,11 +13,11 @@
 
 enum { MACHINES = 65, OBJECTS_MAX = 256, PAGE = 4096 };
 
-/* Up to a page of memory that can be written, of one object. */
+/* Up to one page of an object's writable memory. */
 struct part {
     uint8_t *at;
     size_t size;
-    const uint8_t *loaded; /* What it held then: in `first`, or `zeros`. */
+    const uint8_t *loaded; /* Initial contents, in `first` or `zeros`. */
     bool is_written;       /* By any member, ever. */
 };
 
@@ -26,11 +25,11 @@ static ElfW(Addr) known[OBJECTS_MAX];
 static uint32_t known_count;
 static struct part *parts;
 static uint32_t part_count, part_capacity;
-static const uint8_t zeros[PAGE]; /* In the processor's first cache, which `first` may not be. */
+static const uint8_t zeros[PAGE]; /* More likely to be cached than `first`. */
 static size_t all_bytes;
-static uint8_t *first;            /* As it was loaded. */
-static uint8_t *images[MACHINES]; /* Of members whose turn it is not. */
-static uint32_t owner;            /* Whose variables are in place; 0: nobody's. */
+static uint8_t *first;            /* The initial image. */
+static uint8_t *images[MACHINES]; /* The images of swapped-out members. */
+static uint32_t owner;            /* The machine that is swapped in, or 0. */
 
 static int remember(struct dl_phdr_info *info, size_t size, void *context)
 {
@@ -48,7 +47,7 @@ void guest_statics_before(void)
     (void)dl_iterate_phdr(remember, NULL);
 }
 
-/* The languages' own libraries keep what all share, such as the list of open files. */
+/* Language runtimes hold process-wide state, such as the list of open files. */
 static bool is_shared(const char *path)
 {
     static const char *const names[] = {"libc.so",  "libm.so",       "libstdc++.so", "libgcc_s.so",
@@ -62,8 +61,8 @@ static bool is_shared(const char *path)
     return false;
 }
 
-/* What the loader has sealed once it was done cannot be written any more. */
-static ElfW(Addr) sealed_end(const struct dl_phdr_info *info)
+/* The end of the region that is read-only after relocation. */
+static ElfW(Addr) relro_end(const struct dl_phdr_info *info)
 {
     for (ElfW(Half) i = 0; i < info->dlpi_phnum; i++) {
         const ElfW(Phdr) *header = &info->dlpi_phdr[i];
@@ -95,12 +94,12 @@ static int find_parts(struct dl_phdr_info *info, size_t size, void *context)
             return 0;
         }
     }
-    ElfW(Addr) sealed = sealed_end(info);
+    ElfW(Addr) relro = relro_end(info);
     for (ElfW(Half) i = 0; i < info->dlpi_phnum && !is_shared(info->dlpi_name); i++) {
         const ElfW(Phdr) *header = &info->dlpi_phdr[i];
         ElfW(Addr) at = info->dlpi_addr + header->p_vaddr;
         ElfW(Addr) end = at + header->p_memsz;
-        at = sealed > at && sealed <= end ? sealed : at;
+        at = relro > at && relro <= end ? relro : at;
         if (header->p_type == PT_LOAD && (header->p_flags & PF_W) != 0 && at < end) {
             add_parts((uint8_t *)at, end - at);
         }
@@ -108,7 +107,7 @@ static int find_parts(struct dl_phdr_info *info, size_t size, void *context)
     return 0;
 }
 
-/* Keep what the member in place has written; what it has left alone is told by a look. */
+/* Saves the current member's modified pages. */
 static void copy_out(uint8_t *image)
 {
     for (uint32_t i = 0; i < part_count; i++) {
@@ -131,8 +130,8 @@ static void copy_in(const uint8_t *image)
     }
 }
 
-/* As it was loaded. */
-static void take_first(void)
+/* The initial image. */
+static void save_initial_image(void)
 {
     first = sim_resize(first, all_bytes + 1);
     uint8_t *image = first;
@@ -150,7 +149,7 @@ void guest_statics_after(void)
     all_bytes = 0;
     owner = 0;
     (void)dl_iterate_phdr(find_parts, NULL);
-    take_first();
+    save_initial_image();
     for (uint32_t number = 0; number < MACHINES; number++) {
         free(images[number]);
         images[number] = NULL;
@@ -181,11 +180,11 @@ void guest_statics_renew(uint32_t number)
 {
     if (all_bytes > 0 && images[number]) {
         if (owner == number) {
-            copy_out(images[number]); /* To learn what it has written: the next one must not find that. */
+            copy_out(images[number]); /* Marks its modified pages, so that they are reset. */
         }
         memcpy(images[number], first, all_bytes);
     }
     if (owner == number) {
-        owner = 0; /* Its variables are those of a life that is over. */
+        owner = 0;
     }
 }

@@ -1,5 +1,4 @@
-/* In place of interpose.c in a build with sanitizers: a core's calls into the C library are the
- * process's own. */
+/* Replaces interpose.c in sanitizer builds, where a core calls the C library directly. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/guest/library/interpose.h"
 

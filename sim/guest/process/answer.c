@@ -1,14 +1,14 @@
-/* The reading half of event.h. */
+/* Parses the output lines of a process core; see event.h. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/guest/process/event.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-/* What an effect may have: its words, those that must be there first. */
+/* The fields of each effect, required ones first. */
 static const struct {
     const char *word;
-    uint32_t needed; /* How many of the fields. */
+    uint32_t needed; /* The number of required fields. */
     const char *fields[6];
 } effects[] = {
     [GUEST_LINE_SEND] = {"send", 2, {"to", "message", "label", "term", "index", "done"}},
@@ -27,28 +27,28 @@ static const struct {
 
 enum { EFFECTS = sizeof effects / sizeof effects[0], FIELDS_MAX = 6 };
 
-struct complaint {
+struct error_buffer {
     char *text;
     size_t size;
 };
 
-static bool complain(const struct complaint *to, const char *what, const struct guest_json *found,
-                     const char *expected)
+static bool reject(const struct error_buffer *to, const char *what, const struct guest_json *found,
+                   const char *expected)
 {
     (void)snprintf(to->text, to->size, "%s: found %.*s, expected %s", what,
                    (int)(found->size < 40 ? found->size : 40), found->size ? found->text : "", expected);
     return false;
 }
 
-static bool get_number(const struct complaint *to, const char *field, const struct guest_json *value,
+static bool get_number(const struct error_buffer *to, const char *field, const struct guest_json *value,
                        uint64_t *out)
 {
-    return guest_json_u64(value, out) || complain(to, field, value, "a whole number from 0 to 2^53");
+    return guest_json_u64(value, out) || reject(to, field, value, "an integer from 0 to 2^53");
 }
 
 /* --- the whole line --- */
 
-static bool get_role(const struct complaint *to, const struct guest_json *value, enum fl_role *out)
+static bool get_role(const struct error_buffer *to, const struct guest_json *value, enum fl_role *out)
 {
     for (int role = FL_FOLLOWER; role <= FL_REMOVED; role++) {
         if (guest_json_is(value, guest_role_word((enum fl_role)role))) {
@@ -56,10 +56,10 @@ static bool get_role(const struct complaint *to, const struct guest_json *value,
             return true;
         }
     }
-    return complain(to, "role", value, "follower, candidate, leader, learner or removed");
+    return reject(to, "role", value, "follower, candidate, leader, learner or removed");
 }
 
-static bool get_state(const struct complaint *to, const struct guest_json *value, struct guest_answer *out)
+static bool get_state(const struct error_buffer *to, const struct guest_json *value, struct guest_answer *out)
 {
     struct fl_state *state = &out->state;
     const struct {
@@ -85,7 +85,7 @@ static bool get_state(const struct complaint *to, const struct guest_json *value
             continue;
         }
         if (field == COUNT && !guest_json_is(&key, "role")) {
-            return complain(to, "state", &key, "role, term, vote, leader, last, stored, commit or applied");
+            return reject(to, "state", &key, "role, term, vote, leader, last, stored, commit or applied");
         }
         if (field == COUNT ? !get_role(to, &part, &state->role)
                            : !get_number(to, numbers[field].name, &part, numbers[field].value)) {
@@ -96,7 +96,8 @@ static bool get_state(const struct complaint *to, const struct guest_json *value
     return true;
 }
 
-static bool get_offers(const struct complaint *to, const struct guest_json *value, struct guest_answer *out)
+static bool get_offers(const struct error_buffer *to, const struct guest_json *value,
+                       struct guest_answer *out)
 {
     const struct {
         const char *word;
@@ -115,7 +116,7 @@ static bool get_offers(const struct complaint *to, const struct guest_json *valu
             i++;
         }
         if (i == COUNT) {
-            return complain(to, "offers", &part, "read, change, transfer or leave");
+            return reject(to, "offers", &part, "read, change, transfer or leave");
         }
         *offers[i].is_offered = true;
     }
@@ -124,46 +125,46 @@ static bool get_offers(const struct complaint *to, const struct guest_json *valu
 
 bool guest_answer_read(struct base_bytes line, struct guest_answer *out, char *why, size_t why_size)
 {
-    const struct complaint to = {.text = why, .size = why_size};
+    const struct error_buffer to = {.text = why, .size = why_size};
     struct guest_json whole;
     size_t at = 0;
     *out = (struct guest_answer){0};
     const char *error = guest_json_read((const char *)line.data, line.size, &whole, &at);
     if (error) {
-        (void)snprintf(why, why_size, "no JSON: found %s at byte %zu", error, at + 1);
+        (void)snprintf(why, why_size, "invalid JSON: found %s at byte %zu", error, at + 1);
         return false;
     }
     if (whole.type != GUEST_JSON_OBJECT) {
-        return complain(&to, "the line", &whole, "an object");
+        return reject(&to, "the line", &whole, "an object");
     }
     struct guest_json_walk walk = guest_json_begin(&whole);
     struct guest_json key;
     struct guest_json value;
     while (guest_json_next(&walk, &key, &value)) {
-        bool is_good = true;
+        bool is_valid = true;
         if (value.type == GUEST_JSON_NULL) {
             continue;
         }
         if (guest_json_is(&key, "effects")) {
-            is_good = value.type == GUEST_JSON_ARRAY || complain(&to, "effects", &value, "an array");
+            is_valid = value.type == GUEST_JSON_ARRAY || reject(&to, "effects", &value, "an array");
             out->effects = value;
         } else if (guest_json_is(&key, "state")) {
-            is_good = value.type == GUEST_JSON_OBJECT ? get_state(&to, &value, out)
-                                                      : complain(&to, "state", &value, "an object");
+            is_valid = value.type == GUEST_JSON_OBJECT ? get_state(&to, &value, out)
+                                                       : reject(&to, "state", &value, "an object");
         } else if (guest_json_is(&key, "offers")) {
-            is_good = value.type == GUEST_JSON_ARRAY ? get_offers(&to, &value, out)
-                                                     : complain(&to, "offers", &value, "an array");
+            is_valid = value.type == GUEST_JSON_ARRAY ? get_offers(&to, &value, out)
+                                                      : reject(&to, "offers", &value, "an array");
         } else if (guest_json_is(&key, "name")) {
-            is_good = value.type == GUEST_JSON_STRING || complain(&to, "name", &value, "a string");
+            is_valid = value.type == GUEST_JSON_STRING || reject(&to, "name", &value, "a string");
             out->name = value;
         } else if (guest_json_is(&key, "again")) {
-            is_good = value.type == GUEST_JSON_TRUE || value.type == GUEST_JSON_FALSE ||
-                      complain(&to, "again", &value, "true or false");
+            is_valid = value.type == GUEST_JSON_TRUE || value.type == GUEST_JSON_FALSE ||
+                       reject(&to, "again", &value, "true or false");
             out->may_start_again = value.type == GUEST_JSON_TRUE;
         } else {
-            return complain(&to, "a field of the line", &key, "effects, state, offers, name or again");
+            return reject(&to, "a field of the line", &key, "effects, state, offers, name or again");
         }
-        if (!is_good) {
+        if (!is_valid) {
             return false;
         }
     }
@@ -172,24 +173,24 @@ bool guest_answer_read(struct base_bytes line, struct guest_answer *out, char *w
 
 /* --- one effect --- */
 
-/* The testbed's bytes: `held` keeps its place, since it may move while it grows. */
-static bool get_bytes(const struct complaint *to, const char *field, const struct guest_json *value,
+/* Decodes base64 into `held`. `out` gets an offset, because the buffer may still move. */
+static bool get_bytes(const struct error_buffer *to, const char *field, const struct guest_json *value,
                       struct base_buffer *held, struct fl_bytes *out)
 {
     size_t from = held->size;
     if (!guest_json_get_base64(value, held)) {
-        return complain(to, field, value, "base64, as it was given");
+        return reject(to, field, value, "the original base64 string");
     }
     *out = (struct fl_bytes){.data = (const void *)(uintptr_t)from, .size = held->size - from};
     return true;
 }
 
-static void settle_bytes(const struct base_buffer *held, struct fl_bytes *bytes)
+static void resolve_offset(const struct base_buffer *held, struct fl_bytes *bytes)
 {
     bytes->data = bytes->size > 0 ? held->data + (uintptr_t)bytes->data : NULL;
 }
 
-static bool get_entry(const struct complaint *to, const struct guest_json *value, struct base_buffer *held,
+static bool get_entry(const struct error_buffer *to, const struct guest_json *value, struct base_buffer *held,
                       struct fl_entry *out)
 {
     struct guest_json_walk walk = guest_json_begin(value);
@@ -208,13 +209,13 @@ static bool get_entry(const struct complaint *to, const struct guest_json *value
         } else if (guest_json_is(&key, "term")) {
             has_term = get_number(to, "term", &part, &out->term);
         } else if (!guest_json_is(&key, "kind")) {
-            return complain(to, "entry", &key, "index, term, kind or bytes");
+            return reject(to, "entry", &key, "index, term, kind or bytes");
         } else if (part.type != GUEST_JSON_NULL && !get_number(to, "kind", &part, &kind)) {
             return false;
         }
     }
     if (!has_index || !has_term || kind > UINT32_MAX) {
-        return complain(to, "entry", value, "a number for its index and its term");
+        return reject(to, "entry", value, "a number for its index and its term");
     }
     out->kind = (uint32_t)kind;
     if (kind != 0) {
@@ -224,15 +225,15 @@ static bool get_entry(const struct complaint *to, const struct guest_json *value
     return get_bytes(to, "bytes", &bytes, held, &out->bytes);
 }
 
-static bool get_entries(const struct complaint *to, const struct guest_json *value, struct base_buffer *held,
-                        struct guest_effect_line *out)
+static bool get_entries(const struct error_buffer *to, const struct guest_json *value,
+                        struct base_buffer *held, struct guest_effect_line *out)
 {
     struct guest_json_walk walk = guest_json_begin(value);
     struct guest_json key;
     struct guest_json part;
     size_t capacity = 0;
     if (value->type != GUEST_JSON_ARRAY) {
-        return complain(to, "entries", value, "an array");
+        return reject(to, "entries", value, "an array");
     }
     while (guest_json_next(&walk, &key, &part)) {
         if (out->entry_count == capacity) {
@@ -249,41 +250,41 @@ static bool get_entries(const struct complaint *to, const struct guest_json *val
     }
     for (size_t i = 0; i < out->entry_count; i++) {
         if (out->entries[i].kind == 0) {
-            settle_bytes(held, &out->entries[i].bytes);
+            resolve_offset(held, &out->entries[i].bytes);
         }
     }
     return true;
 }
 
-static bool get_snapshot(const struct complaint *to, const struct guest_json *value, struct base_buffer *held,
-                         struct fl_snapshot *out)
+static bool get_snapshot(const struct error_buffer *to, const struct guest_json *value,
+                         struct base_buffer *held, struct fl_snapshot *out)
 {
     struct guest_json_walk walk = guest_json_begin(value);
     struct guest_json key;
     struct guest_json part;
     bool has_state = false;
     while (guest_json_next(&walk, &key, &part)) {
-        bool is_good = true;
+        bool is_valid = true;
         if (guest_json_is(&key, "index")) {
-            is_good = get_number(to, "index", &part, &out->index);
+            is_valid = get_number(to, "index", &part, &out->index);
         } else if (guest_json_is(&key, "term")) {
-            is_good = get_number(to, "term", &part, &out->term);
+            is_valid = get_number(to, "term", &part, &out->term);
         } else if (guest_json_is(&key, "own")) {
             out->own = (struct fl_bytes){.data = part.text, .size = part.size};
         } else if (guest_json_is(&key, "state")) {
-            is_good = has_state = get_bytes(to, "state", &part, held, &out->state);
+            is_valid = has_state = get_bytes(to, "state", &part, held, &out->state);
         } else {
-            return complain(to, "snapshot", &key, "index, term, own or state");
+            return reject(to, "snapshot", &key, "index, term, own or state");
         }
-        if (!is_good) {
+        if (!is_valid) {
             return false;
         }
     }
-    settle_bytes(held, &out->state);
-    return has_state || complain(to, "snapshot", value, "the state that `take` answered");
+    resolve_offset(held, &out->state);
+    return has_state || reject(to, "snapshot", value, "the state that `take` returned");
 }
 
-static bool get_status(const struct complaint *to, const struct guest_json *value, enum fl_status *out)
+static bool get_status(const struct error_buffer *to, const struct guest_json *value, enum fl_status *out)
 {
     for (int status = FL_OK; status <= FL_LOST; status++) {
         if (guest_json_is(value, guest_status_word((enum fl_status)status))) {
@@ -291,10 +292,10 @@ static bool get_status(const struct complaint *to, const struct guest_json *valu
             return true;
         }
     }
-    return complain(to, "status", value, "ok, refused or lost");
+    return reject(to, "status", value, "ok, refused or lost");
 }
 
-static bool get_field(const struct complaint *to, const char *field, const struct guest_json *value,
+static bool get_field(const struct error_buffer *to, const char *field, const struct guest_json *value,
                       struct base_buffer *held, struct guest_effect_line *out)
 {
     const struct {
@@ -330,11 +331,11 @@ static bool get_field(const struct complaint *to, const char *field, const struc
         if (!out->entries) {
             abort();
         }
-        bool is_good = get_entry(to, value, held, out->entries);
-        if (is_good && out->entries->kind == 0) {
-            settle_bytes(held, &out->entries->bytes);
+        bool is_valid = get_entry(to, value, held, out->entries);
+        if (is_valid && out->entries->kind == 0) {
+            resolve_offset(held, &out->entries->bytes);
         }
-        return is_good;
+        return is_valid;
     } else if (strcmp(field, "snapshot") == 0) {
         return get_snapshot(to, value, held, &out->snapshot);
     } else {
@@ -343,7 +344,8 @@ static bool get_field(const struct complaint *to, const char *field, const struc
     return true;
 }
 
-static bool find_kind(const struct complaint *to, const struct guest_json *effect, enum guest_line_kind *out)
+static bool find_kind(const struct error_buffer *to, const struct guest_json *effect,
+                      enum guest_line_kind *out)
 {
     struct guest_json_walk walk = guest_json_begin(effect);
     struct guest_json key;
@@ -356,18 +358,18 @@ static bool find_kind(const struct complaint *to, const struct guest_json *effec
             }
         }
         if (guest_json_is(&key, "do")) {
-            return complain(to, "do", &value,
-                            "send, after, set_vote, append, truncate, save, apply, take, restore, answer, "
-                            "log or stop");
+            return reject(to, "do", &value,
+                          "send, after, set_vote, append, truncate, save, apply, take, restore, answer, "
+                          "log or stop");
         }
     }
-    return complain(to, "an effect", effect, "one with the field do");
+    return reject(to, "an effect", effect, "an object with the field do");
 }
 
 bool guest_effect_read(const struct guest_json *effect, struct base_buffer *held,
                        struct guest_effect_line *out, char *why, size_t why_size)
 {
-    const struct complaint to = {.text = why, .size = why_size};
+    const struct error_buffer to = {.text = why, .size = why_size};
     struct guest_json_walk walk = guest_json_begin(effect);
     struct guest_json key;
     struct guest_json value;
@@ -388,7 +390,7 @@ bool guest_effect_read(const struct guest_json *effect, struct base_buffer *held
         if (field == FIELDS_MAX || !fields[field]) {
             char what[40];
             (void)snprintf(what, sizeof what, "a field of %s", effects[out->kind].word);
-            return complain(&to, what, &key, "one that it has");
+            return reject(&to, what, &key, "a field of that effect");
         }
         if (!get_field(&to, fields[field], &value, held, out)) {
             return false;

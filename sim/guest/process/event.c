@@ -40,7 +40,7 @@ void guest_event_number(struct base_buffer *out, const char *field, uint64_t val
     put_number(out, value);
 }
 
-/* Any text between quotes: the user's options may hold what they like. */
+/* Escapes the value, since user options can contain any character. */
 void guest_event_text(struct base_buffer *out, const char *field, const char *value)
 {
     put_field(out, field);

@@ -1,5 +1,4 @@
-/* Lines of lockstep: events are written, answers are read. Field by field as the contract has
- * them (scenarios/manual/adapters.md). */
+/* Writes events for a process core and parses its replies (scenarios/manual/adapters.md). */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_GUEST_PROCESS_EVENT_H
 #define SIM_GUEST_PROCESS_EVENT_H
@@ -11,11 +10,10 @@
 
 void guest_event_begin(struct base_buffer *out, const char *event, uint64_t now_ns);
 void guest_event_number(struct base_buffer *out, const char *field, uint64_t value);
-/* A word that needs no escapes. */
 void guest_event_text(struct base_buffer *out, const char *field, const char *value);
-/* The testbed's bytes: base64. */
+/* The simulator's data, in base64. */
 void guest_event_bytes(struct base_buffer *out, const char *field, struct fl_bytes value);
-/* The core's own: the text it once gave. */
+/* The core's data, as the JSON text that it supplied. */
 void guest_event_raw(struct base_buffer *out, const char *field, struct fl_bytes value);
 void guest_event_start(struct base_buffer *out, uint64_t now_ns, uint64_t random,
                        const struct fl_start *start);
@@ -34,7 +32,7 @@ struct guest_answer {
     bool may_start_again;
 };
 
-/* false: `why` says what no answer holds. */
+/* On failure, returns false and fills `why`. */
 bool guest_answer_read(struct base_bytes line, struct guest_answer *out, char *why, size_t why_size);
 
 enum guest_line_kind {
@@ -54,7 +52,7 @@ enum guest_line_kind {
 
 struct guest_effect_line {
     enum guest_line_kind kind;
-    struct guest_json done; /* NONE: nobody waits. */
+    struct guest_json done; /* GUEST_JSON_NONE if absent. */
     uint64_t to, term, index, vote, commit, from, first_kept, delay_ns, request;
     struct fl_bytes message;
     char label[64];
@@ -65,7 +63,7 @@ struct guest_effect_line {
     size_t entry_count;
 };
 
-/* One effect; what was base64 is put into `held`, and borrowed. */
+/* Parses one effect. `out` borrows decoded data from `held`. */
 bool guest_effect_read(const struct guest_json *effect, struct base_buffer *held,
                        struct guest_effect_line *out, char *why, size_t why_size);
 void guest_effect_free(struct guest_effect_line *line);

@@ -73,7 +73,7 @@ void guest_journal_add(uint64_t id, uint64_t step, struct base_bytes asked, stru
     } else if (mode == COMPARING) {
         bool is_there = get(&asked_first) && get(&answered_first);
         if (!is_there || !base_bytes_equal(asked, asked_first)) {
-            mode = OFF; /* The runs have parted before: not over an answer. */
+            mode = OFF; /* The runs diverged earlier, for another reason. */
         } else if (!base_bytes_equal(answered, answered_first)) {
             mode = OFF;
             (void)snprintf(difference, sizeof difference,

@@ -34,7 +34,7 @@ static void skip_string(struct reader *reader)
         reader->at += *reader->at == '\\' && reader->end - reader->at > 1 ? 2 : 1;
     }
     if (reader->at >= reader->end) {
-        fail(reader, "a string without an end");
+        fail(reader, "an unterminated string");
         return;
     }
     reader->at++;
@@ -44,7 +44,7 @@ static void skip_word(struct reader *reader, const char *word)
 {
     size_t size = strlen(word);
     if ((size_t)(reader->end - reader->at) < size || memcmp(reader->at, word, size) != 0) {
-        fail(reader, "a word that is none of JSON's");
+        fail(reader, "an invalid literal");
         return;
     }
     reader->at += size;
@@ -61,12 +61,12 @@ static void skip_number(struct reader *reader)
     }
 }
 
-/* Recursion is bounded by the depth that is allowed. */
+/* GUEST_JSON_DEPTH_MAX bounds the recursion. */
 static void skip_value(struct reader *reader, uint32_t depth) // NOLINT(misc-no-recursion)
 {
     char first = peek(reader);
     if (depth > GUEST_JSON_DEPTH_MAX) {
-        fail(reader, "more levels of nesting than 200");
+        fail(reader, "more than 200 levels of nesting");
     } else if (first == '"') {
         skip_string(reader);
     } else if (first == 't' || first == 'f' || first == 'n') {
@@ -89,7 +89,7 @@ static void skip_value(struct reader *reader, uint32_t depth) // NOLINT(misc-no-
                 }
                 skip_string(reader);
                 if (peek(reader) != ':') {
-                    fail(reader, "no colon behind a field's name");
+                    fail(reader, "no colon after a field name");
                     return;
                 }
                 reader->at++;
@@ -149,7 +149,7 @@ bool guest_json_next(struct guest_json_walk *walk, struct guest_json *key, struc
         key->text++;
         key->size -= 2;
         (void)peek(&reader);
-        reader.at++; /* The colon: the whole has been read before. */
+        reader.at++; /* The colon; the text is already validated. */
     }
     *value = value_at(&reader);
     walk->at = reader.at;
@@ -217,7 +217,7 @@ void guest_json_put_base64(struct base_buffer *out, const void *bytes, size_t si
     *to = '"';
 }
 
-/* 64: it is none. */
+/* Returns 64 for an invalid digit. */
 static uint32_t digit_of(char letter)
 {
     if (letter >= 'A' && letter <= 'Z') {

@@ -19,11 +19,11 @@ enum { NODES = 65, IDLE_MAX = 64 };
 
 struct node;
 
-/* A mark of the process's own, which comes back once. */
-struct mark {
+/* A `done` value, returned to the process once. */
+struct token {
     struct fl_done done;
     struct node *node;
-    struct mark *next, **link;
+    struct token *next, **link;
     size_t size;
     char text[];
 };
@@ -31,13 +31,13 @@ struct mark {
 struct node {
     const struct fl_host *host;
     struct guest_process *process;
-    struct mark *marks;
+    struct token *tokens;
     struct fl_state state;
     uint64_t id;
     uint64_t step;
     bool is_broken;
-    struct base_buffer line; /* The event under way. */
-    struct base_buffer held; /* Bytes that were base64 in the answer. */
+    struct base_buffer line; /* The event being sent. */
+    struct base_buffer held; /* Decoded base64 data of the reply. */
 };
 
 static const char *command;
@@ -64,7 +64,7 @@ static void *resize(void *context, void *block, size_t size_old, size_t size_new
 
 static const struct base_allocator memory = {.resize = resize};
 
-/* --- mistakes --- */
+/* --- errors --- */
 
 static void breach(struct node *node, struct base_bytes answer, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
@@ -82,7 +82,7 @@ static void breach(struct node *node, struct base_bytes answer, const char *form
                  answer.size < 120 ? "" : "…");
 }
 
-/* The process is at fault, not the way it speaks. */
+/* A crash is a failure of the core, not a contract violation. */
 static void died(struct node *node)
 {
     char words[420];
@@ -93,53 +93,53 @@ static void died(struct node *node)
     node->host->stop(node->host->context, text);
 }
 
-/* --- marks --- */
+/* --- completion tokens --- */
 
 static void step(struct node *node);
 
-static void mark_free(struct mark *mark)
+static void token_free(struct token *token)
 {
-    *mark->link = mark->next;
-    if (mark->next) {
-        mark->next->link = mark->link;
+    *token->link = token->next;
+    if (token->next) {
+        token->next->link = token->link;
     }
-    free(mark);
+    free(token);
 }
 
 static void on_done(struct fl_done *done, enum fl_status status)
 {
-    struct mark *mark = (struct mark *)done;
-    struct node *node = mark->node;
+    struct token *token = (struct token *)done;
+    struct node *node = token->node;
     guest_event_begin(&node->line, "done", node->host->now(node->host->context));
-    guest_event_raw(&node->line, "done", (struct fl_bytes){.data = mark->text, .size = mark->size});
+    guest_event_raw(&node->line, "done", (struct fl_bytes){.data = token->text, .size = token->size});
     guest_event_text(&node->line, "status", guest_status_word(status));
-    mark_free(mark);
+    token_free(token);
     step(node);
 }
 
-static struct fl_done *mark_new(struct node *node, const struct guest_json *value)
+static struct fl_done *token_new(struct node *node, const struct guest_json *value)
 {
     if (value->type == GUEST_JSON_NONE) {
         return NULL;
     }
-    struct mark *mark = malloc(sizeof *mark + value->size);
-    if (!mark) {
+    struct token *token = malloc(sizeof *token + value->size);
+    if (!token) {
         abort();
     }
-    *mark = (struct mark){.done = {.call = on_done},
-                          .node = node,
-                          .next = node->marks,
-                          .link = &node->marks,
-                          .size = value->size};
-    memcpy(mark->text, value->text, value->size);
-    if (mark->next) {
-        mark->next->link = &mark->next;
+    *token = (struct token){.done = {.call = on_done},
+                            .node = node,
+                            .next = node->tokens,
+                            .link = &node->tokens,
+                            .size = value->size};
+    memcpy(token->text, value->text, value->size);
+    if (token->next) {
+        token->next->link = &token->next;
     }
-    node->marks = mark;
-    return &mark->done;
+    node->tokens = token;
+    return &token->done;
 }
 
-/* --- what the process wants --- */
+/* --- effects --- */
 
 static void take(struct node *node, const struct guest_effect_line *line, struct base_buffer *next)
 {
@@ -150,11 +150,11 @@ static void take(struct node *node, const struct guest_effect_line *line, struct
     guest_event_bytes(next, "state", state);
 }
 
-static void carry_out(struct node *node, const struct guest_effect_line *line, struct base_buffer *next)
+static void record_effect(struct node *node, const struct guest_effect_line *line, struct base_buffer *next)
 {
     const struct fl_host *host = node->host;
     void *context = host->context;
-    struct fl_done *done = line->kind == GUEST_LINE_TAKE ? NULL : mark_new(node, &line->done);
+    struct fl_done *done = line->kind == GUEST_LINE_TAKE ? NULL : token_new(node, &line->done);
     switch (line->kind) {
     case GUEST_LINE_SEND:
         host->send(context, line->to, line->message, line->label, line->term, line->index, done);
@@ -195,7 +195,7 @@ static void carry_out(struct node *node, const struct guest_effect_line *line, s
     }
 }
 
-static void understand(struct node *node, struct base_bytes answer, struct base_buffer *next)
+static void handle_reply(struct node *node, struct base_bytes answer, struct base_buffer *next)
 {
     struct guest_answer parts;
     char why[200];
@@ -214,7 +214,7 @@ static void understand(struct node *node, struct base_bytes answer, struct base_
         } else if (line.kind == GUEST_LINE_TAKE && next->size > 0) {
             breach(node, answer, "a second `take`");
         } else {
-            carry_out(node, &line, next);
+            record_effect(node, &line, next);
         }
         guest_effect_free(&line);
     }
@@ -223,7 +223,7 @@ static void understand(struct node *node, struct base_bytes answer, struct base_
     }
 }
 
-/* The event in `node->line` and the answer to it; and those of the states it takes. */
+/* Sends the event in `node->line` and handles the reply. Repeats to deliver the result of a `take`. */
 static void step(struct node *node)
 {
     while (!node->is_broken && node->line.size > 0) {
@@ -237,13 +237,13 @@ static void step(struct node *node)
         guest_journal_add(node->id, node->step, base_buffer_view(&node->line), answer);
         switch (status) {
         case GUEST_ANSWERED:
-            understand(node, answer, &next);
+            handle_reply(node, answer, &next);
             break;
         case GUEST_ANSWERED_TWICE:
-            breach(node, answer, "a second line: each line that is read is answered by one");
+            breach(node, answer, "more than one output line for one event");
             break;
         case GUEST_SILENT:
-            breach(node, base_buffer_view(&node->line), "no line within 10 s: it waits for an answer to");
+            breach(node, base_buffer_view(&node->line), "no reply within 10 s to the event");
             break;
         case GUEST_DIED:
             died(node);
@@ -255,10 +255,10 @@ static void step(struct node *node)
     base_buffer_reset(&node->line);
 }
 
-/* --- a core as any other --- */
+/* --- struct fl_core --- */
 
-/* A process that was forked has its parent's members in memory; they are not its to talk to. */
-static void leave_parents_alone(void)
+/* A forked worker must not use its parent's child processes. */
+static void reset_after_fork(void)
 {
     static pid_t owner;
     if (owner != getpid()) {
@@ -268,8 +268,8 @@ static void leave_parents_alone(void)
     }
 }
 
-/* Once in each process of the testbed that runs members. */
-static void settle(void)
+/* Sets the CPU affinity once per worker. */
+static void pin_worker(void)
 {
     static pid_t settled;
     if (settled != getpid()) {
@@ -282,7 +282,7 @@ static void *lockstep_start(const struct fl_host *host, const struct fl_start *s
 {
     uint32_t machine = guest_machine_of(start->id);
     guest_lockstep_end(machine);
-    settle();
+    pin_worker();
     struct node *node = &nodes[machine];
     *node = (struct node){.host = host, .id = machine, .state = {.role = FL_FOLLOWER}};
     node->state.term = node->state.vote = node->state.leader = UINT64_MAX;
@@ -358,8 +358,8 @@ static void lockstep_state(const void *context, struct fl_state *state)
 
 static struct fl_core table;
 
-/* What it answers to a first start says what it is; nothing else of that life counts. */
-static bool hear_offers(char *why, uint32_t why_size)
+/* Starts a throwaway incarnation to learn the core's name and capabilities. */
+static bool probe_capabilities(char *why, uint32_t why_size)
 {
     sim_place_look();
     struct guest_process *process = guest_process_new(command);
@@ -388,9 +388,9 @@ static bool hear_offers(char *why, uint32_t why_size)
     } else if (status == GUEST_DIED) {
         char words[420];
         guest_process_last_words(process, words, sizeof words);
-        (void)snprintf(why, why_size, "exec:%s: died over its first line: %s", command, words);
+        (void)snprintf(why, why_size, "exec:%s: exited before its first reply: %s", command, words);
     } else if (status != GUEST_ANSWERED) {
-        (void)snprintf(why, why_size, "exec:%s: %s, expected one line for each that is read", command,
+        (void)snprintf(why, why_size, "exec:%s: %s, expected one output line per event", command,
                        status == GUEST_SILENT ? "found no answer within 10 s" : "found a second line");
     } else {
         char what[200];
@@ -422,25 +422,25 @@ const struct fl_core *guest_lockstep_open(const char *given, const char *options
     command = given;
     table = (struct fl_core){
         .version = FL_CORE_VERSION,
-        .name = options, /* While it is asked what it is. */
+        .name = options, /* Carries the options until the name is known. */
         .start = lockstep_start,
         .receive = lockstep_receive,
         .propose = lockstep_propose,
         .state = lockstep_state,
     };
-    bool is_good = hear_offers(why, why_size);
+    bool is_good = probe_capabilities(why, why_size);
     table.name = name[0] ? name : command;
     return is_good ? &table : NULL;
 }
 
 void guest_lockstep_end(uint64_t id)
 {
-    leave_parents_alone();
+    reset_after_fork();
     struct node *node = &nodes[id];
-    for (struct mark *mark = node->marks; mark;) {
-        struct mark *next = mark->next;
-        free(mark);
-        mark = next;
+    for (struct token *token = node->tokens; token;) {
+        struct token *next = token->next;
+        free(token);
+        token = next;
     }
     if (node->process && may_start_again && !node->is_broken && idle_count < IDLE_MAX) {
         idle[idle_count++] = node->process;

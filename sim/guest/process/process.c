@@ -17,16 +17,16 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { WORDS_MAX = 200 };
+enum { EXCERPT_BYTES = 200 };
 
 struct guest_process {
     pid_t pid;
     int in, out, errors;
-    char *read; /* What it has said, from the last line on. */
+    char *read; /* Output since the last event. */
     size_t size, capacity, used;
 };
 
-static void shut(int file)
+static void close_if_open(int file)
 {
     if (file >= 0) {
         (void)close(file);
@@ -48,8 +48,8 @@ static bool spawn(struct guest_process *process, const char *command, int in, in
     (void)posix_spawn_file_actions_adddup2(&files, out, STDOUT_FILENO);
     (void)posix_spawn_file_actions_adddup2(&files, process->errors, STDERR_FILENO);
     (void)setenv("PYTHONHASHSEED", "0", 1);
-    (void)personality(ADDR_NO_RANDOMIZE); /* Of what is started from here on. */
-    posix_spawnattr_t own_group; /* With all that it starts: a wrapper may not give way to its program. */
+    (void)personality(ADDR_NO_RANDOMIZE); /* Affects only child processes. */
+    posix_spawnattr_t own_group;          /* So that a wrapper script's children are killed too. */
     (void)posix_spawnattr_init(&own_group);
     (void)posix_spawnattr_setflags(&own_group, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF);
     sigset_t usual;
@@ -71,12 +71,12 @@ struct guest_process *guest_process_new(const char *command)
         abort();
     }
     guest_silence_watch();
-    (void)signal(SIGPIPE, SIG_IGN); /* One that died before its first line shows when that is written. */
+    (void)signal(SIGPIPE, SIG_IGN); /* An early exit then shows as a write error. */
     process->errors = memfd_create("errors", MFD_CLOEXEC);
     bool is_good = process->errors >= 0 && pipe2(to, O_CLOEXEC) == 0 && pipe2(from, O_CLOEXEC) == 0 &&
                    spawn(process, command, to[0], from[1]);
-    shut(to[0]);
-    shut(from[1]);
+    close_if_open(to[0]);
+    close_if_open(from[1]);
     process->in = to[1];
     process->out = from[0];
     if (!is_good) {
@@ -92,9 +92,9 @@ void guest_process_free(struct guest_process *process)
         (void)kill(-process->pid, SIGKILL);
         (void)waitpid(process->pid, NULL, 0);
     }
-    shut(process->in);
-    shut(process->out);
-    shut(process->errors);
+    close_if_open(process->in);
+    close_if_open(process->out);
+    close_if_open(process->errors);
     free(process->read);
     free(process);
 }
@@ -111,7 +111,7 @@ static bool write_all(int file, struct base_bytes bytes)
     return true;
 }
 
-/* False: there is no more. */
+/* Returns false at end of file. */
 static bool read_more(struct guest_process *process)
 {
     if (process->capacity - process->size < 4096) {
@@ -156,11 +156,10 @@ enum guest_process_answer guest_process_ask(struct guest_process *process, struc
     return answer->size + 1 == process->size ? GUEST_ANSWERED : GUEST_ANSWERED_TWICE;
 }
 
-/* How it ended, in words. */
-static void ending(struct guest_process *process, char *out, size_t size)
+static void describe_exit(struct guest_process *process, char *out, size_t size)
 {
     int status = 0;
-    /* It has closed its output: what is left of it takes a moment at most. */
+    /* Its output is closed, so it should exit shortly. */
     pid_t gone = 0;
     for (int i = 0; i < 100 && gone == 0; i++) {
         gone = waitpid(process->pid, &status, WNOHANG);
@@ -192,20 +191,20 @@ static void flatten_lines(char *text)
 void guest_process_last_words(struct guest_process *process, char *out, size_t size)
 {
     char how[64];
-    char first[WORDS_MAX + 1];
-    char last[WORDS_MAX + 1];
-    ending(process, how, sizeof how);
+    char first[EXCERPT_BYTES + 1];
+    char last[EXCERPT_BYTES + 1];
+    describe_exit(process, how, sizeof how);
     off_t all = lseek(process->errors, 0, SEEK_END);
-    ssize_t head = pread(process->errors, first, WORDS_MAX, 0);
+    ssize_t head = pread(process->errors, first, EXCERPT_BYTES, 0);
     first[head > 0 ? head : 0] = '\0';
     last[0] = '\0';
-    if (all > WORDS_MAX) {
-        off_t from = all - WORDS_MAX > WORDS_MAX ? all - WORDS_MAX : WORDS_MAX;
-        ssize_t tail = pread(process->errors, last, WORDS_MAX, from);
+    if (all > EXCERPT_BYTES) {
+        off_t from = all - EXCERPT_BYTES > EXCERPT_BYTES ? all - EXCERPT_BYTES : EXCERPT_BYTES;
+        ssize_t tail = pread(process->errors, last, EXCERPT_BYTES, from);
         last[tail > 0 ? tail : 0] = '\0';
     }
     flatten_lines(first);
     flatten_lines(last);
-    (void)snprintf(out, size, "%s%s%s%s%s", how, first[0] ? "; it said: " : "", first, last[0] ? " … " : "",
+    (void)snprintf(out, size, "%s%s%s%s%s", how, first[0] ? "; stderr: " : "", first, last[0] ? " … " : "",
                    last);
 }

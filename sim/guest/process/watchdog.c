@@ -1,5 +1,5 @@
-/* To wait with a limit costs a system call for each line, a tenth of the time that lockstep takes.
- * So a signal comes each second, and looks whether somebody still waits for the same line. */
+/* A read timeout would add a system call per line, a tenth of the protocol's cost. A signal checks once
+ * per second instead. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _GNU_SOURCE /* SIGRTMIN, sigaction */
 #include "sim/guest/process/watchdog.h"
@@ -10,7 +10,7 @@
 #include <time.h>
 #include <unistd.h>
 
-static volatile sig_atomic_t asked; /* 0: nobody is waited for. */
+static volatile sig_atomic_t asked; /* The awaited process, or 0. */
 static volatile sig_atomic_t seconds;
 static volatile sig_atomic_t is_ended;
 
@@ -27,7 +27,7 @@ static void on_second(int signal)
 
 void guest_silence_watch(void)
 {
-    static pid_t owner; /* A process that was forked has no timer. */
+    static pid_t owner; /* Timers do not survive fork. */
     if (owner == getpid()) {
         return;
     }

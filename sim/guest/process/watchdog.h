@@ -1,4 +1,4 @@
-/* A process that is asked and says nothing is ended, so that whoever reads from it gets on. */
+/* Kills a process that does not reply, which unblocks the reader. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_GUEST_PROCESS_WATCHDOG_H
 #define SIM_GUEST_PROCESS_WATCHDOG_H
@@ -6,13 +6,13 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-enum { GUEST_SILENCE_S = 10 }; /* Not more than CAMPAIGN_STEP_SECONDS, or the worker is given up first. */
+enum { GUEST_SILENCE_S = 10 }; /* At most CAMPAIGN_STEP_SECONDS, or the worker is killed first. */
 
-/* Once in each process of the testbed, before it asks. */
+/* Call in each worker before its first request. */
 void guest_silence_watch(void);
 
 void guest_silence_begin(pid_t asked);
-/* Has it been ended for its silence? */
+/* Returns true if the process was killed. */
 bool guest_silence_end(void);
 
 #endif

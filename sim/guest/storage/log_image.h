@@ -1,5 +1,4 @@
-/* The log, vote and snapshot of a core on trial, in memory: what its disk holds, or will hold
- * once all that was asked of it is done. */
+/* An in-memory image of a core's stored log, vote and snapshot, including writes in flight. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_GUEST_STORAGE_LOG_IMAGE_H
 #define SIM_GUEST_STORAGE_LOG_IMAGE_H
@@ -12,24 +11,24 @@ struct guest_kept {
     uint64_t term, vote, commit;
     bool has_snapshot;
     struct fl_snapshot snapshot; /* Its bytes are owned. */
-    struct fl_entry *entries;    /* Without a gap; their bytes are owned. */
+    struct fl_entry *entries;    /* Contiguous; their bytes are owned. */
     uint32_t count, capacity;
 };
 
 void guest_kept_init(struct guest_kept *kept, const struct base_allocator *allocator);
 /* Deprecated: unused, and kept only because it was released. */
 void guest_kept_release(struct guest_kept *kept);
-/* The last entry's index, or the snapshot's; 0: there is nothing. */
+/* The index of the last entry or the snapshot, or 0. */
 uint64_t guest_kept_last(const struct guest_kept *kept);
-/* NULL when it is not there. */
+/* Returns NULL if the log lacks the entry. */
 const struct fl_entry *guest_kept_entry(const struct guest_kept *kept, uint64_t index);
-/* The term of an entry, also of the last one in the snapshot; 0: not known. */
+/* The term of an entry or of the snapshot's last entry; 0 if unknown. */
 uint64_t guest_kept_term(const struct guest_kept *kept, uint64_t index);
 
 void guest_kept_append(struct guest_kept *kept, const struct fl_entry *entry);
-/* Entries from this index on go. */
+/* Deletes the entries from this index on. */
 void guest_kept_truncate(struct guest_kept *kept, uint64_t from);
-/* Entries below `first_kept` go; UINT64_MAX: all. */
+/* Deletes the entries before `first_kept`; UINT64_MAX deletes all. */
 void guest_kept_save(struct guest_kept *kept, const struct fl_snapshot *snapshot, uint64_t first_kept);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/guest/storage/pending_state.h"
 
-/* A machine on which nothing happens, for a member that only applies. */
+/* A null host, for a scratch server that only applies entries. */
 static uint64_t no_random(void *context)
 {
     (void)context;
@@ -53,7 +53,7 @@ static void no_stop(void *context, struct base_bytes reason)
     (void)reason;
 }
 
-static const struct host nowhere = {
+static const struct host null_host = {
     .random = no_random,
     .add_peer = no_peer,
     .remove_peer = no_removal,
@@ -82,12 +82,12 @@ static void apply_ahead(struct member *member, uint64_t now_ns, const struct gue
     }
 }
 
-/* A second member goes through what the first one has still before it. */
+/* Applies the pending effects to a scratch copy of the server. */
 static void take_from_copy(struct guest *guest)
 {
     struct base_buffer *taken = &guest->taken;
     struct member *copy =
-        member_new(member_engine_config(guest->member), guest->allocator, &nowhere, NULL, NULL);
+        member_new(member_engine_config(guest->member), guest->allocator, &null_host, NULL, NULL);
     member_start(copy, guest->now_ns);
     const struct raft_snapshot now = {.index = guest->applied, .term = 1};
     (void)member_engine_load(copy, guest->now_ns, &now, base_buffer_view(taken));

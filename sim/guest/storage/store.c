@@ -13,8 +13,7 @@ static const char next_name[] = "core/store.next";
 
 enum record_kind { RECORD_VOTE = 1, RECORD_ENTRY, RECORD_TRUNCATE, RECORD_SNAPSHOT };
 
-/* What is under way: nothing; the file anew, and then its name; a batch behind the others. */
-enum stage { STAGE_IDLE, STAGE_ANEW, STAGE_NAME, STAGE_BATCH, STAGE_FAILING };
+enum stage { STAGE_IDLE, STAGE_REWRITE, STAGE_RENAME, STAGE_BATCH, STAGE_FAILING };
 
 struct waiters {
     void **list;
@@ -29,22 +28,22 @@ struct tags {
 struct guest_store {
     struct guest_store_host host;
     struct guest_kept kept;
-    disk_file file;         /* 0: there is none, or it must not be written on. */
-    uint64_t batch;         /* The number of the next one. */
-    struct base_buffer out; /* Records that wait for their turn, */
-    struct tags tags;       /* what they are about, */
-    struct waiters waiting; /* and who waits for them. */
+    disk_file file;         /* 0 if there is no writable file. */
+    uint64_t batch;         /* The next batch number. */
+    struct base_buffer out; /* The next batch: its records, */
+    struct tags tags;       /* their tags, */
+    struct waiters waiting; /* and their waiters. */
     struct waiters writing;
-    struct disk_tag anew[TAGS_MAX]; /* What the file that is written anew holds. */
-    uint32_t anew_count;
+    struct disk_tag rewritten[TAGS_MAX]; /* The contents of the file being rewritten. */
+    uint32_t rewritten_count;
     enum stage stage;
-    uint32_t open_count; /* Operations of the stage that are not over. */
+    uint32_t open_count; /* Disk operations in flight. */
     uint64_t token;
-    uint64_t next_left;  /* The operation that clears away what a crash left. */
-    uint64_t asked_last; /* The last entry when the batch was begun, */
-    uint64_t durable;    /* and that of the last batch that is durable. */
-    bool is_anew_wanted;
-    bool is_next_there; /* A file of an earlier life that never took the other's place. */
+    uint64_t cleanup_token; /* The operation that removes a stale temporary file. */
+    uint64_t writing_last;  /* The last log index of the batch in flight. */
+    uint64_t durable;       /* The last durable log index. */
+    bool needs_rewrite;
+    bool has_stale_file; /* A crash left a temporary file. */
     bool has_failed;
     bool is_broken;
 };
@@ -76,7 +75,7 @@ static void tag(struct guest_store *store, const struct disk_tag *about)
     tags->list[tags->count++] = *about;
 }
 
-/* A batch is put together behind the room for its head. */
+/* Reserves space for the header. */
 static void begin_batch(struct base_buffer *batch)
 {
     base_buffer_reset(batch);
@@ -212,7 +211,7 @@ static void write_batch(struct guest_store *store, const struct base_buffer *bat
     disk->sync(disk->context, begin_operation(store), store->file);
 }
 
-/* About as many bytes as all of it takes: a buffer that grows step by step copies itself. */
+/* An estimate, to avoid growing the buffer repeatedly. */
 static size_t size_of_all(const struct guest_kept *kept)
 {
     enum { RECORD_BYTES = 32 };
@@ -223,8 +222,8 @@ static size_t size_of_all(const struct guest_kept *kept)
     return size;
 }
 
-/* All there is, in a new file. Nobody counts on it before it has taken the old one's place. */
-static void write_anew(struct guest_store *store)
+/* Writes the whole image to a temporary file. */
+static void rewrite(struct guest_store *store)
 {
     const struct disk *disk = store->host.disk;
     const struct guest_kept *kept = &store->kept;
@@ -239,27 +238,26 @@ static void write_anew(struct guest_store *store)
     for (uint32_t i = 0; i < kept->count; i++) {
         put_entry(&all, &kept->entries[i]);
     }
-    if (store->is_next_there) {
-        store->next_left = begin_operation(store);
-        disk->remove(disk->context, store->next_left, next_name);
+    if (store->has_stale_file) {
+        store->cleanup_token = begin_operation(store);
+        disk->remove(disk->context, store->cleanup_token, next_name);
     }
-    store->is_next_there = false;
+    store->has_stale_file = false;
     store->file = disk->create(disk->context, begin_operation(store), next_name);
     store->batch = 1;
     write_batch(store, &all, NULL, 0);
     base_buffer_release(&all);
 }
 
-/* It is durable, and only now may it take the old one's place: a power loss can leave a new name
- * and none of the bytes. */
-static void name_anew(struct guest_store *store)
+/* Renames only after the sync; otherwise a power loss could keep the name and lose the data. */
+static void rename_into_place(struct guest_store *store)
 {
     const struct disk *disk = store->host.disk;
     disk->rename(disk->context, begin_operation(store), next_name, file_name);
     disk->sync_directory(disk->context, begin_operation(store), "core");
 }
 
-/* What a file that was written anew holds, for whoever watches the disk. */
+/* Describes the whole image for the checkers. */
 static uint32_t tags_of_all(const struct guest_store *store, struct disk_tag tags[TAGS_MAX])
 {
     const struct guest_kept *kept = &store->kept;
@@ -298,16 +296,16 @@ static void begin(struct guest_store *store)
         return;
     }
     swap_waiters(store);
-    store->asked_last = guest_kept_last(&store->kept);
+    store->writing_last = guest_kept_last(&store->kept);
     store->has_failed = store->is_broken;
     if (store->is_broken) {
-        store->stage = STAGE_FAILING; /* Said later, as everything is. */
+        store->stage = STAGE_FAILING; /* Failures are asynchronous too. */
         disk->sync_directory(disk->context, begin_operation(store), "core");
-    } else if (store->is_anew_wanted || store->file == 0) {
-        store->stage = STAGE_ANEW;
-        store->is_anew_wanted = false;
-        store->anew_count = tags_of_all(store, store->anew); /* More may be asked for before it is there. */
-        write_anew(store);
+    } else if (store->needs_rewrite || store->file == 0) {
+        store->stage = STAGE_REWRITE;
+        store->needs_rewrite = false;
+        store->rewritten_count = tags_of_all(store, store->rewritten); /* The image may change. */
+        rewrite(store);
     } else {
         store->stage = STAGE_BATCH;
         write_batch(store, &store->out, store->tags.list, store->tags.count);
@@ -322,7 +320,7 @@ static void end(struct guest_store *store)
     enum fl_status status = store->has_failed ? FL_IO_ERROR : FL_OK;
     store->is_broken |= store->has_failed;
     if (!store->has_failed) {
-        store->durable = store->asked_last;
+        store->durable = store->writing_last;
     }
     store->stage = STAGE_IDLE;
     store->writing = (struct waiters){0};
@@ -337,22 +335,22 @@ void guest_store_done(struct guest_store *store, uint64_t token, enum disk_statu
 {
     assert(store->open_count > 0);
     store->open_count--;
-    store->has_failed |= status != DISK_OK && token != store->next_left;
+    store->has_failed |= status != DISK_OK && token != store->cleanup_token;
     if (store->open_count > 0) {
         return;
     }
-    if (store->stage == STAGE_ANEW && !store->has_failed) {
-        store->stage = STAGE_NAME;
-        name_anew(store);
+    if (store->stage == STAGE_REWRITE && !store->has_failed) {
+        store->stage = STAGE_RENAME;
+        rename_into_place(store);
         return;
     }
-    if (store->stage == STAGE_NAME && !store->has_failed) {
-        /* An empty batch tells what is durable from here on. */
+    if (store->stage == STAGE_RENAME && !store->has_failed) {
+        /* An empty batch carries the tags, now that the rename is durable. */
         struct base_buffer nothing;
         base_buffer_init(&nothing, store->host.allocator);
         begin_batch(&nothing);
         store->stage = STAGE_BATCH;
-        write_batch(store, &nothing, store->anew, store->anew_count);
+        write_batch(store, &nothing, store->rewritten, store->rewritten_count);
         base_buffer_release(&nothing);
         return;
     }
@@ -404,14 +402,14 @@ void guest_store_save(struct guest_store *store, const struct fl_snapshot *snaps
                       void *waiter)
 {
     guest_kept_save(&store->kept, snapshot, first_kept);
-    store->is_anew_wanted = true;
+    store->needs_rewrite = true;
     wait_for(store, waiter);
     begin(store);
 }
 
 /* --- reading --- */
 
-/* The records of the batch at `at`; NULL data: there is none that is whole. */
+/* Returns the records of the batch at `at`, or NULL data if it is invalid. */
 static struct base_bytes batch_at(struct base_bytes file, size_t at, uint64_t *number)
 {
     if (file.size - at < HEAD_BYTES || base_load_u32(file.data + at) != magic) {
@@ -436,8 +434,7 @@ static bool is_followed(struct base_bytes file, size_t at, uint64_t number)
     return false;
 }
 
-/* When the power goes some sectors of a write are missing: the file ends too early, or they hold
- * zeros. Bits that are wrong are something else. */
+/* A torn write leaves a short file or zeroed sectors, unlike bit corruption. */
 static bool is_torn(struct base_bytes file, size_t at)
 {
     enum { SECTOR = 512 };
@@ -469,8 +466,8 @@ static const char *parse(struct guest_store *store, struct base_bytes file)
         uint64_t number = 0;
         struct base_bytes records = batch_at(file, at, &number);
         if (!records.data || number != store->batch) {
-            store->is_anew_wanted = true; /* Nothing may be written behind what is torn. */
-            /* The first one was whole before the file got its name. */
+            store->needs_rewrite = true; /* Never append after a torn batch. */
+            /* The first batch cannot be torn: it was synced before the rename. */
             bool is_cut_off = at > 0 && is_torn(file, at) && !is_followed(file, at, store->batch);
             return is_cut_off ? NULL : "the store is damaged";
         }
@@ -495,7 +492,7 @@ const char *guest_store_open(struct guest_store *store)
     disk_file left = 0;
     if (disk->open(disk->context, next_name, &left, &size) == DISK_OK) {
         disk->close(disk->context, left);
-        store->is_next_there = true;
+        store->has_stale_file = true;
     }
     enum disk_status status = disk->open(disk->context, file_name, &store->file, &size);
     if (status == DISK_NOT_FOUND) {
