@@ -23,7 +23,7 @@ scenario "keys, transactions and errors" {
       compare = { { "a", "value", "=", "2" }, { "none", "create", "=", 0 }, { "b", "mod", "=", 3 } },
       success = { { "delete", "b" }, { "put", "d", "4" }, { "get", "d" } },
     }
-    expect(txn.succeeded and txn.revision == 6 and txn.results[3][1].value == "4")
+    expect(txn.succeeded and txn.revision == 6 and txn.results[3].value == "4")
     expect(select(2, cli:delete("c", "e")) == 2)
     expect(cli:compact(5))
     expect(code(cli:get("a", { rev = 2 })) == "compacted")

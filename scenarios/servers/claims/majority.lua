@@ -25,6 +25,8 @@ scenario "a failed majority stops writes until it returns" {
 
 scenario "the survivor of a lost majority is forced into a new cluster" {
   claims = { "majority.disaster" },
+  note = "stop the survivor gracefully: after a kill, etcd's --force-new-cluster can drop applied entries from its "
+    .. "log, and members added later never get them",
   tolerance = "lossy",
   seeds = common.SEEDS,
   run = function(c)
@@ -35,7 +37,8 @@ scenario "the survivor of a lost majority is forced into a new cluster" {
       m:crash()
       m:wipe()
     end
-    survivor:crash()
+    survivor:stop()
+    eventually(function() return not survivor.alive end)
     local began = now()
     expect(c:force_new_cluster(survivor))
     common.time_to_write(c, { survivor })
