@@ -133,7 +133,6 @@ static void write_hosts(const struct server_node *node)
 static void create_kernel(struct server_node *node)
 {
     const struct sim_machine *machine = node->machine;
-    const struct server_binaries *binaries = &node->server->binaries;
     node->address = server_address(machine->number, machine->address);
     const struct linux_host host = {.context = node,
                                     .now = now,
@@ -154,9 +153,6 @@ static void create_kernel(struct server_node *node)
                                           .host_name = machine->name,
                                           .disk = machine->disk};
     node->kernel = linux_kernel_new(&host, &options);
-    for (uint32_t i = 0; i < binaries->count; i++) {
-        linux_kernel_mount(node->kernel, binaries->items[i].path, binaries->items[i].host_path, true);
-    }
 }
 
 static void free_kernel(struct server_node *node)
@@ -242,6 +238,8 @@ int server_node_spawn(struct server_node *node, struct server_command *command, 
     output(node, -1, 0, base_buffer_view(&line));
     base_buffer_release(&line);
     write_hosts(node);
+    /* Mounted only now, so that a binary that the run does not use cannot affect it. */
+    linux_kernel_mount(node->kernel, start.program, command->binary->host_path, true);
     int pid = linux_kernel_spawn(node->kernel, &start, &error);
     if (pid == 0) {
         abandon(node, error.text);

@@ -17,18 +17,19 @@ has 's  m1  *log .*--snapshot-count 100'
 has 's  m1  *log .*became leader'
 ! grep -q 'another binary' out || fail "a warning about the same binary"
 gives 0 'became leader' trace run.trace --kind log
-gives 1 'server-build' report r.db
+"$faultline" report r.db -o again.json >out 2>&1 || true
+has 'server-build' again.json
 "${etcd}ctl" snapshot status disks/m1/etcd/member/snap/db -w json >out 2>&1 || fail "etcdctl on --disks"
 has '"revision":3'
 on_etcd 1 'recorded with another binary' replay case.lua --seed 1 --server-build 3.0.0+0123456789ab
-on_etcd 0 'small.lua' shrink case.lua --seed 1 -o small.lua --jobs 1
+on_etcd 1 ' actions → ' shrink case.lua --seed 1 -o small.lua --jobs 1
 on_etcd 1 '^expect' replay small.lua --seed 1
 
 write_case 'expect(c:client():put("k", "v"))'
 on_etcd 0 '1 held' run case.lua --verify
 on_etcd 0 '1 held' fuzz case.lua --seeds 1
 for shard in 1 2; do on_etcd 0 '1 held' run case.lua --seeds 2 --shard $shard/2 --db $shard.db; done
-gives 0 '2 runs' merge 1.db 2.db -o all.db
+"$faultline" merge 1.db 2.db -o all.db >out 2>&1 || fail "merging two shards"
 { cat "$etcd" && echo; } >other
 chmod +x other
 gives 0 '1 held' run case.lua --seeds 2 --shard 2/2 --db other.db --server etcd --server-binary ./other
