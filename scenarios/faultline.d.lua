@@ -131,6 +131,9 @@
 ---@field strict_reconfig? boolean `strict_reconfig = true`: reject membership changes that endanger the quorum
 ---@field read? "quorum"|"lease" `read = "quorum"`: "lease" skips quorum confirmation and is unsafe in a partition; etcd's server does not offer it
 ---@field token? string `token = "cluster"`: cluster token; etcd uses "etcd-cluster"
+---@field binary? string `binary = ""`: with --server: a NAME from --server-binary NAME=PATH; empty for the default binary
+---@field args? string|string[] `args = ""`: with --server: extra command-line arguments, as one string or a list
+---@field thread_delay? faultline.duration `thread_delay = nil`: with --server: 2 % of thread wake-ups are delayed by up to this long
 ---@field start? "bootstrap"|"none" `start = "bootstrap"`: "none" leaves all members stopped
 ---@field member? table<integer, faultline.cluster_options> `member = {}`: per-member overrides: { [3] = {…} }
 
@@ -304,7 +307,47 @@
 ---@class faultline.lease_ttl_options
 ---@field keys? boolean `keys = false`: also return the attached keys
 
+---@class faultline.exec_options
+---@field on? faultline.any_machine `on = nil`: the member or client whose machine runs it; nil: the operator's machine
+---@field input? string `input = nil`: its standard input
+---@field within? faultline.duration `within = 30*E`: it is killed after this time, with status 137
+
 ---@class faultline.member_restart_options
+---@field heartbeat? faultline.duration `heartbeat = nil`: replaces cluster.heartbeat
+---@field election? faultline.duration `election = nil`: replaces cluster.election
+---@field tick? faultline.duration `tick = nil`: replaces cluster.tick
+---@field election_spread? faultline.duration `election_spread = nil`: replaces cluster.election_spread
+---@field candidate_timeout? faultline.delay `candidate_timeout = nil`: replaces cluster.candidate_timeout
+---@field backoff? integer `backoff = nil`: replaces cluster.backoff
+---@field vote_resets? "asked"|"granted" `vote_resets = nil`: replaces cluster.vote_resets
+---@field pre_vote? boolean `pre_vote = nil`: replaces cluster.pre_vote
+---@field check_quorum? boolean `check_quorum = nil`: replaces cluster.check_quorum
+---@field strict_timing? boolean `strict_timing = nil`: replaces cluster.strict_timing
+---@field snapshot_entries? integer `snapshot_entries = nil`: replaces cluster.snapshot_entries
+---@field catchup_entries? integer `catchup_entries = nil`: replaces cluster.catchup_entries
+---@field max_inflight? integer `max_inflight = nil`: replaces cluster.max_inflight
+---@field max_message? faultline.size `max_message = nil`: replaces cluster.max_message
+---@field max_request? faultline.size `max_request = nil`: replaces cluster.max_request
+---@field segment? faultline.size `segment = nil`: replaces cluster.segment
+---@field preallocate? faultline.size `preallocate = nil`: replaces cluster.preallocate
+---@field async_storage? boolean `async_storage = nil`: replaces cluster.async_storage
+---@field commit_interval? faultline.duration `commit_interval = nil`: replaces cluster.commit_interval
+---@field max_learners? integer `max_learners = nil`: replaces cluster.max_learners
+---@field quota? faultline.size `quota = nil`: replaces cluster.quota
+---@field corrupt_check? faultline.duration `corrupt_check = nil`: replaces cluster.corrupt_check
+---@field initial_corrupt_check? boolean `initial_corrupt_check = nil`: replaces cluster.initial_corrupt_check
+---@field compact_hash_check? faultline.duration `compact_hash_check = nil`: replaces cluster.compact_hash_check
+---@field compact_period? faultline.duration `compact_period = nil`: replaces cluster.compact_period
+---@field compact_revisions? integer `compact_revisions = nil`: replaces cluster.compact_revisions
+---@field progress_notify? faultline.duration `progress_notify = nil`: replaces cluster.progress_notify
+---@field lease_checkpoint? boolean `lease_checkpoint = nil`: replaces cluster.lease_checkpoint
+---@field lease_fencing? boolean `lease_fencing = nil`: replaces cluster.lease_fencing
+---@field strict_reconfig? boolean `strict_reconfig = nil`: replaces cluster.strict_reconfig
+---@field read? "quorum"|"lease" `read = nil`: replaces cluster.read
+---@field token? string `token = nil`: replaces cluster.token
+---@field binary? string `binary = nil`: replaces cluster.binary
+---@field args? string|string[] `args = nil`: replaces cluster.args
+---@field thread_delay? faultline.duration `thread_delay = nil`: replaces cluster.thread_delay
 ---@field image? faultline.image `image = nil`: start from a stale copy made by m:image()
 
 ---@class faultline.member_stall_options
@@ -464,6 +507,11 @@ function cluster:restore(backup, options) end
 ---@return boolean, faultline.error?
 function cluster:force_new_cluster(m) end
 
+---`c:exec({program, …}, {on=, input=, within=})`: with --server: run a program such as etcdctl as a simulated process; returns {status=, stdout=, stderr=}
+---@param options? faultline.exec_options
+---@return { status: integer, stdout: string, stderr: string }
+function cluster:exec(options, options) end
+
 ---`c:lost()`: count the acknowledged revisions lost by restoring or forcing a cluster
 ---@return integer
 function cluster:lost() end
@@ -517,7 +565,7 @@ function member:crash() end
 ---`m:power_off()`: cut the power; unsynced data may be lost
 function member:power_off() end
 
----`m:restart{image=}`: restart the process
+---`m:restart{image=, binary=, args=, …}`: start the process again; any per-member cluster option changes for this and later starts
 ---@param options? faultline.member_restart_options
 function member:restart(options) end
 
@@ -851,7 +899,7 @@ function sometimes(name, cond) end
 ---`record(name, number)`: record a metric
 function record(name, number) end
 
----`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "server" (backups, discovery); the built-in core has all
+---`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "backup", "discovery", "internals" (timer stalls, stages), "server" (the built-in model), "processes" (--server)
 function offers(name) end
 
 ---`checker_runs(name)`: test whether the target supports this checker and --checks leaves it enabled

@@ -147,12 +147,14 @@ faultline_test_program(calibrate scenarios SOURCES calibration/calibrate.c calib
     calibration/samples.c ARGUMENTS ${CMAKE_CURRENT_SOURCE_DIR}/calibration/etcd-3.4.23 -o ${CMAKE_CURRENT_BINARY_DIR}/figures)
 file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/figures)
 target_compile_definitions(calibrate PRIVATE LIVE_SCENARIOS="${CMAKE_CURRENT_SOURCE_DIR}/calibration/live.lua")
-target_link_libraries(calibrate PRIVATE m)
+target_link_libraries(calibrate PRIVATE faultline_server m)
 
 faultline_test_program(csv_fuzz script SOURCES input/csv_fuzz.c)
 foreach(name curves histories limits warnings)
     faultline_test_script(input_${name} "script" input/${name}.sh $<TARGET_FILE:faultline> ${FAULTLINE_SANITIZE})
 endforeach()
+include(server/tests.cmake)
+
 faultline_test_script(cli "campaign;script" campaign/cli.sh $<TARGET_FILE:faultline>)
 faultline_test_script(check_selection "check;campaign" check/selection.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)
 faultline_test_script(asked "campaign;scenarios" campaign/asked.sh $<TARGET_FILE:faultline>)

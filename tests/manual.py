@@ -56,7 +56,8 @@ class Session:
         (work / "sim").symlink_to(ROOT / "sim")  # The adapters' Makefiles read the contract header.
         (work / "build").mkdir()
         (work / "build/faultline").symlink_to(program)
-        self.environment = {**os.environ, "PATH": f"{work}/build:{os.environ['PATH']}"}
+        folders = [work / "build", *sorted(ROOT.glob("build/servers/*/usr/bin")), os.environ["PATH"]]
+        self.environment = {**os.environ, "PATH": ":".join(map(str, folders))}
         for name in ("GITHUB_ACTIONS", "MAKEFLAGS", "MAKELEVEL"):  # These add lines to the output.
             self.environment.pop(name, None)
 

@@ -31,6 +31,7 @@ done
 
 unset GITHUB_ACTIONS GITHUB_STEP_SUMMARY # What tests run is not this job's.
 sh scenarios/install.sh --tests
+sh scenarios/servers/download.sh etcd
 logs=build-tests/run
 # shellcheck source=tests/tally.sh
 . tests/tally.sh

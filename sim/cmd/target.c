@@ -83,9 +83,10 @@ static bool open_target(struct cmd_plan *plan, const char *command)
                 command);
         return false;
     }
-    opened = options->server ? open_server(options, command)
-             : options->core ? open_core(options, command)
-                             : &sim_target_builtin;
+    if (!options->server && !options->core) {
+        return true;
+    }
+    opened = options->server ? open_server(options, command) : open_core(options, command);
     options->target = opened;
     return opened != NULL;
 }

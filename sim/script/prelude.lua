@@ -81,7 +81,7 @@ local function stand(cli, key, value, lease)
   }
   if not answer then return false, err end
   if answer.succeeded then return answer.revision end
-  local there = answer.results[1][1]
+  local there = answer.results[1]
   if there.value ~= value then
     local said
     said, err = cli:proclaim({ key = key, revision = there.create_revision, lease = lease }, value)

@@ -1,6 +1,6 @@
 /* Does the simulation behave as a real etcd did?
  *
- *     calibrate DATA [-o FOLDER] [--seeds N]
+ *     calibrate DATA [-o FOLDER] [--seeds N] [--filter TEXT] [--server-binary ETCD]
  *
  * Runs live.lua and compares what it records with the measurements in the folder DATA:
  * whole distributions where there are twenty of a kind (Kolmogorov and Smirnov, 1 %),
@@ -9,6 +9,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/campaign.h"
+#include "sim/server/server.h"
 #include "tests/calibration/figure.h"
 #include "tests/calibration/samples.h"
 
@@ -144,6 +145,18 @@ static bool agrees(const struct comparison *comparison, const struct samples *me
            middle >= middle_low && middle <= middle_high;
 }
 
+/* A server gets too few seeds for their extremes to enclose every measured value. */
+static bool agrees_in_median(const struct comparison *comparison, const struct samples *measured,
+                             const struct samples *simulated, char *why, size_t size)
+{
+    double middle = samples_quantile(measured, 0.5);
+    double low = simulated->values[0] - comparison->slack;
+    double high = simulated->values[simulated->count - 1] + comparison->slack;
+    (void)snprintf(why, size, "%zu trials, median %.4g among %.4g to %.4g with median %.4g", measured->count,
+                   middle, low, high, samples_quantile(simulated, 0.5));
+    return middle >= low && middle <= high;
+}
+
 static bool compare_share(const struct comparison *comparison, const char *path,
                           const struct samples *simulated, char *why, size_t size)
 {
@@ -185,7 +198,9 @@ static bool compare(const struct campaign *campaign, const struct comparison *co
         (void)snprintf(why, sizeof why, "%s: found no values of %s", path, comparison->column);
         is_good = false;
     } else {
-        is_good = agrees(comparison, &measured, &simulated, why, sizeof why);
+        is_good = campaign->options->plan.target && comparison->kind == AMONG
+                      ? agrees_in_median(comparison, &measured, &simulated, why, sizeof why)
+                      : agrees(comparison, &measured, &simulated, why, sizeof why);
         if (folder) {
             char title[160];
             char picture[512];
@@ -201,16 +216,21 @@ static bool compare(const struct campaign *campaign, const struct comparison *co
 
 static int compare_all(const struct campaign *campaign, const char *data, const char *folder)
 {
+    const char *filter = campaign->options->plan.filter;
     size_t good = 0;
+    size_t count = 0;
     for (size_t i = 0; i < COMPARISONS; i++) {
-        good += compare(campaign, &comparisons[i], data, folder);
+        if (!filter || strstr(comparisons[i].scenario, filter)) {
+            good += compare(campaign, &comparisons[i], data, folder);
+            count++;
+        }
     }
     bool has_held = campaign_exit_status(campaign) == 0;
     if (!has_held) {
         printf("FAIL live.lua: a scenario did not hold; faultline run %s shows it\n", LIVE_SCENARIOS);
     }
-    printf("%zu passed, %zu failed\n", good, COMPARISONS - good + !has_held);
-    return good == COMPARISONS && has_held ? 0 : 1;
+    printf("%zu passed, %zu failed\n", good, count - good + !has_held);
+    return count > 0 && good == count && has_held ? 0 : 1;
 }
 
 int main(int argc, char **argv)
@@ -231,6 +251,16 @@ int main(int argc, char **argv)
             options.plan.has_seeds = true;
             options.plan.seed_first = 1;
             options.plan.seed_last = strtoull(argv[i + 1], NULL, 10);
+        } else if (strcmp(argv[i], "--filter") == 0) {
+            options.plan.filter = argv[i + 1];
+        } else if (strcmp(argv[i], "--server-binary") == 0) {
+            const char *binary = argv[i + 1];
+            const struct server_options etcd = {.name = "etcd", .binaries = &binary, .binary_count = 1};
+            options.plan.target = server_open(&etcd, error);
+            if (!options.plan.target) {
+                fprintf(stderr, "calibrate: %s\n", error);
+                return 2;
+            }
         } else {
             fprintf(stderr, "calibrate: found %s, expected -o FOLDER or --seeds N\n", argv[i]);
             return 2;

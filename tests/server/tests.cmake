@@ -5,3 +5,4 @@ foreach(name claims commands determinism errors)
     faultline_test_script(server_${name} "server;unsanitized" server/${name}.sh $<TARGET_FILE:faultline>
         ${CMAKE_C_COMPILER})
 endforeach()
+faultline_test_script(server_calibration "server;unsanitized" server/calibration.sh $<TARGET_FILE:calibrate>)
