@@ -7,7 +7,7 @@ if(NOT FAULTLINE_HAS_SUPERVISOR)
 endif()
 
 # The stub runs inside supervised programs: no C library, sanitizer, profiling or vector register.
-set(stub_sources stub/vdso.c)
+set(stub_sources stub/entry.c stub/predict.c stub/vdso.c)
 set(stub ${CMAKE_CURRENT_BINARY_DIR}/stub)
 add_custom_command(OUTPUT ${stub}.c
     COMMAND ${CMAKE_C_COMPILER} -std=c17 -O2 -Wall -Wextra -I${PROJECT_SOURCE_DIR} -fPIC -shared -nostdlib -s
@@ -31,9 +31,12 @@ set(sources
     files/path.c
     files/volume.c
     host/launch.c
+    host/patch.c
     host/preflight.c
+    host/run.c
     host/spin.c
     host/tracee.c
+    host/vectors.c
     io/descriptor.c
     io/device.c
     io/epoll.c
@@ -60,6 +63,7 @@ set(sources
     process/copy.c
     process/exec.c
     process/futex.c
+    process/hints.c
     process/identity.c
     process/memory.c
     process/process.c

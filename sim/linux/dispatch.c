@@ -117,6 +117,9 @@ bool linux_call_continue(struct linux_thread *thread)
     if (is_hooked) {
         find_path(thread, path);
     }
+    if (thread->file) {
+        linux_hints_note_call(thread);
+    }
     int64_t result = handle(thread);
     if (result == LINUX_BLOCKED) {
         thread->is_retry = true;

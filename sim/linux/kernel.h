@@ -38,6 +38,7 @@ struct linux_kernel {
 
     struct linux_arena arena;
     struct linux_scheduler scheduler;
+    struct linux_hints hints;
     struct linux_process *processes; /* Ascending by pid. */
     int last_id;
     struct linux_timer *timers;

@@ -120,8 +120,14 @@ static void handle_close(struct linux_file *file)
     free(handle);
 }
 
-static const struct linux_file_type handle_type = {S_IFREG, handle_read,      handle_write,
-                                                   NULL,    handle_available, handle_close};
+static void handle_describe(struct linux_file *file, struct linux_hint *hint)
+{
+    hint->knows_position = true;
+    hint->position = (int64_t)((struct linux_handle *)file)->position;
+}
+
+static const struct linux_file_type handle_type = {S_IFREG,          handle_read,  handle_write,   NULL,
+                                                   handle_available, handle_close, handle_describe};
 
 struct linux_handle *linux_handle_open(struct linux_kernel *kernel, const struct linux_node *node, int flags)
 {

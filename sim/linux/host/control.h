@@ -19,7 +19,10 @@ enum {
     LINUX_EVENT_RETURN = SIGTRAP | 0x80
 };
 
-enum { LINUX_SYSCALL_OPCODE = 0x050f, LINUX_XSAVE_BYTES_MAX = 1 << 15 };
+enum { LINUX_SYSCALL_OPCODE = 0x050f, LINUX_XSAVE_BYTES_MAX = 1 << 15, LINUX_TRAMPOLINE_AREA_COUNT = 3 };
+
+extern const unsigned char linux_stub[];
+extern const size_t linux_stub_size;
 
 /* The stub ends with a syscall instruction. */
 #define LINUX_GADGET_ADDRESS (LINUX_STUB_ADDRESS + LINUX_STUB_BYTES - 16)
@@ -31,6 +34,14 @@ struct linux_tracee {
     int event;                      /* Where it is stopped. */
     struct user_regs_struct gadget; /* Registers that lead to a syscall instruction. */
     struct linux_context *loaded;   /* Whose vectors the processor holds, or NULL. */
+    bool is_in_stub;                /* Stopped where the stub takes the next thread from the page. */
+    bool is_ahead;
+    uint32_t record_slot; /* The next to hand out. After the last comes */
+    enum linux_stop stop; /* the real stop. */
+    uint64_t stop_clock_ns;
+    siginfo_t fault;
+    uint32_t trampoline_bytes[LINUX_TRAMPOLINE_AREA_COUNT];
+    uint8_t site_hits[1021]; /* By address, modulo its size. */
     size_t xsave_size;
     uint8_t xsave[LINUX_XSAVE_BYTES_MAX]; /* ptrace accepts only the processor's whole area. */
 };
@@ -42,7 +53,16 @@ int linux_control_resume(struct linux_tracee *tracee, enum __ptrace_request how)
 bool linux_control_reach(struct linux_tracee *tracee, enum __ptrace_request how, int event);
 void linux_control_get_registers(struct linux_tracee *tracee, struct user_regs_struct *registers);
 void linux_control_get_vectors(struct linux_tracee *tracee, struct linux_context *context);
+/* Builds the XSAVE area that loads a context's vectors. */
+void linux_control_pack_vectors(const struct linux_tracee *tracee, const struct linux_context *context,
+                                uint8_t *area);
+bool linux_control_load(struct linux_tracee *tracee, struct linux_context *context);
+size_t linux_control_vector_bytes(void);
+bool linux_control_is_fault(struct linux_tracee *tracee, siginfo_t *fault);
 void linux_control_start_ticks(struct linux_tracee *tracee);
+
+/* Counts a stop at a system call, and patches its site once it has proved frequent. */
+void linux_patch_site(struct linux_tracee *tracee, const struct user_regs_struct *call);
 
 /* Single-steps in search of a spin loop of at most `length_max` instructions. If there is one,
  * stops at a state of it that does not depend on where the search began, and returns true. */

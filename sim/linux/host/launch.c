@@ -4,12 +4,14 @@
 
 #include "sim/base/memory.h"
 
+#include <asm/hwcap2.h>
 #include <assert.h>
 #include <elf.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <seccomp.h>
 #include <stdlib.h>
+#include <sys/auxv.h>
 #include <sys/mman.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
@@ -18,14 +20,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-extern const unsigned char linux_stub[];
-extern const size_t linux_stub_size;
-
 enum { PROGRAM_FD = LINUX_ARENA_FD + 1, STACK_BYTES = 8 << 20 };
 
-static_assert(sizeof(struct linux_page) <= LINUX_PAGE_BYTES, "the stub follows the page");
+static_assert(sizeof(struct linux_page) + PAGE_SIZE <= LINUX_PAGE_BYTES, "the stub's stack follows");
 
-bool linux_arena_open(struct linux_arena *arena, struct linux_error *error)
+bool linux_arena_open(struct linux_arena *arena, bool is_ptrace_only, struct linux_error *error)
 {
     struct rlimit limit;
     if (getrlimit(RLIMIT_FSIZE, &limit) == 0 && limit.rlim_cur < LINUX_WINDOW_BYTES * LINUX_WINDOW_COUNT) {
@@ -48,6 +47,8 @@ bool linux_arena_open(struct linux_arena *arena, struct linux_error *error)
     assert(LINUX_STUB_ADDRESS + linux_stub_size <= LINUX_GADGET_ADDRESS);
     memcpy(shared + LINUX_PAGE_BYTES, linux_stub, linux_stub_size);
     base_store_u32(shared + (LINUX_GADGET_ADDRESS - LINUX_PAGE_ADDRESS), LINUX_SYSCALL_OPCODE);
+    arena->has_fast_path = !is_ptrace_only && (getauxval(AT_HWCAP2) & HWCAP2_FSGSBASE);
+    arena->vector_bytes = linux_control_vector_bytes();
     arena->fd = fd;
     arena->page = (void *)shared;
     return true;

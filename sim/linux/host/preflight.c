@@ -23,7 +23,7 @@ bool linux_fail(struct linux_error *error, const char *format, ...)
 bool linux_check_host(struct linux_error *error)
 {
     struct linux_arena arena = {0};
-    if (!linux_arena_open(&arena, error)) {
+    if (!linux_arena_open(&arena, true, error)) {
         return false;
     }
     /* Any program serves: none of its instructions runs. */

@@ -3,7 +3,7 @@
 
 #include "sim/base/memory.h"
 
-#include <elf.h>
+#include <assert.h>
 #include <errno.h>
 #include <sched.h>
 #include <stdlib.h>
@@ -14,11 +14,7 @@
 #include <sys/wait.h>
 #include <time.h>
 
-/* Offsets in an XSAVE area. */
-enum { XSAVE_MXCSR = 24, XSAVE_UNUSED = 416, XSAVE_ENABLED = 464, XSAVE_PRESENT = 512, XSAVE_EXTENDED = 576 };
-/* x87, SSE, AVX and AVX-512. */
-enum { VECTOR_FEATURES = 0xe7 };
-enum { FLAG_RESUME = 1 << 16, ERESTARTNOINTR = 513, SPIN_LENGTH_MAX = 4096 };
+enum { FLAG_RESUME = 1 << 16, ERESTARTNOINTR = 513 };
 
 int linux_control_wait(struct linux_tracee *tracee)
 {
@@ -45,7 +41,7 @@ int linux_control_resume(struct linux_tracee *tracee, enum __ptrace_request how)
     return linux_control_wait(tracee);
 }
 
-static bool is_fault(struct linux_tracee *tracee, siginfo_t *fault)
+bool linux_control_is_fault(struct linux_tracee *tracee, siginfo_t *fault)
 {
     int event = tracee->event;
     return (event == SIGSEGV || event == SIGBUS || event == SIGFPE || event == SIGILL || event == SIGTRAP) &&
@@ -56,7 +52,7 @@ bool linux_control_reach(struct linux_tracee *tracee, enum __ptrace_request how,
 {
     siginfo_t fault;
     while (linux_control_resume(tracee, how) != event) {
-        if (tracee->pid == 0 || is_fault(tracee, &fault)) {
+        if (tracee->pid == 0 || linux_control_is_fault(tracee, &fault)) {
             return false;
         }
     }
@@ -69,97 +65,13 @@ void linux_control_get_registers(struct linux_tracee *tracee, struct user_regs_s
     registers->eflags &= ~(uint64_t)FLAG_RESUME; /* It depends on the host's page faults. */
 }
 
-/* --- vector registers --- */
-
-void linux_context_reset_vectors(struct linux_context *context)
-{
-    memset(context->vectors, 0, sizeof context->vectors);
-    base_store_u32(context->vectors, 0x37f);
-    base_store_u32(context->vectors + XSAVE_MXCSR, 0x1f80);
-}
-
-/* The header is dropped: which components the processor marks as present depends on when the host
- * preempted the process. */
-void linux_context_sanitize_vectors(struct linux_context *context)
-{
-    memset(context->vectors + XSAVE_MXCSR + 2, 0, 6);
-    memset(context->vectors + XSAVE_UNUSED, 0, XSAVE_EXTENDED - XSAVE_UNUSED);
-}
-
-void linux_control_get_vectors(struct linux_tracee *tracee, struct linux_context *context)
-{
-    struct iovec area = {tracee->xsave, sizeof tracee->xsave};
-    if (ptrace(PTRACE_GETREGSET, tracee->pid, (void *)NT_X86_XSTATE, &area) == 0) {
-        tracee->xsave_size = area.iov_len;
-    }
-    memcpy(context->vectors, tracee->xsave, sizeof context->vectors);
-    linux_context_sanitize_vectors(context);
-}
-
-void linux_tracee_unload(struct linux_tracee *tracee, struct linux_context *context)
-{
-    if (context && tracee->loaded == context) {
-        linux_control_get_vectors(tracee, context);
-        tracee->loaded = NULL;
-    }
-}
-
-static bool load(struct linux_tracee *tracee, struct linux_context *context)
-{
-    if (tracee->loaded == context) {
-        return true;
-    }
-    linux_tracee_unload(tracee, tracee->loaded);
-    tracee->loaded = context;
-    memcpy(tracee->xsave, context->vectors, XSAVE_UNUSED);
-    memcpy(tracee->xsave + XSAVE_EXTENDED, context->vectors + XSAVE_EXTENDED,
-           LINUX_VECTOR_BYTES - XSAVE_EXTENDED);
-    base_store_u64(tracee->xsave + XSAVE_PRESENT, tracee->xsave[XSAVE_ENABLED] & VECTOR_FEATURES);
-    struct iovec area = {tracee->xsave, tracee->xsave_size};
-    return ptrace(PTRACE_SETREGSET, tracee->pid, (void *)NT_X86_XSTATE, &area) == 0;
-}
-
-/* --- running --- */
-
-static enum linux_stop run_until_stop(struct linux_tracee *tracee, siginfo_t *fault)
-{
-    for (uint32_t ticks = 0; ticks < LINUX_COMPUTE_SECONDS_MAX * (1000000 / LINUX_TICK_US);) {
-        int event = linux_control_resume(tracee, PTRACE_CONT);
-        if (event == LINUX_EVENT_ENTRY) {
-            return LINUX_STOP_CALL;
-        }
-        if (event == LINUX_EVENT_LOST) {
-            return LINUX_STOP_LOST;
-        }
-        if (is_fault(tracee, fault)) {
-            return LINUX_STOP_FAULT;
-        }
-        if (event != LINUX_TICK_SIGNAL) {
-            continue;
-        }
-        /* Searches get rarer and longer, so they cost a fixed share of an honest computation. */
-        ticks++;
-        uint32_t length = ticks * 32 < SPIN_LENGTH_MAX ? ticks * 32 : SPIN_LENGTH_MAX;
-        if (ticks > 1 && (ticks & (ticks - 1)) == 0 && linux_spin_park(tracee, length)) {
-            return LINUX_STOP_SPIN;
-        }
-    }
-    return LINUX_STOP_ENDLESS;
-}
-
-enum linux_stop linux_tracee_run(struct linux_tracee *tracee, struct linux_context *context, siginfo_t *fault)
-{
-    context->registers.orig_rax = UINT64_MAX; /* The host skips the call that the tracee is stopped at. */
-    if (!load(tracee, context) || ptrace(PTRACE_SETREGS, tracee->pid, NULL, &context->registers) != 0) {
-        return LINUX_STOP_LOST;
-    }
-    enum linux_stop stop = run_until_stop(tracee, fault);
-    linux_control_get_registers(tracee, &context->registers);
-    return stop;
-}
+/* --- native calls --- */
 
 int64_t linux_tracee_call(struct linux_tracee *tracee, uint64_t number, const uint64_t arguments[6])
 {
+    assert(!tracee->is_ahead);
+    tracee->is_in_stub = false;
+    tracee->arena->recorder = NULL;
     bool is_at_entry = tracee->event == LINUX_EVENT_ENTRY;
     struct user_regs_struct registers = tracee->gadget;
     registers.rax = number;
@@ -207,6 +119,7 @@ struct linux_tracee *linux_tracee_fork(struct linux_tracee *tracee)
 
 void linux_tracee_free(struct linux_tracee *tracee)
 {
+    tracee->arena->recorder = NULL;
     tracee->arena->ended_cpu_ns += linux_tracee_cpu_ns(tracee);
     while (tracee->pid > 0) {
         (void)kill(tracee->pid, SIGKILL);
@@ -219,6 +132,14 @@ void linux_tracee_free(struct linux_tracee *tracee)
 
 size_t linux_tracee_read(struct linux_tracee *tracee, uint64_t address, void *bytes, size_t size)
 {
+    const struct linux_record *record = tracee->arena->record;
+    for (int i = 0; i < 2 && tracee->arena->recorder == tracee; i++) {
+        if (record->addresses[i] == address && record->sizes[i] == size) {
+            memcpy(bytes, record->bytes + (i == 0 ? 0 : record->sizes[0]), size);
+            return size;
+        }
+    }
+    assert(!tracee->is_ahead);
     struct iovec remote = {(void *)address, size};
     ssize_t done = process_vm_readv(tracee->pid, &(struct iovec){bytes, size}, 1, &remote, 1, 0);
     return done < 0 ? 0 : (size_t)done;
@@ -226,6 +147,10 @@ size_t linux_tracee_read(struct linux_tracee *tracee, uint64_t address, void *by
 
 size_t linux_tracee_write(struct linux_tracee *tracee, uint64_t address, const void *bytes, size_t size)
 {
+    if (tracee->is_ahead) { /* The stub has stored these bytes. */
+        return size;
+    }
+    tracee->arena->recorder = NULL;
     struct iovec local = {(void *)(uintptr_t)bytes, size};
     ssize_t done = process_vm_writev(tracee->pid, &local, 1, &(struct iovec){(void *)address, size}, 1, 0);
     if (done <= 0 && size > 0) {

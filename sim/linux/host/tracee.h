@@ -12,10 +12,7 @@
 #include <signal.h>
 #include <sys/user.h>
 
-enum {
-    LINUX_ARENA_FD = 3,       /* In every tracee. */
-    LINUX_VECTOR_BYTES = 2688 /* An XSAVE area up to and including AVX-512. */
-};
+enum { LINUX_ARENA_FD = 3 }; /* In every tracee. */
 
 /* The arena is divided into windows. The first holds the page and the stub. */
 #define LINUX_WINDOW_BYTES (UINT64_C(1) << 40)
@@ -25,6 +22,10 @@ enum {
 struct linux_arena {
     int fd;
     struct linux_page *page; /* NULL while the arena is closed. */
+    bool has_fast_path;
+    size_t vector_bytes;                 /* How many of LINUX_VECTOR_BYTES this processor uses. */
+    const struct linux_record *record;   /* The current call, whose bytes stand for the memory */
+    const struct linux_tracee *recorder; /* of this tracee, unless that is NULL. */
     uint64_t stop_count;
     uint64_t ended_cpu_ns;
 };
@@ -58,7 +59,7 @@ struct linux_tracee;
 /* Fills in the error and returns false. */
 bool linux_fail(struct linux_error *error, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
-bool linux_arena_open(struct linux_arena *arena, struct linux_error *error);
+bool linux_arena_open(struct linux_arena *arena, bool is_ptrace_only, struct linux_error *error);
 void linux_arena_close(struct linux_arena *arena);
 
 /* Loads a program and sets `context` to its first instruction. NULL on failure. */
@@ -70,6 +71,9 @@ void linux_tracee_free(struct linux_tracee *tracee);
 
 enum linux_stop linux_tracee_run(struct linux_tracee *tracee, struct linux_context *context,
                                  siginfo_t *fault);
+/* Has the thread already continued past its current call, with a predicted result? Then nothing
+ * else may run before it does. */
+bool linux_tracee_is_ahead(const struct linux_tracee *tracee);
 /* Call before reading, changing or freeing the vectors of a context that has run. */
 void linux_tracee_unload(struct linux_tracee *tracee, struct linux_context *context);
 /* The vector state of a new process or a signal handler. */

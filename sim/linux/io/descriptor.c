@@ -44,6 +44,7 @@ uint32_t linux_file_poll(struct linux_file *file)
 
 void linux_file_notify(struct linux_file *file, uint32_t events)
 {
+    linux_hints_outdate(file);
     linux_epoll_notify(file, events);
     linux_wake_waiters(file->kernel, file);
 }
@@ -60,6 +61,7 @@ static void close_descriptor(struct linux_process *process, int fd)
     struct linux_file *file = linux_descriptor_file(process, fd);
     if (file) {
         process->descriptors[fd] = (struct linux_descriptor){0};
+        linux_hints_forget(file);
         linux_locks_release(linux_handle_of(file), process);
         linux_file_drop(file);
     }

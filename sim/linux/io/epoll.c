@@ -94,7 +94,14 @@ static void epoll_close(struct linux_file *file)
     free(file);
 }
 
-static const struct linux_file_type epoll_type = {.poll = epoll_poll, .close = epoll_close};
+static void epoll_describe(struct linux_file *file, struct linux_hint *hint)
+{
+    hint->is_quiet_epoll = ((struct epoll *)file)->queued_count == 0;
+}
+
+static const struct linux_file_type epoll_type = {.poll = epoll_poll,
+                                                  .close = epoll_close,
+                                                  .describe = epoll_describe};
 
 int64_t linux_sys_epoll_create1(struct linux_thread *thread)
 {

@@ -12,6 +12,7 @@
 
 struct linux_address;
 struct linux_file;
+struct linux_hint;
 struct linux_process;
 struct linux_thread;
 
@@ -43,6 +44,7 @@ struct linux_file_type {
     uint32_t (*poll)(struct linux_file *file);    /* NULL: always ready, and refused by epoll. */
     size_t (*available)(struct linux_file *file); /* FIONREAD */
     void (*close)(struct linux_file *file);       /* Also frees it. NULL: free(). */
+    void (*describe)(struct linux_file *file, struct linux_hint *hint); /* See process/hints.c. */
 };
 
 /* An open file description: the first member of each kind's own struct. */
@@ -51,6 +53,8 @@ struct linux_file {
     struct linux_kernel *kernel;
     uint32_t reference_count;
     int flags;
+    bool has_hint;
+    uint32_t hint_fd;
     struct linux_interest *interests; /* Of the epoll instances that watch it. */
 };
 

@@ -68,8 +68,8 @@ static void pipe_close(struct linux_file *file)
     free(end);
 }
 
-static const struct linux_file_type pipe_type = {S_IFIFO,   pipe_read,      pipe_write,
-                                                 pipe_poll, pipe_available, pipe_close};
+static const struct linux_file_type pipe_type = {S_IFIFO,        pipe_read,  pipe_write, pipe_poll,
+                                                 pipe_available, pipe_close, NULL};
 
 struct linux_file *linux_pipe_of(struct linux_kernel *kernel, struct base_bytes bytes)
 {

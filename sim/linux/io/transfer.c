@@ -175,6 +175,7 @@ int64_t linux_sys_sendfile(struct linux_thread *thread)
         return count == -EAGAIN ? linux_await_file(thread, true, count) : count;
     }
     in.offset += (uint64_t)count;
+    linux_hints_outdate(from);
     handle->position = address == 0 ? in.offset : handle->position;
     return linux_copy_out_optional(thread, address, &in.offset, sizeof in.offset) < 0 ? -EFAULT : count;
 }

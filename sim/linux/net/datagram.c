@@ -142,7 +142,8 @@ static int datagram_connect(struct linux_socket *socket, const struct linux_addr
 }
 
 const struct linux_protocol linux_datagram = {
-    .file = {S_IFSOCK, datagram_read, datagram_write, datagram_poll, datagram_available, linux_unix_close},
+    .file = {S_IFSOCK, datagram_read, datagram_write, datagram_poll, datagram_available, linux_unix_close,
+             NULL},
     .size = sizeof(struct linux_socket),
     .connect = datagram_connect,
     .shutdown = linux_unix_shutdown,

@@ -198,8 +198,22 @@ static void tcp_close(struct linux_file *file)
     linux_tcp_end(stream, 0);
 }
 
+static void tcp_describe(struct linux_file *file, struct linux_hint *hint)
+{
+    const struct linux_stream *stream = (struct linux_stream *)file;
+    const struct linux_socket *socket = &stream->socket;
+    if (stream->state != LINUX_TCP_ESTABLISHED || socket->is_read_shut || socket->is_write_shut) {
+        return;
+    }
+    static_assert(LINUX_PREDICTION_COUNT_MAX * LINUX_RECORD_BYTES < LINUX_STREAM_BYTES / 2, "all fit");
+    hint->has_room = !stream->was_full;
+    hint->is_loopback = linux_network_is_local(file->kernel, socket->peer.ip);
+    hint->knows_unread = (file->flags & O_NONBLOCK) && socket->received.size <= sizeof hint->unread;
+    hint->unread_size = (uint32_t)linux_queue_peek(&socket->received, hint->unread, sizeof hint->unread);
+}
+
 const struct linux_protocol linux_tcp = {
-    .file = {S_IFSOCK, tcp_read, tcp_write, tcp_poll, linux_socket_available, tcp_close},
+    .file = {S_IFSOCK, tcp_read, tcp_write, tcp_poll, linux_socket_available, tcp_close, tcp_describe},
     .size = sizeof(struct linux_stream),
     .connect = tcp_connect,
     .shutdown = linux_tcp_update,

@@ -85,7 +85,7 @@ void linux_unix_close(struct linux_file *file)
 }
 
 const struct linux_protocol linux_unix_stream = {
-    .file = {S_IFSOCK, unix_read, unix_write, unix_poll, linux_socket_available, linux_unix_close},
+    .file = {S_IFSOCK, unix_read, unix_write, unix_poll, linux_socket_available, linux_unix_close, NULL},
     .size = sizeof(struct linux_socket),
     .connect = unix_connect,
     .shutdown = linux_unix_shutdown,

@@ -9,7 +9,7 @@
 /* Longer times are clamped, so that sums cannot overflow. */
 #define SECONDS_MAX UINT64_C(8000000000)
 
-enum { TIMER_SLACK_NS = 50000, YIELD_NS = 5000, YIELD_DOUBLINGS_MAX = 8 };
+enum { TIMER_SLACK_NS = 50000, POLLING_NS = 100000, YIELD_NS = 5000, YIELD_DOUBLINGS_MAX = 8 };
 
 static uint64_t shifted(uint64_t deadline_ns, int64_t jump_ns)
 {
@@ -168,6 +168,10 @@ static int64_t sleep_for(struct linux_thread *thread, uint64_t duration, uint64_
         return error;
     }
     if (!thread->is_retry) {
+        /* Go's monitor thread polls every 20 us while a timer is due, which would be half of an idle
+         * server's calls. Its wake-ups are coalesced with the machine's next activity. */
+        bool is_polling = thread->repeat_count > 0 && linux_timeout_left(thread) < POLLING_NS;
+        thread->wait.idle_slack_ns = is_polling ? LINUX_MS : 0;
         thread->wait.deadline_ns += TIMER_SLACK_NS;
     }
     int64_t result = linux_block(thread, LINUX_WAITS, 0, -EINTR);

@@ -120,7 +120,8 @@ static int execute(struct linux_thread *thread, const char *path, struct program
                                   .user_id = LINUX_USER_ID};
     linux_random_bytes(kernel, launch.random, sizeof launch.random);
     if (!linux_check_program(launch.host_path, &program->error) ||
-        !(kernel->arena.page || linux_arena_open(&kernel->arena, &program->error))) {
+        !(kernel->arena.page ||
+          linux_arena_open(&kernel->arena, kernel->options.is_ptrace_only, &program->error))) {
         return -ENOEXEC;
     }
     struct linux_context context;

@@ -37,9 +37,10 @@ union linux_argument {
 
 /* What a blocked call keeps between retries. */
 struct linux_wait {
-    uint64_t deadline_ns; /* Monotonic. */
-    bool is_wall;         /* The deadline moves when the wall clock jumps. */
-    bool is_done;         /* The futex was woken, or the sync completed. */
+    uint64_t deadline_ns;   /* Monotonic. */
+    uint64_t idle_slack_ns; /* How much later it may end while nothing else happens on the machine. */
+    bool is_wall;           /* The deadline moves when the wall clock jumps. */
+    bool is_done;           /* The futex was woken, or the sync completed. */
     int error;
     uint64_t ticket; /* Orders futex waiters; identifies a sync. */
     uint64_t futex;
@@ -151,10 +152,17 @@ struct linux_scheduler {
     uint64_t burst_start_ns;
     uint64_t busy_calls; /* Since all threads last waited. */
     uint64_t call_cost_ns;
-    bool is_delay_due; /* For the current thread. */
+    uint64_t busy_cost_ns; /* Added to it during this slice. */
+    bool is_delay_due;     /* For the current thread. */
     uint32_t delay_ppm;
     uint64_t delay_max_ns;
     uint64_t last_ticket;
+};
+
+struct linux_hints {
+    int pid;
+    uint64_t stale[LINUX_HINT_COUNT / 64];
+    struct linux_file *files[LINUX_HINT_COUNT];
 };
 
 static inline struct linux_tracee *linux_tracee_of(const struct linux_thread *thread)
@@ -181,6 +189,14 @@ void linux_wake(struct linux_thread *thread);
 /* Wakes the threads that wait for `file`, which may be NULL, or for anything. */
 void linux_wake_waiters(struct linux_kernel *kernel, const struct linux_file *file);
 void linux_deschedule(struct linux_thread *thread, uint64_t duration_ns);
+
+/* --- hints.c --- */
+
+void linux_hints_note_call(struct linux_thread *thread);
+void linux_hints_outdate(struct linux_file *file);
+/* A descriptor of the file closes. */
+void linux_hints_forget(struct linux_file *file);
+void linux_hints_publish(struct linux_thread *thread);
 
 /* --- clock.c, timer.c, futex.c --- */
 

@@ -15,6 +15,8 @@ enum {
     SPIN_COUNT_MAX = 12 /* Pauses of 1 ms, 2 ms and so on: 4 s in all. */
 };
 
+static_assert(SLICE_CALLS_MAX - 1 <= LINUX_PREDICTION_COUNT_MAX, "the page holds a slice's records");
+
 void linux_kernel_set_call_cost(struct linux_kernel *kernel, uint64_t cost_ns)
 {
     kernel->scheduler.call_cost_ns = cost_ns == 0 ? LINUX_US : cost_ns;
@@ -110,6 +112,8 @@ static struct linux_thread *choose(struct linux_kernel *kernel)
         }
     }
     scheduler->slice_calls = sim_random_between(&scheduler->random, 1, SLICE_CALLS_MAX);
+    scheduler->busy_cost_ns =
+        (LINUX_US << linux_min(scheduler->busy_calls / BUSY_CALLS, BUSY_DOUBLINGS_MAX)) - LINUX_US;
     scheduler->is_delay_due = sim_random_ppm(&scheduler->random, scheduler->delay_ppm);
     return scheduler->current;
 }
@@ -163,11 +167,18 @@ static bool execute(struct linux_thread *thread)
     struct linux_page *page = kernel->arena.page;
     page->clock_ns = kernel->clock_ns;
     page->wall_offset_ns = kernel->wall_offset_ns;
-    page->burst_end_ns = scheduler->burst_start_ns + 2 * BURST_NS;
+    page->burst_end_ns = scheduler->burst_start_ns + BURST_NS;
+    page->clock_limit_ns = page->burst_end_ns + BURST_NS;
+    page->call_cost_ns = scheduler->call_cost_ns + scheduler->busy_cost_ns;
+    /* The thread may run ahead only past calls after which it would continue anyway. */
+    page->prediction_limit = kernel->is_hooked ? 0 : (uint32_t)scheduler->slice_calls - 1;
+    if (kernel->arena.has_fast_path && !linux_tracee_is_ahead(linux_tracee_of(thread))) {
+        linux_hints_publish(thread);
+    }
     siginfo_t fault;
     enum linux_stop stop = linux_tracee_run(linux_tracee_of(thread), &thread->context, &fault);
-    uint64_t busy_ns = LINUX_US << linux_min(scheduler->busy_calls++ / BUSY_CALLS, BUSY_DOUBLINGS_MAX);
-    uint64_t spent_ns = page->clock_ns - kernel->clock_ns + scheduler->call_cost_ns + busy_ns - LINUX_US;
+    uint64_t spent_ns = page->clock_ns - kernel->clock_ns + page->call_cost_ns;
+    scheduler->busy_calls++;
     kernel->clock_ns += spent_ns;
     thread->process->cpu_ns += spent_ns;
     scheduler->slice_calls--;
@@ -246,16 +257,23 @@ uint64_t linux_scheduler_next(struct linux_kernel *kernel)
         return LINUX_NEVER;
     }
     uint64_t deadline = LINUX_NEVER;
+    uint64_t punctual = LINUX_NEVER;
     uint64_t resume = LINUX_NEVER;
+    bool is_idle = true;
     for (const struct linux_thread *thread = kernel->scheduler.threads; thread; thread = thread->next) {
         if (thread->state == LINUX_RUNNABLE) {
             return kernel->scheduler.busy_until_ns;
         }
         if (is_waiting(thread)) {
-            deadline = linux_min(deadline, thread->wait.deadline_ns);
+            deadline = linux_min(deadline, thread->wait.deadline_ns + thread->wait.idle_slack_ns);
+            punctual = linux_min(punctual, thread->wait.deadline_ns);
+            is_idle = is_idle && thread->state != LINUX_UNINTERRUPTIBLE;
         } else if (thread->state == LINUX_DESCHEDULED) {
             resume = linux_min(resume, thread->resume_ns);
         }
+    }
+    if (!is_idle || resume != LINUX_NEVER) {
+        deadline = linux_min(deadline, punctual);
     }
     for (const struct linux_timer *timer = kernel->timers; timer; timer = timer->next) {
         deadline = linux_min(deadline, timer->deadline_ns);

@@ -6,18 +6,69 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <sys/user.h>
 
 #define LINUX_PAGE_ADDRESS UINT64_C(0x600000000000)
 #define LINUX_STUB_ADDRESS (LINUX_PAGE_ADDRESS + LINUX_PAGE_BYTES)
 
-enum { LINUX_PAGE_BYTES = 1 << 16, LINUX_STUB_BYTES = 1 << 14, LINUX_CLOCK_READ_NS = 50 };
+enum {
+    LINUX_PAGE_BYTES = 1 << 18, /* The stub's stack is at its end. */
+    LINUX_STUB_BYTES = 1 << 14,
+    LINUX_CLOCK_READ_NS = 50,
+    LINUX_VECTOR_FEATURES = 0xe7, /* x87, SSE, AVX and AVX-512, */
+    LINUX_VECTOR_BYTES = 2688,    /* and their XSAVE area. */
+    LINUX_PREDICTION_COUNT_MAX = 19,
+    LINUX_RECORD_BYTES = 4096,
+    LINUX_HINT_COUNT = 128,
+    LINUX_WAITER_COUNT_MAX = 64
+};
+
+/* What the stub may assume about a descriptor. Zeros allow no prediction. */
+struct linux_hint {
+    bool is_quiet_epoll;
+    bool has_room; /* For all writes that can be recorded before the next stop. */
+    bool is_loopback;
+    bool knows_position;
+    bool knows_unread; /* A read returns `unread`, and the next one EAGAIN. */
+    uint32_t unread_size;
+    int64_t position;
+    uint8_t unread[488];
+};
+
+/* A system call that entered the stub, with up to two ranges of the memory that it reads. */
+struct linux_record {
+    struct user_regs_struct registers;
+    uint64_t clock_ns;
+    int64_t result; /* If predicted. */
+    uint64_t addresses[2];
+    uint64_t sizes[2];
+    uint8_t bytes[LINUX_RECORD_BYTES];
+};
 
 struct linux_page {
     uint64_t clock_ns; /* Monotonic. */
     int64_t wall_offset_ns;
-    uint64_t burst_end_ns; /* From here on a clock read is a system call, which reaches the scheduler. */
-    char argument[4096];   /* For native calls that take a pointer. */
+    uint64_t clock_limit_ns; /* From here on a clock read is a system call, which reaches the scheduler. */
+
+    /* The rest serves the fast path, except `argument`. */
+    uint64_t burst_end_ns;
+    uint64_t call_cost_ns;
+    uint32_t prediction_limit;
+    uint32_t predicted_count;
+    bool is_in_stub; /* Then one more record follows the predicted ones. */
+    bool swaps_vectors;
+    struct user_regs_struct registers;
+    uint32_t waiter_count;                    /* Beyond the maximum, `waiters` is incomplete. */
+    uint64_t waiters[LINUX_WAITER_COUNT_MAX]; /* Futex addresses. */
+    _Alignas(64) uint8_t old_vectors[LINUX_VECTOR_BYTES];
+    _Alignas(64) uint8_t new_vectors[LINUX_VECTOR_BYTES];
+    struct linux_record records[LINUX_PREDICTION_COUNT_MAX + 1];
+    struct linux_hint hints[LINUX_HINT_COUNT];
+    char argument[4096]; /* For native calls that take a pointer. */
 };
+
+/* In the stub: records the call in `registers`. Returns true if it has also set the result. */
+bool linux_stub_predict(struct linux_page *page) __attribute__((visibility("hidden")));
 
 /* CLOCK_REALTIME, its coarse and alarm variants, and CLOCK_TAI. */
 static inline bool linux_is_wall_clock(int id)

@@ -1,5 +1,6 @@
 /* One read-only segment, with the symbol version that runtimes look for in a vDSO. */
 /* SPDX-License-Identifier: Apache-2.0 */
+ENTRY(linux_stub_entry)
 SECTIONS {
     . = SIZEOF_HEADERS;
     .hash : { *(.hash) } :text

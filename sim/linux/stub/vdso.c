@@ -12,7 +12,7 @@ static long read_clock(int id, uint64_t *out)
 {
     struct linux_page *page = (struct linux_page *)LINUX_PAGE_ADDRESS;
     bool is_wall = linux_is_wall_clock(id);
-    if (page->clock_ns >= page->burst_end_ns || !(is_wall || linux_is_monotonic_clock(id))) {
+    if (page->clock_ns >= page->clock_limit_ns || !(is_wall || linux_is_monotonic_clock(id))) {
         long result = __NR_clock_gettime;
         __asm__ volatile("syscall" : "+a"(result) : "D"((long)id), "S"(out) : "rcx", "r11", "memory");
         return result;

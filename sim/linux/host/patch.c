@@ -1,0 +1,87 @@
+/* Redirects frequent system call sites to the stub.
+ *
+ * A known instruction before `syscall` is replaced with a jump to a trampoline, which executes it
+ * and enters the stub. The `syscall` itself stays, so return addresses are unchanged, and a jump to
+ * it or a restart still works. A site that cannot be patched keeps stopping through seccomp. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/host/control.h"
+
+#include <elf.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+
+enum { HITS_BEFORE_PATCH = 4, TRAMPOLINE_BYTES = 32, JUMP_BYTES = 5, SYSCALL_BYTES = 2 };
+
+/* Within a jump's reach of fixed programs, position-independent ones, and libraries. The host never
+ * chooses these addresses for a mapping, so a program's addresses do not depend on patches. */
+static const uint64_t areas[LINUX_TRAMPOLINE_AREA_COUNT] = {0x100000, 0x555550000000, 0x7ffff9000000};
+
+/* `code` is the eight bytes before the syscall. Returns how many of the last can move, or 0. */
+static size_t movable_size(const uint8_t code[8], uint64_t number)
+{
+    bool may_be_prefixed = code[2] >> 4 == 4;
+    if ((code[3] == 0xb8 && base_load_u32(code + 4) == number && !may_be_prefixed) || /* mov $number, %eax */
+        memcmp(code + 3, "\x48\x8b\x44\x24\x08", 5) == 0) { /* Go to 1.18: mov 8(%rsp), %rax */
+        return 5;
+    }
+    /* Later Go: mov %rcx, %rsi; mov %rbx, %rdi */
+    return memcmp(code + 2, "\x48\x89\xce\x48\x89\xdf", 6) == 0 ? 6 : 0;
+}
+
+/* Returns 0 if there is no room within reach. */
+static uint64_t allocate_trampoline(struct linux_tracee *tracee, uint64_t site)
+{
+    for (int i = 0; i < LINUX_TRAMPOLINE_AREA_COUNT; i++) {
+        uint32_t *used = &tracee->trampoline_bytes[i];
+        if ((site > areas[i] ? site - areas[i] : areas[i] - site) > INT32_MAX / 2 || *used == PAGE_SIZE) {
+            continue;
+        }
+        uint64_t arguments[6] = {areas[i], PAGE_SIZE, PROT_READ | PROT_EXEC,
+                                 MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE};
+        if (*used == 0 && linux_tracee_call(tracee, SYS_mmap, arguments) != (int64_t)areas[i]) {
+            *used = PAGE_SIZE;
+            return 0;
+        }
+        *used += TRAMPOLINE_BYTES;
+        return areas[i] + *used - TRAMPOLINE_BYTES;
+    }
+    return 0;
+}
+
+static bool poke(struct linux_tracee *tracee, uint64_t address, const uint8_t *code, size_t size)
+{
+    bool is_done = true;
+    for (size_t at = 0; at < size && is_done; at += 8) {
+        is_done = ptrace(PTRACE_POKETEXT, tracee->pid, (void *)(address + at),
+                         (void *)base_load_u64(code + at)) == 0;
+    }
+    return is_done;
+}
+
+void linux_patch_site(struct linux_tracee *tracee, const struct user_regs_struct *call)
+{
+    uint8_t code[8];
+    uint64_t site = call->rip - SYSCALL_BYTES;
+    if (++tracee->site_hits[site % sizeof tracee->site_hits] != HITS_BEFORE_PATCH ||
+        linux_tracee_read(tracee, site - sizeof code, code, sizeof code) != sizeof code) {
+        return;
+    }
+    size_t size = movable_size(code, call->orig_rax);
+    uint64_t address = size == 0 ? 0 : allocate_trampoline(tracee, site);
+    if (address == 0) {
+        return;
+    }
+    uint8_t *moved = code + sizeof code - size;
+    uint8_t trampoline[TRAMPOLINE_BYTES] = {0};
+    uint64_t entry = LINUX_STUB_ADDRESS + base_load_u64(linux_stub + offsetof(Elf64_Ehdr, e_entry));
+    uint8_t *at = mempcpy(trampoline, moved, size);
+    at = mempcpy(mempcpy(at, "\x48\xb9", 2), &call->rip, 8); /* movabs $return, %rcx */
+    at = mempcpy(mempcpy(at, "\x49\xbb", 2), &entry, 8);     /* movabs $entry, %r11 */
+    memcpy(at, "\x41\xff\xe3", 3);                           /* jmp *%r11 */
+    moved[0] = 0xe9;
+    base_store_u32(moved + 1, (uint32_t)(address - (site - size + JUMP_BYTES)));
+    if (poke(tracee, address, trampoline, sizeof trampoline) &&
+        poke(tracee, site - sizeof code, code, sizeof code)) {
+        tracee->site_hits[site % sizeof tracee->site_hits] = 0;
+    }
+}

@@ -1,0 +1,119 @@
+/* Runs a thread to its next stop. Its state travels through the page if the tracee is stopped in
+ * the stub, and by ptrace otherwise. Calls whose results the stub predicted are handed out one by
+ * one, as if each had stopped, so the caller sees the same sequence either way. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/host/control.h"
+
+#include <assert.h>
+
+enum { SPIN_LENGTH_MAX = 4096 };
+
+static enum linux_stop run_until_stop(struct linux_tracee *tracee)
+{
+    for (uint32_t ticks = 0; ticks < LINUX_COMPUTE_SECONDS_MAX * (1000000 / LINUX_TICK_US);) {
+        int event = linux_control_resume(tracee, PTRACE_CONT);
+        if (event == LINUX_EVENT_ENTRY) {
+            return LINUX_STOP_CALL;
+        }
+        if (event == LINUX_EVENT_LOST) {
+            return LINUX_STOP_LOST;
+        }
+        if (linux_control_is_fault(tracee, &tracee->fault)) {
+            return tracee->arena->page->is_in_stub ? LINUX_STOP_CALL : LINUX_STOP_FAULT;
+        }
+        if (event != LINUX_TICK_SIGNAL) {
+            continue;
+        }
+        /* Searches get rarer and longer, so they cost a fixed share of an honest computation. */
+        ticks++;
+        uint32_t length = ticks * 32 < SPIN_LENGTH_MAX ? ticks * 32 : SPIN_LENGTH_MAX;
+        if (ticks > 1 && (ticks & (ticks - 1)) == 0 && linux_spin_park(tracee, length)) {
+            return LINUX_STOP_SPIN;
+        }
+    }
+    return LINUX_STOP_ENDLESS;
+}
+
+/* The stub can only return as a system call does, with the address in rcx and the flags in r11. */
+static bool can_resume_in_stub(const struct linux_tracee *tracee, const struct user_regs_struct *registers)
+{
+    return tracee->is_in_stub && registers->rcx == registers->rip && registers->r11 == registers->eflags &&
+           registers->gs_base == 0;
+}
+
+static enum linux_stop resume(struct linux_tracee *tracee, struct linux_context *context)
+{
+    struct linux_page *page = tracee->arena->page;
+    struct linux_context *replaced = NULL;
+    page->registers = context->registers;
+    page->registers.orig_rax = UINT64_MAX; /* The host skips the call that the tracee is stopped at. */
+    page->predicted_count = 0;
+    page->is_in_stub = false;
+    page->swaps_vectors = tracee->loaded != context;
+    if (!can_resume_in_stub(tracee, &context->registers)) {
+        if (!linux_control_load(tracee, context) ||
+            ptrace(PTRACE_SETREGS, tracee->pid, NULL, &page->registers) != 0) {
+            return LINUX_STOP_LOST;
+        }
+    } else if (page->swaps_vectors) {
+        linux_control_pack_vectors(tracee, context, page->new_vectors);
+        replaced = tracee->loaded;
+        tracee->loaded = context;
+    }
+    enum linux_stop stop = run_until_stop(tracee);
+    if (replaced) {
+        memcpy(replaced->vectors, page->old_vectors, tracee->arena->vector_bytes);
+        linux_context_sanitize_vectors(replaced);
+    }
+    tracee->is_in_stub =
+        page->is_in_stub && tracee->event == LINUX_EVENT_ENTRY && context->registers.gs_base == 0;
+    return stop;
+}
+
+static enum linux_stop hand_out_record(struct linux_tracee *tracee, struct user_regs_struct *registers,
+                                       uint32_t slot)
+{
+    struct linux_arena *arena = tracee->arena;
+    arena->record = &arena->page->records[slot];
+    arena->recorder = tracee;
+    arena->page->clock_ns = arena->record->clock_ns;
+    *registers = arena->record->registers;
+    registers->orig_rax = registers->rax;
+    registers->rip = registers->rcx;
+    registers->r11 = registers->eflags;
+    return LINUX_STOP_CALL;
+}
+
+bool linux_tracee_is_ahead(const struct linux_tracee *tracee)
+{
+    return tracee->is_ahead;
+}
+
+enum linux_stop linux_tracee_run(struct linux_tracee *tracee, struct linux_context *context, siginfo_t *fault)
+{
+    struct linux_arena *arena = tracee->arena;
+    struct linux_page *page = arena->page;
+    if (tracee->is_ahead) {
+        /* The emulation has caught up with one more call, and must agree with the stub. */
+        assert(tracee->loaded == context);
+        assert((int64_t)context->registers.rax == arena->record->result);
+    } else {
+        arena->recorder = NULL;
+        tracee->stop = resume(tracee, context);
+        tracee->stop_clock_ns = page->clock_ns;
+        tracee->record_slot = 0;
+        assert(page->predicted_count <= LINUX_PREDICTION_COUNT_MAX);
+    }
+    tracee->is_ahead = tracee->record_slot < page->predicted_count;
+    if (tracee->is_ahead || (tracee->stop == LINUX_STOP_CALL && page->is_in_stub)) {
+        return hand_out_record(tracee, &context->registers, tracee->record_slot++);
+    }
+    arena->recorder = NULL;
+    page->clock_ns = tracee->stop_clock_ns;
+    *fault = tracee->fault;
+    linux_control_get_registers(tracee, &context->registers);
+    if (tracee->stop == LINUX_STOP_CALL && arena->has_fast_path) {
+        linux_patch_site(tracee, &context->registers);
+    }
+    return tracee->stop;
+}
