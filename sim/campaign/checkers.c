@@ -61,7 +61,8 @@ static const char *describe(struct check_plan plan, bool is_brief, char out[CAMP
             char label[48];
             (void)snprintf(label, sizeof label, "%d %s", count, labels[i]);
             append(out, "; ", label);
-            append_names(out, is_brief && count > CHECK_COUNT / 2 ? 0 : groups[i]);
+            bool is_counted = is_brief && count > CHECK_COUNT / 2 && groups[i] != plan.unsupported;
+            append_names(out, is_counted ? 0 : groups[i]);
         }
     }
     return out;

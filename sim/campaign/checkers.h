@@ -20,7 +20,7 @@ uint64_t campaign_checkers_absent(struct check_plan plan);
 const char *campaign_checkers_names(uint64_t checkers, char out[CAMPAIGN_CHECKERS_TEXT_MAX]);
 /* "ran: ...; unsupported by the target: ...; disabled: ...", with every name. Returns `out`. */
 const char *campaign_checkers_text(struct check_plan plan, char out[CAMPAIGN_CHECKERS_TEXT_MAX]);
-/* One line for a terminal, which counts the largest group instead of listing it. */
+/* One line for a terminal, which only counts a majority that ran or was disabled. */
 void campaign_checkers_print(FILE *out, struct check_plan plan);
 
 #endif

@@ -29,7 +29,7 @@ catches() {
 }
 
 catches history R19 txn-conditions N03
-catches durability N435 N113 N132
+catches durability N435 L18 N132
 catches monotone N435 N410 R19
 catches store N435 N410 N113
 catches lease revocation-fence lease-attach lease-last-key

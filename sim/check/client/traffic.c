@@ -155,6 +155,7 @@ static struct seen_cluster *cluster_of(struct check_clients *clients, const stru
         return last;
     }
     struct seen_cluster *cluster = check_seen_cluster(clients, response->cluster_id, request->generation);
+    assert(cluster);
     if (cluster != last && request->incarnation >= member->incarnation) {
         *member = (struct seen_member){.cluster = cluster, .incarnation = request->incarnation};
     }
