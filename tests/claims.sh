@@ -23,7 +23,7 @@ is_planted() {
 
 claim=
 while read -r first rest; do
-    if [ "$first $(echo "$rest" | cut -d: -f1)" != "falls without" ]; then
+    if [ "$first $(echo "$rest" | cut -d: -f1)" != "depends on" ]; then
         claim=$first
         grep -qx "$claim" "${TMPDIR:-/tmp}/claims.$$" || {
             echo "claims: $claim: no scenario tests this claim"

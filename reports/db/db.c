@@ -169,8 +169,8 @@ struct report_db *report_db_new(const char *path, char error[REPORT_TEXT_MAX])
 {
     struct report_db *db = campaign_alloc(sizeof *db);
     if (!report_db_find_place(db, path)) {
-        (void)snprintf(error, REPORT_TEXT_MAX,
-                       "%s: found something else, expected a results file to replace, or none", path);
+        (void)snprintf(error, REPORT_TEXT_MAX, "%s: exists and is not a results file; refusing to replace it",
+                       path);
         report_db_drop(db);
         return NULL;
     }

@@ -28,7 +28,7 @@ void report_db_coverage_key(char out[17])
     (void)snprintf(out, 17, "%016" PRIx64, hash);
 }
 
-bool report_db_coverage_is_ours(sqlite3 *handle)
+bool report_db_coverage_is_compatible(sqlite3 *handle)
 {
     char key[17];
     sqlite3_stmt *row = NULL;

@@ -11,7 +11,7 @@
 /* A hash of the counter layout. */
 void report_db_coverage_key(char out[17]);
 /* Does the file use this build's layout? */
-bool report_db_coverage_is_ours(sqlite3 *handle);
+bool report_db_coverage_is_compatible(sqlite3 *handle);
 
 /* Pairs of varints: the distance to the next non-zero counter, and its value. */
 void report_db_coverage_write(const struct sim_coverage *coverage, struct base_buffer *out);

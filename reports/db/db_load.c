@@ -154,7 +154,7 @@ static void load_scenario(struct report_loaded *all, sqlite3_stmt *row)
                                                                 : NULL,
                                                 .note = loaded->words[WORD_NOTE][0],
                                                 .is_experiment = loaded->words[WORD_EXPERIMENT][0] != NULL};
-    if (loaded->words[WORD_ARMS][0] && report_db_coverage_is_ours(all->handle)) {
+    if (loaded->words[WORD_ARMS][0] && report_db_coverage_is_compatible(all->handle)) {
         loaded->scenario.arms = as_words(loaded->words[WORD_ARMS]);
     }
     load_expects(all->handle, id, loaded);

@@ -76,8 +76,8 @@ void report_db_reader_init(struct report_db_reader *reader, sqlite3 *handle)
                             " lease_margin_ns, armed FROM run WHERE scenario = ?"
                             " AND seed >= ? AND seed <= ? ORDER BY seed")};
     for (int i = 0; i < DB_LISTS; i++) {
-        bool is_ours = i != DB_COVERAGE || report_db_coverage_is_ours(handle);
-        reader->lists[i].rows = is_ours ? prepare(handle, lists[i]) : NULL;
+        bool is_compatible = i != DB_COVERAGE || report_db_coverage_is_compatible(handle);
+        reader->lists[i].rows = is_compatible ? prepare(handle, lists[i]) : NULL;
     }
 }
 
@@ -90,7 +90,7 @@ void report_db_reader_release(struct report_db_reader *reader)
     *reader = (struct report_db_reader){0};
 }
 
-/* Bind and rewind; NULL is none. */
+/* Rewinds and binds; `rows` may be NULL. */
 static void seek(sqlite3_stmt *rows, sqlite3_int64 scenario, uint64_t first, uint64_t last)
 {
     if (rows) {
@@ -124,7 +124,7 @@ void report_db_reader_reset(struct report_db_reader *reader)
     }
 }
 
-static enum check_judge judge_named(const char *name)
+static enum check_judge checker_named(const char *name)
 {
     for (int i = 0; i < CHECK_COUNT; i++) {
         if (strcmp(check_info((enum check_judge)i)->name, name) == 0) {
@@ -141,7 +141,7 @@ static void read_outcome(sqlite3_stmt *row, struct campaign_result *result)
     char judge[64];
     report_db_copy(row, 2, judge, sizeof judge);
     outcome->verdict = verdict > SCRIPT_INAPPLICABLE ? SCRIPT_UNJUDGED : (enum script_verdict)verdict;
-    outcome->violation = (struct check_violation){.judge = judge_named(judge),
+    outcome->violation = (struct check_violation){.judge = checker_named(judge),
                                                   .time_ns = report_db_number(row, 3),
                                                   .machine = (uint32_t)report_db_number(row, 4)};
     report_db_copy(row, 5, outcome->violation.sentence, sizeof outcome->violation.sentence);
@@ -165,7 +165,7 @@ static void read_outcome(sqlite3_stmt *row, struct campaign_result *result)
     }
 }
 
-/* The next row of this run in a list, for the call; NULL: there is none. */
+/* Returns this run's next row in a list, valid until the next call, or NULL. */
 static sqlite3_stmt *take(struct report_db_reader *reader, enum report_db_list list, sqlite3_int64 seed,
                           bool *is_taken)
 {
@@ -174,7 +174,7 @@ static sqlite3_stmt *take(struct report_db_reader *reader, enum report_db_list l
     if (*is_taken) {
         *has_row = report_db_next(row);
     }
-    while (*has_row && sqlite3_column_int64(row, 0) < seed) { /* Of no run. */
+    while (*has_row && sqlite3_column_int64(row, 0) < seed) { /* Skip orphaned rows. */
         *has_row = report_db_next(row);
     }
     *is_taken = *has_row && sqlite3_column_int64(row, 0) == seed;
@@ -222,7 +222,7 @@ bool report_db_reader_next(struct report_db_reader *reader, uint64_t *seed, stru
     return true;
 }
 
-/* free() for a text that is const to its users. */
+/* Frees a string that is exposed as const. */
 static void free_text(const char *text)
 {
     free((void *)(uintptr_t)text);

@@ -28,7 +28,7 @@ static void write_words(const char *what, const char *const *words, FILE *out)
 
 static void write_demands(const struct campaign_tally *tally, FILE *out)
 {
-    static const char *const classes[] = {"good", "bad", "open", "open"}; /* As the states are listed. */
+    static const char *const classes[] = {"good", "bad", "open", "open"}; /* Indexed by state. */
     for (size_t i = 0; i < campaign_demand_count(tally); i++) {
         struct campaign_demand demand;
         campaign_demand_get(tally, i, &demand);
@@ -44,11 +44,10 @@ static void write_metrics(const struct campaign_tally *tally, FILE *out)
     if (tally->metric_count == 0) {
         return;
     }
-    fputs(
-        "<div class=\"wide\" tabindex=\"0\" role=\"region\" aria-label=\"metrics\"><table><tr><th>metric</th>"
-        "<th>median</th><th>least</th><th>most</th><th>p90</th><th>p99</th><th class=\"text\">how often</th>"
-        "<th class=\"text\">by seed</th></tr>\n",
-        out);
+    fputs("<div class=\"wide\" tabindex=\"0\" role=\"region\" "
+          "aria-label=\"metrics\"><table><tr><th>metric</th><th>median</th><th>min</th><th>max</th><th>p90</"
+          "th><th>p99</th><th class=\"text\">distribution</th><th class=\"text\">by seed</th></tr>\n",
+          out);
     for (size_t i = 0; i < tally->metric_count; i++) {
         const struct campaign_metric *metric = &tally->metrics[i];
         struct campaign_quantiles all;
@@ -71,17 +70,16 @@ static void write_metrics(const struct campaign_tally *tally, FILE *out)
     fputs("</table></div>\n", out);
 }
 
-/* What few ask for: judges without work, coverage, the longest runs. */
+/* Collapsed details: unexercised checkers, coverage and the longest runs. */
 static void write_tail(const struct campaign *campaign, const struct campaign_tally *tally, FILE *out)
 {
     bool has_any = false;
     char time[32];
     campaign_text_time(tally->time_ns, time);
-    fprintf(
-        out,
-        "<details class=\"more\"><summary>more figures</summary>\n<p class=\"soft\">%s simulated · %" PRIu64
-        " events",
-        time, tally->events);
+    fprintf(out,
+            "<details class=\"more\"><summary>run statistics</summary>\n"
+            "<p class=\"soft\">%s simulated · %" PRIu64 " events",
+            time, tally->events);
     if (tally->lease_margin_ns != INT64_MAX) {
         fprintf(out, " · smallest lease margin %.6g s", (double)tally->lease_margin_ns / 1e9);
     }
@@ -92,7 +90,7 @@ static void write_tail(const struct campaign *campaign, const struct campaign_ta
     }
     for (int i = 0; i < CHECK_COUNT; i++) {
         if (tally->armed[i] == 0 && !(campaign_checkers_absent(tally->checkers) >> i & 1)) {
-            fprintf(out, "%s%s", has_any ? ", " : "<p class=\"soft\">These judges had nothing to judge: ",
+            fprintf(out, "%s%s", has_any ? ", " : "<p class=\"soft\">Checkers not exercised: ",
                     check_info((enum check_judge)i)->name);
             has_any = true;
         }
@@ -101,14 +99,14 @@ static void write_tail(const struct campaign *campaign, const struct campaign_ta
     struct campaign_coverage coverage = campaign_coverage(tally);
     if (coverage.on_roles > 0 || coverage.on_kinds > 0) {
         fprintf(out,
-                "<p class=\"soft\">Faults reached %" PRIu32 " of %" PRIu32 " roles they can, and %" PRIu32
-                " of %" PRIu32 " kinds of messages.</p>\n",
+                "<p class=\"soft\">Fault coverage: %" PRIu32 " of %" PRIu32
+                " fault and role pairs, and %" PRIu32 " of %" PRIu32 " fault and message type pairs.</p>\n",
                 coverage.on_roles, coverage.on_roles_possible, coverage.on_kinds, coverage.on_kinds_possible);
     }
     for (size_t i = 0; i < CAMPAIGN_LONGEST && tally->longest[i].events > 0; i++) {
         char *replay = report_text_replay(campaign, tally->scenario, tally->longest[i].seed);
         fprintf(out, "%s%" PRIu64 " events  ",
-                i == 0 ? "<p class=\"soft\">The longest runs:</p><pre tabindex=\"0\">" : "\n",
+                i == 0 ? "<p class=\"soft\">Longest runs:</p><pre tabindex=\"0\">" : "\n",
                 tally->longest[i].events);
         report_text_escape(out, replay);
         free(replay);
@@ -178,7 +176,7 @@ void report_html_scenarios(const struct campaign *campaign, FILE *out)
 
 /* --- coverage --- */
 
-/* A count; nothing where there can be none, and loud where there was none. */
+/* An impossible pair is blank; a zero is highlighted. */
 static void write_cell(uint64_t count, bool is_possible, FILE *out)
 {
     if (count > 0) {
@@ -234,7 +232,7 @@ static void write_frames(const struct campaign_tally *all, FILE *out)
     fputs("</table></div>\n", out);
 }
 
-/* All scenarios together: a gap is one that no run has closed. */
+/* Sums over all scenarios, so a gap is a pair that no run covered. */
 void report_html_coverage(const struct campaign *campaign, FILE *out)
 {
     struct campaign_tally *all = calloc(1, sizeof *all);
@@ -256,12 +254,13 @@ void report_html_coverage(const struct campaign *campaign, FILE *out)
     struct campaign_coverage sum = campaign_coverage(all);
     if (sum.on_roles > 0 || sum.on_kinds > 0) {
         fprintf(out,
-                "<h2 id=\"coverage\">What the faults have reached</h2>\n<section class=\"card\">\n<p>%" PRIu32
-                " of %" PRIu32 " pairs of a fault and a role, %" PRIu32 " of %" PRIu32
-                " of a fault and a kind of message. Gaps are marked; what cannot be is empty.</p>\n",
+                "<h2 id=\"coverage\">Fault coverage</h2>\n"
+                "<section class=\"card\">\n"
+                "<p>%" PRIu32 " of %" PRIu32 " fault and role pairs, %" PRIu32 " of %" PRIu32
+                " fault and message type pairs. Gaps are highlighted; impossible pairs are blank.</p>\n",
                 sum.on_roles, sum.on_roles_possible, sum.on_kinds, sum.on_kinds_possible);
         write_faults(all, out);
-        fputs("<details class=\"more\"><summary>by kind of message</summary>\n", out);
+        fputs("<details class=\"more\"><summary>by message type</summary>\n", out);
         write_frames(all, out);
         fputs("</details></section>\n", out);
     }

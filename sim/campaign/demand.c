@@ -88,14 +88,14 @@ static void judge_arms(const struct campaign_tally *tally, struct campaign_deman
         count++;
     }
     (void)snprintf(out->sentence, sizeof out->sentence, "arms: ");
-    bool has_idle = append_idle(tally, true, "these judges had nothing to check: ", out->sentence,
-                                sizeof out->sentence);
-    bool has_absent = append_idle(tally, false, has_idle ? "; these faults never happened: "
-                                                         : "these faults never happened: ",
-                                  out->sentence, sizeof out->sentence);
+    bool has_idle = append_idle(tally, true, "checkers not exercised: ", out->sentence, sizeof out->sentence);
+    bool has_absent =
+        append_idle(tally, false,
+                    has_idle ? "; faults not injected: " : "faults not injected: ", out->sentence,
+                    sizeof out->sentence);
     out->state = judge(tally, !has_idle && !has_absent);
     if (!has_idle && !has_absent) {
-        (void)snprintf(out->sentence, sizeof out->sentence, "arms: all %" PRIu32 " had their part", count);
+        (void)snprintf(out->sentence, sizeof out->sentence, "arms: all %" PRIu32 " were exercised", count);
     }
 }
 

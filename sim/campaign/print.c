@@ -50,7 +50,7 @@ static void print_what(FILE *out, const struct campaign_failure *failure)
         fprintf(out, "%s: %s\n", check_info(failure->judge)->name, failure->sentence);
         break;
     case CAMPAIGN_WRONG:
-        fprintf(out, "the script is wrong: %s\n", failure->sentence);
+        fprintf(out, "script error: %s\n", failure->sentence);
         break;
     case CAMPAIGN_UNJUDGED:
         fprintf(out, "not judged: %s\n", failure->sentence);
@@ -130,8 +130,9 @@ static void print_instead(const struct campaign_printer *printer, const struct c
     for (size_t i = 0; i < tally->sometimes_count; i++) {
         const struct campaign_failure *instead = tally->sometimes[i].instead;
         if (instead && instead->event_count > 0) {
-            fprintf(printer->out, "\n\"%s\" was never true; when seed %" PRIu64 " asked last\n", tally->sometimes[i].name,
-                    instead->seed);
+            fprintf(printer->out,
+                    "\n\"%s\" was never true; events before its last evaluation in seed %" PRIu64 ":\n",
+                    tally->sometimes[i].name, instead->seed);
             campaign_events_print(instead->events, instead->event_count, instead->event_count, printer->out);
             fprintf(printer->out, "replay it with\n  ");
             campaign_print_replay(printer->out, plan, tally->scenario, instead->seed);
@@ -178,12 +179,11 @@ static void print_figures(const struct campaign_printer *printer, const struct c
             "              simulated %s, %" PRIu64 " events, %" PRIu64 " messages, digest %016" PRIx64 "\n",
             time, tally->events, tally->cost.messages, tally->digest);
     if (tally->lease_margin_ns != INT64_MAX) {
-        fprintf(out, "              smallest margin of a lease %.6g s\n",
-                (double)tally->lease_margin_ns / 1e9);
+        fprintf(out, "              smallest lease margin %.6g s\n", (double)tally->lease_margin_ns / 1e9);
     }
     campaign_coverage_sum(out, tally);
     campaign_coverage_print(out, tally);
-    const char *lead = "              these judges had nothing to check:";
+    const char *lead = "              checkers not exercised:";
     bool has_any = false;
     for (int i = 0; i < CHECK_COUNT; i++) {
         if (tally->armed[i] == 0 && !(campaign_checkers_absent(tally->checkers) >> i & 1)) {
@@ -305,7 +305,7 @@ void campaign_print_claims(const struct campaign_printer *printer, const struct 
 /* Most campaigns leave some judge without work: who wants to know asks, with -v or arms. */
 static void print_unarmed(FILE *out, const struct campaign *campaign, uint64_t absent)
 {
-    const char *lead = "in all scenarios, these judges had nothing to check:";
+    const char *lead = "checkers not exercised in any scenario:";
     bool has_any = false;
     for (int judge = 0; judge < CHECK_COUNT; judge++) {
         uint64_t armed = 0;

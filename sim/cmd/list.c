@@ -46,18 +46,18 @@ static bool set_points(void *target, const char *value)
 }
 
 static const struct campaign_argument known[] = {
-    {"--filter", "TEXT", "scenarios whose name contains it", cmd_plan_set_filter, "a text"},
-    {"--tag", "TAG", "scenarios with this tag", cmd_plan_set_tag, "a tag"},
-    {"--claim", "ID", "scenarios that carry this claim", cmd_plan_set_claim, "a claim's id"},
-    {"--param", "NAME=VALUE", "override a param() of the scripts", cmd_plan_set_param, "name=value"},
+    {"--filter", "TEXT", "only scenarios whose name contains TEXT", cmd_plan_set_filter, "a string"},
+    {"--tag", "TAG", "only scenarios with this tag", cmd_plan_set_tag, "a tag"},
+    {"--claim", "ID", "only scenarios that test this claim", cmd_plan_set_claim, "a claim id"},
+    {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
     CMD_PLAN_SERVER,
-    {"--core", "FILE|exec:COMMAND", "say which scenarios apply to this core: each is tried once",
-     cmd_plan_set_core, "a shared object, or exec: and a command"},
-    {"--core-options", "TEXT", "what that core is told at each start", cmd_plan_set_core_options, "a text"},
+    {"--core", "FILE|exec:COMMAND", "show which scenarios apply to this core, by running each once",
+     cmd_plan_set_core, "a shared object or exec:COMMAND"},
+    {"--core-options", "TEXT", "options passed to the external core at each start", cmd_plan_set_core_options,
+     "a string"},
     {"--checks", NULL, "the checkers: property, class and required observations", set_checks, NULL},
-    {"--claims", NULL, "the promises of the documentation, and the mechanism that each needs", set_claims,
-     NULL},
-    {"--points", NULL, "the points at which a scenario may act", set_points, NULL},
+    {"--claims", NULL, "list the documented guarantees and the mechanism each depends on", set_claims, NULL},
+    {"--points", NULL, "list the injection points", set_points, NULL},
 };
 
 static void print_observations(const char *lead, uint32_t observations)
@@ -90,7 +90,7 @@ static void print_claims(void)
     for (size_t i = 0; (promise = campaign_promise(i)) != NULL; i++) {
         printf("%-24s %s\n", promise->id, promise->promise);
         if (promise->without[0] != '\0') {
-            printf("%-24s   falls without: %s\n", "", promise->without);
+            printf("%-24s   depends on: %s\n", "", promise->without);
         }
     }
 }

@@ -14,24 +14,24 @@
 #include <unistd.h>
 
 const struct cmd cmd_all[] = {
-    {"run", "run scenarios on many seeds and judge them", cmd_run},
-    {"fuzz", "break random worlds at random, and judge them", cmd_fuzz},
-    {"sweep", "run experiments over their grids, and draw their figures", cmd_sweep},
-    {"replay", "run one seed again and show what happened", cmd_replay},
-    {"trace", "print a run that replay --trace wrote down, or compare two", cmd_trace},
-    {"shrink", "make a failing run small, as a scenario of its own", cmd_shrink},
-    {"list", "list scenarios, or the judges", cmd_list},
-    {"init", "begin a folder of scenarios, with what an editor and CI need", cmd_init},
-    {"core", "check a core of your own, or begin one", cmd_core},
-    {"bench", "measure how fast the testbed is", cmd_bench},
-    {"report", "write a report of a results file", cmd_report},
-    {"merge", "put results files of several machines together", cmd_merge},
-    {"bundle", "pack a sweep's results with the scripts that made them", cmd_bundle},
-    {"verify", "make a bundle's runs again, and compare", cmd_verify},
-    {"check", "judge a recorded client history", cmd_check},
-    {"wal", "print and verify a segment of a member's log", cmd_wal},
-    {"help", "say this, or what a command or a topic is about", cmd_help},
-    {"version", "say which version this is", cmd_version},
+    {"run", "run and check scenarios on many seeds", cmd_run},
+    {"fuzz", "test random configurations under random faults", cmd_fuzz},
+    {"sweep", "run experiments over parameter grids and plot the results", cmd_sweep},
+    {"replay", "rerun one seed and show its events", cmd_replay},
+    {"trace", "print a trace written by replay --trace, or compare two", cmd_trace},
+    {"shrink", "reduce a failing run to a minimal scenario", cmd_shrink},
+    {"list", "list scenarios, checkers, claims or injection points", cmd_list},
+    {"init", "create a scenario project with editor and CI configuration", cmd_init},
+    {"core", "test an external core's adapter, or generate a skeleton", cmd_core},
+    {"bench", "benchmark the simulator", cmd_bench},
+    {"report", "generate reports from a results file", cmd_report},
+    {"merge", "combine the results files of several shards", cmd_merge},
+    {"bundle", "archive a sweep's results with its scripts", cmd_bundle},
+    {"verify", "rerun a bundle and compare the results", cmd_verify},
+    {"check", "check a recorded client history for linearizability", cmd_check},
+    {"wal", "print and verify a write-ahead log segment", cmd_wal},
+    {"help", "show help for a command or topic", cmd_help},
+    {"version", "print the version", cmd_version},
 };
 const unsigned cmd_count = sizeof cmd_all / sizeof cmd_all[0];
 
@@ -43,10 +43,9 @@ static int complain_unknown(const char *name)
     }
     const char *nearest = sim_nearest(name, names, cmd_count);
     if (nearest) {
-        fprintf(stderr, "faultline: found the command %s, expected %s?\n", name, nearest);
+        fprintf(stderr, "faultline: unknown command %s; did you mean %s?\n", name, nearest);
     } else {
-        fprintf(stderr, "faultline: found the command %s, expected one of those that faultline help lists\n",
-                name);
+        fprintf(stderr, "faultline: unknown command %s; see faultline help\n", name);
     }
     return CMD_WRONG;
 }

@@ -134,7 +134,7 @@ void cmd_plan_doubt(const struct cmd_plan *own, const struct campaign_plan *plan
     for (uint32_t i = 0; i < own->options.param_count; i++) {
         const char *name = own->options.params[i].name;
         if (!is_asked(plan, name)) {
-            fprintf(stderr, "--param: warning: found \"%s\", which no script asks for\n", name);
+            fprintf(stderr, "--param: warning: no script uses the parameter \"%s\"\n", name);
         }
     }
     const struct script_file *last = NULL;

@@ -39,21 +39,21 @@ void cmd_plan_doubt(const struct cmd_plan *own, const struct campaign_plan *plan
     CMD_PLAN_SERVER,                                                                                         \
         {"--checks", "LIST", "checkers to run: names, safety, liveness, timing, client; -NAME disables one", \
          cmd_plan_set_checks, "one comma-separated list"},                                                   \
-        {"--core", "FILE|exec:COMMAND", "run members on this core (scenarios/cores/README.md)",              \
-         cmd_plan_set_core, "a shared object, or exec: and a command"},                                      \
+        {"--core", "FILE|exec:COMMAND", "test an external core (scenarios/manual/adapters.md)",              \
+         cmd_plan_set_core, "a shared object or exec:COMMAND"},                                              \
     {                                                                                                        \
-        "--core-options", "TEXT", "what that core is told at each start", cmd_plan_set_core_options,         \
-            "a text"                                                                                         \
+        "--core-options", "TEXT", "options passed to the external core at each start",                       \
+            cmd_plan_set_core_options, "a string"                                                            \
     }
 
 /* And those that choose a part of a campaign. */
 #define CMD_PLAN_SHARD                                                                                       \
-    {"--shard", "I/N|auto",                                                                                  \
-     "the I-th of N parts of the work; auto: as Slurm, GitLab and others say, auto/N: of N",                 \
+    {"--shard", "I/N|auto", "run shard I of N; auto and auto/N take I from the CI system or scheduler",      \
      cmd_plan_set_shard, "I/N, with I from 1 to N, or auto"},                                                \
     {                                                                                                        \
-        "--costs", "DB", "deal shards by what runs cost in this earlier results file, the same one for all", \
-            cmd_plan_set_costs, "a file's name"                                                              \
+        "--costs", "DB",                                                                                     \
+            "balance shards by the run costs in this results file; give all shards the same file",           \
+            cmd_plan_set_costs, "a file name"                                                                \
     }
 
 /* Setters for struct campaign_argument; the target is a struct cmd_plan. */

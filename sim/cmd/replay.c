@@ -134,27 +134,29 @@ static bool set_markdown(void *target, const char *value)
 
 static const struct campaign_argument known[] = {
     {"--seed", "N", "the seed to replay", cmd_plan_set_seed, "a number"},
-    {"--scenario", "NAME", "the scenario of this name; all of PATH unless said", cmd_plan_set_scenario,
-     "a scenario's name"},
-    {"--param", "NAME=VALUE", "override a param() of the scripts", cmd_plan_set_param, "name=value"},
+    {"--scenario", "NAME", "only the scenario with this name (default: all in PATH)", cmd_plan_set_scenario,
+     "a scenario name"},
+    {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
     CMD_PLAN_CORE,
     {"--until", "TIME", "stop at this simulated time", set_until, "a duration such as 12.5s"},
-    {"--seed-time", "DURATION", "processor time the run may take; 60s unless said", set_seed_time,
+    {"--seed-time", "DURATION", "CPU time limit for the run (default: 60s)", set_seed_time,
      "a duration such as 90s"},
-    {"--disks", "FOLDER", "leave the members' directories there, for faultline wal", set_disks, "a folder"},
-    {"--trace", "FILE", "write every event to a file, for faultline trace", set_trace, "a file's name"},
-    {"--perfetto", "FILE", "write the run as a trace for ui.perfetto.dev; some 0.6 MiB a simulated second",
-     set_perfetto, "a file's name"},
-    {"--from", "TIME", "begin that trace at this simulated time", set_from, "a duration such as 12.5s"},
-    {"--html", "FILE", "draw the run as a page", set_html, "a file's name"},
-    {"--against", "TRACE", "mark in that page where it parts from this run, written by --trace", set_against,
-     "a file's name"},
+    {"--disks", "FOLDER", "save the members' data directories here, for faultline wal", set_disks,
+     "a folder"},
+    {"--trace", "FILE", "write every event to a file, for faultline trace", set_trace, "a file name"},
+    {"--perfetto", "FILE", "write a trace for ui.perfetto.dev (about 0.6 MiB per simulated second)",
+     set_perfetto, "a file name"},
+    {"--from", "TIME", "start the Perfetto trace at this simulated time", set_from,
+     "a duration such as 12.5s"},
+    {"--html", "FILE", "write an interactive HTML diagram of the run", set_html, "a file name"},
+    {"--against", "TRACE", "with --html, mark where the run diverges from this --trace file", set_against,
+     "a file name"},
     {"--export", "FILE",
-     "write the run for other tools, as the name ends: .csv, .edn (Jepsen), .mmd (Mermaid), .ndjson (etcd's Raft "
-     "trace checker), .shiviz; may be repeated",
+     "export by file extension: .csv, .edn (Jepsen), .mmd (Mermaid), .ndjson (etcd's TLA+ trace validation), "
+     ".shiviz; repeatable",
      set_export, "a name that ends in .csv, .edn, .mmd, .ndjson or .shiviz"},
-    {"--md", NULL, "print a bug report to paste into an issue", set_markdown, NULL},
-    {"-v", NULL, "every event", set_loud, NULL},
+    {"--md", NULL, "print a bug report in Markdown", set_markdown, NULL},
+    {"-v", NULL, "print every event", set_loud, NULL},
 };
 
 static void print_event(void *context, const struct sim_event *event)
@@ -412,7 +414,7 @@ static int write_files(struct replay *replay, const struct campaign_plan *plan)
     }
     if (plan->unit_count != 1) {
         fprintf(stderr,
-                "faultline replay: --%s: found %zu scenarios, expected one: say which with --scenario\n",
+                "faultline replay: --%s: found %zu scenarios, expected one; select it with --scenario\n",
                 replay->trace      ? "trace"
                 : replay->perfetto ? "perfetto"
                 : replay->html     ? "html"
@@ -582,16 +584,13 @@ int cmd_replay(int argc, char **argv)
     } else if (!replay->plan.options.has_seeds) {
         fprintf(stderr, "faultline replay: found no --seed, expected the seed to replay\n");
     } else if (replay->against && !replay->html) {
-        fprintf(stderr, "faultline replay: --against: found no --html, expected the page that compares\n");
+        fprintf(stderr, "faultline replay: --against requires --html\n");
     } else if (replay->from_ns > 0 && !replay->perfetto) {
-        fprintf(stderr,
-                "faultline replay: --from: found no --perfetto, expected the trace that begins there\n");
+        fprintf(stderr, "faultline replay: --from requires --perfetto\n");
     } else if (replay->until_ns > 0 && replay->from_ns >= replay->until_ns) {
-        fprintf(
-            stderr,
-            "faultline replay: --from: found a time not before that of --until, expected one before it\n");
+        fprintf(stderr, "faultline replay: --from must be earlier than --until\n");
     } else if (replay->is_markdown && replay->is_loud) {
-        fprintf(stderr, "faultline replay: found --md and -v, expected one of them\n");
+        fprintf(stderr, "faultline replay: --md and -v cannot be combined\n");
     } else {
         cmd_find_words(&arguments);
         replay->plan.options.paths = arguments.words;

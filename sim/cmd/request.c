@@ -17,8 +17,8 @@ static void add_if(struct report_words *words, const char *option, const char *v
     }
 }
 
-void cmd_asked_words(const char *command, const struct campaign_options *options, const char *costs,
-                     struct report_words *out)
+void cmd_request_words(const char *command, const struct campaign_options *options, const char *costs,
+                       struct report_words *out)
 {
     const struct campaign_plan_options *plan = &options->plan;
     char text[64];
@@ -99,8 +99,8 @@ static size_t count(const struct report_words *words, const char *option)
     return found;
 }
 
-bool cmd_asked_agree(const struct report_words *given, const struct report_words *stored,
-                     char error[REPORT_TEXT_MAX])
+bool cmd_request_agrees(const struct report_words *given, const struct report_words *stored,
+                        char error[REPORT_TEXT_MAX])
 {
     for (size_t i = 0; i < given->count; i++) {
         const struct report_word *word = &given->items[i];
@@ -124,8 +124,8 @@ bool cmd_asked_agree(const struct report_words *given, const struct report_words
     return true;
 }
 
-bool cmd_asked_is_complete(const struct report_words *given, const struct report_words *stored,
-                           char error[REPORT_TEXT_MAX])
+bool cmd_request_is_complete(const struct report_words *given, const struct report_words *stored,
+                             char error[REPORT_TEXT_MAX])
 {
     for (size_t i = 0; i < stored->count; i++) {
         const struct report_word *word = &stored->items[i];

@@ -6,13 +6,13 @@
 #include "reports/db/db_request.h"
 
 /* Lists the options in canonical form. `costs` is the argument of --costs, or NULL. */
-void cmd_asked_words(const char *command, const struct campaign_options *options, const char *costs,
-                     struct report_words *out);
+void cmd_request_words(const char *command, const struct campaign_options *options, const char *costs,
+                       struct report_words *out);
 /* Is every given option also in the stored campaign? If not, `error` names the difference. */
-bool cmd_asked_agree(const struct report_words *given, const struct report_words *stored,
-                     char error[REPORT_TEXT_MAX]);
+bool cmd_request_agrees(const struct report_words *given, const struct report_words *stored,
+                        char error[REPORT_TEXT_MAX]);
 /* Does `given` repeat every stored option? If not, `error` names the first that is missing. */
-bool cmd_asked_is_complete(const struct report_words *given, const struct report_words *stored,
-                           char error[REPORT_TEXT_MAX]);
+bool cmd_request_is_complete(const struct report_words *given, const struct report_words *stored,
+                             char error[REPORT_TEXT_MAX]);
 
 #endif

@@ -228,77 +228,75 @@ static bool set_trials(void *target, const char *value)
 }
 
 static const struct campaign_argument known[] = {
-    {"--seeds", "N|A..B", "seeds 1 to N, or A to B, of each scenario", cmd_plan_set_seeds,
-     "N from 1 on, or A..B upwards"},
-    {"--seed", "N", "this seed only", cmd_plan_set_seed, "a number"},
-    {"--jobs", "N", "worker processes; as many as processors unless said", set_jobs,
+    {"--seeds", "N|A..B", "run each scenario on seeds 1 to N, or A to B", cmd_plan_set_seeds,
+     "a positive number, or A..B with A <= B"},
+    {"--seed", "N", "run only this seed", cmd_plan_set_seed, "a number"},
+    {"--jobs", "N", "number of worker processes (default: available CPUs)", set_jobs,
      "a number from 1 to 1024"},
-    {"--time", "DURATION", "end after so much real time, such as 10min; runs under way do not count",
+    {"--time", "DURATION", "stop after this much real time, such as 10min; unfinished runs are discarded",
      set_time, "a duration such as 60s"},
-    {"--seed-time", "DURATION", "processor time a run may take, then it is not judged; 60s unless said",
+    {"--seed-time", "DURATION", "CPU time limit per run; a run that exceeds it is not judged (default: 60s)",
      set_seed_time, "a duration such as 90s"},
-    {"--filter", "TEXT", "scenarios whose name contains it", cmd_plan_set_filter, "a text"},
-    {"--tag", "TAG", "scenarios with this tag", cmd_plan_set_tag, "a tag"},
-    {"--claim", "ID", "scenarios that carry this claim", cmd_plan_set_claim, "a claim's id"},
-    {"--scenario", "NAME", "the scenario of this name", cmd_plan_set_scenario, "a scenario's name"},
-    {"--param", "NAME=VALUE", "override a param() of the scripts", cmd_plan_set_param, "name=value"},
+    {"--filter", "TEXT", "only scenarios whose name contains TEXT", cmd_plan_set_filter, "a string"},
+    {"--tag", "TAG", "only scenarios with this tag", cmd_plan_set_tag, "a tag"},
+    {"--claim", "ID", "only scenarios that test this claim", cmd_plan_set_claim, "a claim id"},
+    {"--scenario", "NAME", "only the scenario with this name", cmd_plan_set_scenario, "a scenario name"},
+    {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
     CMD_PLAN_CORE,
     CMD_PLAN_SHARD,
-    {"--verify", NULL, "run each seed twice; name the first event where two runs part", set_verify, NULL},
-    {"--claims", NULL, "say for each claim whether it held, with the figures that matter", set_claims, NULL},
-    {"--fail-fast", NULL, "stop at the first run that does not hold", set_fail_fast, NULL},
-    {"--json", "FILE", "write a report for programs", set_json, "a file's name"},
-    {"--db", "FILE", "put every run into an SQLite file", set_db, "a file's name"},
-    {"--resume", NULL, "go on with the campaign of the --db file, which knows what was asked for", set_resume,
+    {"--verify", NULL, "test determinism: run each seed twice and report the first divergence", set_verify,
      NULL},
+    {"--claims", NULL, "report the verdict and key metrics of each claim", set_claims, NULL},
+    {"--fail-fast", NULL, "stop at the first failing run", set_fail_fast, NULL},
+    {"--json", "FILE", "write a JSON report", set_json, "a file name"},
+    {"--db", "FILE", "store every run in an SQLite results file", set_db, "a file name"},
+    {"--resume", NULL, "resume the campaign in the --db file, with its stored options", set_resume, NULL},
     {"--resume-or-start", NULL,
      "resume if the results file holds exactly this campaign; start if there is none", set_resume_or_start,
      NULL},
-    {"--html", "FILE", "write a report for people, one page", set_html, "a file's name"},
+    {"--html", "FILE", "write an HTML report", set_html, "a file name"},
     {"--against", "DB", REPORT_TREND_HELP, set_against, REPORT_TREND_EXPECTED},
-    {"--junit", "FILE", "write a report as JUnit's XML", set_junit, "a file's name"},
-    {"--tap", NULL, "write TAP to standard output, and nothing else", set_tap, NULL},
-    {"-q", NULL, "only what failed", set_quiet, NULL},
-    {"-v", NULL, "all figures, all failures", set_loud, NULL},
+    {"--junit", "FILE", "write a JUnit XML report", set_junit, "a file name"},
+    {"--tap", NULL, "print TAP instead of the normal output", set_tap, NULL},
+    {"-q", NULL, "print only failures", set_quiet, NULL},
+    {"-v", NULL, "print all statistics and all distinct failures", set_loud, NULL},
 };
 
 static const struct campaign_argument known_to_sweep[] = {
-    {"-o", "FOLDER",
-     "leave tables (CSV, SQLite) and figures (SVG, PDF) there; runs that are there are not made again",
+    {"-o", "FOLDER", "write tables (CSV, SQLite) and figures (SVG, PDF) here; stored runs are reused",
      set_figures, "a folder"},
-    {"--tables", NULL, "leave tables there only, no figures", set_tables, NULL},
-    {"--trials", "N",
-     "runs of each point, with seeds 1 to N; fewer than the experiment's own leave medians open", set_trials,
-     "a number from 1 on"},
+    {"--tables", NULL, "write tables only; does not need gnuplot", set_tables, NULL},
+    {"--trials", "N", "run each grid point on seeds 1 to N; too few trials leave expectations open",
+     set_trials, "a positive number"},
     {"--until-sure", "N",
-     "twice as many trials for a point as long as chance may explain a verdict, up to N; with -o or --db",
-     set_sure, "a number from 1 to 1000000000"},
-    {"--seeds", "N|A..B", "seeds 1 to N, or A to B, of each point: an independent repeat", cmd_plan_set_seeds,
-     "N from 1 on, or A..B upwards"},
-    {"--seed", "N", "this seed only", cmd_plan_set_seed, "a number"},
-    {"--jobs", "N", "worker processes; as many as processors unless said", set_jobs,
+     "double a point's trials, up to N, until its confidence intervals decide; needs -o or --db", set_sure,
+     "a number from 1 to 1000000000"},
+    {"--seeds", "N|A..B", "run each grid point on seeds 1 to N, or A to B for an independent repeat",
+     cmd_plan_set_seeds, "a positive number, or A..B with A <= B"},
+    {"--seed", "N", "run only this seed", cmd_plan_set_seed, "a number"},
+    {"--jobs", "N", "number of worker processes (default: available CPUs)", set_jobs,
      "a number from 1 to 1024"},
-    {"--seed-time", "DURATION", "processor time a run may take, then it is not judged; 60s unless said",
+    {"--seed-time", "DURATION", "CPU time limit per run; a run that exceeds it is not judged (default: 60s)",
      set_seed_time, "a duration such as 90s"},
-    {"--filter", "TEXT", "points whose name (\"NAME [spread=5]\") contains it", cmd_plan_set_filter,
-     "a text"},
-    {"--tag", "TAG", "experiments with this tag", cmd_plan_set_tag, "a tag"},
-    {"--scenario", "NAME", "the experiment, or the point, of this name", cmd_plan_set_scenario,
-     "an experiment's name"},
-    {"--param", "NAME=VALUE", "override a param() of the scripts", cmd_plan_set_param, "name=value"},
+    {"--filter", "TEXT", "only grid points whose name (\"NAME [spread=5]\") contains TEXT",
+     cmd_plan_set_filter, "a string"},
+    {"--tag", "TAG", "only experiments with this tag", cmd_plan_set_tag, "a tag"},
+    {"--scenario", "NAME", "only the experiment or grid point with this name", cmd_plan_set_scenario,
+     "an experiment name"},
+    {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
     CMD_PLAN_CORE,
     CMD_PLAN_SHARD,
-    {"--fail-fast", NULL, "stop at the first run that does not hold", set_fail_fast, NULL},
-    {"--json", "FILE", "write a report for programs", set_json, "a file's name"},
-    {"--db", "FILE", "put every run into an SQLite file", set_db, "a file's name"},
-    {"--resume", NULL, "go on with the campaign of the --db file, or of -o", set_resume, NULL},
+    {"--fail-fast", NULL, "stop at the first failing run", set_fail_fast, NULL},
+    {"--json", "FILE", "write a JSON report", set_json, "a file name"},
+    {"--db", "FILE", "store every run in an SQLite results file", set_db, "a file name"},
+    {"--resume", NULL, "resume the campaign in the --db file or the -o folder", set_resume, NULL},
     {"--resume-or-start", NULL,
      "resume if the results file holds exactly this campaign; start if there is none", set_resume_or_start,
      NULL},
-    {"--html", "FILE", "write a report for people, one page", set_html, "a file's name"},
-    {"--junit", "FILE", "write a report as JUnit's XML", set_junit, "a file's name"},
-    {"-q", NULL, "only what failed", set_quiet, NULL},
-    {"-v", NULL, "all figures, all failures", set_loud, NULL},
+    {"--html", "FILE", "write an HTML report", set_html, "a file name"},
+    {"--junit", "FILE", "write a JUnit XML report", set_junit, "a file name"},
+    {"-q", NULL, "print only failures", set_quiet, NULL},
+    {"-v", NULL, "print all statistics and all distinct failures", set_loud, NULL},
 };
 
 static void on_scenario(void *context, const struct campaign *campaign, const struct campaign_tally *tally)
@@ -456,7 +454,7 @@ static void prepare(struct run *run, const struct campaign_arguments *arguments)
     run->campaign.recall = on_recall;
     run->campaign.must_stop = must_stop;
     if (run->words.count == 0) {
-        cmd_asked_words(run->command->name, &run->campaign, run->plan.costs_path, &run->words);
+        cmd_request_words(run->command->name, &run->campaign, run->plan.costs_path, &run->words);
     }
 }
 
@@ -466,7 +464,7 @@ static void explain_stop(const struct run *run, const struct campaign *campaign)
     fprintf(stderr, "faultline %s: stopped by %s after %" PRIu64 " run%s", run->command->name,
             campaign_stop_name(campaign->stopped), campaign->tallied, campaign->tallied == 1 ? "" : "s");
     for (size_t i = 0; i < campaign->undone_count; i++) {
-        fprintf(stderr, "%s \"%s\" seed %" PRIu64, i == 0 ? "; under way:" : ",",
+        fprintf(stderr, "%s \"%s\" seed %" PRIu64, i == 0 ? "; in flight:" : ",",
                 campaign->undone[i].scenario->name, campaign->undone[i].seed);
     }
     fprintf(stderr, "\n");
@@ -490,17 +488,17 @@ static void explain_stop(const struct run *run, const struct campaign *campaign)
 static void explain_nothing(const struct run *run)
 {
     const struct campaign_plan_options *plan = &run->plan.options;
-    char why[80] = "no run came to an end";
+    char why[80] = "no run finished";
     if (campaign_stop_signal() != 0) {
         return;
     }
     if (run->campaign.time_ns > 0) {
-        (void)snprintf(why, sizeof why, "the time was over before a run was");
+        (void)snprintf(why, sizeof why, "--time expired before any run finished");
     } else if (plan->shard_count > 0) {
-        (void)snprintf(why, sizeof why, "there is no seed for shard %u of %u", (unsigned)plan->shard,
+        (void)snprintf(why, sizeof why, "shard %u of %u has no seeds", (unsigned)plan->shard,
                        (unsigned)plan->shard_count);
     }
-    fprintf(stderr, "faultline %s: nothing was judged: %s\n", run->command->name, why);
+    fprintf(stderr, "faultline %s: nothing was checked: %s\n", run->command->name, why);
 }
 
 /* Write all that was asked for. false: something is missing, and was named. */
@@ -550,7 +548,7 @@ static int finish(struct run *run, const struct campaign *campaign)
         }
         campaign_print_sum(&run->printer, campaign);
         if (run->sure.most > 0) {
-            cmd_sure_tell(&run->sure, campaign, stdout);
+            cmd_sure_print(&run->sure, campaign, stdout);
         }
         if (run->command->says_speed && run->printer.volume != CAMPAIGN_QUIET) {
             print_speed(campaign);
@@ -592,7 +590,7 @@ static bool make_sure(struct run *run, char error[SCRIPT_TEXT_MAX])
     if (!run->db_path || run->plan.options.shard_count > 0) {
         (void)snprintf(error, SCRIPT_TEXT_MAX, "--until-sure: found %s, expected %s",
                        run->db_path ? "--shard" : "neither -o nor --db",
-                       run->db_path ? "all runs in one place" : "one, where runs are kept");
+                       run->db_path ? "an unsharded campaign" : "one of them, to store the runs");
         return false;
     }
     run->is_making_sure = true;
@@ -665,7 +663,7 @@ static int run_campaign(struct run *run)
 static bool take_asked(struct run *run, struct campaign_arguments *arguments)
 {
     const struct command *command = run->command;
-    char error[REPORT_TEXT_MAX] = "--resume: found no --db, expected the results file to go on with";
+    char error[REPORT_TEXT_MAX] = "--resume: found no --db, expected the results file to resume";
     struct report_words given = {0};
     if (!run->db_path && run->figures_path) {
         (void)snprintf(run->sweep_db, sizeof run->sweep_db, "%s/results.db", run->figures_path);
@@ -681,12 +679,12 @@ static bool take_asked(struct run *run, struct campaign_arguments *arguments)
     run->campaign.plan = run->plan.options;
     run->campaign.plan.paths = arguments->words;
     run->campaign.plan.path_count = arguments->word_count;
-    cmd_asked_words(command->name, &run->campaign, run->plan.costs_path, &given);
+    cmd_request_words(command->name, &run->campaign, run->plan.costs_path, &given);
     bool is_good = run->db_path && report_db_asked(run->db_path, &run->words, error) &&
-                   cmd_asked_agree(&given, &run->words, error);
+                   cmd_request_agrees(&given, &run->words, error);
     /* --resume inherits omitted options. That may surprise a user who typed a whole command. */
     if (is_good && (run->may_start || arguments->word_count > 0) &&
-        !cmd_asked_is_complete(&given, &run->words, error)) {
+        !cmd_request_is_complete(&given, &run->words, error)) {
         is_good = !run->may_start;
         if (is_good) {
             fprintf(stderr, "faultline %s: warning: %s, which still applies\n", command->name, error);

@@ -55,7 +55,7 @@ bool cmd_sure_grow(struct cmd_sure *sure, const struct campaign *campaign)
     return has_grown;
 }
 
-void cmd_sure_tell(const struct cmd_sure *sure, const struct campaign *campaign, FILE *out)
+void cmd_sure_print(const struct cmd_sure *sure, const struct campaign *campaign, FILE *out)
 {
     bool *is_open = find_open(campaign);
     size_t count = 0;

@@ -16,6 +16,6 @@ struct cmd_sure {
 /* Sets the trial counts for the next round. Returns false if none grew. */
 bool cmd_sure_grow(struct cmd_sure *sure, const struct campaign *campaign);
 /* Prints the points that remain undecided. */
-void cmd_sure_tell(const struct cmd_sure *sure, const struct campaign *campaign, FILE *out);
+void cmd_sure_print(const struct cmd_sure *sure, const struct campaign *campaign, FILE *out);
 
 #endif

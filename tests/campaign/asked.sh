@@ -35,7 +35,7 @@ awk '
         print "asked: found" $0 ", expected nothing"
         has_failed = 1
     }
-    /never requested|these judges|checkers|^[^ ]|^$/ { exit }
+    /never requested|checkers|^[^ ]|^$/ { exit }
     {
         rows++
         name = substr($0, 15, 16)

@@ -27,7 +27,7 @@ shape() {
     try "$@" | sed -E -e '1!{/^\[/!s/[0-9]+(\.[0-9]+)?/#/g;}' -e 's/found .*, expected/found …, expected/' \
         -e 's/^seeds: .*/seeds: …/' -e 's/^  +#s  .*/  #s …/' -e 's/digest .*/digest …/' \
         -e 's/^    (participant|Note over|[mc]#-).*/    …/' \
-        -e 's/(had nothing to check): .*/\1: …/' | uniq
+        -e 's/(not exercised[a-z ]*): .*/\1: …/' | uniq
 }
 
 {

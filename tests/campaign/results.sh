@@ -98,9 +98,9 @@ ends 2 run budget.lua --db "$work/theirs.db"
 
 # Nothing judged is not held.
 ends 3 run budget.lua --seeds 2 --shard 3/3
-says "nothing was judged"
+says "nothing was checked"
 ends 3 run endless.lua --time 1ms --jobs 1
-says "nothing was judged"
+says "nothing was checked"
 
 # What cannot be written is named, and all else is.
 if [ -w /dev/full ]; then

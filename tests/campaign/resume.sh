@@ -70,7 +70,7 @@ ends 1 report "$work/whole.db" -o "$work/whole-report.json"
 
 cut TERM $run --db "$work/term.db" --json "$work/half.json" --junit "$work/half.xml"
 is "the status of a campaign that found something and was stopped" 1 "$status"
-says "under way: \"in its own time\" seed"
+says "in flight: \"in its own time\" seed"
 grep -q '"runs": 20' "$work/half.json" || is "the JSON of half a campaign" "20 runs" "$(cat "$work/half.json")"
 grep -q '</testsuites>' "$work/half.xml" || is "the JUnit of half a campaign" "a whole file" "$(cat "$work/half.xml")"
 ends 1 report "$work/term.db" -o "$work/half.html"

@@ -69,7 +69,7 @@ grep -q '"parted":{"lines":\["","m' "$work/run.html" || is "a run that ends befo
 ends 2 replay held.lua --seed 5 --html "$work/run.html" --against "$work/other.trace"
 says "other.trace: found a run of seed 6, expected one of seed 5"
 ends 2 replay held.lua --seed 5 --against "$work/run.trace"
-says "--against: found no --html, expected the page that compares"
+says "--against requires --html"
 
 # Wherever a file ends too early, it says so.
 old=../reports/old/trace-c50f417.trace
