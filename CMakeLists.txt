@@ -72,6 +72,9 @@ endif()
 add_library(faultline_strict INTERFACE)
 target_link_libraries(faultline_strict INTERFACE faultline_flags)
 target_compile_options(faultline_strict INTERFACE -Wconversion -Wsign-conversion)
+# clang 19 includes these C++20 rules in -Wconversion, but in C an enumerator is an int.
+target_compile_options(faultline_strict INTERFACE
+    $<$<C_COMPILER_ID:Clang>:-Wno-enum-enum-conversion -Wno-enum-float-conversion>)
 
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(FAULTLINE_LUA REQUIRED IMPORTED_TARGET lua5.4)
@@ -132,6 +135,14 @@ add_subdirectory(sim)
 add_subdirectory(sim/server)
 add_subdirectory(reports)
 include(sim/compat/compat.cmake)
+
+# Generating machine code twice is wasted where only the program is linked. The core keeps it in any
+# case, because users link that library with other compilers.
+option(FAULTLINE_SLIM_LTO "Build faster; the simulator's libraries can then be linked only by the same gcc" OFF)
+if(FAULTLINE_SLIM_LTO AND CMAKE_INTERPROCEDURAL_OPTIMIZATION_RELEASE)
+    target_compile_options(faultline_sim PRIVATE -fno-fat-lto-objects)
+    target_compile_options(faultline_reports PRIVATE -fno-fat-lto-objects)
+endif()
 
 # The program: one file a command.
 include(sim/cmd/embedded.cmake)

@@ -26,7 +26,9 @@ mkdir -p "$folder"
 
 # build PROFILE
 build() {
-    cmake -S "$root" -B "$folder" -DCMAKE_BUILD_TYPE=Release -DBUILD_TESTING=OFF -DFAULTLINE_PROFILE="$1" &&
+    [ -n "$1$destination" ] && slim=OFF || slim=ON
+    cmake -S "$root" -B "$folder" -DCMAKE_BUILD_TYPE=Release -DBUILD_TESTING=OFF -DFAULTLINE_PROFILE="$1" \
+        -DFAULTLINE_SLIM_LTO="$slim" &&
         cmake --build "$folder" --target faultline -j "$(nproc)"
 }
 

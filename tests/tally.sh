@@ -37,7 +37,7 @@ check() {
         "${counts:+: $1 passed, $2 failed, $3 skipped}"
     sed -n 's/^ *skipped: /    skipped: /p' "$log"
     [ $result = FAIL ] || return 0
-    { grep -E -A 12 'error|FAIL|\*\*\*[^S]' "$log" || tail -n 40 "$log"; } | head -n 200
+    { grep -E -A 12 'error[: ]|FAIL|\*\*\*[^S]' "$log" || tail -n 40 "$log"; } | head -n 200
     echo "full output: $log"
     return 1
 }

@@ -73,7 +73,7 @@ static bool clear_date(const char *path)
     long from = is_good ? ftell(file) : 0;
     size_t size = is_good ? fread(block, 1, sizeof block, file) : 0;
     char *date = memmem(block, size, key, strlen(key));
-    if (date) {
+    if (is_good && date) {
         char *at = date + strlen(key);
         for (; at < block + size && *at != ')'; at++) {
             *at = isdigit((unsigned char)*at) ? '0' : *at;

@@ -283,6 +283,7 @@ void sim_network(struct sim_world *world, const struct sim_link_options *options
 /* The options in force between two machines (0, 0: everybody's). */
 void sim_link_options(struct sim_world *world, sim_machine_number a, sim_machine_number b,
                       struct sim_link_options *out);
+/* Deprecated: unused, and kept only because it was released. */
 bool sim_is_cut(const struct sim_world *world, sim_machine_number a, sim_machine_number b);
 
 /* --- clients --- */
@@ -341,6 +342,7 @@ void sim_client_disconnect(struct sim_world *world, sim_machine_number client);
 typedef void (*sim_lock_done)(void *context, enum base_status status, int64_t revision, bool is_unknown);
 uint64_t sim_client_lock(struct sim_world *world, sim_machine_number client, struct base_bytes name,
                          int64_t lease, uint64_t within_ns, sim_lock_done done, void *context);
+/* Deprecated: unused, and kept only because it was released. */
 void sim_client_lock_abandon(struct sim_world *world, sim_machine_number client, uint64_t lock);
 
 /* --- the end of a run --- */

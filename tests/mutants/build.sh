@@ -45,6 +45,8 @@ if [ -f build.ninja ]; then
 else
     link=$(cat CMakeFiles/faultline.dir/link.txt)
 fi
+# Link-time optimisation takes half a minute, but slim libraries cannot be linked without it.
+grep -q '^FAULTLINE_SLIM_LTO:.*=ON' CMakeCache.txt && lto=-flto=auto || lto=-fno-lto
 # shellcheck disable=SC2016 # eval expands $out.
 eval "$(printf '%s\n' "$link" | sed -e 's/ -Wl,--dependency-file=[^ ]*//' -e 's/ -Xlinker --dependency-file=[^ ]*//' \
-    -e 's| -o faultline | -o "$out/faultline" "$out"/patched/*.o |') -fno-lto"
+    -e 's| -o faultline | -o "$out/faultline" "$out"/patched/*.o |') $lto"
