@@ -1,0 +1,44 @@
+-- Steps that several reproductions share.
+local common = {}
+
+---Isolates a follower until it needs a snapshot, then heals. etcd keeps 5,000 entries in memory for
+---slow followers, but not across a restart. The cluster needs a small `snapshot_entries`.
+---@param c faultline.cluster
+---@param follower faultline.member
+function common.force_snapshot(c, follower)
+  c:isolate(follower)
+  local client = c:client { endpoints = c:leader() }
+  for i = 1, 12 do client:put("filler", i) end
+  sleep(200*ms)
+  for _, m in ipairs(c:members()) do
+    if m ~= follower then
+      m:crash()
+      m:restart()
+    end
+  end
+  c:await_leader()
+  c:heal()
+  c:await_healthy()
+end
+
+---Compacts a single member at a deletion, and crashes it at a random sync of its database.
+---The member needs a small compaction batch limit.
+---@param c faultline.cluster
+---@return integer revision of the deletion of key "a"
+function common.crash_in_compaction(c)
+  local client = c:client { timeout = 2*s }
+  for i = 1, random(2, 5) do client:put("a", i) end
+  local revision = client:delete("a")
+  sleep(200*ms)
+  local is_armed = true
+  at("after:syscall fdatasync /snap/db", { nth = random(2, 8) }, function(m)
+    if is_armed then m:crash() end
+  end)
+  client:compact(revision)
+  sleep(500*ms)
+  is_armed = false
+  if not c[1].alive then c[1]:restart() end
+  return revision
+end
+
+return common
