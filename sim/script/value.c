@@ -293,7 +293,7 @@ void script_read_value(lua_State *lua, int index, const struct script_path *path
 static _Noreturn void refuse_key(lua_State *lua, int index, const struct script_path *path,
                                  const struct script_key *keys, size_t key_count)
 {
-    const char *names[SCRIPT_KEYS_MAX];
+    const char *names[SCRIPT_KEYS_MAX] = {NULL};
     char known[768];
     char found[96];
     char name[256];
