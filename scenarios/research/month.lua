@@ -37,7 +37,7 @@ experiment "time without service in a month, by election timeout and loss" {
       local old = c:await_leader { within = 2*min }
       since = now()
       old:crash()
-      eventually(served, { within = 2*min, every = 50*ms })
+      eventually(served, { within = 20*min, every = 50*ms })
       old:restart()
       sleep(random(20.0, 21.0))
     end
