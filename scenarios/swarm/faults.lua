@@ -26,6 +26,7 @@ end
 
 -- Each does something to a member or to all, and may answer what undoes it.
 local kinds = {}
+faults.kinds = kinds
 
 -- May who votes change without a majority being at stake? A change needs all that a ruined disk,
 -- or an address that nobody knows yet, has left.
@@ -33,7 +34,7 @@ local function is_settled(swarm)
   return swarm.is_beyond or not (swarm.is_ruined or swarm.is_moving or swarm.is_changing)
 end
 
-local stages = { "raft", "storage", "apply", "lessor", "reads" }
+local stages = offers("internals") and { "raft", "storage", "apply", "lessor", "reads" } or {}
 
 -- Whoever was let in and found nobody to ask, or nobody who could be sure, or asked a member that did not know
 -- of it yet after a restart, holds a seat in the quorum: its operator starts it again.
@@ -42,6 +43,7 @@ local function asks_again(m)
   return exit:find("bootstrap: cannot fetch cluster info", 1, true) == 1
     or exit:find("bootstrap: no quorum confirms", 1, true) == 1
     or exit:find("bootstrap: error validating peerURLs: member count is unequal", 1, true) == 1
+    or exit:find("bootstrap: error validating peerURLs {", 1, true) == 1 -- Real etcd lists the members first.
 end
 
 -- A member that does not trust its disk any more stays away, and so does one that was
@@ -171,7 +173,7 @@ function kinds.stall(_, m, length) m:stall { timer = length } end
 function kinds.disk_stall(_, m, length) m:disk { stall = length } end
 
 function kinds.slow(_, m)
-  local stage = random(6) == 1 and "all" or choose(stages)
+  local stage = (random(6) == 1 or #stages == 0) and "all" or choose(stages)
   local factor = choose { 3, 10, 100 }
   if stage == "all" then
     m:slow(factor)

@@ -432,6 +432,11 @@ static void print_speed(const struct campaign *campaign)
 }
 
 /* Defaults, and what follows from what was said. */
+static const char *default_scenarios(const struct run *run)
+{
+    return cmd_find_scenarios(run->plan.options.server ? "swarm/servers.lua" : run->command->folder);
+}
+
 static void prepare(struct run *run, const struct campaign_arguments *arguments)
 {
     run->plan.options.paths = arguments->words;
@@ -674,7 +679,7 @@ static bool take_asked(struct run *run, struct campaign_arguments *arguments)
         return true;
     }
     if (run->may_start && arguments->word_count == 0 && command->folder) {
-        arguments->words[arguments->word_count++] = cmd_find_scenarios(command->folder);
+        arguments->words[arguments->word_count++] = default_scenarios(run);
     }
     run->campaign.plan = run->plan.options;
     run->campaign.plan.paths = arguments->words;
@@ -741,7 +746,7 @@ static int campaign_command(int argc, char **argv, const struct command *command
         fprintf(stderr, "faultline %s: found no PATH, expected scenario files or folders\n", command->name);
     } else {
         if (arguments.word_count == 0) {
-            arguments.words[arguments.word_count++] = cmd_find_scenarios(command->folder);
+            arguments.words[arguments.word_count++] = default_scenarios(run);
         }
         if (cmd_plan_use_core(&run->plan, command->name)) {
             prepare(run, &arguments);

@@ -31,7 +31,7 @@ end
 ---@param swarm swarm.state
 ---@param inject fun(m: faultline.member)
 function triggered.schedule(swarm, inject)
-  local point, is_double = choose(points), random(3) == 1
+  local point, is_double = choose(swarm.world.points or points), random(3) == 1
   local round, is_over = swarm.round, false
   at(point[1], { nth = random(point[2]) }, function(m, event)
     if is_over or swarm.round ~= round then return end
