@@ -22,6 +22,7 @@ add_dependencies(faultline_sim faultline_stub)
 
 set(sources
     dispatch.c
+    files/aio.c
     files/attributes.c
     files/directory.c
     files/handle.c
@@ -52,8 +53,10 @@ set(sources
     net/datagram.c
     net/interface.c
     net/message.c
+    net/netlink.c
     net/network.c
     net/options.c
+    net/rights.c
     net/socket.c
     net/tcp.c
     net/tcp_input.c
@@ -65,6 +68,7 @@ set(sources
     process/futex.c
     process/hints.c
     process/identity.c
+    process/instructions.c
     process/memory.c
     process/process.c
     process/scheduler.c

@@ -28,14 +28,30 @@ static const struct entry *entry_of(const struct linux_thread *thread)
     return thread->call < ENTRY_COUNT ? &entries[thread->call] : &unknown;
 }
 
+static uint32_t number_of(const char *name)
+{
+    uint32_t number = 0;
+    while (number < ENTRY_COUNT && !(entries[number].name && strcmp(entries[number].name, name) == 0)) {
+        number++;
+    }
+    return number;
+}
+
 bool linux_is_call_name(const char *name)
 {
-    for (uint32_t i = 0; i < ENTRY_COUNT; i++) {
-        if (entries[i].name && strcmp(entries[i].name, name) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return number_of(name) < ENTRY_COUNT;
+}
+
+void linux_kernel_hook_calls(struct linux_kernel *kernel, bool is_on)
+{
+    memset(&kernel->hooked, is_on ? 0xff : 0, sizeof kernel->hooked);
+}
+
+void linux_kernel_hook_call(struct linux_kernel *kernel, const char *name)
+{
+    static_assert(ENTRY_COUNT < 8 * sizeof kernel->hooked, "an unknown name sets a bit without an entry");
+    uint32_t number = number_of(name);
+    kernel->hooked.words[number / 64] |= UINT64_C(1) << number % 64;
 }
 
 /* Reads the program's memory directly, to keep the hook out of the digest. */
@@ -61,7 +77,7 @@ static bool call_hook(struct linux_thread *thread, const char *path, bool is_aft
     const struct linux_host *host = &thread->kernel->host;
     struct linux_call call = {
         entry_of(thread)->name, path, thread->process->pid, thread->tid, is_after, result};
-    return call.name && host->call(host->context, &call);
+    return call.name && host->call && host->call(host->context, &call);
 }
 
 bool linux_call_enter(struct linux_thread *thread)
@@ -80,7 +96,7 @@ bool linux_call_enter(struct linux_thread *thread)
         thread->file = linux_file_keep(linux_descriptor_file(thread->process, thread->arg[0].i32));
     }
     thread->kernel->usage.call_count++;
-    if (!thread->kernel->is_hooked) {
+    if (!linux_call_set_has(&thread->kernel->hooked, thread->call)) {
         return false;
     }
     char path[PATH_MAX];
@@ -113,7 +129,7 @@ bool linux_call_continue(struct linux_thread *thread)
 {
     struct linux_kernel *kernel = thread->kernel;
     char path[PATH_MAX];
-    bool is_hooked = kernel->is_hooked;
+    bool is_hooked = linux_call_set_has(&kernel->hooked, thread->call);
     if (is_hooked) {
         find_path(thread, path);
     }

@@ -153,6 +153,7 @@ void linux_kernel_clock_changed(struct linux_kernel *kernel)
 void linux_kernel_kill_all(struct linux_kernel *kernel)
 {
     linux_process_kill_all(kernel);
+    linux_rights_discard(kernel, NULL);
     kernel->is_paused = false;
     kernel->armed_ns = LINUX_NEVER; /* The host may discard the events of an ended incarnation. */
     linux_settle(kernel);
@@ -184,11 +185,6 @@ void linux_kernel_pause(struct linux_kernel *kernel, bool is_paused)
 {
     kernel->is_paused = is_paused;
     linux_settle(kernel);
-}
-
-void linux_kernel_hook_calls(struct linux_kernel *kernel, bool is_on)
-{
-    kernel->is_hooked = is_on && kernel->host.call;
 }
 
 uint64_t linux_kernel_digest(const struct linux_kernel *kernel)

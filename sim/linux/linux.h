@@ -77,7 +77,7 @@ struct linux_host {
     /* A spawned process exited with `status`, or by `signal` if that is not 0. Not reported for
      * kill_all and power_off. Called at the end of a run; may call anything but run and free. */
     void (*exited)(void *context, int pid, int status, int signal);
-    /* Before and after each system call, while linux_kernel_hook_calls is on. Returning true ends
+    /* Before and after each hooked system call: see linux_kernel_hook_calls. Returning true ends
      * the run at once, before the thread proceeds. */
     bool (*call)(void *context, const struct linux_call *call);
     void (*tap)(void *context, const struct linux_tap *tap); /* TCP streams. */
@@ -131,6 +131,8 @@ void linux_kernel_set_call_cost(struct linux_kernel *kernel, uint64_t cost_ns);
 void linux_kernel_set_thread_delays(struct linux_kernel *kernel, uint32_t ppm, uint64_t max_ns);
 /* Switching the hook changes neither the schedule nor the digest. */
 void linux_kernel_hook_calls(struct linux_kernel *kernel, bool is_on);
+/* Switches it on for one more call. Hooked calls are slower, so this beats hooking them all. */
+void linux_kernel_hook_call(struct linux_kernel *kernel, const char *name);
 /* Is this the name of an emulated system call? */
 bool linux_is_call_name(const char *name);
 
@@ -189,7 +191,7 @@ void linux_connection_close(struct linux_connection *connection);
 
 /* Covers every system call so far: time, thread, place, result and data. */
 uint64_t linux_kernel_digest(const struct linux_kernel *kernel);
-/* The distinct unsupported requests so far, such as "io_setup" or "ioctl 0x8912"; NULL after the
+/* The distinct unsupported requests so far, such as "shmget" or "fcntl 1024"; NULL after the
  * last. Probes that every runtime falls back from (rseq, clone3, IPv6) are not listed. */
 const char *linux_kernel_unsupported(const struct linux_kernel *kernel, uint32_t slot);
 bool linux_kernel_is_listening(const struct linux_kernel *kernel, uint16_t port);

@@ -2,10 +2,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/linux/support.h"
 
+#include <asm/hwcap2.h>
+#include <sys/auxv.h>
+
 static const char *const cases[] = {"contents",    "names",     "attributes",    "locks",    "mappings",
                                     "descriptors", "epoll",     "select",        "clocks",   "threads",
                                     "processes",   "signals",   "interruptions", "identity", "connecting",
-                                    "streams",     "datagrams", "unix_names"};
+                                    "streams",     "datagrams", "unix_names",    "rights",   "interfaces",
+                                    "aio",         "timers",    "shared_memory", "hot_calls"};
 
 enum { CASE_COUNT = sizeof cases / sizeof cases[0] };
 
@@ -97,6 +101,8 @@ Test(linux_calls, cases_cover_every_handler)
     for (int i = 0; i < CASE_COUNT; i++) {
         rig_free(simulate(cases[i], (struct linux_options){.seed = 1}, tick_off)->rig);
     }
+    /* Natively, sync would flush all of the host's disks; test_storage.c checks its effect. */
+    rig_free(simulate("persist sync", (struct linux_options){.seed = 1}, tick_off)->rig);
     for (size_t i = 0; i < sizeof unseen / sizeof unseen[0]; i++) {
         cr_expect_null(unseen[i], "no case calls %s", unseen[i]);
     }
@@ -112,4 +118,12 @@ Test(linux_calls, digest_depends_on_neither_hook_nor_fast_path)
         rig_free(fast);
         rig_free(slow);
     }
+}
+
+Test(linux_calls, the_fast_path_is_taken_where_the_host_allows)
+{
+    struct rig_machine *machine = simulate("hot_calls", (struct linux_options){.seed = 1}, NULL);
+    struct linux_usage usage = linux_kernel_usage(machine->kernel);
+    cr_assert_eq(usage.stop_count < usage.call_count, (getauxval(AT_HWCAP2) & HWCAP2_FSGSBASE) != 0);
+    rig_free(machine->rig);
 }

@@ -49,16 +49,22 @@ Test(linux_storage, power_loss_does_what_a_journalling_file_system_may)
     cr_assert(torn_counts[0] > 0 && torn_counts[1] > 0);
 }
 
-Test(linux_storage, write_back_makes_everything_durable_within_a_minute)
+static void expect_all_durable(const char *line, uint64_t after_ns)
 {
-    struct rig_machine *machine = support_start(1, "guest persist");
-    rig_run(machine->rig, NULL, 61 * RIG_SECOND);
+    struct rig_machine *machine = support_start(1, line);
+    rig_run(machine->rig, NULL, after_ns);
     rig_power_cycle(machine);
     static const char *const paths[] = {"/data/torn", "/data/stored", "/data/replaced", "/data/last"};
     for (int i = 0; i < 4; i++) {
         cr_assert_eq(count_in(machine, paths[i], 'n'), 4096);
     }
     rig_free(machine->rig);
+}
+
+Test(linux_storage, sync_or_a_minute_makes_everything_durable)
+{
+    expect_all_durable("guest persist sync", RIG_SECOND);
+    expect_all_durable("guest persist", 61 * RIG_SECOND);
 }
 
 static bool after_third_sync(struct rig_machine *machine, const struct linux_call *call)
@@ -73,7 +79,7 @@ Test(linux_storage, the_hook_stops_at_a_call)
 {
     struct rig_machine *machine = support_start(1, "guest append");
     machine->rig->hook = after_third_sync;
-    linux_kernel_hook_calls(machine->kernel, true);
+    linux_kernel_hook_call(machine->kernel, "fdatasync");
     cr_assert(rig_run(machine->rig, &machine->rig->is_stopped, RIG_SECOND));
     cr_assert_eq(count_in(machine, LOG, 'n'), 3000);
     rig_power_cycle(machine);

@@ -47,6 +47,19 @@ Test(linux_supervisor, the_seed_decides_randomness_and_schedule)
     rig_free(second->rig);
 }
 
+Test(linux_supervisor, the_seed_decides_the_cxx_random_device)
+{
+    long draws[3];
+    for (int i = 0; i < 3; i++) {
+        struct rig_machine *machine = &rig_new((struct linux_options){.seed = i / 2})->machines[1];
+        rig_spawn(machine, GUEST "_random_device", "guest");
+        support_finish(machine);
+        draws[i] = atol(machine->output.data);
+        rig_free(machine->rig);
+    }
+    cr_assert(draws[0] == draws[1] && draws[0] != draws[2]);
+}
+
 Test(linux_supervisor, a_spin_loop_is_left_repeatably)
 {
     struct rig_machine *first = completed(1, "guest spin");
@@ -82,7 +95,7 @@ Test(linux_supervisor, unsupported_requests_are_listed_once)
     struct rig_machine *machine = support_start(1, "guest unsupported");
     linux_kernel_mount(machine->kernel, "/mounted/guest", GUEST, false);
     support_finish(machine);
-    cr_assert_str_eq(linux_kernel_unsupported(machine->kernel, 0), "io_setup");
+    cr_assert_str_eq(linux_kernel_unsupported(machine->kernel, 0), "inotify_init1");
     cr_assert_str_eq(linux_kernel_unsupported(machine->kernel, 1), "system call 9999");
     cr_assert_str_eq(linux_kernel_unsupported(machine->kernel, 2),
                      "execve of /mounted/guest, which is not an allowed program");

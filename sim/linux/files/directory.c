@@ -29,7 +29,10 @@ static void add_mounted(struct linux_handle *handle, const struct linux_mount *m
         }
         (void)closedir(directory);
     }
-    add_entry(handle, basename(mount->path));
+    const char *name = basename(mount->path);
+    if (strncmp(mount->path, path, strlen(path)) == 0) {
+        add_entry(handle, name);
+    }
 }
 
 static int compare_names(const void *a, const void *b)

@@ -12,6 +12,8 @@
 
 #define LINUX_FILE_BYTES_MAX (UINT64_C(1) << 32)
 
+struct linux_aio;
+
 struct linux_volume {
     struct linux_kernel *kernel;
     struct sim_disk *disk;
@@ -111,7 +113,7 @@ int64_t linux_node_read(const struct linux_node *node, uint64_t offset, void *by
 int64_t linux_host_read(const char *host_path, uint64_t offset, void *bytes, size_t size);
 bool linux_mount_translate(const struct linux_mount *mount, const char *path, char host_path[PATH_MAX]);
 
-/* --- name.c, handle.c, directory.c, lock.c --- */
+/* --- name.c, handle.c, directory.c, lock.c, aio.c --- */
 
 /* Creates what a node with mode 0 names, and updates the node. */
 int linux_node_create(struct linux_node *node, uint32_t mode);
@@ -123,6 +125,8 @@ uint64_t linux_handle_size(const struct linux_handle *handle);
 void linux_file_path(struct linux_file *file, char path[PATH_MAX]);
 /* Starts or continues a sync. May also return LINUX_BLOCKED. */
 int64_t linux_handle_sync(struct linux_thread *thread, struct linux_handle *handle);
+/* Unlinks and frees a context of io_setup. */
+void linux_aio_remove(struct linux_aio **link);
 void linux_directory_forget(struct linux_handle *handle);
 int64_t linux_locks_control(struct linux_thread *thread, int command);
 /* The owner is a process or a handle. `handle` may be NULL. */

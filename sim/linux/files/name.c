@@ -2,6 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
+#include <sys/mman.h>
+
 static int check_length(const struct linux_node *node, size_t extra)
 {
     if (strlen(linux_node_name(node)) + extra > SIM_DISK_NAME_LENGTH_MAX) {
@@ -157,4 +159,19 @@ int64_t linux_sys_readlinkat(struct linux_thread *thread)
     return error < 0 ? error
                      : linux_return_bytes(thread, thread->arg[2].u64, target,
                                           linux_min(strlen(target), thread->arg[3].u32));
+}
+
+/* A file on the private volume, whose name lasts only for this call. */
+int64_t linux_sys_memfd_create(struct linux_thread *thread)
+{
+    struct linux_node node;
+    int error = linux_resolve(thread->kernel, NULL, "/", "memfd:", LINUX_MAY_BE_NEW, &node);
+    error = error < 0 ? error : linux_node_create(&node, S_IFREG | 0777);
+    if (error < 0) {
+        return error;
+    }
+    struct linux_handle *handle = linux_handle_open(thread->kernel, &node, O_RDWR);
+    sim_disk_erase(node.volume->disk, linux_node_name(&node));
+    return linux_descriptor_add(thread->process, &handle->file,
+                                thread->arg[1].u32 & MFD_CLOEXEC ? O_CLOEXEC : 0);
 }

@@ -61,6 +61,8 @@ void linux_lookup(struct linux_kernel *kernel, struct linux_node *node)
         node->size = sim_disk_file_size(node->volume->disk, node->file);
     } else if (name[0] == '\0') {
         node->mode = S_IFDIR | 0700;
+    } else if (strncmp(node->path, "/dev/fd/", strlen("/dev/fd/")) == 0) {
+        node->mode = S_IFCHR | 0666;
     } else if (node->volume == &files->root) {
         const struct linux_mount *mount = files->mounts;
         while (mount && !look_on_host(mount, node)) {

@@ -31,10 +31,17 @@ static void populate(struct linux_kernel *kernel)
         {"/dev/stdin", S_IFCHR | 0666, ""},
         {"/dev/stdout", S_IFCHR | 0666, ""},
         {"/dev/stderr", S_IFCHR | 0666, ""},
+        {"/dev/fd", S_IFDIR | 0500, ""},
         {"/dev/shm", S_IFDIR | 0777, ""},
         {"/etc/passwd", S_IFREG | 0644, "root:x:0:0::/:/bin/sh\nserver:x:1000:1000::/tmp:/bin/sh\n"},
         {"/etc/group", S_IFREG | 0644, "root:x:0:\nserver:x:1000:\n"},
         {"/etc/nsswitch.conf", S_IFREG | 0644, "passwd: files\ngroup: files\nhosts: files\n"},
+        {"/proc/loadavg", S_IFREG | 0444, "0.00 0.00 0.00 1/1 1\n"},
+        {"/proc/meminfo", S_IFREG | 0444,
+         "MemTotal: 4194304 kB\nMemFree: 2097152 kB\nMemAvailable: 2097152 kB\nBuffers: 0 kB\nCached: 0 "
+         "kB\nSwapTotal: 0 kB\nSwapFree: 0 kB\n"},
+        {"/proc/mounts", S_IFREG | 0444,
+         "/dev/vda / ext4 rw 0 0\n/dev/vdb " LINUX_DISK_PATH " ext4 rw 0 0\n"},
         {"/proc/self/exe", S_IFLNK | 0777, ""},
         {"/proc/sys/net/core/somaxconn", S_IFREG | 0444, "4096\n"},
         {"/run", S_IFDIR | 0777, ""},
@@ -123,6 +130,17 @@ uint64_t linux_files_next(const struct linux_kernel *kernel)
     return kernel->files && !kernel->is_off ? kernel->files->write_back_ns : LINUX_NEVER;
 }
 
+/* Returns whether anything may still be unsynced. */
+static bool write_back(struct linux_volume *volume)
+{
+    bool has_stores = false;
+    for (struct linux_inode *inode = volume->inodes; inode; inode = inode->next) {
+        linux_mirror_collect(inode, 0, LINUX_FILE_BYTES_MAX);
+        has_stores = has_stores || inode->has_stores;
+    }
+    return sim_disk_write_back(volume->disk) || has_stores;
+}
+
 void linux_files_run(struct linux_kernel *kernel)
 {
     struct linux_files *files = kernel->files;
@@ -130,13 +148,7 @@ void linux_files_run(struct linux_kernel *kernel)
         return;
     }
     if (linux_files_next(kernel) <= linux_now(kernel)) {
-        bool has_stores = false;
-        for (struct linux_inode *inode = files->data.inodes; inode; inode = inode->next) {
-            linux_mirror_collect(inode, 0, LINUX_FILE_BYTES_MAX);
-            has_stores = has_stores || inode->has_stores;
-        }
-        bool is_dirty = sim_disk_write_back(files->data.disk) || has_stores;
-        files->write_back_ns = is_dirty ? linux_now(kernel) + WRITE_BACK_NS : LINUX_NEVER;
+        files->write_back_ns = write_back(&files->data) ? linux_now(kernel) + WRITE_BACK_NS : LINUX_NEVER;
     }
     sim_disk_settle(files->data.disk);
 }
@@ -167,6 +179,19 @@ void linux_kernel_disk_done(struct linux_kernel *kernel, uint64_t token, enum di
         }
     }
     linux_settle(kernel);
+}
+
+int64_t linux_sys_sync(struct linux_thread *thread)
+{
+    struct linux_volume *volume = &thread->kernel->files->data;
+    if (!volume->disk) {
+        return 0;
+    }
+    int64_t result = linux_handle_sync(thread, &(struct linux_handle){.mode = S_IFDIR, .volume = volume});
+    for (int round = 0; round < 2 && result == 0; round++) { /* The first only ages recent changes. */
+        (void)write_back(volume);
+    }
+    return result == -EIO && thread->call == SYS_sync ? 0 : result;
 }
 
 /* --- the simulator's access --- */

@@ -48,7 +48,7 @@ static uint64_t allocate_trampoline(struct linux_tracee *tracee, uint64_t site)
     return 0;
 }
 
-static bool poke(struct linux_tracee *tracee, uint64_t address, const uint8_t *code, size_t size)
+bool linux_tracee_poke(struct linux_tracee *tracee, uint64_t address, const uint8_t *code, size_t size)
 {
     bool is_done = true;
     for (size_t at = 0; at < size && is_done; at += 8) {
@@ -80,8 +80,8 @@ void linux_patch_site(struct linux_tracee *tracee, const struct user_regs_struct
     memcpy(at, "\x41\xff\xe3", 3);                           /* jmp *%r11 */
     moved[0] = 0xe9;
     base_store_u32(moved + 1, (uint32_t)(address - (site - size + JUMP_BYTES)));
-    if (poke(tracee, address, trampoline, sizeof trampoline) &&
-        poke(tracee, site - sizeof code, code, sizeof code)) {
+    if (linux_tracee_poke(tracee, address, trampoline, sizeof trampoline) &&
+        linux_tracee_poke(tracee, site - sizeof code, code, sizeof code)) {
         tracee->site_hits[site % sizeof tracee->site_hits] = 0;
     }
 }

@@ -86,6 +86,8 @@ int64_t linux_tracee_call(struct linux_tracee *tracee, uint64_t number, const ui
 /* These return how many bytes were accessible. */
 size_t linux_tracee_read(struct linux_tracee *tracee, uint64_t address, void *bytes, size_t size);
 size_t linux_tracee_write(struct linux_tracee *tracee, uint64_t address, const void *bytes, size_t size);
+/* Writes into read-only code. `size` is a multiple of 8. */
+bool linux_tracee_poke(struct linux_tracee *tracee, uint64_t address, const uint8_t *code, size_t size);
 uint64_t linux_tracee_cpu_ns(const struct linux_tracee *tracee);
 bool linux_tracee_is_lost(struct linux_tracee *tracee);
 

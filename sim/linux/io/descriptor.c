@@ -203,6 +203,10 @@ int64_t linux_sys_fcntl(struct linux_thread *thread)
     case F_OFD_SETLK:
     case F_OFD_SETLKW:
         return linux_locks_control(thread, command);
+    case F_SET_RW_HINT:
+        return 0;
+    case F_GETPIPE_SZ:
+        return S_ISFIFO(thread->file->type->mode) ? LINUX_PIPE_BYTES : -EBADF;
     case F_SETPIPE_SZ: /* As when the user's quota is used up. */
         return -EPERM;
     default:

@@ -113,5 +113,6 @@ struct linux_file *linux_device_open(struct linux_process *process, const char *
             return linux_file_keep(linux_descriptor_file(process, fd));
         }
     }
-    return NULL;
+    bool is_number = strlen(name) <= 5 && name[strspn(name, "0123456789")] == '\0';
+    return is_number ? linux_file_keep(linux_descriptor_file(process, atoi(name))) : NULL;
 }

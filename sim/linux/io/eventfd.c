@@ -56,3 +56,10 @@ int64_t linux_sys_eventfd2(struct linux_thread *thread)
     counter->is_semaphore = flags & EFD_SEMAPHORE;
     return linux_descriptor_add(thread->process, &counter->file, flags);
 }
+
+void linux_eventfd_signal(struct linux_file *file)
+{
+    if (file && file->type->write == counter_write) {
+        (void)counter_write(file, &(struct linux_io){.bytes = (uint8_t[8]){1}, .size = 8});
+    }
+}

@@ -18,6 +18,7 @@ struct linux_thread;
 
 enum {
     LINUX_DESCRIPTOR_COUNT_MAX = 65536,
+    LINUX_PIPE_BYTES = 65536,
     LINUX_STREAM_BYTES = 1 << 20, /* The largest buffer of any pipe or socket. */
     LINUX_READABLE = POLLIN | POLLRDNORM,
     LINUX_WRITABLE = POLLOUT | POLLWRNORM,
@@ -34,6 +35,8 @@ struct linux_io {
     int flags;                     /* MSG_PEEK and the like. */
     struct linux_address *address; /* A datagram's destination or source, or NULL. */
     size_t lost_bytes;             /* Of a datagram that did not fit. */
+    struct linux_rights *rights;   /* Descriptors that travel with the bytes, or NULL. */
+    bool accepts_rights;
 };
 
 /* `read` and `write` never block; they return a count or -errno. Any function may be NULL. */
@@ -104,8 +107,10 @@ void linux_epoll_forget(struct linux_file *file);
 /* The reading end of a pipe that holds these bytes and has no writer. */
 struct linux_file *linux_pipe_of(struct linux_kernel *kernel, struct base_bytes bytes);
 struct linux_file *linux_output_open(struct linux_kernel *kernel, int pid, int stream);
-/* `name` is the part after "/dev/". NULL if there is no such device. */
+/* `name` is the part after "/dev/" or "/dev/fd/". NULL if there is no such device. */
 struct linux_file *linux_device_open(struct linux_process *process, const char *name, int flags);
+/* Adds 1 if the file is an eventfd. */
+void linux_eventfd_signal(struct linux_file *file);
 void linux_signalfd_notify(struct linux_process *process);
 
 #endif

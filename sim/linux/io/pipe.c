@@ -2,8 +2,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
-enum { PIPE_BYTES = 65536 };
-
 struct pipe_end {
     struct linux_file file;
     struct pipe_end *other; /* NULL once that is closed. */
@@ -17,7 +15,7 @@ static int64_t pipe_read(struct linux_file *file, struct linux_io *io)
     if (size == 0) {
         return end->other && io->size > 0 ? -EAGAIN : 0;
     }
-    bool was_full = end->bytes.size + PIPE_BUF > PIPE_BYTES;
+    bool was_full = end->bytes.size + PIPE_BUF > LINUX_PIPE_BYTES;
     linux_queue_pop(&end->bytes, size);
     if (end->other && was_full) {
         linux_file_notify(&end->other->file, LINUX_WRITABLE);
@@ -31,7 +29,7 @@ static int64_t pipe_write(struct linux_file *file, struct linux_io *io)
     if (io->size == 0 || !reader) {
         return io->size == 0 ? 0 : -EPIPE;
     }
-    size_t size = linux_min(io->size, PIPE_BYTES - reader->bytes.size);
+    size_t size = linux_min(io->size, LINUX_PIPE_BYTES - reader->bytes.size);
     if (size < linux_min(io->size, PIPE_BUF)) { /* Small writes are atomic. */
         return -EAGAIN;
     }
@@ -49,7 +47,7 @@ static uint32_t pipe_poll(struct linux_file *file)
     if (!end->other) {
         return LINUX_WRITABLE | POLLERR;
     }
-    return end->other->bytes.size + PIPE_BUF <= PIPE_BYTES ? LINUX_WRITABLE : 0;
+    return end->other->bytes.size + PIPE_BUF <= LINUX_PIPE_BYTES ? LINUX_WRITABLE : 0;
 }
 
 static size_t pipe_available(struct linux_file *file)

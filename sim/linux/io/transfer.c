@@ -2,6 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
+#include <sys/uio.h>
+
 enum { FILE_CHUNK_BYTES = 1 << 26 };
 
 struct spans {
@@ -93,7 +95,8 @@ static int64_t transfer(struct linux_thread *thread, bool writes, struct spans s
         result = transfer_chunk(thread, writes, spans, io);
         *done += result > 0 ? (uint64_t)result : 0;
         io->offset += io->size;
-        goes_on = result > 0 && *done < total && (wants_all || result == FILE_CHUNK_BYTES);
+        goes_on = result > 0 && *done < total && !(io->accepts_rights && io->rights) &&
+                  (wants_all || result == FILE_CHUNK_BYTES);
     }
     if (result == -EAGAIN && may_block) {
         result = linux_await_file(thread, writes, -EAGAIN);
@@ -119,6 +122,12 @@ int64_t linux_transfer_vector(struct linux_thread *thread, bool writes, struct l
 static int64_t read_or_write(struct linux_thread *thread, bool writes)
 {
     uint32_t call = thread->call;
+    if (call == SYS_preadv2 || call == SYS_pwritev2) {
+        if (thread->arg[5].i32 & ~(RWF_HIPRI | RWF_DSYNC | RWF_SYNC)) {
+            return -EOPNOTSUPP;
+        }
+        call = thread->arg[3].i64 == -1 ? SYS_readv : SYS_preadv;
+    }
     bool is_both = call == SYS_preadv || call == SYS_pwritev;
     struct linux_io io = {.has_offset = is_both || call == SYS_pread64 || call == SYS_pwrite64,
                           .offset = thread->arg[3].u64};
@@ -142,8 +151,9 @@ int64_t linux_sys_write(struct linux_thread *thread)
 {
     struct linux_handle *handle = linux_handle_of(thread->file);
     int64_t count = handle && thread->is_retry ? (int64_t)thread->wait.progress : read_or_write(thread, true);
-    int64_t result =
-        count > 0 && handle && (handle->file.flags & O_DSYNC) ? linux_handle_sync(thread, handle) : 0;
+    bool is_durable = (thread->file->flags & O_DSYNC) ||
+                      (thread->call == SYS_pwritev2 && (thread->arg[5].i32 & (RWF_DSYNC | RWF_SYNC)));
+    int64_t result = count > 0 && handle && is_durable ? linux_handle_sync(thread, handle) : 0;
     return result < 0 ? result : count;
 }
 

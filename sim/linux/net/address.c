@@ -4,12 +4,14 @@
 
 #include "core/base/hash.h"
 
+#include <linux/netlink.h>
 #include <sys/un.h>
 
 union raw_address {
     struct sockaddr_storage any;
     struct sockaddr_in inet;
     struct sockaddr_un local;
+    struct sockaddr_nl netlink;
 };
 
 enum { PATH_OFFSET = offsetof(struct sockaddr_un, sun_path) };
@@ -57,6 +59,9 @@ int linux_address_in(struct linux_thread *thread, struct linux_span span, struct
     if (linux_socket_of(thread->file)->local.family == AF_UNIX) {
         return decode_unix(thread, &raw.local, size, address);
     }
+    if (linux_socket_of(thread->file)->local.family == AF_NETLINK) {
+        return address->family == AF_NETLINK ? 0 : -EINVAL;
+    }
     address->ip = ntohl(raw.inet.sin_addr.s_addr);
     address->ip = address->ip == INADDR_ANY && thread->call != SYS_bind ? INADDR_LOOPBACK : address->ip;
     address->port = ntohs(raw.inet.sin_port);
@@ -77,6 +82,9 @@ int linux_address_out(struct linux_thread *thread, uint64_t to, uint64_t size_at
         raw.inet.sin_port = htons(address->port);
         raw.inet.sin_addr.s_addr = htonl(address->ip);
         size = sizeof raw.inet;
+    } else if (address->family == AF_NETLINK) {
+        raw.netlink.nl_pid = address->port;
+        size = sizeof raw.netlink;
     } else if (address->family == AF_UNIX) {
         memcpy(raw.local.sun_path, address->path, sizeof raw.local.sun_path);
         size = PATH_OFFSET + address->path_size;

@@ -15,7 +15,8 @@ static bool has_room(const struct linux_socket *socket)
     return socket->received.size < LINUX_STREAM_BYTES;
 }
 
-static void enqueue(struct linux_socket *socket, const struct linux_address *source, struct base_bytes bytes)
+void linux_datagram_enqueue(struct linux_socket *socket, const struct linux_address *source,
+                            struct base_bytes bytes)
 {
     struct envelope envelope = {bytes.size, *source};
     linux_queue_push(&socket->received, &envelope, sizeof envelope);
@@ -36,7 +37,7 @@ void linux_udp_receive(struct linux_kernel *kernel, const struct linux_packet *p
         socket->error = ECONNREFUSED;
         linux_file_notify(&socket->file, POLLERR);
     } else if (!(packet->flags & LINUX_RST) && has_room(socket)) {
-        enqueue(socket, &from, packet->data);
+        linux_datagram_enqueue(socket, &from, packet->data);
     }
 }
 
@@ -53,7 +54,7 @@ static int send_udp(struct linux_socket *socket, const struct linux_address *to,
     if (IN_MULTICAST(to->ip) || to->ip == INADDR_BROADCAST) {
         return linux_unsupported(socket->file.kernel, ENETUNREACH, "multicast and broadcast");
     }
-    int error = linux_socket_take_error(socket, ensure_port(socket));
+    int error = linux_socket_take_error(socket, 0);
     struct linux_packet packet = {.flags = LINUX_UDP,
                                   .source = linux_network_source(socket, to->ip),
                                   .destination = to->ip,
@@ -66,8 +67,9 @@ static int send_udp(struct linux_socket *socket, const struct linux_address *to,
     return error;
 }
 
-static int send_unix(struct linux_socket *socket, const struct linux_address *to, struct base_bytes bytes)
+static int send_unix(struct linux_socket *socket, const struct linux_address *to, struct linux_io *io)
 {
+    struct base_bytes bytes = {io->bytes, io->size};
     if (to->family == AF_UNSPEC || bytes.size > UNIX_BYTES_MAX) {
         return to->family == AF_UNSPEC ? -ENOTCONN : -EMSGSIZE;
     }
@@ -76,7 +78,8 @@ static int send_unix(struct linux_socket *socket, const struct linux_address *to
     if (!receiver || !has_room(receiver)) {
         return receiver ? -EAGAIN : -ECONNREFUSED;
     }
-    enqueue(receiver, socket->is_bound ? &socket->local : &(struct linux_address){0}, bytes);
+    linux_datagram_enqueue(receiver, socket->is_bound ? &socket->local : &(struct linux_address){0}, bytes);
+    linux_rights_attach(receiver, io, sizeof(struct envelope) + bytes.size);
     return 0;
 }
 
@@ -90,7 +93,11 @@ static int64_t datagram_write(struct linux_file *file, struct linux_io *io)
         io->flags |= MSG_NOSIGNAL;
         return -EPIPE;
     }
-    int error = socket->local.family == AF_INET ? send_udp(socket, to, bytes) : send_unix(socket, to, bytes);
+    int error = socket->local.family == AF_UNIX ? send_unix(socket, to, io) : ensure_port(socket);
+    if (error == 0 && socket->local.family != AF_UNIX) {
+        error = socket->local.family == AF_INET ? send_udp(socket, to, bytes)
+                                                : linux_netlink_answer(socket, bytes);
+    }
     return error < 0 ? error : (int64_t)io->size;
 }
 
@@ -110,6 +117,7 @@ static int64_t datagram_read(struct linux_file *file, struct linux_io *io)
     if (!has_room(socket)) {
         linux_file_notify(socket->partner ? &socket->partner->file : file, LINUX_WRITABLE);
     }
+    (void)linux_rights_detach(socket, io, sizeof envelope + envelope.size);
     linux_queue_pop(&socket->received, io->flags & MSG_PEEK ? 0 : sizeof envelope + envelope.size);
     return (int64_t)size;
 }

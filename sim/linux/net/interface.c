@@ -6,8 +6,6 @@
 #include <net/if_arp.h>
 #include <sys/ioctl.h>
 
-enum { INTERFACE_COUNT = 2 };
-
 #define NETWORK_MASK UINT32_C(0xff000000)
 
 static const struct {
@@ -15,7 +13,7 @@ static const struct {
     short flags;
     int mtu;
     unsigned short hardware;
-} interfaces[INTERFACE_COUNT] = {
+} interfaces[LINUX_INTERFACE_COUNT] = {
     {"lo", IFF_UP | IFF_RUNNING | IFF_LOOPBACK, 65536, ARPHRD_LOOPBACK},
     {"eth0", IFF_UP | IFF_RUNNING | IFF_BROADCAST, 1500, ARPHRD_ETHER},
 };
@@ -31,7 +29,8 @@ static void set_address(struct ifreq *answer, uint32_t ip)
     memcpy(&answer->ifr_addr, &address, sizeof address);
 }
 
-static bool describe(const struct linux_kernel *kernel, int slot, uint32_t request, struct ifreq *answer)
+bool linux_interface_describe(const struct linux_kernel *kernel, int slot, uint32_t request,
+                              struct ifreq *answer)
 {
     uint32_t ip = ip_of(kernel, slot);
     memset(answer, 0, sizeof *answer);
@@ -65,14 +64,14 @@ static bool describe(const struct linux_kernel *kernel, int slot, uint32_t reque
 static int list_interfaces(struct linux_thread *thread, uint64_t address)
 {
     struct ifconf list;
-    struct ifreq answers[INTERFACE_COUNT];
+    struct ifreq answers[LINUX_INTERFACE_COUNT];
     if (linux_copy_struct(thread, address, &list, sizeof list) < 0) {
         return -EFAULT;
     }
-    for (int slot = 0; slot < INTERFACE_COUNT; slot++) {
-        (void)describe(thread->kernel, slot, SIOCGIFADDR, &answers[slot]);
+    for (int slot = 0; slot < LINUX_INTERFACE_COUNT; slot++) {
+        (void)linux_interface_describe(thread->kernel, slot, SIOCGIFADDR, &answers[slot]);
     }
-    size_t size = list.ifc_buf ? linux_min(INTERFACE_COUNT, (size_t)list.ifc_len / sizeof answers[0]) *
+    size_t size = list.ifc_buf ? linux_min(LINUX_INTERFACE_COUNT, (size_t)list.ifc_len / sizeof answers[0]) *
                                      sizeof answers[0]
                                : sizeof answers;
     int error = linux_copy_out_optional(thread, (uintptr_t)list.ifc_buf, answers, size);
@@ -86,10 +85,10 @@ int64_t linux_interface_control(struct linux_thread *thread)
     if (request == SIOCGIFCONF) {
         return list_interfaces(thread, address);
     }
-    for (int slot = 0; slot < INTERFACE_COUNT; slot++) {
+    for (int slot = 0; slot < LINUX_INTERFACE_COUNT; slot++) {
         struct ifreq question;
         struct ifreq answer;
-        if (!describe(thread->kernel, slot, request, &answer)) {
+        if (!linux_interface_describe(thread->kernel, slot, request, &answer)) {
             return linux_unsupported(thread->kernel, ENOTTY, "ioctl %#x", request);
         }
         if (linux_copy_struct(thread, address, &question, sizeof question) < 0) {

@@ -42,37 +42,55 @@ int64_t linux_sys_recvfrom(struct linux_thread *thread)
                                                                            : received_size(count, &io);
 }
 
-static int64_t transfer_message(struct linux_thread *thread, bool sends, uint64_t at, int flags)
+/* struct msghdr. */
+struct header {
+    struct linux_span name; /* Only 32 bits of its size count. */
+    struct linux_span vector;
+    struct linux_span control;
+    int flags;
+};
+
+static int64_t send_message(struct linux_thread *thread, const struct header *header, struct linux_io *io)
 {
-    struct msghdr header;
-    struct linux_address address = {0};
-    struct linux_io io = {.flags = flags, .address = &address};
-    if (linux_copy_struct(thread, at, &header, sizeof header) < 0) {
-        return -EFAULT;
+    int error = header->name.address != 0 && (uint32_t)header->name.size != 0
+                    ? linux_address_in(thread, header->name, io->address)
+                    : 0;
+    if (error == 0 && header->control.size > 0 && thread->wait.progress == 0) {
+        error = linux_rights_in(thread, header->control, io);
     }
-    if (sends && header.msg_controllen > 0) {
-        return linux_unsupported(thread->kernel, EOPNOTSUPP, "sendmsg with control messages");
-    }
-    struct linux_span name = {(uintptr_t)header.msg_name, header.msg_namelen};
-    int64_t count = check_flags(thread, flags);
-    if (count == 0 && sends && name.address != 0 && name.size != 0) {
-        count = linux_address_in(thread, name, &address);
-    }
-    count =
-        count < 0
-            ? count
-            : linux_transfer_vector(thread, sends,
-                                    (struct linux_span){(uintptr_t)header.msg_iov, header.msg_iovlen}, &io);
-    if (count < 0 || sends) {
+    return error < 0 ? error : linux_transfer_vector(thread, true, header->vector, io);
+}
+
+static int64_t receive_message(struct linux_thread *thread, uint64_t at, const struct header *header,
+                               struct linux_io *io)
+{
+    int64_t count = linux_transfer_vector(thread, false, header->vector, io);
+    if (count < 0) {
         return count;
     }
-    int control_size_and_flags[3] = {0, 0, io.lost_bytes > 0 ? MSG_TRUNC : 0};
-    if (linux_address_out(thread, name.address, at + offsetof(struct msghdr, msg_namelen), &address) < 0 ||
-        linux_copy_out(thread, at + offsetof(struct msghdr, msg_controllen), control_size_and_flags,
-                       sizeof control_size_and_flags) < 0) {
+    int flags = (io->lost_bytes > 0 ? MSG_TRUNC : 0) | (io->flags & MSG_CMSG_CLOEXEC);
+    int control_size = linux_rights_out(thread, header->control, io, &flags);
+    int tail[3] = {control_size, 0, flags};
+    if (control_size < 0 ||
+        linux_address_out(thread, header->name.address, at + offsetof(struct header, name.size),
+                          io->address) < 0 ||
+        linux_copy_out(thread, at + offsetof(struct header, control.size), tail, sizeof tail) < 0) {
         return -EFAULT;
     }
-    return received_size(count, &io);
+    return received_size(count, io);
+}
+
+static int64_t transfer_message(struct linux_thread *thread, bool sends, uint64_t at, int flags)
+{
+    struct header header;
+    struct linux_io io = {.flags = flags, .address = &(struct linux_address){0}, .accepts_rights = !sends};
+    int64_t result =
+        linux_copy_struct(thread, at, &header, sizeof header) < 0 ? -EFAULT : check_flags(thread, flags);
+    if (result == 0) {
+        result = sends ? send_message(thread, &header, &io) : receive_message(thread, at, &header, &io);
+    }
+    linux_rights_free(io.rights);
+    return result;
 }
 
 int64_t linux_sys_sendmsg(struct linux_thread *thread)

@@ -10,7 +10,9 @@
 #include <netinet/in.h>
 #include <sys/queue.h>
 
-enum { LINUX_SEGMENT_BYTES = 1 << 16, LINUX_SOCKET_PATH_BYTES = 108 };
+enum { LINUX_SEGMENT_BYTES = 1 << 16, LINUX_SOCKET_PATH_BYTES = 108, LINUX_INTERFACE_COUNT = 2 };
+
+struct ifreq;
 
 struct linux_address {
     int family; /* AF_UNSPEC if there is none. */
@@ -105,6 +107,7 @@ struct linux_network {
     uint64_t id_count;
     uint32_t port_count;
     struct linux_queue loopback; /* Encoded packets, each after its size. */
+    struct linux_rights *rights;
     struct base_buffer packet;
     TAILQ_HEAD(, linux_connection) connections;
     bool has_news; /* For one of the connections. */
@@ -154,6 +157,24 @@ int linux_address_out(struct linux_thread *thread, uint64_t to, uint64_t size_at
                       const struct linux_address *address);
 void linux_options_init(struct linux_socket *socket);
 int64_t linux_interface_control(struct linux_thread *thread);
+/* Returns false for an unknown request. */
+bool linux_interface_describe(const struct linux_kernel *kernel, int slot, uint32_t request,
+                              struct ifreq *answer);
+
+/* --- rights.c --- */
+
+/* Reads a control message into io->rights, which the caller frees. Returns 0 or -errno. */
+int linux_rights_in(struct linux_thread *thread, struct linux_span span, struct linux_io *io);
+/* Installs io->rights, and returns the size of their control message or -errno. */
+int linux_rights_out(struct linux_thread *thread, struct linux_span span, const struct linux_io *io,
+                     int *flags);
+/* Moves io->rights to the last `size` bytes of the receiver's queue. */
+void linux_rights_attach(struct linux_socket *receiver, struct linux_io *io, size_t size);
+/* Before `size` bytes leave the queue: takes their rights, and returns how many may leave. */
+size_t linux_rights_detach(struct linux_socket *receiver, struct linux_io *io, size_t size);
+/* Closes what is in flight to a socket, or to any if that is NULL. */
+void linux_rights_discard(struct linux_kernel *kernel, const struct linux_socket *receiver);
+void linux_rights_free(struct linux_rights *rights);
 
 /* --- protocols --- */
 
@@ -163,6 +184,9 @@ void linux_tcp_fire_timers(struct linux_kernel *kernel);
 void linux_network_abort(struct linux_kernel *kernel);
 void linux_tcp_update(struct linux_socket *socket);
 void linux_udp_receive(struct linux_kernel *kernel, const struct linux_packet *packet);
+void linux_datagram_enqueue(struct linux_socket *socket, const struct linux_address *source,
+                            struct base_bytes bytes);
+int linux_netlink_answer(struct linux_socket *socket, struct base_bytes request);
 void linux_unix_pair(struct linux_socket *a, struct linux_socket *b);
 void linux_unix_shutdown(struct linux_socket *socket);
 void linux_unix_close(struct linux_file *file);

@@ -204,7 +204,7 @@ int linux_network_bind(struct linux_socket *socket, const struct linux_address *
     if (local.ip != INADDR_ANY && !linux_network_is_local(kernel, local.ip)) {
         return -EADDRNOTAVAIL;
     }
-    if (local.family == AF_INET && local.port == 0) {
+    if (local.family != AF_UNIX && local.port == 0) {
         local.port = linux_network_free_port(kernel);
     }
     for (const struct linux_socket *other = LIST_FIRST(&kernel->network.bound); other;

@@ -2,6 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
+#include <linux/netlink.h>
+
 enum { TYPE_MASK = 0xf, BACKLOG_MAX = 4096 };
 
 struct linux_socket *linux_socket_new(struct linux_kernel *kernel, int family, int type, int flags)
@@ -65,6 +67,7 @@ void linux_socket_release(struct linux_socket *socket)
         LIST_REMOVE(socket, in_bound);
         socket->is_bound = false;
     }
+    linux_rights_discard(socket->file.kernel, socket);
     linux_queue_release(&socket->received);
 }
 
@@ -80,7 +83,7 @@ int64_t linux_socket_read_stream(struct linux_socket *socket, struct linux_io *i
     if (socket->received.size == 0) {
         return linux_socket_take_error(socket, socket->is_read_shut ? 0 : -EAGAIN);
     }
-    size_t size = linux_queue_peek(&socket->received, io->bytes, io->size);
+    size_t size = linux_rights_detach(socket, io, linux_queue_peek(&socket->received, io->bytes, io->size));
     linux_queue_pop(&socket->received, io->flags & MSG_PEEK ? 0 : size);
     return (int64_t)size;
 }
@@ -112,8 +115,11 @@ static int check_kind(struct linux_thread *thread)
     if (thread->arg[1].i32 & ~(TYPE_MASK | O_NONBLOCK | O_CLOEXEC)) {
         return -EINVAL;
     }
-    if (family == AF_INET6 || family == AF_NETLINK) {
-        return -EAFNOSUPPORT; /* Resolvers probe for these. */
+    if (family == AF_INET6) {
+        return -EAFNOSUPPORT; /* Every runtime probes for it. */
+    }
+    if (family == AF_NETLINK && protocol == NETLINK_ROUTE && (type == SOCK_RAW || type == SOCK_DGRAM)) {
+        return 0;
     }
     if (family != AF_INET && family != AF_UNIX) {
         return linux_unsupported(thread->kernel, EAFNOSUPPORT, "socket family %d", family);

@@ -49,6 +49,7 @@ static int64_t unix_write(struct linux_file *file, struct linux_io *io)
         return io->size == 0 ? 0 : -EAGAIN;
     }
     linux_queue_push(&socket->partner->received, io->bytes, size);
+    linux_rights_attach(socket->partner, io, size);
     linux_file_notify(&socket->partner->file, LINUX_READABLE);
     return (int64_t)size;
 }

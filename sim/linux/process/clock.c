@@ -170,8 +170,9 @@ static int64_t sleep_for(struct linux_thread *thread, uint64_t duration, uint64_
     if (!thread->is_retry) {
         /* Go's monitor thread polls every 20 us while a timer is due, which would be half of an idle
          * server's calls. Its wake-ups are coalesced with the machine's next activity. */
-        bool is_polling = thread->repeat_count > 0 && linux_timeout_left(thread) < POLLING_NS;
-        thread->wait.idle_slack_ns = is_polling ? LINUX_MS : 0;
+        bool is_short = linux_timeout_left(thread) < POLLING_NS;
+        thread->has_polled = thread->has_polled || (is_short && thread->repeat_count > 1);
+        thread->wait.idle_slack_ns = is_short && thread->has_polled ? LINUX_MS : 0;
         thread->wait.deadline_ns += TIMER_SLACK_NS;
     }
     int64_t result = linux_block(thread, LINUX_WAITS, 0, -EINTR);

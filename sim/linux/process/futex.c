@@ -1,4 +1,4 @@
-/* Futexes within one address space. Waiters wake in order of arrival. */
+/* Futexes. Waiters wake in order of arrival. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
@@ -27,6 +27,19 @@ int linux_futex_wake(struct linux_thread *thread, uint64_t address, int count, u
         linux_wake(waiter);
     }
     return woken;
+}
+
+/* Which pages processes share is unknown here. So a shared wake-up also reaches every shared waiter
+ * of another process at the same offset in a page; callers must expect spurious wake-ups anyway. */
+static void wake_other_processes(struct linux_thread *caller)
+{
+    for (struct linux_thread *thread = caller->kernel->scheduler.threads; thread; thread = thread->next) {
+        if (thread->wait.futex != 0 && (thread->wait.futex - caller->arg[0].u64) % PAGE_SIZE == 0 &&
+            !((thread->arg[1].i32 | caller->arg[1].i32) & FUTEX_PRIVATE_FLAG) &&
+            thread->process->memory != caller->process->memory) {
+            (void)linux_futex_wake(thread, thread->wait.futex, INT_MAX, UINT32_MAX);
+        }
+    }
 }
 
 static int compare_word(struct linux_thread *thread, uint32_t expected)
@@ -89,6 +102,7 @@ int64_t linux_sys_futex(struct linux_thread *thread)
         return wait_on(thread, bits, has_bits);
     case FUTEX_WAKE:
     case FUTEX_WAKE_BITSET:
+        wake_other_processes(thread);
         return linux_futex_wake(thread, thread->arg[0].u64, thread->arg[2].i32 < 1 ? 1 : thread->arg[2].i32,
                                 bits);
     case FUTEX_REQUEUE:

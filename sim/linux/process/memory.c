@@ -62,6 +62,7 @@ struct linux_memory *linux_memory_new(struct linux_tracee *tracee, const struct 
     struct linux_memory *memory = sim_allocate(sizeof *memory);
     memory->tracee = tracee;
     memory->reference_count = 1;
+    memory->trapped_code = parent ? parent->trapped_code : (struct linux_span){0};
     for (const struct linux_mapping *mapping = parent ? parent->mappings : NULL; mapping;
          mapping = mapping->next) {
         add_mapping(&memory->mappings, *mapping);
@@ -74,6 +75,9 @@ void linux_memory_drop(struct linux_memory *memory)
     if (--memory->reference_count == 0) {
         linux_tracee_free(memory->tracee);
         forget_range(memory, 0, UINT64_MAX);
+        while (memory->aio) {
+            linux_aio_remove(&memory->aio);
+        }
         free(memory);
     }
 }
@@ -110,6 +114,9 @@ static int64_t map_host_file(struct linux_thread *thread, const char *host_path)
     }
     int64_t result = pass_on(thread);
     (void)linux_tracee_call(tracee, SYS_close, (uint64_t[6]){thread->arg[4].u64});
+    if (result > 0 && (thread->arg[2].i32 & PROT_EXEC)) {
+        linux_instructions_trap(thread, host_path, (struct linux_span){(uint64_t)result, thread->arg[1].u64});
+    }
     return result;
 }
 

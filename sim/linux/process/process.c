@@ -40,7 +40,8 @@ struct linux_thread *linux_process_new(struct linux_kernel *kernel, struct linux
 {
     struct linux_process *process = sim_allocate(sizeof *process);
     process->kernel = kernel;
-    process->alarm.process = process;
+    process->alarm =
+        (struct linux_timer){.process = process, .signal = SIGALRM, .origin = {.code = SI_KERNEL}};
     struct linux_process **link = &kernel->processes;
     while (*link) {
         link = &(*link)->next;
@@ -72,6 +73,15 @@ struct linux_process *linux_process_find(struct linux_kernel *kernel, int pid)
     return NULL;
 }
 
+struct linux_thread *linux_thread_find(struct linux_kernel *kernel, int tid)
+{
+    struct linux_thread *thread = kernel->scheduler.threads;
+    while (thread && (thread->tid != tid || thread->state == LINUX_ENDED)) {
+        thread = thread->next;
+    }
+    return thread;
+}
+
 /* --- ending --- */
 
 static void end_thread(struct linux_thread *thread)
@@ -97,6 +107,10 @@ void linux_process_vacate(struct linux_process *process, struct linux_thread *su
     if (process->memory) {
         linux_tracee_unload(process->memory->tracee, survivor ? &survivor->context : NULL);
         linux_memory_drop(process->memory);
+    }
+    for (int i = 0; i < LINUX_TIMER_COUNT_MAX; i++) {
+        linux_timer_set(process->kernel, &process->timers[i], 0);
+        process->timers[i].process = NULL;
     }
     process->memory = NULL;
     process->is_borrowing = false;

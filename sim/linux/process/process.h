@@ -8,7 +8,7 @@
 
 #include <sys/resource.h>
 
-enum { LINUX_SIGNAL_COUNT = 64, LINUX_THREAD_COUNT_MAX = 4096 };
+enum { LINUX_SIGNAL_COUNT = 64, LINUX_THREAD_COUNT_MAX = 4096, LINUX_TIMER_COUNT_MAX = 32 };
 
 /* What a handler may return beside a result. */
 enum linux_outcome {
@@ -44,6 +44,7 @@ struct linux_wait {
     int error;
     uint64_t ticket; /* Orders futex waiters; identifies a sync. */
     uint64_t futex;
+    uint32_t submitted_count;
     uint32_t futex_bits;
     uint64_t progress; /* Bytes transferred, or a vfork child's pid. */
 };
@@ -51,7 +52,7 @@ struct linux_wait {
 struct linux_signal_origin {
     int code;
     int pid;
-    int status;
+    int64_t status; /* A child's, or a timer's value. */
 };
 
 struct linux_pending {
@@ -86,6 +87,7 @@ struct linux_thread {
     uint64_t spin_state;   /* A hash of its registers in the last one. */
     uint32_t repeat_count; /* How often in a row it has made this call before. */
     bool was_delayed;
+    bool has_polled; /* It has taken three short sleeps in a row. */
     uint64_t clear_tid;
     char name[16];
 
@@ -103,9 +105,11 @@ struct linux_memory {
     struct linux_tracee *tracee;
     uint32_t reference_count;
     struct linux_mapping *mappings; /* Of simulated files. */
+    struct linux_aio *aio;
+    struct linux_span trapped_code;
 };
 
-/* An interval timer or a timerfd. It is in the kernel's list while it is set. */
+/* An interval timer, POSIX timer or timerfd. It is in the kernel's list while it is set. */
 struct linux_timer {
     struct linux_timer *next;
     uint64_t deadline_ns; /* Monotonic; 0 if not set. */
@@ -113,7 +117,11 @@ struct linux_timer {
     uint64_t expired_count;
     bool is_wall;
     struct linux_file *file;       /* To notify, or else */
-    struct linux_process *process; /* to send SIGALRM to. */
+    struct linux_process *process; /* to send this signal to, or to one of its threads. */
+    int signal;
+    int tid;
+    struct linux_signal_origin origin;
+    int clock_id;
 };
 
 struct linux_process {
@@ -138,6 +146,7 @@ struct linux_process {
     struct rlimit limits[RLIM_NLIMITS];
 
     struct linux_timer alarm;
+    struct linux_timer timers[LINUX_TIMER_COUNT_MAX]; /* Free while `process` is NULL. */
     struct linux_action actions[LINUX_SIGNAL_COUNT];
     struct linux_pending pending;
 };
@@ -190,6 +199,13 @@ void linux_wake(struct linux_thread *thread);
 void linux_wake_waiters(struct linux_kernel *kernel, const struct linux_file *file);
 void linux_deschedule(struct linux_thread *thread, uint64_t duration_ns);
 
+/* --- instructions.c --- */
+
+/* Call when a host file has been mapped as code. */
+void linux_instructions_trap(struct linux_thread *thread, const char *path, struct linux_span code);
+/* Returns false if the fault is the program's own. */
+bool linux_instructions_emulate(struct linux_thread *thread, const siginfo_t *fault);
+
 /* --- hints.c --- */
 
 void linux_hints_note_call(struct linux_thread *thread);
@@ -221,6 +237,7 @@ int linux_futex_wake(struct linux_thread *thread, uint64_t address, int count, u
 /* A process with one thread and no memory yet. `parent` may be NULL. */
 struct linux_thread *linux_process_new(struct linux_kernel *kernel, struct linux_process *parent);
 struct linux_process *linux_process_find(struct linux_kernel *kernel, int pid);
+struct linux_thread *linux_thread_find(struct linux_kernel *kernel, int tid);
 /* Ends all threads but `survivor`, which may be NULL, and gives up the address space. */
 void linux_process_vacate(struct linux_process *process, struct linux_thread *survivor);
 /* Ended threads and processes stay allocated until linux_process_collect. */

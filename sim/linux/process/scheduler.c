@@ -120,28 +120,6 @@ static struct linux_thread *choose(struct linux_kernel *kernel)
 
 /* --- running --- */
 
-/* rdtsc and rdtscp fault, and count nanoseconds. */
-static bool emulate_timestamp(struct linux_thread *thread, const siginfo_t *fault)
-{
-    struct user_regs_struct *registers = &thread->context.registers;
-    uint8_t code[3] = {0};
-    if (fault->si_signo != SIGSEGV || fault->si_code != SI_KERNEL) {
-        return false;
-    }
-    (void)linux_tracee_read(linux_tracee_of(thread), registers->rip, code, sizeof code);
-    if (memcmp(code, "\x0f\x01\xf9", 3) == 0) {
-        registers->rcx = 0;
-        registers->rip += 3;
-    } else if (memcmp(code, "\x0f\x31", 2) == 0) {
-        registers->rip += 2;
-    } else {
-        return false;
-    }
-    registers->rax = thread->kernel->clock_ns & UINT32_MAX;
-    registers->rdx = thread->kernel->clock_ns >> 32;
-    return true;
-}
-
 static void leave_spin(struct linux_thread *thread)
 {
     struct linux_kernel *kernel = thread->kernel;
@@ -171,7 +149,8 @@ static bool execute(struct linux_thread *thread)
     page->clock_limit_ns = page->burst_end_ns + BURST_NS;
     page->call_cost_ns = scheduler->call_cost_ns + scheduler->busy_cost_ns;
     /* The thread may run ahead only past calls after which it would continue anyway. */
-    page->prediction_limit = kernel->is_hooked ? 0 : (uint32_t)scheduler->slice_calls - 1;
+    page->hooked = kernel->hooked;
+    page->prediction_limit = (uint32_t)scheduler->slice_calls - 1;
     if (kernel->arena.has_fast_path && !linux_tracee_is_ahead(linux_tracee_of(thread))) {
         linux_hints_publish(thread);
     }
@@ -187,7 +166,7 @@ static bool execute(struct linux_thread *thread)
         thread->spin_count = 0;
         return true;
     case LINUX_STOP_FAULT:
-        if (!emulate_timestamp(thread, &fault)) {
+        if (!linux_instructions_emulate(thread, &fault)) {
             linux_signal_fault(thread, &fault);
         }
         break;

@@ -91,7 +91,7 @@ void linux_signal_describe(siginfo_t *info, int signal, struct linux_signal_orig
     info->si_code = origin.code;
     info->si_pid = origin.pid;
     info->si_uid = origin.pid == 0 ? 0 : LINUX_USER_ID;
-    info->si_status = origin.status;
+    memcpy(&info->si_value, &origin.status, sizeof origin.status); /* It overlaps si_status. */
 }
 
 bool linux_signal_take(struct linux_thread *thread, uint64_t set, siginfo_t *info)
@@ -267,13 +267,11 @@ int64_t linux_sys_tgkill(struct linux_thread *thread)
     if (arg[0].i32 <= 0 || arg[1].u32 > LINUX_SIGNAL_COUNT) {
         return -EINVAL;
     }
-    for (struct linux_thread *target = thread->kernel->scheduler.threads; target; target = target->next) {
-        if (target->tid == arg[0].i32 && target->state != LINUX_ENDED &&
-            (!has_pid || target->process->pid == thread->arg[0].i32)) {
-            linux_signal_send(target->process, target, arg[1].i32,
-                              (struct linux_signal_origin){SI_TKILL, thread->process->pid, 0});
-            return 0;
-        }
+    struct linux_thread *target = linux_thread_find(thread->kernel, arg[0].i32);
+    if (!target || (has_pid && target->process->pid != thread->arg[0].i32)) {
+        return -ESRCH;
     }
-    return -ESRCH;
+    linux_signal_send(target->process, target, arg[1].i32,
+                      (struct linux_signal_origin){SI_TKILL, thread->process->pid, 0});
+    return 0;
 }

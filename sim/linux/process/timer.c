@@ -1,4 +1,4 @@
-/* Interval timers and timerfd. */
+/* Interval timers, POSIX timers and timerfd. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
@@ -8,7 +8,6 @@
 struct timer_file {
     struct linux_file file;
     struct linux_timer timer;
-    int clock_id;
 };
 
 void linux_timer_set(struct linux_kernel *kernel, struct linux_timer *timer, uint64_t deadline_ns)
@@ -41,7 +40,9 @@ void linux_timers_fire(struct linux_kernel *kernel)
         if (timer->file) {
             linux_file_notify(timer->file, POLLIN);
         } else {
-            linux_signal_send(timer->process, NULL, SIGALRM, (struct linux_signal_origin){.code = SI_KERNEL});
+            linux_signal_send(timer->process, linux_thread_find(kernel, timer->tid), timer->signal,
+                              timer->origin);
+            timer->expired_count = count;
         }
     }
 }
@@ -57,7 +58,7 @@ static int exchange(struct linux_thread *thread, struct linux_timer *timer, uint
                     bool is_absolute)
 {
     struct linux_kernel *kernel = thread->kernel;
-    uint64_t unit = timer->file ? 1 : LINUX_US;
+    uint64_t unit = timer == &thread->process->alarm ? LINUX_US : 1;
     uint64_t setting[2] = {0};
     uint64_t before[2] = {timer->interval_ns, time_left(kernel, timer)};
     int error = 0;
@@ -70,8 +71,7 @@ static int exchange(struct linux_thread *thread, struct linux_timer *timer, uint
     if (error < 0 || new == 0) {
         return error;
     }
-    timer->is_wall =
-        is_absolute && timer->file && linux_is_wall_clock(((struct timer_file *)timer->file)->clock_id);
+    timer->is_wall = is_absolute && linux_is_wall_clock(timer->clock_id);
     timer->interval_ns = setting[0];
     timer->expired_count = 0;
     uint64_t deadline = timer->is_wall ? linux_clock_from_wall(kernel, setting[1])
@@ -99,6 +99,58 @@ int64_t linux_sys_setitimer(struct linux_thread *thread)
     bool sets = thread->call == SYS_setitimer;
     return exchange(thread, &thread->process->alarm, sets ? thread->arg[1].u64 : 0,
                     thread->arg[sets ? 2 : 1].u64, false);
+}
+
+int64_t linux_sys_timer_create(struct linux_thread *thread)
+{
+    struct linux_process *process = thread->process;
+    int clock_id = thread->arg[0].i32;
+    int id = 0;
+    while (id < LINUX_TIMER_COUNT_MAX && process->timers[id].process) {
+        id++;
+    }
+    struct sigevent event = {.sigev_value = {.sival_ptr = (void *)(intptr_t)id}, .sigev_signo = SIGALRM};
+    if (thread->arg[1].u64 != 0 && linux_copy_struct(thread, thread->arg[1].u64, &event, sizeof event) < 0) {
+        return -EFAULT;
+    }
+    int signal = event.sigev_notify == SIGEV_NONE ? 0 : event.sigev_signo;
+    if (signal < 0 || signal > LINUX_SIGNAL_COUNT) {
+        return -EINVAL;
+    }
+    if (id == LINUX_TIMER_COUNT_MAX || signal == SIGKILL ||
+        !(linux_is_wall_clock(clock_id) || linux_is_monotonic_clock(clock_id))) {
+        return linux_unsupported(thread->kernel, EINVAL,
+                                 "timer_create on processor time, for SIGKILL, or beyond %d timers",
+                                 LINUX_TIMER_COUNT_MAX);
+    }
+    process->timers[id] =
+        (struct linux_timer){.process = process,
+                             .signal = signal,
+                             .tid = event.sigev_notify == SIGEV_THREAD_ID ? event._sigev_un._tid : 0,
+                             .origin = {.code = SI_TIMER, .status = (intptr_t)event.sigev_value.sival_ptr},
+                             .clock_id = clock_id};
+    return linux_copy_out(thread, thread->arg[2].u64, &id, sizeof id);
+}
+
+int64_t linux_sys_timer_settime(struct linux_thread *thread)
+{
+    const union linux_argument *arg = thread->arg;
+    if (arg[0].u32 >= LINUX_TIMER_COUNT_MAX || !thread->process->timers[arg[0].u32].process) {
+        return -EINVAL;
+    }
+    struct linux_timer *timer = &thread->process->timers[arg[0].u32];
+    switch (thread->call) {
+    case SYS_timer_settime:
+        return exchange(thread, timer, arg[2].u64, arg[3].u64, arg[1].i32 & TIMER_ABSTIME);
+    case SYS_timer_gettime:
+        return exchange(thread, timer, 0, arg[1].u64, false);
+    case SYS_timer_getoverrun:
+        return (int64_t)linux_min(linux_max(timer->expired_count, 1) - 1, INT_MAX);
+    default:
+        linux_timer_set(thread->kernel, timer, 0);
+        timer->process = NULL;
+        return 0;
+    }
 }
 
 static int64_t timer_read(struct linux_file *file, struct linux_io *io)
@@ -137,7 +189,7 @@ int64_t linux_sys_timerfd_create(struct linux_thread *thread)
         return -EINVAL;
     }
     struct timer_file *timer = linux_file_new(thread->kernel, &timer_type, sizeof *timer, O_RDWR | flags);
-    timer->clock_id = id;
+    timer->timer.clock_id = id;
     timer->timer.file = &timer->file;
     return linux_descriptor_add(thread->process, &timer->file, flags);
 }

@@ -23,6 +23,16 @@ enum {
     LINUX_WAITER_COUNT_MAX = 64
 };
 
+/* A set of system call numbers. */
+struct linux_call_set {
+    uint64_t words[8];
+};
+
+static inline bool linux_call_set_has(const struct linux_call_set *set, uint64_t number)
+{
+    return number < 8 * sizeof *set && (set->words[number / 64] >> number % 64 & 1);
+}
+
 /* What the stub may assume about a descriptor. Zeros allow no prediction. */
 struct linux_hint {
     bool is_quiet_epoll;
@@ -55,7 +65,8 @@ struct linux_page {
     uint64_t call_cost_ns;
     uint32_t prediction_limit;
     uint32_t predicted_count;
-    bool is_in_stub; /* Then one more record follows the predicted ones. */
+    struct linux_call_set hooked; /* Never predicted. */
+    bool is_in_stub;              /* Then one more record follows the predicted ones. */
     bool swaps_vectors;
     struct user_regs_struct registers;
     uint32_t waiter_count;                    /* Beyond the maximum, `waiters` is incomplete. */

@@ -93,8 +93,9 @@ static int64_t examine(struct linux_page *page, struct linux_record *record, boo
             capture(record, 0, call->rdi, sizeof(uint32_t));
             capture(record, 1, call->r10, TIMESPEC_BYTES);
         }
-        return may_predict && operation == FUTEX_WAKE ? predict_wake(page, call->rdi, (int)call->rdx)
-                                                      : UNKNOWN;
+        return may_predict && (int)call->rsi == FUTEX_WAKE_PRIVATE
+                   ? predict_wake(page, call->rdi, (int)call->rdx)
+                   : UNKNOWN;
     default:
         return UNKNOWN;
     }
@@ -108,8 +109,10 @@ bool linux_stub_predict(struct linux_page *page)
     record->sizes[0] = 0;
     record->sizes[1] = 0;
     uint64_t after_ns = page->clock_ns + page->call_cost_ns;
-    record->result = examine(page, record,
-                             page->predicted_count < page->prediction_limit && after_ns < page->burst_end_ns);
+    record->result =
+        examine(page, record,
+                page->predicted_count < page->prediction_limit && after_ns < page->burst_end_ns &&
+                    !linux_call_set_has(&page->hooked, page->registers.rax));
     if (record->result == UNKNOWN) {
         return false;
     }

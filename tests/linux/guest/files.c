@@ -3,6 +3,8 @@
 #include "tests/linux/guest/guest.h"
 
 #include <dirent.h>
+#include <linux/aio_abi.h>
+#include <sys/eventfd.h>
 #include <sys/file.h>
 #include <sys/sendfile.h>
 #include <sys/statfs.h>
@@ -62,6 +64,9 @@ CASE(contents)
     SHOW(write(reader, "x", 1));
     SHOW(ftruncate(reader, 0));
     SHOW(fallocate(reader, 0, 0, 1));
+    SHOW(pwritev2(fd, parts, 3, -1, RWF_DSYNC));
+    SHOW(preadv2(fd, parts, 3, 2, 0));
+    CALL(syncfs, 99);
     off_t offset = 1;
     SHOW(sendfile(CALL(creat, "b", 0600), reader, &offset, 100));
     SHOW(offset);
@@ -233,4 +238,33 @@ CASE(mappings)
     SHOW(madvise(page, 4096, MADV_DONTNEED));
     SHOW(madvise(page, 4096, -1));
     printf("%d %d\n", guest_text[0], page[0]);
+}
+
+CASE(aio)
+{
+    aio_context_t context = 0;
+    struct io_event events[2];
+    int fd = open("a", O_RDWR | O_CREAT | O_DSYNC, 0600);
+    struct iocb first = {.aio_data = 5,
+                         .aio_lio_opcode = IOCB_CMD_PWRITE,
+                         .aio_fildes = fd,
+                         .aio_buf = (uintptr_t) "abc",
+                         .aio_nbytes = 3,
+                         .aio_offset = 2};
+    struct iocb second = {.aio_lio_opcode = IOCB_CMD_FDSYNC,
+                          .aio_fildes = fd,
+                          .aio_flags = IOCB_FLAG_RESFD,
+                          .aio_resfd = eventfd(0, 0)};
+    struct iocb *requests[] = {&first, &second, &(struct iocb){.aio_fildes = 99}};
+    CALL(io_setup, 4, &context);
+    CALL(io_setup, 4, &context);
+    CALL(io_getevents, context, 1L, 2L, events, MILLISECONDS(1));
+    CALL(io_submit, context, 3L, requests);
+    CALL(io_submit, context, 1L, requests + 2);
+    SHOW(guest_events(second.aio_resfd, POLLIN));
+    CALL(io_getevents, context, 2L, 2L, events, NULL);
+    printf("%llu %lld %lld\n", events[0].data, events[0].res, events[1].res);
+    CALL(io_destroy, context);
+    CALL(io_destroy, context);
+    show_file("a");
 }

@@ -3,6 +3,7 @@
 #include "tests/linux/guest/guest.h"
 
 #include <linux/futex.h>
+#include <semaphore.h>
 #include <spawn.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
@@ -225,4 +226,41 @@ CASE(identity)
     CALL(getrusage, 9, guest_text);
     CALL(times, BAD);
     CALL(prlimit64, 0, RLIMIT_CORE, &(struct rlimit){2, 1}, NULL);
+}
+
+static void post(union sigval value)
+{
+    sem_post(value.sival_ptr);
+}
+
+CASE(timers)
+{
+    static sem_t fired;
+    timer_t timer;
+    struct itimerspec setting = {.it_value = {0, 2000000}};
+    struct sigevent event = {.sigev_value = {.sival_ptr = &fired}, .sigev_notify = SIGEV_THREAD};
+    event.sigev_notify_function = post;
+    sem_init(&fired, 0, 0);
+    SHOW(timer_create(CLOCK_MONOTONIC, &event, &timer));
+    SHOW(timer_settime(timer, 0, &setting, NULL));
+    SHOW(sem_wait(&fired));
+    SHOW(timer_gettime(timer, &setting));
+    SHOW(setting.it_value.tv_nsec + timer_getoverrun(timer));
+    SHOW(timer_delete(timer));
+    CALL(timer_delete, 20);
+}
+
+CASE(shared_memory)
+{
+    int fd = SHOW(memfd_create("name", MFD_CLOEXEC));
+    SHOW(ftruncate(fd, sizeof(sem_t)));
+    sem_t *semaphore = mmap(NULL, 1, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+    sem_init(semaphore, 1, 0);
+    pid_t child = fork();
+    if (child == 0) {
+        _exit(sem_wait(mmap(NULL, 1, PROT_READ | PROT_WRITE, MAP_SHARED, open("/dev/fd/3", O_RDWR), 0)));
+    }
+    usleep(5000);
+    SHOW(sem_post(semaphore));
+    SHOW(guest_status(child));
 }

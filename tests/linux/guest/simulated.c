@@ -63,8 +63,8 @@ CASE(count_in_memory)
 
 CASE(unsupported)
 {
-    CALL(io_setup, 1, guest_text);
-    CALL(io_setup, 1, guest_text);
+    CALL(inotify_init1, 0);
+    CALL(inotify_init1, 0);
     SHOW(syscall(9999));
     SHOW(execl("/mounted/guest", "guest", NULL));
 }
@@ -118,6 +118,9 @@ CASE(persist)
     create_with("replaced", O_TRUNC, 'n', 4096);
     rename("wal.tmp", "wal");
     create_with("last", 0, 'n', 4096);
+    if (strcmp(guest_argument, "sync") == 0) {
+        sync();
+    }
 }
 
 CASE(append)

@@ -2,9 +2,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/linux/guest/guest.h"
 
+#include <ifaddrs.h>
+#include <linux/futex.h>
 #include <net/if.h>
 #include <netdb.h>
 #include <netinet/tcp.h>
+#include <sys/epoll.h>
 #include <sys/ioctl.h>
 #include <sys/un.h>
 
@@ -200,6 +203,118 @@ CASE(unix_names)
     close(ends[0]);
     while (SHOW(read(ends[1], guest_text, 9)) > 0) {
     }
+}
+
+static void pass(int over, int fd)
+{
+    int control[] = {CMSG_LEN(sizeof fd), 0, SOL_SOCKET, SCM_RIGHTS, fd};
+    struct msghdr header = {NULL, 0, &(struct iovec){guest_text, 2}, 1, control, sizeof control, 0};
+    SHOW(sendmsg(over, &header, 0));
+}
+
+CASE(rights)
+{
+    for (int type = SOCK_STREAM; type <= SOCK_DGRAM; type++) {
+        int ends[2];
+        int carried[2];
+        SHOW(socketpair(AF_UNIX, type | SOCK_NONBLOCK, 0, ends));
+        SHOW(pipe(carried));
+        pass(ends[0], 99);
+        SHOW(write(ends[0], "abc", 3));
+        pass(ends[0], carried[1]);
+        pass(ends[0], carried[1]);
+        close(carried[1]);
+        for (int i = 0; i < 3; i++) {
+            int control[8] = {[4] = -1};
+            struct msghdr header = {NULL, 0,       &(struct iovec){guest_text, 9},
+                                    1,    control, i == 1 ? 0 : sizeof control,
+                                    0};
+            SHOW(recvmsg(ends[1], &header, 0));
+            printf("%zu %d %d\n", header.msg_controllen, header.msg_flags, control[4]);
+            SHOW(write(control[4], "x", 1));
+            close(control[4]);
+            SHOW(guest_events(carried[0], 0));
+        }
+        pass(ends[0], ends[1]); /* A cycle, which must not leak. */
+    }
+}
+
+CASE(interfaces)
+{
+    struct ifaddrs *list;
+    SHOW(getifaddrs(&list));
+    for (; list; list = list->ifa_next) {
+        const struct sockaddr_in *address = (void *)list->ifa_addr;
+        if (address && address->sin_family == AF_INET && address->sin_addr.s_addr == htonl(INADDR_LOOPBACK)) {
+            printf("%s %x %x\n", list->ifa_name, list->ifa_flags & 0xff,
+                   ((struct sockaddr_in *)list->ifa_netmask)->sin_addr.s_addr);
+        }
+    }
+    SHOW(if_nametoindex("lo"));
+}
+
+/* Go's instruction sequence, which the fast path patches. */
+__attribute__((noinline)) static long hot(long number, long first, const void *second, long third)
+{
+    __asm__ volatile("xor %%r10d, %%r10d; xor %%r8d, %%r8d; mov %%rcx, %%rsi; mov %%rbx, %%rdi; syscall"
+                     : "+a"(number), "+c"(second)
+                     : "b"(first), "d"(third)
+                     : "rsi", "rdi", "r8", "r10", "r11", "memory", "cc");
+    return number;
+}
+
+/* Waits for the bytes to arrive, which a busy host may defer. */
+static long write_through(int from, int to, long size)
+{
+    int before;
+    ioctl(to, FIONREAD, &before);
+    size = hot(SYS_write, from, memset(guest_text, (int)size, size), size);
+    for (int unread = 0; unread < before + size;) {
+        ioctl(to, FIONREAD, &unread);
+    }
+    return size;
+}
+
+static long random_call(unsigned draw, const int ends[2], int epoll, int file)
+{
+    int fd = ends[draw / 16 % 2];
+    long size = draw / 32 % 700;
+    switch (draw % 16) {
+    case 0:
+        return write_through(fd, ends[0] + ends[1] - fd, size + 1);
+    case 1:
+        return hot(SYS_write, file, size % 2 ? BAD : guest_text, size);
+    case 2:
+        return hot(SYS_lseek, file, NULL, SEEK_CUR);
+    case 3:
+        return hot(SYS_futex, (long)guest_text + size, (void *)FUTEX_WAKE_PRIVATE, 1);
+    case 4:
+    case 5:
+        return hot(SYS_epoll_pwait, epoll, guest_text + 1000, size % 4);
+    default:
+        return hot(SYS_read, fd, guest_text, size);
+    }
+}
+
+/* Random calls of the kinds that the stub predicts, also on duplicated descriptors. */
+CASE(hot_calls)
+{
+    int ends[2][2];
+    int epoll = epoll_create1(0);
+    int file = creat("a", 0600);
+    tcp_pair(ends[0]);
+    for (int i = 0; i < 2; i++) {
+        fcntl(ends[0][i], F_SETFL, O_NONBLOCK);
+        setsockopt(ends[0][i], SOL_TCP, TCP_NODELAY, &(int){1}, 4);
+        epoll_ctl(epoll, EPOLL_CTL_ADD, ends[0][i], &(struct epoll_event){.events = EPOLLIN});
+        ends[1][i] = dup(ends[0][i]);
+    }
+    unsigned long sum = 0;
+    for (unsigned i = 0, seed = 1; i < 3000; i++) {
+        sum = sum * 31 + random_call(rand_r(&seed), ends[i % 9 == 0], epoll, file);
+        sum += guest_text[0];
+    }
+    SHOW(sum);
 }
 
 /* Simulated only: echoes on port 7 of this machine's name, and says how each connection ended. */
