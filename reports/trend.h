@@ -42,8 +42,8 @@ struct report_trend_row {
     char *scenario;
     enum report_figure kind;
     char *figure;
-    const char *unit;                  /* "%", "s", "". */
-    size_t number; /* The scenario's position in the latest campaign, from 1; 0 if absent. */
+    const char *unit; /* "%", "s", "". */
+    size_t number;    /* The scenario's position in the latest campaign, from 1; 0 if absent. */
     struct report_trend_point *points; /* One for each campaign. */
     enum report_change change;         /* Between the last two campaigns. */
     size_t place;                      /* The original order. */
@@ -54,9 +54,7 @@ enum { REPORT_TREND_MAX = 1000 };
 
 /* Help text of --against. */
 #define REPORT_TREND_HELP                                                                                    \
-    "report regressions since this results file; repeat the option, oldest file first, to "                  \
-    "draw "                                                                                                  \
-    "a trend"
+    "report regressions since this results file; repeat the option, oldest file first, to draw a trend"
 #define REPORT_TREND_EXPECTED "a results file (at most 1000)"
 
 /* Earlier results files, the oldest first. */

@@ -129,7 +129,8 @@ bool cmd_request_is_complete(const struct report_words *given, const struct repo
 {
     for (size_t i = 0; i < stored->count; i++) {
         const struct report_word *word = &stored->items[i];
-        if (!has(given, word)) {
+        /* --server-build is derived from the binaries, and compared once they are open. */
+        if (!has(given, word) && strcmp(word->option, "--server-build") != 0) {
             (void)snprintf(error, REPORT_TEXT_MAX,
                            "the campaign in the results file was started with %s%s%.300s", word->option,
                            word->option[0] != '\0' && word->value[0] != '\0' ? " " : "", word->value);

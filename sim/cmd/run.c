@@ -633,10 +633,23 @@ static int refuse(struct run *run, const char *error)
     return run->has_storage_error ? CMD_UNJUDGED : CMD_WRONG;
 }
 
+/* Opening the system under test sets options that identify it, such as --server-build. */
+static bool has_stored_target(const struct run *run, char error[REPORT_TEXT_MAX])
+{
+    struct report_words now = {0};
+    cmd_request_words(run->command->name, &run->campaign, run->plan.costs_path, &now);
+    bool is_same = cmd_request_agrees(&now, &run->words, error);
+    report_words_release(&now);
+    return is_same;
+}
+
 static int run_campaign(struct run *run)
 {
     struct campaign campaign;
     char error[SCRIPT_TEXT_MAX];
+    if (run->resumes && !has_stored_target(run, error)) {
+        return refuse(run, error);
+    }
     const char *unwritable = report_check(&run->files);
     if (unwritable) {
         return report_write_error(run->command->name, unwritable, errno);

@@ -39,14 +39,16 @@ static void add_user_value(struct report_command *command, const struct campaign
     if (!out) {
         abort();
     }
+    size_t name_size = strcspn(value, "=/"); /* A repeatable program may be given as NAME=PATH. */
+    name_size = option->capacity > 1 && value[name_size] == '=' ? name_size + 1 : 0;
     bool is_program = option->kind == CAMPAIGN_OPTION_PROGRAM;
     if (is_program && strncmp(value, "exec:", 5) == 0) {
         fputs("exec:sh -c 'cd \"$0\" && eval \"exec $1\"' ", out);
         campaign_print_quoted(out, folder);
         fputc(' ', out);
         campaign_print_quoted(out, value + 5);
-    } else if (is_program && value[0] != '/') {
-        fprintf(out, "%s/%s", folder, value);
+    } else if (is_program && value[name_size] != '/') {
+        fprintf(out, "%.*s%s/%s", (int)name_size, value, folder, value + name_size);
     } else {
         fputs(value, out);
     }

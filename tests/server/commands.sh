@@ -39,4 +39,8 @@ echo 'experiment "e" { grid = { n = { 1 } }, trials = 2, cluster = { members = 1
 on_etcd 0 '1 held' sweep experiment.lua --tables -o tables
 gives 0 'tables.tar.gz' bundle tables
 on_etcd 0 '2 of 2' verify tables.tar.gz
+set -- run case.lua --db resumed.db --resume-or-start --server etcd --server-binary named=other
+for _ in 1 2; do gives 0 '1 held' "$@"; done
+echo >>other
+gives 2 'another campaign' "$@"
 finish
