@@ -63,7 +63,7 @@ static bool hash_state(struct linux_tracee *tracee, uint64_t *hash)
     }
     (void)snprintf(path, sizeof path, "/proc/%d/pagemap", tracee->pid);
     int pagemap = open(path, O_RDONLY | O_CLOEXEC);
-    struct linux_context context;
+    struct linux_context context = {0};
     linux_control_get_vectors(tracee, &context);
     *hash = base_hash_bytes(0, (struct base_bytes){context.vectors, sizeof context.vectors});
     unsigned long from;
