@@ -31,7 +31,7 @@ class Node:
         self.commit = self.applied = 0
         self.votes = set()
         self.next, self.match = {}, {}  # Per peer; used by the leader.
-        self.in_flight = set()  # At most one message per peer is in flight.
+        self.in_flight = set()  # At most one entry per peer is in flight.
         self.waiting = {}  # Pending requests by log index.
         self.postpone_election()
         self.emit("after", delay_ns=self.random.randrange(self.heartbeat), done="tick")
@@ -122,8 +122,9 @@ class Node:
 
     def send_next(self, peer):
         """Send the next entry, or a heartbeat if there is none."""
-        self.in_flight.add(peer)
         before = self.next[peer] - 1
+        if before < self.last():
+            self.in_flight.add(peer)
         entry = self.log[before + 1] if before < self.last() else None
         self.send(peer, "append", before=before, before_term=self.log[before]["term"], entry=entry,
                   commit=self.commit)
@@ -159,7 +160,10 @@ class Node:
             return
         if message["ok"]:
             self.match[sender] = max(self.match[sender], message["match"])
-        self.next[sender] = (self.match[sender] if message["ok"] else message["match"]) + 1
+        following = (self.match[sender] if message["ok"] else message["match"]) + 1
+        if following == self.next[sender]:
+            return  # Responding to a duplicate would start a second stream of messages with each retry.
+        self.next[sender] = following
         self.in_flight.discard(sender)
         if self.next[sender] <= self.last():
             self.send_next(sender)

@@ -40,7 +40,7 @@ struct node {
     uint64_t leader, deadline, commit, applied;
     bool votes[MEMBERS_MAX];
     uint64_t next[MEMBERS_MAX], match[MEMBERS_MAX]; /* Per peer; used by the leader. */
-    bool in_flight[MEMBERS_MAX];                    /* At most one message per peer is in flight. */
+    bool in_flight[MEMBERS_MAX];                    /* At most one entry per peer is in flight. */
 };
 
 static struct fl_bytes copy(struct fl_bytes bytes)
@@ -213,7 +213,7 @@ static void advance(struct node *node)
 static void send_next(struct node *node, size_t peer)
 {
     uint64_t before = node->next[peer] - 1;
-    node->in_flight[peer] = true;
+    node->in_flight[peer] = before < last(node)->index;
     if (before < node->log[0].entry.index) { /* The next entry is compacted (§7). */
         struct message message = {.type = SNAPSHOT,
                                   .index = node->snapshot.index,
@@ -316,7 +316,10 @@ static void on_append_result(struct node *node, size_t peer, const struct messag
         return;
     if (message->yes && message->index > node->match[peer])
         node->match[peer] = message->index;
-    node->next[peer] = (message->yes ? node->match[peer] : message->index) + 1;
+    uint64_t next = (message->yes ? node->match[peer] : message->index) + 1;
+    if (next == node->next[peer])
+        return; /* Responding to a duplicate would start a second stream of messages with each retry. */
+    node->next[peer] = next;
     node->in_flight[peer] = false;
     if (node->next[peer] <= last(node)->index)
         send_next(node, peer);

@@ -33,7 +33,7 @@ class Node:
         self.commit = self.applied = self.snapshot["index"]
         self.votes = set()
         self.next, self.match = {}, {}  # Per peer; used by the leader.
-        self.in_flight = set()  # At most one message per peer is in flight.
+        self.in_flight = set()  # At most one entry per peer is in flight.
         self.waiting = {}  # Pending requests by log index.
         if start["snapshot"]:
             self.emit("restore", snapshot=self.snapshot)
@@ -129,8 +129,9 @@ class Node:
 
     def send_next(self, peer):
         """Send the next entry, or a heartbeat if there is none."""
-        self.in_flight.add(peer)
         before = self.next[peer] - 1
+        if before < self.last():
+            self.in_flight.add(peer)
         if before < self.log[0]["index"]:  # The next entry is compacted (§7).
             self.send(peer, "snapshot", snapshot=self.snapshot)
             return
@@ -170,7 +171,10 @@ class Node:
             return
         if message["ok"]:
             self.match[sender] = max(self.match[sender], message["match"])
-        self.next[sender] = (self.match[sender] if message["ok"] else message["match"]) + 1
+        following = (self.match[sender] if message["ok"] else message["match"]) + 1
+        if following == self.next[sender]:
+            return  # Responding to a duplicate would start a second stream of messages with each retry.
+        self.next[sender] = following
         self.in_flight.discard(sender)
         if self.next[sender] <= self.last():
             self.send_next(sender)
