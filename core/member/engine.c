@@ -168,15 +168,20 @@ void member_engine_read_refused(struct member *member, uint64_t now_ns, uint64_t
     }
 }
 
-/* A member that was alone commits nothing more before the second one runs, and that one is not
- * started before the change is answered. */
-void member_engine_changed(struct member *member, uint64_t now_ns, uint64_t number)
+void member_engine_answer_change(struct member *member, uint64_t now_ns, uint64_t number,
+                                 const struct wire_member *members, uint32_t count)
 {
-    if (member->configuration.voters.count == 1 && member_enter(member, now_ns)) {
-        struct wire_response response = {.members = member->cluster.members,
-                                         .member_count = member->cluster.count};
+    if (member_enter(member, now_ns)) {
+        struct wire_response response = {.members = members, .member_count = count};
         member_pending_done(member, number, BASE_OK, &response);
         member_settle(member);
+    }
+}
+
+void member_engine_changed(struct member *member, uint64_t now_ns, uint64_t number)
+{
+    if (member->configuration.voters.count == 1) {
+        member_engine_answer_change(member, now_ns, number, member->cluster.members, member->cluster.count);
     }
 }
 

@@ -1,17 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
-# make -C scenarios/cores: the cores as shared objects. `tutorial` needs nothing, `libraft` needs
-# libraft-dev.
+# make -C scenarios/cores: the cores as shared objects. Only `libraft` needs a package: libraft-dev.
 CFLAGS := -std=c17 -O2 -g -Wall -Wextra -fPIC
 stages := $(patsubst %,tutorial/%.so,election replication persistence snapshots)
 
-all: tutorial libraft
+all: tutorial paxos libraft
 
 tutorial: $(stages)
+
+paxos: paxos/paxos.so
 
 libraft:
 	$(MAKE) -C libraft
 
-tutorial/%.so: tutorial/%.c include/faultline/core.h
+%.so: %.c include/faultline/core.h
 	$(CC) $(CFLAGS) -Iinclude -shared -o $@ $<
 
 # The same include path as in an installation.
@@ -20,7 +21,7 @@ include/faultline/core.h: ../../sim/guest/core.h
 	cp $< $@
 
 clean:
-	rm -rf include $(stages)
+	rm -rf include $(stages) paxos/paxos.so
 	$(MAKE) -C libraft clean
 
-.PHONY: all tutorial libraft clean
+.PHONY: all tutorial paxos libraft clean

@@ -5,6 +5,7 @@
 local worlds = require "world"
 local clients = require "clients"
 local faults = require "faults"
+local liveness = require "liveness"
 local sequences = require "sequences.runner"
 local profiles = require "profiles.select"
 
@@ -31,7 +32,7 @@ local function rest(swarm, cli)
     faults.heal(swarm)
     sleep(world.cluster.election)
   end
-  faults.await_answer(swarm, cli) -- Who was struck in the middle of its bootstrap asks its peers first, a second each.
+  liveness.await_write(swarm, cli) -- Who was struck in the middle of its bootstrap asks its peers first, a second each.
   if world.drills and random(2) == 1 then sequences.run_one(swarm, cli) end
   if world.lull and random(2) == 1 then faults.rest(swarm) else sleep(random(0.1, 2.0)) end
 end
@@ -49,6 +50,8 @@ if offers("server") then -- Other targets need not have these faults, or expose 
     "commit", "lock", "bootstrap",
   } do checkers[#checkers + 1] = name end
 end
+local checks = story.checks
+if not offers("etcd") then checks = { ["catch-up"] = false } end -- Its bound assumes batching and pipelining.
 for _, name in ipairs(checkers) do
   if checker_runs(name) then armed[#armed + 1] = name end
 end
@@ -56,7 +59,7 @@ end
 scenario "swarm: everything at once, within what is promised" {
   tags = { "swarm" }, seeds = 1000, limit = story.limit or 10*min,
   arms = param("story", "drawn") == "drawn" and armed or nil, -- One subject alone does not come to all.
-  tolerance = story.tolerance, checks = story.checks,
+  tolerance = story.tolerance, checks = checks,
   cluster = world.cluster, network = world.network, disk = world.disk, clock = world.clock,
   run = function(c)
     if story.run then return story.run(c, world) end

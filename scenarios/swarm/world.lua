@@ -21,7 +21,8 @@ end
 local function cluster(is_beyond)
   local members = draw("members", choose { 1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7, 7, 8, 9 })
   local learners = draw("learners", random(100) <= 20 and random(2) or 0)
-  local heartbeat = draw("heartbeat", choose { 10, 20, 50, 100, 100, 100, 200 } * ms)
+  local least = offers("etcd") and 0 or 100*ms -- Heartbeats dominate the cost of an external core.
+  local heartbeat = draw("heartbeat", math.max(least, choose { 10, 20, 50, 100, 100, 100, 200 } * ms))
   local patience = draw("patience", random(5, 15)) -- Election timeout in heartbeats.
   local spread = draw("spread", choose { 1, 1, 1, 2 })
   local election = heartbeat * patience
@@ -119,9 +120,10 @@ local function work(self)
     { put = 2, get = 2, range = 1, delete = 1, txn = 1, watch = 1, lease = 1, lock = 1 },
   }
   local rate = choose { 10, 10, 10, 30, 100 } -- A short run finds as much as a long one.
+  local is_slow = is_narrow(self) or not offers("etcd") -- A core may replicate one entry per round trip.
   return {
     clients = draw("clients", random(8)),
-    rate = draw("rate", is_narrow(self) and 10 or rate),
+    rate = draw("rate", is_slow and 10 or rate),
     mix = mixes[draw("mix", random(#mixes))],
     keys = draw("keys", choose { 1, 3, 10, 50 }),
     pick = draw("pick", choose { "uniform", "uniform", "zipf", "hot" }),

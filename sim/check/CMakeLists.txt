@@ -59,7 +59,9 @@ faultline_sources(sim
         raft/membership.c
         raft/peer_traffic.c
         raft/persisted.c
+        raft/reported_configuration.c
         raft/sticky.c
+        service/agreement.c
         selection.c
         service/answer.c
         service/durability.c

@@ -175,6 +175,8 @@ void check_commit(struct check *check, uint64_t now, uint32_t member, raft_index
 void check_restore(struct check *check, uint64_t now, uint32_t member, const struct raft_snapshot *snapshot);
 void check_configuration(struct check *check, uint64_t now, uint32_t member,
                          const struct raft_conf_state *configuration);
+/* An external core's step, which set the configuration from the entry at `index`, is complete. */
+void check_reported_configuration(struct check *check, uint64_t now, uint32_t member, raft_index index);
 void check_match(struct check *check, uint64_t now, uint32_t member, raft_id peer, raft_index match);
 /* After a start: what it found on its disk and begins with. */
 void check_restarted(struct check *check, uint64_t now, uint32_t member,

@@ -7,11 +7,17 @@ faultline_sources(sim
         engine.c
         guest.c
         label.c
+        library/asan.c
+        library/coverage.c
         library/current_step.c
+        library/mappings.c
         library/memory.c
         library/source_location.c
         library/statics.c
+        library/thread_keys.c
         load.c
+        membership.c
+        neutral_log.c
         process/answer.c
         process/event.c
         process/journal.c

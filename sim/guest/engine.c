@@ -2,6 +2,7 @@
 #include "sim/guest/engine.h"
 
 #include "sim/guest/load.h"
+#include "sim/guest/membership.h"
 
 uint64_t guest_id_of(struct base_bytes url)
 {
@@ -35,44 +36,10 @@ static void engine_read(void *context, uint64_t number)
                    (struct base_bytes){0});
 }
 
-static enum fl_role role_after(const struct wire_change *change)
-{
-    switch (change->kind) {
-    case WIRE_CHANGE_ADD:
-        return change->member.is_learner ? FL_LEARNER : FL_FOLLOWER;
-    case WIRE_CHANGE_PROMOTE:
-        return FL_FOLLOWER;
-    case WIRE_CHANGE_DEMOTE:
-        return FL_LEARNER;
-    case WIRE_CHANGE_REMOVE:
-    case WIRE_CHANGE_UPDATE:
-    case WIRE_CHANGE_KIND_COUNT:
-        break;
-    }
-    return FL_REMOVED;
-}
-
 static bool engine_change(void *context, uint64_t number, const struct wire_change *change,
                           struct base_bytes payload)
 {
-    struct guest *guest = context;
-    const struct raft_conf_state unknown = {0};
-    const struct guest_ask ask = {.kind = GUEST_ASK_CHANGE,
-                                  .number = number,
-                                  .id = change->member.id,
-                                  .role = role_after(change)};
-    guest_meet(guest->core, change->member.id);
-    if (change->kind == WIRE_CHANGE_ADD) {
-        guest_expect(guest->core, change->member.id);
-        if (change->member.id > GUEST_MACHINES) {
-            guest->machine.remove_peer(guest->machine.context, change->member.id - GUEST_MACHINES);
-        }
-        guest->machine.add_peer(guest->machine.context, change->member.id, change->member.peer_url);
-    }
-    /* Only the core knows when the change takes effect, so quorums can no longer be counted. */
-    guest->observer.raft.configuration(guest->observer.raft.context, &unknown);
-    guest_asks_add(&guest->asks, &ask, payload);
-    return true;
+    return guest_membership_request(context, number, change, payload);
 }
 
 static bool engine_transfer(void *context, raft_id to)
@@ -95,7 +62,7 @@ static void engine_status(const void *context, struct raft_status_report *out)
     const struct guest *guest = context;
     const struct fl_state *told = &guest->told;
     const struct guest_kept *kept = guest_store_kept(guest->store);
-    uint64_t last = guest_kept_last(kept);
+    uint64_t last = guest->is_raft ? guest_kept_last(kept) : 0;
     bool has_commit = told->commit != UINT64_MAX;
     *out = (struct raft_status_report){
         .id = guest->id,
@@ -111,6 +78,12 @@ static void engine_status(const void *context, struct raft_status_report *out)
         .last_index = last,
         .last_term = guest_kept_term(kept, last),
     };
+    if (!guest->is_raft) { /* Its storage is opaque. */
+        out->hard_state.term = guest->has_told ? told->term : 0;
+        out->hard_state.vote = RAFT_NONE;
+        out->first_index = 1;
+        out->last_term = guest->neutral.applied_epoch;
+    }
     if (last == 0) { /* The core does not store its log through `append`. */
         out->last_index = out->hard_state.commit;
     }
@@ -119,7 +92,7 @@ static void engine_status(const void *context, struct raft_status_report *out)
 static enum raft_status engine_term_at(const void *context, raft_index index, raft_term *out)
 {
     const struct guest *guest = context;
-    *out = guest_kept_term(guest_store_kept(guest->store), index);
+    *out = guest->is_raft ? guest_kept_term(guest_store_kept(guest->store), index) : 0;
     return *out != 0 ? RAFT_OK : RAFT_UNAVAILABLE;
 }
 

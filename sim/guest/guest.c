@@ -5,9 +5,12 @@
 #include "sim/guest/effects/effect_apply.h"
 #include "sim/guest/effects/effect_record.h"
 #include "sim/guest/engine.h"
+#include "sim/guest/library/asan.h"
 #include "sim/guest/library/current_step.h"
 #include "sim/guest/library/statics.h"
 #include "sim/guest/load.h"
+#include "sim/guest/neutral_log.h"
+#include "sim/guest/run_state.h"
 #include "sim/guest/state.h"
 #include "sim/guest/state_report.h"
 
@@ -25,10 +28,21 @@ static void enter(struct guest *guest)
                                         .random = guest->machine.random,
                                         .context = guest->machine.context};
     guest->is_inside = true;
+    guest->step_bytes = 0;
     guest->step_first = guest->effects.count;
     if (guest_is_object(guest->core)) {
         guest_statics_enter(guest->number);
         guest_within_enter(&inside);
+    }
+}
+
+static void read_configuration(struct guest *guest)
+{
+    struct fl_configuration configuration = {0};
+    guest_table(guest->core)->configuration(guest->node, &configuration);
+    if (memcmp(&configuration, &guest->configuration, sizeof configuration) != 0) {
+        guest->configuration = configuration;
+        guest->is_configuration_new = true;
     }
 }
 
@@ -40,6 +54,10 @@ static void leave(struct guest *guest)
     if (core->state && guest->node) {
         core->state(guest->node, &state);
     }
+    if (core->configuration && guest->node) {
+        read_configuration(guest);
+    }
+    guest_asan_raise();
     guest_within_leave();
     guest->is_inside = false;
     guest_told_put(guest, &state);
@@ -166,11 +184,15 @@ static bool call_ask(struct guest *guest)
         return false;
     }
     const struct fl_core *core = guest_table(guest->core);
+    struct fl_bytes command = {.data = ask.payload.data, .size = ask.payload.size};
+    if (!guest->is_raft && ask.kind == GUEST_ASK_PROPOSE) {
+        command = guest_neutral_command(guest, command);
+    }
+    guest_run_state(guest->core)->proposed_bytes += command.size + sizeof(struct guest_effect);
     enter(guest);
     switch (ask.kind) {
     case GUEST_ASK_PROPOSE:
-        core->propose(guest->node, ask.request,
-                      (struct fl_bytes){.data = ask.payload.data, .size = ask.payload.size});
+        core->propose(guest->node, ask.request, command);
         break;
     case GUEST_ASK_READ:
         core->read(guest->node, ask.request);
@@ -333,6 +355,8 @@ struct guest *guest_new(struct guest_core *core, const struct guest_start *start
     guest->told = guest_told_nothing();
     guest_asks_init(&guest->asks, start->allocator);
     base_arena_init(&guest->arena, start->allocator);
+    guest->is_raft = (guest_table(core)->flags & FL_NOT_RAFT) == 0;
+    base_buffer_init(&guest->neutral.command, start->allocator);
     guest->host = passing;
     guest->host.context = guest;
     guest->config = *start->config;
@@ -392,7 +416,7 @@ static void start_core(struct guest *guest)
     };
     guest->logged = guest_kept_last(kept);
     guest->covered = kept->snapshot.index;
-    guest->unrestored = kept->snapshot.index;
+    guest->unrestored = guest->is_raft ? kept->snapshot.index : 0;
     enter(guest);
     guest->node = core->start(&guest->table, &start);
     leave(guest);
@@ -412,6 +436,7 @@ void guest_begin(struct guest *guest, uint64_t now_ns)
     const struct guest_kept *kept = guest_store_kept(guest->store);
     guest->id = guest_id_at(guest->core, guest->number, kept->term == 0 && guest_kept_last(kept) == 0);
     guest->engine.id = guest->id;
+    guest_meet(guest->core, guest->id);
     guest->is_standing = guest_store_confirm(guest->store);
     member_start(guest->member, now_ns);
     guest->observer.raft.configuration(guest->observer.raft.context, member_configuration(guest->member));

@@ -20,6 +20,8 @@ struct guest_report {
     void (*breach)(void *context, const char *text);
     /* The core stopped with a fatal error that no I/O error explains. */
     void (*gave_up)(void *context, const char *reason);
+    /* Optional. Called when a step that reported a configuration is complete. `index` is its entry's. */
+    void (*reconfigured)(void *context, uint64_t index);
 };
 
 struct guest_start {

@@ -2,10 +2,14 @@
 #define _DEFAULT_SOURCE /* tzset */
 #include "sim/guest/load.h"
 
+#include "sim/guest/library/coverage.h"
+#include "sim/guest/library/mappings.h"
 #include "sim/guest/library/memory.h"
 #include "sim/guest/library/statics.h"
+#include "sim/guest/library/thread_keys.h"
 #include "sim/guest/process/journal.h"
 #include "sim/guest/process/lockstep.h"
+#include "sim/guest/run_state.h"
 
 #include <assert.h>
 #include <dlfcn.h>
@@ -17,6 +21,8 @@
 struct guest_core {
     void *object; /* NULL for a process. */
     const struct fl_core *table;
+    struct fl_core upgraded; /* A version 1 table, with the later fields zero. */
+    struct guest_run_state run;
     const char *options;
     uint64_t known;                 /* One bit per machine. */
     uint64_t ids[GUEST_MACHINES];   /* Each machine's member id; 0 for its first member. */
@@ -42,10 +48,16 @@ static bool check_table(const char *path, const struct fl_core *table, char *why
                   {"start", table->start},
                   {"receive", table->receive},
                   {"propose", table->propose}};
-    if (table->version != FL_CORE_VERSION) {
+    if (table->version < 1 || table->version > FL_CORE_VERSION) {
         (void)snprintf(why, why_size,
-                       "%s: found version %u of the contract in faultline_core.version, expected %d", path,
-                       (unsigned)table->version, FL_CORE_VERSION);
+                       "%s: found version %u of the contract in faultline_core.version, expected 1 to %d",
+                       path, (unsigned)table->version, FL_CORE_VERSION);
+        return false;
+    }
+    if ((table->flags & ~(uint64_t)(FL_UNORDERED | FL_NOT_RAFT)) != 0) {
+        (void)snprintf(why, why_size,
+                       "%s: found unknown bits in faultline_core.flags, expected FL_UNORDERED or FL_NOT_RAFT",
+                       path);
         return false;
     }
     for (size_t i = 0; i < sizeof needed / sizeof needed[0]; i++) {
@@ -78,6 +90,11 @@ static bool open_object(struct guest_core *core, const char *path, char *why, ui
                        path);
         return false;
     }
+    if (core->table->version == 1) {
+        memcpy(&core->upgraded, core->table, offsetof(struct fl_core, flags));
+        core->table = &core->upgraded;
+    }
+    guest_coverage_open(core->object);
     return check_table(path, core->table, why, why_size);
 }
 
@@ -103,6 +120,7 @@ struct guest_core *guest_open(const char *path, const char *options, char *why, 
 void guest_close(struct guest_core *core)
 {
     if (core && core->object) {
+        guest_statics_enter(0); /* Destructors must not see a dead member's variables. */
         (void)dlclose(core->object);
     } else if (core) {
         guest_lockstep_close();
@@ -125,8 +143,14 @@ const char *guest_options(const struct guest_core *core)
     return core->options;
 }
 
+struct guest_run_state *guest_run_state(struct guest_core *core)
+{
+    return &core->run;
+}
+
 void guest_run_begin(struct guest_core *core, uint8_t pattern)
 {
+    memset(&core->run, 0, sizeof core->run);
     core->known = 0;
     memset(core->ids, 0, sizeof core->ids);
     memset(core->added, 0, sizeof core->added);
@@ -136,6 +160,9 @@ void guest_run_begin(struct guest_core *core, uint8_t pattern)
 void guest_life_end(const struct guest_core *core, uint32_t number)
 {
     if (core->object) {
+        guest_coverage_write(number);
+        guest_mappings_drop(number);
+        guest_thread_keys_drop(number);
         guest_memory_drop(number);
         guest_statics_renew(number);
     } else {

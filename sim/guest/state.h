@@ -21,6 +21,16 @@ struct guest_ready {
     enum fl_status status;
 };
 
+/* See neutral_log.h. The first three fields include pending effects. */
+struct guest_neutral_log {
+    uint64_t core_index; /* The core's own index of the last command. */
+    uint64_t count;      /* Commands applied. */
+    uint64_t epoch;      /* The highest among them. */
+    uint64_t applied_epoch;
+    uint64_t leader_epoch; /* 0 unless this member is leader. */
+    struct base_buffer command;
+};
+
 struct guest {
     struct guest_core *core;
     void *node; /* Returned by the core's `start`. */
@@ -69,6 +79,14 @@ struct guest {
     bool is_leaving;
     bool is_stopped;
     bool has_io_error; /* Justifies a fatal error of the core. */
+
+    uint64_t step_bytes;                   /* The size of the current step's effects. */
+    uint64_t retry_ns;                     /* When a leader next retries unfinished membership changes. */
+    struct fl_configuration configuration; /* As last read from the core. */
+    bool is_configuration_new;             /* The checkers have yet to see it. */
+    bool is_reconfiguring;                 /* They have, and its step has effects left. */
+    bool is_raft;
+    struct guest_neutral_log neutral; /* Unless `is_raft`. */
 };
 
 /* guest.c */

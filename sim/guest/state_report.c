@@ -1,6 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/guest/state_report.h"
 
+#include "core/raft/id_set.h"
+#include "sim/guest/membership.h"
+#include "sim/guest/neutral_log.h"
+
+#include <inttypes.h>
+
 #define UNKNOWN UINT64_MAX
 
 struct fl_state guest_told_nothing(void)
@@ -15,15 +21,14 @@ struct fl_state guest_told_nothing(void)
                              .applied = UNKNOWN};
 }
 
-/* What others see; and what a leader never does, so that whoever does it has stepped down before. */
+/* Truncation counts too: a leader never truncates, so it must be seen to step down first. */
 static bool is_visible(const struct guest_effect *effect)
 {
     return effect->kind == GUEST_SEND || effect->kind == GUEST_APPLY || effect->kind == GUEST_ANSWER ||
            effect->kind == GUEST_TRUNCATE;
 }
 
-/* How far the log is, at this place, what it will be after the step: entries that the step is yet
- * to replace or to add are not committed before. */
+/* The last log index that the effects from `place` on leave unchanged. */
 static uint64_t settled_until(const struct guest_effects *effects, uint32_t place)
 {
     uint64_t until = UNKNOWN;
@@ -43,28 +48,28 @@ static uint64_t settled_until(const struct guest_effects *effects, uint32_t plac
     return until;
 }
 
-/* What others can know of at `place`, before the rest of the step is done. */
-static void tell_early(struct guest *guest, uint32_t place, const struct fl_state *state)
+/* Queues a report at `place`. Entries that the step has yet to write do not count as committed. */
+static void queue_early_report(struct guest *guest, uint32_t place, const struct fl_state *state)
 {
-    struct guest_effect told = {.kind = GUEST_STATE, .state = *state};
+    struct guest_effect told = {.kind = GUEST_EARLY_STATE, .state = *state};
     uint64_t until = settled_until(&guest->effects, place);
     if (state->commit != UNKNOWN && state->commit > until) {
         told.state.commit = until;
         if (guest->told.commit != UNKNOWN && guest->told.commit > until) {
-            told.state.commit = guest->told.commit; /* It is taken back only where the core says so. */
+            told.state.commit = guest->told.commit; /* The cap must not lower it. */
         }
     }
     guest_effects_insert(&guest->effects, place, &told);
 }
 
-/* Not one that only keeps how far the log is committed. */
+/* False for a write that changes only the commit index. */
 static bool is_new_vote(const struct guest *guest, const struct guest_effect *effect)
 {
     return effect->kind == GUEST_VOTE &&
            (effect->term != guest->told.term || effect->vote != guest->told.vote);
 }
 
-/* A vote that is written first is one that others hear of later. */
+/* The report follows the last write of a vote, because a crash before that write undoes the vote. */
 void guest_told_put(struct guest *guest, const struct fl_state *state)
 {
     struct guest_effects *effects = &guest->effects;
@@ -78,7 +83,7 @@ void guest_told_put(struct guest *guest, const struct fl_state *state)
         place = is_visible(effect) ? i - 1 : place;
     }
     if (place < effects->count) {
-        tell_early(guest, place, state);
+        queue_early_report(guest, place, state);
     }
     guest_effects_push(effects, &told);
 }
@@ -98,26 +103,27 @@ static enum raft_role role_of(enum fl_role role)
     return RAFT_FOLLOWER;
 }
 
-/* Whom the member asks for what only a leader can do: where the core does not know, the core. */
+/* If the core reports no leader, the server submits every request locally. */
 static uint64_t leader_of(const struct guest *guest, const struct fl_state *state)
 {
     return state->role == FL_LEADER || state->leader == UNKNOWN ? guest->id : state->leader;
 }
 
-static void tell_role(struct guest *guest, const struct fl_state *state)
+static void report_role(struct guest *guest, const struct fl_state *state)
 {
     const struct fl_state *told = &guest->told;
-    const struct raft_observer *judges = &guest->observer.raft;
+    const struct raft_observer *observer = &guest->observer.raft;
     uint64_t leader = leader_of(guest, state);
-    if (state->term != UNKNOWN && state->vote != UNKNOWN && state->vote != 0 &&
+    bool had_voted = state->term == told->term && told->vote != UNKNOWN;
+    if (state->term != UNKNOWN && state->vote != UNKNOWN && (state->vote != 0 || had_voted) &&
         (state->vote != told->vote || state->term != told->term)) {
-        judges->vote(judges->context, state->term, state->vote);
+        observer->vote(observer->context, state->term, state->vote);
     }
     if (!guest->has_told || state->role != told->role || state->term != told->term ||
         state->leader != told->leader) {
         guest->has_told = true;
         if (state->term != UNKNOWN) {
-            judges->role(judges->context, role_of(state->role), state->term, leader);
+            observer->role(observer->context, role_of(state->role), state->term, leader);
         }
         member_engine_role(guest->member, guest->now_ns, role_of(state->role),
                            state->term == UNKNOWN ? 0 : state->term, leader);
@@ -127,7 +133,7 @@ static void tell_role(struct guest *guest, const struct fl_state *state)
 void guest_told_own(struct guest *guest, uint64_t index)
 {
     const struct guest_kept *kept = guest_store_kept(guest->store);
-    while (guest->applied < index) {
+    while (guest->is_raft && guest->applied < index) {
         const struct fl_entry *entry = guest_kept_entry(kept, guest->applied + 1);
         if (!entry || entry->kind == 0) {
             return;
@@ -141,24 +147,85 @@ void guest_told_own(struct guest *guest, uint64_t index)
     }
 }
 
+static bool read_voters(struct guest *guest, const uint64_t *ids, size_t count, struct raft_id_set *out)
+{
+    if (count > FL_MEMBERS_MAX) {
+        guest_breach(guest, "`configuration` reported %zu voters, expected at most %d", count,
+                     FL_MEMBERS_MAX);
+        return false;
+    }
+    for (size_t i = 0; i < count; i++) {
+        bool is_known = guest_is_known(guest->core, ids[i]);
+        if (!is_known || raft_id_set_has(out, ids[i])) {
+            guest_breach(guest, "`configuration` reported voter %" PRIu64 "%s", ids[i],
+                         is_known ? " twice" : ", which is not a member");
+            return false;
+        }
+        (void)raft_id_set_add(out, ids[i]);
+    }
+    return true;
+}
+
+static void report_configuration(struct guest *guest)
+{
+    const struct fl_configuration *reported = &guest->configuration;
+    struct raft_conf_state state = {0};
+    if (!guest->is_configuration_new) {
+        return;
+    }
+    guest->is_configuration_new = false;
+    if (reported->voter_count > 0 &&
+        read_voters(guest, reported->voters, reported->voter_count, &state.voters) &&
+        read_voters(guest, reported->outgoing, reported->outgoing_count, &state.voters_outgoing)) {
+        guest->observer.raft.configuration(guest->observer.raft.context, &state);
+        guest->is_reconfiguring = true;
+    }
+}
+
+static void report_commit(struct guest *guest, uint64_t commit)
+{
+    if (commit != UNKNOWN && commit != guest->told.commit && (commit != 0 || guest->told.commit != UNKNOWN)) {
+        guest->observer.raft.commit(guest->observer.raft.context, commit);
+    }
+    guest->told.commit = commit;
+}
+
+/* One step can change several things. They are reported in the order in which Raft allows them. */
 void guest_told_tell(struct guest *guest, const struct fl_state *state)
 {
-    const struct raft_observer *judges = &guest->observer.raft;
     uint64_t last = guest_kept_last(guest_store_kept(guest->store));
-    struct fl_state now = *state;
+    struct fl_state now = guest->is_raft ? *state : guest_neutral_state(guest, state);
     if (now.commit != UNKNOWN && last != 0 && now.commit > last) {
-        now.commit = guest->told.commit; /* Its entries come behind in this step: it is told with them. */
+        now.commit = guest->told.commit; /* Wait until the entries are appended. */
     }
-    tell_role(guest, &now);
-    if (now.commit != UNKNOWN && now.commit != guest->told.commit &&
-        (now.commit != 0 || guest->told.commit != UNKNOWN)) {
-        judges->commit(judges->context, now.commit);
+    if (guest->told.role != FL_CANDIDATE) { /* A candidate wins under its old configuration. */
+        report_configuration(guest);
     }
+    if (guest->told.role == FL_LEADER && now.term == guest->told.term) {
+        report_commit(guest, now.commit); /* It may commit its own removal and then step down. */
+    }
+    report_role(guest, &now);
+    report_configuration(guest);
+    report_commit(guest, now.commit);
     guest->told = now;
     if (now.commit != UNKNOWN) {
         guest_told_own(guest, now.commit);
     }
-    if (now.role == FL_REMOVED) {
+}
+
+void guest_state_report(struct guest *guest, const struct guest_effect *effect)
+{
+    guest_told_tell(guest, &effect->state);
+    if (effect->kind == GUEST_EARLY_STATE) {
+        return;
+    }
+    if (guest->is_reconfiguring && guest->report.reconfigured) {
+        guest->report.reconfigured(guest->report.context, guest->configuration.index);
+    }
+    guest->is_reconfiguring = false;
+    if (guest->told.role == FL_LEADER) {
+        guest_membership_retry(guest);
+    } else if (guest->told.role == FL_REMOVED) {
         guest_stop(guest, "removed");
     }
 }

@@ -9,6 +9,9 @@
 struct fl_state guest_told_nothing(void);
 /* Queues the state after a step: before the step's first visible effect, and after its last effect. */
 void guest_told_put(struct guest *guest, const struct fl_state *state);
+/* Performs a GUEST_STATE or GUEST_EARLY_STATE effect. */
+void guest_state_report(struct guest *guest, const struct guest_effect *effect);
+/* Reports a state in the middle of a step. */
 void guest_told_tell(struct guest *guest, const struct fl_state *state);
 /* Applies the core's internal entries up to `index` as no-ops, stopping at a command. */
 void guest_told_own(struct guest *guest, uint64_t index);

@@ -2,8 +2,10 @@
  * they do for the built-in core; lifecycle and steps go through sim/guest. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/memory.h"
+#include "sim/guest/library/coverage.h"
 #include "sim/guest/library/current_step.h"
 #include "sim/guest/load.h"
+#include "sim/guest/membership.h"
 #include "sim/target/member_config.h"
 #include "sim/target/target.h"
 #include "sim/world/trap.h"
@@ -31,6 +33,16 @@ static void begin_run(struct sim_world *world)
     guest_run_begin(guest->core, guest->is_repeat ? (uint8_t)~pattern : pattern);
 }
 
+/* A worker exits without ending the incarnations of its last run. */
+static void conclude(struct sim_world *world)
+{
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        if (world->machines[number]->guest) {
+            guest_coverage_write(number);
+        }
+    }
+}
+
 static void on_log(void *context, const char *text)
 {
     struct sim_machine *machine = context;
@@ -56,13 +68,20 @@ static void on_gave_up(void *context, const char *reason)
     }
 }
 
+static void on_reconfigured(void *context, uint64_t index)
+{
+    struct sim_machine *machine = context;
+    check_reported_configuration(machine->world->check, machine->world->now_ns, machine->number, index);
+}
+
 void sim_guest_begin(struct sim_machine *machine, const struct member_config *config, uint64_t local_ns)
 {
     const struct guest_target *guest = machine->world->target->context;
     const struct guest_report report = {.context = machine,
                                         .log = on_log,
                                         .breach = on_breach,
-                                        .gave_up = on_gave_up};
+                                        .gave_up = on_gave_up,
+                                        .reconfigured = on_reconfigured};
     const struct guest_start start = {
         .config = config,
         .allocator = sim_heap_allocator(machine->heap),
@@ -133,6 +152,18 @@ static void disk_done(struct sim_machine *machine, uint64_t token, enum disk_sta
     guest_disk_done(machine->guest, sim_machine_now(machine), token, status);
 }
 
+static const struct wire_member *members(const struct sim_machine *machine, uint32_t *count)
+{
+    return guest_membership_list(machine->guest, count);
+}
+
+static enum sim_removal removal(const struct sim_machine *machine)
+{
+    const struct guest_target *guest = machine->world->target->context;
+    const struct guest_change *change = guest_membership_removal(guest->core, machine->member_id);
+    return !change ? SIM_NOT_REMOVED : change->is_confirmed ? SIM_REMOVED : SIM_MAYBE_REMOVED;
+}
+
 static void close_target(struct sim_target *target)
 {
     free(target->context);
@@ -141,7 +172,7 @@ static void close_target(struct sim_target *target)
 static uint64_t capabilities_of(const struct fl_core *core)
 {
     return SIM_CAN(INTERNALS) | SIM_CAN(EXACT_REPLAY) | (core->change ? SIM_CAN(CHANGE) : 0) |
-           (core->transfer ? SIM_CAN(TRANSFER) : 0);
+           (core->transfer ? SIM_CAN(TRANSFER) : 0) | (core->flags & FL_UNORDERED ? SIM_CAN(DATAGRAMS) : 0);
 }
 
 struct sim_target *sim_target_guest(struct guest_core *core)
@@ -155,7 +186,13 @@ struct sim_target *sim_target_guest(struct guest_core *core)
     target->context = guest;
     target->capabilities = capabilities_of(guest_table(core));
     target->observations = CHECK_SEES_EXTERNAL_CORE;
+    if (guest_table(core)->flags & FL_NOT_RAFT) {
+        target->observations &= ~(uint32_t)(CHECK_SEES_RAFT_STATE | CHECK_SEES_DISK);
+    }
+    target->members = members;
+    target->removal = removal;
     target->begin_run = begin_run;
+    target->conclude = conclude;
     target->repeat = repeat;
     target->close = close_target;
     target->start = start;

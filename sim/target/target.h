@@ -32,9 +32,11 @@ enum sim_change {
     SIM_CHANGE_POWER_OFF /* Reported before the process is killed and before the disk loses data. */
 };
 
+enum sim_removal { SIM_NOT_REMOVED, SIM_MAYBE_REMOVED, SIM_REMOVED };
+
 /* Entries marked "optional" may be NULL. */
 struct sim_target {
-    const char *name; /* For messages: "the built-in core", "etcd 3.5.16". */
+    const char *name;     /* For messages: "the built-in core", "etcd 3.5.16". */
     const char *identity; /* Versions and hashes of its binaries, or NULL. */
     void *context;
     uint64_t capabilities;          /* SIM_CAN bits. */
@@ -84,6 +86,8 @@ struct sim_target {
     void (*status)(const struct sim_machine *machine, struct member_status *out);
     const struct raft_conf_state *(*configuration)(const struct sim_machine *machine);
     const struct wire_member *(*members)(const struct sim_machine *machine, uint32_t *count);
+    /* Optional, for targets whose removed members may keep running. */
+    enum sim_removal (*removal)(const struct sim_machine *machine);
     bool (*term_at)(const struct sim_machine *machine, raft_index index, raft_term *term);
     uint64_t (*hash)(const struct sim_machine *machine, bool with_membership);
     enum base_status (*read_backup)(const struct sim_world *world, struct base_bytes file,

@@ -204,13 +204,20 @@ static void view_measure(struct sim_world *world, struct cluster_view *view)
     }
 }
 
+/* Raft need not notify a removed member, so one that may be removed counts only while it leads. */
+static bool is_left_behind(const struct sim_world *world, const struct sim_machine *machine)
+{
+    enum sim_removal removal = world->target->removal ? world->target->removal(machine) : SIM_NOT_REMOVED;
+    return removal == SIM_REMOVED || (removal == SIM_MAYBE_REMOVED && machine->station != SIM_LEADER);
+}
+
 /* The clusters that live, by the order of their first member. */
 static uint32_t views_of(struct sim_world *world, struct cluster_view *views, uint32_t max)
 {
     uint32_t count = 0;
     for (uint32_t number = 1; number <= world->member_count; number++) {
         struct sim_machine *machine = world->machines[number];
-        if (!machine->is_alive || machine->is_booting) {
+        if (!machine->is_alive || machine->is_booting || is_left_behind(world, machine)) {
             continue;
         }
         uint32_t slot = 0;

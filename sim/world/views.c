@@ -83,6 +83,9 @@ bool sim_member_term_at(struct sim_world *world, sim_machine_number member, uint
 bool sim_member_is_current(const struct sim_world *world, sim_machine_number member)
 {
     const struct sim_machine *machine = sim_machine_at(world, member);
+    if (world->target->removal && world->target->removal(machine) == SIM_REMOVED) {
+        return false;
+    }
     for (uint32_t i = 0; i + 1 < world->led_count && !machine->is_booting; i++) {
         if (world->led[i] == machine->cluster_id) {
             return false;

@@ -86,7 +86,7 @@ struct guest_core *sim_core(void);
 /* Does it change who is a member; does it hand leadership over? */
 bool sim_core_can_change(void);
 bool sim_core_can_transfer(void);
-#define SIM_CORE_ENDLESS "a step of the core does not come to an end"
+#define SIM_CORE_ENDLESS "a step of the core does not terminate"
 /* Too much processor time has passed. In the middle of a core's step it ends the run, and does not
  * return: for handlers of signals. */
 void sim_core_overdue(void);

@@ -69,7 +69,7 @@ plant 's/^    node->role = FL_LEADER;/    void __assert_fail(const char *, const
     'three members elect a leader' 'a.c:7: it rains'
 replayed 'a.c:7: it rains'
 plant 's/^    node->role = FL_LEADER;/    for (volatile int i = 0;; i++) {}&/' \
-    'one member answers' 'does not come to an end'
+    'one member answers' 'does not terminate'
 
 # A command that does not exist may exit before or after the first line is sent to it.
 for _ in 1 2 3 4 5; do

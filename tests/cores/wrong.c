@@ -83,6 +83,8 @@ static void err(struct node *node, const struct fl_entry *entry)
     if (does(node, "made-up state restored"))
         host->restore(host->context, &snapshot);
     snapshot.state = host->take(host->context);
+    if (does(node, "restore without index"))
+        host->restore(host->context, &(struct fl_snapshot){.state = snapshot.state});
     if (does(node, "snapshot truncated")) {
         host->save(host->context, &snapshot, entry->index + 1, NULL);
         host->truncate(host->context, entry->index, NULL);

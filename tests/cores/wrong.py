@@ -19,6 +19,8 @@ MISTAKES = {
     "unknown role": '{"state": {"role": "king"}}',
     "bytes that are none": '{"effects": [{"do": "apply", "entry": {"index": 1, "term": 1, "bytes": "?"}}]}',
     "entry without term": '{"effects": [{"do": "append", "entries": [{"index": 1, "kind": 1}]}]}',
+    "configuration not offered": '{"configuration": {"voters": [1]}}',
+    "invalid voters": '{"configuration": {"voters": ["m1"]}}',
     "no line": None,
     "message to nobody": '{"effects": [{"do": "send", "to": 9, "message": 1}]}',
 }

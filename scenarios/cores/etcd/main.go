@@ -61,6 +61,7 @@ type own struct {
 type start struct {
 	ID       uint64
 	Peers    []uint64
+	Options  string
 	Random   int64
 	Tick     uint64 `json:"tick_ns"`
 	Heart    uint64 `json:"heartbeat_ns"`
@@ -112,6 +113,9 @@ type proposal struct {
 	until   uint64 // Ticks.
 }
 
+// A new configuration is reported once everything that the old one committed has been.
+type confChange struct{ commit uint64 }
+
 type handover struct{ request, to uint64 }
 
 type state struct {
@@ -141,6 +145,8 @@ type node struct {
 	asked     []proposal        // In order of expiry, including finished ones.
 	reads     reads
 	handovers []handover
+	changed   *confChange // Not reported yet.
+	sentEarly bool        // The messages of `writing` are already sent.
 	leaving   bool
 	isDue     bool // A tick is pending. In etcd's server, one loop handles both ticks and writes.
 }
@@ -203,14 +209,14 @@ func (n *node) begin(line []byte) {
 	globalRand.seed(n.config.Random)
 	n.store = restored(&n.config)
 	n.kept, n.members, _ = n.store.InitialState()
-	n.text(`{"name":"etcd's Raft 3.4","again":true,"offers":["read","change","transfer","leave"],"effects":[`)
+	n.text(`{"name":"etcd's Raft 3.4","again":true,"offers":["read","change","transfer","leave","configuration"],"effects":[`)
 	if n.config.Snapshot != nil {
 		n.snapshot, n.gone = n.config.Snapshot.Index, n.config.Snapshot.Own.Gone
 		had, _ := n.store.Snapshot()
 		n.writeSnapshot("restore", &had)
 		n.end()
 	}
-	n.applied = n.snapshot
+	n.applied, n.changed = n.snapshot, &confChange{}
 	raw, err := raft.NewRawNode(&raft.Config{
 		ID:              n.config.ID,
 		ElectionTick:    int(n.config.Election / n.config.Tick),
@@ -444,7 +450,8 @@ func (n *node) answerReads() {
 func (n *node) startReady(rd *raft.Ready) {
 	isNew := !raft.IsEmptyHardState(rd.HardState) && rd.HardState.Term != n.kept.Term
 	n.writing, n.leads = rd, n.raw.BasicStatus().RaftState == raft.StateLeader && !isNew
-	if n.leads {
+	n.sentEarly = n.leads && !n.mustSyncFirst(rd)
+	if n.sentEarly {
 		n.send(rd.Messages)
 	}
 	if !n.write(rd) {
@@ -452,11 +459,16 @@ func (n *node) startReady(rd *raft.Ready) {
 	}
 }
 
+// The shouldWaitWALSync rule of etcd's server: a Ready that commits its own entries is written first.
+func (n *node) mustSyncFirst(rd *raft.Ready) bool {
+	return n.config.Options == "wait-wal-sync" && len(rd.Entries) > 0 && rd.Commit >= rd.Entries[0].Index
+}
+
 func (n *node) finishReady() {
 	rd := n.writing
 	n.writing = nil
 	check(n.store.Append(rd.Entries))
-	if !n.leads {
+	if !n.sentEarly {
 		n.send(rd.Messages)
 	}
 	for i := range rd.CommittedEntries {
@@ -541,7 +553,7 @@ func (n *node) install(s *pb.Snapshot) {
 	n.writeSnapshot("restore", s)
 	n.end()
 	check(n.store.ApplySnapshot(*s))
-	n.members = s.Metadata.ConfState
+	n.members, n.changed = s.Metadata.ConfState, &confChange{}
 	n.applied, n.snapshot = s.Metadata.Index, s.Metadata.Index
 }
 
@@ -559,6 +571,7 @@ func (n *node) apply(e *pb.Entry) {
 		var c pb.ConfChange
 		check(c.Unmarshal(data))
 		data = c.Context
+		n.changed = &confChange{n.raw.BasicStatus().Commit}
 		n.members = *n.raw.ApplyConfChange(c)
 		if c.Type == pb.ConfChangeRemoveNode && !contains(n.gone, c.NodeID) {
 			n.gone = append(n.gone, c.NodeID)
@@ -674,6 +687,16 @@ func (n *node) report() {
 	n.number("commit", now.commit).number("applied", now.index).end()
 }
 
+func (n *node) reportConfiguration() {
+	if n.changed == nil || n.reported.role == "leader" && n.reported.commit < n.changed.commit {
+		return
+	}
+	n.changed = nil
+	voters, err := json.Marshal(n.members.Voters)
+	check(err)
+	n.text(`,"configuration":{"voters":`, string(voters), `}`)
+}
+
 // finish processes Ready batches until none is left or one waits for the disk.
 func (n *node) finish() []byte {
 	for n.writing == nil && (n.isDue || n.raw.HasReady() || n.isHeldBack()) {
@@ -703,6 +726,7 @@ func (n *node) finish() []byte {
 	}
 	n.text("]")
 	n.report()
+	n.reportConfiguration()
 	n.text("}\n")
 	return n.out
 }

@@ -61,7 +61,7 @@ scenario "4: a lone voter leads the same term again after a crash, with other en
   seeds = 20,
   cluster = { members = 1 },
   -- It would end the run at the first election, before the logs diverge.
-  checks = { persisted = false, configuration = false },
+  checks = { persisted = false },
   run = function(c)
     c:await_leader()
     c:add_member { learner = true, within = 60*s }

@@ -7,6 +7,7 @@ local misdirected = require "profiles.misdirected_writes"
 local clients = require "clients"
 local sequences = require "sequences.runner"
 local faults = require "faults"
+local liveness = require "liveness"
 local bootstrap = require "profiles.bootstrap"
 local outage = require "profiles.outage"
 local disaster = require "profiles.disaster_recovery"
@@ -69,7 +70,7 @@ all.lessons = {
     local prober = faults.prober(swarm)
     clients.employ(swarm)
     for _ = 1, random(2, 5) do
-      faults.await_answer(swarm, prober)
+      liveness.await_write(swarm, prober)
       sequences.run_one(swarm, prober)
     end
     swarm.is_over = true
@@ -92,6 +93,7 @@ end
 ---@return swarm.profile|{}
 function profiles.choose(world)
   local profile = all[world.story]
+  if profile and not offers("etcd") then profile = all.lessons end -- The others assert etcd's behaviour.
   if not profile or not profile.suits(world) then return {} end
   resize(world.cluster, table.unpack(profile.members))
   if profile.shape then profile.shape(world) end

@@ -3,6 +3,7 @@
 -- its preconditions do not hold.
 
 local faults = require "faults"
+local liveness = require "liveness"
 local setup = require "sequences.setup"
 
 local subjects = {
@@ -25,6 +26,15 @@ for _, subject in ipairs(subjects) do
     assert(not all[name], name .. " is defined in two files")
     all[name] = sequence
   end
+end
+
+-- Most sequences assert etcd's timing or features. Other cores get those that only inject faults.
+if not offers("etcd") then
+  local portable = require "sequences.quorums"
+  for _, name in ipairs { "unheard", "overgrown", "overtaken", "returning", "revenant", "struck", "crammed" } do
+    portable[name] = all[name]
+  end
+  all = portable
 end
 
 -- Shuffle the sequences, putting those already used in this run last.
@@ -73,11 +83,15 @@ function sequences.run_one(swarm, prober)
     end
   end
   c:heal()
-  faults.await_leader(swarm, 30 * E + 30*s)
-  eventually(function() -- The voters can change between attempts.
-    local up = setup.voters(c)
-    return #up > 0 and (c:client { timeout = 2*s, endpoints = up }:put("drill", "x"))
-  end, { within = 30*s, every = 100*ms })
+  if offers("etcd") then
+    faults.await_leader(swarm, 30 * E + 30*s)
+    eventually(function() -- The voters can change between attempts.
+      local up = setup.voters(c)
+      return #up > 0 and (c:client { timeout = 2*s, endpoints = up }:put("drill", "x"))
+    end, { within = 30*s, every = 100*ms })
+  else
+    liveness.await_write(swarm, prober)
+  end
   faults.heal(swarm)
   faults.pace(swarm)
   swarm.is_drill = false

@@ -67,7 +67,9 @@ _Noreturn static void give_up(int status)
 
 static void overdue(uint64_t now_ns, const char *why, int status)
 {
-    if (status == EXIT_STEP) {
+    /* A run limit below the step limit must not turn an endless step into a lost worker. */
+    bool is_stuck = watch.interrupted_ns != 0 && now_ns - watch.step_began_ns >= 2 * SECOND_NS;
+    if (status == EXIT_STEP || is_stuck) {
         sim_core_overdue(); /* The only way to abort a call into an external core. */
     }
     if (watch.interrupted_ns == 0 && watch.limits.interrupt) {

@@ -4,6 +4,8 @@
 #include "sim/check/raft/log.h"
 #include "sim/check/raft/persisted.h"
 
+#include <inttypes.h>
+
 void check_role(struct check *check, uint64_t now, uint32_t number, enum raft_role role, raft_term term,
                 raft_id leader)
 {
@@ -38,12 +40,27 @@ void check_role(struct check *check, uint64_t now, uint32_t number, enum raft_ro
     }
 }
 
+/* A candidate that has stepped down no longer needs its own vote, but another member may count on it. */
+static void report_cleared_vote(struct check *check, uint64_t now, const struct check_member *member,
+                                raft_term term, raft_id vote)
+{
+    if (vote != RAFT_NONE && vote != member->identity->id) {
+        check_found(check, member->cluster, CHECK_VOTE, now, member->number,
+                    "vote cleared: m%" PRIu32 " has no vote in term %" PRIu64
+                    ", but voted for %s in that term",
+                    member->number, term, check_name_of(check, member->cluster, vote));
+    }
+}
+
 void check_vote(struct check *check, uint64_t now, uint32_t number, raft_term term, raft_id vote)
 {
     if (!sees(check, CHECK_SEES_RAFT_STATE)) {
         return;
     }
     struct check_member *member = check_member_known(check, number);
+    if (sees(check, CHECK_SEES_CONTRACT) && vote == RAFT_NONE && term == member->voted_term) {
+        report_cleared_vote(check, now, member, term, member->voted);
+    }
     check_vote_cast(check, now, member, term, vote);
     check_sticky_voted(check, now, member, term, vote);
     if (vote != RAFT_NONE && vote != member->identity->id) {
@@ -146,6 +163,7 @@ void check_configuration(struct check *check, uint64_t now, uint32_t number,
         forget_voters(check, cluster);
         return;
     }
+    member->standing.is_mid_step = sees(check, CHECK_SEES_CONTRACT) && member->standing.has_state;
     check_configuration_state(member, configuration);
     resolve(cluster, &member->halves[0], &configuration->voters);
     resolve(cluster, &member->halves[1], &configuration->voters_outgoing);
@@ -211,6 +229,10 @@ void check_durable(struct check *check, uint64_t now, uint32_t number, const str
         return;
     }
     struct check_member *member = check_member_known(check, number);
+    if (sees(check, CHECK_SEES_CONTRACT) && tag->record == DISK_HARD_STATE && tag->vote == RAFT_NONE &&
+        tag->term == member->disk_term) {
+        report_cleared_vote(check, now, member, tag->term, member->disk_vote);
+    }
     if (is_told(check, CHECK_PERSISTED)) {
         check_persisted_durable(check, member, tag);
     }

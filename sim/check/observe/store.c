@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/observe/filter.h"
 #include "sim/check/raft/log.h"
+#include "sim/check/service/agreement.h"
 
 void check_apply(struct check *check, uint64_t now, uint32_t number, const struct raft_entry *entry,
                  const struct wire_proposal *proposal, enum base_status status, int64_t revision)
@@ -20,7 +21,9 @@ void check_apply(struct check *check, uint64_t now, uint32_t number, const struc
     if (is_first && proposal && status == BASE_OK) {
         check_alarms_apply(member->cluster, entry->index, &proposal->request);
     }
-    if (is_told(check, CHECK_LOG_MATCHING)) {
+    if (!sees(check, CHECK_SEES_RAFT_STATE)) {
+        check_agreement_apply(check, now, member, entry);
+    } else if (is_told(check, CHECK_LOG_MATCHING)) {
         check_log_apply(check, now, member, entry);
     }
     if (is_first && entry->index == member->cluster->inherited) {

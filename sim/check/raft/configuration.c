@@ -64,7 +64,7 @@ static bool do_majorities_meet(const struct raft_id_set *a, const struct raft_id
 
 /* A decision needs both halves of a joint configuration: one pair of halves that meets
  * is enough. */
-static bool do_overlap(const struct raft_conf_state *a, const struct raft_conf_state *b)
+bool check_configurations_overlap(const struct raft_conf_state *a, const struct raft_conf_state *b)
 {
     return do_majorities_meet(&a->voters, &b->voters) ||
            do_majorities_meet(&a->voters, &b->voters_outgoing) ||
@@ -178,7 +178,7 @@ void check_configuration_applied(struct check *check, uint64_t now, struct check
                                       .time_ns = now,
                                       .state = standing->state};
     insert(epochs, slot, &epoch);
-    if (before.voters.count > 0 && !do_overlap(&before, &standing->state)) {
+    if (before.voters.count > 0 && !check_configurations_overlap(&before, &standing->state)) {
         check_found(check, member->cluster, CHECK_CONFIGURATION, now, member->number,
                     "quorums do not overlap: entry %" PRIu64 " changes a configuration of %" PRIu32
                     " voters into one of %" PRIu32 ", and their majorities can be disjoint",

@@ -35,7 +35,16 @@ struct check_standing {
     struct raft_conf_state before; /* and the one before. */
     raft_index appended;           /* The last configuration change in its log, as far as known. */
     raft_index restored;           /* The snapshot its log was replaced by; 0: none. */
+    /* For external cores (reported_configuration.c): */
+    bool is_mid_step;            /* The step that replaced `before` is still being reported. */
+    raft_index changed_index;    /* The entry that set `state`, */
+    raft_term changed_term;      /* and the term that the member then led, or 0. */
+    struct raft_conf_state base; /* The configuration before the first uncommitted change, */
+    raft_index base_until;       /* and that change's index. */
 };
+
+/* Whether every quorum of one configuration intersects every quorum of the other. */
+bool check_configurations_overlap(const struct raft_conf_state *a, const struct raft_conf_state *b);
 
 void check_epochs_release(struct check_epochs *epochs);
 void check_epochs_reset(struct check_epochs *epochs);

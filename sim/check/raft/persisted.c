@@ -187,6 +187,15 @@ static bool won_by_others(const struct check_member *member)
     return has_electorate;
 }
 
+/* A sole voter has no rival, so a durable term that it has never led protects it as well as a vote. An
+ * empty electorate is unknown, and may be a sole voter. */
+static bool needs_no_vote(const struct check *check, const struct check_member *member)
+{
+    return check_observes(check, CHECK_SEES_CONTRACT) && member->halves[0].count <= 1 &&
+           member->halves[1].count == 0 && member->disk_term == member->term &&
+           member->identity->promised_term < member->term;
+}
+
 void check_persisted_won(struct check *check, uint64_t now, struct check_member *member)
 {
     if (!check->has_disk) {
@@ -196,7 +205,7 @@ void check_persisted_won(struct check *check, uint64_t now, struct check_member 
     check_arm(check, CHECK_PERSISTED);
     bool is_own_durable = member->disk_term > member->term ||
                           (member->disk_term == member->term && member->disk_vote == member->identity->id);
-    if (is_own_durable || check_loss_lies(check, member, CHECK_PERSISTED)) {
+    if (is_own_durable || needs_no_vote(check, member) || check_loss_lies(check, member, CHECK_PERSISTED)) {
         check_vote_promised(check, now, member, member->term, member->identity->id);
     } else if (!won_by_others(member)) {
         check_found(check, member->cluster, CHECK_PERSISTED, now, member->number,
@@ -267,10 +276,27 @@ static uint32_t count_durable(struct check *check, const struct check_electorate
     return count + (lost < survived ? lost : survived);
 }
 
+/* If an external core commits and changes its configuration in one step, either may have come first. */
+static bool has_previous_quorum(struct check *check, const struct check_member *member, struct check_tip tip)
+{
+    const struct raft_conf_state *before = &member->standing.before;
+    const struct raft_id_set *const halves[] = {&before->voters, &before->voters_outgoing};
+    for (uint32_t slot = 0; slot < 2; slot++) {
+        struct check_electorate half = {.count = halves[slot]->count};
+        for (uint32_t i = 0; i < half.count; i++) {
+            half.voters[i] = check_identity_of(member->cluster, halves[slot]->ids[i]);
+        }
+        if (half.count > 0 && count_durable(check, &half, member->cluster, tip) <= half.count / 2) {
+            return false;
+        }
+    }
+    return true;
+}
+
 void check_persisted_quorum(struct check *check, uint64_t now, struct check_member *member,
                             struct check_tip tip)
 {
-    if (!check->has_disk) {
+    if (!check->has_disk || (member->standing.is_mid_step && has_previous_quorum(check, member, tip))) {
         return;
     }
     for (uint32_t slot = 0; slot < 2; slot++) {

@@ -301,6 +301,9 @@ static const char *why_invalid(const struct check *check, uint64_t now, const st
                    ? "the request did not set require_leader"
                    : NULL;
     case BASE_NOT_SUPPORTED_FOR_LEARNER: /* A snapshot's configuration takes effect only once it is installed. */
+        if (!check_observes(check, CHECK_SEES_MEMBERSHIP)) {
+            return NULL; /* The server's member list lags behind an external core's configuration. */
+        }
         return is_voter(member) && member->applied >= member->standing.restored ? "it is not a learner"
                                                                                 : NULL;
     case BASE_CORRUPT:

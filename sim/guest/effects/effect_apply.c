@@ -2,6 +2,7 @@
 #include "sim/guest/effects/effect_apply.h"
 
 #include "sim/guest/label.h"
+#include "sim/guest/membership.h"
 #include "sim/guest/state_report.h"
 
 #include <inttypes.h>
@@ -62,7 +63,7 @@ static void do_append(struct guest *guest, const struct guest_effect *effect)
 {
     const struct fl_entry *entries = effect->message.data;
     size_t count = effect->message.size / sizeof *entries;
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < count && guest->is_raft; i++) {
         const struct raft_entry entry = {.index = entries[i].index,
                                          .term = entries[i].term,
                                          .data = entries[i].bytes.data,
@@ -74,7 +75,7 @@ static void do_append(struct guest *guest, const struct guest_effect *effect)
 
 static void do_truncate(struct guest *guest, const struct guest_effect *effect)
 {
-    if (effect->to <= guest_kept_last(guest_store_kept(guest->store))) {
+    if (guest->is_raft && effect->to <= guest_kept_last(guest_store_kept(guest->store))) {
         guest->observer.raft.truncate(guest->observer.raft.context, effect->to);
     }
     guest_store_truncate(guest->store, effect->to, waiter_for(guest, effect));
@@ -83,6 +84,10 @@ static void do_truncate(struct guest *guest, const struct guest_effect *effect)
 static void do_save(struct guest *guest, const struct guest_effect *effect)
 {
     const struct fl_snapshot *snapshot = &effect->snapshot;
+    if (!guest->is_raft) {
+        guest_store_save(guest->store, snapshot, effect->to, waiter_for(guest, effect));
+        return;
+    }
     if (effect->to != UINT64_MAX && snapshot->index > guest_store_durable(guest->store)) {
         guest_breach(guest,
                      "`save` was given a snapshot up to entry %" PRIu64
@@ -106,7 +111,7 @@ static void do_save(struct guest *guest, const struct guest_effect *effect)
 static bool is_out_of_order(struct guest *guest, uint64_t index)
 {
     const struct guest_kept *kept = guest_store_kept(guest->store);
-    const struct fl_entry *next = guest_kept_entry(kept, guest->applied + 1);
+    const struct fl_entry *next = guest->is_raft ? guest_kept_entry(kept, guest->applied + 1) : NULL;
     if (index <= guest->applied) {
         guest_breach(guest, "`apply` was given entry %" PRIu64 ", but entry %" PRIu64 " was already applied",
                      index, guest->applied);
@@ -123,6 +128,15 @@ static bool is_out_of_order(struct guest *guest, uint64_t index)
         return false;
     }
     return true;
+}
+
+/* A leader must stop serving leases before it applies anything from a later epoch (neutral_log.h). */
+static void enter_epoch(struct guest *guest, uint64_t epoch)
+{
+    if (!guest->is_raft && epoch != guest->neutral.applied_epoch) {
+        guest->neutral.applied_epoch = epoch;
+        guest_told_tell(guest, &guest->told);
+    }
 }
 
 static void do_apply(struct guest *guest, const struct guest_effect *effect)
@@ -144,6 +158,8 @@ static void do_apply(struct guest *guest, const struct guest_effect *effect)
                                        .term = entry->term,
                                        .data = entry->bytes.data,
                                        .size = (uint32_t)entry->bytes.size};
+        guest_membership_applied(guest, &proposal.request);
+        enter_epoch(guest, entry->term);
         guest->applied = entry->index;
         member_engine_apply(guest->member, guest->now_ns, &own, false);
     }
@@ -154,6 +170,7 @@ static void do_restore(struct guest *guest, const struct guest_effect *effect)
     const struct raft_snapshot snapshot = {.index = effect->snapshot.index, .term = effect->snapshot.term};
     const struct base_bytes state = {.data = effect->snapshot.state.data,
                                      .size = effect->snapshot.state.size};
+    enter_epoch(guest, snapshot.term);
     if (!member_engine_load(guest->member, guest->now_ns, &snapshot, state)) {
         guest_breach(guest, "`restore` was given a state that `take` never returned");
         return;
@@ -251,13 +268,7 @@ static void do_answer(struct guest *guest, const struct guest_effect *effect)
         }
         break;
     case GUEST_ASK_CHANGE:
-        if (is_done) { /* Replicate the change to the servers' member lists. */
-            const struct guest_ask told = {.kind = GUEST_ASK_PROPOSE, .number = ask->number};
-            guest_asks_add(&guest->asks, &told, ask->payload);
-            member_engine_changed(guest->member, guest->now_ns, told.number);
-        } else {
-            member_engine_refused(guest->member, guest->now_ns, ask->number, effect->status != FL_REFUSED);
-        }
+        guest_membership_answered(guest, *ask, effect->status);
         break;
     case GUEST_ASK_TRANSFER:
         break; /* The server watches for the new leader instead. */
@@ -306,8 +317,9 @@ void guest_deed(struct guest *guest)
     case GUEST_STOP:
         do_stop(guest, &effect);
         break;
+    case GUEST_EARLY_STATE:
     case GUEST_STATE:
-        guest_told_tell(guest, &effect.state);
+        guest_state_report(guest, &effect);
         break;
     }
     guest_effect_drop(&guest->effects, &effect);

@@ -3,6 +3,8 @@
 
 #include "sim/guest/library/current_step.h"
 #include "sim/guest/load.h"
+#include "sim/guest/neutral_log.h"
+#include "sim/guest/run_state.h"
 #include "sim/guest/storage/pending_state.h"
 
 #include <inttypes.h>
@@ -21,9 +23,24 @@ static struct guest_waiter waiter_of(struct fl_done *done)
     return (struct guest_waiter){.done = done, .call = done ? done->call : NULL};
 }
 
+/* A step may replay or resend everything proposed so far, to every peer. Far more is an endless loop. */
+static uint64_t step_limit_bytes(const struct guest *guest)
+{
+    enum { BASE = 32 << 20, COPIES = 32, MOST = 1 << 30 };
+    uint64_t limit = BASE + COPIES * guest_run_state(guest->core)->proposed_bytes;
+    return limit < MOST ? limit : MOST;
+}
+
 static void record(struct guest *guest, const struct guest_effect *effect)
 {
+    bool was_inside = guest_within_suspend();
     guest_effects_push(&guest->effects, effect);
+    guest->step_bytes +=
+        sizeof *effect + guest_effects_at(&guest->effects, guest->effects.count - 1)->block_bytes;
+    if (was_inside && guest->step_bytes > step_limit_bytes(guest)) {
+        guest_within_broken("a step of the core does not terminate: it keeps requesting effects");
+    }
+    guest_within_resume(was_inside);
 }
 
 static uint64_t table_now(void *context)
@@ -110,7 +127,7 @@ static void table_append(void *context, const struct fl_entry *entries, size_t c
     if (!may_record(guest, "append")) {
         return;
     }
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < count && guest->is_raft; i++) {
         if (entries[i].index != guest->logged + 1) {
             guest_breach(guest,
                          "`append` was given entry %" PRIu64 ", but the log ends with entry %" PRIu64
@@ -131,7 +148,7 @@ static void table_truncate(void *context, uint64_t from, struct fl_done *done)
     if (!may_record(guest, "truncate")) {
         return;
     }
-    if (from == 0 || from <= guest->covered) {
+    if (guest->is_raft && from <= guest->covered) {
         guest_breach(guest, "`truncate` was given entry %" PRIu64 ", but a snapshot covers entry %" PRIu64,
                      from, guest->covered);
         return;
@@ -147,14 +164,15 @@ static void table_save(void *context, const struct fl_snapshot *snapshot, uint64
     if (!may_record(guest, "save")) {
         return;
     }
-    if (snapshot->index == 0 || snapshot->index < guest->covered) {
+    if (guest->is_raft && (snapshot->index == 0 || snapshot->index < guest->covered)) {
         guest_breach(guest,
                      "`save` was given a snapshot up to entry %" PRIu64 ", but one up to entry %" PRIu64
                      " is already saved",
                      snapshot->index, guest->covered);
         return;
     }
-    if (first_kept != UINT64_MAX && (snapshot->index > guest->logged || first_kept > snapshot->index + 1)) {
+    if (guest->is_raft && first_kept != UINT64_MAX &&
+        (snapshot->index > guest->logged || first_kept > snapshot->index + 1)) {
         guest_breach(guest,
                      "`save` was given a snapshot up to entry %" PRIu64 " and entries kept from %" PRIu64
                      " on, but the log ends with entry %" PRIu64,
@@ -182,7 +200,10 @@ static void table_apply(void *context, const struct fl_entry *entry)
                      entry->index, entry->kind);
         return;
     }
-    record(guest, &(struct guest_effect){.kind = GUEST_APPLY, .entry = *entry});
+    struct guest_effect effect = {.kind = GUEST_APPLY, .entry = *entry};
+    if (guest->is_raft || guest_neutral_entry(guest, &effect.entry)) {
+        record(guest, &effect);
+    }
 }
 
 static struct fl_bytes table_take(void *context)
@@ -191,21 +212,28 @@ static struct fl_bytes table_take(void *context)
     if (!may_record(guest, "take")) {
         return (struct fl_bytes){0};
     }
-    const struct guest_within *step = guest_within();
-    const struct guest_within inside = step ? *step : (struct guest_within){0};
-    guest_within_leave();
+    bool was_inside = guest_within_suspend();
     guest_take_ahead(guest);
-    if (step) {
-        guest_within_enter(&inside);
+    if (!guest->is_raft) {
+        guest_neutral_take(guest);
     }
+    guest_within_resume(was_inside);
     return (struct fl_bytes){.data = guest->taken.data, .size = guest->taken.size};
 }
 
 static void table_restore(void *context, const struct fl_snapshot *snapshot)
 {
     struct guest *guest = context;
-    if (may_record(guest, "restore")) {
-        record(guest, &(struct guest_effect){.kind = GUEST_RESTORE, .snapshot = *snapshot});
+    if (!may_record(guest, "restore")) {
+        return;
+    }
+    struct guest_effect effect = {.kind = GUEST_RESTORE, .snapshot = *snapshot};
+    if (guest->is_raft && snapshot->index == 0) {
+        guest_breach(
+            guest,
+            "`restore` was given a snapshot without an index, expected the last index that it includes");
+    } else if (guest->is_raft || guest_neutral_snapshot(guest, &effect.snapshot)) {
+        record(guest, &effect);
     }
 }
 

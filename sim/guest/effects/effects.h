@@ -18,7 +18,8 @@ enum guest_effect_kind {
     GUEST_ANSWER,
     GUEST_LOG,
     GUEST_STOP,
-    GUEST_STATE
+    GUEST_STATE,
+    GUEST_EARLY_STATE /* More effects of its step follow. */
 };
 
 /* A completion callback. `call` is copied to detect a `done` that was freed or overwritten. */

@@ -5,10 +5,12 @@
 
 static struct guest_within current;
 static bool is_inside;
+static uint64_t serial;
 static guest_within_broke on_broken;
 
 void guest_within_enter(const struct guest_within *inside)
 {
+    serial++;
     current = *inside;
     is_inside = true;
 }
@@ -16,6 +18,23 @@ void guest_within_enter(const struct guest_within *inside)
 void guest_within_leave(void)
 {
     is_inside = false;
+}
+
+bool guest_within_suspend(void)
+{
+    bool was_inside = is_inside;
+    is_inside = false;
+    return was_inside;
+}
+
+void guest_within_resume(bool was_inside)
+{
+    is_inside = was_inside;
+}
+
+uint64_t guest_within_serial(void)
+{
+    return serial;
 }
 
 const struct guest_within *guest_within(void)

@@ -15,6 +15,11 @@ struct guest_within {
 
 void guest_within_enter(const struct guest_within *inside);
 void guest_within_leave(void);
+/* Bracket simulator code that runs within a step. Pass the first one's result to the second. */
+bool guest_within_suspend(void);
+void guest_within_resume(bool was_inside);
+/* Counts the steps of this process. */
+uint64_t guest_within_serial(void);
 /* Returns NULL outside a core's step. */
 const struct guest_within *guest_within(void);
 

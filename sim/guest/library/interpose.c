@@ -9,14 +9,10 @@
 #include "sim/guest/library/interpose.h"
 
 #include "sim/guest/library/current_step.h"
-#include "sim/guest/library/memory.h"
+#include "sim/guest/library/next_symbol.h"
 #include "sim/guest/library/source_location.h"
 
-#include <dlfcn.h>
-#include <errno.h>
 #include <fcntl.h>
-#include <malloc.h>
-#include <mimalloc.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -26,6 +22,7 @@
 #include <sys/mman.h>
 #include <sys/random.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
@@ -35,87 +32,7 @@ bool guest_interposes(void)
     return true;
 }
 
-/* --- memory --- */
-
-void *malloc(size_t size)
-{
-    const struct guest_within *inside = guest_within();
-    return inside ? guest_memory_take(inside->number, size, 1) : mi_malloc(size);
-}
-
-void free(void *block)
-{
-    if (guest_memory_has(block)) {
-        guest_memory_give(block);
-    } else {
-        mi_free(block);
-    }
-}
-
-void *calloc(size_t count, size_t size)
-{
-    const struct guest_within *inside = guest_within();
-    size_t all = 0;
-    if (!inside) {
-        return mi_calloc(count, size);
-    }
-    if (__builtin_mul_overflow(count, size, &all)) {
-        errno = ENOMEM;
-        return NULL;
-    }
-    void *block = guest_memory_take(inside->number, all, 1);
-    return block ? memset(block, 0, all) : NULL;
-}
-
-void *realloc(void *block, size_t size)
-{
-    const struct guest_within *inside = guest_within();
-    if (!guest_memory_has(block) && !(inside && !block)) {
-        return mi_realloc(block, size);
-    }
-    void *moved = malloc(size);
-    if (moved && block) {
-        size_t before = guest_memory_size(block);
-        memcpy(moved, block, before < size ? before : size);
-        free(block);
-    }
-    return moved;
-}
-
-void *aligned_alloc(size_t alignment, size_t size)
-{
-    const struct guest_within *inside = guest_within();
-    return inside ? guest_memory_take(inside->number, size, alignment) : mi_malloc_aligned(size, alignment);
-}
-
-void *memalign(size_t alignment, size_t size)
-{
-    return aligned_alloc(alignment, size);
-}
-
-int posix_memalign(void **block, size_t alignment, size_t size)
-{
-    *block = aligned_alloc(alignment, size);
-    return *block ? 0 : ENOMEM;
-}
-
-size_t malloc_usable_size(void *block)
-{
-    return guest_memory_has(block) ? guest_memory_size(block) : mi_usable_size(block);
-}
-
 /* --- clock and random numbers --- */
-
-#define NEXT(name) ((__typeof__(&(name)))(uintptr_t)next_of(#name))
-
-static void *next_of(const char *name)
-{
-    void *next = dlsym(RTLD_NEXT, name);
-    if (!next) {
-        abort();
-    }
-    return next;
-}
 
 int clock_gettime(clockid_t clock, struct timespec *out)
 {
@@ -204,6 +121,53 @@ int getentropy(void *bytes, size_t size)
     return getrandom(bytes, size, 0) == (ssize_t)size ? 0 : -1;
 }
 
+/* --- panic messages --- */
+
+/* The latest standard error output of one step. Rust prints a panic there before it aborts. */
+static struct {
+    uint64_t step;
+    size_t size;
+    char text[2048];
+} errors;
+
+static const char *panic_message(void)
+{
+    return errors.step == guest_within_serial() ? strstr(errors.text, "panicked at ") : NULL;
+}
+
+static void capture(const char *bytes, size_t size)
+{
+    if (errors.step != guest_within_serial() || (errors.size > sizeof errors.text / 2 && !panic_message())) {
+        errors.step = guest_within_serial();
+        errors.size = 0;
+    }
+    for (size_t i = 0; i < size && errors.size + 1 < sizeof errors.text; i++) {
+        errors.text[errors.size++] = (char)((unsigned char)bytes[i] < ' ' ? ' ' : bytes[i]);
+    }
+    errors.text[errors.size] = '\0';
+}
+
+ssize_t write(int file, const void *bytes, size_t size)
+{
+    if (file == STDERR_FILENO && guest_within()) {
+        capture(bytes, size);
+    }
+    return syscall(SYS_write, file, bytes, size); /* Signal handlers write too, so dlsym is not an option. */
+}
+
+/* Omits what the runtime appends, which depends on the environment. */
+static void describe_panic(const char *message, char *out, size_t size)
+{
+    static const char *const trailers[] = {" note: run with", " stack backtrace:", "  thread '"};
+    (void)snprintf(out, size, "the core %s", message);
+    for (size_t i = 0; i < sizeof trailers / sizeof trailers[0]; i++) {
+        char *trailer = strstr(out, trailers[i]);
+        if (trailer) {
+            *trailer = '\0';
+        }
+    }
+}
+
 /* --- forbidden calls --- */
 
 static void abort_step(const char *why, const char *name, const void *caller)
@@ -213,6 +177,10 @@ static void abort_step(const char *why, const char *name, const void *caller)
     guest_within_leave();
     guest_place((const char *)caller - 1, place, sizeof place); /* `caller` is a return address. */
     (void)snprintf(text, sizeof text, "the core %s: %s, called by %s", why, name, place);
+    const char *panic = panic_message();
+    if (panic) {
+        describe_panic(panic, text, sizeof text);
+    }
     guest_within_broken(text);
 }
 

@@ -3,6 +3,7 @@
 #include "sim/guest/library/memory.h"
 
 #include "sim/base/exhaustion.h"
+#include "sim/guest/library/asan.h"
 #include "sim/guest/library/current_step.h"
 
 #include <errno.h>
@@ -12,7 +13,8 @@
 enum {
     MACHINES = 65,
     CLASSES = 128,
-    STEP_BYTES = 16 << 20, /* Heaps grow in steps of this size. */
+    STEP_BYTES = 16 << 20,       /* Heaps grow in steps of this size. */
+    QUARANTINE_BYTES = 64 << 20, /* Under AddressSanitizer, smaller heaps never reuse a block. */
     FREED_PATTERN = 0xdf,
     ALIGN = 16
 };
@@ -85,6 +87,7 @@ static bool grow_heap(uint32_t number, uint64_t size)
     if (got != at) {
         return false;
     }
+    guest_asan_poison(at, wanted - heap->mapped);
     heap->mapped = wanted;
     return true;
 }
@@ -104,7 +107,7 @@ static void *allocate(uint32_t number, size_t size)
     }
     uint32_t class = class_of(size + sizeof(struct header), &rounded);
     struct header *header = (struct header *)heap->free[class];
-    if (header) {
+    if (header && !(guest_asan_is_loaded() && heap->used < QUARANTINE_BYTES)) {
         heap->free[class] = heap->free[class]->next;
     } else if (grow_heap(number, rounded)) {
         header = (struct header *)(start_of(number) + heap->used);
@@ -113,6 +116,7 @@ static void *allocate(uint32_t number, size_t size)
         return NULL;
     }
     *header = (struct header){.class = class, .number = number, .size = size};
+    guest_asan_unpoison(header + 1, size);
     memset(header + 1, fresh, size);
     return header + 1;
 }
@@ -128,6 +132,7 @@ void guest_memory_drop(uint32_t number)
     if (heap->used > STEP_BYTES) {
         (void)madvise(start_of(number), heap->mapped, MADV_DONTNEED);
     }
+    guest_asan_poison(start_of(number), heap->used);
     heap->used = 0;
     memset(heap->free, 0, sizeof heap->free);
 }
@@ -151,9 +156,11 @@ void guest_memory_give(void *block)
 {
     struct header *header = header_of(block);
     struct free_block *freed = (struct free_block *)header;
+    memset(header + 1, FREED_PATTERN, header->size);
+    guest_asan_raise(); /* The fill has detected a double free. */
+    guest_asan_poison(header + 1, header->size);
     struct heap *heap = &heaps[header->number];
     uint32_t class = header->class;
-    memset(header + 1, FREED_PATTERN, header->size);
     freed->next = heap->free[class];
     heap->free[class] = freed;
 }
@@ -162,6 +169,20 @@ size_t guest_memory_size(const void *block)
 {
     const struct header *header = header_of(block);
     return header->size - (size_t)((const uint8_t *)block - (const uint8_t *)(header + 1));
+}
+
+bool guest_memory_is_freed(const void *address)
+{
+    const struct heap *heap = &heaps[((uintptr_t)address - base) / GUEST_MEMORY_MAX];
+    for (uint32_t i = 0; i < CLASSES; i++) {
+        for (const struct free_block *block = heap->free[i]; block; block = block->next) {
+            const struct header *header = (const struct header *)block;
+            if ((uintptr_t)address - (uintptr_t)(header + 1) < header->size) {
+                return true;
+            }
+        }
+    }
+    return false;
 }
 
 bool guest_memory_has(const void *block)

@@ -22,6 +22,8 @@ void guest_memory_drop(uint32_t number);
 void *guest_memory_take(uint32_t number, size_t size, size_t alignment);
 void guest_memory_give(void *block);
 size_t guest_memory_size(const void *block);
+/* For diagnostics: whether an address in a core's heap belongs to a freed block. */
+bool guest_memory_is_freed(const void *address);
 /* Whether the address is in a core's heap. */
 bool guest_memory_has(const void *block);
 

@@ -5,6 +5,7 @@
 #include "sim/guest/library/statics.h"
 
 #include "sim/base/memory.h"
+#include "sim/guest/library/asan.h"
 
 #include <link.h>
 #include <stdbool.h>
@@ -31,6 +32,30 @@ static uint8_t *first;            /* The initial image. */
 static uint8_t *images[MACHINES]; /* The images of swapped-out members. */
 static uint32_t owner;            /* The machine that is swapped in, or 0. */
 
+static struct {
+    uintptr_t start, end;
+} code[OBJECTS_MAX];
+static uint32_t code_count;
+
+/* From the ELF TLS ABI. It allocates a module's block on first use. */
+struct tls_index {
+    unsigned long module, offset;
+};
+void *__tls_get_addr(
+    struct tls_index *index); /* NOLINT(bugprone-reserved-identifier, cert-dcl37-c, cert-dcl51-cpp) */
+
+/* AddressSanitizer's memcpy and memcmp would report the red zones between a core's variables. */
+__attribute__((no_sanitize("address"))) static void copy(uint8_t *to, const uint8_t *from, size_t size)
+{
+    if (!guest_asan_is_loaded()) {
+        memcpy(to, from, size);
+        return;
+    }
+    for (size_t i = 0; i < size; i++) {
+        ((volatile uint8_t *)to)[i] = from[i];
+    }
+}
+
 static int remember(struct dl_phdr_info *info, size_t size, void *context)
 {
     (void)size;
@@ -50,8 +75,9 @@ void guest_statics_before(void)
 /* Language runtimes hold process-wide state, such as the list of open files. */
 static bool is_shared(const char *path)
 {
-    static const char *const names[] = {"libc.so",  "libm.so",       "libstdc++.so", "libgcc_s.so",
-                                        "ld-linux", "libpthread.so", "libdl.so",     "librt.so"};
+    static const char *const names[] = {"libc.so",     "libm.so",  "libstdc++.so",
+                                        "libgcc_s.so", "ld-linux", "libpthread.so",
+                                        "libdl.so",    "librt.so", "libubsan.so"};
     const char *slash = strrchr(path, '/');
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         if (strncmp(slash ? slash + 1 : path, names[i], strlen(names[i])) == 0) {
@@ -94,6 +120,8 @@ static int find_parts(struct dl_phdr_info *info, size_t size, void *context)
             return 0;
         }
     }
+    /* Allocate it now even for a shared runtime, or it would land in the first member's heap. */
+    uint8_t *tls = info->dlpi_tls_modid ? __tls_get_addr(&(struct tls_index){info->dlpi_tls_modid, 0}) : NULL;
     ElfW(Addr) relro = relro_end(info);
     for (ElfW(Half) i = 0; i < info->dlpi_phnum && !is_shared(info->dlpi_name); i++) {
         const ElfW(Phdr) *header = &info->dlpi_phdr[i];
@@ -102,6 +130,11 @@ static int find_parts(struct dl_phdr_info *info, size_t size, void *context)
         at = relro > at && relro <= end ? relro : at;
         if (header->p_type == PT_LOAD && (header->p_flags & PF_W) != 0 && at < end) {
             add_parts((uint8_t *)at, end - at);
+        } else if (header->p_type == PT_TLS && tls) {
+            add_parts(tls, header->p_memsz);
+        } else if (header->p_type == PT_LOAD && (header->p_flags & PF_X) != 0 && code_count < OBJECTS_MAX) {
+            code[code_count].start = at;
+            code[code_count++].end = end;
         }
     }
     return 0;
@@ -112,9 +145,10 @@ static void copy_out(uint8_t *image)
 {
     for (uint32_t i = 0; i < part_count; i++) {
         struct part *part = &parts[i];
-        part->is_written = part->is_written || memcmp(part->at, part->loaded, part->size) != 0;
+        part->is_written =
+            part->is_written || guest_asan_is_loaded() || memcmp(part->at, part->loaded, part->size) != 0;
         if (part->is_written) {
-            memcpy(image, part->at, part->size);
+            copy(image, part->at, part->size);
         }
         image += part->size;
     }
@@ -124,7 +158,7 @@ static void copy_in(const uint8_t *image)
 {
     for (uint32_t i = 0; i < part_count; i++) {
         if (parts[i].is_written) {
-            memcpy(parts[i].at, image, parts[i].size);
+            copy(parts[i].at, image, parts[i].size);
         }
         image += parts[i].size;
     }
@@ -137,7 +171,7 @@ static void save_initial_image(void)
     uint8_t *image = first;
     for (uint32_t i = 0; i < part_count; i++) {
         struct part *part = &parts[i];
-        memcpy(image, part->at, part->size);
+        copy(image, part->at, part->size);
         part->loaded = memcmp(image, zeros, part->size) == 0 ? zeros : image;
         image += part->size;
     }
@@ -146,6 +180,7 @@ static void save_initial_image(void)
 void guest_statics_after(void)
 {
     part_count = 0;
+    code_count = 0;
     all_bytes = 0;
     owner = 0;
     (void)dl_iterate_phdr(find_parts, NULL);
@@ -167,7 +202,7 @@ static uint8_t *image_of(uint32_t number)
 
 void guest_statics_enter(uint32_t number)
 {
-    if (owner != number && all_bytes > 0) {
+    if ((owner != number || number == 0) && all_bytes > 0) {
         if (owner != 0) {
             copy_out(image_of(owner));
         }
@@ -187,4 +222,14 @@ void guest_statics_renew(uint32_t number)
     if (owner == number) {
         owner = 0;
     }
+}
+
+bool guest_statics_is_core_code(const void *address)
+{
+    for (uint32_t i = 0; i < code_count; i++) {
+        if ((uintptr_t)address >= code[i].start && (uintptr_t)address < code[i].end) {
+            return true;
+        }
+    }
+    return false;
 }

@@ -4,13 +4,16 @@
 #ifndef SIM_GUEST_LIBRARY_STATICS_H
 #define SIM_GUEST_LIBRARY_STATICS_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 /* Call these before and after loading the object. */
 void guest_statics_before(void);
 void guest_statics_after(void);
-/* Swap in a machine's variables; reset them for a new incarnation. */
+/* Swap in a machine's variables (0: the initial values); reset them for a new incarnation. */
 void guest_statics_enter(uint32_t number);
 void guest_statics_renew(uint32_t number);
+/* Whether an instruction belongs to the core or a library that was loaded with it. */
+bool guest_statics_is_core_code(const void *address);
 
 #endif

@@ -96,6 +96,43 @@ static bool get_state(const struct error_buffer *to, const struct guest_json *va
     return true;
 }
 
+static bool get_ids(const struct error_buffer *to, const char *field, const struct guest_json *value,
+                    uint64_t ids[FL_MEMBERS_MAX], size_t *count)
+{
+    struct guest_json_walk walk = guest_json_begin(value);
+    struct guest_json key;
+    struct guest_json id;
+    bool is_valid = value->type == GUEST_JSON_ARRAY;
+    while (is_valid && guest_json_next(&walk, &key, &id)) {
+        is_valid = *count < FL_MEMBERS_MAX && guest_json_u64(&id, &ids[(*count)++]);
+    }
+    return is_valid || reject(to, field, value, "an array of at most 64 member ids");
+}
+
+static bool get_configuration(const struct error_buffer *to, const struct guest_json *value,
+                              struct fl_configuration *out)
+{
+    struct guest_json_walk walk = guest_json_begin(value);
+    struct guest_json key;
+    struct guest_json part;
+    bool is_valid = value->type == GUEST_JSON_OBJECT || reject(to, "configuration", value, "an object");
+    while (is_valid && guest_json_next(&walk, &key, &part)) {
+        if (part.type == GUEST_JSON_NULL) {
+            continue;
+        }
+        if (guest_json_is(&key, "index")) {
+            is_valid = get_number(to, "index", &part, &out->index);
+        } else if (guest_json_is(&key, "voters")) {
+            is_valid = get_ids(to, "voters", &part, out->voters, &out->voter_count);
+        } else if (guest_json_is(&key, "outgoing")) {
+            is_valid = get_ids(to, "outgoing", &part, out->outgoing, &out->outgoing_count);
+        } else {
+            is_valid = reject(to, "configuration", &key, "voters, outgoing or index");
+        }
+    }
+    return is_valid;
+}
+
 static bool get_offers(const struct error_buffer *to, const struct guest_json *value,
                        struct guest_answer *out)
 {
@@ -105,7 +142,10 @@ static bool get_offers(const struct error_buffer *to, const struct guest_json *v
     } offers[] = {{"read", &out->offers_read},
                   {"change", &out->offers_change},
                   {"transfer", &out->offers_transfer},
-                  {"leave", &out->offers_leave}};
+                  {"leave", &out->offers_leave},
+                  {"configuration", &out->offers_configuration},
+                  {"unordered", &out->is_unordered},
+                  {"not_raft", &out->is_not_raft}};
     enum { COUNT = sizeof offers / sizeof offers[0] };
     struct guest_json_walk walk = guest_json_begin(value);
     struct guest_json key;
@@ -116,7 +156,8 @@ static bool get_offers(const struct error_buffer *to, const struct guest_json *v
             i++;
         }
         if (i == COUNT) {
-            return reject(to, "offers", &part, "read, change, transfer or leave");
+            return reject(to, "offers", &part,
+                          "read, change, transfer, leave, configuration, unordered or not_raft");
         }
         *offers[i].is_offered = true;
     }
@@ -151,6 +192,8 @@ bool guest_answer_read(struct base_bytes line, struct guest_answer *out, char *w
         } else if (guest_json_is(&key, "state")) {
             is_valid = value.type == GUEST_JSON_OBJECT ? get_state(&to, &value, out)
                                                        : reject(&to, "state", &value, "an object");
+        } else if (guest_json_is(&key, "configuration")) {
+            is_valid = out->has_configuration = get_configuration(&to, &value, &out->configuration);
         } else if (guest_json_is(&key, "offers")) {
             is_valid = value.type == GUEST_JSON_ARRAY ? get_offers(&to, &value, out)
                                                       : reject(&to, "offers", &value, "an array");
@@ -162,7 +205,8 @@ bool guest_answer_read(struct base_bytes line, struct guest_answer *out, char *w
                        reject(&to, "again", &value, "true or false");
             out->may_start_again = value.type == GUEST_JSON_TRUE;
         } else {
-            return reject(&to, "a field of the line", &key, "effects, state, offers, name or again");
+            return reject(&to, "a field of the line", &key,
+                          "effects, state, configuration, offers, name or again");
         }
         if (!is_valid) {
             return false;

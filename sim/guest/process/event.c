@@ -103,7 +103,7 @@ void guest_event_start(struct base_buffer *out, uint64_t now_ns, uint64_t random
                        const struct fl_start *start)
 {
     guest_event_begin(out, "start", now_ns);
-    guest_event_number(out, "version", FL_CORE_VERSION);
+    guest_event_number(out, "version", 1); /* Extensions are negotiated through `offers`. */
     guest_event_number(out, "random", random);
     guest_event_number(out, "id", start->id);
     put_text(out, start->is_new ? ",\"is_new\":true,\"peers\":[" : ",\"is_new\":false,\"peers\":[");

@@ -33,6 +33,7 @@ struct node {
     struct guest_process *process;
     struct token *tokens;
     struct fl_state state;
+    struct fl_configuration configuration;
     uint64_t id;
     uint64_t step;
     bool is_broken;
@@ -40,6 +41,7 @@ struct node {
     struct base_buffer held; /* Decoded base64 data of the reply. */
 };
 
+static struct fl_core table;
 static const char *command;
 static bool may_start_again;
 static char name[100];
@@ -218,6 +220,11 @@ static void handle_reply(struct node *node, struct base_bytes answer, struct bas
         }
         guest_effect_free(&line);
     }
+    if (parts.has_configuration && !table.configuration) {
+        breach(node, answer, "a configuration, but `offers` does not list \"configuration\"");
+    } else if (parts.has_configuration) {
+        node->configuration = parts.configuration;
+    }
     if (parts.has_state) {
         node->state = parts.state;
     }
@@ -243,7 +250,8 @@ static void step(struct node *node)
             breach(node, answer, "more than one output line for one event");
             break;
         case GUEST_SILENT:
-            breach(node, base_buffer_view(&node->line), "no reply within 10 s to the event");
+            breach(node, (struct base_bytes){node->line.data, node->line.size - 1},
+                   "no complete reply within 10 s and 256 MiB to the event");
             break;
         case GUEST_DIED:
             died(node);
@@ -356,7 +364,11 @@ static void lockstep_state(const void *context, struct fl_state *state)
     *state = node->state;
 }
 
-static struct fl_core table;
+static void lockstep_configuration(const void *context, struct fl_configuration *configuration)
+{
+    const struct node *node = context;
+    *configuration = node->configuration;
+}
 
 /* Starts a throwaway incarnation to learn the core's name and capabilities. */
 static bool probe_capabilities(char *why, uint32_t why_size)
@@ -404,6 +416,8 @@ static bool probe_capabilities(char *why, uint32_t why_size)
     if (is_good) {
         guest_json_print(&parts.name, name, sizeof name);
         may_start_again = parts.may_start_again;
+        table.flags = (parts.is_unordered ? FL_UNORDERED : 0U) | (parts.is_not_raft ? FL_NOT_RAFT : 0U);
+        table.configuration = parts.offers_configuration ? lockstep_configuration : NULL;
         table.read = parts.offers_read ? lockstep_read : NULL;
         table.change = parts.offers_change ? lockstep_change : NULL;
         table.transfer = parts.offers_transfer ? lockstep_transfer : NULL;

@@ -17,7 +17,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { EXCERPT_BYTES = 200 };
+enum { EXCERPT_BYTES = 200, LINE_BYTES_MAX = (256 << 20) - 4096 };
 
 struct guest_process {
     pid_t pid;
@@ -130,7 +130,7 @@ static bool read_line(struct guest_process *process, struct base_bytes *line)
 {
     const char *end = NULL;
     for (size_t looked = 0; !end; looked = process->size) {
-        if (!read_more(process)) {
+        if (process->size >= LINE_BYTES_MAX || !read_more(process)) {
             return false;
         }
         end = memchr(process->read + looked, '\n', process->size - looked);
@@ -147,7 +147,7 @@ enum guest_process_answer guest_process_ask(struct guest_process *process, struc
     *answer = (struct base_bytes){0};
     guest_silence_begin(process->pid);
     bool is_answered = write_all(process->in, line) && read_line(process, answer);
-    if (guest_silence_end()) {
+    if (guest_silence_end() || process->size >= LINE_BYTES_MAX) {
         return GUEST_SILENT;
     }
     if (!is_answered) {

@@ -14,7 +14,7 @@ void guest_process_free(struct guest_process *process);
 enum guest_process_answer {
     GUEST_ANSWERED,
     GUEST_ANSWERED_TWICE, /* More output follows the line. */
-    GUEST_SILENT,         /* For 10 s. */
+    GUEST_SILENT,         /* No complete line within 10 s and 256 MiB. */
     GUEST_DIED
 };
 

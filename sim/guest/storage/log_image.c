@@ -65,7 +65,16 @@ void guest_kept_append(struct guest_kept *kept, const struct fl_entry *entry)
                                     capacity * sizeof *kept->entries);
         kept->capacity = capacity;
     }
-    struct fl_entry *own = &kept->entries[kept->count++];
+    uint32_t slot = kept->count;
+    while (slot > 0 && kept->entries[slot - 1].index >= entry->index) {
+        slot--;
+    }
+    struct fl_entry *own = &kept->entries[slot];
+    if (slot < kept->count && own->index == entry->index) {
+        drop(kept->allocator, own->bytes);
+    } else {
+        memmove(own + 1, own, (kept->count++ - slot) * sizeof *own);
+    }
     *own = *entry;
     own->bytes = copy(kept->allocator, entry->bytes);
 }

@@ -11,7 +11,7 @@ struct guest_kept {
     uint64_t term, vote, commit;
     bool has_snapshot;
     struct fl_snapshot snapshot; /* Its bytes are owned. */
-    struct fl_entry *entries;    /* Contiguous; their bytes are owned. */
+    struct fl_entry *entries;    /* Sorted, and contiguous for Raft; their bytes are owned. */
     uint32_t count, capacity;
 };
 
@@ -25,6 +25,7 @@ const struct fl_entry *guest_kept_entry(const struct guest_kept *kept, uint64_t 
 /* The term of an entry or of the snapshot's last entry; 0 if unknown. */
 uint64_t guest_kept_term(const struct guest_kept *kept, uint64_t index);
 
+/* Inserts the entry, replacing any with the same index. */
 void guest_kept_append(struct guest_kept *kept, const struct fl_entry *entry);
 /* Deletes the entries from this index on. */
 void guest_kept_truncate(struct guest_kept *kept, uint64_t from);

@@ -34,7 +34,7 @@ const struct guest_kept *guest_store_kept(const struct guest_store *store);
 /* The last durable log index. */
 uint64_t guest_store_durable(const struct guest_store *store);
 
-/* Each write is durable when `ended` is called. Data is borrowed, and appends must be contiguous. */
+/* Each write is durable when `ended` is called. Data is borrowed. */
 void guest_store_vote(struct guest_store *store, uint64_t term, uint64_t vote, uint64_t commit, void *waiter);
 void guest_store_append(struct guest_store *store, const struct fl_entry *entries, size_t count,
                         void *waiter);

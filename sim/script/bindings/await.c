@@ -4,8 +4,10 @@
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/text.h"
 #include "sim/world/client/load.h"
+#include "sim/script/needs.h"
 
 #include <stdio.h>
+#include <string.h>
 
 struct await_options {
     uint64_t within_ns;
@@ -19,6 +21,25 @@ struct await_options {
 static uint64_t deadline_of(const struct script_run *run, const struct await_options *options)
 {
     return sim_world_now(run->world) + options->within_ns;
+}
+
+/* Returns a live member if the core does not report who leads, else 0. Each member then names itself. */
+static sim_machine_number stand_in_leader(struct sim_world *world)
+{
+    uint64_t live = script_cluster_live(world);
+    sim_machine_number found = 0;
+    for (sim_machine_number member = 1; member <= sim_member_count(world); member++) {
+        struct sim_member_view view;
+        sim_member_view(world, member, false, &view);
+        if ((live & script_member_bit(member)) == 0) {
+            continue;
+        }
+        if (view.leader != member || strcmp(view.role, "follower") != 0) {
+            return 0;
+        }
+        found = member;
+    }
+    return found;
 }
 
 /* The wait's deadline came first: the scenario fails. */
@@ -46,6 +67,9 @@ static int end_leader(lua_State *lua, int status, lua_KContext context)
     struct script_run *run = script_state_of(lua)->run;
     (void)status;
     if (!has_other_leader(run, wait)) {
+        if (stand_in_leader(run->world) != 0) {
+            script_need(lua, SIM_CAN_ROLE);
+        }
         fail_late(lua, wait, wait->members ? "another leader" : "a leader");
     }
     script_push_member(lua, sim_leader(run->world));
@@ -126,6 +150,7 @@ static bool has_converged(struct script_run *run, struct script_wait *wait)
     sim_machine_number leader = sim_leader(world);
     struct sim_member_view first;
     (void)wait;
+    leader = leader != 0 ? leader : stand_in_leader(world);
     if (leader == 0 || !sim_loads_are_idle(world)) {
         return false;
     }
@@ -195,7 +220,7 @@ static bool follows_one_leader(struct script_run *run, struct script_wait *wait)
             return false;
         }
     }
-    return leader != 0;
+    return leader != 0 || stand_in_leader(run->world) != 0;
 }
 
 static int ask_next(lua_State *lua, int status, lua_KContext context);

@@ -4,7 +4,10 @@
 
 use std::os::raw::{c_char, c_void};
 
-pub const VERSION: u32 = 1;
+pub const VERSION: u32 = 2;
+pub const UNORDERED: u64 = 1 << 0;
+pub const NOT_RAFT: u64 = 1 << 1;
+pub const MEMBERS_MAX: usize = 64;
 
 #[repr(C)]
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -128,6 +131,15 @@ pub struct State {
 }
 
 #[repr(C)]
+pub struct Configuration {
+    pub index: u64,
+    pub voter_count: usize,
+    pub outgoing_count: usize,
+    pub voters: [u64; MEMBERS_MAX],
+    pub outgoing: [u64; MEMBERS_MAX],
+}
+
+#[repr(C)]
 pub struct Core {
     pub version: u32,
     pub name: *const c_char,
@@ -139,6 +151,8 @@ pub struct Core {
     pub transfer: Option<unsafe extern "C" fn(*mut c_void, u64, u64)>,
     pub leave: Option<unsafe extern "C" fn(*mut c_void)>,
     pub state: Option<unsafe extern "C" fn(*const c_void, *mut State)>,
+    pub flags: u64,
+    pub configuration: Option<unsafe extern "C" fn(*const c_void, *mut Configuration)>,
 }
 
 /// The table is read-only.

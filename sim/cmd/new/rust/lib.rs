@@ -82,4 +82,6 @@ pub static faultline_core: Core = Core {
     transfer: None,
     leave: None,
     state: Some(state),
+    flags: 0,
+    configuration: None,
 };
