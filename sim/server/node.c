@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { NETWORK = 10, THREAD_DELAY_PPM = 20000, CALL_COST_NS = 1000 };
+enum { NETWORK = 10, THREAD_DELAY_PPM = 20000, CALL_COST_NS = 1000, WALL_ERROR_NS = 1000000 };
 
 /* 10.MOVES.x.y, where x.y is the machine's number. These exist only inside the simulation. */
 uint32_t server_address(uint32_t machine, uint32_t move_count)
@@ -177,8 +177,12 @@ struct server_node *server_node_of(struct sim_machine *machine)
     node->server = world->target->context;
     node->due_ns = UINT64_MAX;
     node->event_ns = UINT64_MAX;
-    /* Monotonic clocks start at random values, but wall clocks start synchronised. */
-    node->wall_base_ns = SERVER_EPOCH_NS + (int64_t)world->now_ns - (int64_t)sim_machine_now(machine);
+    /* Wall clocks start synchronised, but not exactly: etcd seeds its election timeouts from the
+     * time, so members that read the same nanosecond would split every vote. */
+    struct sim_random random;
+    sim_random_init(&random, world->seed, machine->number, 0, SIM_FOR_WORLD);
+    uint64_t wall_ns = world->now_ns + sim_random_below(&random, WALL_ERROR_NS);
+    node->wall_base_ns = SERVER_EPOCH_NS + (int64_t)wall_ns - (int64_t)sim_machine_now(machine);
     node->driver_state = machine->is_client ? NULL : sim_allocate(node->server->driver->member_size);
     create_kernel(node);
     return node;

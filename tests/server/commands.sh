@@ -25,6 +25,13 @@ on_etcd 1 'recorded with another binary' replay case.lua --seed 1 --server-build
 on_etcd 1 ' actions → ' shrink case.lua --seed 1 -o small.lua --jobs 1
 on_etcd 1 '^expect' replay small.lua --seed 1
 
+# Members that start together must not read the same wall clock, from which etcd seeds its timeouts.
+write_case '' 'members = 3'
+on_etcd 0 held replay case.lua --seed 1 -v
+for member in 1 2 3; do
+    sed -n "s/.* m$member  *log .*00:00:00\.\([0-9]\{4\}\).*/\1/p" out | head -n 1
+done | sort -u | wc -l | grep -qx 3 || fail "the members' first timestamps agree to within 0.1 ms"
+
 write_case 'expect(c:client():put("k", "v"))'
 on_etcd 0 '1 held' run case.lua --verify
 on_etcd 0 '1 held' fuzz case.lua --seeds 1
