@@ -33,6 +33,27 @@ static bool is_passed(const struct sim_world *world, const struct sim_point_matc
     return match->verb == SIM_VERB_SYSCALL || match->verb == SIM_VERB_ROLE;
 }
 
+/* Hooked calls are slower, so only those that can pass the point are hooked. Points in output or
+ * traffic need the hook too: it ends the burst in which a callback has injected a fault. */
+static void hook_calls(struct linux_kernel *kernel, const struct sim_point_match *match)
+{
+    static const char *const output_calls[] = {"write", "writev", "sendto", "sendmsg"};
+    if (match->verb == SIM_VERB_SYSCALL && match->call[0] == '\0') {
+        linux_kernel_hook_calls(kernel, true);
+    } else if (match->verb == SIM_VERB_SYSCALL) {
+        linux_kernel_hook_call(kernel, match->call);
+    } else {
+        for (size_t i = 0; i < sizeof output_calls / sizeof output_calls[0]; i++) {
+            linux_kernel_hook_call(kernel, output_calls[i]);
+        }
+        for (size_t i = 0; i < DISK_CALL_COUNT; i++) {
+            if (disk_calls[i].verb == match->verb) {
+                linux_kernel_hook_call(kernel, disk_calls[i].call);
+            }
+        }
+    }
+}
+
 bool server_enable_point(struct sim_world *world, const struct sim_point_match *match)
 {
     struct server_run *run = world->target_state;
@@ -40,12 +61,12 @@ bool server_enable_point(struct sim_world *world, const struct sim_point_match *
         sim_world_halt(world, SIM_HALT_USAGE,
                        "at: found '%s', expected the name of an emulated system call, such as fdatasync",
                        match->call);
+        return true;
     }
-    /* Every point needs the hook: it ends the burst in which a callback has injected a fault. */
-    for (uint32_t number = 1; !run->hooks_calls && number <= world->member_count; number++) {
-        linux_kernel_hook_calls(server_node_of(world->machines[number])->kernel, true);
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        hook_calls(server_node_of(world->machines[number])->kernel, match);
     }
-    run->hooks_calls = true;
+    run->hooks_calls = true; /* For members that are added later. */
     return is_passed(world, match);
 }
 
