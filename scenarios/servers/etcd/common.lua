@@ -1,11 +1,11 @@
 -- Steps that several reproductions share.
 local common = {}
 
----Isolates a follower until it needs a snapshot, then heals. etcd keeps 5,000 entries in memory for
+---Isolates a follower until it needs a snapshot. etcd keeps 5,000 entries in memory for
 ---slow followers, but not across a restart. The cluster needs a small `snapshot_entries`.
 ---@param c faultline.cluster
 ---@param follower faultline.member
-function common.force_snapshot(c, follower)
+function common.leave_behind(c, follower)
   c:isolate(follower)
   local client = c:client { endpoints = c:leader() }
   for i = 1, 12 do client:put("filler", i) end
@@ -17,6 +17,12 @@ function common.force_snapshot(c, follower)
     end
   end
   c:await_leader()
+end
+
+---@param c faultline.cluster
+---@param follower faultline.member
+function common.force_snapshot(c, follower)
+  common.leave_behind(c, follower)
   c:heal()
   c:await_healthy()
 end
