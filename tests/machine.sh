@@ -12,10 +12,13 @@ clean=$work/clean
 . "$source/tests/bare.sh"
 [ $# -gt 0 ] || set -- bookworm trixie
 
+# shellcheck disable=SC2016 # Expanded inside the bare system.
 smoke_test='cd /root
 faultline run failures --filter "failed leader" --seeds 1
 faultline init mine
-faultline run mine/scenarios --seeds 5'
+faultline run mine/scenarios --seeds 5
+sh "$(dirname "$(command -v faultline)")/../share/faultline/scenarios/servers/download.sh" etcd etcd
+faultline run servers/claims/leader.lua --seeds 1 --server etcd --server-binary etcd/usr/bin/etcd'
 
 for release; do
     bare "$root/$release" "$release"

@@ -50,4 +50,6 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 # Needed to link the libraries, but not to build an adapter.
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS
     "pkg-config, liblua5.4-dev, libmimalloc-dev, libsqlite3-dev, libjansson-dev, libzstd-dev, zlib1g-dev, libseccomp-dev")
+# For --server etcd. Not recommended, because installing them starts a service.
+string(APPEND CPACK_DEBIAN_PACKAGE_SUGGESTS ", etcd-server, etcd-client")
 include(CPack)

@@ -6,3 +6,5 @@ foreach(name claims commands determinism errors)
         ${CMAKE_C_COMPILER})
 endforeach()
 faultline_test_script(server_calibration "server;unsanitized" server/calibration.sh $<TARGET_FILE:calibrate>)
+faultline_test_script(server_installed "server;unsanitized" server/installed.sh $<TARGET_FILE:faultline>
+    ${CMAKE_BINARY_DIR})

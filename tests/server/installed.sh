@@ -1,0 +1,13 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# installed.sh PROGRAM BUILD: an installed Faultline runs its own scenarios on the etcd in PATH.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/common.sh"
+
+cmake --install "$2" --prefix "$work/usr" >/dev/null
+faultline=$work/usr/bin/faultline
+PATH=${etcd%/*}:$PATH
+gives 0 ' 1 held' run servers/claims --filter "follower's disk" --seeds 1 --server etcd
+gives 0 'swarm: server processes' list swarm --server etcd
+finish
