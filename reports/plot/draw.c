@@ -45,6 +45,8 @@ static bool run_gnuplot(const char *folder, const char *name, char why[REPORT_WH
     }
     pid_t child = fork();
     if (child == 0) {
+        /* cairo 1.18 otherwise compresses the creation date, where clear_date cannot reach it. */
+        (void)setenv("CAIRO_DEBUG_PDF", "1", 1);
         if (dup2(ends[1], STDERR_FILENO) >= 0 && close(ends[0]) == 0 && chdir(folder) == 0) {
             (void)execlp("gnuplot", "gnuplot", script, (char *)NULL);
         }

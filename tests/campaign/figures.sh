@@ -44,6 +44,7 @@ done
 is_drawn=$(sed -n '/^.q0 <</,/EOD$/p' out/lags.gp | sed -n 4p)
 [ "$is_drawn" = "100 130" ] || wrong "found $is_drawn, expected the published point in the figure's units"
 cp out/lags.pdf before.pdf
+sleep 1 # So that a creation date would differ.
 ends 0 "met" sweep curves.lua -o out
 cmp out/lags.pdf before.pdf || failed=1
 ends 1 "unmet: expect median of wait at [lag=10 mode=a size=3] relative" sweep curves.lua --param most=0.01

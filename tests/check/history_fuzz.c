@@ -386,6 +386,9 @@ static bool is_answer(int status, bool is_json)
         end = is_named ? end : blamed + 7; /* About the file as a whole. */
         return size == 0 && strncmp(blamed, "history:", 8) == 0 && strncmp(end, ": found ", 8) == 0;
     }
+    if (status == 0 && blame > 0 && strncmp(blamed, "history: warning: ", 18) == 0) {
+        blame = 0;
+    }
     if (is_json && size < TEXT_MAX - 1) {
         json_t *object = json_loadb(said, size, 0, NULL);
         bool is_object = json_is_object(object);
