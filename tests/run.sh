@@ -72,7 +72,8 @@ step_scenarios() {
     check scenarios build-tests/faultline run scenarios/hazards scenarios/regressions --jobs "$jobs" -q
     check first-run build-tests/faultline run scenarios/failures --param quick=true --jobs "$jobs" -q
     ! is_deep || check failures build-tests/faultline run scenarios/failures --jobs "$jobs" -q
-    check swarm build-tests/faultline run scenarios/swarm --jobs "$jobs" -q
+    is_deep || set -- --seeds 250
+    check swarm build-tests/faultline run scenarios/swarm --jobs "$jobs" -q "$@"
 }
 
 step_lint() { check lint sh tests/lint.sh "$jobs"; }
@@ -118,6 +119,8 @@ step_sanitizers() {
         -DCMAKE_CXX_FLAGS_DEBUG='-O1 -g1' -DFAULTLINE_SANITIZE=address,undefined || return
     # What is left out is about figures and processes, not about memory, and takes long.
     slow='calibrate|claims|readme|links|resume|browser|shards|trend|shrink|sweep|teaching'
+    # The tests step runs these long loops too, and shorter tests take the same code through the sanitizers.
+    is_deep || slow="$slow|kv_random|program_fuzz|wal_crash"
     check sanitizers run_ctest build-sanitize -j "$jobs" -LE 'mutant|determinism|layering|unsanitized' \
         -E "^($slow|cores_(adapters|etcd|installed|libraft))\$"
 }
