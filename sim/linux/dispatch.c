@@ -72,6 +72,13 @@ static void find_path(struct linux_thread *thread, char path[PATH_MAX])
     }
 }
 
+/* A hook that is switched on during a burst misses calls that the thread has already passed. */
+static bool is_hooked(const struct linux_thread *thread)
+{
+    return linux_call_set_has(&thread->kernel->hooked, thread->call) &&
+           !linux_tracee_is_ahead(linux_tracee_of(thread));
+}
+
 static bool call_hook(struct linux_thread *thread, const char *path, bool is_after, int64_t result)
 {
     const struct linux_host *host = &thread->kernel->host;
@@ -96,7 +103,7 @@ bool linux_call_enter(struct linux_thread *thread)
         thread->file = linux_file_keep(linux_descriptor_file(thread->process, thread->arg[0].i32));
     }
     thread->kernel->usage.call_count++;
-    if (!linux_call_set_has(&thread->kernel->hooked, thread->call)) {
+    if (!is_hooked(thread)) {
         return false;
     }
     char path[PATH_MAX];
@@ -129,8 +136,8 @@ bool linux_call_continue(struct linux_thread *thread)
 {
     struct linux_kernel *kernel = thread->kernel;
     char path[PATH_MAX];
-    bool is_hooked = linux_call_set_has(&kernel->hooked, thread->call);
-    if (is_hooked) {
+    bool reports = is_hooked(thread);
+    if (reports) {
         find_path(thread, path);
     }
     if (thread->file) {
@@ -155,5 +162,5 @@ bool linux_call_continue(struct linux_thread *thread)
         registers->rax = (uint64_t)result;
     }
     linux_signal_deliver(thread, may_restart);
-    return is_hooked && call_hook(thread, path, true, result == LINUX_NO_RESULT ? 0 : result);
+    return reports && call_hook(thread, path, true, result == LINUX_NO_RESULT ? 0 : result);
 }

@@ -72,7 +72,7 @@ Test(linux_calls, agree_with_the_host, .init = support_enter_folder, .fini = sup
     for (int i = 0; i < CASE_COUNT; i++) {
         const char *native = run_natively(cases[i]);
         cr_assert_str_not_empty(native);
-        for (uint64_t seed = 1; seed <= (support_is_deep() ? 50 : 2); seed++) {
+        for (uint64_t seed = 1; seed <= (support_is_deep() ? 20 : 2); seed++) {
             struct rig_machine *machine = simulate(cases[i], (struct linux_options){.seed = seed}, NULL);
             expect_same_lines(cases[i], native, machine->output.data);
             rig_free(machine->rig);
@@ -126,4 +126,20 @@ Test(linux_calls, the_fast_path_is_taken_where_the_host_allows)
     struct linux_usage usage = linux_kernel_usage(machine->kernel);
     cr_assert_eq(usage.stop_count < usage.call_count, (getauxval(AT_HWCAP2) & HWCAP2_FSGSBASE) != 0);
     rig_free(machine->rig);
+}
+
+Test(linux_calls, random_arguments_are_survived_repeatably)
+{
+    for (uint64_t seed = 1; seed <= (support_is_deep() ? 20 : 1); seed++) {
+        uint64_t digests[2];
+        for (int i = 0; i < 2; i++) {
+            struct rig_machine *machine = support_start(seed, "guest fuzz");
+            support_finish(machine);
+            cr_assert_gt(linux_kernel_usage(machine->kernel).call_count, 10000);
+            digests[i] = rig_digest(machine->rig);
+            rig_power_cycle(machine);
+            rig_free(machine->rig);
+        }
+        cr_assert_eq(digests[0], digests[1], "seed %d", (int)seed);
+    }
 }

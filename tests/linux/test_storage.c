@@ -5,7 +5,7 @@
 #define LOG "/data/member/wal/log"
 
 /* How often a letter occurs in a file; -1 if there is no such file. */
-static int count_in(struct rig_machine *machine, const char *path, char letter)
+static int count_in(struct rig_machine *machine, const char *path, uint8_t letter)
 {
     uint8_t *bytes;
     size_t size;

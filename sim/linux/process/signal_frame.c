@@ -41,7 +41,9 @@ static unsigned long long *register_at(struct user_regs_struct *r, int slot)
 
 static struct stack alternate_stack(const struct linux_thread *thread)
 {
-    bool is_on = thread->context.registers.rsp - thread->alternate_stack - 1 < thread->alternate_size;
+    uint64_t pointer = thread->context.registers.rsp;
+    bool is_on =
+        pointer > thread->alternate_stack && pointer - thread->alternate_stack <= thread->alternate_size;
     uint32_t flags = thread->alternate_size == 0 ? SS_DISABLE : is_on ? SS_ONSTACK : 0;
     return (struct stack){.base = thread->alternate_stack, .flags = flags, .size = thread->alternate_size};
 }

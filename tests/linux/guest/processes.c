@@ -150,6 +150,7 @@ CASE(signals)
     SHOW(handle(SIGKILL, 0));
     SHOW(handle(SIGUSR1, 0) + handle(SIGUSR2, SA_ONSTACK | SA_NODEFER | SA_RESETHAND) + handle(SIGSEGV, 0) +
          handle(SIGILL, 0));
+    SHOW(sigaltstack(&(stack_t){(void *)(1L << 48), 0, SIZE_MAX}, NULL)); /* It does not wrap around. */
     SHOW(sigaltstack(&(stack_t){guest_text, 0, 100}, NULL));
     SHOW(sigaltstack(&(stack_t){guest_text, 0, sizeof guest_text}, NULL));
     _MM_SET_ROUNDING_MODE(_MM_ROUND_UP);
