@@ -5,6 +5,8 @@
  *   made         what made the results: a list, as origin.h has it
  *   claims       a list: {claim promise verdict scenarios runs notes
  *                  figures: [{scenario metric count min median p99 max}]}
+ *   findings     a list: {signature checker known count}, and of the shortest run
+ *                  {file scenario seed time_ns sentence replay}
  *   scenarios    a list, in the order they were run, each with
  *     file line name tags claims verdict
  *     seeds         runs held violated shown wrong not_judged not_deterministic
@@ -28,6 +30,7 @@
 #include "reports/text.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
+#include "sim/campaign/findings.h"
 #include "sim/campaign/print.h"
 
 #include <inttypes.h>
@@ -212,6 +215,11 @@ static json_t *failures(const struct campaign *campaign, const struct campaign_t
         json_object_set_new(one, "promise", has_judge ? json_string(info->promise) : json_null());
         json_object_set_new(one, "time_ns", has_judge ? number(failure->time_ns) : json_null());
         json_object_set_new(one, "sentence", text(failure->sentence));
+        if (has_judge) {
+            char signature[CHECK_SIGNATURE_MAX];
+            check_signature(failure->judge, failure->sentence, signature);
+            json_object_set_new(one, "signature", text(signature));
+        }
         json_object_set_new(one, "drawn", text(failure->drawn ? failure->drawn : ""));
         json_object_set_new(one, "replay",
                             own_text(report_text_replay(campaign, tally->scenario, failure->seed)));
@@ -231,6 +239,9 @@ static json_t *seeds(const struct campaign_tally *tally)
     json_object_set_new(all, "wrong", number(tally->wrong));
     json_object_set_new(all, "not_judged", number(tally->unjudged));
     json_object_set_new(all, "not_deterministic", number(tally->parted));
+    if (tally->known > 0) {
+        json_object_set_new(all, "known", number(tally->known));
+    }
     if (tally->inapplicable > 0) {
         json_object_set_new(all, "not_applicable", number(tally->inapplicable));
     }
@@ -328,6 +339,31 @@ static json_t *claims_of(const struct campaign *campaign)
     return all;
 }
 
+static json_t *findings_of(const struct campaign *campaign)
+{
+    size_t count = 0;
+    struct campaign_finding *findings = campaign_findings(campaign, &count);
+    json_t *all = json_array();
+    for (size_t i = 0; i < count; i++) {
+        const struct campaign_finding *finding = &findings[i];
+        json_t *one = json_object();
+        json_object_set_new(one, "signature", text(finding->signature));
+        json_object_set_new(one, "checker", text(check_info(finding->violation.judge)->name));
+        json_object_set_new(one, "known", json_boolean(finding->is_known));
+        json_object_set_new(one, "count", number(finding->count));
+        json_object_set_new(one, "file", text(finding->scenario->file));
+        json_object_set_new(one, "scenario", text(finding->scenario->name));
+        json_object_set_new(one, "seed", number(finding->seed));
+        json_object_set_new(one, "time_ns", number(finding->violation.time_ns));
+        json_object_set_new(one, "sentence", text(finding->violation.sentence));
+        json_object_set_new(one, "replay",
+                            own_text(report_text_replay(campaign, finding->scenario, finding->seed)));
+        json_array_append_new(all, one);
+    }
+    free(findings);
+    return all;
+}
+
 static json_t *unfinished(const struct campaign *campaign)
 {
     json_t *all = json_array();
@@ -376,6 +412,7 @@ void report_json(const struct campaign *campaign, FILE *out)
     json_object_set_new(document, "made", made_of(campaign));
     json_object_set_new(document, "status", json_integer(campaign_exit_status(campaign)));
     json_object_set_new(document, "claims", claims_of(campaign));
+    json_object_set_new(document, "findings", findings_of(campaign));
     json_object_set_new(document, "scenarios", all);
     if (report_text_unfinished_count(campaign) > 0) {
         json_object_set_new(document, "unfinished", unfinished(campaign));

@@ -20,7 +20,7 @@ const size_t script_tape_text_size = sizeof script_tape_text;
 pkg_check_modules(FAULTLINE_SECCOMP REQUIRED IMPORTED_TARGET GLOBAL libseccomp)
 
 faultline_library(sim
-    SOURCES ${script_prelude}
+    SOURCES ${script_prelude} check/signature.c
     TABLES
         check/judges.def
         script/api.def

@@ -4,6 +4,7 @@
 #include "reports/text.h"
 #include "reports/xml.h"
 #include "sim/campaign/checkers.h"
+#include "sim/campaign/findings.h"
 #include "sim/campaign/verdict.h"
 
 #include <inttypes.h>
@@ -86,6 +87,11 @@ static void write_figures(struct report_xml *writer, const struct campaign_tally
         report_xml_text(writer, tally->metrics[i].name);
         (void)snprintf(text, sizeof text, ": median %.6g, p99 %.6g, max %.6g", all.median, all.p99, all.max);
         report_xml_text(writer, text);
+    }
+    for (size_t i = 0; i < tally->finding_count; i++) {
+        char finding[SCRIPT_TEXT_MAX];
+        report_xml_text(writer, "\n");
+        report_xml_text(writer, campaign_finding_text(&tally->findings[i], finding));
     }
     if (campaign_checkers_are_known(tally->checkers)) {
         char checkers[CAMPAIGN_CHECKERS_TEXT_MAX];

@@ -9,12 +9,14 @@
 #include "reports/db/db_state.h"
 #include "reports/origin.h"
 #include "reports/scripts.h"
+#include "sim/campaign/known.h"
 #include "sim/campaign/memory.h"
 
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 enum { WORD_CLAIMS, WORD_TAGS, WORD_SHOWS, WORD_MEASURES, WORD_NOTE, WORD_ARMS, WORD_EXPERIMENT, WORD_KINDS };
 
@@ -33,6 +35,7 @@ struct report_loaded {
     struct loaded_scenario *scenarios;
     size_t count;
     struct report_scripts scripts;
+    struct check_known known;
     sqlite3 *handle;
 };
 
@@ -213,6 +216,7 @@ static void load_tally(struct report_loaded *all, struct report_db_reader *reade
     struct campaign_result result;
     uint64_t seed;
     campaign_tally_init(tally, &(struct campaign_unit){.scenario = scenario});
+    tally->accepted = &all->known;
     tally->all = all->campaign.tallies;
     tally->all_count = all->count;
     report_db_reader_seek(reader, scenario->number, (uint64_t)INT64_MIN, INT64_MAX);
@@ -229,7 +233,27 @@ static void load_tally(struct report_loaded *all, struct report_db_reader *reade
     }
 }
 
+/* If the file is gone, every finding counts as new. */
+static void load_own_known(struct report_loaded *all)
+{
+    sqlite3_stmt *row = report_db_query(all->handle, "SELECT min(value) FROM asked WHERE option = '--known'"
+                                        " HAVING count(DISTINCT value) = 1", 0, 0);
+    char *path = report_db_next(row) ? report_db_text(row, 0) : NULL;
+    char error[REPORT_TEXT_MAX];
+    struct stat facts;
+    if (path && stat(path, &facts) == 0 && S_ISREG(facts.st_mode)) {
+        (void)campaign_known_read(path, &all->known, error, sizeof error);
+    }
+    free(path);
+    (void)sqlite3_finalize(row);
+}
+
 struct report_loaded *report_db_load(const char *path, char error[REPORT_TEXT_MAX])
+{
+    return report_db_load_known(path, NULL, error);
+}
+
+struct report_loaded *report_db_load_known(const char *path, const char *known, char error[REPORT_TEXT_MAX])
 {
     struct report_loaded *all = campaign_alloc(sizeof *all);
     if (!report_db_open_for_reading(path, &all->handle, error)) {
@@ -240,6 +264,13 @@ struct report_loaded *report_db_load(const char *path, char error[REPORT_TEXT_MA
     (void)sqlite3_exec(all->handle, "BEGIN", NULL, NULL, NULL);
     if (!report_db_has_row(all->handle, "SELECT 1 FROM pragma_quick_check WHERE quick_check = 'ok'")) {
         (void)snprintf(error, REPORT_TEXT_MAX, "%s: the results file is damaged", path);
+        (void)sqlite3_close(all->handle);
+        free(all);
+        return NULL;
+    }
+    if (!known) {
+        load_own_known(all);
+    } else if (!campaign_known_read(known, &all->known, error, REPORT_TEXT_MAX)) {
         (void)sqlite3_close(all->handle);
         free(all);
         return NULL;
@@ -321,6 +352,7 @@ void report_loaded_free(struct report_loaded *loaded)
         free_text(loaded->params[i].value);
     }
     free(loaded->params);
+    campaign_known_release(&loaded->known);
     free(loaded->made);
     report_db_release_settings(&loaded->options.plan);
     free(loaded->scenarios);

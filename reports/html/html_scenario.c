@@ -4,6 +4,7 @@
 #include "reports/text.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/coverage.h"
+#include "sim/campaign/findings.h"
 #include "sim/campaign/text.h"
 
 #include <inttypes.h>
@@ -138,8 +139,17 @@ static void write_scenario(const struct campaign *campaign, size_t slot, FILE *o
     write_words("tags", tally->scenario->tags, out);
     write_demands(tally, out);
     write_metrics(tally, out);
-    for (size_t i = 0; i < tally->failure_count && i < FAILURES; i++) {
+    for (size_t i = 0; i < tally->finding_count; i++) {
+        char finding[SCRIPT_TEXT_MAX];
+        fputs("<p class=\"note\">", out);
+        report_text_escape(out, campaign_finding_text(&tally->findings[i], finding));
+        fputs("</p>\n", out);
+    }
+    for (size_t i = 0; i < tally->failure_count; i++) {
         const struct campaign_failure *failure = &tally->failures[i];
+        if (i >= FAILURES && !failure->is_first) {
+            continue;
+        }
         fprintf(out, "<details class=\"more\"><summary>%s with seed %" PRIu64 "</summary>\n",
                 report_text_kind(failure->kind), failure->seed);
         report_html_sentence(failure, out);

@@ -9,6 +9,8 @@ faultline_sources(sim
         coverage.c
         demand.c
         files.c
+        findings.c
+        known.c
         look.c
         memory.c
         names.c

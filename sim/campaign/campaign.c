@@ -305,6 +305,7 @@ bool campaign_run(struct campaign *campaign, const struct campaign_options *opti
     campaign->tallies = campaign_alloc(campaign->tally_count * sizeof campaign->tallies[0]);
     for (size_t i = 0; i < campaign->tally_count; i++) {
         campaign_tally_init(&campaign->tallies[i], &campaign->plan.units[i]);
+        campaign->tallies[i].accepted = options->plan.target ? options->plan.target->checks.known : NULL;
         campaign->tallies[i].all = campaign->tallies;
         campaign->tallies[i].all_count = campaign->tally_count;
     }

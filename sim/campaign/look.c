@@ -12,11 +12,14 @@
 #include <assert.h>
 #include <stdlib.h>
 
+/* The first failure of a signature gets a timeline even after CAMPAIGN_LOOKS_MAX others. */
+enum { TIMELINES_MAX = 40 };
+
 /* Failures, and behind them what was so instead of what never came true. */
 struct view {
     const struct campaign_look *look;
     struct campaign_tally *tally;
-    struct campaign_failure *failures[2 * CAMPAIGN_LOOKS_MAX];
+    struct campaign_failure *failures[TIMELINES_MAX + 2 * CAMPAIGN_LOOKS_MAX];
     uint64_t count;
     uint64_t failed; /* Of them. */
 };
@@ -153,7 +156,7 @@ static void add_unmet(struct view *view)
     struct campaign_tally *tally = view->tally;
     for (size_t i = 0; i < tally->sometimes_count && campaign_tally_is_whole(tally); i++) {
         struct campaign_sometimes *sometimes = &tally->sometimes[i];
-        if (sometimes->runs_true == 0 && view->count < 2 * CAMPAIGN_LOOKS_MAX) {
+        if (sometimes->runs_true == 0 && view->count - view->failed < 2 * CAMPAIGN_LOOKS_MAX) {
             sometimes->instead = campaign_alloc(sizeof *sometimes->instead);
             *sometimes->instead = (struct campaign_failure){.kind = CAMPAIGN_VIOLATED,
                                                             .seed = view->look->seed,
@@ -167,10 +170,11 @@ static void add_unmet(struct view *view)
 void campaign_look_again(const struct campaign_look *look, struct campaign_tally *tally)
 {
     struct view view = {.look = look, .tally = tally};
-    for (size_t i = 0; i < tally->failure_count && view.count < CAMPAIGN_LOOKS_MAX; i++) {
+    for (size_t i = 0; i < tally->failure_count && view.count < TIMELINES_MAX; i++) {
         struct campaign_failure *failure = &tally->failures[i];
         bool has_events = failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN;
-        if (has_events || failure->kind == CAMPAIGN_PARTED) {
+        bool is_wanted = failure->is_first || view.count < CAMPAIGN_LOOKS_MAX;
+        if (is_wanted && (has_events || failure->kind == CAMPAIGN_PARTED)) {
             view.failures[view.count++] = failure;
         }
     }

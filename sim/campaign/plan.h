@@ -52,6 +52,7 @@ struct campaign_plan_options {
     const char *server_binaries[8];
     const char *server_args;
     const char *server_build;
+    const char *known; /* The argument of --known, or NULL. It takes effect through `target`. */
 };
 
 /* One scenario and its seeds, both ends included. */

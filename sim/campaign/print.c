@@ -5,6 +5,7 @@
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/coverage.h"
+#include "sim/campaign/findings.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/ring.h"
@@ -90,7 +91,7 @@ void campaign_print_failure(const struct campaign_printer *printer, const struct
 static bool is_first_of_kind(const struct campaign_tally *tally, size_t slot, bool is_loud)
 {
     const struct campaign_failure *failure = &tally->failures[slot];
-    for (size_t i = 0; i < slot; i++) {
+    for (size_t i = 0; i < slot && !failure->is_first; i++) {
         const struct campaign_failure *before = &tally->failures[i];
         bool says_the_same = strcmp(before->sentence, failure->sentence) == 0;
         if (before->kind == failure->kind && before->judge == failure->judge && (says_the_same || !is_loud)) {
@@ -202,7 +203,7 @@ static void print_counts(FILE *out, const struct campaign_tally *tally)
     } parts[] = {
         {tally->violated, "violated"},   {tally->shown, "showed the hazard"},  {tally->wrong, "wrong"},
         {tally->unjudged, "not judged"}, {tally->parted, "not deterministic"},
-        {tally->inapplicable, "do not apply to this core"},
+        {tally->inapplicable, "do not apply to this core"}, {tally->known, "known"},
     };
     fprintf(out, "  (%" PRIu64 " seed%s", tally->runs, tally->runs == 1 ? "" : "s");
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
@@ -342,6 +343,7 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
     if (printer->volume != CAMPAIGN_QUIET) {
         campaign_checkers_print(out, checkers);
     }
+    campaign_findings_print(out, campaign);
     fprintf(out, "%zu scenario%s: %zu held, %zu did not", campaign->tally_count,
             campaign->tally_count == 1 ? "" : "s", good, campaign->tally_count - good - idle - foreign);
     if (idle > 0) {

@@ -4,6 +4,7 @@
 #include "sim/check/client/state.h"
 #include "sim/check/plan.h"
 #include "sim/check/raft/peer_traffic.h"
+#include "sim/check/signature.h"
 #include "sim/check/state.h"
 
 #include <assert.h>
@@ -62,6 +63,7 @@ void check_reset(struct check *check, const struct check_options *options)
     check->inconclusive = NULL;
     reset_black_box(check, check->plan.black_box);
     check->is_violated = false;
+    check->muted = 0;
     check->frozen_ns = 0;
     check->has_disk = false;
     check->has_votes = false;
@@ -83,6 +85,11 @@ void check_reset(struct check *check, const struct check_options *options)
 const struct check_violation *check_first(const struct check *check)
 {
     return check->is_violated ? &check->violation : NULL;
+}
+
+const struct check_violation *check_first_known(const struct check *check)
+{
+    return check->muted != 0 ? &check->known : NULL;
 }
 
 const char *check_inconclusive(const struct check *check)
@@ -110,7 +117,8 @@ uint64_t check_armed(const struct check *check, enum check_judge judge)
 static bool is_heard(const struct check *check, enum check_judge judge)
 {
     assert(judge < CHECK_COUNT);
-    return !check->is_violated && (check->plan.running >> judge & 1) != 0 && check->options.untold == 0;
+    return !check->is_violated && ((check->plan.running & ~check->muted) >> judge & 1) != 0 &&
+           check->options.untold == 0;
 }
 
 uint64_t check_room(enum check_judge judge)
@@ -136,6 +144,26 @@ uint64_t check_room(enum check_judge judge)
     return 0;
 }
 
+/* Sets a known violation aside, so that it cannot hide an unrelated one later in the run. */
+static void continue_if_known(struct check *check)
+{
+    struct check_violation *violation = &check->violation;
+    char signature[CHECK_SIGNATURE_MAX];
+    uint64_t consequences = check_consequences(violation->judge);
+    bool may_continue = consequences != UINT64_MAX && !(check->options.shown >> violation->judge & 1);
+    check_signature(violation->judge, violation->sentence, signature);
+    if (may_continue && check_known_has(check->options.known, signature)) {
+        check->known = check->muted != 0 ? check->known : *violation;
+        check->muted |= consequences;
+        check->is_violated = false;
+    } else if (check->muted != 0) {
+        size_t used = strlen(violation->sentence);
+        (void)snprintf(violation->sentence + used, sizeof violation->sentence - used,
+                       "; note: this follows a known finding of the %s checker",
+                       check_info(check->known.judge)->name);
+    }
+}
+
 static void record(struct check *check, enum check_judge judge, uint64_t now, uint32_t machine,
                    const char *format, va_list arguments) __attribute__((format(printf, 5, 0)));
 
@@ -153,6 +181,7 @@ static void record(struct check *check, enum check_judge judge, uint64_t now, ui
             *at = '?';
         }
     }
+    continue_if_known(check);
 }
 
 void check_violate(struct check *check, enum check_judge judge, uint64_t time_ns, uint32_t machine,

@@ -88,6 +88,7 @@ struct check_options {
     uint32_t observations;  /* enum check_observation: what the target provides; 0 is CHECK_SEES_BUILT_IN. */
     uint64_t guarantees;    /* Checkers whose properties the target claims; 0 is all of them. */
     uint64_t client_side;   /* Checkers that use their client-side variant even where internals are visible. */
+    const struct check_known *known; /* A run continues past these findings where it can; may be NULL. */
 };
 
 /* Which checkers run. One that is neither running nor unsupported was disabled. */
@@ -111,6 +112,8 @@ void check_free(struct check *check);
 void check_reset(struct check *check, const struct check_options *options);
 /* The first violation, or NULL. */
 const struct check_violation *check_first(const struct check *check);
+/* The first known finding that the run continued past, or NULL. */
+const struct check_violation *check_first_known(const struct check *check);
 /* Why a checker could not reach a verdict, or NULL. Such a run has not passed. */
 const char *check_inconclusive(const struct check *check);
 struct check_plan check_plan_of(const struct check *check);

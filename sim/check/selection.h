@@ -11,6 +11,7 @@ struct check_selection {
     uint64_t forced; /* Enabled even if a scenario disables them. */
     uint64_t named;  /* Enabled by name, so the target must support them. */
     uint64_t client_side;
+    const struct check_known *known; /* Accepted findings; borrowed, may be NULL. */
 };
 
 /* Parses a list as described in scenarios/manual/checkers.md. On failure, writes the reason to `error`. */

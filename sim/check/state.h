@@ -164,6 +164,8 @@ struct check {
     struct check_options options;
     struct check_violation violation;
     bool is_violated;
+    struct check_violation known; /* Valid if muted != 0. */
+    uint64_t muted;               /* Checkers that a known finding could trip. */
     uint64_t frozen_ns; /* How long, all in all, clocks stood still. */
     bool has_disk;      /* Somebody's disk was told of: durability is judged. */
     bool has_votes;     /* Somebody voted for another: majorities are judged. */

@@ -34,11 +34,14 @@ void cmd_plan_doubt(const struct cmd_plan *own, const struct campaign_plan *plan
      cmd_plan_set_server_build, "VERSION+HASH"}
 /* clang-format on */
 
+#define CMD_KNOWN_HELP "accepted findings, one signature per line; they do not fail a campaign"
+
 /* The options that choose a core, for each command that runs something. */
 #define CMD_PLAN_CORE                                                                                        \
     CMD_PLAN_SERVER,                                                                                         \
         {"--checks", "LIST", "checkers to run: names, safety, liveness, timing, client; -NAME disables one", \
          cmd_plan_set_checks, "one comma-separated list"},                                                   \
+        {"--known", "FILE", CMD_KNOWN_HELP, cmd_plan_set_known, "one file name"},                            \
         {"--core", "FILE|exec:COMMAND", "test an external core (scenarios/manual/adapters.md)",              \
          cmd_plan_set_core, "a shared object or exec:COMMAND"},                                              \
     {                                                                                                        \
@@ -65,6 +68,7 @@ bool cmd_plan_set_param(void *target, const char *value);
 bool cmd_plan_set_seed(void *target, const char *value);
 bool cmd_plan_set_seeds(void *target, const char *value);
 bool cmd_plan_set_checks(void *target, const char *value);
+bool cmd_plan_set_known(void *target, const char *value);
 bool cmd_plan_set_core(void *target, const char *value);
 bool cmd_plan_set_core_options(void *target, const char *value);
 bool cmd_plan_set_server(void *target, const char *value);

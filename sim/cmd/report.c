@@ -6,9 +6,12 @@
 #include "reports/trend.h"
 #include "reports/write_error.h"
 #include "sim/campaign/arguments.h"
+#include "sim/campaign/findings.h"
+#include "sim/campaign/known.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/cmd/cmd.h"
+#include "sim/cmd/plan.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -18,6 +21,7 @@
 
 struct target {
     const char *output; /* The argument of -o. */
+    const char *known;
     struct report_files files;
     struct report_trend_paths against;
     struct report_trend trend;
@@ -34,6 +38,12 @@ static bool ends_with(const char *text, const char *end)
 static bool set_db(void *target, const char *value)
 {
     ((struct target *)target)->output = value;
+    return value[0] != '\0';
+}
+
+static bool set_known(void *target, const char *value)
+{
+    ((struct target *)target)->known = value;
     return value[0] != '\0';
 }
 
@@ -73,12 +83,14 @@ static const struct campaign_argument known_to_merge[] = {
     {"--html", "FILE", "write an HTML report", set_html, "a file name"},
     {"--junit", "FILE", "write a JUnit XML report", set_junit, "a file name"},
     {"--json", "FILE", "write a JSON report", set_json, "a file name"},
+    {"--known", "FILE", CMD_KNOWN_HELP, set_known, "a file name"},
     {"--against", "DB", REPORT_TREND_HELP, set_against, REPORT_TREND_EXPECTED},
 };
 
 static const struct campaign_argument known_to_report[] = {
     {"-o", "FILE", "write a report: JUnit (.xml), JSON (.json) or otherwise HTML; repeatable", set_output,
      "a file name"},
+    {"--known", "FILE", CMD_KNOWN_HELP, set_known, "a file name"},
     {"--against", "DB", REPORT_TREND_HELP, set_against, REPORT_TREND_EXPECTED},
 };
 
@@ -94,6 +106,8 @@ static int print_verdict(const struct campaign *campaign)
     }
     if (status != CMD_HELD) {
         campaign_print_sum(&printer, campaign);
+    } else {
+        campaign_findings_print(stderr, campaign);
     }
     for (size_t i = 0; i < campaign->gap_count; i++) {
         fprintf(stderr, "not judged: %s\n", campaign->gaps[i]);
@@ -116,6 +130,12 @@ static void check_outdated(const char *command, const char *path, struct target 
 static bool prepare(const char *command, struct target *target)
 {
     char error[REPORT_TEXT_MAX];
+    struct check_known known = {0};
+    if (target->known && !campaign_known_read(target->known, &known, error, sizeof error)) {
+        fprintf(stderr, "faultline %s: --known: %s\n", command, error);
+        return false;
+    }
+    campaign_known_release(&known);
     const char *unwritable = report_check(&target->files);
     if (unwritable) {
         (void)report_write_error(command, unwritable, errno);
@@ -133,7 +153,7 @@ static int write_reports(const char *command, const char *db, struct target *tar
 {
     char error[REPORT_TEXT_MAX];
     const char *failed[REPORT_FILES_MAX + 1];
-    struct report_loaded *loaded = report_db_load(db, error);
+    struct report_loaded *loaded = report_db_load_known(db, target->known, error);
     if (!loaded) {
         fprintf(stderr, "faultline %s: %s\n", command, error);
         return is_merged ? CMD_UNJUDGED : CMD_WRONG;

@@ -3,6 +3,7 @@
 #include "sim/cmd/plan.h"
 
 #include "sim/campaign/checkers.h"
+#include "sim/campaign/known.h"
 #include "sim/campaign/run_options.h"
 #include "sim/guest/load.h"
 #include "sim/server/server.h"
@@ -118,7 +119,30 @@ static bool select_checks(struct cmd_plan *plan, const char *command)
     return true;
 }
 
+bool cmd_plan_set_known(void *target, const char *value)
+{
+    struct cmd_plan *plan = target;
+    return value[0] != '\0' &&
+           campaign_run_option_add(campaign_run_option_named("--known"), &plan->options, value);
+}
+
+static bool accept_known(struct cmd_plan *plan, const char *command)
+{
+    static struct check_known known; /* Lives as long as the target. */
+    char error[SCRIPT_TEXT_MAX];
+    campaign_known_release(&known);
+    if (!campaign_known_read(plan->options.known, &known, error, sizeof error)) {
+        fprintf(stderr, "faultline %s: --known: %s\n", command, error);
+        return false;
+    }
+    plan->checked_target = *sim_target_or_default(plan->options.target);
+    plan->checked_target.checks.known = &known;
+    plan->options.target = &plan->checked_target;
+    return true;
+}
+
 bool cmd_plan_use_core(struct cmd_plan *plan, const char *command)
 {
-    return open_target(plan, command) && (!plan->options.checks || select_checks(plan, command));
+    return open_target(plan, command) && (!plan->options.checks || select_checks(plan, command)) &&
+           (!plan->options.known || accept_known(plan, command));
 }

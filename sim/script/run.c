@@ -500,6 +500,12 @@ static void fill_outcome(const struct script_run *run, struct script_outcome *ou
     sim_world_conclude(world);
     take_halt(run, out);
     const struct check_violation *violation = check_first(check);
+    if (!violation && check_first_known(check)) {
+        /* Without --known the run would have ended there, so later script errors do not count. */
+        violation = check_first_known(check);
+        out->verdict = SCRIPT_HELD;
+        out->error[0] = '\0';
+    }
     if (violation && out->verdict == SCRIPT_HELD) {
         out->verdict = SCRIPT_VIOLATED;
         out->violation = *violation;

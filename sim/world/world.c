@@ -369,6 +369,7 @@ static void check_make(struct sim_world *world)
         .guarantees = world->target->guarantees,
         .client_side = world->target->checks.client_side,
         .off = (world->options.checks_off & ~world->target->checks.forced) | world->target->checks.off,
+        .known = world->target->checks.known,
         .shown = world->options.checks_shown,
         .untold = world->options.checks_untold,
     };

@@ -18,7 +18,7 @@ static const struct level joint_level = {.miss = 0.0125, .z = 2.241402727604947}
 
 uint64_t campaign_censored(const struct campaign_tally *tally)
 {
-    return tally->violated + tally->wrong + tally->unjudged + tally->parted;
+    return tally->violated + tally->known + tally->wrong + tally->unjudged + tally->parted;
 }
 
 /* --- runs as the sampling unit --- */

@@ -3,6 +3,7 @@
 
 #include "core/base/hash.h"
 #include "sim/campaign/checkers.h"
+#include "sim/campaign/findings.h"
 #include "sim/campaign/memory.h"
 
 #include <assert.h>
@@ -45,6 +46,7 @@ void campaign_tally_release(struct campaign_tally *tally)
     for (size_t i = 0; i < tally->failure_count; i++) {
         release_failure(&tally->failures[i]);
     }
+    free(tally->findings);
     free(tally->needs);
     free(tally->metrics);
     free(tally->sometimes);
@@ -206,14 +208,14 @@ static void add_figures(struct campaign_tally *tally, uint64_t seed, const struc
 /* Put a failure on record; only the first ones are kept whole. */
 static void add_failure(struct campaign_tally *tally, enum campaign_failure_kind kind, uint64_t seed,
                         const struct check_violation *violation, const char *sentence,
-                        const struct script_outcome *outcome)
+                        const struct script_outcome *outcome, bool is_first)
 {
     if (tally->failed_seed_count < CAMPAIGN_SEEDS_MAX) {
         tally->failed_seeds =
             campaign_grow(tally->failed_seeds, tally->failed_seed_count, sizeof tally->failed_seeds[0]);
         tally->failed_seeds[tally->failed_seed_count++] = seed;
     }
-    if (tally->failure_count == CAMPAIGN_FAILURES_MAX) {
+    if (tally->failure_count >= CAMPAIGN_FAILURES_MAX && !is_first) {
         return;
     }
     tally->failures = campaign_grow(tally->failures, tally->failure_count, sizeof tally->failures[0]);
@@ -225,6 +227,7 @@ static void add_failure(struct campaign_tally *tally, enum campaign_failure_kind
         .time_ns = violation ? violation->time_ns : 0,
         .sentence = campaign_text_copy(sentence),
         .drawn = drawn_text(outcome),
+        .is_first = is_first,
     };
     memcpy(failure->digest, outcome->digest, sizeof failure->digest);
 }
@@ -243,15 +246,19 @@ static bool is_shown(const struct script_scenario *scenario, enum check_judge ju
 static bool add_violation(struct campaign_tally *tally, uint64_t seed, const struct script_outcome *outcome)
 {
     const struct check_violation *violation = &outcome->violation;
-    bool shown = is_shown(tally->scenario, violation->judge);
-    if (shown) {
+    if (is_shown(tally->scenario, violation->judge)) {
         tally->shown++;
-    } else {
-        tally->violated++;
+        add_failure(tally, CAMPAIGN_SHOWN, seed, violation, violation->sentence, outcome, tally->shown == 1);
+        return true;
     }
-    add_failure(tally, shown ? CAMPAIGN_SHOWN : CAMPAIGN_VIOLATED, seed, violation, violation->sentence,
-                outcome);
-    return shown;
+    const struct campaign_finding *finding = campaign_finding_add(tally, seed, violation);
+    if (finding->is_known) {
+        tally->known++;
+        return true;
+    }
+    tally->violated++;
+    add_failure(tally, CAMPAIGN_VIOLATED, seed, violation, violation->sentence, outcome, finding->count == 1);
+    return false;
 }
 
 static bool add_parted(struct campaign_tally *tally, uint64_t seed, const struct campaign_result *result)
@@ -260,7 +267,7 @@ static bool add_parted(struct campaign_tally *tally, uint64_t seed, const struct
     (void)snprintf(sentence, sizeof sentence, "the first run's digest is %s, the second's %s",
                    result->outcome.digest, result->digest_again);
     tally->parted++;
-    add_failure(tally, CAMPAIGN_PARTED, seed, NULL, sentence, &result->outcome);
+    add_failure(tally, CAMPAIGN_PARTED, seed, NULL, sentence, &result->outcome, tally->parted == 1);
     return false;
 }
 
@@ -283,11 +290,11 @@ bool campaign_tally_add(struct campaign_tally *tally, uint64_t seed, const struc
         return add_violation(tally, seed, outcome);
     case SCRIPT_WRONG:
         tally->wrong++;
-        add_failure(tally, CAMPAIGN_WRONG, seed, NULL, outcome->error, outcome);
+        add_failure(tally, CAMPAIGN_WRONG, seed, NULL, outcome->error, outcome, tally->wrong == 1);
         return false;
     case SCRIPT_UNJUDGED:
         tally->unjudged++;
-        add_failure(tally, CAMPAIGN_UNJUDGED, seed, NULL, outcome->error, outcome);
+        add_failure(tally, CAMPAIGN_UNJUDGED, seed, NULL, outcome->error, outcome, tally->unjudged == 1);
         return false;
     case SCRIPT_INAPPLICABLE:
         tally->inapplicable++;
@@ -349,5 +356,5 @@ double campaign_metric_quantile(const struct campaign_metric *metric, double sha
 
 bool campaign_tally_is_whole(const struct campaign_tally *tally)
 {
-    return tally->runs >= tally->scenario->seeds;
+    return tally->runs - tally->known >= tally->scenario->seeds;
 }

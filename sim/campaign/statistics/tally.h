@@ -85,6 +85,7 @@ struct campaign_failure {
     char *drawn;                   /* "members=5 loss=0.01 …": what the scenario drew; "" nothing. */
     struct campaign_event *events; /* Oldest first; NULL until looked for. */
     size_t event_count;
+    bool is_first; /* No earlier failure of the scenario has its signature. */
 };
 
 /* How much happened in a run. */
@@ -131,12 +132,16 @@ struct campaign_tally {
     size_t metric_count;
     struct campaign_sometimes *sometimes;
     size_t sometimes_count;
-    struct campaign_failure *failures; /* The first ones, by seed. */
+    struct campaign_failure *failures; /* The first ones by seed, and the first of each signature. */
     size_t failure_count;
     uint64_t *failed_seeds; /* Of all that is not held, the first CAMPAIGN_SEEDS_MAX. */
     size_t failed_seed_count;
     bool is_incomplete; /* The campaign ended before all planned seeds had run. */
     struct check_plan checkers; /* Over all runs. */
+    const struct check_known *accepted; /* Borrowed; may be NULL. */
+    uint64_t known;                     /* Runs with an accepted finding: neither held nor violated. */
+    struct campaign_finding *findings;
+    size_t finding_count;
 };
 
 void campaign_tally_init(struct campaign_tally *tally, const struct campaign_unit *unit);

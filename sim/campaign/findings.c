@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/campaign/findings.h"
+
+#include "sim/campaign/memory.h"
+#include "sim/campaign/text.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* Per scenario. Messages that differ in every run must not exhaust memory. */
+enum { SIGNATURES_MAX = 256 };
+
+static size_t slot_of(const struct campaign_finding *all, size_t count, const struct campaign_finding *one)
+{
+    size_t slot = 0;
+    while (slot < count &&
+           (all[slot].is_known != one->is_known || strcmp(all[slot].signature, one->signature) != 0)) {
+        slot++;
+    }
+    return slot;
+}
+
+static struct campaign_finding *merge(struct campaign_finding **all, size_t *count,
+                                      const struct campaign_finding *one)
+{
+    size_t slot = slot_of(*all, *count, one);
+    if (slot == *count) {
+        *all = campaign_grow(*all, (*count)++, sizeof *one);
+        (*all)[slot] = (struct campaign_finding){.count = 0};
+    }
+    struct campaign_finding *group = &(*all)[slot];
+    uint64_t before = group->count;
+    if (before == 0 || one->violation.time_ns < group->violation.time_ns) {
+        *group = *one;
+    }
+    group->count = before + one->count;
+    return group;
+}
+
+const struct campaign_finding *campaign_finding_add(struct campaign_tally *tally, uint64_t seed,
+                                                    const struct check_violation *violation)
+{
+    struct campaign_finding one = {.count = 1,
+                                   .scenario = tally->scenario,
+                                   .seed = seed,
+                                   .violation = *violation};
+    check_signature(violation->judge, violation->sentence, one.signature);
+    one.is_known = check_known_has(tally->accepted, one.signature);
+    if (slot_of(tally->findings, tally->finding_count, &one) >= SIGNATURES_MAX) {
+        (void)snprintf(one.signature, sizeof one.signature, "%s: *", check_info(violation->judge)->name);
+    }
+    return merge(&tally->findings, &tally->finding_count, &one);
+}
+
+static int compare(const void *a, const void *b)
+{
+    const struct campaign_finding *left = a;
+    const struct campaign_finding *right = b;
+    if (left->is_known != right->is_known) {
+        return left->is_known ? 1 : -1;
+    }
+    if (left->count != right->count) {
+        return left->count < right->count ? 1 : -1;
+    }
+    return strcmp(left->signature, right->signature);
+}
+
+struct campaign_finding *campaign_findings(const struct campaign *campaign, size_t *count)
+{
+    struct campaign_finding *all = NULL;
+    *count = 0;
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        for (size_t j = 0; j < campaign->tallies[i].finding_count; j++) {
+            (void)merge(&all, count, &campaign->tallies[i].findings[j]);
+        }
+    }
+    if (all) {
+        qsort(all, *count, sizeof *all, compare);
+    }
+    return all;
+}
+
+const char *campaign_finding_text(const struct campaign_finding *finding, char out[SCRIPT_TEXT_MAX])
+{
+    (void)snprintf(out, SCRIPT_TEXT_MAX, "%s finding: %s (%" PRIu64 " run%s; shortest: seed %" PRIu64 ")",
+                   finding->is_known ? "known" : "new", finding->signature, finding->count,
+                   finding->count == 1 ? "" : "s", finding->seed);
+    return out;
+}
+
+void campaign_findings_print(FILE *out, const struct campaign *campaign)
+{
+    size_t count = 0;
+    struct campaign_finding *all = campaign_findings(campaign, &count);
+    for (size_t i = 0; i < count; i++) {
+        const struct campaign_finding *finding = &all[i];
+        char when[32];
+        if (i == 0 || finding->is_known != all[i - 1].is_known) {
+            fputs(finding->is_known ? "known findings\n"
+                                    : "new findings (to accept one, add its first line to a --known file)\n",
+                  out);
+        }
+        campaign_text_time(finding->violation.time_ns, when);
+        fprintf(out, "  %s\n    %" PRIu64 " run%s; shortest: seed %" PRIu64 " of \"%s\", at %s\n",
+                finding->signature, finding->count, finding->count == 1 ? "" : "s", finding->seed,
+                finding->scenario->name, when);
+    }
+    free(all);
+}

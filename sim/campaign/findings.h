@@ -1,0 +1,30 @@
+/* Violations grouped by signature. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CAMPAIGN_FINDINGS_H
+#define SIM_CAMPAIGN_FINDINGS_H
+
+#include "sim/campaign/campaign.h"
+#include "sim/check/signature.h"
+
+#include <stdio.h>
+
+struct campaign_finding {
+    char signature[CHECK_SIGNATURE_MAX];
+    bool is_known;
+    uint64_t count;
+    /* The run that reached the violation in the least simulated time. */
+    const struct script_scenario *scenario;
+    uint64_t seed;
+    struct check_violation violation;
+};
+
+/* Counts a violation. The result is valid until the next call. */
+const struct campaign_finding *campaign_finding_add(struct campaign_tally *tally, uint64_t seed,
+                                                    const struct check_violation *violation);
+/* The findings of all scenarios, for free(): new before known, then by decreasing count. */
+struct campaign_finding *campaign_findings(const struct campaign *campaign, size_t *count);
+/* "known finding: SIGNATURE (3 runs; shortest: seed 7)". Returns `out`. */
+const char *campaign_finding_text(const struct campaign_finding *finding, char out[SCRIPT_TEXT_MAX]);
+void campaign_findings_print(FILE *out, const struct campaign *campaign);
+
+#endif

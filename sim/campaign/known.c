@@ -1,0 +1,103 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/campaign/known.h"
+
+#include "sim/base/encoding.h"
+#include "sim/campaign/memory.h"
+#include "sim/check/utf8.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { BYTES_MAX = 1 << 20 };
+
+/* Stores the file as UTF-8 in `*text`, for free(). Returns NULL, or why it cannot. */
+static const char *read_text(const char *path, char **text)
+{
+    *text = campaign_alloc(BYTES_MAX + 1);
+    FILE *file = fopen(path, "rb");
+    if (!file) {
+        return strerror(errno);
+    }
+    size_t size = fread(*text, 1, BYTES_MAX + 1, file);
+    const char *why = ferror(file)       ? strerror(errno)
+                      : size > BYTES_MAX ? "found more than 1 MiB, the limit"
+                                         : NULL;
+    (void)fclose(file);
+    if (why) {
+        return why;
+    }
+    if (sim_encoding_is_utf16(*text, size)) {
+        char *converted = campaign_alloc(size / 2 * 3 + 1);
+        size = sim_encoding_from_utf16(converted, *text, size);
+        free(*text);
+        *text = converted;
+    }
+    sim_encoding_fix_newlines(*text, size);
+    return memchr(*text, '\0', size) ? "found a zero byte, expected text" : NULL;
+}
+
+static char *trim(char *line)
+{
+    line += strncmp(line, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+    line += strspn(line, " \t");
+    for (size_t size = strlen(line); size > 0 && strchr(" \t\r", line[size - 1]); size--) {
+        line[size - 1] = '\0';
+    }
+    return line;
+}
+
+static bool names_checker(const char *line)
+{
+    for (int i = 0; i < CHECK_COUNT; i++) {
+        const char *name = check_info((enum check_judge)i)->name;
+        if (strncmp(line, name, strlen(name)) == 0 && line[strlen(name)] == ':') {
+            return true;
+        }
+    }
+    return line[0] == '*';
+}
+
+bool campaign_known_read(const char *path, struct check_known *out, char *error, size_t size)
+{
+    char *text = NULL;
+    const char *why = read_text(path, &text);
+    bool is_good = !why;
+    *out = (struct check_known){0};
+    if (why) {
+        (void)snprintf(error, size, "%s: %s", path, why);
+    }
+    char *next = text;
+    for (unsigned number = 1; is_good && *next != '\0'; number++) {
+        char *line = next;
+        next += strcspn(next, "\n");
+        if (*next != '\0') {
+            *next++ = '\0';
+        }
+        line = trim(line);
+        if (names_checker(line)) {
+            out->patterns = campaign_grow(out->patterns, out->count, sizeof out->patterns[0]);
+            out->patterns[out->count++] = campaign_text_copy(line);
+        } else if (line[0] != '\0' && line[0] != '#') {
+            char shown[80];
+            (void)check_utf8_print(shown, sizeof shown, (const unsigned char *)line, strlen(line));
+            (void)snprintf(error, size,
+                           "%s:%u: found \"%s\", expected a signature such as \"lease: lease ended early\"",
+                           path, number, shown);
+            campaign_known_release(out);
+            is_good = false;
+        }
+    }
+    free(text);
+    return is_good;
+}
+
+void campaign_known_release(struct check_known *known)
+{
+    for (size_t i = 0; i < known->count; i++) {
+        free(known->patterns[i]);
+    }
+    free(known->patterns);
+    *known = (struct check_known){0};
+}

@@ -1,0 +1,160 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/signature.h"
+
+#include "sim/check/utf8.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define BIT(name) (UINT64_C(1) << CHECK_##name)
+#define DIGITS "0123456789"
+#define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+
+static void cut_at(char *text, const char *mark)
+{
+    char *at = strstr(text, mark);
+    if (at) {
+        *at = '\0';
+    }
+}
+
+/* The size of the number, duration or hexadecimal id that `at` starts with, or 0. */
+static size_t number_size(const char *at, bool starts_word)
+{
+    static const char *const units[] = {"ns", "us", "ms", "s", "min", "h"};
+    size_t word = strspn(at, DIGITS LETTERS);
+    bool is_hex = starts_word && strspn(at, DIGITS "abcdefx") == word && strcspn(at, DIGITS) < word;
+    size_t size = strspn(at, DIGITS);
+    if (is_hex && size < word) {
+        return word;
+    }
+    while (size > 0 && at[size] == '.' && strspn(at + size + 1, DIGITS) > 0) {
+        size += 1 + strspn(at + size + 1, DIGITS);
+    }
+    for (size_t i = 0; size > 0 && i < sizeof units / sizeof units[0]; i++) {
+        size_t unit = strlen(units[i]);
+        if (strspn(at + size, LETTERS) == unit && strncmp(at + size, units[i], unit) == 0) {
+            return size + unit;
+        }
+    }
+    return size;
+}
+
+/* Replaces each number with N, and optionally empties quoted strings. */
+static void generalize(char *text, bool hides_strings)
+{
+    char *to = text;
+    for (const char *at = text; *at != '\0';) {
+        bool starts_word = to == text || !strchr(LETTERS, to[-1]);
+        size_t sign = starts_word && *at == '-' && strspn(at + 1, DIGITS) > 0;
+        size_t size = number_size(at + sign, starts_word);
+        const char *quote = hides_strings && *at == '"' ? strchr(at + 1, '"') : NULL;
+        if (size > 0) {
+            *to++ = 'N';
+            at += sign + size;
+        } else if (quote) {
+            *to++ = 'S';
+            at = quote + 1;
+        } else {
+            *to++ = *at++;
+        }
+    }
+    *to = '\0';
+}
+
+/* Keeps the file's name and the line: two `expect(ok)` differ in nothing else. */
+static const char *expectation(char *text)
+{
+    char *rest = strstr(text, ": ");
+    const char *name = text;
+    rest = rest ? rest : text;
+    for (const char *at = text; at < rest; at++) {
+        name = *at == '/' ? at + 1 : name;
+    }
+    cut_at(rest, " (found ");
+    cut_at(rest, "; ");
+    cut_at(rest + (*rest != '\0'), ": found ");
+    generalize(rest, false);
+    return name;
+}
+
+static const char *symptom(enum check_judge checker, char *text)
+{
+    cut_at(text, "; note: ");
+    if (checker == CHECK_EXPECT) {
+        return expectation(text);
+    }
+    /* The system's own message tells crashes apart. Other checkers start with a label. */
+    bool is_crash = checker == CHECK_ASSERTION || checker == CHECK_SURVIVAL || checker == CHECK_ADAPTER;
+    char *excuse = checker == CHECK_SURVIVAL ? strstr(text, ", although ") : NULL;
+    char *reason = excuse ? strstr(excuse, ": ") : NULL;
+    text = reason ? reason + 2 : text;
+    generalize(text, !is_crash);
+    if (!is_crash) {
+        cut_at(text, ": ");
+    }
+    return text;
+}
+
+void check_signature(enum check_judge checker, const char *sentence, char out[CHECK_SIGNATURE_MAX])
+{
+    char text[512];
+    (void)snprintf(text, sizeof text, "%s", sentence);
+    const char *rest = symptom(checker, text);
+    size_t size = (size_t)snprintf(out, CHECK_SIGNATURE_MAX, "%s: ", check_info(checker)->name);
+    size +=
+        check_utf8_print(out + size, CHECK_SIGNATURE_MAX - size, (const unsigned char *)rest, strlen(rest));
+    while (out[size - 1] == ' ') {
+        out[--size] = '\0';
+    }
+}
+
+/* Not fnmatch: signatures contain brackets and backslashes, and must match themselves. */
+bool check_signature_matches(const char *pattern, const char *signature)
+{
+    const char *after_star = NULL;
+    const char *retry = signature;
+    while (*signature != '\0') {
+        if (*pattern == '*') {
+            after_star = ++pattern;
+            retry = signature;
+        } else if (*pattern == *signature) {
+            pattern++;
+            signature++;
+        } else if (after_star) {
+            pattern = after_star;
+            signature = ++retry;
+        } else {
+            return false;
+        }
+    }
+    return pattern[strspn(pattern, "*")] == '\0';
+}
+
+bool check_known_has(const struct check_known *known, const char *signature)
+{
+    for (size_t i = 0; known && i < known->count; i++) {
+        if (check_signature_matches(known->patterns[i], signature)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+uint64_t check_consequences(enum check_judge checker)
+{
+    static const uint64_t timing = BIT(STEADY) | BIT(PROMPT) | BIT(STICKY) | BIT(RESTRAINT) | BIT(THRIFT);
+    static const uint64_t leases = BIT(LEASE) | BIT(LOCK);
+    uint64_t own = UINT64_C(1) << checker;
+    if (own & timing) {
+        return timing | BIT(EXPECT);
+    }
+    if (own & (leases | BIT(WATCH))) {
+        return own | BIT(LOCK) | BIT(EXPECT);
+    }
+    if (checker == CHECK_HISTORY) {
+        return own | leases | BIT(WATCH) | BIT(MONOTONE) | BIT(DURABILITY) | BIT(STORE) | BIT(REFUSAL) |
+               BIT(PROGRESS) | BIT(EXPECT);
+    }
+    return UINT64_MAX;
+}
