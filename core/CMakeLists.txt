@@ -25,6 +25,7 @@ faultline_library(core
         kv/history.c
         kv/kv.c
         kv/range.c
+        kv/range_index.c
         kv/snapshot.c
         kv/store.c
         kv/watch.c

@@ -10,7 +10,7 @@
 #include <assert.h>
 #include <stdio.h>
 
-enum { LEASES = 4, WATCHES = 6, PENDING_MAX = 64 };
+enum { LEASES = 4, WATCHES = 48, PENDING_MAX = 64 };
 
 /* A store with what hangs on it. */
 struct side {
@@ -39,6 +39,7 @@ struct world {
         bool is_behind; /* A batch of it was not taken. */
         int64_t next;
     } watches[WATCHES];
+    uint64_t watch_count;
     struct kv_snapshot *snapshot; /* Of side 0; side 1 waits for it meanwhile. */
     struct base_buffer stream;
     struct model_leases snapshot_leases;
@@ -383,7 +384,7 @@ static void step_history(struct world *world)
 
 static void step_watch(struct world *world)
 {
-    uint64_t watch = below(world, WATCHES);
+    uint64_t watch = below(world, world->watch_count);
     if (world->watches[watch].is_on) {
         if (below(world, 4) == 0) {
             bool was_there = kv_watch_cancel(world->watchers, watch);
@@ -618,6 +619,7 @@ static void run(uint64_t seed, uint64_t steps)
     side_new(world, &world->sides[0]);
     side_new(world, &world->sides[1]);
     world->watchers = kv_watchers_new(&world->allocator, world->sides[0].kv);
+    world->watch_count = seed % 2 == 0 ? 6 : WATCHES; /* Few watchers are scanned, and many are indexed. */
     for (uint64_t i = 0; i < steps; i++) {
         step(world);
     }
