@@ -67,13 +67,16 @@ static enum base_status plan_txn(const struct kv *kv, const struct kv_txn *txn, 
         return BASE_OK;
     }
     choice->nested = base_arena_alloc(arena, count * sizeof *choice->nested);
+    enum base_status first_of_reads = BASE_OK; /* etcd 3.4 and 3.5 validate all puts before any read. */
     for (uint32_t i = 0; i < count; i++) {
         enum base_status status = plan(kv, &ops[i], arena, &choice->nested[i]);
-        if (status != BASE_OK) {
+        if (status == BASE_COMPACTED || status == BASE_FUTURE_REVISION) {
+            first_of_reads = first_of_reads == BASE_OK ? status : first_of_reads;
+        } else if (status != BASE_OK) {
             return status;
         }
     }
-    return BASE_OK;
+    return first_of_reads;
 }
 
 static enum base_status plan(const struct kv *kv, const struct kv_op *op, struct base_arena *arena,

@@ -256,18 +256,20 @@ static enum base_status refusal(const struct model *model, const struct kv_op *o
         int64_t lease = (op->flags & KV_IGNORE_LEASE) ? before->lease : op->lease;
         return lease != 0 && !leases[lease] ? BASE_LEASE_NOT_FOUND : BASE_OK;
     }
+    enum base_status first = BASE_OK;
     if (op->kind == KV_TXN) {
         bool success = compares_hold(model, op->txn);
         uint32_t count = success ? op->txn->success_count : op->txn->failure_count;
         for (uint32_t i = 0; i < count; i++) {
             enum base_status status =
                 refusal(model, success ? &op->txn->success[i] : &op->txn->failure[i], leases);
-            if (status != BASE_OK) {
+            if (status == BASE_KEY_NOT_FOUND || status == BASE_LEASE_NOT_FOUND) {
                 return status;
             }
+            first = first == BASE_OK ? status : first;
         }
     }
-    return BASE_OK;
+    return first;
 }
 
 static int64_t sort_difference(enum kv_sort_target target, const struct model_change *a,
