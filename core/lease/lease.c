@@ -90,6 +90,7 @@ static struct lease *lease_enter(struct lease_lessor *lessor, int64_t id, int64_
     struct lease *lease = base_alloc(lessor->allocator, sizeof *lease);
     *lease = (struct lease){
         .id = id,
+        .requested_s = ttl_s < 1 ? 1 : ttl_s,
         .ttl_s = ttl_s < lessor->options.ttl_min_s ? lessor->options.ttl_min_s : ttl_s,
         .expiry_ns = LEASE_FOREVER,
         .queue_ns = {LEASE_FOREVER, LEASE_FOREVER},
@@ -255,7 +256,7 @@ uint64_t lease_hash(const struct lease_lessor *lessor)
     struct base_map_cursor cursor = base_map_seek(&lessor->leases, (struct base_bytes){0});
     for (const struct lease *lease = base_map_next(&cursor); lease; lease = base_map_next(&cursor)) {
         hash = base_hash_i64(hash, lease->id);
-        hash = base_hash_i64(hash, lease->ttl_s);
+        hash = base_hash_i64(hash, lease->requested_s);
         hash = base_hash_i64(hash, lease->remaining_s);
     }
     return hash;
@@ -267,7 +268,7 @@ void lease_save(const struct lease_lessor *lessor, struct base_buffer *out)
     struct base_map_cursor cursor = base_map_seek(&lessor->leases, (struct base_bytes){0});
     for (const struct lease *lease = base_map_next(&cursor); lease; lease = base_map_next(&cursor)) {
         base_put_i64(out, lease->id);
-        base_put_i64(out, lease->ttl_s);
+        base_put_i64(out, lease->requested_s);
         base_put_i64(out, lease->remaining_s);
     }
 }
@@ -285,7 +286,7 @@ enum base_status lease_load(struct lease_lessor *lessor, struct base_reader *in)
         int64_t ttl_s = base_get_i64(in);
         int64_t remaining_s = base_get_i64(in);
         if (id <= id_before || ttl_s < 1 || ttl_s > LEASE_TTL_MAX_S || remaining_s < 0 ||
-            remaining_s > ttl_s) {
+            (remaining_s > ttl_s && remaining_s > lessor->options.ttl_min_s)) {
             return BASE_CORRUPT;
         }
         lease_enter(lessor, id, ttl_s)->remaining_s = remaining_s;

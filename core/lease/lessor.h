@@ -15,7 +15,8 @@ enum lease_queue_kind { LEASE_EXPIRY, LEASE_CHECKPOINT, LEASE_QUEUE_COUNT };
 
 struct lease {
     int64_t id;
-    int64_t ttl_s;
+    int64_t requested_s; /* Replicated, and so the one to save and hash. */
+    int64_t ttl_s;       /* Raised to this member's minimum. */
     int64_t remaining_s; /* From a checkpoint; 0 is none. */
     uint64_t expiry_ns;  /* LEASE_FOREVER unless primary. */
     bool is_expiring;
