@@ -123,11 +123,17 @@ void member_bootstrap(struct member *member)
     }
 }
 
+static bool is_open_probe(const struct member_boot *boot, uint64_t call)
+{
+    uint64_t age = boot->call - call;
+    return boot->state == MEMBER_BOOT_PROBE && age < RAFT_MEMBERS_MAX && (boot->probing >> age & 1) != 0;
+}
+
 void member_boot_answered(struct member *member, const struct wire_message *message)
 {
     const struct member_boot *boot = &member->boot;
     bool is_late = boot->state == MEMBER_BOOT_JOIN && message->response.id >= boot->join.first_call;
-    if (message->response.id != boot->call && !is_late) {
+    if (message->response.id != boot->call && !is_late && !is_open_probe(boot, message->response.id)) {
         return; /* Of a question that was given up. */
     }
     if (boot->state == MEMBER_BOOT_PROBE && message->kind == WIRE_PEER_ANSWER) {
@@ -141,11 +147,13 @@ void member_boot_answered(struct member *member, const struct wire_message *mess
 
 void member_boot_unanswered(struct member *member, uint64_t call)
 {
-    if (call != member->boot.call) {
+    if (is_open_probe(&member->boot, call)) {
+        member->boot.probing ^= UINT64_C(1) << (member->boot.call - call);
+        if (member->boot.probing == 0) {
+            member_probe_next(member);
+        }
+    } else if (call != member->boot.call) {
         return;
-    }
-    if (member->boot.state == MEMBER_BOOT_PROBE) {
-        member_probe_next(member);
     } else if (member->boot.state == MEMBER_BOOT_DISCOVER) {
         member_discover_failed(member);
     } else if (member->boot.state == MEMBER_BOOT_JOIN) {

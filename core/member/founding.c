@@ -6,7 +6,9 @@
  *   found: ids, a log that holds the first configuration, Raft
  *
  * A peer that is not there refuses at once; one that listens and does not answer
- * (as we do not, while we are here) costs its second. */
+ * (as we do not, while we are here) costs its second. In a large cluster those
+ * seconds would add up only because simulated members start at the same instant, which
+ * real processes never do, so all peers are asked at once. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/member/founding.h"
 
@@ -14,6 +16,8 @@
 #include "core/member/self.h"
 
 #include <assert.h>
+
+enum { PROBED_IN_TURN_MAX = 5 }; /* Members. */
 
 /* The payload of the entry that brings a founding member in. Every member writes
  * the same ones: nothing of ourselves is in them, and nobody has a name before it
@@ -107,14 +111,19 @@ void member_probe_next(struct member *member)
         found_cluster(member);
         return;
     }
-    const struct wire_message query = {
-        .kind = WIRE_PEER_QUERY,
-        .request = {.id = ++boot->call, .kind = WIRE_MEMBER_LIST},
-    };
     boot->state = MEMBER_BOOT_PROBE;
-    boot->asked = base_bytes_of(peer->url);
     boot->due_ns = member->now_ns + MEMBER_PROBE_NS;
-    member->host->ask(member->host->context, boot->asked, boot->call, &query);
+    boot->probing = 0;
+    while (peer) {
+        const struct wire_message query = {
+            .kind = WIRE_PEER_QUERY,
+            .request = {.id = ++boot->call, .kind = WIRE_MEMBER_LIST},
+        };
+        boot->probing = boot->probing << 1 | 1;
+        boot->asked = base_bytes_of(peer->url);
+        member->host->ask(member->host->context, boot->asked, boot->call, &query);
+        peer = boot->peer_count > PROBED_IN_TURN_MAX ? member_boot_next_peer(member, boot->asked) : NULL;
+    }
 }
 
 /* The first peer that answers is believed. */

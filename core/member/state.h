@@ -269,6 +269,11 @@ struct member_watch {
     bool is_idle;    /* It was told nothing since the last were due. */
 };
 
+struct member_numbers {
+    uint64_t *list;
+    uint32_t count, capacity;
+};
+
 struct member_watches {
     struct kv_watchers *watchers;
     struct member_watch *list;
@@ -278,7 +283,8 @@ struct member_watches {
     uint64_t number;
     uint64_t pass_ns;   /* When those behind are looked at next; 0: none is. */
     uint64_t notice_ns; /* When notices are due next; 0: nobody wants any. */
-    uint64_t pass_from; /* The first of them that the last pass did not come to. */
+    struct member_numbers behind; /* Watches that are or were behind, the least recently served first. */
+    struct member_numbers full;   /* Connections on which the last pass had no room for one of them. */
 };
 
 /* --- backups under way --- */
@@ -347,6 +353,7 @@ struct member_boot {
     uint64_t call;           /* The number of the last question, */
     uint64_t due_ns;         /* and when its answer is late, or the next one is due. */
     struct base_bytes asked; /* MEMBER_BOOT_PROBE: the address of the peer asked. */
+    uint64_t probing;        /* MEMBER_BOOT_PROBE: bit i is set while question `call` - i is open. */
     enum member_discovery discovery;
     bool is_asking; /* MEMBER_BOOT_DISCOVER: else it waits before asking again. */
     uint32_t size;

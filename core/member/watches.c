@@ -176,14 +176,35 @@ static void deliver(struct member *member, uint32_t slot, const struct kv_watch_
     }
 }
 
-/* Can whoever has this watch take a batch now? */
+static void append(const struct member *member, struct member_numbers *numbers, uint64_t number)
+{
+    numbers->list =
+        base_grow(member->allocator, numbers->list, &numbers->capacity, numbers->count, sizeof number);
+    numbers->list[numbers->count++] = number;
+}
+
+static bool was_full(const struct member_watches *watches, uint64_t connection)
+{
+    for (uint32_t slot = 0; slot < watches->full.count; slot++) {
+        if (watches->full.list[slot] == connection) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Can the watch's client take a batch now? Watches that already wait for the connection go first. */
 static bool is_ready(void *context, uint64_t number)
 {
     struct member *member = context;
     const struct member_watches *watches = &member->watches;
     uint32_t slot = slot_of(watches, number);
     assert(slot < watches->count && watches->list[slot].number == number);
-    bool is_ready = !is_full(member, watches->list[slot].connection);
+    uint64_t connection = watches->list[slot].connection;
+    bool is_ready = !is_full(member, connection) && !was_full(watches, connection);
+    if (!is_ready) {
+        append(member, &member->watches.behind, number);
+    }
     if (!is_ready && watches->pass_ns == 0) {
         member->watches.pass_ns = member->now_ns + MEMBER_WATCH_PASS_NS;
     }
@@ -220,6 +241,36 @@ static void notices_due(struct member *member)
     watches->notice_ns = is_any ? member->now_ns + member->config.progress_notify_ns : 0;
 }
 
+static bool is_behind(const struct member_watches *watches, uint64_t number)
+{
+    uint32_t slot = slot_of(watches, number);
+    uint64_t first = number;
+    return slot < watches->count && watches->list[slot].number == number &&
+           kv_watch_behind(watches->watchers, &first) && first == number;
+}
+
+/* Sends one batch, unless the connection has no room. A watch that is still behind queues again. */
+static bool maybe_catch_up(struct member *member, uint64_t number)
+{
+    struct member_watches *watches = &member->watches;
+    uint32_t slot = slot_of(watches, number);
+    uint64_t connection = watches->list[slot].connection;
+    if (is_full(member, connection)) {
+        if (!was_full(watches, connection)) {
+            append(member, &watches->full, connection);
+        }
+        return false;
+    }
+    struct kv_watch_batch batch;
+    if (kv_watch_catch_up(watches->watchers, number, MEMBER_WATCH_EVENTS_MAX, &member->arena, &batch)) {
+        deliver(member, slot, &batch);
+    }
+    if (is_behind(watches, number)) {
+        append(member, &watches->behind, number);
+    }
+    return true;
+}
+
 /* One pass over those that are behind: a batch for each whose receiver has room by
  * now (etcd: syncWatchers). */
 static void pass_due(struct member *member)
@@ -228,20 +279,24 @@ static void pass_due(struct member *member)
     if (watches->pass_ns == 0 || member->now_ns < watches->pass_ns) {
         return;
     }
-    uint64_t number = watches->pass_from;
+    struct member_numbers *behind = &watches->behind;
+    uint32_t due = behind->count;
+    uint32_t kept = 0;
     uint32_t left = MEMBER_WATCH_PASS;
-    for (; left > 0 && kv_watch_behind(watches->watchers, &number); left--, number++) {
-        uint32_t slot = slot_of(watches, number);
-        struct kv_watch_batch batch;
-        if (is_ready(member, number) &&
-            kv_watch_catch_up(watches->watchers, number, MEMBER_WATCH_EVENTS_MAX, &member->arena, &batch)) {
-            deliver(member, slot, &batch);
+    watches->full.count = 0;
+    for (uint32_t place = 0; place < behind->count; place++) {
+        uint64_t number = behind->list[place];
+        if (!is_behind(watches, number)) {
+            continue; /* It has ended. */
+        }
+        if (place < due && left > 0 && maybe_catch_up(member, number)) {
+            left--;
+        } else {
+            behind->list[kept++] = number;
         }
     }
-    watches->pass_from = left > 0 ? 0 : number;
-    uint64_t any = 0;
-    bool is_any = kv_watch_behind(watches->watchers, &any);
-    watches->pass_ns = is_any ? member->now_ns + MEMBER_WATCH_PASS_NS : 0;
+    behind->count = kept;
+    watches->pass_ns = kept > 0 ? member->now_ns + MEMBER_WATCH_PASS_NS : 0;
 }
 
 /* Whoever wants to know that nothing new can come is told now (etcd: monitorLeader). */
@@ -289,6 +344,8 @@ void member_watches_release(struct member *member)
 {
     struct member_watches *watches = &member->watches;
     base_free(member->allocator, watches->list, watches->capacity * sizeof *watches->list);
+    base_free(member->allocator, watches->behind.list, watches->behind.capacity * sizeof(uint64_t));
+    base_free(member->allocator, watches->full.list, watches->full.capacity * sizeof(uint64_t));
     if (watches->watchers) {
         kv_watchers_free(watches->watchers);
     }
