@@ -72,6 +72,7 @@ faultline_sources(sim
         service/service.c
         service/store.c
         service/watch.c
+        settings.c
         state.c
         table.c
         utf8.c

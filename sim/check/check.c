@@ -58,6 +58,7 @@ void check_free(struct check *check)
 void check_reset(struct check *check, const struct check_options *options)
 {
     check->options = *options;
+    check->extremes = check_extremes_of(options);
     check->plan = check_plan_for(options);
     check->options.observations = check_observations_used(options);
     check->inconclusive = NULL;

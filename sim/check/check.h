@@ -77,7 +77,7 @@ struct check_options {
     bool is_exceeded;       /* More fails than is promised: no progress. */
     bool is_lossy;          /* Synced data may be destroyed: loss is a metric. */
     bool is_sticky;         /* No vote against a leader that is heard (check_quorum). */
-    bool is_patient;        /* No member has a shorter election timeout than the cluster. */
+    bool is_patient;        /* No member campaigns before its election timeout. */
     bool is_lease_unfenced; /* etcd's own lease behaviour. */
     bool is_lease_noted;    /* What is left of long leases is written to the log. */
     bool is_foreign;        /* Deprecated: makes `observations` default to CHECK_SEES_EXTERNAL_CORE. */
@@ -129,6 +129,8 @@ void check_violate(struct check *check, enum check_judge judge, uint64_t time_ns
 
 /* A process starts (incarnations from 1), ends, or its directory is deleted. */
 void check_start(struct check *check, uint64_t now, uint32_t member, uint32_t incarnation);
+/* Its own timeouts, check_quorum, learner limit and lease options, in place of those of check_reset. */
+void check_member_options(struct check *check, uint32_t number, const struct check_options *options);
 /* It does not stand for election before a majority has said that it could win (pre_vote). */
 void check_asks_first(struct check *check, uint32_t member);
 /* `power`: what was not synced may be lost. */
@@ -265,7 +267,10 @@ struct check_rest {
     uint64_t patience_ns; /* So long it takes to be sure who leads. */
     uint64_t answer_ns;   /* A request takes no longer; 0: nobody can say. */
     uint64_t heartbeat_ns;
+    uint64_t service_ns; /* By how much one request may delay others, on CPUs and in the pipeline. */
 };
+/* The longest that a member takes to reply in this fault-free period, unless it is overloaded. */
+uint64_t check_latency_bound_ns(const struct check *check);
 /* Told again and again while it is so, */
 void check_rest(struct check *check, uint64_t now, const struct check_rest *rest);
 /* and once something is done to a member, or to its ways. */

@@ -158,10 +158,20 @@ struct check_member {
     raft_id foreign_from;
     uint64_t foreign_cluster;
     uint64_t foreign_ns;
+    bool has_options;
+    struct check_options options;
+};
+
+/* Over all options that any member has had in this run. */
+struct check_extremes {
+    uint64_t election_ns;           /* The longest. */
+    uint64_t heartbeat_and_tick_ns; /* Likewise. */
+    int64_t minimum_ttl_low_s, minimum_ttl_high_s;
 };
 
 struct check {
     struct check_options options;
+    struct check_extremes extremes;
     struct check_violation violation;
     bool is_violated;
     struct check_violation known; /* Valid if muted != 0. */
@@ -189,6 +199,18 @@ struct check {
     struct check_clients *clients;
     struct check_peers *peers;
 };
+
+static inline const struct check_options *check_options_of(const struct check *check,
+                                                           const struct check_member *member)
+{
+    return member->has_options ? &member->options : &check->options;
+}
+
+struct check_extremes check_extremes_of(const struct check_options *options);
+/* By how much members disagree about a lease's TTL, since each raises it to its own minimum. */
+uint64_t check_ttl_spread_ns(const struct check *check, int64_t requested_s);
+/* By how much a lease may fall short of its acknowledged TTL. */
+uint64_t check_lease_allowance_ns(const struct check *check, int64_t requested_s);
 
 /* The member on machine `number`, made known. */
 struct check_member *check_member_make(struct check *check, uint32_t number);

@@ -7,6 +7,7 @@
 #include "sim/script/run.h"
 #include "sim/script/text.h"
 #include "sim/script/value.h"
+#include "sim/world/member_options.h"
 
 #include <stdio.h>
 
@@ -155,7 +156,7 @@ static int begin_poll(lua_State *lua, bool is_always)
         if (is_always) {
             script_error(lua, "%s: the option during is required", call);
         }
-        options.limit_ns = 30 * sim_world_options(run->world)->cluster.election_ns;
+        options.limit_ns = sim_default_wait_ns(run->world);
     }
     run->expects++;
     struct poll *poll = lua_newuserdatauv(lua, sizeof *poll, 0);

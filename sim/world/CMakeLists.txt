@@ -14,9 +14,11 @@ faultline_sources(sim
         export.c
         fault_text.c
         faults.c
+        flow_control.c
         host.c
         link_hold.c
         machine.c
+        member_options.c
         network.c
         observer.c
         options.c

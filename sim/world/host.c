@@ -232,7 +232,12 @@ static void host_reply(void *context, uint64_t connection, const struct wire_mes
 static bool host_is_full(void *context, uint64_t connection)
 {
     struct sim_machine *machine = context;
-    return sim_stream_is_full(machine->world, machine->number, (uint32_t)(connection >> 40));
+    uint32_t client = (uint32_t)(connection >> 40);
+    bool is_full = sim_stream_is_full(machine->world, machine->number, client);
+    if (is_full) {
+        sim_link_of(machine->world, machine->number, client)->full_ns = machine->world->now_ns;
+    }
+    return is_full;
 }
 
 static void host_set_tick(void *context, uint64_t ticks)

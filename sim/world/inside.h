@@ -63,6 +63,12 @@ struct sim_link {
     bool is_held;         /* What is sent waits, in order, until it is released. */
     uint32_t held_count;
     struct sim_held *held_first, *held_last;
+    uint64_t control_arrival_ns; /* last_arrival_ns without entries and snapshots. */
+    uint64_t control_free_ns;    /* free_ns without them, */
+    uint64_t bulk_free_ns;       /* and for them alone. */
+    raft_term append_term;       /* Of the last append that took bandwidth. */
+    raft_index append_index;
+    uint64_t full_ns; /* When a watch last found the window full; 0 if never. */
 };
 
 enum sim_work_kind { SIM_WORK_FRAME, SIM_WORK_TICK, SIM_WORK_DUE, SIM_WORK_DISK, SIM_WORK_STAGE };
@@ -268,7 +274,8 @@ struct sim_machine {
     uint64_t notice_ns;  /* So long it takes to find that a member is gone, and another; 0: for ever. */
     uint64_t pause_ns;   /* So long at most it does not try to connect, after others were vain. */
     uint64_t made_ns;
-    struct sim_watcher *watchers;
+    uint64_t ping_timeout_ns;
+    struct sim_watcher *watchers; /* By number. */
     uint32_t watcher_count, watcher_capacity;
     uint64_t watch_number;
     struct sim_kept_lease *kept;
@@ -345,6 +352,7 @@ struct sim_world {
 
     uint64_t disturbed_ns;  /* Something was done to all links, */
     uint64_t reach_look_ns; /* and when to see next who can catch up. */
+    uint32_t watch_looks_to_skip;
 
     /* Healing and settling. */
     bool is_healed;
@@ -427,6 +435,8 @@ void sim_calm_look(struct sim_world *world);
 void sim_hearing_look(struct sim_world *world);
 /* Nothing has come between the client and any of its members since then, nor keeps it from asking them. */
 bool sim_hearing_had_way(const struct sim_machine *client, uint64_t since_ns);
+/* Whether a healthy member's reply must reach the client within `timeout_ns`. */
+bool sim_hearing_is_in_time(const struct sim_machine *client, uint32_t member, uint64_t timeout_ns);
 /* thrift.c: tell the judges what the members of a cluster at rest keep. */
 void sim_thrift_look(struct sim_world *world);
 void sim_push(struct sim_world *world, uint64_t time_ns, enum sim_item_kind kind, uint32_t machine,

@@ -7,7 +7,7 @@
  * encoded size; a link has `queue` frames under way at most (those that a paused or
  * busy receiver has not taken are among them), and what is sent beyond is lost. The
  * pieces of a snapshot are not counted: they have a connection of their own, and their
- * sender waits for its window.
+ * sender waits for its window. flow_control.c has the exceptions to order, queue and window.
  * Raft's own messages are datagrams: they may be lost or come twice. Everything
  * else (forwarded proposals, snapshots, clients) is a stream: in order and once; a
  * loss costs it a retransmission of 200 ms. A cut, one way, loses what is under way
@@ -25,7 +25,7 @@
  * options: switching a fault off moves nothing else. Corruption has a stream of its
  * own and draws while it is on. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/world/inside.h"
+#include "sim/world/flow_control.h"
 
 #include <assert.h>
 
@@ -81,12 +81,6 @@ void sim_frame_window(struct sim_world *world, struct sim_frame *frame)
 {
     frame->is_windowed = true;
     sim_link_of(world, frame->from, frame->to)->window += frame->size_bytes;
-}
-
-bool sim_stream_is_full(const struct sim_world *world, uint32_t from, uint32_t to)
-{
-    const struct sim_link *link = sim_link_of(world, from, to);
-    return link->window >= sim_options_of(world, link)->window_bytes;
 }
 
 static struct sim_frame *packet_new(struct sim_world *world, uint32_t from, uint32_t to,
@@ -165,12 +159,28 @@ static void push(struct sim_world *world, struct sim_link *link, struct sim_fram
             arrival_ns = link->last_arrival_ns;
         }
         link->last_arrival_ns = arrival_ns;
+        if (link->bulk_free_ns == 0 || !sim_flow_is_bulk(frame)) {
+            link->control_arrival_ns = arrival_ns;
+        }
     }
     if (is_counted(frame)) {
         frame->is_waiting = true;
         link->waiting++;
     }
     sim_push(world, arrival_ns, SIM_ITEM_FRAME, frame->to, frame, 0);
+}
+
+/* Keeps order with everything except entries and snapshots. */
+static void push_ahead(struct sim_world *world, struct sim_link *link, struct sim_frame *frame,
+                       uint64_t arrival_ns)
+{
+    if (link->control_arrival_ns < arrival_ns) {
+        link->control_arrival_ns = arrival_ns;
+    }
+    if (link->last_arrival_ns < arrival_ns) {
+        link->last_arrival_ns = arrival_ns;
+    }
+    push(world, link, frame, link->control_arrival_ns, true);
 }
 
 /* A message as a socket would carry it; the caller releases it. */
@@ -225,20 +235,6 @@ static struct sim_frame *corrupted(struct sim_world *world, struct sim_frame *fr
     return frame;
 }
 
-/* When the last byte of the frame has left, where bandwidth is short. */
-static uint64_t leave(struct sim_world *world, struct sim_link *link, const struct sim_frame *frame,
-                      uint64_t bandwidth_bytes)
-{
-    if (bandwidth_bytes == 0 || frame->is_reset) {
-        return world->now_ns;
-    }
-    uint64_t size = frame->is_packet ? sim_packet_bytes(frame).size : wire_encoded_size(frame->message);
-    uint64_t from_ns = link->free_ns > world->now_ns ? link->free_ns : world->now_ns;
-    link->free_ns =
-        from_ns + size / bandwidth_bytes * 1000000000 + size % bandwidth_bytes * 1000000000 / bandwidth_bytes;
-    return link->free_ns;
-}
-
 /* How often either direction between a client and a member has been cut. */
 static uint32_t stream_cuts(const struct sim_world *world, uint32_t client, uint32_t member)
 {
@@ -274,7 +270,15 @@ void sim_network_travel(struct sim_world *world, struct sim_link *link, struct s
                         uint64_t latency_ns, uint64_t draw)
 {
     const struct sim_link_options *options = sim_options_of(world, link);
-    uint64_t arrival_ns = leave(world, link, frame, options->bandwidth_bytes) + latency_ns;
+    uint64_t left_ns = world->now_ns;
+    bool is_limited = options->bandwidth_bytes != 0 || link->free_ns > left_ns;
+    enum sim_departure departure =
+        is_limited ? sim_flow_depart(world, link, frame, &left_ns) : SIM_DEPARTS_IN_ORDER;
+    if (departure == SIM_DEPARTS_NEVER) {
+        lose(world, frame);
+        return;
+    }
+    uint64_t arrival_ns = left_ns + latency_ns;
     bool is_lost = ppm_of(draw, 0, options->loss_ppm);
     bool is_doubled = frame->is_datagram && ppm_of(draw, 20, options->duplicate_ppm);
     bool overtakes = frame->is_datagram && ppm_of(draw, 40, options->reorder_ppm);
@@ -304,7 +308,11 @@ void sim_network_travel(struct sim_world *world, struct sim_link *link, struct s
         befall(world, SIM_FRAME_CORRUPT, frame);
         frame = corrupted(world, frame);
     }
-    push(world, link, frame, arrival_ns, overtakes);
+    if (departure == SIM_DEPARTS_AHEAD && !overtakes) {
+        push_ahead(world, link, frame, arrival_ns);
+    } else {
+        push(world, link, frame, arrival_ns, overtakes);
+    }
     if (twin) {
         push(world, link, twin, arrival_ns + latency_ns, true);
     }
@@ -333,7 +341,8 @@ void sim_network_send(struct sim_world *world, struct sim_frame *frame)
     if (link->is_cut) {
         befall(world, SIM_FRAME_SEVER, frame);
         lose(world, frame);
-    } else if (link->waiting + link->held_count >= options->queue_frames && is_counted(frame)) {
+    } else if (link->waiting + link->held_count >= options->queue_frames && is_counted(frame) &&
+               !sim_flow_has_backpressure(world, link, frame)) {
         overflow(world, frame);
     } else if (link->is_held) {
         sim_dam_keep(world, link, frame, latency_ns, draw);
@@ -397,6 +406,7 @@ static void cut_one(struct sim_world *world, uint32_t a, uint32_t b)
         link->is_cut = true;
         link->cuts++;
         link->last_arrival_ns = 0; /* What was under way is lost: nothing waits for it. */
+        link->control_arrival_ns = 0;
         sim_emit(world, SIM_EVENT_CUT, 0, (uint64_t[]){a, b});
         sim_cover(world->machines[a], SIM_FAULT_CUT);
         sim_disturb(world->machines[b], world->now_ns);

@@ -7,6 +7,7 @@
 #include "core/raft/id_set.h"
 #include "sim/world/client/final_reads.h"
 #include "sim/world/inside.h"
+#include "sim/world/member_options.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -16,7 +17,7 @@ enum { SETTLE_ELECTIONS = 30, PROBE_NONE = 0, PROBE_UNDER_WAY = 1, PROBE_ANSWERE
 
 static uint64_t bound_ns(const struct sim_world *world)
 {
-    return SETTLE_ELECTIONS * world->options.cluster.election_ns;
+    return SETTLE_ELECTIONS * sim_longest_election_ns(world);
 }
 
 /* Came to an end by a fault, not by a verdict of its own, and has not lost its disk. */

@@ -1,6 +1,7 @@
 /* Members are made, told who they are, and started. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/inside.h"
+#include "sim/world/member_options.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -135,6 +136,8 @@ static void begin(struct sim_machine *machine)
     sim_emit(world, machine->life == 1 ? SIM_EVENT_START : SIM_EVENT_RESTART, machine->number,
              (uint64_t[]){machine->life});
     check_start(world->check, world->now_ns, machine->number, machine->life);
+    const struct check_options options = sim_check_options(world, &machine->options);
+    check_member_options(world->check, machine->number, &options);
     if (machine->options.pre_vote && sim_world_can(world, SIM_CAN_RAFT_OPTIONS)) {
         check_asks_first(world->check, machine->number);
     }

@@ -1,6 +1,7 @@
 /* The world: the queue, the machines, and nothing that happens beside them. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/inside.h"
+#include "sim/world/member_options.h"
 
 #include "sim/base/memory.h"
 #include "sim/world/fault_text.h"
@@ -304,75 +305,9 @@ static uint64_t bucket_ns(const struct sim_options *options)
     return usual_ns / 32 < 1000 ? 1000 : usual_ns / 32;
 }
 
-/* Does every member wait for as long as the cluster's options say, at least? */
-static bool is_patient(const struct sim_options *options)
-{
-    for (uint32_t number = 1; number <= SIM_MEMBERS_MAX; number++) {
-        if (options->has_member[number] && options->member[number].election_ns < options->cluster.election_ns) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* Does every member keep to a leader that it hears, for as long as the cluster's options say? */
-static bool is_sticky(const struct sim_options *options)
-{
-    for (uint32_t number = 1; number <= SIM_MEMBERS_MAX; number++) {
-        const struct sim_cluster_options *own = &options->member[number];
-        if (options->has_member[number] && !own->check_quorum) {
-            return false;
-        }
-    }
-    return options->cluster.check_quorum && is_patient(options);
-}
-
-/* Does every member write down what is left of leases, when it leads? */
-static bool is_lease_noted(const struct sim_options *options)
-{
-    for (uint32_t number = 1; number <= SIM_MEMBERS_MAX; number++) {
-        if (options->has_member[number] && !options->member[number].lease_checkpoint) {
-            return false;
-        }
-    }
-    return options->cluster.lease_checkpoint;
-}
-
-/* Each member that leads goes by its own option. */
-static uint32_t learners_max(const struct sim_options *options)
-{
-    uint32_t most = options->cluster.learners_max;
-    for (uint32_t number = 1; number <= SIM_MEMBERS_MAX; number++) {
-        const struct sim_cluster_options *own = &options->member[number];
-        most = options->has_member[number] && own->learners_max > most ? own->learners_max : most;
-    }
-    return most;
-}
-
 static void check_make(struct sim_world *world)
 {
-    const struct sim_cluster_options *cluster = &world->options.cluster;
-    const struct check_options options = {
-        .members = cluster->members + cluster->learners,
-        .heartbeat_ns = cluster->heartbeat_ns,
-        .election_ns = cluster->election_ns,
-        .tick_ns = cluster->tick_ns,
-        .drift_ppm = world->options.drift_ppm,
-        .learners_max = sim_world_can(world, SIM_CAN_RAFT_OPTIONS) ? learners_max(&world->options) : 0,
-        .is_exceeded = world->options.tolerance_exceeded,
-        .is_lossy = world->options.tolerance_lossy,
-        .is_sticky = is_sticky(&world->options),
-        .is_patient = is_patient(&world->options),
-        .is_lease_unfenced = !cluster->lease_fencing || sim_world_can(world, SIM_CAN_PROCESSES),
-        .is_lease_noted = is_lease_noted(&world->options),
-        .observations = world->target->observations,
-        .guarantees = world->target->guarantees,
-        .client_side = world->target->checks.client_side,
-        .off = (world->options.checks_off & ~world->target->checks.forced) | world->target->checks.off,
-        .known = world->target->checks.known,
-        .shown = world->options.checks_shown,
-        .untold = world->options.checks_untold,
-    };
+    const struct check_options options = sim_check_options(world, &world->options.cluster);
     check_reset(world->check, &options);
 }
 
@@ -423,6 +358,7 @@ static void populate(struct sim_world *world, const struct sim_options *options,
         options_fill(&world->options.member[number]);
     }
     world->seed = seed;
+    world->watch_looks_to_skip = 0;
     world->target = sim_target_or_default(options->target);
     if (world->target->begin_run) {
         world->target->begin_run(world);

@@ -7,7 +7,8 @@
 
 static const struct check_rest rest = {.patience_ns = 3 * RIG_SECOND,
                                        .answer_ns = RIG_SECOND / 20,
-                                       .heartbeat_ns = RIG_SECOND / 10};
+                                       .heartbeat_ns = RIG_SECOND / 10,
+                                       .service_ns = RIG_SECOND / 1000};
 
 /* So much time in which nothing fails. */
 static void be_calm(struct rig *rig, uint32_t seconds)
@@ -210,18 +211,27 @@ Test(check_calm, a_lease_that_is_gone_is_said_to_be)
 }
 
 /* One processor takes them in turn. */
-Test(check_calm, in_a_crowd_the_last_one_waits)
+static enum check_judge answer_last_of(uint64_t count, uint64_t after_ms)
 {
     struct rig rig;
     begin(&rig);
     be_calm(&rig, 5);
-    for (uint64_t id = 1; id <= 200; id++) {
+    for (uint64_t id = 1; id <= count; id++) {
         ask(&rig, id);
     }
-    rig_wait(&rig, RIG_SECOND / 10);
-    answer(&rig, 200);
-    EXPECT(CHECK_COUNT);
+    rig_wait(&rig, after_ms * RIG_SECOND / 1000);
+    answer(&rig, count);
+    enum check_judge verdict = rig_verdict(&rig);
     rig_release(&rig);
+    return verdict;
+}
+
+Test(check_calm, the_bound_grows_with_the_queue_until_overload)
+{
+    cr_assert_eq(answer_last_of(60, 110), CHECK_COUNT);
+    cr_assert_eq(answer_last_of(60, 115), CHECK_PROMPT);
+    cr_assert_eq(answer_last_of(100, 1000), CHECK_PROMPT);
+    cr_assert_eq(answer_last_of(101, 1000), CHECK_COUNT);
 }
 
 Test(check_calm, a_request_is_answered_at_all)

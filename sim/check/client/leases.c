@@ -19,6 +19,7 @@ struct seen_lease {
     const struct seen_cluster *cluster; /* That acknowledged `promise`. */
     struct check_promise promise;       /* The one that ends last. */
     uint32_t promised_by;
+    int64_t requested_s;
     uint32_t grant_count;  /* Above 1, the id may stand for several leases. */
     bool is_revoked;       /* A client has sent a revocation. */
     uint64_t refreshed_ns; /* The last time that a grant or renewal was sent or acknowledged. */
@@ -71,7 +72,7 @@ static void check_not_early(struct check_clients *clients, const struct seen_lea
     int64_t margin_ns = (int64_t)gone_ns - (int64_t)end_ns;
     clients->lease_margin_ns = margin_ns < clients->lease_margin_ns ? margin_ns : clients->lease_margin_ns;
     check_clients_arm(clients, CHECK_LEASE);
-    if (gone_ns + (is_unfenced ? check->options.heartbeat_ns + check->options.tick_ns : 0) < end_ns) {
+    if (gone_ns + check_lease_allowance_ns(check, lease->requested_s) < end_ns) {
         check_clients_report(clients, CHECK_LEASE, 0, member,
                              "lease ended early: lease %" PRIx64
                              " was gone by %s (%s), expected it to last until %s (m%" PRIu32
@@ -170,6 +171,7 @@ void check_leases_replied(struct check_clients *clients, struct seen_cluster *cl
     if (is_ok && sent->kind == WIRE_LEASE_GRANT) {
         int64_t ttl_s = response->granted_s > 0 ? response->granted_s : response->ttl_s;
         lease->grant_count += sent->lease != id;
+        lease->requested_s = sent->ttl_s;
         acknowledged(clients, cluster, request, lease, ttl_s > 0 ? ttl_s : 0);
     } else if (is_ok && sent->kind == WIRE_LEASE_KEEPALIVE && response->ttl_s > 0) {
         acknowledged(clients, cluster, request, lease, response->ttl_s);
@@ -225,8 +227,8 @@ void check_leases_alive(struct check_clients *clients, const struct seen_cluster
         return;
     }
     const struct seen_lease *lease = lease_of(clients, id);
-    uint64_t ttl_ns = lease->promise.ttl_ns;
-    if (!is_tracked(clients, cluster, lease) || ttl_ns == 0 || ttl_ns > AWAITED_TTL_NS ||
+    uint64_t ttl_ns = lease->promise.ttl_ns + check_ttl_spread_ns(check, lease->requested_s);
+    if (!is_tracked(clients, cluster, lease) || lease->promise.ttl_ns == 0 || ttl_ns > AWAITED_TTL_NS ||
         lease->refreshed_ns > clients->final_ns ||
         lease->refreshed_ns + ttl_ns > clients->final_ns + AWAITED_NS) {
         return;
@@ -234,7 +236,7 @@ void check_leases_alive(struct check_clients *clients, const struct seen_cluster
     /* Each new leader restarts the TTL, and adds an election timeout. */
     uint64_t from_ns = cluster->term_ns > clients->final_ns ? cluster->term_ns : clients->final_ns;
     uint64_t slowest_ppm = check->options.drift_ppm < MILLION ? MILLION - check->options.drift_ppm : 1;
-    uint64_t due_ns = from_ns + true_duration(ttl_ns + check->options.election_ns, slowest_ppm) +
+    uint64_t due_ns = from_ns + true_duration(ttl_ns + check->extremes.election_ns, slowest_ppm) +
                       check->frozen_ns + clients->grant_count * REVOCATION_NS + CHECK_GRACE_NS;
     clients->needs_final_round = true;
     check_clients_arm(clients, CHECK_LEASE);

@@ -9,9 +9,8 @@
 #define REQUEST_NS UINT64_C(5000000000)
 /* Allows for the sum of small delays. Waiting for a heartbeat takes ten times as long. */
 #define SLACK_NS UINT64_C(1000000)
-/* With this many concurrent requests, they and those that follow shortly queue for the CPU. */
-#define BUSY_REQUESTS 20
-#define BUSY_NS UINT64_C(100000000)
+/* With a longer queue the cluster may be overloaded, so that requests time out. */
+#define QUEUE_NS_MAX UINT64_C(100000000)
 
 void check_calm_release(struct check_calm *calm)
 {
@@ -22,11 +21,7 @@ void check_calm_release(struct check_calm *calm)
 void check_calm_reset(struct check_calm *calm)
 {
     check_questions_reset(&calm->questions);
-    calm->is_at_rest = false;
-    calm->moved_ns = 0;
-    calm->asked_ns = 0;
-    calm->crowded_ns = 0;
-    calm->leader = 0;
+    *calm = (struct check_calm){.questions = calm->questions};
 }
 
 bool check_calm_since(const struct check *check, uint64_t from_ns)
@@ -72,6 +67,33 @@ void check_calm_moved(struct check *check, uint64_t now)
 }
 
 /* --- prompt --- */
+
+static uint64_t queue_ns(const struct check_calm *calm, uint64_t now)
+{
+    return calm->drained_ns > now ? calm->drained_ns - now : 0;
+}
+
+void check_calm_add_work(struct check *check, uint64_t now, uint64_t count)
+{
+    struct check_calm *calm = &check->calm;
+    calm->work_ns += count * calm->rest.service_ns;
+    calm->drained_ns = now + queue_ns(calm, now) + count * calm->rest.service_ns;
+    if (queue_ns(calm, now) > QUEUE_NS_MAX) {
+        calm->overloaded_ns = calm->drained_ns;
+    }
+}
+
+bool check_calm_is_prompt(const struct check *check, uint64_t from_ns)
+{
+    return check->calm.rest.answer_ns != 0 && from_ns >= check->calm.overloaded_ns &&
+           check_calm_since(check, from_ns);
+}
+
+uint64_t check_latency_bound_ns(const struct check *check)
+{
+    /* A forwarded request queues on its member, on the leader, and on its member again. */
+    return check->calm.rest.answer_ns + 3 * QUEUE_NS_MAX;
+}
 
 /* Whether the reply depends only on messages, syncs and CPU time. */
 static bool has_latency_bound(const struct check *check, uint64_t now, const struct check_member *member,
@@ -126,19 +148,17 @@ void check_calm_request(struct check *check, uint64_t now, const struct check_me
     if (is_administrative(request->kind)) {
         calm->asked_ns = now;
     }
-    /* The bound applies only to requests that arrive in a fault-free period. */
-    if (!calm->is_at_rest || calm->rest.answer_ns == 0 || !has_latency_bound(check, now, member, request) ||
-        !check_calm_since(check, now)) {
+    uint64_t work_done_ns = calm->work_ns - queue_ns(calm, now);
+    check_calm_add_work(check, now, 1);
+    if (!check_calm_is_prompt(check, now) || !has_latency_bound(check, now, member, request)) {
         return;
-    }
-    if (calm->questions.count >= BUSY_REQUESTS) {
-        calm->crowded_ns = now;
     }
     check_questions_add(&calm->questions, &(struct check_question){.member = member->number,
                                                                    .client = client,
                                                                    .id = request->id,
                                                                    .kind = request->kind,
-                                                                   .since_ns = now});
+                                                                   .since_ns = now,
+                                                                   .work_done_ns = work_done_ns});
 }
 
 /* Applies the latency bound if no fault occurred while the request waited. */
@@ -147,17 +167,17 @@ static void verify_latency(struct check *check, uint64_t now, const struct check
 {
     const struct check_calm *calm = &check->calm;
     uint64_t waited_ns = now - pending->since_ns;
-    bool is_crowded = calm->crowded_ns != 0 && pending->since_ns < calm->crowded_ns + BUSY_NS;
-    if (is_crowded || !check_calm_since(check, pending->since_ns) || calm->rest.answer_ns == 0) {
+    uint64_t bound_ns = calm->rest.answer_ns + calm->work_ns - pending->work_done_ns;
+    if (!check_calm_is_prompt(check, pending->since_ns)) {
         return;
     }
     check_arm(check, CHECK_PROMPT);
-    if (waited_ns > calm->rest.answer_ns + SLACK_NS) {
+    if (waited_ns > bound_ns + SLACK_NS) {
         check_found(check, check_member(check, pending->member)->cluster, CHECK_PROMPT, now, pending->member,
                     "latency bound exceeded: m%" PRIu32
                     " %s a request (%s) after %s, expected at most %s in a fault-free period",
                     pending->member, what, wire_request_text(pending->kind), check_seconds(check, waited_ns),
-                    check_seconds(check, calm->rest.answer_ns));
+                    check_seconds(check, bound_ns));
     }
 }
 
@@ -186,7 +206,7 @@ void check_calm_response(struct check *check, uint64_t now, const struct check_m
         check_questions_find(questions, member->number, client, response->id);
     if (pending) {
         verify_latency(check, now, pending, "answered");
-        if (is_unavailable(response->status) && check_calm_since(check, pending->since_ns)) {
+        if (is_unavailable(response->status) && check_calm_is_prompt(check, pending->since_ns)) {
             check_found(check, member->cluster, CHECK_PROMPT, now, member->number,
                         "unavailable without a fault: m%" PRIu32 " rejected a request (%s) with \"%s\"",
                         member->number, wire_request_text(pending->kind), base_status_text(response->status));
@@ -198,11 +218,9 @@ void check_calm_response(struct check *check, uint64_t now, const struct check_m
 void check_unserved(struct check *check, uint64_t now, uint32_t client, const struct wire_request *request,
                     enum base_status status, uint64_t since_ns)
 {
-    const struct check_calm *calm = &check->calm;
     bool is_plain = request->kind == WIRE_KV || request->kind == WIRE_LEASE_GRANT ||
                     request->kind == WIRE_LEASE_LEASES || request->kind == WIRE_MEMBER_LIST;
-    bool is_crowded = calm->crowded_ns != 0 && since_ns < calm->crowded_ns + BUSY_NS;
-    if (!is_plain || is_crowded || calm->rest.answer_ns == 0 || !check_calm_since(check, since_ns) ||
+    if (!is_plain || !check_calm_is_prompt(check, since_ns) ||
         !(is_unavailable(status) || status == BASE_NOT_SUPPORTED_FOR_LEARNER)) {
         return;
     }
@@ -221,8 +239,7 @@ void check_calm_forget(struct check *check, uint32_t member, uint32_t client)
 static void verify_followers(struct check *check, uint64_t now)
 {
     const struct check_calm *calm = &check->calm;
-    bool is_due = calm->leader != 0 && check_calm_since(check, calm->look_ns) && calm->rest.answer_ns != 0 &&
-                  now - calm->look_ns > calm->rest.answer_ns + 2 * calm->rest.heartbeat_ns;
+    bool is_due = calm->leader != 0 && check_calm_is_prompt(check, calm->look_ns);
     for (uint32_t number = 1; number < check->member_capacity && is_due; number++) {
         const struct check_member *member = check->members[number];
         if (member && member->is_up && member->is_applied_known && member->applied < calm->committed) {
@@ -247,19 +264,36 @@ static void note_commit(struct check *check, uint64_t now)
             calm->leader = number;
             calm->committed = member->commit;
             calm->look_ns = now;
+            calm->work_done_ns = calm->work_ns - queue_ns(calm, now);
         }
     }
+}
+
+/* The most entries that a member has yet to apply. */
+static uint64_t backlog_count(const struct check *check)
+{
+    raft_index last = 0;
+    raft_index applied = UINT64_MAX;
+    for (uint32_t number = 1; number < check->member_capacity; number++) {
+        const struct check_member *member = check->members[number];
+        if (member && member->is_up) {
+            last = member->log.index > last ? member->log.index : last;
+            applied = member->applied < applied ? member->applied : applied;
+        }
+    }
+    return last > applied ? last - applied : 0;
 }
 
 void check_rest(struct check *check, uint64_t now, const struct check_rest *rest)
 {
     struct check_calm *calm = &check->calm;
+    calm->rest = *rest;
     if (!calm->is_at_rest) {
+        check_calm_add_work(check, now, backlog_count(check));
         calm->since_ns = now;
         calm->leader = 0;
     }
     calm->is_at_rest = true;
-    calm->rest = *rest;
     if (check_calm_since(check, now)) {
         check_arm(check, CHECK_STEADY);
         for (uint32_t slot = 0; slot < check->cluster_count; slot++) {
@@ -275,7 +309,8 @@ void check_rest(struct check *check, uint64_t now, const struct check_rest *rest
             verify_latency(check, now, pending, "has not answered");
         }
     }
-    if (calm->leader == 0 || now - calm->look_ns > rest->answer_ns + 2 * rest->heartbeat_ns) {
+    uint64_t lag_ns = rest->answer_ns + 2 * rest->heartbeat_ns + calm->work_ns - calm->work_done_ns;
+    if (calm->leader == 0 || calm->look_ns < calm->overloaded_ns || now - calm->look_ns > lag_ns) {
         verify_followers(check, now);
         note_commit(check, now);
     }

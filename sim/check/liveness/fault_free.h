@@ -3,8 +3,9 @@
  * `steady`: no leader steps down and no member campaigns, unless an administrative request causes it
  * (core/raft/README.md §1.3, §1.5).
  *
- * `prompt`: a reply waits only for its messages and syncs, never for the next heartbeat, and all members
- * apply a committed entry within a heartbeat. */
+ * `prompt`: a reply waits only for its messages, its syncs and other requests, never for the next heartbeat,
+ * and all members apply a committed entry within a heartbeat. The wait for other requests is bounded by a
+ * single queue that serves each in the worst-case time that the configuration allows. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_LIVENESS_FAULT_FREE_H
 #define SIM_CHECK_LIVENESS_FAULT_FREE_H
@@ -19,11 +20,14 @@ struct check_calm {
     struct check_rest rest; /* The bounds of the current period. */
     uint64_t since_ns;      /* Its start. */
     uint64_t moved_ns;      /* The last change of a role or of the membership. */
-    uint64_t crowded_ns;    /* When requests last queued for the CPU; 0 if never. */
+    uint64_t work_ns;       /* The service time of all requests so far. */
+    uint64_t drained_ns;    /* When the queue will be empty. */
+    uint64_t overloaded_ns; /* The same, as of the last overload. */
     uint64_t asked_ns;      /* The last administrative request; 0 if none. */
     uint64_t look_ns;       /* When `leader` and `committed` were sampled. */
     uint32_t leader;
     raft_index committed;
+    uint64_t work_done_ns;
     struct check_questions questions;
 };
 
@@ -31,6 +35,10 @@ void check_calm_release(struct check_calm *calm);
 void check_calm_reset(struct check_calm *calm);
 /* Whether the cluster has been fault-free, with one leader, since an election's duration before `from_ns`. */
 bool check_calm_since(const struct check *check, uint64_t from_ns);
+/* Whether, in addition, latency has had a fixed bound since then. */
+bool check_calm_is_prompt(const struct check *check, uint64_t from_ns);
+/* Queues the work of `count` requests. */
+void check_calm_add_work(struct check *check, uint64_t now, uint64_t count);
 /* Call before the member's role changes. */
 void check_calm_role(struct check *check, uint64_t now, const struct check_member *member,
                      enum raft_role role, raft_term term);

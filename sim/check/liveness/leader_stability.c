@@ -70,7 +70,7 @@ bool check_leading_is_backed(const struct check_member *member, uint64_t since_n
 void check_leading_role(struct check *check, uint64_t now, const struct check_member *member,
                         enum raft_role role, raft_term term)
 {
-    uint64_t patience_ns = check->options.election_ns / 2;
+    uint64_t patience_ns = check_options_of(check, member)->election_ns / 2;
     if (role != RAFT_LEADER && term == member->led_term && now >= patience_ns &&
         check_leading_is_backed(member, now - patience_ns)) {
         check_found(check, member->cluster, CHECK_STEADY, now, member->number,

@@ -93,7 +93,7 @@ void check_strayed(struct check *check, uint64_t now, uint32_t member, uint32_t 
 
 void check_deserted(struct check *check, uint64_t now, uint32_t member, uint32_t client, uint64_t since_ns)
 {
-    if (check->calm.rest.answer_ns == 0 || !check_calm_since(check, since_ns)) {
+    if (!check_calm_is_prompt(check, since_ns)) {
         return;
     }
     check_arm(check, CHECK_RESTRAINT);
@@ -136,7 +136,7 @@ void check_restraint_sent(struct check *check, uint64_t now, struct check_member
         return;
     }
     check_arm(check, CHECK_RESTRAINT);
-    uint64_t heartbeats = (now - last->since_ns) / check->options.heartbeat_ns;
+    uint64_t heartbeats = (now - last->since_ns) / check_options_of(check, member)->heartbeat_ns;
     /* A follower that lost its log rejects every append at once, indefinitely. */
     if (last->count > RESENT + last->held_up + RESENT_PER_HEARTBEAT * heartbeats &&
         !check_loss_is_unsound(check, check_identity_of(member->cluster, message->to))) {

@@ -24,10 +24,10 @@ static bool is_voter(const struct check_member *member, raft_id id)
 
 bool check_sticky_is_bound(const struct check *check, uint64_t now, const struct check_member *member)
 {
-    uint64_t window_ns = check->options.election_ns / 2;
+    uint64_t window_ns = check_options_of(check, member)->election_ns / 2;
     const struct check_heard *heard = &member->heard;
     bool hears = heard->leader_ns != 0 && heard->term == member->term && now - heard->leader_ns < window_ns;
-    return check->options.is_sticky &&
+    return check_options_of(check, member)->is_sticky &&
            (hears || (now >= window_ns && check_leading_is_backed(member, now - window_ns)));
 }
 
@@ -66,7 +66,7 @@ void check_sticky_voted(struct check *check, uint64_t now, struct check_member *
         heard->term = member->led_term;
         heard->next_term = 0;
     }
-    if (!check->options.is_sticky || heard->leader_ns == 0 || term <= heard->term) {
+    if (!check_options_of(check, member)->is_sticky || heard->leader_ns == 0 || term <= heard->term) {
         return;
     }
     if (vote == RAFT_NONE) {
@@ -82,13 +82,13 @@ void check_sticky_voted(struct check *check, uint64_t now, struct check_member *
     }
     check_arm(check, CHECK_STICKY);
     uint64_t silence_ns = now - heard->leader_ns;
-    if (silence_ns < check->options.election_ns / 2) {
+    if (silence_ns < check_options_of(check, member)->election_ns / 2) {
         check_found(check, member->cluster, CHECK_STICKY, now, member->number,
                     "disruptive vote: m%" PRIu32 " voted for %s in term %" PRIu64
                     ", although it heard from the leader of term %" PRIu64
                     " only %.1f ms earlier (election timeout %.0f ms)",
                     member->number, check_name_of(check, member->cluster, vote), term, heard->term,
-                    (double)silence_ns / 1e6, (double)check->options.election_ns / 1e6);
+                    (double)silence_ns / 1e6, (double)check_options_of(check, member)->election_ns / 1e6);
     }
 }
 
@@ -98,18 +98,19 @@ void check_sticky_stands(struct check *check, uint64_t now, const struct check_m
     uint64_t since_ns = heard->voted_ns > heard->leader_ns ? heard->voted_ns : heard->leader_ns;
     /* The timeout may expire at the instant that a message arrives. On a slow CPU, a queued heartbeat is
      * followed at once by all the ticks that accumulated behind it. */
-    if (member->role != RAFT_FOLLOWER || since_ns == 0 || since_ns == now || !check->options.is_patient ||
-        !heard->is_settled || member->is_hindered ||
+    if (member->role != RAFT_FOLLOWER || since_ns == 0 || since_ns == now ||
+        !check_options_of(check, member)->is_patient || !heard->is_settled || member->is_hindered ||
         member->identity->handed[term % CHECK_VOTES_KEPT] == term) {
         return;
     }
     check_arm(check, CHECK_STICKY);
-    if (now - since_ns < check->options.election_ns / 2) {
+    if (now - since_ns < check_options_of(check, member)->election_ns / 2) {
         check_found(check, member->cluster, CHECK_STICKY, now, member->number,
                     "premature election: m%" PRIu32 " campaigned in term %" PRIu64
                     ", although it %s only %.1f ms earlier (election timeout %.0f ms)",
                     member->number, term,
                     heard->voted_ns > heard->leader_ns ? "granted a vote" : "heard from its leader",
-                    (double)(now - since_ns) / 1e6, (double)check->options.election_ns / 1e6);
+                    (double)(now - since_ns) / 1e6,
+                    (double)check_options_of(check, member)->election_ns / 1e6);
     }
 }

@@ -35,6 +35,7 @@ void check_lease_reset(struct check_lease *lease)
     lease->count = 0;
     lease->promoted_term = 0;
     lease->promoted_ns = 0;
+    lease->extension_ns = 0;
     lease->primary = 0;
     lease->work_ns = 0;
     lease->revoked_ns = 0;
@@ -101,12 +102,6 @@ static struct check_promise promise_of(const struct check_lease_record *record)
     return (struct check_promise){record->promised_ns, record->promised_ttl_ns};
 }
 
-/* etcd's own lessor may fall short by a heartbeat and a tick (core/lease/README.md §3.5). */
-static uint64_t allowance(const struct check *check)
-{
-    return check->options.is_lease_unfenced ? check->options.heartbeat_ns + check->options.tick_ns : 0;
-}
-
 /* Before which instant the lease must not go, by the last renewal that a client
  * knows of and by the newest primary's promotion, unless renewed since. */
 static uint64_t lower_bound(const struct check *check, const struct check_lease *lease,
@@ -115,7 +110,7 @@ static uint64_t lower_bound(const struct check *check, const struct check_lease 
     uint64_t bound = end_of(check, promise_of(record));
     if (record->is_extended && record->ttl_s > 0) {
         int64_t ttl_s = record->extended_s > 0 ? record->extended_s : record->ttl_s;
-        uint64_t extended = lease->promoted_ns + soonest(check, check->options.election_ns + ttl_ns(ttl_s));
+        uint64_t extended = lease->promoted_ns + soonest(check, lease->extension_ns + ttl_ns(ttl_s));
         bound = bound < extended ? extended : bound;
     }
     return bound;
@@ -126,7 +121,8 @@ bool check_lease_lasts(const struct check *check, uint64_t now, const struct che
 {
     const struct check_lease_record *record = find(&cluster->lease, id);
     return record && record->is_present && !record->is_free && record->remaining_s == 0 &&
-           lower_bound(check, &cluster->lease, record) > now + duration_ns;
+           lower_bound(check, &cluster->lease, record) >
+               now + duration_ns + check_ttl_spread_ns(check, record->ttl_s);
 }
 
 bool check_lease_is_over(uint64_t now, const struct check_cluster *cluster, int64_t id, uint64_t duration_ns)
@@ -135,19 +131,11 @@ bool check_lease_is_over(uint64_t now, const struct check_cluster *cluster, int6
     return record && !record->is_present && record->gone_ns != 0 && record->gone_ns + duration_ns < now;
 }
 
-/* The least TTL there is: etcd's, one and a half elections in whole seconds. */
-static int64_t ttl_least_s(const struct check *check)
-{
-    uint64_t ticks = check->options.tick_ns ? check->options.election_ns / check->options.tick_ns : 0;
-    uint64_t least_ns = ticks * 3 / 2 * check->options.tick_ns;
-    return (int64_t)((least_ns + SECOND_NS - 1) / SECOND_NS);
-}
-
 static void granted(const struct check *check, uint64_t now, struct check_lease *lease, raft_index index,
                     int64_t id, int64_t ttl_s)
 {
     struct check_lease_record *record = make(lease, id);
-    int64_t least_s = ttl_least_s(check);
+    int64_t least_s = check->extremes.minimum_ttl_high_s;
     *record = (struct check_lease_record){
         .id = id,
         .is_present = true,
@@ -199,6 +187,7 @@ static void revoked(struct check *check, uint64_t now, struct check_member *memb
     struct check_lease_record *record = make(lease, id);
     record->is_present = false;
     lease->revoked_ns = now;
+    check_calm_add_work(check, now, 1);
     record->revoked = index;
     record->gone_ns = now;
     require_no_keys(check, now, member, id);
@@ -211,7 +200,7 @@ static void revoked(struct check *check, uint64_t now, struct check_member *memb
     if (margin < lease->margin_ns) {
         lease->margin_ns = margin;
     }
-    if (now + allowance(check) < bound) {
+    if (now + check_lease_allowance_ns(check, record->ttl_s) < bound) {
         check_found(check, cluster, CHECK_LEASE, now, member->number,
                     "lease ended early: lease %" PRIx64
                     " was revoked at %s, expected it to last until %s (renewed at %s, TTL %" PRId64 " s)",
@@ -225,12 +214,14 @@ static uint64_t upper_bound(const struct check *check, const struct check_lease 
                             const struct check_lease_record *record, uint32_t pending)
 {
     uint64_t from = record->renewed_ns;
-    if (from < lease->promoted_ns + check->options.election_ns) {
-        from = lease->promoted_ns + check->options.election_ns;
+    if (from < lease->promoted_ns + lease->extension_ns) {
+        from = lease->promoted_ns + lease->extension_ns;
     }
     /* A promotion that has counted from a checkpoint gives the rest alone. */
     bool is_rest = record->is_extended && record->extended_s > 0;
-    uint64_t rest = ttl_ns(is_rest ? record->extended_s : record->ttl_long_s) + SCAN_MS * MILLION +
+    int64_t minimum_s = check->extremes.minimum_ttl_high_s; /* A restart may have raised it. */
+    int64_t whole_s = record->ttl_long_s > minimum_s ? record->ttl_long_s : minimum_s;
+    uint64_t rest = ttl_ns(is_rest ? record->extended_s : whole_s) + SCAN_MS * MILLION +
                     pending * SECOND_NS / REVOKED_A_SECOND + SLACK_S * SECOND_NS;
     return from + latest(check, rest) + check->frozen_ns;
 }
@@ -326,7 +317,8 @@ void check_lease_rest(struct check *check, uint64_t now, struct check_cluster *c
     for (uint32_t slot = 0; slot < lease->count; slot++) {
         const struct check_lease_record *record = &lease->records[slot];
         uint64_t due = record->is_present ? upper_bound(check, lease, record, pending) : UINT64_MAX;
-        if (now > due && check_calm_since(check, due - SLACK_S * SECOND_NS)) {
+        if (now > due && now - due > check->calm.rest.answer_ns &&
+            check_calm_is_prompt(check, due - SLACK_S * SECOND_NS)) {
             check_found(check, cluster, CHECK_LEASE, now, lease->primary,
                         "lease did not expire: lease %" PRIx64
                         " still exists at %s, but was due by %s (renewed at %s, TTL %" PRId64
@@ -459,13 +451,13 @@ void check_lease_applied_late(uint64_t now, struct check_member *member, const s
 
 void check_lease_promoted(struct check *check, uint64_t now, struct check_member *member, raft_term term)
 {
-    (void)check;
     struct check_lease *lease = &member->cluster->lease;
     if (term < lease->promoted_term) {
         return; /* An old leader's belated promotion. */
     }
     lease->promoted_term = term;
     lease->promoted_ns = now;
+    lease->extension_ns = check_options_of(check, member)->election_ns;
     lease->promoted = member->applied;
     lease->primary = member->number;
     for (uint32_t slot = 0; slot < lease->count; slot++) {
@@ -525,13 +517,16 @@ struct check_promise check_lease_promise(const struct check_cluster *cluster,
 
 void check_lapsed(struct check *check, uint64_t now, uint32_t client, int64_t lease, uint64_t since_ns)
 {
-    if (check->calm.rest.answer_ns == 0 || !check_calm_since(check, since_ns)) {
+    if (!check_calm_is_prompt(check, since_ns)) {
         return;
     }
     for (uint32_t slot = 0; slot < check->cluster_count; slot++) {
         const struct check_lease_record *record = find(&check->clusters[slot]->lease, lease);
         if (record && record->is_free) {
             return; /* Somebody has revoked it, and its client need not know. */
+        }
+        if (record && check_ttl_spread_ns(check, record->ttl_s) != 0) {
+            return; /* Its client may pace renewals by a longer TTL than the leader's. */
         }
     }
     check_found(check, NULL, CHECK_LEASE, now, client,
@@ -562,7 +557,8 @@ static void promised(struct check *check, uint64_t now, uint32_t client, const s
                     " with a request sent at %s, but it was revoked at %s",
                     check_client_number(client), (uint64_t)id, check_seconds(check, call->invoke_ns),
                     check_seconds(check, record->gone_ns));
-    } else if (record->gone_ns >= call->invoke_ns && record->gone_ns + allowance(check) < bound) {
+    } else if (record->gone_ns >= call->invoke_ns &&
+               record->gone_ns + check_lease_allowance_ns(check, record->ttl_s) < bound) {
         check_found(check, cluster, CHECK_LEASE, now, client,
                     "lease ended early: lease %" PRIx64
                     " was revoked at %s, but the TTL acknowledged to client %" PRIu32 " lasts until %s",
@@ -590,7 +586,7 @@ static void denied(struct check *check, uint64_t now, uint32_t client, const str
     }
     uint64_t bound = end_of(check, call->lease);
     check_arm(check, CHECK_LEASE);
-    if (now + allowance(check) < bound) {
+    if (now + check_lease_allowance_ns(check, record->ttl_s) < bound) {
         check_found(check, cluster, CHECK_LEASE, now, client,
                     "lease ended early: client %" PRIu32 " was told at %s that there is no lease %" PRIx64
                     ", expected it to last until %s",
@@ -603,7 +599,7 @@ static void denied(struct check *check, uint64_t now, uint32_t client, const str
 static void judge_grant(struct check *check, uint64_t now, uint32_t client,
                         const struct wire_request *request, int64_t granted_s, struct check_cluster *cluster)
 {
-    int64_t least_s = ttl_least_s(check);
+    int64_t least_s = check->extremes.minimum_ttl_low_s;
     least_s = least_s < request->ttl_s ? request->ttl_s : least_s;
     if (granted_s < least_s) {
         check_found(check, cluster, CHECK_LEASE, now, client,

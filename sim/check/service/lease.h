@@ -41,6 +41,7 @@ struct check_lease {
     uint32_t capacity;
     raft_term promoted_term; /* The newest primary's, */
     uint64_t promoted_ns;
+    uint64_t extension_ns; /* That primary's election timeout. */
     raft_index promoted; /* The entry it was promoted by. */
     uint32_t primary;
     /* How long, all in all, a leader demonstrably committed entries. */

@@ -11,6 +11,8 @@
 /* Many watches that lag catch up in turn. */
 #define TELL_NS UINT64_C(3000000000)
 
+enum { SCANNED_FIRST = 16 };
+
 void check_watch_reset(struct check_watch *watch)
 {
     for (uint32_t slot = 0; slot < watch->count; slot++) {
@@ -215,17 +217,42 @@ static void found(const struct batch_run *run, const char *what, int64_t revisio
                 run->watcher->range ? (const char *)run->watcher->range : "", what, revision, versus, other);
 }
 
+/* Finds the first change of the watched keys from `run->at` on, through those keys' own histories. Gives
+ * up and returns `run->at` after `budget` steps. */
+static uint64_t first_in_range(const struct batch_run *run, uint64_t budget)
+{
+    const struct check_store *store = &run->cluster->store;
+    struct base_map_cursor cursor = base_map_seek(&store->map, key_of(run->watcher));
+    uint64_t first = store->next;
+    for (uint64_t steps = 0; steps < budget; steps++) {
+        const struct check_key *key = base_map_next(&cursor);
+        if (!key || !check_range_has(key_of(run->watcher), end_of(run->watcher), key->name)) {
+            return first;
+        }
+        for (uint64_t at = key->newest; at >= run->at && steps < budget; steps++) {
+            first = at < first ? at : first;
+            at = check_store_get(store, at)->before;
+        }
+    }
+    return run->at;
+}
+
 /* Step over what the watch does not want; NULL at the end of what is known. */
 static const struct check_change *next_wanted(struct batch_run *run, int64_t revision)
 {
     const struct check_store *store = &run->cluster->store;
-    for (; run->at < store->next; run->at++) {
+    for (uint64_t steps = 1; run->at < store->next; steps++) {
         const struct check_change *change = check_store_get(store, run->at);
         if (change->revision > revision) {
             return NULL;
         }
         if (is_wanted(run->watcher, change)) {
             return change;
+        }
+        run->at++;
+        /* Doubling the budget keeps the cost within a constant factor of the cheaper search. */
+        if (steps >= SCANNED_FIRST && (steps & (steps - 1)) == 0) {
+            run->at = first_in_range(run, steps);
         }
     }
     return NULL;

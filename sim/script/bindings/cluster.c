@@ -5,6 +5,7 @@
 #include "sim/script/api.h"
 #include "sim/script/object.h"
 #include "sim/script/text.h"
+#include "sim/world/member_options.h"
 
 #include <stdio.h>
 
@@ -45,7 +46,7 @@ void script_cluster_print(struct sim_world *world, char out[320])
 
 uint64_t script_cluster_within(const struct script_run *run)
 {
-    return 30 * sim_world_options(run->world)->cluster.election_ns;
+    return sim_default_wait_ns(run->world);
 }
 
 sim_machine_number script_cluster_admin(lua_State *lua, struct script_run *run)

@@ -10,6 +10,7 @@
 
 #include <assert.h>
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 static uint64_t client_random(void *context)
@@ -39,7 +40,8 @@ static void client_send(void *context, uint32_t endpoint, uint64_t connection,
     if (message->kind == WIRE_HELLO && !is_told) {
         check_strayed(world->check, world->now_ns, member, machine->number);
     } else if (message->kind == WIRE_GOODBYE && is_told && !machine->is_hanging_up &&
-               client_is_connected(machine->client, endpoint) && world->now_ns > machine->notice_ns) {
+               client_is_connected(machine->client, endpoint) && world->now_ns > machine->notice_ns &&
+               sim_hearing_is_in_time(machine, member, machine->ping_timeout_ns)) {
         check_deserted(world->check, world->now_ns, member, machine->number,
                        world->now_ns - machine->notice_ns);
     }
@@ -75,15 +77,21 @@ static void client_done(void *context, uint64_t call, const struct wire_response
     completion->is_unknown = is_unknown;
 }
 
+static int compare_watch(const void *key, const void *item)
+{
+    uint64_t watch = *(const uint64_t *)key;
+    const struct sim_watcher *watcher = item;
+    return (watch > watcher->watch) - (watch < watcher->watch);
+}
+
 /* The caller's watcher; NULL: it has asked for none of that number, or has cancelled it. */
 static struct sim_watcher *watcher_of(const struct sim_machine *machine, uint64_t watch)
 {
-    for (uint32_t i = 0; i < machine->watcher_count; i++) {
-        if (machine->watchers[i].watch == watch) {
-            return &machine->watchers[i];
-        }
+    if (machine->watcher_count == 0) {
+        return NULL;
     }
-    return NULL;
+    return bsearch(&watch, machine->watchers, machine->watcher_count, sizeof *machine->watchers,
+                   compare_watch);
 }
 
 static void client_watched(void *context, uint64_t watch, const struct wire_watch *batch)
@@ -308,6 +316,7 @@ sim_machine_number sim_client_new(struct sim_world *world, const struct sim_clie
     };
     machine->timeout_ns = config.timeout_ns;
     machine->made_ns = world->now_ns;
+    machine->ping_timeout_ns = config.keepalive_timeout_ns != 0 ? config.keepalive_timeout_ns : UINT64_MAX;
     machine->client_host = (struct client_host){
         .context = machine,
         .random = client_random,
@@ -431,7 +440,8 @@ void sim_client_watch_cancel(struct sim_world *world, sim_machine_number client,
     struct sim_machine *machine = sim_machine_at(world, client);
     struct sim_watcher *watcher = watcher_of(machine, watch);
     if (watcher) {
-        *watcher = machine->watchers[--machine->watcher_count];
+        const struct sim_watcher *last = &machine->watchers[--machine->watcher_count];
+        memmove(watcher, watcher + 1, (size_t)(last - watcher) * sizeof *watcher);
         client_watch_cancel(enter(machine), sim_machine_now(machine), watch);
         settle(machine);
     }

@@ -6,7 +6,11 @@
 
 #include <inttypes.h>
 
-enum { DELAYS_PER_TTL = 50 }; /* A TTL must be at least this many one-way delays. */
+enum {
+    DELAYS_PER_TTL = 50,    /* A TTL must be at least this many one-way delays. */
+    WATCHES_PER_LOOK = 256, /* More are sampled less often, to bound the cost per simulated second. */
+    CATCH_UP_NS = 200000,   /* Per blocked watch: a member serves 512 every 100 ms. */
+};
 
 #define LONG_NS UINT64_C(500000000)
 #define SLACK_NS UINT64_C(5000000000)
@@ -56,13 +60,35 @@ static bool is_open_to_all(const struct sim_machine *client, uint64_t since_ns)
     return true;
 }
 
+static uint64_t one_way_ns(const struct sim_world *world, uint32_t from, uint32_t to)
+{
+    return sim_reach_longest(&sim_options_of(world, sim_link_of(world, from, to))->latency);
+}
+
+bool sim_hearing_is_in_time(const struct sim_machine *client, uint32_t member, uint64_t timeout_ns)
+{
+    const struct sim_world *world = client->world;
+    if (!is_link_fast(client, world->machines[member]) || !is_link_fast(world->machines[member], client)) {
+        return false;
+    }
+    /* One round trip connects, and one carries the request. */
+    uint64_t round_ns = one_way_ns(world, client->number, member) + one_way_ns(world, member, client->number);
+    return timeout_ns > 2 * round_ns + check_latency_bound_ns(world->check);
+}
+
 bool sim_hearing_had_way(const struct sim_machine *client, uint64_t since_ns)
 {
+    if (client->timeout_ns < 6 * LONG_NS || !is_open_to_all(client, since_ns)) {
+        return false;
+    }
     bool has_voter = false;
     for (uint32_t i = 0; i < client->endpoint_count; i++) {
+        if (!sim_hearing_is_in_time(client, client->endpoints[i], client->timeout_ns)) {
+            return false;
+        }
         has_voter |= !client->world->machines[client->endpoints[i]]->is_learner;
     }
-    return has_voter && client->timeout_ns >= 6 * LONG_NS && is_open_to_all(client, since_ns);
+    return has_voter;
 }
 
 /* A client must detect a dead member and recreate its watch on another. */
@@ -88,10 +114,8 @@ static uint64_t longest_delay(const struct sim_machine *client)
     uint64_t delay_ns = 0;
     for (uint32_t i = 0; i < client->endpoint_count; i++) {
         uint32_t member = client->endpoints[i];
-        const struct sim_link *there = sim_link_of(world, client->number, member);
-        const struct sim_link *back = sim_link_of(world, member, client->number);
-        uint64_t there_ns = sim_reach_longest(&sim_options_of(world, there)->latency);
-        uint64_t back_ns = sim_reach_longest(&sim_options_of(world, back)->latency);
+        uint64_t there_ns = one_way_ns(world, client->number, member);
+        uint64_t back_ns = one_way_ns(world, member, client->number);
         delay_ns = delay_ns > there_ns ? delay_ns : there_ns;
         delay_ns = delay_ns > back_ns ? delay_ns : back_ns;
     }
@@ -111,7 +135,8 @@ static void probe_leases(struct sim_machine *client)
         /* Its connections may still be backing off from earlier faults. */
         uint64_t from_ns = kept->held_ns > client->pause_ns ? kept->held_ns - client->pause_ns : 0;
         from_ns = from_ns > client->made_ns ? from_ns : client->made_ns;
-        bool is_near = longest_delay(client) <= kept->ttl_ns / DELAYS_PER_TTL;
+        bool is_near = longest_delay(client) <= kept->ttl_ns / DELAYS_PER_TTL &&
+                       check_latency_bound_ns(world->check) <= kept->ttl_ns / 2;
         if (kept->held_ns != 0 && is_near && sim_hearing_had_way(client, from_ns)) {
             check_lapsed(world->check, world->now_ns, client->number, kept->lease, kept->held_ns);
         }
@@ -119,21 +144,36 @@ static void probe_leases(struct sim_machine *client)
     }
 }
 
+/* Whether events may still be waiting because the flow-control window was full. */
+static bool is_throttled(const struct sim_machine *client, uint32_t member, uint64_t watch_count)
+{
+    uint64_t full_ns = sim_link_of(client->world, member, client->number)->full_ns;
+    return full_ns != 0 && client->world->now_ns < full_ns + 2 * LONG_NS + watch_count * CATCH_UP_NS;
+}
+
 void sim_hearing_look(struct sim_world *world)
 {
-    probe_cancelled_watches(world);
+    uint32_t watch_count = 0;
+    bool samples_watches = world->watch_looks_to_skip == 0;
+    if (samples_watches) {
+        watch_count = check_watches_held(world->check);
+        probe_cancelled_watches(world);
+    }
+    world->watch_looks_to_skip =
+        samples_watches ? watch_count / WATCHES_PER_LOOK : world->watch_looks_to_skip - 1;
     for (uint32_t number = 1; number <= world->machine_count; number++) {
         struct sim_machine *client = world->machines[number];
         if (!client || !client->is_client || !client->is_alive || client->is_paused) {
             continue;
         }
         probe_leases(client);
-        for (uint32_t i = 0; i < client->watcher_count; i++) {
+        for (uint32_t i = 0; samples_watches && i < client->watcher_count; i++) {
             uint64_t since_ns = 0;
             uint64_t watch = client->watchers[i].watch;
             uint32_t member = check_watch_member(world->check, number, watch, &since_ns);
             probe_orphaned_watch(client, &client->watchers[i], member != 0);
-            if (member != 0 && is_open(client, world->machines[member], since_ns)) {
+            if (member != 0 && is_open(client, world->machines[member], since_ns) &&
+                !is_throttled(client, member, watch_count)) {
                 check_watch_rest(world->check, world->now_ns, number, watch);
             }
         }

@@ -1,18 +1,16 @@
 /* Detects fault-free periods, in which the checks of sim/check/liveness/fault_free.h apply. Exactly the
  * leader's members are running; all are healthy and connected; drift and loss are small; and a heartbeat
- * round fits in half an election timeout. Sampled every half election timeout; a fault ends the period at
+ * round, with its CPU queues, fits in half an election timeout. Sampled every half election timeout; a fault ends the period at
  * once (sim_disturb). */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/raft/conf_change.h"
 #include "sim/world/inside.h"
 
 enum {
-    LOSS_PPM = 1000,   /* At this rate, five consecutive heartbeats are practically never lost. */
-    SMALL_BYTES = 512, /* With smaller messages, entries wait for each other's acknowledgements. */
-    FEW_INFLIGHT = 2,
-    HOPS = 9,       /* A follower's read may wait for the previous read's two round trips. */
-    SYNCS = 12,     /* A sync blocks its member, so a request may wait for several. */
-    SYNC_PART = 10, /* The queue is unbounded if a sync exceeds this fraction of a heartbeat. */
+    LOSS_PPM = 1000, /* At this rate, five consecutive heartbeats are practically never lost. */
+    HOPS = 9,        /* A follower's read may wait for the previous read's two round trips. */
+    SYNCS = 12,      /* A sync blocks its member, so a request may wait for several. */
+    SYNC_PART = 10,  /* The queue is unbounded if a sync exceeds this fraction of a heartbeat. */
 };
 
 /* A lost ReadIndex is retried after half a second, and later reads wait for it. */
@@ -22,6 +20,9 @@ enum {
 struct delays {
     uint64_t one_way_ns;
     uint64_t sync_ns;
+    uint64_t cpu_queue_ns;
+    uint32_t inflight_least;
+    uint64_t heartbeat_least_ns;
     uint64_t heartbeat_ns, election_least_ns, election_most_ns;
     uint64_t state_ns;                    /* A snapshot transfer. */
     bool is_prompt;                       /* The latency bound applies. */
@@ -52,6 +53,23 @@ static bool is_link_healthy(const struct sim_machine *from, const struct sim_mac
            options->loss_ppm + options->corrupt_ppm <= LOSS_PPM && sim_reach_is_known(from, to, true);
 }
 
+/* An upper bound on the CPU time of the work that waits on this machine. */
+static uint64_t cpu_queue_ns(const struct sim_machine *machine)
+{
+    const struct sim_cpu_options *cpu = &machine->world->options.cpu;
+    uint64_t now_ns = machine->world->now_ns;
+    return greater(machine->busy_until_ns, now_ns) - now_ns +
+           machine->work_count * (cpu->request_ns + cpu->message_ns + 2 * cpu->entry_ns);
+}
+
+/* The leader receives a request, stores and applies its entry, and gets two responses from each follower.
+ * Twice that covers a follower's part. */
+static uint64_t request_cpu_ns(const struct sim_world *world)
+{
+    const struct sim_cpu_options *cpu = &world->options.cpu;
+    return 2 * (cpu->request_ns + 2 * cpu->entry_ns + 2 * cpu->message_ns * world->member_count);
+}
+
 static bool is_member_healthy(const struct sim_machine *machine, struct delays *delays)
 {
     const struct sim_cluster_options *options = &machine->options;
@@ -61,7 +79,13 @@ static bool is_member_healthy(const struct sim_machine *machine, struct delays *
     if (delays->election_least_ns > options->election_ns) {
         delays->election_least_ns = options->election_ns;
     }
-    delays->is_prompt &= options->max_inflight > FEW_INFLIGHT && options->max_message_bytes >= SMALL_BYTES;
+    if (delays->heartbeat_least_ns > options->heartbeat_ns) {
+        delays->heartbeat_least_ns = options->heartbeat_ns;
+    }
+    if (delays->inflight_least > options->max_inflight) {
+        delays->inflight_least = options->max_inflight;
+    }
+    delays->cpu_queue_ns = greater(delays->cpu_queue_ns, cpu_queue_ns(machine));
     return !sim_reach_holds_back(machine) && sim_reach_is_undisturbed(machine);
 }
 
@@ -110,25 +134,35 @@ static bool is_fault_free(const struct sim_world *world, struct delays *delays)
         }
     }
     delays->state_ns = sim_reach_state_ns(leader, 2 * delays->one_way_ns + delays->sync_ns);
-    return 2 * (delays->one_way_ns + delays->sync_ns) + delays->heartbeat_ns <= delays->election_least_ns / 2;
+    return 2 * (delays->one_way_ns + delays->sync_ns + delays->cpu_queue_ns) + delays->heartbeat_ns <=
+           delays->election_least_ns / 2;
 }
 
 void sim_calm_look(struct sim_world *world)
 {
     const struct sim_disk_options *disk = &world->options.disk;
     struct delays delays = {.election_least_ns = UINT64_MAX,
+                            .heartbeat_least_ns = UINT64_MAX,
+                            .inflight_least = UINT32_MAX,
                             .is_prompt = true,
                             .sync_ns = sim_reach_longest(&disk->write) + sim_reach_longest(&disk->sync)};
     if (!is_fault_free(world, &delays)) {
         check_disturbed(world->check);
         return;
     }
-    bool is_prompt = delays.is_prompt && delays.sync_ns * SYNC_PART <= delays.heartbeat_ns;
+    uint64_t heartbeat_cpu_ns = world->options.cpu.message_ns * world->member_count;
+    bool is_prompt = delays.is_prompt && delays.sync_ns * SYNC_PART <= delays.heartbeat_ns &&
+                     4 * heartbeat_cpu_ns <= delays.heartbeat_least_ns;
+    /* An entry may take a place in the pipeline for a round trip, a sync in progress and its own. */
+    uint64_t pipeline_ns = 2 * (delays.one_way_ns + delays.sync_ns) / delays.inflight_least;
     const struct check_rest rest = {
         .patience_ns =
             greater(delays.election_most_ns + delays.election_least_ns, LOST_READ_NS) + delays.state_ns,
-        .answer_ns = is_prompt ? HOPS * delays.one_way_ns + SYNCS * delays.sync_ns + 2000000 : 0,
+        .answer_ns = is_prompt
+                         ? HOPS * delays.one_way_ns + SYNCS * delays.sync_ns + 4 * heartbeat_cpu_ns + 2000000
+                         : 0,
         .heartbeat_ns = delays.heartbeat_ns,
+        .service_ns = request_cpu_ns(world) + pipeline_ns,
     };
     check_rest(world->check, world->now_ns, &rest);
     sim_thrift_look(world);

@@ -12,6 +12,7 @@
 #include "core/member/self.h"
 #include "core/raft/conf_change.h"
 #include "sim/world/inside.h"
+#include "sim/world/member_options.h"
 
 enum { WAITING_MAX = 256, BOUND_ELECTIONS = 30, DRIFT_PPM = 10000 };
 
@@ -145,7 +146,7 @@ static struct check_way catch_up_bound(const struct sim_machine *leader, const s
         .leader = leader->number,
         .term = report.hard_state.term,
         .since_ns = since_ns > world->disturbed_ns ? since_ns : world->disturbed_ns,
-        .bound_ns = BOUND_ELECTIONS * world->options.cluster.election_ns + 10 * SECOND_NS + 50 * round_ns +
+        .bound_ns = BOUND_ELECTIONS * sim_longest_election_ns(world) + 10 * SECOND_NS + 50 * round_ns +
                     (there->bandwidth_bytes == 0 ? 0 : transmission_ns(there, whole_bytes(leader))) +
                     sim_reach_state_ns(leader, round_ns) + missing * entry_ns,
         .work_ns = transmission_ns(there, leader->appended_bytes) + leader->appended * entry_ns,
@@ -186,7 +187,9 @@ static uint64_t reply_bound(const struct sim_machine *machine)
     if (!is_healthy(machine) || !is_undisturbed(machine) || member_is_defragmenting(machine->member)) {
         return 0;
     }
-    return member_request_timeout(machine->member) + machine->options.election_ns + SECOND_NS;
+    const struct sim_cpu_options *cpu = &machine->world->options.cpu;
+    uint64_t queue_ns = WAITING_MAX * (cpu->request_ns + cpu->message_ns + 2 * cpu->entry_ns);
+    return member_request_timeout(machine->member) + machine->options.election_ns + SECOND_NS + queue_ns;
 }
 
 void sim_reach_look(struct sim_world *world)

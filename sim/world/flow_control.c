@@ -1,0 +1,108 @@
+/* Like etcd's rafthttp, the built-in core sends entries and snapshots on connections of their own, so
+ * heartbeats and votes pass a long transfer. A short backlog stands for the network's own FIFO buffer,
+ * which all connections share. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/world/flow_control.h"
+
+enum {
+    GROWING_WINDOW_BYTES = 64 * 1024,    /* gRPC's initial window. Smaller ones are fixed. */
+    WINDOW_BYTES_MAX = 16 * 1024 * 1024, /* grpc-go: bdpLimit */
+    REFILL_MS = 100,                     /* A member retries blocked watches this often. */
+    BACKLOG_FRAMES_MAX = 1000000,        /* Bounds memory under sustained overload. */
+};
+
+#define SECOND_NS UINT64_C(1000000000)
+
+static uint64_t greater(uint64_t a, uint64_t b)
+{
+    return a > b ? a : b;
+}
+
+static bool is_raft(const struct sim_frame *frame, enum raft_message_type type)
+{
+    return frame->message && frame->message->kind == WIRE_RAFT && frame->message->raft.type == type;
+}
+
+bool sim_flow_is_bulk(const struct sim_frame *frame)
+{
+    return is_raft(frame, RAFT_MSG_APP) || is_raft(frame, RAFT_MSG_SNAP) ||
+           (frame->message && frame->message->kind == WIRE_SNAPSHOT_CHUNK);
+}
+
+static uint64_t transmission_ns(const struct sim_frame *frame, uint64_t bandwidth)
+{
+    uint64_t size = frame->is_packet ? sim_packet_bytes(frame).size : wire_encoded_size(frame->message);
+    return size / bandwidth * SECOND_NS + size % bandwidth * SECOND_NS / bandwidth;
+}
+
+/* A leader repeats a probe after each heartbeat response. If one probe takes many heartbeats, the
+ * copies would occupy the link for minutes. */
+static bool is_repeated_append(struct sim_link *link, const struct sim_frame *frame)
+{
+    if (!is_raft(frame, RAFT_MSG_APP) || frame->message->raft.entry_count == 0) {
+        return false;
+    }
+    const struct raft_message *append = &frame->message->raft;
+    bool is_repeated = link->append_term == append->term && link->append_index == append->index;
+    link->append_term = append->term;
+    link->append_index = append->index;
+    return is_repeated;
+}
+
+enum sim_departure sim_flow_depart(const struct sim_world *world, struct sim_link *link,
+                                   const struct sim_frame *frame, uint64_t *left_ns)
+{
+    uint64_t now_ns = world->now_ns;
+    uint64_t bandwidth = sim_options_of(world, link)->bandwidth_bytes;
+    bool is_congested = sim_world_can(world, SIM_CAN_RAFT_MESSAGES) &&
+                        link->bulk_free_ns > now_ns + world->machines[frame->from]->options.heartbeat_ns / 2;
+    bool is_bulk = sim_flow_is_bulk(frame);
+    bool passes = is_congested && !is_bulk && !frame->is_reset;
+    *left_ns = now_ns;
+    if (is_repeated_append(link, frame) && is_congested) {
+        return SIM_DEPARTS_NEVER;
+    }
+    if (bandwidth != 0 && !frame->is_reset) {
+        uint64_t duration_ns = transmission_ns(frame, bandwidth);
+        link->free_ns = greater(link->free_ns, now_ns) + duration_ns;
+        *left_ns = passes ? greater(link->control_free_ns, now_ns) + duration_ns : link->free_ns;
+        *(is_bulk ? &link->bulk_free_ns : &link->control_free_ns) = *left_ns;
+    }
+    return passes ? SIM_DEPARTS_AHEAD : SIM_DEPARTS_IN_ORDER;
+}
+
+static bool is_read(const struct sim_link *link, const struct sim_machine *receiver)
+{
+    return !link->is_held && receiver->is_alive && !receiver->is_paused;
+}
+
+bool sim_flow_has_backpressure(const struct sim_world *world, const struct sim_link *link,
+                               const struct sim_frame *frame)
+{
+    const struct sim_machine *receiver = world->machines[frame->to];
+    bool is_client_stream = receiver->is_client || world->machines[frame->from]->is_client;
+    return is_client_stream && !frame->is_packet && is_read(link, receiver) &&
+           link->waiting < BACKLOG_FRAMES_MAX;
+}
+
+/* gRPC grows the window of a client that keeps reading to the bandwidth-delay product. */
+static uint64_t grown_window_bytes(const struct sim_link_options *options)
+{
+    uint64_t delay_ms = sim_dist_at(&options->latency, UINT64_MAX / 2) / 1000000 + REFILL_MS;
+    uint64_t bytes_per_ms = options->bandwidth_bytes / 1000;
+    bool is_capped = options->bandwidth_bytes == 0 || bytes_per_ms > WINDOW_BYTES_MAX / delay_ms;
+    return is_capped ? WINDOW_BYTES_MAX : bytes_per_ms * delay_ms;
+}
+
+bool sim_stream_is_full(const struct sim_world *world, uint32_t from, uint32_t to)
+{
+    const struct sim_link *link = sim_link_of(world, from, to);
+    const struct sim_link_options *options = sim_options_of(world, link);
+    if (link->window < options->window_bytes) {
+        return false;
+    }
+    const struct sim_machine *receiver = world->machines[to];
+    bool grows =
+        receiver->is_client && is_read(link, receiver) && options->window_bytes >= GROWING_WINDOW_BYTES;
+    return !grows || link->window >= grown_window_bytes(options);
+}

@@ -1,0 +1,23 @@
+/* How connections share a link: bandwidth, ordering, windows and queues. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_WORLD_FLOW_CONTROL_H
+#define SIM_WORLD_FLOW_CONTROL_H
+
+#include "sim/world/inside.h"
+
+enum sim_departure {
+    SIM_DEPARTS_IN_ORDER,
+    SIM_DEPARTS_AHEAD, /* It does not wait for the entries and snapshots on the link. */
+    SIM_DEPARTS_NEVER, /* It repeats an append that is still being transmitted. */
+};
+
+/* Reserves bandwidth for the frame, and sets `left_ns` to when its last byte has left. */
+enum sim_departure sim_flow_depart(const struct sim_world *world, struct sim_link *link,
+                                   const struct sim_frame *frame, uint64_t *left_ns);
+/* Whether the frame carries entries or a snapshot. */
+bool sim_flow_is_bulk(const struct sim_frame *frame);
+/* Whether a frame that finds the link's queue full waits instead of being dropped. */
+bool sim_flow_has_backpressure(const struct sim_world *world, const struct sim_link *link,
+                               const struct sim_frame *frame);
+
+#endif

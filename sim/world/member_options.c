@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/world/member_options.h"
+
+#include "sim/world/inside.h"
+
+enum { WAIT_ELECTIONS = 30, ELECTIONS_AFTER_BOOTSTRAP = 20 };
+
+/* etcd waits this long for each peer that is bootstrapping too, whatever the election timeout. */
+#define PEER_PROBE_NS UINT64_C(1000000000)
+
+struct check_options sim_check_options(const struct sim_world *world, const struct sim_cluster_options *own)
+{
+    return (struct check_options){
+        .members = own->members + own->learners,
+        .heartbeat_ns = own->heartbeat_ns,
+        .election_ns = own->election_ns,
+        .tick_ns = own->tick_ns,
+        .drift_ppm = world->options.drift_ppm,
+        .learners_max = sim_world_can(world, SIM_CAN_RAFT_OPTIONS) ? own->learners_max : 0,
+        .is_exceeded = world->options.tolerance_exceeded,
+        .is_lossy = world->options.tolerance_lossy,
+        .is_sticky = own->check_quorum,
+        .is_patient = true,
+        .is_lease_unfenced = !own->lease_fencing || sim_world_can(world, SIM_CAN_PROCESSES),
+        .is_lease_noted = own->lease_checkpoint,
+        .observations = world->target->observations,
+        .guarantees = world->target->guarantees,
+        .client_side = world->target->checks.client_side,
+        .off = (world->options.checks_off & ~world->target->checks.forced) | world->target->checks.off,
+        .known = world->target->checks.known,
+        .shown = world->options.checks_shown,
+        .untold = world->options.checks_untold,
+    };
+}
+
+uint64_t sim_longest_election_ns(const struct sim_world *world)
+{
+    uint64_t longest_ns = world->options.cluster.election_ns;
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        uint64_t own_ns = world->machines[number]->options.election_ns;
+        longest_ns = own_ns > longest_ns ? own_ns : longest_ns;
+    }
+    return longest_ns;
+}
+
+uint64_t sim_default_wait_ns(const struct sim_world *world)
+{
+    uint64_t election_ns = sim_longest_election_ns(world);
+    uint64_t bootstrap_ns = ELECTIONS_AFTER_BOOTSTRAP * election_ns;
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        const struct sim_machine *machine = world->machines[number];
+        bootstrap_ns += machine->is_alive && machine->is_booting ? PEER_PROBE_NS : 0;
+    }
+    return bootstrap_ns > WAIT_ELECTIONS * election_ns ? bootstrap_ns : WAIT_ELECTIONS * election_ns;
+}

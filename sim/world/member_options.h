@@ -1,0 +1,15 @@
+/* Bounds that follow from the members' current options. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_WORLD_MEMBER_OPTIONS_H
+#define SIM_WORLD_MEMBER_OPTIONS_H
+
+#include "sim/world/world.h"
+
+/* What the checkers need to know about a member with the options `own`. */
+struct check_options sim_check_options(const struct sim_world *world, const struct sim_cluster_options *own);
+/* The longest election timeout of the cluster or any member. */
+uint64_t sim_longest_election_ns(const struct sim_world *world);
+/* How long a scenario waits by default: 30 such timeouts, or longer while members bootstrap. */
+uint64_t sim_default_wait_ns(const struct sim_world *world);
+
+#endif
