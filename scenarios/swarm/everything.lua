@@ -60,7 +60,7 @@ scenario "swarm: everything at once, within what is promised" {
   tags = { "swarm" }, seeds = 1000, limit = story.limit or 10*min,
   arms = param("story", "drawn") == "drawn" and armed or nil, -- One subject alone does not come to all.
   tolerance = story.tolerance, checks = checks,
-  cluster = world.cluster, network = world.network, disk = world.disk, clock = world.clock,
+  cluster = world.cluster, network = world.network, disk = world.disk, clock = world.clock, cpu = world.cpu,
   run = function(c)
     if story.run then return story.run(c, world) end
     local swarm = faults.begin(c, world, doomed(c))

@@ -7,6 +7,7 @@
 ---@field network faultline.network_options
 ---@field disk faultline.disk_options
 ---@field clock faultline.clock_options
+---@field cpu? faultline.cpu_options
 ---@field work faultline.load_options the background workload
 ---@field kinds string[] enabled fault types
 ---@field pace number mean seconds between faults

@@ -9,6 +9,7 @@ local sequences = require "sequences.runner"
 local faults = require "faults"
 local liveness = require "liveness"
 local bootstrap = require "profiles.bootstrap"
+local operators = require "profiles.operators"
 local outage = require "profiles.outage"
 local disaster = require "profiles.disaster_recovery"
 local slow = require "profiles.slow_components"
@@ -36,6 +37,7 @@ local all = {
     checks = { store = false, history = false, durability = false, watch = false, progress = false },
   },
   astray = misdirected,
+  operators = operators,
   outage = outage,
   watching = slow.watching,
   behind = slow.behind,
