@@ -11,7 +11,7 @@ static const uint32_t magic = 0x53476c46; /* "FlGS" */
 static const char file_name[] = "core/store";
 static const char next_name[] = "core/store.next";
 
-enum record_kind { RECORD_VOTE = 1, RECORD_ENTRY, RECORD_TRUNCATE, RECORD_SNAPSHOT };
+enum record_kind { RECORD_VOTE = 1, RECORD_ENTRY, RECORD_TRUNCATE, RECORD_SNAPSHOT, RECORD_END };
 
 enum stage { STAGE_IDLE, STAGE_REWRITE, STAGE_RENAME, STAGE_BATCH, STAGE_FAILING };
 
@@ -166,6 +166,8 @@ static void get_snapshot(struct guest_kept *kept, struct base_reader *reader)
 static bool get_record(struct guest_kept *kept, struct base_reader *reader)
 {
     switch ((enum record_kind)base_get_u8(reader)) {
+    case RECORD_END:
+        return true;
     case RECORD_VOTE:
         kept->term = base_get_u64(reader);
         kept->vote = base_get_u64(reader);
@@ -200,10 +202,11 @@ static uint64_t begin_operation(struct guest_store *store)
     return ++store->token;
 }
 
-static void write_batch(struct guest_store *store, const struct base_buffer *batch,
-                        const struct disk_tag *tags, uint32_t tag_count)
+static void write_batch(struct guest_store *store, struct base_buffer *batch, const struct disk_tag *tags,
+                        uint32_t tag_count)
 {
     const struct disk *disk = store->host.disk;
+    base_put_u8(batch, RECORD_END); /* Trailing zeros would look like a torn sector. */
     put_head(batch->data, store->batch++,
              (struct base_bytes){.data = batch->data + HEAD_BYTES, .size = batch->size - HEAD_BYTES});
     disk->append(disk->context, begin_operation(store), store->file, base_buffer_view(batch), tags,
@@ -439,11 +442,16 @@ static bool is_torn(struct base_bytes file, size_t at)
 {
     enum { SECTOR = 512 };
     uint64_t end = file.size;
-    if (file.size - at >= HEAD_BYTES && base_load_u32(file.data + at) == magic) {
+    if (file.size - at < HEAD_BYTES) {
+        return true;
+    }
+    if (base_load_u32(file.data + at) == magic) {
         end = at + HEAD_BYTES + base_load_u32(file.data + at + 12);
     }
-    if (end > file.size) {
-        return true;
+    if (end > file.size) { /* If the checksum fits what is there, only the length is corrupt. */
+        const uint8_t *head = file.data + at;
+        return base_load_u32(head + 16) !=
+               base_crc32c(base_load_u32(head + 4), head + HEAD_BYTES, file.size - at - HEAD_BYTES);
     }
     while (at < end) {
         size_t next = (at / SECTOR + 1) * SECTOR;
