@@ -58,12 +58,13 @@ static const struct campaign_argument known[] = {
 
 static void print_offer(const char *what, bool is_offered, const char *then, const char *otherwise)
 {
-    printf("  %-10s %-4s %s\n", what, is_offered ? "yes" : "no", is_offered ? then : otherwise);
+    printf("  %-13s %-4s %s\n", what, is_offered ? "yes" : "no", is_offered ? then : otherwise);
 }
 
 /* Prints the core's capabilities and their effect on scenarios. */
 static void print_core(const struct fl_core *core)
 {
+    bool is_raft = (core->flags & FL_NOT_RAFT) == 0;
     printf("%s, contract version %u\n", core->name, (unsigned)core->version);
     print_offer("read", core->read, "the core confirms reads itself", "reads go through the log");
     print_offer("change", core->change, "scenarios may add and remove members",
@@ -72,8 +73,17 @@ static void print_core(const struct fl_core *core)
                 "scenarios that transfer leadership do not apply");
     print_offer("leave", core->leave, "the core is notified before a graceful stop",
                 "a graceful stop ends the process at once");
-    print_offer("state", core->state, "checkers see terms, votes and the commit index",
+    print_offer("state", core->state,
+                is_raft ? "checkers see terms, votes and the commit index" : "scenarios see the leader",
                 "checkers see only client responses and replica contents");
+    print_offer("raft", is_raft, "Raft's invariants are checked; other protocols must set FL_NOT_RAFT",
+                "storage is opaque, and only protocol-independent checkers run");
+    print_offer("unordered", (core->flags & FL_UNORDERED) != 0, "messages may be duplicated and reordered",
+                "messages arrive in order or not at all");
+    if (core->change && is_raft) {
+        print_offer("configuration", core->configuration, "quorums are counted across membership changes",
+                    "quorums are not counted once the voters change");
+    }
 }
 
 static int check(struct core *core, const char *path)

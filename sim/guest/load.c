@@ -138,6 +138,11 @@ const struct fl_core *guest_table(const struct guest_core *core)
     return core->table;
 }
 
+bool guest_reports_state(const struct guest_core *core)
+{
+    return core->object ? core->table->state != NULL : guest_lockstep_reports_state();
+}
+
 const char *guest_options(const struct guest_core *core)
 {
     return core->options;

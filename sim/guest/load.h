@@ -18,6 +18,7 @@ void guest_close(struct guest_core *core);
 /* True for a shared object, false for a process. */
 bool guest_is_object(const struct guest_core *core);
 const struct fl_core *guest_table(const struct guest_core *core);
+bool guest_reports_state(const struct guest_core *core);
 const char *guest_options(const struct guest_core *core);
 
 /* Resets the member ids and sets the fill pattern of fresh memory. */

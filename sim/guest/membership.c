@@ -28,12 +28,18 @@ static enum fl_role role_after(const struct wire_change *change)
     return FL_REMOVED;
 }
 
-static void connect_to(struct guest *guest, const struct guest_change *change)
+void guest_membership_connect(struct guest *guest, uint64_t id)
 {
-    if (change->id > GUEST_MACHINES) {
-        guest->machine.remove_peer(guest->machine.context, change->id - GUEST_MACHINES);
+    const struct guest_change *change = change_of(guest->core, id);
+    uint64_t *connected = &guest->connected[(id - 1) % GUEST_MACHINES];
+    if (change->id != id || change->url[0] == '\0' || *connected == id) {
+        return;
     }
-    guest->machine.add_peer(guest->machine.context, change->id, base_bytes_of(change->url));
+    if (id > GUEST_MACHINES) {
+        guest->machine.remove_peer(guest->machine.context, id - GUEST_MACHINES);
+    }
+    guest->machine.add_peer(guest->machine.context, id, base_bytes_of(change->url));
+    *connected = id;
 }
 
 /* Marked as forwarded because a refusal must not reach the client: the change has happened. */
@@ -56,11 +62,24 @@ static void submit(struct guest *guest, struct guest_change *change, uint64_t nu
         propose_command(guest, command);
         return;
     }
-    if (change->url[0] != '\0' && change->id != guest->id) {
-        connect_to(guest, change);
-    }
     change->attempts++;
     guest_asks_add(&guest->asks, &ask, command);
+}
+
+/* The core may count this voter, although the operator has yet to start it. */
+static bool is_joining(const struct guest_change *change)
+{
+    return change->adds_voter && change->attempts > 0 && !change->is_listed;
+}
+
+/* The server's own health check does not know of voters that are still joining. */
+static bool would_lose_quorum(const struct guest *guest, uint32_t listed_voters)
+{
+    uint32_t joining = 0;
+    for (uint32_t machine = 1; machine <= GUEST_MACHINES; machine++) {
+        joining += is_joining(change_of(guest->core, machine));
+    }
+    return joining > 0 && joining + 1 >= listed_voters;
 }
 
 bool guest_membership_request(struct guest *guest, uint64_t number, const struct wire_change *request,
@@ -70,7 +89,8 @@ bool guest_membership_request(struct guest *guest, uint64_t number, const struct
     const struct wire_member *subject = &request->member;
     struct guest_change *change = change_of(guest->core, subject->id);
     enum fl_role role = role_after(request);
-    if (command.size > sizeof change->command) {
+    bool adds_voter = request->kind == WIRE_CHANGE_ADD && role == FL_FOLLOWER && !is_joining(change);
+    if (command.size > sizeof change->command || (adds_voter && would_lose_quorum(guest, voters->count))) {
         return false;
     }
     if (subject->id < change->id ||
@@ -78,7 +98,9 @@ bool guest_membership_request(struct guest *guest, uint64_t number, const struct
         return false; /* This server's list is stale, and the core would add a removed id again. */
     }
     if (change->id != subject->id || change->role != role) {
-        *change = (struct guest_change){.id = subject->id, .role = role};
+        struct guest_change next = {.id = subject->id, .role = role, .adds_voter = adds_voter};
+        memcpy(next.url, change->url, sizeof next.url);
+        *change = next;
     }
     memcpy(change->command, command.data, command.size);
     change->command_size = command.size;
@@ -130,7 +152,7 @@ void guest_membership_applied(struct guest *guest, const struct wire_request *re
 
 static bool awaits_start(const struct guest_change *change)
 {
-    return change->adds_second_voter && change->attempts > 0 && !change->is_listed;
+    return is_joining(change) && (change->adds_second_voter || change->is_confirmed);
 }
 
 void guest_membership_retry(struct guest *guest)

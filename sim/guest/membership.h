@@ -16,9 +16,10 @@ enum { GUEST_CHANGE_BYTES = 256 };
 struct guest_change {
     uint64_t id;
     enum fl_role role;
-    uint32_t attempts;      /* Submitted to the core and not refused. */
-    bool is_confirmed;      /* The core has made it. */
-    bool is_listed;         /* A server has applied its command. */
+    uint32_t attempts; /* Submitted to the core and not refused. */
+    bool is_confirmed; /* The core has made it. */
+    bool is_listed;    /* A server has applied its command. */
+    bool adds_voter;
     bool adds_second_voter; /* It cannot finish before the new member runs. */
     char url[32];
     uint8_t command[GUEST_CHANGE_BYTES];
@@ -36,10 +37,12 @@ bool guest_membership_request(struct guest *guest, uint64_t number, const struct
 void guest_membership_answered(struct guest *guest, struct guest_ask ask, enum fl_status status);
 /* A server applies a command, which may be about membership. */
 void guest_membership_applied(struct guest *guest, const struct wire_request *request);
+/* Call before sending. A core can know of an added member before its server does. */
+void guest_membership_connect(struct guest *guest, uint64_t id);
 /* Call regularly on a leader. */
 void guest_membership_retry(struct guest *guest);
 
-/* The server's member list, plus any second voter that the operator must start now. */
+/* The server's member list, plus any new voter that the operator must start now. */
 const struct wire_member *guest_membership_list(const struct guest *guest, uint32_t *count);
 /* The removal of this member, if the core has made it or may have; otherwise NULL. */
 const struct guest_change *guest_membership_removal(struct guest_core *core, uint64_t id);

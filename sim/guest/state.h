@@ -85,6 +85,7 @@ struct guest {
     struct fl_configuration configuration; /* As last read from the core. */
     bool is_configuration_new;             /* The checkers have yet to see it. */
     bool is_reconfiguring;                 /* They have, and its step has effects left. */
+    uint64_t connected[FL_MEMBERS_MAX];    /* By machine: the added member whose address is known. */
     bool is_raft;
     struct guest_neutral_log neutral; /* Unless `is_raft`. */
 };

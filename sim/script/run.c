@@ -174,6 +174,9 @@ int script_wait_call(lua_State *lua, const char *what, sim_machine_number client
         (void)sim_client_call(run->world, client, request, on_answer, wait);
     } else if (sim_client_call_at(run->world, client, member, request, on_answer, wait) == 0) {
         wait->is_waiting = false;
+        if (client == run->admin && !sim_member_is_current(run->world, member)) {
+            return script_push_failure(lua, base_status_text(BASE_UNAVAILABLE), false); /* It was removed. */
+        }
         script_error(lua, "%s: found m%u, expected one of the client's endpoints", what, (unsigned)member);
     }
     script_state_of(lua)->has_waited = true;

@@ -184,7 +184,8 @@ struct sim_target *sim_target_guest(struct guest_core *core)
     *target = sim_target_builtin;
     target->name = "this core";
     target->context = guest;
-    target->capabilities = capabilities_of(guest_table(core));
+    target->capabilities =
+        capabilities_of(guest_table(core)) | (guest_reports_state(core) ? SIM_CAN(STATE) : 0);
     target->observations = CHECK_SEES_EXTERNAL_CORE;
     if (guest_table(core)->flags & FL_NOT_RAFT) {
         target->observations &= ~(uint32_t)(CHECK_SEES_RAFT_STATE | CHECK_SEES_DISK);

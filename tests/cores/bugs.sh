@@ -28,6 +28,8 @@ build -O1 "$cores/paxos/paxos.c"
 gives 0 'checks held' core ./core.so --seeds 1
 passes
 core 0 '2 held' "$here/not_raft.lua"
+cp "$here/opaque_store.py" .
+gives 0 '1 held' run "$here/one.lua" --core 'exec:python3 opaque_store.py'
 for patch in "$cores"/paxos/bugs/*.patch; do
     patch -s -o buggy.c "$cores/paxos/paxos.c" "$patch"
     build buggy.c

@@ -18,6 +18,10 @@ GOCACHE=$(dirname "$program")/go-cache make -C "$work" >"$work/out" 2>&1 || {
 }
 core=exec:$work/etcd-raft
 "$program" core "$core" --seeds 1
-# A leader that steps down cuts its log; a commit index is kept together with a configuration.
+# A leader that steps down truncates its log; the commit index is persisted with a configuration.
 "$program" run "$root/scenarios/cores/raft.lua" --core "$core" --filter "fails at once" --seeds 2 --verify
 "$program" run "$root/scenarios/swarm/beyond.lua" --core "$core" --seed 6 --verify
+# The README's finding, which the rule of etcd's server avoids.
+set -- run "$root/scenarios/cores/membership.lua" --filter "only voter" --seeds 2 --core "$core"
+"$program" "$@" | grep '^commit: '
+"$program" "$@" --core-options wait-wal-sync

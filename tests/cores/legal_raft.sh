@@ -11,11 +11,14 @@ build -I"$here/contract1" -DHASTY "$here/fixed_leader.c"
 core 1 '^commit: .* 1 of 3 voters' "$here/quorum_after_change.lua"
 build -DNOSTATE "$here/fixed_leader.c"
 core 0 '1 held' "$here/legal_raft.lua" --scenario control
+core 0 'needs state reports' "$here/quorum_after_change.lua" "$here/idle.lua"
 
 for variant in -DUNREPORTED -DREPORTED; do
     build $variant "$here/thesis_raft.c"
     core 0 '5 held' "$here/legal_raft.lua"
     core 0 '1 held' "$here/quorum_after_change.lua" --param grow=true
+    core 0 '1 held' "$here/concurrent_additions.lua"
 done
+core 0 '1 held' "$here/full_disk.lua"
 core 1 '^commit: .* 2 of 4 voters' "$here/quorum_after_change.lua" --param grow=true --core-options learner-counted
 finish

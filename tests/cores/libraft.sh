@@ -23,6 +23,8 @@ make -s root=source
 
 gives 0 held run "$cores/tutorial/replication.lua" --seeds 3 --core ./libraft.so --filter "what is written"
 gives 0 held run "$cores/membership.lua" --seeds 5 --core ./libraft.so --filter "newcomer follows"
+"$faultline" core --checks >checks.lua
+gives 0 held run checks.lua --tag change --seeds 5 --core ./libraft.so
 gives $lost_write scenario run "$cores/raft.lua" --seeds 3 --core ./libraft.so --filter "client was told"
 gives 1 '^6 scenarios' run "$cores/libraft/findings.lua" --core ./libraft.so
 found=$(sed -n 's/^ *violated  *\([0-9]\):.*/\1/p' out | tr -d '\n')

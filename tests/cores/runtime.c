@@ -46,6 +46,7 @@ static void use_mappings(void)
     host.log(host.context, text);
 }
 
+/* NOLINTBEGIN(clang-analyzer-unix.Malloc) */
 static void misuse_memory(const char *how)
 {
     char *volatile block = malloc(41);
@@ -65,6 +66,7 @@ static void misuse_memory(const char *how)
     if (strcmp(how, "twice") == 0)
         free(block); /* twice */
 }
+/* NOLINTEND(clang-analyzer-unix.Malloc) */
 
 static void *start(const struct fl_host *given, const struct fl_start *start)
 {

@@ -70,6 +70,7 @@ function sequences.run_one(swarm, prober)
   if not await_undisturbed(swarm) or not setup.is_settled(c, prober) then return end
   if now() > 7*min then return end -- The run's limit is ten minutes.
   local leader = c:leader()
+  if not leader and not offers("etcd") then leader = shuffle(setup.voters(c))[1] end -- The core may not report one.
   local followers = leader and setup.others(setup.voters(c), leader) or {}
   -- With backoff, the only electable member may wait up to 1024 timeouts.
   if #followers == 0 or swarm.world.cluster.backoff > 1 then return end

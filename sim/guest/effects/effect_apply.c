@@ -28,6 +28,7 @@ static void do_send(struct guest *guest, const struct guest_effect *effect)
                      .index = effect->index,
                      .context = {.data = effect->message.data, .size = effect->message.size}},
         };
+        guest_membership_connect(guest, effect->to);
         guest->machine.send(guest->machine.context, effect->to, &message);
     }
     guest->unreachable &= ~peer; /* The next send reconnects. */

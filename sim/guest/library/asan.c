@@ -12,6 +12,7 @@
 /* NOLINTBEGIN(bugprone-reserved-identifier, cert-dcl37-c, cert-dcl51-cpp) */
 __attribute__((weak)) void __asan_poison_memory_region(const volatile void *address, size_t size);
 __attribute__((weak)) void __asan_unpoison_memory_region(const volatile void *address, size_t size);
+__attribute__((weak)) void *__asan_region_is_poisoned(void *address, size_t size);
 __attribute__((weak)) const char *__asan_get_report_description(void);
 __attribute__((weak)) void *__asan_get_report_address(void);
 __attribute__((weak)) void __asan_set_error_report_callback(void (*callback)(const char *report));
@@ -30,6 +31,11 @@ static bool was_inside;
 bool guest_asan_is_loaded(void)
 {
     return __asan_poison_memory_region != NULL;
+}
+
+bool guest_asan_has_poison(void *address, size_t size)
+{
+    return guest_asan_is_loaded() && __asan_region_is_poisoned(address, size) != NULL;
 }
 
 void guest_asan_poison(const void *address, size_t size)

@@ -8,6 +8,7 @@
 #include <stddef.h>
 
 bool guest_asan_is_loaded(void);
+bool guest_asan_has_poison(void *address, size_t size);
 void guest_asan_poison(const void *address, size_t size);
 void guest_asan_unpoison(const void *address, size_t size);
 /* The runtime is about to report an error. It holds a lock, so the step cannot be aborted yet. */

@@ -28,6 +28,7 @@ static struct part *parts;
 static uint32_t part_count, part_capacity;
 static const uint8_t zeros[PAGE]; /* More likely to be cached than `first`. */
 static size_t all_bytes;
+static bool has_red_zones;
 static uint8_t *first;            /* The initial image. */
 static uint8_t *images[MACHINES]; /* The images of swapped-out members. */
 static uint32_t owner;            /* The machine that is swapped in, or 0. */
@@ -47,7 +48,7 @@ void *__tls_get_addr(
 /* AddressSanitizer's memcpy and memcmp would report the red zones between a core's variables. */
 __attribute__((no_sanitize("address"))) static void copy(uint8_t *to, const uint8_t *from, size_t size)
 {
-    if (!guest_asan_is_loaded()) {
+    if (!has_red_zones) {
         memcpy(to, from, size);
         return;
     }
@@ -108,6 +109,7 @@ static void add_parts(uint8_t *at, size_t size)
         }
         parts[part_count++] = (struct part){.at = at + done, .size = size - done < PAGE ? size - done : PAGE};
     }
+    has_red_zones |= guest_asan_has_poison(at, size);
     all_bytes += size;
 }
 
@@ -146,7 +148,7 @@ static void copy_out(uint8_t *image)
     for (uint32_t i = 0; i < part_count; i++) {
         struct part *part = &parts[i];
         part->is_written =
-            part->is_written || guest_asan_is_loaded() || memcmp(part->at, part->loaded, part->size) != 0;
+            part->is_written || has_red_zones || memcmp(part->at, part->loaded, part->size) != 0;
         if (part->is_written) {
             copy(image, part->at, part->size);
         }

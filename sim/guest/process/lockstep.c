@@ -43,7 +43,7 @@ struct node {
 
 static struct fl_core table;
 static const char *command;
-static bool may_start_again;
+static bool may_start_again, reports_state;
 static char name[100];
 static struct node nodes[NODES];
 static struct guest_process *idle[IDLE_MAX];
@@ -415,6 +415,7 @@ static bool probe_capabilities(char *why, uint32_t why_size)
     }
     if (is_good) {
         guest_json_print(&parts.name, name, sizeof name);
+        reports_state = parts.has_state;
         may_start_again = parts.may_start_again;
         table.flags = (parts.is_unordered ? FL_UNORDERED : 0U) | (parts.is_not_raft ? FL_NOT_RAFT : 0U);
         table.configuration = parts.offers_configuration ? lockstep_configuration : NULL;
@@ -445,6 +446,11 @@ const struct fl_core *guest_lockstep_open(const char *given, const char *options
     bool is_good = probe_capabilities(why, why_size);
     table.name = name[0] ? name : command;
     return is_good ? &table : NULL;
+}
+
+bool guest_lockstep_reports_state(void)
+{
+    return reports_state;
 }
 
 void guest_lockstep_end(uint64_t id)

@@ -68,7 +68,7 @@ static int end_leader(lua_State *lua, int status, lua_KContext context)
     (void)status;
     if (!has_other_leader(run, wait)) {
         if (stand_in_leader(run->world) != 0) {
-            script_need(lua, SIM_CAN_ROLE);
+            script_need(lua, SIM_CAN_STATE);
         }
         fail_late(lua, wait, wait->members ? "another leader" : "a leader");
     }
