@@ -14,3 +14,11 @@ max_line_length = 120
 -- The second is wrong on purpose.
 exclude_files = { "**/faultline.d.lua", "**/doubtful.lua" }
 unused_args = false
+-- Drivers have their own globals: scenarios/manual/drivers.md.
+files["**/*driver.lua"] = {
+  read_globals = {
+    "tcp", "http", "exec", "json", "base64", "url_encode", "read_file", "write_file", "make_directory", "fail", "reject",
+    "redirect", "try",
+  },
+}
+files["sim/server/lua"] = { std = "lua54" }

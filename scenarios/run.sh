@@ -5,6 +5,7 @@
 # The exit status is the run's: 0 all held, 1 violated, 2 wrong, 3 not judged.
 # --all, as the first argument, runs every seed instead of a sample.
 # --server etcd downloads etcd and tests the same claims on it, beside the model.
+# --server nats, redis or zookeeper downloads that server and runs scenarios/servers/failures.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
 # Whoever looks for a report after this run was stopped shall not find the one before.
@@ -31,14 +32,19 @@ for argument; do
     esac
     previous=$argument
 done
-scenarios=scenarios/failures
-if [ -n "$server" ]; then
-    scenarios=scenarios/servers/claims
-    [ -n "$has_binary" ] || sh "$root/scenarios/servers/download.sh" "$server"
-fi
+case $server in
+'') set -- scenarios/failures --claims "$@" ;;
+etcd) set -- scenarios/servers/claims --claims "$@" ;;
+*) set -- scenarios/servers/failures "$@" ;;
+esac
+case $server in
+'' | /*) ;;
+*[./]*) set -- "$@" --server "$PWD/$server" ;; # The run starts in another folder.
+*) [ -n "$has_binary" ] || sh "$root/scenarios/servers/download.sh" "$server" ;;
+esac
 
 cd "$root"
 status=0
-build/faultline run "$scenarios" --claims --html build/report.html --json build/report.json "$@" || status=$?
+build/faultline run --html build/report.html --json build/report.json "$@" || status=$?
 [ ! -f build/report.html ] || echo "build/report.html"
 exit "$status"

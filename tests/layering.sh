@@ -41,7 +41,7 @@ BEGIN {
     allow("sim/trace", "core/ sim/base/ sim/check/utf8.h sim/world/options.h")
     allow("sim/world", "core/ sim/base/ sim/check/check.h sim/check/client/final_reads.h sim/disk/disk.h sim/guest/ sim/trace/ sim/target/target.h")
     allow("sim/target", "core/ sim/base/ sim/check/selection.h sim/guest/ sim/world/")
-    allow("sim/server", "core/ sim/base/ sim/check/check.h sim/linux/linux.h sim/target/ sim/world/")
+    allow("sim/server", "core/ sim/base/ sim/check/check.h sim/linux/linux.h sim/script/ sim/target/ sim/world/")
     allow("sim/compat", "core/ sim/ reports/")
     allow("sim/script", "core/ sim/base/ sim/check/check.h sim/trace/record.h sim/world/ sim/target/target.h sim/target/capabilities.def")
     allow("sim/campaign", "core/ sim/base/ sim/check/check.h sim/check/judges.def sim/check/signature.h sim/check/utf8.h sim/script/ sim/trace/call_text.h sim/trace/events.def sim/trace/record.h sim/world/ sim/target/target.h")
@@ -94,6 +94,8 @@ function fits(target, pattern) {
     good = folder_of($2) == folder
     # Targets implement the machines of a world, so they see its inside.
     is_friend = folder == "sim/compat" || (folder ~ /^sim\/(target|server)$/ && $2 == "sim/world/inside.h")
+    # Drivers run in the sandbox of scenarios.
+    is_friend = is_friend || ($1 ~ /^sim\/server\/lua\// && $2 == "sim/script/state.h")
     if (!good && !is_friend && $2 ~ /\/(state|inside)\.h$/) {
         printf "%s: found include \"%s\", expected no other folder to see the inside of that one\n", $1, $2
         status = 1

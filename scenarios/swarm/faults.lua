@@ -376,7 +376,7 @@ local asks = { stop = true, move = true }
 
 -- One fault of a kind that this world has, undone after a while.
 local function inflict(swarm, m, is_midway)
-  local kind, length = choose(swarm.world.kinds), random(1, 50) / 10
+  local kind, length = choose(swarm.world.kinds), random(1, 50) / 10 * (swarm.world.fault_scale or 1)
   if kind == "stall" or kind == "disk_stall" then -- Nobody can end these.
     length = math.min(length, 10 * swarm.world.cluster.election)
   end

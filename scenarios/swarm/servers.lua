@@ -1,23 +1,12 @@
--- The default fuzz campaign for server binaries. It uses the faults of everything.lua in shorter runs with
+-- The default fuzz campaign for etcd binaries. It uses the faults of everything.lua in shorter runs with
 -- lighter workloads. Each seed enables a random subset of both, so that a frequent bug does not end every run.
 
-if not offers("processes") then return end
+if not (offers("processes") and offers("revisions")) then return end
 
 local faults = require "faults"
 local kubernetes = require "workloads.kubernetes"
 local requests = require "workloads.kv_requests"
-
----@param name string a parameter that overrides the draw with a list separated by commas
----@param all string[]
----@param most integer
----@return string[]
-local function subset(name, all, most)
-  local chosen = {}
-  for word in param(name, table.concat(shuffle(all), ",", 1, random(2, most))):gmatch("[^,]+") do
-    chosen[#chosen + 1] = word
-  end
-  return chosen
-end
+local subset = require "subset"
 
 -- Each runs until `swarm.is_over`.
 ---@type table<string, fun(swarm: swarm.state, cli: faultline.client)>

@@ -24,6 +24,9 @@ target_sources(faultline PRIVATE
     report.c
     request.c
     run.c
+    server.c
+    server_checks.c
+    server_divergence.c
     shard.c
     shrink.c
     skeleton.c

@@ -37,6 +37,7 @@ int cmd_wal(int argc, char **argv);
 int cmd_fuzz(int argc, char **argv);
 int cmd_sweep(int argc, char **argv);
 int cmd_core(int argc, char **argv);
+int cmd_server(int argc, char **argv);
 int cmd_init(int argc, char **argv);
 int cmd_help(int argc, char **argv);
 int cmd_version(int argc, char **argv);

@@ -19,6 +19,8 @@ set(embedded_files
     sim/cmd/new/rust/Makefile
     sim/cmd/new/rust/contract.rs
     sim/cmd/new/rust/lib.rs
+    sim/cmd/new/server/driver.lua
+    sim/cmd/new/server/example-server.py
     sim/guest/core.h)
 set(embedded_rows "")
 foreach(path ${embedded_files})

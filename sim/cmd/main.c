@@ -23,6 +23,7 @@ const struct cmd cmd_all[] = {
     {"list", "list scenarios, checkers, claims or injection points", cmd_list},
     {"init", "create a scenario project with editor and CI configuration", cmd_init},
     {"core", "test an external core's adapter, or generate a skeleton", cmd_core},
+    {"server", "test a server's driver, or generate one", cmd_server},
     {"bench", "benchmark the simulator", cmd_bench},
     {"report", "generate reports from a results file", cmd_report},
     {"merge", "combine the results files of several shards", cmd_merge},

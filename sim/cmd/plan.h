@@ -26,7 +26,8 @@ void cmd_plan_doubt(const struct cmd_plan *own, const struct campaign_plan *plan
 
 /* clang-format off */
 #define CMD_PLAN_SERVER \
-    {"--server", "NAME", "run unmodified server binaries: etcd", cmd_plan_set_server, "a server's name"}, \
+    {"--server", "NAME|DRIVER.lua", "run an unmodified server: etcd, nats, redis, zookeeper or your driver's", \
+     cmd_plan_set_server, "a server's name or a driver"}, \
     {"--server-binary", "[NAME=]PATH", "the server's binary; repeat with names for upgrades and tools", \
      cmd_plan_set_server_binary, "a path or NAME=PATH, at most 8 times"}, \
     {"--server-args", "TEXT", "extra command-line arguments for every member", cmd_plan_set_server_args, "text"}, \
@@ -75,6 +76,8 @@ bool cmd_plan_set_server(void *target, const char *value);
 bool cmd_plan_set_server_binary(void *target, const char *value);
 bool cmd_plan_set_server_args(void *target, const char *value);
 bool cmd_plan_set_server_build(void *target, const char *value);
+/* Resolves --server to "etcd" or a driver file. Returns NULL for an unknown name. */
+const char *cmd_find_driver(const char *server);
 /* Members run on the core that was named, if one was. false: it cannot, and standard error says
  * why. */
 bool cmd_plan_use_core(struct cmd_plan *plan, const char *command);

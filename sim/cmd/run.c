@@ -434,7 +434,11 @@ static void print_speed(const struct campaign *campaign)
 /* Defaults, and what follows from what was said. */
 static const char *default_scenarios(const struct run *run)
 {
-    return cmd_find_scenarios(run->plan.options.server ? "swarm/servers.lua" : run->command->folder);
+    const char *server = run->plan.options.server;
+    if (!server) {
+        return cmd_find_scenarios(run->command->folder);
+    }
+    return cmd_find_scenarios(strcmp(server, "etcd") == 0 ? "swarm/servers.lua" : "swarm/drivers.lua");
 }
 
 static void prepare(struct run *run, const struct campaign_arguments *arguments)

@@ -5,10 +5,12 @@
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/known.h"
 #include "sim/campaign/run_options.h"
+#include "sim/cmd/find.h"
 #include "sim/guest/load.h"
 #include "sim/server/server.h"
 
 #include <stdio.h>
+#include <unistd.h>
 
 bool cmd_plan_set_server(void *target, const char *value)
 {
@@ -46,13 +48,36 @@ static const struct sim_target *open_core(const struct campaign_plan_options *op
     return sim_target_guest(core);
 }
 
+const char *cmd_find_driver(const char *server)
+{
+    static char path[CMD_FOLDER_MAX];
+    bool is_path = strpbrk(server, "./") != NULL;
+    (void)snprintf(path, sizeof path, "%s%s/driver.lua", is_path ? "" : "servers/", server);
+    if (is_path) {
+        return access(path, F_OK) == 0 ? path : server;
+    }
+    if (strcmp(server, "etcd") == 0) {
+        return server;
+    }
+    const char *shipped = cmd_find_scenarios(path);
+    return access(shipped, F_OK) == 0 ? shipped : NULL;
+}
+
 /* Sets --server-build, which carries the binaries' identity into results and replay lines. */
 static const struct sim_target *open_server(struct campaign_plan_options *options, const char *command)
 {
     char why[SERVER_ERROR_MAX];
-    struct server_options server = {.name = options->server,
+    struct server_options server = {.name = cmd_find_driver(options->server),
                                     .binaries = options->server_binaries,
                                     .arguments = options->server_args};
+    if (!server.name) {
+        fprintf(
+            stderr,
+            "faultline %s: --server: found \"%s\", expected etcd, nats, redis, zookeeper or the path of a "
+            "driver, such as ./driver.lua\n",
+            command, options->server);
+        return NULL;
+    }
     while (server.binary_count < SERVER_BINARIES_MAX && server.binaries[server.binary_count]) {
         server.binary_count++;
     }
@@ -63,7 +88,8 @@ static const struct sim_target *open_server(struct campaign_plan_options *option
     }
     if (options->server_build && strcmp(options->server_build, server_build(target)) != 0) {
         fprintf(stderr,
-                "faultline %s: warning: the result was recorded with another binary (%s; this one is %s), so "
+                "faultline %s: warning: the result was recorded with another binary or driver (%s; this one "
+                "is %s), so "
                 "a seed gives a different run\n",
                 command, options->server_build, server_build(target));
     }

@@ -5,6 +5,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/run_options.h"
+#include "sim/cmd/plan.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -42,6 +43,10 @@ static void add_user_value(struct report_command *command, const struct campaign
     size_t name_size = strcspn(value, "=/"); /* A repeatable program may be given as NAME=PATH. */
     name_size = option->capacity > 1 && value[name_size] == '=' ? name_size + 1 : 0;
     bool is_program = option->kind == CAMPAIGN_OPTION_PROGRAM;
+    if (strcmp(option->name, "--server") == 0 && strcmp(value, "etcd") != 0) {
+        value = cmd_find_driver(value) ? cmd_find_driver(value) : value;
+        is_program = true;
+    }
     if (is_program && strncmp(value, "exec:", 5) == 0) {
         fputs("exec:sh -c 'cd \"$0\" && eval \"exec $1\"' ", out);
         campaign_print_quoted(out, folder);

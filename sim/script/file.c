@@ -5,6 +5,7 @@
 #include "core/base/hash.h"
 #include "sim/script/api.h"
 #include "sim/script/experiment/figure.h"
+#include "sim/script/needs.h"
 #include "sim/script/scenario.h"
 #include "sim/target/target.h"
 
@@ -34,6 +35,10 @@ uint64_t script_digest(const struct script_file *file)
 bool script_text_of(const struct script_file *file, uint32_t place, struct script_text *out)
 {
     const struct script_sources *sources = file->sources;
+    if (place >= sources->count + sources->table_count && sources->target && sources->target->driver_sources) {
+        place -= sources->count + sources->table_count;
+        sources = sources->target->driver_sources;
+    }
     if (place >= sources->count + sources->table_count) {
         return false;
     }
@@ -215,7 +220,10 @@ static void pick_scenario(lua_State *lua, struct script_reading *reading,
     struct script_path path = {.call = scenario->is_experiment ? "experiment" : "scenario"};
     (void)script_where(lua, &reading->place, NULL);
     reading->is_found = true;
-    reading->needs = scenario->needs;
+    /* Claims are etcd's promises, so they do not bind a server with another data model. */
+    static const char *const etcd_model[] = {"revisions", NULL};
+    bool is_foreign = scenario->claims[0] && !sim_target_can(script_target(lua), SIM_CAN_REVISIONS);
+    reading->needs = is_foreign ? etcd_model : scenario->needs;
     push_point(lua, scenario, reading->point);
     script_options_read(lua, 2, lua_gettop(lua), &path, reading->options);
     reading->point_reference = luaL_ref(lua, LUA_REGISTRYINDEX);

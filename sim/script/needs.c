@@ -29,6 +29,18 @@ static const struct {
     {"cluster", "force_new_cluster", SIM_CAN_BACKUP},
     {"cluster", "bootstrap", SIM_CAN_BOOTSTRAP},
     {"cluster", "discovery", SIM_CAN_DISCOVERY},
+    {"cluster", "await_applied", SIM_CAN_REVISIONS},
+    {"cluster", "lost", SIM_CAN_REVISIONS},
+    {"member", "vote", SIM_CAN_REVISIONS},
+    {"member", "commit", SIM_CAN_REVISIONS},
+    {"member", "applied", SIM_CAN_REVISIONS},
+    {"member", "last_index", SIM_CAN_REVISIONS},
+    {"member", "last_term", SIM_CAN_REVISIONS},
+    {"member", "term_at", SIM_CAN_REVISIONS},
+    {"member", "revision", SIM_CAN_REVISIONS},
+    {"member", "store_hash", SIM_CAN_REVISIONS},
+    {"member", "database", SIM_CAN_REVISIONS},
+    {"lease", "ttl", SIM_CAN_REVISIONS},
     {"member", "stall", SIM_CAN_INTERNALS},
     {"member", "memory", SIM_CAN_INTERNALS},
     {"backup", "hash", SIM_CAN_INTERNALS},
@@ -80,6 +92,9 @@ void script_need_world(lua_State *lua, const struct sim_options *options, const 
         if (options->has_member[member]) {
             script_need_options(lua, &options->member[member]);
         }
+    }
+    if (options->cluster.members > 1) {
+        script_need(lua, SIM_CAN_REPLICATION);
     }
     if (options->cluster.learners > 0) {
         script_need(lua, SIM_CAN_LEARNERS);

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/file.h"
 
+#include "sim/script/needs.h"
 #include "sim/script/taping.h"
 
 #include <assert.h>
@@ -216,6 +217,10 @@ void script_options_read(lua_State *lua, int index, int point, const struct scri
     int top = lua_gettop(lua);
     index = lua_absindex(lua, index);
     sim_options_init(out);
+    if (script_target(lua)->default_members != 0) {
+        out->cluster.members = script_target(lua)->default_members;
+        out->cluster.election_ns = script_target(lua)->default_election_ns;
+    }
     struct script_path inner = push_table(lua, index, point, path, "cluster");
     read_cluster(lua, lua_gettop(lua), &inner, out);
     inner = push_table(lua, index, point, path, "network");

@@ -12,8 +12,23 @@ if(${CMAKE_CURRENT_SOURCE_DIR}/etcd/messages.proto IS_NEWER_THAN ${generated})
 endif()
 set_source_files_properties(${generated} PROPERTIES COMPILE_OPTIONS -w)
 
+set(modules ${CMAKE_CURRENT_BINARY_DIR}/driver_modules.c)
+set(rows "")
+foreach(name check declaration globals network runtime tasks)
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS lua/${name}.lua)
+    file(READ lua/${name}.lua hex HEX)
+    string(REGEX REPLACE "(..)" "0x\\1," bytes "${hex}")
+    string(APPEND rows "    {\"${name}\", (const unsigned char[]){${bytes} 0}},\n")
+endforeach()
+file(CONFIGURE OUTPUT ${modules} @ONLY CONTENT [=[
+#include "sim/server/lua/lua_driver.h"
+const struct driver_module driver_modules[] = {
+@rows@};
+]=])
+
 add_library(faultline_server STATIC
     ${generated}
+    ${modules}
     arguments.c
     binaries.c
     buffer.c
@@ -32,6 +47,13 @@ add_library(faultline_server STATIC
     etcd/traffic.c
     grpc.c
     lifecycle.c
+    lua/events.c
+    lua/host_files.c
+    lua/json.c
+    lua/natives.c
+    lua/open.c
+    lua/requests.c
+    lua/sandbox.c
     node.c
     points.c
     probe.c
@@ -40,4 +62,4 @@ add_library(faultline_server STATIC
     tools.c)
 target_include_directories(faultline_server SYSTEM PUBLIC ${CMAKE_CURRENT_BINARY_DIR})
 target_link_libraries(faultline_server PUBLIC faultline::sim
-    PRIVATE faultline_strict PkgConfig::FAULTLINE_GRPC)
+    PRIVATE faultline_strict PkgConfig::FAULTLINE_GRPC PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_LUA)

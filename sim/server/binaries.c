@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 const struct server_binary *server_binary_named(const struct server_binaries *binaries, const char *name)
@@ -38,8 +39,33 @@ static bool is_tool(const struct server_driver *driver, const char *name)
     return false;
 }
 
-static bool add(struct server_binaries *binaries, const struct server_driver *driver, const char *name,
-                const char *path, char error[SERVER_ERROR_MAX])
+void server_read_head(const char *path, char out[SERVER_HEAD_MAX])
+{
+    struct stat facts;
+    FILE *file = stat(path, &facts) == 0 && S_ISREG(facts.st_mode) ? fopen(path, "rb") : NULL;
+    if (!file || !fgets(out, SERVER_HEAD_MAX, file)) {
+        out[0] = '\0';
+    }
+    if (file) {
+        (void)fclose(file);
+    }
+}
+
+/* Only a Lua driver mounts the interpreter of a script. */
+static bool check_program(const struct server_binaries *binaries, const char *path, struct linux_error *cause)
+{
+    char head[SERVER_HEAD_MAX];
+    server_read_head(path, head);
+    if (binaries->mounts.count == 0 || strncmp(head, "#!", 2) != 0) {
+        return linux_check_program(path, cause);
+    }
+    (void)snprintf(cause->text, sizeof cause->text, "%.400s: the script is not executable; use chmod +x",
+                   path);
+    return access(path, X_OK) == 0;
+}
+
+bool server_binaries_add(struct server_binaries *binaries, const struct server_driver *driver,
+                         const char *name, const char *path, char error[SERVER_ERROR_MAX])
 {
     struct linux_error cause;
     if (server_binary_named(binaries, name)) {
@@ -51,7 +77,7 @@ static bool add(struct server_binaries *binaries, const struct server_driver *dr
         (void)snprintf(error, SERVER_ERROR_MAX, "found more than %d programs", SERVER_PROGRAMS_MAX);
         return false;
     }
-    if (!linux_check_program(path, &cause)) {
+    if (!check_program(binaries, path, &cause)) {
         (void)snprintf(error, SERVER_ERROR_MAX,
                        "%s\nName an x86-64 Linux program with --server-binary PATH, or download one with: "
                        "sh scenarios/run.sh --server %s",
@@ -71,14 +97,14 @@ static bool add(struct server_binaries *binaries, const struct server_driver *dr
 }
 
 /* "NAME=PATH", or a path, which may itself contain "=" after a slash. */
-static bool add_option(struct server_binaries *binaries, const struct server_driver *driver,
-                       const char *option, char error[SERVER_ERROR_MAX])
+bool server_binaries_add_option(struct server_binaries *binaries, const struct server_driver *driver,
+                                const char *option, char error[SERVER_ERROR_MAX])
 {
     static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
-    char name[sizeof binaries->items[0].name] = "";
+    char name[32] = "";
     size_t length = strcspn(option, "=/");
     if (option[length] != '=') {
-        return add(binaries, driver, driver->program, option, error);
+        return server_binaries_add(binaries, driver, driver->program, option, error);
     }
     if (length == 0 || length >= sizeof name || strspn(option, letters) != length || option[0] == '.') {
         (void)snprintf(error, SERVER_ERROR_MAX,
@@ -87,7 +113,7 @@ static bool add_option(struct server_binaries *binaries, const struct server_dri
         return false;
     }
     memcpy(name, option, length);
-    return add(binaries, driver, name, option + length + 1, error);
+    return server_binaries_add(binaries, driver, name, option + length + 1, error);
 }
 
 static bool find_in(const char *folder, size_t length, const char *name, char out[SERVER_PATH_MAX])
@@ -102,16 +128,17 @@ static bool find_beside(const char *file, const char *name, char out[SERVER_PATH
     return slash && find_in(file, (size_t)(slash - file), name, out);
 }
 
-/* Looks where scenarios/servers/download.sh unpacks packages, then on PATH. */
-static bool find(const struct server_driver *driver, const char *name, char out[SERVER_PATH_MAX])
+bool server_find_unpacked(const char *server, const char *path, char out[SERVER_PATH_MAX])
 {
     char self[SERVER_PATH_MAX];
     char unpacked[256];
-    (void)snprintf(unpacked, sizeof unpacked, "../build/servers/%s/usr/bin/%s", driver->name, name);
-    if ((realpath("/proc/self/exe", self) && find_beside(self, unpacked, out)) ||
-        find_in(".", 1, unpacked + strlen("../"), out)) {
-        return true;
-    }
+    (void)snprintf(unpacked, sizeof unpacked, "../build/servers/%s/%s", server, path);
+    return (realpath("/proc/self/exe", self) && find_beside(self, unpacked, out)) ||
+           find_in(".", 1, unpacked + strlen("../"), out);
+}
+
+bool server_find_on_path(const char *name, char out[SERVER_PATH_MAX])
+{
     for (const char *path = getenv("PATH"); path && *path; path += strspn(path, ":")) {
         size_t length = strcspn(path, ":");
         if (find_in(path, length, name, out)) {
@@ -120,6 +147,13 @@ static bool find(const struct server_driver *driver, const char *name, char out[
         path += length;
     }
     return false;
+}
+
+static bool find(const struct server_driver *driver, const char *name, char out[SERVER_PATH_MAX])
+{
+    char path[80];
+    (void)snprintf(path, sizeof path, "usr/bin/%s", name);
+    return server_find_unpacked(driver->name, path, out) || server_find_on_path(name, out);
 }
 
 /* The unnamed binary. Without one: the first of several named ones, or the installed server, so
@@ -135,7 +169,8 @@ static bool choose_initial(struct server_binaries *binaries, const struct server
         }
     }
     if (server_count < 2 && !server_binary_named(binaries, driver->program) &&
-        find(driver, driver->program, path) && !add(binaries, driver, driver->program, path, error)) {
+        find(driver, driver->program, path) &&
+        !server_binaries_add(binaries, driver, driver->program, path, error)) {
         return false;
     }
     const struct server_binary *unnamed = server_binary_named(binaries, driver->program);
@@ -162,12 +197,12 @@ static void add_tools(struct server_binaries *binaries, const struct server_driv
     }
     for (const char *const *tool = driver->tools; *tool; tool++) {
         if (is_beside ? find_beside(server, *tool, path) : find(driver, *tool, path)) {
-            (void)add(binaries, driver, *tool, path, ignored);
+            (void)server_binaries_add(binaries, driver, *tool, path, ignored);
         }
     }
 }
 
-static bool hash_file(const char *path, char out[2 * BASE_SHA256_SIZE + 1])
+bool server_hash_file(const char *path, char out[2 * BASE_SHA256_SIZE + 1])
 {
     uint8_t bytes[65536];
     struct base_sha256 sha;
@@ -193,14 +228,14 @@ static bool identify(struct server_binaries *binaries, const struct server_drive
 {
     char hash[2 * BASE_SHA256_SIZE + 1];
     char line[160];
-    if (!hash_file(binary->host_path, hash)) {
+    if (!server_hash_file(binary->host_path, hash)) {
         (void)snprintf(error, SERVER_ERROR_MAX, "%.800s: %s", binary->host_path, strerror(errno));
         return false;
     }
     (void)snprintf(binary->version, sizeof binary->version, "unknown");
     driver->inspect(binary);
     size_t used = strlen(binaries->identity);
-    (void)snprintf(line, sizeof line, "%s%s %s sha256:%s", used > 0 ? ", " : "", binary->name,
+    (void)snprintf(line, sizeof line, "%s%.31s %s sha256:%s", used > 0 ? ", " : "", binary->name,
                    binary->version, hash);
     (void)snprintf(binaries->identity + used, sizeof binaries->identity - used, "%s", line);
     used = strlen(binaries->build);
@@ -213,7 +248,7 @@ bool server_binaries_init(struct server_binaries *binaries, const struct server_
                           const struct server_options *options, char error[SERVER_ERROR_MAX])
 {
     for (uint32_t i = 0; i < options->binary_count; i++) {
-        if (!add_option(binaries, driver, options->binaries[i], error)) {
+        if (!server_binaries_add_option(binaries, driver, options->binaries[i], error)) {
             return false;
         }
     }
@@ -233,5 +268,14 @@ void server_binaries_release(struct server_binaries *binaries)
 {
     for (uint32_t i = 0; i < binaries->count; i++) {
         free(binaries->items[i].help);
+    }
+    server_arguments_release(&binaries->mounts);
+}
+
+void server_binaries_mount(const struct server_binaries *binaries, struct linux_kernel *kernel)
+{
+    char *const *paths = binaries->mounts.items;
+    for (uint32_t i = 0; i < binaries->mounts.count; i += 2) {
+        linux_kernel_mount(kernel, paths[i], paths[i + 1], i >= binaries->first_executable_mount);
     }
 }

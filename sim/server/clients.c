@@ -54,7 +54,7 @@ static void observe_response(const struct server_connection *connection, const s
         *backup = (struct server_backup){run->backups, checksum(response->data), member->cluster_id};
         run->backups = backup;
     }
-    if (is_accepted(connection)) {
+    if (is_accepted(connection) && connection->client->server->driver->replied) {
         connection->client->server->driver->replied(server_node_of(member), response);
     }
 }
@@ -101,7 +101,8 @@ static void free_lost(struct server_node *node)
 static void open_connection(struct server_node *node, struct sim_machine *member, uint64_t number)
 {
     struct server_connection *connection = sim_allocate(sizeof *connection);
-    const struct server_session settings = {.kernel = node->kernel,
+    const struct server_session settings = {.node = node,
+                                            .kernel = node->kernel,
                                             .address = server_address(member->number, member->address),
                                             .timeout_ns = node->machine->timeout_ns,
                                             .context = connection,
@@ -142,7 +143,7 @@ void server_clients_pause(struct server_node *node)
 {
     for (struct server_connection *connection = node->connections; connection;
          connection = connection->next) {
-        if (!connection->is_lost) {
+        if (!connection->is_lost && node->server->driver->pause) {
             node->server->driver->pause(connection->session, node->machine->is_paused);
         }
     }

@@ -7,11 +7,13 @@
 #include "sim/server/arguments.h"
 #include "sim/target/target.h"
 
+struct server;
 struct server_binary;
 struct server_node;
 
 /* One client connection. A driver's own session type starts with this. */
 struct server_session {
+    struct server_node *node; /* The client's. */
     struct linux_kernel *kernel;
     uint32_t address;
     uint64_t timeout_ns; /* Of each request. */
@@ -26,8 +28,10 @@ struct server_command {
     const struct server_binary *binary;
     struct server_arguments arguments;
     struct server_arguments environment;
+    const char *directory; /* Borrowed; NULL means "/". */
 };
 
+/* `output`, `traffic`, `replied`, `refresh`, `pause` and those from `conclude` on may be NULL. */
 struct server_driver {
     const char *name;
     const char *program;      /* The server binary's file name. */
@@ -42,6 +46,8 @@ struct server_driver {
     void (*inspect)(struct server_binary *binary);
     /* Builds a member's command line, or halts the run. `before` runs to completion first. */
     void (*command)(struct server_node *node, struct server_command *before, struct server_command *server);
+    /* Replaces `command` and `started`: the driver calls server_launch, now or later. */
+    void (*start)(struct server_node *node);
     /* Completes the environment of a tool that a scenario runs. */
     void (*tool)(struct server_node *node, struct server_command *command);
 
@@ -65,6 +71,10 @@ struct server_driver {
     void (*close)(struct server_session *session);
 
     enum base_status (*read_backup)(struct base_bytes file, struct member_backup_info *out);
+
+    void (*conclude)(struct sim_world *world);
+    void (*end_run)(struct sim_world *world); /* After every machine has been freed. */
+    void (*free)(struct server *server);
 };
 
 extern const struct server_driver etcd_driver;

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 
+#include <assert.h>
 #include <signal.h>
 #include <stdio.h>
 
@@ -38,6 +39,31 @@ static void spawn_server(struct server_node *node)
     node->server->driver->started(node);
 }
 
+/* A later flag overrides an earlier one, so the most specific come last. */
+static void add_arguments(const struct server_node *node, struct server_command *command)
+{
+    const char *own = node->machine->options.arguments;
+    (void)server_arguments_split(&command->arguments, node->server->options.arguments);
+    if (!server_arguments_split(&command->arguments, own)) {
+        sim_world_halt(node->world, SIM_HALT_USAGE, "args: found an unclosed quote in: %s", own);
+    }
+}
+
+void server_launch(struct server_node *node, struct server_command *command)
+{
+    if (node->pid == 0) {
+        add_arguments(node, command);
+        node->pid = server_node_spawn(node, command, (struct base_bytes){0});
+    } else {
+        assert(node->sidecar_count < SERVER_SIDECARS_MAX);
+        int pid = server_node_spawn(node, command, (struct base_bytes){0});
+        node->sidecars[node->sidecar_count++] = pid;
+    }
+    if (node->machine->is_leaving) { /* The request to stop came while the driver prepared the start. */
+        server_stop(node->machine);
+    }
+}
+
 void server_start(struct sim_machine *machine)
 {
     struct sim_world *world = machine->world;
@@ -51,13 +77,12 @@ void server_start(struct sim_machine *machine)
     if (world->halt != SIM_HALT_NONE) {
         return;
     }
-    node->server->driver->command(node, &before, &node->next);
-    /* A later flag overrides an earlier one, so the most specific come last. */
-    (void)server_arguments_split(&node->next.arguments, node->server->arguments);
-    if (!server_arguments_split(&node->next.arguments, machine->options.arguments)) {
-        sim_world_halt(world, SIM_HALT_USAGE, "args: found an unclosed quote in: %s",
-                       machine->options.arguments);
+    if (node->server->driver->start) {
+        node->server->driver->start(node);
+        return;
     }
+    node->server->driver->command(node, &before, &node->next);
+    add_arguments(node, &node->next);
     if (machine->restore) {
         check_restoring(world->check, machine->number);
         sim_disaster_started(machine);
@@ -77,6 +102,9 @@ void server_stop(struct sim_machine *machine)
 {
     struct server_node *node = server_node_of(machine);
     (void)linux_kernel_signal(node->kernel, node->pid, SIGTERM);
+    for (uint32_t i = 0; i < node->sidecar_count; i++) {
+        (void)linux_kernel_signal(node->kernel, node->sidecars[i], SIGTERM);
+    }
 }
 
 void server_kill(struct sim_machine *machine)
@@ -86,6 +114,7 @@ void server_kill(struct sim_machine *machine)
         return; /* The end of the run has already freed it. */
     }
     node->pid = 0;
+    node->sidecar_count = 0;
     node->has_exited = false;
     node->status.is_ready = false;
     server_command_release(&node->next);

@@ -63,11 +63,10 @@ static void transmit(void *context, uint32_t address, struct base_bytes packet)
     }
 }
 
-static void output(void *context, int pid, int stream, struct base_bytes line)
+void server_node_log(const struct server_node *node, struct base_bytes line, char text[SERVER_LINE_MAX])
 {
-    struct server_node *node = context;
-    char text[SERVER_LINE_MAX];
-    size_t size = line.size < sizeof text ? line.size : sizeof text - 1;
+    const struct server_observer *observer = node->server->observer;
+    size_t size = line.size < SERVER_LINE_MAX ? line.size : SERVER_LINE_MAX - 1;
     for (size_t i = 0; i < size; i++) {
         text[i] = (char)(line.data[i] < ' ' ? ' ' : line.data[i]);
     }
@@ -75,16 +74,39 @@ static void output(void *context, int pid, int stream, struct base_bytes line)
     if (size > 0) {
         sim_emit_text(node->world, SIM_EVENT_LOG, node->machine->number, NULL, base_bytes_of(text));
     }
-    if (!server_tool_output(node, pid, stream, line) && pid == node->pid && size > 0) {
+    if (size > 0 && observer) {
+        observer->log(observer->context, node->machine->name, text);
+    }
+}
+
+/* Sidecars are expected to exit during a graceful stop. */
+static bool is_essential(const struct server_node *node, int pid)
+{
+    for (uint32_t i = 0; i < node->sidecar_count; i++) {
+        if (node->sidecars[i] == pid) {
+            return !node->machine->is_leaving;
+        }
+    }
+    return pid == node->pid;
+}
+
+static void output(void *context, int pid, int stream, struct base_bytes line)
+{
+    struct server_node *node = context;
+    char text[SERVER_LINE_MAX];
+    server_node_log(node, line, text);
+    if (!server_tool_output(node, pid, stream, line) && is_essential(node, pid) && line.size > 0) {
         (void)snprintf(node->last_line, sizeof node->last_line, "%.255s", text);
-        node->server->driver->output(node, text);
+        if (node->server->driver->output) {
+            node->server->driver->output(node, text);
+        }
     }
 }
 
 static void exited(void *context, int pid, int status, int signal)
 {
     struct server_node *node = context;
-    if (!server_tool_exited(node, pid, signal != 0 ? 128 + signal : status) && pid == node->pid) {
+    if (!server_tool_exited(node, pid, signal != 0 ? 128 + signal : status) && is_essential(node, pid)) {
         node->has_exited = true;
         node->exit_status = status;
         node->exit_signal = signal;
@@ -94,7 +116,14 @@ static void exited(void *context, int pid, int status, int signal)
 static bool call(void *context, const struct linux_call *system_call)
 {
     struct server_node *node = context;
-    server_pass_call(node, system_call);
+    const struct server_observer *observer = node->server->observer;
+    if (observer && observer->call && system_call->is_after) {
+        observer->call(observer->context, node->machine->name, node->world->now_ns, system_call->name,
+                       linux_kernel_digest(node->kernel));
+    }
+    if (!node->machine->is_client) {
+        server_pass_call(node, system_call);
+    }
     return node->machine->doom != SIM_DOOM_NONE || node->deferred != 0;
 }
 
@@ -130,6 +159,11 @@ static void write_hosts(const struct server_node *node)
     base_buffer_release(&text);
 }
 
+static bool observes_calls(const struct server_node *node)
+{
+    return node->server->observer && node->server->observer->call;
+}
+
 static void create_kernel(struct server_node *node)
 {
     const struct sim_machine *machine = node->machine;
@@ -144,7 +178,7 @@ static void create_kernel(struct server_node *node)
                                     .output = output,
                                     .exited = exited,
                                     .call = call,
-                                    .tap = machine->is_client ? NULL : tap,
+                                    .tap = machine->is_client || !node->server->driver->traffic ? NULL : tap,
                                     .abandon = abandon};
     const struct linux_options options = {.seed = node->world->seed,
                                           .machine = machine->number,
@@ -153,6 +187,26 @@ static void create_kernel(struct server_node *node)
                                           .host_name = machine->name,
                                           .disk = machine->disk};
     node->kernel = linux_kernel_new(&host, &options);
+    server_binaries_mount(&node->server->binaries, node->kernel);
+    linux_kernel_hook_calls(node->kernel, observes_calls(node));
+}
+
+const char *server_unsupported(const struct server_node *node)
+{
+    const struct server_arguments *optional = &node->server->optional_calls;
+    const char *first = NULL;
+    const char *request;
+    for (uint32_t slot = 0; (request = linux_kernel_unsupported(node->kernel, slot)) != NULL; slot++) {
+        uint32_t i = 0;
+        while (i < optional->count && strcmp(optional->items[i], request) != 0) {
+            i++;
+        }
+        if (i == optional->count && node->server->observer) {
+            node->server->observer->unsupported(node->server->observer->context, request);
+        }
+        first = first || i < optional->count ? first : request;
+    }
+    return first;
 }
 
 static void free_kernel(struct server_node *node)
@@ -202,7 +256,7 @@ void server_node_boot(struct server_node *node)
     }
     uint64_t delay_ns = machine->options.thread_delay_ns;
     linux_kernel_power_on(node->kernel, machine->life);
-    linux_kernel_hook_calls(node->kernel, run->hooks_calls);
+    linux_kernel_hook_calls(node->kernel, run->hooks_calls || observes_calls(node));
     linux_kernel_set_thread_delays(node->kernel, delay_ns > 0 ? THREAD_DELAY_PPM : 0, delay_ns);
     server_changed(machine, SIM_CHANGE_SPEED);
 }
@@ -226,12 +280,18 @@ void server_command_release(struct server_command *command)
     command->binary = NULL;
 }
 
+struct linux_command server_kernel_command(const struct server_command *command)
+{
+    return (struct linux_command){.program = command->binary->path,
+                                  .arguments = (const char *const *)command->arguments.items,
+                                  .environment = (const char *const *)command->environment.items,
+                                  .directory = command->directory};
+}
+
 int server_node_spawn(struct server_node *node, struct server_command *command, struct base_bytes input)
 {
-    const struct linux_command start = {.program = command->binary->path,
-                                        .arguments = (const char *const *)command->arguments.items,
-                                        .environment = (const char *const *)command->environment.items,
-                                        .input = input};
+    struct linux_command start = server_kernel_command(command);
+    start.input = input;
     struct base_buffer line = {.allocator = &server_memory};
     struct linux_error error;
     base_put_u8(&line, '$');
@@ -243,7 +303,9 @@ int server_node_spawn(struct server_node *node, struct server_command *command, 
     base_buffer_release(&line);
     write_hosts(node);
     /* Mounted only now, so that a binary that the run does not use cannot affect it. */
-    linux_kernel_mount(node->kernel, start.program, command->binary->host_path, true);
+    if (node->server->binaries.mounts.count == 0) {
+        linux_kernel_mount(node->kernel, start.program, command->binary->host_path, true);
+    }
     int pid = linux_kernel_spawn(node->kernel, &start, &error);
     if (pid == 0) {
         abandon(node, error.text);

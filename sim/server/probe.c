@@ -51,7 +51,8 @@ static void output(void *context, int pid, int stream, struct base_bytes line)
     probe->is_over |= probe->output.size > OUTPUT_BYTES_MAX;
 }
 
-char *server_probe(const struct server_binary *binary, const char *argument)
+static char *run(const struct server_binaries *binaries, const struct server_binary *binary,
+                 const struct linux_command *command)
 {
     struct probe probe = {.now_ns = SERVER_SECOND, .due_ns = UINT64_MAX, .output.allocator = &server_memory};
     const struct linux_host host = {.context = &probe,
@@ -63,12 +64,13 @@ char *server_probe(const struct server_binary *binary, const char *argument)
                                     .transmit = discard,
                                     .output = output};
     const struct linux_options options = {.machine = 1, .address = server_address(1, 0), .host_name = "m1"};
-    const struct linux_command command = {.program = binary->path,
-                                          .arguments = (const char *[]){binary->name, argument, NULL}};
     struct linux_error error;
     struct linux_kernel *kernel = linux_kernel_new(&host, &options);
+    if (binaries) {
+        server_binaries_mount(binaries, kernel);
+    }
     linux_kernel_mount(kernel, binary->path, binary->host_path, true);
-    probe.is_over = linux_kernel_spawn(kernel, &command, &error) == 0;
+    probe.is_over = linux_kernel_spawn(kernel, command, &error) == 0;
     for (int i = 0; i < RUNS_MAX && !probe.is_over && probe.due_ns != UINT64_MAX; i++) {
         probe.now_ns = probe.due_ns;
         probe.due_ns = UINT64_MAX;
@@ -77,4 +79,17 @@ char *server_probe(const struct server_binary *binary, const char *argument)
     linux_kernel_free(kernel);
     base_put_u8(&probe.output, '\0');
     return (char *)probe.output.data;
+}
+
+char *server_probe(const struct server_binary *binary, const char *argument)
+{
+    const struct linux_command command = {.program = binary->path,
+                                          .arguments = (const char *[]){binary->name, argument, NULL}};
+    return run(NULL, binary, &command);
+}
+
+char *server_probe_command(const struct server_binaries *binaries, const struct server_command *command)
+{
+    const struct linux_command start = server_kernel_command(command);
+    return run(binaries, command->binary, &start);
 }

@@ -13,6 +13,11 @@ static struct server_node *node_at(const struct sim_world *world, uint32_t numbe
     return world->machines[number] ? world->machines[number]->target_state : NULL;
 }
 
+static const struct server_driver *driver_of(const struct sim_world *world)
+{
+    return ((const struct server *)world->target->context)->driver;
+}
+
 static void begin_run(struct sim_world *world)
 {
     world->target_state = sim_allocate(sizeof(struct server_run));
@@ -24,7 +29,7 @@ static void conclude(struct sim_world *world)
 {
     for (uint32_t number = 1; number <= world->machine_count; number++) {
         struct server_node *node = node_at(world, number);
-        const char *call = node ? linux_kernel_unsupported(node->kernel, 0) : NULL;
+        const char *call = node ? server_unsupported(node) : NULL;
         if (node && node->pid != 0) {
             server_node_record_digest(node);
         }
@@ -33,6 +38,9 @@ static void conclude(struct sim_world *world)
                            "%s made an unsupported system call (%s), so its failure may be the emulation's",
                            node->machine->name, call);
         }
+    }
+    if (driver_of(world)->conclude) {
+        driver_of(world)->conclude(world);
     }
     bool should_serve = world->is_settled && !world->options.cluster.start_none &&
                         !world->options.tolerance_exceeded && !check_first(world->check);
@@ -55,6 +63,9 @@ static void end_run(struct sim_world *world)
             server_node_free(node);
         }
     }
+    if (driver_of(world)->end_run) {
+        driver_of(world)->end_run(world);
+    }
     while (run->backups) {
         struct server_backup *backup = run->backups;
         run->backups = backup->next;
@@ -71,6 +82,10 @@ static void disk_done(struct sim_machine *machine, uint64_t token, enum disk_sta
 static void close_target(struct sim_target *target)
 {
     struct server *server = target->context;
+    if (server->driver->free) {
+        server->driver->free(server);
+    }
+    server_arguments_release(&server->optional_calls);
     server_binaries_release(&server->binaries);
     free(server);
 }
@@ -81,9 +96,7 @@ static bool check_options(const struct server_options *options, char error[SERVE
     struct linux_error cause;
     bool is_split = !options->arguments || server_arguments_split(&words, options->arguments);
     server_arguments_release(&words);
-    if (strcmp(options->name, etcd_driver.name) != 0) {
-        (void)snprintf(error, SERVER_ERROR_MAX, "found \"%.200s\", expected etcd", options->name);
-    } else if (!is_split) {
+    if (!is_split) {
         (void)snprintf(error, SERVER_ERROR_MAX, "found an unclosed quote in --server-args");
     } else if (!linux_check_host(&cause)) {
         (void)snprintf(error, SERVER_ERROR_MAX, "%s", cause.text);
@@ -93,23 +106,30 @@ static bool check_options(const struct server_options *options, char error[SERVE
     return false;
 }
 
+static bool open_etcd(struct server *server, char error[SERVER_ERROR_MAX])
+{
+    char name[sizeof server->name];
+    server->driver = &etcd_driver;
+    if (!server_binaries_init(&server->binaries, server->driver, &server->options, error)) {
+        return false;
+    }
+    (void)snprintf(name, sizeof name, "etcd %s", server->binaries.initial->version);
+    memcpy(server->name, name, sizeof name);
+    return true;
+}
+
 struct sim_target *server_open(const struct server_options *options, char error[SERVER_ERROR_MAX])
 {
     if (!check_options(options, error)) {
         return NULL;
     }
-    const struct server_driver *driver = &etcd_driver;
     struct server *server = sim_allocate(sizeof *server);
-    server->driver = driver;
-    server->arguments = options->arguments ? options->arguments : "";
+    server->options = *options;
+    server->options.arguments = options->arguments ? options->arguments : "";
     server->target = (struct sim_target){
         .name = server->name,
         .identity = server->binaries.identity,
         .context = server,
-        .capabilities = driver->capabilities | SIM_CAN(PROCESSES),
-        .observations = driver->observations,
-        .guarantees = driver->guarantees,
-        .snapshot_directory = driver->snapshot_directory,
         .begin_run = begin_run,
         .conclude = conclude,
         .end_run = end_run,
@@ -127,13 +147,15 @@ struct sim_target *server_open(const struct server_options *options, char error[
         .enable_point = server_enable_point,
     };
     server_status_bind(&server->target);
-    if (!server_binaries_init(&server->binaries, driver, options, error)) {
+    bool is_etcd = strcmp(options->name, etcd_driver.name) == 0;
+    if (!(is_etcd ? open_etcd(server, error) : server_open_lua_driver(server, error))) {
         close_target(&server->target);
         return NULL;
     }
-    char name[sizeof server->name];
-    (void)snprintf(name, sizeof name, "%s %s", driver->name, server->binaries.initial->version);
-    memcpy(server->name, name, sizeof name);
+    server->target.capabilities = server->driver->capabilities | SIM_CAN(PROCESSES);
+    server->target.observations = server->driver->observations;
+    server->target.guarantees = server->driver->guarantees;
+    server->target.snapshot_directory = server->driver->snapshot_directory;
     sim_place_look(); /* After the probes, which would otherwise pin the whole campaign to one CPU. */
     return &server->target;
 }
@@ -146,4 +168,15 @@ const char *server_build(const struct sim_target *target)
 uint64_t server_cpu_ns(const struct sim_target *target)
 {
     return ((const struct server *)target->context)->cpu_ns;
+}
+
+void server_observe(const struct sim_target *target, const struct server_observer *observer)
+{
+    ((struct server *)target->context)->observer = observer;
+}
+
+const char *server_program(const struct sim_target *target, uint32_t slot)
+{
+    const struct server_binaries *binaries = &((const struct server *)target->context)->binaries;
+    return slot < binaries->count ? binaries->items[slot].host_path : NULL;
 }

@@ -9,7 +9,7 @@ enum { SERVER_BINARIES_MAX = 8, SERVER_ERROR_MAX = 1024 };
 
 /* Strings are borrowed for the life of the target. */
 struct server_options {
-    const char *name;            /* "etcd" */
+    const char *name;            /* "etcd", or the path of a driver. */
     const char *const *binaries; /* "PATH" or "NAME=PATH". */
     uint32_t binary_count;
     const char *arguments; /* Appended to every member's command line; may be NULL. */
@@ -21,5 +21,19 @@ struct sim_target *server_open(const struct server_options *options, char error[
 const char *server_build(const struct sim_target *target);
 /* The host CPU time that server processes have used in all finished runs. */
 uint64_t server_cpu_ns(const struct sim_target *target);
+
+/* Diagnostics for `faultline server`. They do not change a run. */
+struct server_observer {
+    void *context;
+    void (*log)(void *context, const char *machine, const char *line);
+    void (*unsupported)(void *context, const char *request);
+    /* May be NULL. `digest` covers the machine's system calls up to this one. */
+    void (*call)(void *context, const char *machine, uint64_t time_ns, const char *name, uint64_t digest);
+};
+
+/* The observer is borrowed. */
+void server_observe(const struct sim_target *target, const struct server_observer *observer);
+/* The host path of a program that runs may start; NULL after the last. */
+const char *server_program(const struct sim_target *target, uint32_t slot);
 
 #endif

@@ -14,7 +14,8 @@
 
 enum {
     SERVER_PROCESSES_MAX = 16, /* Members that run at once, and likewise tools: within 1 GiB. */
-    SERVER_LINE_MAX = 2048,    /* Longer log lines are cut. */
+    SERVER_SIDECARS_MAX = 7,
+    SERVER_LINE_MAX = 2048, /* Longer log lines are cut. */
     SERVER_LOOPBACK = 0x7f000001
 };
 
@@ -24,7 +25,10 @@ struct server {
     char name[96];
     const struct server_driver *driver;
     struct server_binaries binaries;
-    const char *arguments;
+    void *driver_state;
+    struct server_options options;
+    struct server_arguments optional_calls; /* Unsupported requests that the server copes without. */
+    const struct server_observer *observer; /* May be NULL. */
     uint64_t cpu_ns;
 };
 
@@ -35,6 +39,7 @@ struct server_run {
     uint32_t tool_count;
     bool has_run_tool;
     struct server_backup *backups;
+    void *driver_state;
 };
 
 /* A backup does not name its cluster, so the run remembers where each came from. */
@@ -62,6 +67,8 @@ struct server_node {
 
     /* A member's process. */
     int pid;
+    int sidecars[SERVER_SIDECARS_MAX]; /* Further processes that it needs. */
+    uint32_t sidecar_count;
     struct server_command next; /* Starts when `pid` has exited successfully. */
     bool has_exited;
     int exit_status;
@@ -80,6 +87,9 @@ struct server_node {
     uint32_t term_count, term_capacity;
 };
 
+/* lua/open.c: sets the driver, the binaries and the name. Free the driver after a failure too. */
+bool server_open_lua_driver(struct server *server, char error[SERVER_ERROR_MAX]);
+
 /* node.c: a machine's kernel, attached to the world's clock, network and disk. */
 uint32_t server_address(uint32_t machine, uint32_t move_count);
 /* The machine that has this address now, or 0. */
@@ -89,8 +99,13 @@ struct server_node *server_node_of(struct sim_machine *machine);
 void server_node_boot(struct server_node *node);
 void server_node_free(struct server_node *node);
 void server_node_record_digest(struct server_node *node);
+/* Records a log line, and leaves its printable form in `text`. */
+void server_node_log(const struct server_node *node, struct base_bytes line, char text[SERVER_LINE_MAX]);
+/* The first unsupported request that may have mattered, or NULL. */
+const char *server_unsupported(const struct server_node *node);
 /* Starts and releases the command. Returns its pid, or 0 after halting the run. */
 int server_node_spawn(struct server_node *node, struct server_command *command, struct base_bytes input);
+struct linux_command server_kernel_command(const struct server_command *command);
 void server_command_release(struct server_command *command);
 void server_wake(struct sim_machine *machine);
 void server_packet(struct sim_machine *machine, struct base_bytes bytes);
@@ -98,6 +113,8 @@ void server_changed(struct sim_machine *machine, enum sim_change change);
 
 /* lifecycle.c */
 void server_start(struct sim_machine *machine);
+/* Starts and releases the command, as the member's server or, after that, as a sidecar. */
+void server_launch(struct server_node *node, struct server_command *command);
 void server_stop(struct sim_machine *machine);
 void server_kill(struct sim_machine *machine);
 void server_exited(struct server_node *node);
@@ -116,6 +133,11 @@ enum base_status server_read_backup(const struct sim_world *world, struct base_b
 
 /* tools.c */
 const char *server_execute(struct sim_world *world, const struct sim_command *command);
+/* Starts a program for a driver, without a deadline. Returns its pid. */
+int server_tool_start(struct server_node *node, struct server_command *start,
+                      const struct sim_command *command);
+/* Kills it. Its callback is not called. */
+void server_tool_cancel(struct server_node *node, int pid);
 /* Both return false if `pid` is not a tool's. */
 bool server_tool_output(struct server_node *node, int pid, int stream, struct base_bytes line);
 bool server_tool_exited(struct server_node *node, int pid, int status);

@@ -159,6 +159,9 @@ static uint64_t hash(const struct sim_machine *machine, bool with_membership)
 {
     struct server_node *node = machine->target_state;
     (void)with_membership;
+    if (!node->server->driver->refresh) {
+        return 0; /* The final reads compare the members instead. */
+    }
     if (node->hash_revision != 0 && node->hash_revision == node->status.revision) {
         return node->hash;
     }

@@ -15,6 +15,7 @@ struct server_tool {
     struct server_node *node;
     struct sim_command command; /* Only the callback outlives server_execute. */
     int pid;
+    bool is_from_scenario;
     uint64_t timer;
     struct base_buffer streams[2];
 };
@@ -28,21 +29,28 @@ static struct server_tool **find(struct server_node *node, int pid)
     return at;
 }
 
+static void end_scenario_tool(const struct server_tool *tool)
+{
+    struct sim_world *world = tool->node->world;
+    struct server_run *run = world->target_state;
+    const struct server_driver *driver = tool->node->server->driver;
+    sim_world_cancel(world, tool->timer);
+    if (--run->tool_count == 0) {
+        check_unobserved_client(world->check, world->now_ns, false);
+    }
+    for (uint32_t number = 1; driver->refresh && number <= world->member_count; number++) {
+        driver->refresh(server_node_of(world->machines[number]));
+    }
+}
+
 static void finish(struct server_tool **at, int status, bool tells)
 {
     struct server_tool *tool = *at;
-    struct sim_world *world = tool->node->world;
-    struct server_run *run = world->target_state;
     *at = tool->next;
-    run->tool_count--;
-    if (tells) {
-        sim_world_cancel(world, tool->timer);
+    if (tells && tool->command.done) {
         server_node_record_digest(tool->node);
-        if (run->tool_count == 0) {
-            check_unobserved_client(world->check, world->now_ns, false);
-        }
-        for (uint32_t number = 1; number <= world->member_count; number++) {
-            tool->node->server->driver->refresh(server_node_of(world->machines[number]));
+        if (tool->is_from_scenario) {
+            end_scenario_tool(tool);
         }
         tool->command.done(tool->command.context, status, base_buffer_view(&tool->streams[0]),
                            base_buffer_view(&tool->streams[1]));
@@ -66,6 +74,28 @@ static struct sim_machine *machine_for(struct sim_world *world, sim_machine_numb
         run->operator_machine = sim_machine_add(world, true)->number;
     }
     return sim_machine_at(world, number != 0 ? number : run->operator_machine);
+}
+
+int server_tool_start(struct server_node *node, struct server_command *start,
+                      const struct sim_command *command)
+{
+    struct server_tool *tool = sim_allocate(sizeof *tool);
+    *tool = (struct server_tool){.next = node->tools,
+                                 .node = node,
+                                 .command = *command,
+                                 .streams = {{.allocator = &server_memory}, {.allocator = &server_memory}}};
+    node->tools = tool;
+    tool->pid = server_node_spawn(node, start, command->input);
+    return tool->pid;
+}
+
+void server_tool_cancel(struct server_node *node, int pid)
+{
+    struct server_tool *tool = *find(node, pid);
+    if (tool) {
+        tool->command.done = NULL;
+        (void)linux_kernel_signal(node->kernel, pid, SIGKILL);
+    }
 }
 
 const char *server_execute(struct sim_world *world, const struct sim_command *command)
@@ -99,13 +129,9 @@ const char *server_execute(struct sim_world *world, const struct sim_command *co
     run->has_run_tool = true;
     sim_announce(world);
     sim_operator_acted(world);
-    struct server_tool *tool = sim_allocate(sizeof *tool);
-    *tool = (struct server_tool){.next = node->tools,
-                                 .node = node,
-                                 .command = *command,
-                                 .streams = {{.allocator = &server_memory}, {.allocator = &server_memory}}};
-    node->tools = tool;
-    tool->pid = server_node_spawn(node, &start, command->input);
+    (void)server_tool_start(node, &start, command);
+    struct server_tool *tool = node->tools;
+    tool->is_from_scenario = true;
     tool->timer = sim_world_at(world, world->now_ns + command->within_ns, on_deadline, tool);
     return NULL;
 }

@@ -9,6 +9,7 @@
 #include "sim/check/selection.h"
 
 struct guest_core;
+struct script_sources;
 struct sim_command;
 struct sim_machine;
 struct sim_point_match;
@@ -21,6 +22,10 @@ enum sim_capability {
 };
 
 #define SIM_CAN(name) (UINT64_C(1) << SIM_CAN_##name)
+/* What every target with etcd's API has. A driver declares its own subset. */
+#define SIM_ETCD_SERVICE                                                                                     \
+    (SIM_CAN(REVISIONS) | SIM_CAN(DELETE) | SIM_CAN(CAS) | SIM_CAN(LEASES) | SIM_CAN(REPLICATION) |          \
+     SIM_CAN(FAILOVER) | SIM_CAN(POWER_LOSS) | SIM_CAN(CLOCK_JUMPS))
 
 /* A fault has changed this part of a machine's state. */
 enum sim_change {
@@ -44,6 +49,9 @@ struct sim_target {
     uint32_t observations;          /* enum check_observation */
     uint64_t guarantees;            /* The checkers whose properties it claims; 0 is all. */
     struct check_selection checks;  /* The user's choice among them. */
+    uint32_t default_members;       /* These replace the defaults of cluster options, unless they are 0. */
+    uint64_t default_election_ns;
+    const struct script_sources *driver_sources; /* Stored with the scenarios' own; may be NULL. */
 
     /* Runs; all optional. */
     void (*begin_run)(struct sim_world *world);

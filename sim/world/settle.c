@@ -239,6 +239,20 @@ static uint32_t views_of(struct sim_world *world, struct cluster_view *views, ui
     return count;
 }
 
+/* Without log indexes, following the leader is all that shows a member to have recovered. Returns
+ * a member that does not, or 0. */
+static uint32_t find_detached(struct sim_world *world, const struct cluster_view *view)
+{
+    for (uint32_t i = 0; i < view->live && !sim_world_can(world, SIM_CAN_REVISIONS); i++) {
+        struct sim_member_view member;
+        sim_member_view(world, view->members[i], false, &member);
+        if (member.leader == 0 || member.leader != sim_leader(world)) {
+            return member.number;
+        }
+    }
+    return 0;
+}
+
 /* Equal applied indexes and equal stores: then the judges get to see them. */
 static bool is_converged(struct sim_world *world, const struct cluster_view *view)
 {
@@ -252,7 +266,7 @@ static bool is_converged(struct sim_world *world, const struct cluster_view *vie
             return false;
         }
     }
-    return true;
+    return find_detached(world, view) == 0;
 }
 
 static void on_probe(void *context, const struct wire_response *response, bool is_unknown)
@@ -366,7 +380,8 @@ static void no_progress(struct sim_world *world, const struct cluster_view *view
 {
     const struct raft_conf_state *newest = configuration_of(world, view->newest);
     char missing[160];
-    uint32_t last = slowest(world, view);
+    uint32_t detached = find_detached(world, view);
+    uint32_t last = detached != 0 ? detached : slowest(world, view);
     snprintf(missing, sizeof missing, "the members have not converged: %s is behind", world->machines[last]->name);
     if (!view->has_leader) {
         snprintf(missing, sizeof missing, "there is no leader");
@@ -376,14 +391,25 @@ static void no_progress(struct sim_world *world, const struct cluster_view *view
     } else if (view->stranger != 0) {
         snprintf(missing, sizeof missing, "m%" PRIu32 " still runs, which is no member any more",
                  view->stranger);
+    } else if (detached != 0) {
+        snprintf(missing, sizeof missing, "m%" PRIu32 " is not ready or does not follow the leader", detached);
+    }
+    char applied[64] = "";
+    if (sim_world_can(world, SIM_CAN_REVISIONS)) {
+        snprintf(applied, sizeof applied, " (applied %" PRIu64 " to %" PRIu64 ")", view->applied_low,
+                 view->applied_high);
     }
     check_violate(world->check, CHECK_PROGRESS, world->now_ns, last,
                   "%" PRIu32 " of %" PRIu32 " voters have been able to talk for %" PRIu64
                   " ms since everything healed or last moved, "
-                  "and %s (applied %" PRIu64 " to %" PRIu64 ")",
+                  "and %s%s",
                   count_live(world, view, &newest->voters), newest->voters.count, bound_ns(world) / 1000000,
-                  missing, view->applied_low, view->applied_high);
+                  missing, applied);
     check_end(world->check, world->now_ns); /* The progress checker may be disabled. */
+    uint64_t needs_reads = world->target->guarantees & (CHECK_BIT(DURABILITY) | CHECK_BIT(STORE));
+    if (needs_reads != 0 && !check_first(world->check)) {
+        sim_world_halt(world, SIM_HALT_UNJUDGED, "the final reads are impossible after healing: %s", missing);
+    }
     world->is_settled = true;
 }
 

@@ -22,8 +22,9 @@ const struct server_driver etcd_driver = {
     .program = "etcd",
     .tools = tools,
     .snapshot_directory = "etcd/member/snap",
-    .capabilities = SIM_CAN(CHANGE) | SIM_CAN(TRANSFER) | SIM_CAN(BOOTSTRAP) | SIM_CAN(BACKUP) |
-                    SIM_CAN(RAFT_MESSAGES) | SIM_CAN(CONFIGURATION) | SIM_CAN(ROLE) | SIM_CAN(ETCD),
+    .capabilities = SIM_ETCD_SERVICE | SIM_CAN(CHANGE) | SIM_CAN(TRANSFER) | SIM_CAN(BOOTSTRAP) |
+                    SIM_CAN(BACKUP) | SIM_CAN(RAFT_MESSAGES) | SIM_CAN(CONFIGURATION) | SIM_CAN(ROLE) |
+                    SIM_CAN(ETCD),
     .observations = CHECK_SEES_SERVER | CHECK_SEES_PEER_TRAFFIC,
     .member_size = sizeof(struct etcd_member),
     .inspect = etcd_inspect,

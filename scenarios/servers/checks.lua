@@ -1,0 +1,104 @@
+-- The checks of `faultline server`, simplest first. A scenario's note is the hint for its failure.
+if not offers("processes") then return end
+
+---Reads may be stale unless the driver guarantees "history", in which case that checker is stricter.
+---@param client faultline.client
+---@param key string
+---@param value string?
+local function await_value(client, key, value)
+  local deadline, found = now() + 10*E, client:get(key)
+  while found ~= value and now() < deadline do
+    sleep(E / 4)
+    found = client:get(key)
+  end
+  expect(found == value, "get returns what was written, or nil for an absent key")
+end
+
+---@param client faultline.client
+---@param expected string?
+---@param value string
+---@return boolean
+local function swap(client, expected, value)
+  local compare = expected and { "swap", "value", "=", expected } or { "swap", "version", "=", 0 }
+  local result = client:txn { compare = { compare }, success = { { "put", "swap", value } } }
+  expect(result, "cas gets an answer")
+  return result.succeeded
+end
+
+scenario "members start, name one leader and serve" {
+  note = "check start, ready, leader, get and put; the server must listen on 0.0.0.0 or m.address",
+  seeds = 1,
+  run = function(c)
+    c:await_healthy()
+    expect(c:client { endpoints = c:leader() }:put("k", "v"))
+  end,
+}
+
+scenario "every member performs each operation" {
+  note = "a member that cannot perform an operation itself must call redirect()",
+  seeds = 1,
+  run = function(c)
+    c:await_healthy()
+    local previous
+    for _, m in ipairs(c:members()) do
+      local client, key = c:client { endpoints = m }, "key/" .. m.name
+      await_value(client, key, nil)
+      for _, value in ipairs { "first", "2.second" } do
+        expect(client:put(key, value))
+        await_value(client, key, value)
+      end
+      if offers("delete") then
+        expect(client:delete(key))
+        await_value(client, key, nil)
+        expect(client:delete(key), "deleting an absent key succeeds")
+      end
+      if offers("cas") then
+        eventually(function() return swap(client, previous, m.name) end, { every = E / 4 })
+        expect(not swap(client, previous, "wrong"), "cas returns false if the value differs")
+        await_value(client, "swap", m.name)
+        previous = m.name
+      end
+    end
+  end,
+}
+
+scenario "leases are renewed, expire and are revoked" {
+  note = "check grant, renew, revoke and the lease argument of put",
+  needs = { "leases" }, seeds = 1,
+  run = function(c)
+    c:await_healthy()
+    local client = c:client {}
+    local short, long = client:grant(3), client:grant(600)
+    expect(short and long, "grant succeeds")
+    expect(client:put("short", "v", { lease = short }) and client:put("long", "v", { lease = long }))
+    for _ = 1, 4 do
+      sleep(1*s)
+      expect(short:keepalive())
+    end
+    await_value(client, "short", "v")
+    expect(long:revoke())
+    await_value(client, "long", nil)
+    eventually(function() return client:get("short") == nil end, { every = 1*s, within = 60*s })
+    expect(not short:keepalive(), "renew returns false for an expired lease")
+  end,
+}
+
+scenario "members restart after SIGTERM and after a crash" {
+  note = "start runs again on the old files: initialise only once, and keep the server's data under /data",
+  seeds = 1,
+  run = function(c)
+    c:await_healthy()
+    expect(c:client {}:put("kept", "v"))
+    sleep(1*s)
+    local m = c:followers()[1] or c[1]
+    m:stop()
+    eventually(function() return not m.alive end, { within = 60*s })
+    m:restart()
+    c:await_healthy()
+    local leader = c:await_leader()
+    leader:crash()
+    if offers("failover") and #c > 2 then c:await_leader { other_than = leader } end
+    leader:restart()
+    c:await_healthy()
+  end,
+}

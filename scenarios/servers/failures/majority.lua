@@ -1,0 +1,33 @@
+-- A majority of the members fails. The end of a run restarts them.
+local common = require "common"
+
+scenario "a majority fails and returns" {
+  needs = { "replication" }, seeds = common.SEEDS,
+  run = function(c)
+    common.begin(c)
+    common.kill(c:majority())
+    sleep(3*E)
+  end,
+}
+
+scenario "all members lose power at once" {
+  needs = { "power_loss" }, seeds = common.SEEDS,
+  run = function(c)
+    common.begin(c)
+    for _, m in ipairs(c:members()) do m:power_off() end
+    sleep(E)
+    for _, m in ipairs(c:members()) do m:restart() end
+  end,
+}
+
+scenario "a lost cluster is restored from a backup" {
+  needs = { "backup" }, seeds = common.SEEDS,
+  run = function(c)
+    c:await_healthy()
+    expect(c:client { endpoints = c[1] }:put("kept", "v"))
+    sleep(E)
+    local backup = c:backup(c[1])
+    common.kill(c:members())
+    expect(c:client { endpoints = c:restore(backup) }:get("kept") == "v")
+  end,
+}

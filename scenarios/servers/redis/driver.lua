@@ -1,0 +1,133 @@
+-- Redis with Sentinel. Each member runs one of each, and m1 starts as the master.
+local REDIS, SENTINEL = 6379, 26379
+
+local driver = {
+  name = "redis",
+  setup = "sh scenarios/run.sh --server redis",
+  programs = { "redis-server", "redis-cli" },
+  version = { "redis-server", "--version" },
+  -- Redis does not promise durability at failover. It is declared as a control: Faultline must find the loss.
+  guarantees = { "durability", "store", "progress", "failover" },
+  -- After a pause or a clock jump Sentinel does nothing for 30 s, which must fit in 30 election timeouts.
+  cluster = { election = 3*s },
+}
+
+---@class redis.connection
+---@field member table
+---@field redis driver.socket
+---@field sentinel driver.socket
+
+---@param socket driver.socket
+---@return any reply
+local function read_reply(socket)
+  local kind, text = socket:read_line():match("^(.)(.*)")
+  if kind == "-" then
+    if text:find("^READONLY") or text:find("^LOADING") or text:find("^NOREPLICAS") then reject(text) end
+    fail(text)
+  end
+  if kind == "+" then return text end
+  local number = tonumber(text)
+  if kind == ":" then return number end
+  if number < 0 then return nil end
+  if kind == "$" then return socket:read(number + 2):sub(1, -3) end
+  local items = {}
+  for i = 1, number do items[i] = read_reply(socket) end
+  return items
+end
+
+---@param socket driver.socket
+---@param ... string
+---@return any reply
+local function call(socket, ...)
+  local request = "*" .. select("#", ...) .. "\r\n"
+  for _, word in ipairs { ... } do request = request .. "$" .. #word .. "\r\n" .. word .. "\r\n" end
+  return read_reply(socket:send(request))
+end
+
+---@param sentinel driver.socket
+---@return string address
+local function master(sentinel) return call(sentinel, "SENTINEL", "get-master-addr-by-name", "main")[1] end
+
+---Both programs rewrite their configuration at a failover, so it is written only once.
+---@param m table
+---@return table redis
+---@return table sentinel
+function driver.start(m)
+  local first, election = m.members[1].address, math.floor(m.election / ms)
+  if not read_file("/data/redis.conf") then
+    write_file("/data/redis.conf", table.concat({
+      "protected-mode no", "appendonly yes", "appendfsync always", "repl-diskless-sync-delay 0",
+      m.id > 1 and ("replicaof %s %d"):format(first, REDIS) or "",
+    }, "\n"))
+    write_file("/data/sentinel.conf", table.concat({
+      ("sentinel monitor main %s %d %d"):format(first, REDIS, #m.members // 2 + 1),
+      "sentinel down-after-milliseconds main " .. election // 2,
+      "sentinel failover-timeout main " .. 2 * election,
+    }, "\n"))
+  end
+  return { "redis-server", "/data/redis.conf" }, { "redis-server", "/data/sentinel.conf", "--sentinel" }
+end
+
+---A Sentinel can fail over only after it has discovered the other members.
+---@param m table
+---@return boolean
+function driver.ready(m)
+  call(tcp(m, REDIS), "PING")
+  local replicas, sentinels = call(tcp(m, SENTINEL), "INFO", "sentinel"):match("slaves=(%d+),sentinels=(%d+)")
+  return tonumber(replicas) >= #m.members - 1 and tonumber(sentinels) >= #m.members
+end
+
+---@param m table
+---@return string? address if the member's Redis and Sentinel agree on it
+function driver.leader(m)
+  local role, address = call(tcp(m, REDIS), "ROLE"), master(tcp(m, SENTINEL))
+  local followed = role[1] == "master" and m.address or role[4] == "connected" and role[2]
+  return followed == address and address or nil
+end
+
+---@param m table
+---@return redis.connection
+function driver.connect(m)
+  return { member = m, redis = tcp(m, REDIS), sentinel = tcp(m, SENTINEL) }
+end
+
+---Asks Sentinel before every write, which is more careful than its client guidelines require.
+---@param connection redis.connection
+---@param ... string
+---@return any reply
+local function write(connection, ...)
+  local address = master(connection.sentinel)
+  if address ~= connection.member.address then redirect(address) end
+  return call(connection.redis, ...)
+end
+
+---Reads are local, so that the final reads compare the replicas.
+---@param connection redis.connection
+---@param key string
+---@return string?
+function driver.get(connection, key) return call(connection.redis, "GET", key) end
+
+---@param connection redis.connection
+---@param key string
+---@param value string
+---@return true
+function driver.put(connection, key, value) return write(connection, "SET", key, value) == "OK" end
+
+---@param connection redis.connection
+---@param key string
+---@return true
+function driver.delete(connection, key) return write(connection, "DEL", key) >= 0 end
+
+local SWAP = "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('SET', KEYS[1], ARGV[2]) end"
+
+---@param connection redis.connection
+---@param key string
+---@param expected string?
+---@param value string
+---@return boolean
+function driver.cas(connection, key, expected, value)
+  if not expected then return write(connection, "SET", key, value, "NX") == "OK" end
+  return write(connection, "EVAL", SWAP, "1", key, expected, value) == "OK"
+end
+
+return driver

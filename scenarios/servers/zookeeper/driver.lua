@@ -1,0 +1,157 @@
+-- ZooKeeper, over its binary protocol. A key is a znode that is never removed, so its version never repeats. It holds
+-- "=VALUE", nothing if the key is deleted, or the path of an ephemeral znode with the value. A lease is a session.
+local PORT = 2181
+local CREATE, GET, SET, CLOSE = 1, 4, 5, -11
+local NO_NODE, BAD_VERSION, NODE_EXISTS = -101, -103, -110
+local OPEN_ACL = (">i4i4s4s4"):pack(1, 31, "world", "anyone")
+local PERSISTENT, EPHEMERAL_SEQUENTIAL = 0, 3
+local JAR = "/usr/share/java/zookeeper.jar"
+
+local driver = {
+  name = "zookeeper",
+  setup = "sh scenarios/run.sh --server zookeeper",
+  programs = { "java" },
+  mounts = { JAR },
+  version = { "java", "-XX:-UsePerfData", "-cp", JAR, "org.apache.zookeeper.version.VersionInfoMain" },
+  guarantees = { "history", "durability", "store", "lease", "progress", "failover" },
+  cluster = { election = 2*s },
+  poll = 500*ms,
+}
+
+---@alias zookeeper.session { ttl: integer, id: integer?, password: string?, busy_until: number? }
+---@alias zookeeper.connection { member: table, socket: driver.socket }
+
+---@param m table
+---@return table command
+function driver.start(m)
+  local lines = {
+    "dataDir=/data", "clientPort=" .. PORT, "admin.enableServer=false", "minSessionTimeout=1000",
+    "maxSessionTimeout=3600000", "tickTime=" .. math.floor(m.election / 4 / ms), "syncLimit=4", "initLimit=10",
+    "preAllocSize=64", "snapCount=" .. m.snapshot_entries,
+  }
+  for _, peer in ipairs(m.members) do lines[#lines + 1] = ("server.%d=%s:2888:3888"):format(peer.id, peer.address) end
+  write_file("/etc/zoo.cfg", table.concat(lines, "\n"))
+  if not read_file("/data/myid") then write_file("/data/myid", m.id) end
+  return {
+    "java", "-Xmx128m", "-XX:-UsePerfData", "-XX:TieredStopAtLevel=1", "-Dzookeeper.jmx.log4j.disable=true",
+    "-Dorg.slf4j.simpleLogger.log.org.apache.zookeeper.server.NIOServerCnxn=error",
+    "-cp", JAR .. ":/usr/share/java/slf4j-simple.jar", "org.apache.zookeeper.server.quorum.QuorumPeerMain", "/etc/zoo.cfg",
+  }
+end
+
+---@param m table
+---@return boolean? leads nil during an election
+function driver.leader(m)
+  local mode = tcp(m, PORT):send("srvr"):read_all():match("Mode: (%a+)")
+  return mode and mode ~= "follower"
+end
+
+---@param m table
+---@return boolean
+function driver.ready(m) return driver.leader(m) ~= nil end
+
+---@param socket driver.socket
+---@param packet string
+---@return string reply
+local function exchange(socket, packet)
+  return socket:read(((">i4"):unpack(socket:send((">s4"):pack(packet)):read(4))))
+end
+
+---@param socket driver.socket
+---@param operation integer
+---@param format string of the remaining arguments
+---@return string? reply nil if a precondition failed
+local function call(socket, operation, format, ...)
+  local reply = exchange(socket, (">i4i4" .. format):pack(1, operation, ...))
+  local code = (">i4"):unpack(reply, 13)
+  if code == NO_NODE or code == BAD_VERSION or code == NODE_EXISTS then return nil end
+  return code == 0 and reply:sub(17) or fail("error " .. code)
+end
+
+---Opens or resumes a session. The leader validates a resumption, which restarts the timeout.
+---@param m table
+---@param session zookeeper.session
+---@return driver.socket? socket nil if the session has expired
+local function attach(m, session)
+  while (session.busy_until or 0) > now() do sleep(10*ms) end -- A second connection would close the first.
+  session.busy_until = now() + 100*ms
+  local socket = tcp(m, PORT)
+  local hello = (">i4i8i4i8s4B"):pack(0, 0, session.ttl * 1000, session.id or 0, session.password or "", 0)
+  local timeout, id, password = (">i4i8s4"):unpack(exchange(socket, hello), 5)
+  if timeout <= 0 then return nil end
+  session.ttl, session.id, session.password = timeout // 1000, id, password
+  return socket
+end
+
+---@param m table
+---@return zookeeper.connection
+function driver.connect(m) return { member = m, socket = attach(m, { ttl = 60 }) or fail("no session") } end
+
+---@type fun(key: string): string
+local function path_of(key) return "/key-" .. url_encode(key) end
+
+---@type fun(socket: driver.socket, path: string, data: string, mode: integer): string?
+local function create(socket, path, data, mode)
+  return call(socket, CREATE, "s4s4c" .. #OPEN_ACL .. "i4", path, data, OPEN_ACL, mode)
+end
+
+---@type fun(socket: driver.socket, path: string, data: string, version: integer?): string?
+local function set(socket, path, data, version) return call(socket, SET, "s4s4i4", path, data, version or -1) end
+
+---@type fun(socket: driver.socket, path: string, data: string): true
+local function store(socket, path, data)
+  repeat until set(socket, path, data) or create(socket, path, data, PERSISTENT)
+  return true
+end
+
+---@type fun(socket: driver.socket, path: string): string?, integer? the value and the znode's version
+local function read(socket, path)
+  local reply = call(socket, GET, "s4B", path, 0)
+  if not reply then return nil end
+  local data, _, version = (">s4c32i4"):unpack(reply)
+  return data:find("^/") and read(socket, data) or data:match("^=(.*)"), version
+end
+
+---A read is linearizable only after a write of the same session: sync() does not involve a quorum.
+---@type fun(connection: zookeeper.connection, key: string): string?
+function driver.get(connection, key)
+  set(connection.socket, "/", "")
+  return (read(connection.socket, path_of(key)))
+end
+
+---@type fun(connection: zookeeper.connection, key: string, value: string, lease: zookeeper.session?): true
+function driver.put(connection, key, value, lease)
+  if not lease then return store(connection.socket, path_of(key), "=" .. value) end
+  local socket = attach(connection.member, lease) or reject("lease not found")
+  local reply = create(socket, "/leased-", "=" .. value, EPHEMERAL_SEQUENTIAL) or fail("no ephemeral znode")
+  return store(connection.socket, path_of(key), ((">s4"):unpack(reply)))
+end
+
+---@type fun(connection: zookeeper.connection, key: string): true
+function driver.delete(connection, key) return store(connection.socket, path_of(key), "") end
+
+---@type fun(connection: zookeeper.connection, key: string, expected: string?, value: string): boolean
+function driver.cas(connection, key, expected, value)
+  local socket, path = connection.socket, path_of(key)
+  set(socket, "/", "")
+  local found, version = read(socket, path)
+  if found ~= expected then return false end
+  if version then return set(socket, path, "=" .. value, version) ~= nil end
+  return create(socket, path, "=" .. value, PERSISTENT) ~= nil
+end
+
+---@type fun(connection: zookeeper.connection, ttl: integer): zookeeper.session, integer
+function driver.grant(connection, ttl)
+  local session = { ttl = math.min(ttl, 3600) }
+  return attach(connection.member, session) and session or fail("no session"), session.ttl
+end
+
+---@type fun(connection: zookeeper.connection, lease: zookeeper.session): boolean
+function driver.renew(connection, lease) return attach(connection.member, lease) ~= nil end
+
+---@type fun(connection: zookeeper.connection, lease: zookeeper.session): true
+function driver.revoke(connection, lease)
+  return call(attach(connection.member, lease) or reject("lease not found"), CLOSE, "") ~= nil
+end
+
+return driver

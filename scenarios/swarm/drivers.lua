@@ -1,0 +1,126 @@
+-- The default fuzz campaign for servers with a Lua driver. It uses only the operations and faults that the driver
+-- declares, and expects nothing itself: the checkers of the driver's guarantees decide.
+
+if offers("revisions") then return end
+
+local faults = require "faults"
+local subset = require "subset"
+
+-- Each is one step of a client. `value` is unique.
+---@type table<string, fun(client: faultline.client, value: string)>
+local workloads = {}
+
+function workloads.registers(client, value)
+  local key, draw = "register" .. random(3), random(8)
+  if draw == 1 and offers("delete") then
+    client:delete(key)
+  elseif draw <= 4 then
+    client:put(key, value)
+  else
+    client:get(key)
+  end
+end
+
+-- Keys that are never overwritten show every lost write in the final reads.
+function workloads.inserts(client, value)
+  client:put("insert" .. value, value)
+  sleep(random() * E / 2)
+end
+
+function workloads.swaps(client, value)
+  local found = client:get("swap")
+  if found == false then return end
+  local compare = found and { "swap", "value", "=", found } or { "swap", "version", "=", 0 }
+  client:txn { compare = { compare }, success = { { "put", "swap", value } } }
+end
+
+function workloads.leases(client, value)
+  local key, lease = "lease" .. value, client:grant(random(2, 5))
+  if not (lease and client:put(key, value, { lease = lease })) then return end
+  for _ = 1, random(4) do
+    sleep(random() * 2*s)
+    if random(2) == 1 then lease:keepalive() else client:get(key) end
+  end
+  if random(4) == 1 then lease:revoke() end
+end
+
+---@param names string[]
+---@param optional table<string, string> the capability that each further name needs
+---@return string[]
+local function offered(names, optional)
+  for name, capability in pairs(optional) do
+    if offers(capability) then names[#names + 1] = name end
+  end
+  return names
+end
+
+local members = param("members", 0) -- 0: the driver's.
+local world = {
+  cluster = {
+    members = members > 0 and members or nil,
+    snapshot_entries = param("snapshot_entries", choose { 20, 10000 }),
+    thread_delay = param("thread_delay", choose { 0, 1*ms, 10*ms }),
+  },
+  network = { latency = { 0.1*ms, param("latency", choose { 1*ms, 10*ms }) }, loss = 0, reorder = 0 },
+  kinds = subset("faults", offered({ "crash", "stop", "pause", "disk_stall", "slow", "storm", "client" }, {
+    power_off = "power_loss", blackout = "power_loss", skew = "clock_jumps", partition = "replication",
+    isolate = "replication", cut = "replication", hold = "replication", late = "replication",
+  }), 7),
+  ambushes = param("triggered", random(2) == 1),
+  points = {
+    { "before:sync", 10 }, { "after:sync", 10 }, { "after:append", 10 }, { "after:write", 10 }, { "before:rename", 2 },
+    { "after:rename", 2 }, { "after:remove", 2 }, { "role:leader", 1 },
+  },
+}
+local chosen = subset("workloads", offered({ "registers", "inserts" }, { swaps = "cas", leases = "leases" }), 3)
+
+---@param swarm swarm.state
+---@return function undo
+function faults.kinds.blackout(swarm)
+  local restarts = {}
+  for _, m in ipairs(swarm.c:members()) do
+    if m.alive then restarts[#restarts + 1] = faults.kinds.power_off(swarm, m) end
+  end
+  return function()
+    for _, restart in ipairs(restarts) do restart() end
+  end
+end
+
+local step_count = 0
+
+---@param swarm swarm.state
+---@param name string
+---@param m faultline.member
+local function start_client(swarm, name, m)
+  local step = workloads[name] or error("workloads: there is no " .. name)
+  local client = swarm.c:client { endpoints = m, timeout = 3*s, reconnect = 1*s }
+  table.insert(swarm.clients, client)
+  spawn(function()
+    while not swarm.is_over do
+      step_count = step_count + 1
+      step(client, tostring(step_count))
+      sleep(random(3) == 1 and 1*ms or random() * E)
+    end
+  end)
+end
+
+scenario "swarm: server with a driver" {
+  tags = { "swarm" }, seeds = 100, limit = 30*min,
+  cluster = world.cluster, network = world.network,
+  run = function(c)
+    c:await_healthy { within = 60*E }
+    world.cluster.members, world.cluster.election, world.fault_scale = #c, E, E
+    local swarm = faults.begin(c, world, {})
+    for _, name in ipairs(chosen) do
+      for i = 0, math.max(#c, 3) - 1 do start_client(swarm, name, c[i % #c + 1]) end
+    end
+    local stop = now() + param("duration", 12*E)
+    while now() < stop - 3*E do
+      sleep(random() * 2.5*E)
+      faults.strike(swarm)
+    end
+    sleep(math.max(0, stop - now()))
+    swarm.is_over = true
+    faults.heal(swarm)
+  end,
+}

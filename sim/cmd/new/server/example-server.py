@@ -1,0 +1,56 @@
+#!/usr/bin/python3 -IS
+"""example-server.py PORT FOLDER [--no-sync]: a key-value store over HTTP, with one file per key.
+
+--no-sync plants a bug: it acknowledges writes that a power loss can undo.
+"""
+import binascii
+import os
+import socket
+import sys
+
+
+def sync(path: bytes) -> None:
+    if "--no-sync" not in sys.argv:
+        descriptor = os.open(path, os.O_RDONLY)
+        os.fsync(descriptor)
+        os.close(descriptor)
+
+
+def apply(method: bytes, name: bytes, expected: bytes | None, body: bytes) -> tuple[int, bytes]:
+    value = None
+    if os.path.exists(name):
+        with open(name, "rb") as source:
+            value = source.read()
+    if method == b"GET":
+        return (404, b"") if value is None else (200, value)
+    if expected not in (None, b"-" if value is None else binascii.b2a_base64(value, newline=False)):
+        return 412, b""
+    if method == b"PUT":
+        with open(b".new", "wb") as file:
+            file.write(body)
+        sync(b".new")
+        os.rename(b".new", name)
+    elif value is not None:
+        os.remove(name)
+    sync(b".")
+    return 200, b""
+
+
+def serve(client: socket.socket) -> None:
+    client.settimeout(1)
+    with client, client.makefile("rb") as stream:
+        method, path, _ = stream.readline().split()
+        headers = dict(line[:-2].split(b": ", 1) for line in iter(stream.readline, b"\r\n"))
+        body = stream.read(int(headers[b"Content-Length"]))
+        status, value = apply(method, os.path.basename(path), headers.get(b"Expected"), body)
+        client.sendall(b"HTTP/1.1 %d \r\nContent-Length: %d\r\n\r\n%s" % (status, len(value), value))
+
+
+os.chdir(sys.argv[2])
+sync(b".")  # A crash may have left a rename unsynced, which reads would expose.
+listener = socket.create_server(("", int(sys.argv[1])))
+while True:
+    try:
+        serve(listener.accept()[0])
+    except (OSError, ValueError) as error:
+        print("request failed:", error, flush=True)

@@ -1,0 +1,120 @@
+/* `faultline server`: tests a driver, or generates one. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "sim/campaign/arguments.h"
+#include "sim/campaign/command_line.h"
+#include "sim/campaign/memory.h"
+#include "sim/campaign/print.h"
+#include "sim/cmd/cmd.h"
+#include "sim/cmd/embedded.h"
+#include "sim/cmd/plan.h"
+#include "sim/cmd/server_checks.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+struct request {
+    struct cmd_plan plan; /* First, for the shared setters. */
+    bool is_new;
+};
+
+static bool set_new(void *target, const char *value)
+{
+    (void)value;
+    ((struct request *)target)->is_new = true;
+    return true;
+}
+
+static const struct campaign_argument known[] = {
+    {"--new", NULL, "write a working driver and its example server (default: ./driver.lua)", set_new, NULL},
+    {"--seeds", "N", "run each check on seeds 1 to N, or A..B (default: 1)", cmd_plan_set_seeds,
+     "a positive number, or A..B with A <= B"},
+    {"--server-binary", "[NAME=]PATH", "replace the server's program, or the driver's program NAME",
+     cmd_plan_set_server_binary, "a path or NAME=PATH, at most 8 times"},
+    {"--server-args", "TEXT", "extra command-line arguments for every member", cmd_plan_set_server_args,
+     "text"},
+};
+
+static bool create(const char *path, const char *embedded)
+{
+    struct base_bytes text = cmd_embedded(embedded);
+    FILE *file = fopen(path, "wx");
+    bool is_written = file && fwrite(text.data, text.size, 1, file) == 1;
+    if (!file || fclose(file) != 0 || !is_written) {
+        fprintf(stderr, "faultline server: --new: %s: %s\n", path, strerror(errno));
+        return false;
+    }
+    printf("created %s\n", path);
+    return true;
+}
+
+/* `place` is a Lua file or a folder. An existing example server is kept. */
+static int generate(const char *place)
+{
+    char driver[CMD_FOLDER_MAX];
+    char example[CMD_FOLDER_MAX + 32];
+    const char *dot = strrchr(place, '.');
+    const char *rest = dot && strcmp(dot, ".lua") == 0 ? "" : "/driver.lua";
+    if (place[0] == '\0' || (size_t)snprintf(driver, sizeof driver, "%s%s", place, rest) >= sizeof driver) {
+        fprintf(stderr, "faultline server: --new: expected a path of 1 to 1000 bytes\n");
+        return CMD_WRONG;
+    }
+    int folder_size = 0;
+    for (char *slash = strchr(driver, '/'); slash; slash = strchr(slash + 1, '/')) {
+        *slash = '\0';
+        (void)mkdir(driver, 0777);
+        *slash = '/';
+        folder_size = (int)(slash - driver) + 1;
+    }
+    (void)snprintf(example, sizeof example, "%.*sexample-server.py", folder_size, driver);
+    if (!create(driver, "new/server/driver.lua") ||
+        (access(example, F_OK) != 0 &&
+         (!create(example, "new/server/example-server.py") || chmod(example, 0755) != 0))) {
+        return CMD_WRONG;
+    }
+    fputs("test it with: ", stdout);
+    campaign_print_program(stdout);
+    fputs(" server ", stdout);
+    campaign_print_quoted(stdout, driver);
+    putchar('\n');
+    return CMD_HELD;
+}
+
+static int act(struct request *request, const struct campaign_arguments *arguments)
+{
+    struct campaign_plan_options *plan = &request->plan.options;
+    if (request->is_new && arguments->word_count <= 1) {
+        return generate(arguments->word_count == 1 ? arguments->words[0] : "driver.lua");
+    }
+    if (arguments->word_count != 1) {
+        fprintf(stderr, "faultline server: found %s, expected one: DRIVER.lua or a server's name\n",
+                arguments->word_count == 0 ? "no driver" : "several drivers");
+        return CMD_WRONG;
+    }
+    plan->server = arguments->words[0];
+    if (!plan->has_seeds) {
+        plan->seed_first = plan->seed_last = 1;
+    }
+    return cmd_plan_use_core(&request->plan, "server") ? cmd_server_checks_run(plan) : CMD_WRONG;
+}
+
+int cmd_server(int argc, char **argv)
+{
+    struct request request = {0};
+    struct campaign_arguments arguments = {.command = "server",
+                                           .usage = "DRIVER.lua|NAME [options], or --new [FILE.lua|FOLDER]",
+                                           .known = known,
+                                           .known_count = sizeof known / sizeof known[0],
+                                           .words = campaign_alloc((size_t)argc * sizeof(char *)),
+                                           .target = &request};
+    int status = campaign_arguments_read(&arguments, argc - 1, argv + 1, stderr) ? CMD_HELD : CMD_WRONG;
+    if (status == CMD_HELD && arguments.wants_help) {
+        campaign_arguments_help(&arguments, stdout);
+    } else if (status == CMD_HELD) {
+        status = act(&request, &arguments);
+    }
+    free(arguments.words);
+    return status;
+}

@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/cmd/server_checks.h"
+
+#include "sim/campaign/checkers.h"
+#include "sim/campaign/print.h"
+#include "sim/cmd/cmd.h"
+#include "sim/cmd/find.h"
+#include "sim/server/arguments.h"
+#include "sim/server/server.h"
+
+#include <inttypes.h>
+
+enum { LOG_LINES = 12 };
+
+struct suite {
+    const struct campaign_plan_options *plan;
+    struct script_file *file;
+    struct script_worlds *worlds;
+    struct server_arguments unsupported;
+    char log[LOG_LINES][240]; /* A ring of the current run's last lines. */
+    uint64_t line_count;
+    uint32_t repeat_count;
+    bool has_diverged;
+};
+
+static void on_log(void *context, const char *machine, const char *line)
+{
+    struct suite *suite = context;
+    (void)snprintf(suite->log[suite->line_count++ % LOG_LINES], sizeof suite->log[0], "%s | %s", machine,
+                   line);
+}
+
+static void on_unsupported(void *context, const char *request)
+{
+    struct server_arguments *seen = &((struct suite *)context)->unsupported;
+    for (uint32_t i = 0; i < seen->count; i++) {
+        if (strcmp(seen->items[i], request) == 0) {
+            return;
+        }
+    }
+    server_arguments_add(seen, "%s", request);
+}
+
+static void print_failure(const struct suite *suite, const struct script_scenario *check, uint64_t seed,
+                          const struct script_outcome *outcome)
+{
+    printf("FAILS  %s\n       %s\n", check->name,
+           outcome->verdict == SCRIPT_VIOLATED ? outcome->violation.sentence : outcome->error);
+    for (uint64_t i = suite->line_count > LOG_LINES ? suite->line_count - LOG_LINES : 0;
+         i < suite->line_count; i++) {
+        printf("         %s\n", suite->log[i % LOG_LINES]);
+    }
+    printf("       hint: %s\n       replay: ", check->note);
+    campaign_print_replay(stdout, suite->plan, check, seed);
+    puts(" -v");
+}
+
+/* Runs the seed twice. Prints a line unless the check holds. */
+static enum script_verdict run_seed(struct suite *suite, const struct script_scenario *check, uint64_t seed)
+{
+    const struct script_run_options options = {.seed = seed};
+    struct script_outcome outcomes[2] = {0};
+    suite->line_count = 0;
+    script_run(suite->file, check->number, &options, &suite->worlds, &outcomes[0]);
+    enum script_verdict verdict = outcomes[0].verdict;
+    if (verdict == SCRIPT_INAPPLICABLE) {
+        const char *need = strstr(outcomes[0].error, "needs ");
+        printf("skip   %s: %s\n", check->name, need ? need : outcomes[0].error);
+    } else if (verdict != SCRIPT_HELD) {
+        print_failure(suite, check, seed, &outcomes[0]);
+    }
+    if (verdict == SCRIPT_HELD || verdict == SCRIPT_VIOLATED) {
+        script_run(suite->file, check->number, &options, &suite->worlds, &outcomes[1]);
+        suite->repeat_count++;
+        suite->has_diverged = strcmp(outcomes[0].digest, outcomes[1].digest) != 0;
+    }
+    if (suite->has_diverged) {
+        printf("FAILS  determinism: two runs of \"%s\" with seed %" PRIu64 " differ\n", check->name, seed);
+        cmd_server_explain_divergence(suite->file, check->number, seed);
+        verdict = SCRIPT_VIOLATED;
+    }
+    script_outcome_release(&outcomes[0]);
+    script_outcome_release(&outcomes[1]);
+    return verdict;
+}
+
+/* Stops at the first failure, because each check builds on those before it. */
+static int run_checks(struct suite *suite)
+{
+    for (uint32_t i = 0; i < script_count(suite->file); i++) {
+        const struct script_scenario *check = script_get(suite->file, i);
+        enum script_verdict verdict;
+        uint64_t seed = suite->plan->seed_first;
+        (void)fflush(stdout);
+        do {
+            verdict = run_seed(suite, check, seed);
+        } while (verdict == SCRIPT_HELD && seed++ < suite->plan->seed_last);
+        if (verdict == SCRIPT_HELD) {
+            printf("ok     %s\n", check->name);
+        } else if (verdict != SCRIPT_INAPPLICABLE) {
+            return verdict == SCRIPT_WRONG ? CMD_WRONG : CMD_VIOLATED;
+        }
+    }
+    return CMD_HELD;
+}
+
+static void print_summary(const struct suite *suite)
+{
+    const struct server_arguments *calls = &suite->unsupported;
+    printf("unsupported system calls: %s", calls->count == 0 ? "none" : "");
+    for (uint32_t i = 0; i < calls->count; i++) {
+        printf("%s\"%s\"", i > 0 ? ", " : "", calls->items[i]);
+    }
+    puts(calls->count == 0
+             ? ""
+             : "\n       A failure after one of these is not judged. Configure the server to avoid them,\n"
+               "       or, if it copes without them, list them in the driver's optional_calls.");
+    if (suite->repeat_count > 0 && !suite->has_diverged) {
+        printf("nondeterminism: none in %" PRIu32 " repeated run%s\n", suite->repeat_count,
+               suite->repeat_count == 1 ? "" : "s");
+    }
+}
+
+int cmd_server_checks_run(const struct campaign_plan_options *plan)
+{
+    char error[SCRIPT_TEXT_MAX];
+    char names[CAMPAIGN_CHECKERS_TEXT_MAX];
+    struct suite suite = {.plan = plan};
+    const struct server_observer observer = {.context = &suite, .log = on_log, .unsupported = on_unsupported};
+    suite.file = script_open_for(plan->target, cmd_find_scenarios("servers/checks.lua"), NULL, 0, error);
+    if (!suite.file) {
+        fprintf(stderr, "faultline server: %s\n", error);
+        return CMD_WRONG;
+    }
+    printf("%s; checkers: %s\n", plan->target->name,
+           campaign_checkers_names(sim_target_checkers(plan->target).running, names));
+    server_observe(plan->target, &observer);
+    int status = run_checks(&suite);
+    print_summary(&suite);
+    script_worlds_free(suite.worlds);
+    server_observe(plan->target, NULL);
+    script_close(suite.file);
+    server_arguments_release(&suite.unsupported);
+    return status;
+}

@@ -1,0 +1,14 @@
+/* The checks of `faultline server`, which are the scenarios of scenarios/servers/checks.lua. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CMD_SERVER_CHECKS_H
+#define SIM_CMD_SERVER_CHECKS_H
+
+#include "sim/campaign/plan.h"
+
+/* Tests the plan's server on the plan's seeds, and prints one line per check. Returns an exit status. */
+int cmd_server_checks_run(const struct campaign_plan_options *plan);
+/* Runs a seed twice more, then prints where the runs diverge and what may cause it. Removes the
+ * target's observer. */
+void cmd_server_explain_divergence(const struct script_file *file, uint32_t number, uint64_t seed);
+
+#endif

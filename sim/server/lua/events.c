@@ -1,0 +1,256 @@
+/* Turns the server target's callbacks into events for runtime.lua. Events wait in a queue for a step
+ * of their own, so Lua never runs inside a kernel, a scenario's callback or itself. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/lua/lua_driver.h"
+
+#include "core/raft/id_set.h"
+#include "sim/base/memory.h"
+
+#include <stdlib.h>
+
+struct driver_event {
+    struct driver_event *next;
+    struct driver_scope *scope;
+    const char *kind;
+    lua_Integer id;
+    struct wire_message *request; /* Owned, or NULL. */
+    size_t size;
+    uint8_t bytes[];
+};
+
+/* In server_node.driver_state. */
+struct driver_member {
+    struct driver_scope *scope;
+};
+
+static const char last_kind[] = "end"; /* The last event of a scope. */
+
+static void free_scope(struct driver_scope *scope)
+{
+    struct driver_scope **at = &scope->run->scopes;
+    while (*at != scope) {
+        at = &(*at)->next;
+    }
+    *at = scope->next;
+    free(scope);
+}
+
+static int dispatch(lua_State *lua)
+{
+    const struct driver_event *event = lua_touserdata(lua, 1);
+    (void)lua_rawgetp(lua, LUA_REGISTRYINDEX, event->scope->run);
+    (void)lua_pushstring(lua, event->kind);
+    lua_pushinteger(lua, event->scope->id);
+    lua_pushinteger(lua, event->id);
+    if (event->request) {
+        driver_push_request(lua, &event->request->request);
+    } else {
+        driver_push_bytes(lua, (struct base_bytes){event->bytes, event->size});
+    }
+    lua_call(lua, 4, 0);
+    return 0;
+}
+
+static void handle(struct driver_run *run, struct driver_event *event)
+{
+    char error[SCRIPT_TEXT_MAX];
+    run->current = event->scope;
+    if (!driver_call(run->state, dispatch, event, error)) {
+        bool is_late = run->state->is_doomed && run->state->doom == SCRIPT_UNJUDGED;
+        sim_world_halt(run->world, is_late ? SIM_HALT_UNJUDGED : SIM_HALT_USAGE, "%s", error);
+    }
+    lua_pop(run->state->lua, 1);
+}
+
+/* Without a Lua state it only frees the events. */
+static void drain(void *context)
+{
+    struct driver_run *run = context;
+    while (run->events) {
+        struct driver_event *event = run->events;
+        bool is_last = event->kind == last_kind;
+        if (run->state && run->world->halt == SIM_HALT_NONE && (is_last || !event->scope->is_closed)) {
+            handle(run, event);
+        }
+        if (is_last) {
+            free_scope(event->scope);
+        }
+        run->events = event->next;
+        free(event->request);
+        free(event);
+    }
+    run->last_event = NULL;
+}
+
+void driver_post(struct driver_scope *scope, const char *kind, lua_Integer id, struct base_bytes bytes)
+{
+    struct driver_run *run = scope->run;
+    struct driver_event *event = sim_allocate(sizeof *event + bytes.size);
+    *event = (struct driver_event){.scope = scope, .kind = kind, .id = id, .size = bytes.size};
+    if (bytes.size > 0) {
+        memcpy(event->bytes, bytes.data, bytes.size);
+    }
+    if (run->last_event) {
+        run->last_event->next = event;
+    } else {
+        run->events = event;
+        run->timer = sim_world_at(run->world, run->world->now_ns, drain, run);
+    }
+    run->last_event = event;
+}
+
+static struct driver_run *run_of(const struct server_node *node)
+{
+    struct server_run *outer = node->world->target_state;
+    char error[SCRIPT_TEXT_MAX];
+    if (!outer->driver_state) {
+        struct driver_run *run = sim_allocate(sizeof *run);
+        outer->driver_state = run;
+        run->world = node->world;
+        run->file = node->server->driver_state;
+        run->state = driver_state_new(run->file, run->world->seed, "runtime", driver_natives, run, error);
+        if (run->state) {
+            lua_rawsetp(run->state->lua, LUA_REGISTRYINDEX, run);
+        } else {
+            sim_world_halt(run->world, SIM_HALT_USAGE, "%s", error);
+        }
+    }
+    return outer->driver_state;
+}
+
+static struct driver_scope *open_scope(struct server_node *node, const char *kind, uint32_t member)
+{
+    struct driver_run *run = run_of(node);
+    struct driver_scope *scope = sim_allocate(sizeof *scope);
+    *scope = (struct driver_scope){.next = run->scopes, .run = run, .node = node, .id = ++run->last_id};
+    run->scopes = scope;
+    driver_post(scope, kind, member, (struct base_bytes){0});
+    return scope;
+}
+
+static void close_scope(struct driver_scope *scope)
+{
+    driver_close_handles(scope);
+    scope->is_closed = true;
+    driver_post(scope, last_kind, 0, (struct base_bytes){0});
+}
+
+static void start_member(struct server_node *node)
+{
+    struct driver_member *member = node->driver_state;
+    struct raft_conf_state configuration = {0};
+    if (node->machine->address != 0) {
+        sim_world_halt(node->world, SIM_HALT_INAPPLICABLE, "needs m:move, which drivers do not offer");
+    }
+    for (raft_id id = 1; id <= node->world->member_count; id++) {
+        (void)raft_id_set_add(&configuration.voters, id);
+    }
+    server_saw_identity(node, DRIVER_CLUSTER_ID, node->machine->number);
+    server_saw_configuration(node, &configuration);
+    member->scope = open_scope(node, "start", node->machine->number);
+    member->scope->binary = node->next.binary;
+    node->next.binary = NULL;
+}
+
+static void end_member(struct server_node *node)
+{
+    struct driver_member *member = node->driver_state;
+    if (!member->scope) {
+        return;
+    }
+    close_scope(member->scope);
+    member->scope = NULL;
+    for (struct driver_scope *scope = run_of(node)->scopes; scope; scope = scope->next) {
+        if (!scope->is_closed && scope->session.address == node->address) {
+            driver_post(scope, "member_ended", 0, (struct base_bytes){0});
+        }
+    }
+}
+
+/* Exit statuses after SIGTERM vary: the JVM's is 143, and some servers use 1. */
+static void explain_exit(const struct server_node *node, char *out, size_t size)
+{
+    const struct driver_run *run = run_of(node);
+    if (node->exit_signal != 0) {
+        return;
+    }
+    if (node->machine->is_leaving) {
+        (void)snprintf(out, size, "stopped");
+    } else if (!run->was_ready && node->machine->life == 1 && !node->machine->is_harmed &&
+               !server_unsupported(node)) {
+        sim_world_halt(node->world, SIM_HALT_USAGE,
+                       "%s: start: %s exited with status %d before any member was ready%s. Last output: %s",
+                       run->file->sources.items[0].path, node->machine->name, node->exit_status,
+                       node->exit_status == 0 ? " (a server must stay in the foreground)" : "",
+                       node->last_line[0] ? node->last_line : "none");
+    }
+}
+
+static struct server_session *open_session(const struct server_session *settings)
+{
+    uint32_t member = server_machine_at(settings->node->world, settings->address);
+    struct driver_scope *scope = open_scope(settings->node, "session", member);
+    scope->session = *settings;
+    return &scope->session;
+}
+
+static void send_message(struct server_session *session, const struct wire_message *message)
+{
+    struct driver_scope *scope = (struct driver_scope *)session;
+    if (message->kind == WIRE_PING) {
+        session->deliver(session->context, &(struct wire_message){.kind = WIRE_PONG});
+        return;
+    }
+    driver_post(scope, "request", (lua_Integer)session->timeout_ns, (struct base_bytes){0});
+    scope->run->last_event->request = wire_flatten(message, sim_allocate(wire_flat_size(message)));
+}
+
+static void close_session(struct server_session *session)
+{
+    close_scope((struct driver_scope *)session);
+}
+
+static void complete_tool(struct server_node *node, struct server_command *command)
+{
+    driver_add_environment(node->server->driver_state, command);
+}
+
+static void conclude(struct sim_world *world)
+{
+    const struct driver_run *run = ((const struct server_run *)world->target_state)->driver_state;
+    if (run && !run->was_ready && run->not_ready[0] != '\0' && check_first(world->check) &&
+        check_first(world->check)->judge != CHECK_ASSERTION) {
+        sim_world_halt(world, SIM_HALT_UNJUDGED, "%s: no member ever became ready: %s",
+                       run->file->sources.items[0].path, run->not_ready);
+    }
+}
+
+static void end_run(struct sim_world *world)
+{
+    struct driver_run *run = ((struct server_run *)world->target_state)->driver_state;
+    if (!run) {
+        return;
+    }
+    if (run->events) {
+        sim_world_cancel(world, run->timer);
+    }
+    script_state_free(run->state);
+    run->state = NULL;
+    drain(run);
+    free(run);
+}
+
+void driver_bind(struct server_driver *table)
+{
+    table->member_size = sizeof(struct driver_member);
+    table->start = start_member;
+    table->tool = complete_tool;
+    table->explain_exit = explain_exit;
+    table->ended = end_member;
+    table->release = end_member;
+    table->open = open_session;
+    table->send = send_message;
+    table->close = close_session;
+    table->conclude = conclude;
+    table->end_run = end_run;
+}

@@ -1,0 +1,238 @@
+/* Finds the programs and folders that a driver names, and decides where machines see them. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _XOPEN_SOURCE 700
+#include "sim/server/lua/lua_driver.h"
+
+#include <dirent.h>
+#include <glob.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+static void mount(const struct driver_file *file, const char *path, const char *host_path)
+{
+    server_arguments_add(&file->server->binaries.mounts, "%s", path);
+    server_arguments_add(&file->server->binaries.mounts, "%s", host_path);
+}
+
+/* The rest of `path`, if it is `folder` or lies below it. */
+static const char *below(const char *path, const char *folder)
+{
+    size_t length = strcmp(folder, "/") == 0 ? 0 : strlen(folder);
+    return strncmp(path, folder, length) == 0 && strchr("/", path[length]) ? path + length : NULL;
+}
+
+void driver_mount_system(struct driver_file *file)
+{
+    static const char *const patterns[] = {"/usr", "/bin", "/sbin", "/etc/alternatives", "/etc/java*"};
+    struct server_binaries *binaries = &file->server->binaries;
+    char path[SERVER_PATH_MAX];
+    char real[SERVER_PATH_MAX];
+    for (size_t i = 0; i < sizeof patterns / sizeof patterns[0]; i++) {
+        glob_t found = {0};
+        (void)glob(patterns[i], 0, NULL, &found);
+        for (size_t j = 0; j < found.gl_pathc; j++) {
+            mount(file, found.gl_pathv[j], found.gl_pathv[j]);
+        }
+        globfree(&found);
+    }
+    binaries->first_executable_mount = binaries->mounts.count;
+    if (server_find_unpacked(file->name, "", path) && realpath(path, real)) {
+        mount(file, "/", real);
+    }
+}
+
+/* Finds the host file that machines see at `path`. */
+static bool find_mounted(const struct driver_file *file, uint32_t first, const char *path,
+                         char out[SERVER_PATH_MAX])
+{
+    const struct server_arguments *mounts = &file->server->binaries.mounts;
+    for (uint32_t i = mounts->count; i > first; i -= 2) {
+        const char *rest = below(path, mounts->items[i - 2]);
+        if (rest && snprintf(out, SERVER_PATH_MAX, "%s%s", mounts->items[i - 1], rest) < SERVER_PATH_MAX &&
+            access(out, F_OK) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A relative path starts at the driver's folder. */
+static bool find_path(const struct driver_file *file, const char *path, char out[SERVER_PATH_MAX])
+{
+    const char *driver = file->sources.items[0].path;
+    const char *slash = strrchr(driver, '/');
+    int length = slash && path[0] != '/' ? (int)(slash - driver) + 1 : 0;
+    return snprintf(out, SERVER_PATH_MAX, "%.*s%s", length, driver, path) < SERVER_PATH_MAX &&
+           access(out, F_OK) == 0;
+}
+
+static bool find_in_folders(const struct driver_file *file, uint32_t first, const char *name,
+                            char out[SERVER_PATH_MAX])
+{
+    static const char *const folders[] = {"/usr/local/bin", "/usr/bin", "/usr/sbin", "/bin", "/sbin"};
+    for (size_t i = 0; i < sizeof folders / sizeof folders[0]; i++) {
+        char path[SERVER_PATH_MAX];
+        (void)snprintf(path, sizeof path, "%s/%.255s", folders[i], name);
+        if (find_mounted(file, first, path, out)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* PATH comes last, because it often starts with the shims of a version manager. */
+static bool find_program(const struct driver_file *file, const char *word, char out[SERVER_PATH_MAX])
+{
+    if (strchr(word, '/')) {
+        return (word[0] == '/' && find_mounted(file, 0, word, out)) || find_path(file, word, out);
+    }
+    return find_in_folders(file, file->server->binaries.first_executable_mount, word, out) ||
+           find_in_folders(file, 0, word, out) || server_find_on_path(word, out);
+}
+
+static void hash_tree(struct driver_file *file, const char *path)
+{
+    struct stat facts;
+    struct dirent **entries = NULL;
+    char text[SERVER_PATH_MAX];
+    if (lstat(path, &facts) != 0) {
+        return;
+    }
+    if (S_ISREG(facts.st_mode) && server_hash_file(path, text)) {
+        base_sha256_put(&file->sha, base_bytes_of(text));
+    }
+    int count = S_ISDIR(facts.st_mode) ? scandir(path, &entries, NULL, alphasort) : 0;
+    for (int i = 0; i < count; i++) {
+        const char *name = entries[i]->d_name;
+        if (name[0] != '.' && snprintf(text, sizeof text, "%s/%s", path, name) < SERVER_PATH_MAX) {
+            base_sha256_put(&file->sha, base_bytes_of(name));
+            hash_tree(file, text);
+        }
+        free(entries[i]);
+    }
+    free(entries);
+}
+
+static bool is_folder(const char *path)
+{
+    struct stat facts;
+    return stat(path, &facts) == 0 && S_ISDIR(facts.st_mode);
+}
+
+/* System folders are too large to hash, and results may be written into the current one. */
+static bool is_hashed(const char *word, const char *real)
+{
+    char current[SERVER_PATH_MAX];
+    return !is_folder(real) || (word[0] != '/' && strspn(word, "./") < strlen(word) &&
+                                !(getcwd(current, sizeof current) && below(current, real)));
+}
+
+/* native.add_mount(path, host path) returns whether the host has the file. */
+int driver_add_mount(lua_State *lua)
+{
+    struct driver_file *file = driver_context(lua);
+    const char *word = luaL_checkstring(lua, 2);
+    char path[SERVER_PATH_MAX];
+    char real[SERVER_PATH_MAX];
+    bool is_packaged = word[0] == '/' && find_mounted(file, 0, word, path);
+    bool is_found = (is_packaged && !is_folder(path)) || find_path(file, word, path) ||
+                    (is_packaged && find_mounted(file, 0, word, path));
+    is_found = is_found && realpath(path, real);
+    if (is_found) {
+        mount(file, luaL_checkstring(lua, 1), real);
+        if (is_hashed(word, real)) {
+            hash_tree(file, real);
+        }
+    }
+    lua_pushboolean(lua, is_found);
+    return 1;
+}
+
+/* native.add_program(name, as declared) returns the file's first bytes, or nil and a cause, which is
+ * nil if there is no such file. A --server-binary of that name takes precedence. */
+int driver_add_program(lua_State *lua)
+{
+    struct driver_file *file = driver_context(lua);
+    struct server_binaries *binaries = &file->server->binaries;
+    const char *name = luaL_checkstring(lua, 1);
+    const char *word = luaL_checkstring(lua, 2);
+    char path[SERVER_PATH_MAX];
+    char error[SERVER_ERROR_MAX];
+    if (!server_binary_named(binaries, name)) {
+        if (!find_program(file, word, path)) {
+            return 0;
+        }
+        if (!server_binaries_add(binaries, &file->table, name, path, error)) {
+            lua_pushnil(lua);
+            (void)lua_pushlstring(lua, error, strcspn(error, "\n"));
+            return 2;
+        }
+    }
+    const struct server_binary *binary = server_binary_named(binaries, name);
+    if (word[0] == '/' && !find_mounted(file, 0, word, path)) {
+        mount(file, word, binary->host_path);
+    }
+    char head[SERVER_HEAD_MAX];
+    server_read_head(binary->host_path, head);
+    (void)lua_pushstring(lua, head);
+    return 1;
+}
+
+/* Runtimes find their libraries relative to the executable, so a program inside a mount stays there. */
+static void place_program(struct driver_file *file, struct server_binary *binary, uint32_t mount_count)
+{
+    const struct server_arguments *mounts = &file->server->binaries.mounts;
+    for (uint32_t i = 0; i < mount_count; i += 2) {
+        const char *rest = below(binary->host_path, mounts->items[i + 1]);
+        const char *folder = strcmp(mounts->items[i], "/") == 0 ? "" : mounts->items[i];
+        char path[sizeof binary->path];
+        char seen[SERVER_PATH_MAX];
+        if (rest && (size_t)snprintf(path, sizeof path, "%s%s", folder, rest) < sizeof path &&
+            find_mounted(file, 0, path, seen) && strcmp(seen, binary->host_path) == 0) {
+            memcpy(binary->path, path, sizeof path);
+        }
+    }
+    mount(file, binary->path, binary->host_path);
+    if (below(binary->path, "/usr/bin") || below(binary->path, "/usr/sbin")) {
+        mount(file, binary->path + strlen("/usr"), binary->host_path);
+    } else if (!below(binary->path, "/opt/bin")) {
+        server_arguments_add(&file->search_path, "%.*s", (int)(strrchr(binary->path, '/') - binary->path),
+                             binary->path);
+    }
+}
+
+void driver_place_programs(struct driver_file *file)
+{
+    struct server_binaries *binaries = &file->server->binaries;
+    uint32_t mount_count = binaries->mounts.count;
+    for (uint32_t i = 0; i < binaries->count; i++) {
+        place_program(file, &binaries->items[i], mount_count);
+        hash_tree(file, binaries->items[i].host_path);
+    }
+}
+
+static void add_default(struct server_arguments *environment, const char *setting)
+{
+    for (uint32_t i = 0; i < environment->count; i++) {
+        if (strncmp(environment->items[i], setting, strcspn(setting, "=") + 1) == 0) {
+            return;
+        }
+    }
+    server_arguments_add(environment, "%s", setting);
+}
+
+void driver_add_environment(const struct driver_file *file, struct server_command *command)
+{
+    struct base_buffer path = {.allocator = &server_memory};
+    server_buffer_add(&path, base_bytes_of("PATH=/opt/bin:"));
+    for (uint32_t i = 0; i < file->search_path.count; i++) {
+        server_buffer_add(&path, base_bytes_of(file->search_path.items[i]));
+        base_put_u8(&path, ':');
+    }
+    server_buffer_add(&path, base_bytes_of("/usr/bin:/usr/sbin"));
+    base_put_u8(&path, '\0');
+    add_default(&command->environment, (const char *)path.data);
+    add_default(&command->environment, "HOME=/tmp");
+    base_buffer_release(&path);
+}

@@ -1,0 +1,95 @@
+/* Drivers written in Lua. scenarios/manual/drivers.md is the contract, and ../README.md the design. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SERVER_LUA_LUA_DRIVER_H
+#define SIM_SERVER_LUA_LUA_DRIVER_H
+
+#include "sim/script/state.h"
+#include "sim/server/state.h"
+
+enum { DRIVER_CLUSTER_ID = 1 };
+
+/* A driver file and the host files that it names, in server.driver_state. */
+struct driver_file {
+    struct server_driver table;
+    struct server *server;
+    struct script_sources sources;
+    char name[32];
+    char program[64];
+    struct base_sha256 sha;              /* Of the sources, tools and mounted files. */
+    struct server_arguments search_path; /* Folders, for PATH. */
+};
+
+/* A member's incarnation or a client's session. It owns sockets, timers and programs. */
+struct driver_scope {
+    struct server_session session; /* Zero for a member. */
+    struct driver_scope *next;
+    struct driver_run *run;
+    struct server_node *node;
+    const struct server_binary *binary; /* What a member runs. */
+    struct driver_handle *handles;
+    lua_Integer id;
+    bool is_closed;
+};
+
+/* In server_run.driver_state. */
+struct driver_run {
+    struct sim_world *world;
+    struct driver_file *file;
+    struct script_state *state;
+    struct driver_scope *scopes;
+    struct driver_scope *current; /* Whose event Lua is handling. */
+    struct driver_event *events, *last_event;
+    uint64_t timer;
+    lua_Integer last_id;
+    bool was_ready;      /* Any member, ever. */
+    char not_ready[200]; /* Why the last readiness check failed. */
+};
+
+/* Generated from this folder's Lua files. */
+extern const struct driver_module {
+    const char *name;
+    const unsigned char *text;
+} driver_modules[];
+
+/* sandbox.c: runs the driver file in a new state, then passes its table to the module `user`, which
+ * may call `natives`. Leaves the result on the state's stack. Returns NULL with `error` set. */
+struct script_state *driver_state_new(struct driver_file *file, uint64_t seed, const char *user,
+                                      const luaL_Reg *natives, void *context, char error[SCRIPT_TEXT_MAX]);
+/* The `context`, inside a native function. */
+void *driver_context(lua_State *lua);
+/* Calls `function` with `argument` as light userdata, and leaves one result. */
+bool driver_call(struct script_state *state, lua_CFunction function, void *argument,
+                 char error[SCRIPT_TEXT_MAX]);
+struct base_bytes driver_bytes(lua_State *lua, int index);
+void driver_push_bytes(lua_State *lua, struct base_bytes bytes);
+/* Reads a checked {arguments=, environment=, directory=}, whose program must exist. */
+void driver_read_command(lua_State *lua, int index, const struct driver_file *file,
+                         struct server_command *out);
+
+/* json.c */
+int driver_json_encode(lua_State *lua);
+int driver_json_decode(lua_State *lua);
+
+/* host_files.c: natives that run once, when the driver is opened. */
+void driver_mount_system(struct driver_file *file);
+int driver_add_mount(lua_State *lua);
+int driver_add_program(lua_State *lua);
+/* Gives every binary its path on the simulated machines. */
+void driver_place_programs(struct driver_file *file);
+/* Sets PATH and HOME, unless the command has them. */
+void driver_add_environment(const struct driver_file *file, struct server_command *command);
+
+/* events.c */
+void driver_bind(struct server_driver *table);
+/* Queues an event for runtime.lua. The bytes are copied. */
+void driver_post(struct driver_scope *scope, const char *kind, lua_Integer id, struct base_bytes bytes);
+
+/* natives.c: what tasks do in the simulation. */
+extern const luaL_Reg driver_natives[];
+void driver_close_handles(struct driver_scope *scope);
+
+/* requests.c */
+void driver_push_request(lua_State *lua, const struct wire_request *request);
+int driver_reply(lua_State *lua);
+
+#endif

@@ -1,0 +1,300 @@
+/* What a driver's tasks do in the simulation. Each call acts for the scope of the current event. The
+ * embedded Lua modules have checked the arguments. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/lua/lua_driver.h"
+
+#include "sim/base/memory.h"
+
+#include <stdlib.h>
+
+/* A socket, a timer or a program. */
+struct driver_handle {
+    struct driver_handle *next;
+    struct driver_scope *scope;
+    lua_Integer id;
+    struct linux_connection *connection;
+    uint64_t timer;
+    int pid;
+};
+
+static struct driver_scope *scope_of(lua_State *lua)
+{
+    return ((const struct driver_run *)driver_context(lua))->current;
+}
+
+/* Pushes the id. Returns NULL if a scenario's callback has ended the scope during this event. */
+static struct driver_handle *new_handle(lua_State *lua)
+{
+    struct driver_scope *scope = scope_of(lua);
+    lua_pushinteger(lua, ++scope->run->last_id);
+    if (scope->is_closed) {
+        return NULL;
+    }
+    struct driver_handle *handle = sim_allocate(sizeof *handle);
+    *handle = (struct driver_handle){.next = scope->handles, .scope = scope, .id = scope->run->last_id};
+    scope->handles = handle;
+    return handle;
+}
+
+static struct driver_handle **find(struct driver_scope *scope, lua_Integer id)
+{
+    struct driver_handle **at = &scope->handles;
+    while (*at && (*at)->id != id) {
+        at = &(*at)->next;
+    }
+    return at;
+}
+
+static void finish(struct driver_handle *handle, const char *result)
+{
+    driver_post(handle->scope, "done", handle->id, base_bytes_of(result));
+    *find(handle->scope, handle->id) = handle->next;
+    free(handle);
+}
+
+static void cancel(struct driver_handle **at)
+{
+    struct driver_handle *handle = *at;
+    if (handle->connection) {
+        linux_connection_close(handle->connection);
+    } else if (handle->timer != 0) {
+        sim_world_cancel(handle->scope->run->world, handle->timer);
+    } else {
+        server_tool_cancel(handle->scope->node, handle->pid);
+    }
+    *at = handle->next;
+    free(handle);
+}
+
+void driver_close_handles(struct driver_scope *scope)
+{
+    while (scope->handles) {
+        cancel(&scope->handles);
+    }
+}
+
+static int close_handle(lua_State *lua)
+{
+    struct driver_handle **at = find(scope_of(lua), luaL_checkinteger(lua, 1));
+    if (*at) {
+        cancel(at);
+    }
+    return 0;
+}
+
+static void on_data(void *context, struct base_bytes bytes)
+{
+    const struct driver_handle *handle = context;
+    driver_post(handle->scope, "data", handle->id, bytes);
+}
+
+static void on_connected(void *context)
+{
+    on_data(context, (struct base_bytes){0});
+}
+
+static void on_closed(void *context, int error)
+{
+    finish(context, error != 0 ? strerror(error) : "");
+}
+
+/* native.connect(member or 0 for loopback, port) */
+static int connect_to(lua_State *lua)
+{
+    uint32_t member = (uint32_t)luaL_checkinteger(lua, 1);
+    uint16_t port = (uint16_t)luaL_checkinteger(lua, 2);
+    struct driver_handle *handle = new_handle(lua);
+    if (handle) {
+        const struct linux_connection_events events = {handle, on_connected, on_data, on_closed};
+        uint32_t address = member != 0 ? server_address(member, 0) : SERVER_LOOPBACK;
+        handle->connection = linux_connect(handle->scope->node->kernel, address, port, &events);
+    }
+    return 1;
+}
+
+static int send_bytes(lua_State *lua)
+{
+    const struct driver_handle *handle = *find(scope_of(lua), luaL_checkinteger(lua, 1));
+    if (handle) {
+        linux_connection_send(handle->connection, driver_bytes(lua, 2));
+    }
+    return 0;
+}
+
+static int is_listening(lua_State *lua)
+{
+    uint16_t port = (uint16_t)luaL_checkinteger(lua, 1);
+    lua_pushboolean(lua, linux_kernel_is_listening(scope_of(lua)->node->kernel, port));
+    return 1;
+}
+
+static void on_timer(void *context)
+{
+    finish(context, "");
+}
+
+/* Every wait takes at least 1 us, so that a loop cannot stop the clock. */
+static int start_timer(lua_State *lua)
+{
+    double seconds = luaL_checknumber(lua, 1);
+    uint64_t delay_ns = 1000 + (seconds > 0 ? (uint64_t)((seconds < 1e9 ? seconds : 1e9) * 1e9) : 0);
+    struct driver_handle *handle = new_handle(lua);
+    if (handle) {
+        struct sim_world *world = handle->scope->run->world;
+        handle->timer = sim_world_at(world, world->now_ns + delay_ns, on_timer, handle);
+    }
+    return 1;
+}
+
+static int now(lua_State *lua)
+{
+    lua_pushnumber(lua, (double)((const struct driver_run *)driver_context(lua))->world->now_ns / 1e9);
+    return 1;
+}
+
+static void on_exited(void *context, int status, struct base_bytes output, struct base_bytes errors)
+{
+    char text[16];
+    on_data(context, output);
+    on_data(context, errors);
+    (void)snprintf(text, sizeof text, "%d", status);
+    finish(context, text);
+}
+
+/* On a member, the server's program stands for the version that the scenario chose. */
+static struct server_command read_command(lua_State *lua, const struct driver_scope *scope)
+{
+    struct server_command command = {0};
+    driver_read_command(lua, 1, scope->run->file, &command);
+    driver_add_environment(scope->run->file, &command);
+    if (scope->binary && command.binary == scope->node->server->binaries.initial) {
+        command.binary = scope->binary;
+    }
+    return command;
+}
+
+/* native.execute(command, input). Its events are the two output streams, then the status. */
+static int execute(lua_State *lua)
+{
+    struct base_bytes input = driver_bytes(lua, 2);
+    struct server_command command = read_command(lua, scope_of(lua));
+    struct driver_handle *handle = new_handle(lua);
+    if (handle) {
+        const struct sim_command call = {.input = input, .done = on_exited, .context = handle};
+        handle->pid = server_tool_start(handle->scope->node, &command, &call);
+    }
+    server_command_release(&command);
+    return 1;
+}
+
+static int launch(lua_State *lua)
+{
+    const struct driver_scope *scope = scope_of(lua);
+    struct server_command command = read_command(lua, scope);
+    server_launch(scope->node, &command);
+    return 0;
+}
+
+static int read_file(lua_State *lua)
+{
+    uint8_t *bytes = NULL;
+    size_t size = 0;
+    if (linux_kernel_read_file(scope_of(lua)->node->kernel, luaL_checkstring(lua, 1), &bytes, &size) != 0) {
+        lua_pushnil(lua);
+        return 1;
+    }
+    driver_push_bytes(lua, (struct base_bytes){bytes, size});
+    free(bytes);
+    return 1;
+}
+
+/* native.create(path, bytes or nil for a directory) returns why it failed, or nil. */
+static int create(lua_State *lua)
+{
+    struct linux_kernel *kernel = scope_of(lua)->node->kernel;
+    const char *path = luaL_checkstring(lua, 1);
+    int error = lua_isnoneornil(lua, 2) ? linux_kernel_make_directory(kernel, path)
+                                        : linux_kernel_write_file(kernel, path, driver_bytes(lua, 2));
+    (void)lua_pushstring(lua, error != 0 ? strerror(error) : NULL);
+    return 1;
+}
+
+static int write_log(lua_State *lua)
+{
+    char text[SERVER_LINE_MAX];
+    server_node_log(scope_of(lua)->node, driver_bytes(lua, 1), text);
+    return 0;
+}
+
+/* native.options(member) returns its incarnation and cluster options, or nothing after the last. */
+static int member_options(lua_State *lua)
+{
+    const struct driver_run *run = driver_context(lua);
+    lua_Integer number = luaL_checkinteger(lua, 1);
+    if (number > (lua_Integer)run->world->member_count) {
+        return 0;
+    }
+    const struct sim_machine *machine = run->world->machines[number];
+    lua_pushinteger(lua, machine->life);
+    lua_pushnumber(lua, (double)machine->options.election_ns / 1e9);
+    lua_pushnumber(lua, (double)machine->options.heartbeat_ns / 1e9);
+    lua_pushinteger(lua, (lua_Integer)machine->options.snapshot_entries);
+    return 4;
+}
+
+/* native.report_ready(why the member is not ready, or nil) */
+static int report_ready(lua_State *lua)
+{
+    const struct driver_scope *scope = scope_of(lua);
+    scope->node->status.is_ready = lua_isnoneornil(lua, 1);
+    scope->run->was_ready |= scope->node->status.is_ready;
+    scope->run->world->has_changed = true;
+    (void)snprintf(scope->run->not_ready, sizeof scope->run->not_ready, "%s", luaL_optstring(lua, 1, ""));
+    return 0;
+}
+
+/* native.report_leader(member or 0, term) */
+static int report_leader(lua_State *lua)
+{
+    struct server_node *node = scope_of(lua)->node;
+    raft_id leader = (raft_id)luaL_checkinteger(lua, 1);
+    server_saw_role(node, leader == node->machine->number ? RAFT_LEADER : RAFT_FOLLOWER,
+                    (raft_term)luaL_checkinteger(lua, 2), leader);
+    return 0;
+}
+
+/* native.report_session(whether it is now open, or lost) */
+static int report_session(lua_State *lua)
+{
+    const struct server_session *session = &scope_of(lua)->session;
+    const struct wire_message welcome = {.kind = WIRE_WELCOME};
+    session->deliver(session->context, lua_toboolean(lua, 1) ? &welcome : NULL);
+    return 0;
+}
+
+static int skip(lua_State *lua)
+{
+    struct sim_world *world = scope_of(lua)->run->world;
+    sim_world_halt(world, SIM_HALT_INAPPLICABLE, "needs %s, which the driver of %s does not offer",
+                   luaL_checkstring(lua, 1), world->target->name);
+    return 0;
+}
+
+const luaL_Reg driver_natives[] = {{"close", close_handle},
+                                   {"connect", connect_to},
+                                   {"send", send_bytes},
+                                   {"is_listening", is_listening},
+                                   {"timer", start_timer},
+                                   {"now", now},
+                                   {"execute", execute},
+                                   {"launch", launch},
+                                   {"read_file", read_file},
+                                   {"create", create},
+                                   {"log", write_log},
+                                   {"options", member_options},
+                                   {"report_ready", report_ready},
+                                   {"report_leader", report_leader},
+                                   {"report_session", report_session},
+                                   {"reply", driver_reply},
+                                   {"skip", skip},
+                                   {NULL, NULL}};

@@ -1,0 +1,180 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- TCP and HTTP/1.1 clients on the simulated network.
+local shared = ...
+local native, check, tasks = shared.native, shared.check, shared.tasks
+local network = {}
+
+---Accepts a member, its id, or its name or address, alone or in "HOST:PORT" or a URL.
+---@param what string
+---@param value any
+---@return integer id
+function network.member_id(what, value)
+  local id = type(value) == "table" and value.id or value
+  if type(id) == "string" then
+    local host = id:gsub("^%a+://", ""):match("^%s*([^:/%s]*)")
+    id = tonumber(host:match("^m?(%d+)$") or host:match("^10%.0%.0%.(%d+)$") or "")
+  end
+  check.that(shared.members[id], what, value, 'a member, or its id, name or address, such as 1, "m1" or "10.0.0.1"')
+  return shared.members[id].id
+end
+
+---@class driver.socket
+---@field handle driver.handle
+---@field name string
+---@field buffer string
+---@field timeout? number
+local Socket = {}
+Socket.__index = Socket
+
+---@param socket driver.socket
+---@param what string
+---@return driver.handle
+local function handle_of(socket, what)
+  check.that(getmetatable(socket) == Socket, what, socket, "a socket; call it with a colon")
+  if not tasks.current(what).scope.handles[socket.handle.id] then
+    error(what .. ": the socket is closed; only those that `connect` opens outlast a call", 0)
+  end
+  return socket.handle
+end
+
+---@param socket driver.socket
+local function fail_closed(socket)
+  local cause = socket.handle.result
+  tasks.raise("fail", socket.name .. ": " .. (cause == "" and "closed by the server" or cause))
+end
+
+---@param socket driver.socket
+---@return boolean has_grown false at the end of the stream
+local function fill(socket)
+  local handle = socket.handle
+  if #handle.pieces == 0 and not handle.result then tasks.wait(handle, socket.name, socket.timeout) end
+  if #handle.pieces == 0 then return false end
+  socket.buffer, handle.pieces = socket.buffer .. table.concat(handle.pieces), {}
+  return true
+end
+
+---@param ... string|number
+---@return driver.socket
+function Socket:send(...)
+  local handle, parts = handle_of(self, "socket:send"), table.pack(...)
+  for i = 1, parts.n do parts[i] = check.text("socket:send", parts[i]) end
+  if handle.result then fail_closed(self) end
+  tasks.current("socket:send").has_sent = true
+  native.send(handle.id, table.concat(parts))
+  return self
+end
+
+---@param count integer
+---@return string
+function Socket:read(count)
+  handle_of(self, "socket:read")
+  check.that(type(count) == "number" and count >= 0 and count % 1 == 0, "socket:read", count, "a number of bytes")
+  while #self.buffer < count do
+    if not fill(self) then fail_closed(self) end
+  end
+  local bytes = self.buffer:sub(1, count)
+  self.buffer = self.buffer:sub(count + 1)
+  return bytes
+end
+
+---@return string
+function Socket:read_line()
+  handle_of(self, "socket:read_line")
+  while not self.buffer:find("\n", 1, true) do
+    if not fill(self) then fail_closed(self) end
+  end
+  local line = self:read((self.buffer:find("\n", 1, true)))
+  return line:sub(1, line:sub(-2) == "\r\n" and -3 or -2)
+end
+
+---@return string
+function Socket:read_all()
+  local handle = handle_of(self, "socket:read_all")
+  repeat until not fill(self)
+  if handle.result ~= "" then fail_closed(self) end
+  return self:read(#self.buffer)
+end
+
+function Socket:close() tasks.close { handle_of(self, "socket:close") } end
+
+---@param host any
+---@param port integer
+---@param options? { timeout: number? }
+---@return driver.socket
+function network.tcp(host, port, options)
+  local task, timeout = tasks.current("tcp"), check.options("tcp", options, { "timeout" }).timeout
+  local is_local = host == "localhost" or host == "127.0.0.1"
+  check.that(not (is_local and task.scope.is_session), "tcp", host, "a member: clients have their own machines")
+  local id = is_local and 0 or network.member_id("tcp", host)
+  port = check.count("tcp: port", port, 65535)
+  local socket = setmetatable({
+    timeout = timeout and check.duration("tcp: timeout", timeout),
+    name = (is_local and host or "m" .. id) .. ":" .. port,
+    handle = tasks.handle(native.connect(id, port)),
+    buffer = "",
+  }, Socket)
+  table.insert(task.owned, socket.handle)
+  if not fill(socket) then fail_closed(socket) end -- An empty piece announces the connection.
+  return socket
+end
+
+---@param socket driver.socket
+---@return { status: integer, headers: table<string, string>, body: string }
+local function read_head(socket)
+  local line = socket:read_line()
+  local response = { status = tonumber(line:match("^HTTP/1%.%d (%d%d%d)") or ""), headers = {}, body = "" }
+  check.that(response.status, "http", line, "an HTTP/1 status line")
+  repeat
+    local name, value = socket:read_line():match("^([^:]+):%s*(.-)%s*$")
+    if name then response.headers[name:lower()] = value end
+  until not name
+  return response.status < 200 and read_head(socket) or response
+end
+
+---@param socket driver.socket
+---@param headers table<string, string>
+---@return string
+local function read_body(socket, headers)
+  if not (headers["transfer-encoding"] or ""):lower():find("chunked") then
+    local length = tonumber(headers["content-length"] or "")
+    return length and socket:read(length) or socket:read_all()
+  end
+  local chunks = {}
+  while true do
+    local line = socket:read_line()
+    local size = tonumber(line:match("^%x+") or "", 16)
+    check.that(size, "http", line, "the size of a chunk")
+    if size == 0 then return table.concat(chunks) end
+    chunks[#chunks + 1] = socket:read(size)
+    socket:read_line()
+  end
+end
+
+---@param method string
+---@param url string
+---@param options? { body: string?, json: any, headers: table<string, string>?, timeout: number? }
+---@return { status: integer, headers: table<string, string>, body: string }
+function network.http(method, url, options)
+  check.that(type(method) == "string" and method:find("^%u+$"), "http", method, 'a method such as "GET"')
+  options = check.options("http", options, { "body", "json", "headers", "timeout" })
+  local host, port, path = check.text("http: url", url):match("^http://([^:/]+):?(%d*)/?(%g*)$")
+  check.that(host, "http", url, 'a URL such as "http://m1:8080/path"; url_encode escapes its parts')
+  local body = options.json ~= nil and native.json_encode(options.json) or check.text("http: body", options.body or "")
+  local headers = { Host = url:match("//([^/]*)"), Connection = "close", ["Content-Length"] = #body }
+  headers["Content-Type"] = options.json ~= nil and "application/json" or nil
+  for name, value in pairs(options.headers or {}) do
+    check.that(type(name) == "string", "http: headers", value, '{ Name = "value" }')
+    headers[name:lower():gsub("%f[%a]%a", string.upper)] = value
+  end
+  local lines = { ("%s /%s HTTP/1.1"):format(method, path) }
+  for name, value in pairs(headers) do lines[#lines + 1] = name .. ": " .. check.text("http: headers", value) end
+  local socket = network.tcp(host, tonumber(port) or 80, { timeout = options.timeout })
+  local response = read_head(socket:send(table.concat(lines, "\r\n"), "\r\n\r\n", body))
+  if method ~= "HEAD" and response.status ~= 204 and response.status ~= 304 then
+    response.body = read_body(socket, response.headers)
+  end
+  socket:close()
+  return response
+end
+
+return network

@@ -1,0 +1,145 @@
+/* Opens a driver file: declaration.lua checks its fields and passes them to the natives here. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/lua/lua_driver.h"
+
+#include "sim/base/memory.h"
+#include "sim/script/needs.h"
+
+#include <stdlib.h>
+
+/* native.begin(name, the server's program) returns the names from --server-binary. */
+static int begin(lua_State *lua)
+{
+    struct driver_file *file = driver_context(lua);
+    struct server *server = file->server;
+    char error[SERVER_ERROR_MAX];
+    (void)snprintf(file->name, sizeof file->name, "%s", luaL_checkstring(lua, 1));
+    (void)snprintf(file->program, sizeof file->program, "%s", luaL_checkstring(lua, 2));
+    driver_mount_system(file);
+    lua_newtable(lua);
+    for (uint32_t i = 0; i < server->options.binary_count; i++) {
+        if (!server_binaries_add_option(&server->binaries, &file->table, server->options.binaries[i],
+                                        error)) {
+            script_error(lua, "%.*s", (int)strcspn(error, "\n"), error);
+        }
+        (void)lua_pushstring(lua, server->binaries.items[i].name);
+        lua_rawseti(lua, -2, (lua_Integer)i + 1);
+    }
+    return 1;
+}
+
+/* native.declare(the name of a checker or of a capability) */
+static int declare(lua_State *lua)
+{
+    struct driver_file *file = driver_context(lua);
+    const char *name = luaL_checkstring(lua, 1);
+    for (int i = 0; i < CHECK_COUNT; i++) {
+        file->table.guarantees |= (uint64_t)(strcmp(check_info((enum check_judge)i)->name, name) == 0) << i;
+    }
+    for (int i = 0; script_offers[i]; i++) {
+        file->table.capabilities |= (uint64_t)(strcmp(script_offers[i], name) == 0) << i;
+    }
+    return 0;
+}
+
+static int add_optional_call(lua_State *lua)
+{
+    const struct driver_file *file = driver_context(lua);
+    server_arguments_add(&file->server->optional_calls, "%s", luaL_checkstring(lua, 1));
+    return 0;
+}
+
+static int place_programs(lua_State *lua)
+{
+    driver_place_programs(driver_context(lua));
+    return 0;
+}
+
+/* native.probe(command) returns the program's output. */
+static int probe(lua_State *lua)
+{
+    const struct driver_file *file = driver_context(lua);
+    struct server_command command = {0};
+    driver_read_command(lua, 1, file, &command);
+    driver_add_environment(file, &command);
+    char *text = server_probe_command(&file->server->binaries, &command);
+    server_command_release(&command);
+    (void)lua_pushstring(lua, text);
+    free(text);
+    return 1;
+}
+
+/* native.finish(version, members, election timeout) */
+static int finish(lua_State *lua)
+{
+    struct driver_file *file = driver_context(lua);
+    struct server *server = file->server;
+    struct server_binaries *binaries = &server->binaries;
+    const struct server_binary *initial = server_binary_named(binaries, file->program);
+    const char *version = luaL_checkstring(lua, 1);
+    uint8_t digest[BASE_SHA256_SIZE];
+    char hashes[2][2 * BASE_SHA256_SIZE + 1] = {"", ""};
+    server->target.default_members = (uint32_t)luaL_checkinteger(lua, 2);
+    server->target.default_election_ns = (uint64_t)(luaL_checknumber(lua, 3) * 1e9 + 0.5);
+    for (uint32_t i = 0; i < file->sources.count; i++) {
+        base_sha256_put(&file->sha, base_buffer_view(&file->sources.items[i].text));
+    }
+    base_sha256_end(&file->sha, digest);
+    for (size_t i = 0; i < sizeof digest; i++) {
+        (void)snprintf(hashes[1] + 2 * i, 3, "%02x", digest[i]);
+    }
+    (void)server_hash_file(initial->host_path, hashes[0]);
+    binaries->initial = initial;
+    (void)snprintf(server->name, sizeof server->name, "%s%s%.40s", file->name, version[0] ? " " : "",
+                   version);
+    version = version[0] ? version : "unknown";
+    (void)snprintf(binaries->identity, sizeof binaries->identity, "%s %.40s sha256:%s, driver sha256:%s",
+                   file->name, version, hashes[0], hashes[1]);
+    (void)snprintf(binaries->build, sizeof binaries->build, "%.40s+%.12s", version, hashes[1]);
+    return 0;
+}
+
+static void free_file(struct server *server)
+{
+    struct driver_file *file = server->driver_state;
+    script_sources_release(&file->sources);
+    server_arguments_release(&file->search_path);
+    free(file);
+}
+
+bool server_open_lua_driver(struct server *server, char error[SERVER_ERROR_MAX])
+{
+    static const luaL_Reg natives[] = {{"begin", begin},
+                                       {"declare", declare},
+                                       {"add_mount", driver_add_mount},
+                                       {"add_program", driver_add_program},
+                                       {"add_optional_call", add_optional_call},
+                                       {"place_programs", place_programs},
+                                       {"probe", probe},
+                                       {"finish", finish},
+                                       {NULL, NULL}};
+    static const char *const no_tools[] = {NULL};
+    struct driver_file *file = sim_allocate(sizeof *file);
+    file->server = server;
+    file->table = (struct server_driver){.name = file->name,
+                                         .program = file->program,
+                                         .tools = no_tools,
+                                         .snapshot_directory = "",
+                                         .capabilities = SIM_CAN(ROLE) | SIM_CAN(CONFIGURATION),
+                                         .observations = CHECK_SEES_BLACK_BOX,
+                                         .guarantees = CHECK_BIT(EXPECT),
+                                         .free = free_file};
+    driver_bind(&file->table);
+    base_sha256_init(&file->sha);
+    server->driver = &file->table;
+    server->driver_state = file;
+    server->target.driver_sources = &file->sources;
+    if (!script_source_add(&file->sources, server->options.name, NULL, error)) {
+        return false;
+    }
+    script_require_ahead(&file->sources);
+    struct script_state *state = driver_state_new(file, 0, "declaration", natives, file, error);
+    bool is_open = state != NULL;
+    script_state_free(state);
+    return is_open;
+}

@@ -1,0 +1,323 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- Calls a driver's functions during a run. Returns the handler of the events that events.c posts.
+local shared = ...
+local native, check, tasks, network, driver = shared.native, shared.check, shared.tasks, shared.network, shared.driver
+
+local POLL = driver.poll or 0.2
+local POLL_TIMEOUT, START_TIMEOUT = 5, 60
+local PROCESSES_MAX = 8
+local CONCURRENCY = 4 -- Operations of one client on one member.
+
+---@type table[] what the driver sees
+local members = {}
+shared.members = members
+---@type table<integer, driver.scope> by id, and those of running members by member
+local scopes, running = {}, {}
+---@type table<integer, { value: any, ttl: integer }>
+local leases = {}
+local term, lease_count = 0, 0
+
+---@param name string
+---@return string
+local function at(name) return native.place(driver[name]) .. ": " .. name end
+
+---Calls a function of the driver, then closes what it opened.
+---@param task driver.task
+---@param name string
+---@param deadline number
+---@return boolean ok
+---@return any ... the results, or the failure
+local function call(task, name, deadline, ...)
+  task.deadline, task.owned = deadline, {}
+  local results = table.pack(tasks.try(driver[name], ...))
+  task.deadline = nil
+  if name ~= "connect" or not results[1] then tasks.close(task.owned) end
+  return table.unpack(results, 1, results.n)
+end
+
+---Logs a poll's problem unless it is the same as last time.
+---@param scope driver.scope
+---@param text? string
+local function log_problem(scope, text)
+  if text and text ~= scope.problem then native.log("driver: " .. text) end
+  scope.problem = text
+end
+
+---@param task driver.task
+---@param m table
+local function start(task, m)
+  local commands = table.pack(call(task, "start", native.now() + START_TIMEOUT, m))
+  if not commands[1] then error(at("start") .. ": " .. commands[2].reason, 0) end
+  check.that(commands.n - 1 <= PROCESSES_MAX, at("start"), commands.n - 1, "at most " .. PROCESSES_MAX .. " commands")
+  for i = 2, math.max(commands.n, 2) do
+    local command = check.command(at("start"), commands[i])
+    command.directory = command.directory or "/data"
+    native.launch(command)
+  end
+end
+
+---@param task driver.task
+---@param m table
+---@return string? problem
+local function poll_ready(task, m)
+  if type(driver.ready) == "number" then
+    return not native.is_listening(driver.ready) and "ready: nothing listens on port " .. driver.ready or nil
+  end
+  local ok, result = call(task, "ready", native.now() + POLL_TIMEOUT, m)
+  if ok and result then return nil end
+  return "ready: " .. (ok and "returned " .. tostring(result) or result.reason)
+end
+
+---@return integer id of the member that most recently began to lead, or 0
+local function newest_leader()
+  local newest = { member = 0, term = 0 }
+  for id, scope in pairs(running) do
+    if scope.leader == id and scope.term > newest.term then newest = scope end
+  end
+  return newest.member
+end
+
+---@param task driver.task
+---@param m table
+---@return integer id of the leader that the member knows, or 0
+local function poll_leader(task, m)
+  local scope = task.scope
+  if not driver.leader then return newest_leader() ~= 0 and newest_leader() or scope.member end
+  local ok, result = call(task, "leader", native.now() + POLL_TIMEOUT, m)
+  log_problem(scope, not ok and "leader: " .. result.reason or nil)
+  if not ok or result == nil or result == "" or result == 0 then return 0 end
+  if result == false then
+    scope.leader = 0
+    return newest_leader()
+  end
+  return result == true and scope.member or network.member_id(at("leader"), result)
+end
+
+---Terms count the leaderships seen. c:leader() needs the highest, so a leader that outlasts a rival gets a new one.
+---@param scope driver.scope
+---@param leader integer
+local function report_leader(scope, leader)
+  if leader == scope.member and (scope.leader ~= leader or (scope.term < term and newest_leader() == leader)) then
+    term = term + 1
+    scope.term = term
+  end
+  scope.leader, scope.term = leader, math.max(scope.term, running[leader] and running[leader].term or 0)
+  native.report_leader(leader, scope.term)
+end
+
+---@param task driver.task
+local function run_member(task)
+  local scope, m = task.scope, members[task.scope.member]
+  start(task, m)
+  repeat
+    tasks.sleep(POLL)
+    log_problem(scope, poll_ready(task, m))
+    native.report_ready(scope.problem)
+  until not scope.problem
+  scope.is_ready = true
+  while true do
+    report_leader(scope, poll_leader(task, m))
+    tasks.sleep(POLL)
+  end
+end
+
+---@param task driver.task
+---@param id integer
+---@param deadline number
+---@return { value: any, handles: driver.handle[] }? connection
+---@return driver.failure?
+local function take_connection(task, id, deadline)
+  local idle = task.scope.idle[id] or {}
+  task.scope.idle[id] = idle
+  while #idle > 0 do
+    local connection, is_open = table.remove(idle), true
+    for _, handle in ipairs(connection.handles) do is_open = is_open and not handle.result end
+    if is_open and connection.server == running[id] then return connection end
+    tasks.close(connection.handles)
+  end
+  local connection = { value = members[id], handles = {}, server = running[id] }
+  if not driver.connect then return connection end
+  local ok, result = call(task, "connect", deadline, members[id])
+  if not ok then return nil, result end
+  check.that(result, at("connect"), result, "it to return a connection")
+  connection.value = result
+  for _, handle in ipairs(task.owned) do
+    if handle.result then tasks.close { handle } else table.insert(connection.handles, handle) end
+  end
+  return connection
+end
+
+---@param request table
+---@return any ...
+local function operands(request)
+  local name, lease = request.name, leases[request.lease] and leases[request.lease].value
+  if name == "put" then return request.key, request.value, lease end
+  if name == "cas" then return request.key, request.expected, request.value end
+  if name == "grant" then return request.ttl end
+  return request.key or lease
+end
+
+---Results are strict, because a failure mistaken for a success would be blamed on the server.
+---@param request table
+---@param result any
+---@param extra any
+local function accept(request, result, extra)
+  local name, hint = request.name, "; report errors with fail() or reject()"
+  if name == "grant" then
+    check.that(result, at(name), result, "it to return a lease" .. hint)
+    lease_count = lease_count + 1
+    request.lease = request.lease ~= 0 and request.lease or lease_count
+    request.ttl = math.floor(check.duration(at(name) .. ": the granted TTL", extra or request.ttl))
+    leases[request.lease] = { value = result, ttl = request.ttl }
+    return
+  elseif name == "get" then
+    check.that(result == nil or type(result) == "string", at(name), result, "it to return a string or nil" .. hint)
+  elseif name == "cas" or name == "renew" then
+    check.that(type(result) == "boolean", at(name), result, "it to return true or false" .. hint)
+  else
+    check.that(result == true, at(name), result, "it to return true" .. hint)
+  end
+  check.that(result or extra == nil, at(name), extra, "no second result" .. hint)
+  if name == "renew" then request.ttl = result and leases[request.lease].ttl or 0 end
+end
+
+---@param task driver.task
+---@param request table
+---@param id integer
+---@return driver.failure? failure
+---@return any result
+local function attempt(task, request, id)
+  local connection, failure = take_connection(task, id, request.deadline)
+  task.has_sent = false
+  if not connection then return failure end
+  local ok, result, extra = call(task, request.name, request.deadline, connection.value, operands(request))
+  if ok or result.kind == "reject" or result.kind == "redirect" then
+    table.insert(task.scope.idle[id], connection)
+    task.has_sent = false
+  else
+    tasks.close(connection.handles)
+  end
+  if not ok then return result end
+  accept(request, result, extra)
+  return nil, result
+end
+
+---@param tried table<integer, boolean>
+---@return integer? id
+local function next_candidate(tried)
+  if running[newest_leader()] and not tried[newest_leader()] then return newest_leader() end
+  for id in pairs(running) do
+    if not tried[id] then return id end
+  end
+end
+
+---Of the statuses here, "timeout" and "unavailable" leave the outcome unknown.
+---@param task driver.task
+---@param request table
+---@return string status
+---@return any result
+local function perform(task, request)
+  local id, is_searching, tried = task.scope.member, false, {}
+  if request.deadline <= native.now() then return "no leader" end
+  if request.name == "status" then return "ok" end
+  if request.name == "ttl" then return "invalid argument" end
+  if request.key == "" then return "key is not provided" end
+  if request.name ~= "grant" and request.lease ~= 0 and not leases[request.lease] then return "lease not found" end
+  for _ = 0, #members do
+    local failure, result = attempt(task, request, id)
+    if not failure then return "ok", result end
+    if failure.kind == "redirect" then
+      is_searching = not failure.target
+    else
+      native.log(("driver: %s on m%d: %s"):format(request.name, id, failure.reason))
+      if task.has_sent then return failure.kind == "timeout" and "timeout" or "unavailable" end
+      if failure.reason == "lease not found" then return failure.reason end
+      if not is_searching then break end
+    end
+    tried[id] = true
+    id = failure.target or next_candidate(tried)
+    if not id then break end
+  end
+  return "no leader"
+end
+
+---@param task driver.task
+local function serve(task)
+  local scope = task.scope
+  scope.workers = scope.workers + 1
+  while #scope.queue > 0 do
+    local request = table.remove(scope.queue, 1)
+    tasks.sleep(0.0001) -- An operation without I/O must take time too, or a closed-loop workload would spin.
+    local status, result = perform(task, request)
+    if not scope.is_lost then native.reply(request, status, result) end
+  end
+  scope.workers = scope.workers - 1
+end
+
+---@type table<string, fun(scope: driver.scope, number: integer, data: any)>
+local events = {}
+
+function events.start(scope, id)
+  while native.options(#members + 1) do
+    local number = #members + 1
+    members[number] = { id = number, name = "m" .. number, address = "10.0.0." .. number, members = members }
+  end
+  for _, m in ipairs(members) do m.incarnation, m.election, m.heartbeat, m.snapshot_entries = native.options(m.id) end
+  scope.member, scope.leader, scope.term, running[id] = id, 0, 0, scope
+  tasks.spawn(scope, run_member)
+end
+
+function events.session(scope, id)
+  scope.is_session, scope.member, scope.idle, scope.queue, scope.workers = true, id, {}, {}, 0
+  tasks.spawn(scope, function()
+    while not (running[id] and running[id].is_ready) do tasks.sleep(0.05) end
+    scope.is_open = true
+    native.report_session(true)
+  end)
+end
+
+-- Replies that the member sent before it ended get time to arrive: they are the writes most likely to be lost.
+function events.member_ended(scope)
+  if not scope.is_open then return end
+  scope.is_open = false
+  tasks.spawn(scope, function()
+    local limit = native.now() + 0.5
+    while scope.workers > 0 and native.now() < limit do tasks.sleep(0.01) end
+    scope.is_lost, scope.queue = true, {}
+    native.report_session(false)
+  end)
+end
+
+function events.request(scope, timeout_ns, request)
+  local name = request.name
+  if not (driver[name] or name == "status" or name == "ttl") then
+    return native.skip(name == "grant" and "leases" or name)
+  end
+  request.deadline = native.now() + timeout_ns / 1e9
+  table.insert(scope.queue, request)
+  if scope.workers < CONCURRENCY then tasks.spawn(scope, serve) end
+end
+
+function events.data(scope, id, bytes)
+  if not scope.handles[id] then return end
+  table.insert(scope.handles[id].pieces, bytes)
+  tasks.wake(scope.handles[id])
+end
+
+function events.done(scope, id, result)
+  if not scope.handles[id] then return end
+  scope.handles[id].result = result
+  tasks.wake(scope.handles[id])
+end
+
+events["end"] = function(scope)
+  scopes[scope.id] = nil
+  if running[scope.member] == scope then running[scope.member] = nil end
+end
+
+---@param kind string
+---@param id integer
+return function(kind, id, ...)
+  scopes[id] = scopes[id] or { id = id, handles = {} }
+  events[kind](scopes[id], ...)
+end
