@@ -94,6 +94,26 @@ scenario "a backup with a short lease is restored under a longer timeout" {
   end,
 }
 
+scenario "a ping timeout shorter than the round trip" {
+  seeds = 3, cluster = { heartbeat = 500*ms, election = 5*s }, network = { latency = 100*ms },
+  run = function(c)
+    local cli = c:client { keepalive = { every = 1*s, least = 1*s, timeout = 100*ms }, reconnect = 1*s }
+    for _ = 1, 20 do
+      sleep(5*s)
+      cli:put("k", "v")
+    end
+  end,
+}
+
+scenario "a run ends with a minute of queued requests" {
+  seeds = 2, cluster = { members = 1, election = 300*ms }, cpu = { request = 50*ms },
+  run = function(c)
+    c:await_healthy()
+    c:load { rate = 300 }
+    sleep(5*s)
+  end,
+}
+
 scenario "clients saturate a slow CPU" {
   seeds = 3, cpu = { request = 50*ms, message = 2*ms, entry = 5*ms },
   run = function(c)

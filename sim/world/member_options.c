@@ -43,6 +43,14 @@ uint64_t sim_longest_election_ns(const struct sim_world *world)
     return longest_ns;
 }
 
+/* The leader receives a request, stores and applies its entry, and gets two responses from each follower.
+ * Twice that covers a follower's part. */
+uint64_t sim_request_cpu_ns(const struct sim_world *world)
+{
+    const struct sim_cpu_options *cpu = &world->options.cpu;
+    return 2 * (cpu->request_ns + 2 * cpu->entry_ns + 2 * cpu->message_ns * world->member_count);
+}
+
 uint64_t sim_default_wait_ns(const struct sim_world *world)
 {
     uint64_t election_ns = sim_longest_election_ns(world);

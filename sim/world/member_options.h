@@ -11,5 +11,7 @@ struct check_options sim_check_options(const struct sim_world *world, const stru
 uint64_t sim_longest_election_ns(const struct sim_world *world);
 /* How long a scenario waits by default: 30 such timeouts, or longer while members bootstrap. */
 uint64_t sim_default_wait_ns(const struct sim_world *world);
+/* The most CPU time that one request takes on its path through the cluster. */
+uint64_t sim_request_cpu_ns(const struct sim_world *world);
 
 #endif

@@ -96,6 +96,9 @@ void sim_world_heal_all(struct sim_world *world)
     check_disturbed(world->check);
     uint64_t backlog_ns = sim_network_backlog_ns(world);
     world->settle_deadline_ns = (backlog_ns > world->now_ns ? backlog_ns : world->now_ns) + bound_ns(world);
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        world->settle_deadline_ns += world->machines[number]->work_count * sim_request_cpu_ns(world);
+    }
     world->settle_look_ns = world->now_ns;
 }
 

@@ -81,9 +81,12 @@ bool sim_hearing_had_way(const struct sim_machine *client, uint64_t since_ns)
     if (client->timeout_ns < 6 * LONG_NS || !is_open_to_all(client, since_ns)) {
         return false;
     }
+    /* A ping that times out fails the calls on its connection. */
+    uint64_t limit_ns =
+        client->timeout_ns < client->ping_timeout_ns ? client->timeout_ns : client->ping_timeout_ns;
     bool has_voter = false;
     for (uint32_t i = 0; i < client->endpoint_count; i++) {
-        if (!sim_hearing_is_in_time(client, client->endpoints[i], client->timeout_ns)) {
+        if (!sim_hearing_is_in_time(client, client->endpoints[i], limit_ns)) {
             return false;
         }
         has_voter |= !client->world->machines[client->endpoints[i]]->is_learner;

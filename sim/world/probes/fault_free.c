@@ -5,6 +5,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/raft/conf_change.h"
 #include "sim/world/inside.h"
+#include "sim/world/member_options.h"
 
 enum {
     LOSS_PPM = 1000, /* At this rate, five consecutive heartbeats are practically never lost. */
@@ -60,14 +61,6 @@ static uint64_t cpu_queue_ns(const struct sim_machine *machine)
     uint64_t now_ns = machine->world->now_ns;
     return greater(machine->busy_until_ns, now_ns) - now_ns +
            machine->work_count * (cpu->request_ns + cpu->message_ns + 2 * cpu->entry_ns);
-}
-
-/* The leader receives a request, stores and applies its entry, and gets two responses from each follower.
- * Twice that covers a follower's part. */
-static uint64_t request_cpu_ns(const struct sim_world *world)
-{
-    const struct sim_cpu_options *cpu = &world->options.cpu;
-    return 2 * (cpu->request_ns + 2 * cpu->entry_ns + 2 * cpu->message_ns * world->member_count);
 }
 
 static bool is_member_healthy(const struct sim_machine *machine, struct delays *delays)
@@ -162,7 +155,7 @@ void sim_calm_look(struct sim_world *world)
                          ? HOPS * delays.one_way_ns + SYNCS * delays.sync_ns + 4 * heartbeat_cpu_ns + 2000000
                          : 0,
         .heartbeat_ns = delays.heartbeat_ns,
-        .service_ns = request_cpu_ns(world) + pipeline_ns,
+        .service_ns = sim_request_cpu_ns(world) + pipeline_ns,
     };
     check_rest(world->check, world->now_ns, &rest);
     sim_thrift_look(world);
