@@ -17,8 +17,7 @@ local function fill(c, count)
   return leader, cli, value
 end
 
--- Use a small window. If heartbeats queue behind entries for an election timeout, a leader that needs the new
--- member steps down.
+-- One entry per message makes the progress of a round visible entry by entry.
 local cluster = {
   members = 3, max_inflight = 2, max_message = size, snapshot_entries = 1000000, catchup_entries = 1000000,
 }
