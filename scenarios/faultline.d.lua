@@ -899,7 +899,7 @@ function sometimes(name, cond) end
 ---`record(name, number)`: record a metric
 function record(name, number) end
 
----`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "backup", "discovery", "internals" (timer stalls, stages), "server" (the built-in model), "processes" (--server), "etcd" (etcd's timing and Raft extensions)
+---`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "backup", "discovery", "internals" (timer stalls, stages), "server" (the built-in model), "processes" (--server), "revisions" (etcd's data model), a driver's "delete", "cas", "leases", "replication", "failover", "power_loss" and "clock_jumps", "etcd" (etcd's timing and Raft extensions)
 function offers(name) end
 
 ---`checker_runs(name)`: test whether the target supports this checker and --checks leaves it enabled

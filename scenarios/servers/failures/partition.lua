@@ -16,7 +16,6 @@ scenario "the leader is on the minority side" {
   run = function(c)
     local leader, rest = common.begin(c), c:followers()
     c:isolate(leader)
-    if offers("failover") and #c > 2 then c:await_leader { other_than = leader } end
     common.expect_service(c, rest)
   end,
 }

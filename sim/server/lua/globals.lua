@@ -99,7 +99,10 @@ function api.print(...)
 end
 
 ---@param reason? string
-function api.fail(reason) tasks.raise("fail", tostring(reason or "failed")) end
+function api.fail(reason)
+  tasks.current("fail").has_sent = true
+  tasks.raise("fail", tostring(reason or "failed"))
+end
 
 ---@param reason? string
 function api.reject(reason) tasks.raise("reject", tostring(reason or "rejected")) end

@@ -1,0 +1,106 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# drivers.sh PROGRAM COMPILER: the contract of Lua drivers, on servers of the test's own.
+set -eu
+root=$(cd "$(dirname "$0")/../.." && pwd)
+[ "$(uname -m)" = x86_64 ] || { echo "skipped: server binaries need x86-64"; exit 77; }
+# shellcheck source=tests/input/common.sh
+. "$root/tests/input/common.sh"
+cp "$root"/tests/server/drivers/*.lua .
+ln -s "$root/scenarios" scenarios
+"$2" -o echo "$root/tests/server/drivers/echo.c"
+
+# variant LUA: d.lua is the correct driver `d`, changed on line 2.
+variant() { printf 'local d = require "memory_driver"; local get, put = d.get, d.put\n%s\nreturn d\n' "$1" >d.lua; }
+# checks STATUS PATTERN LUA [ARGUMENT…]
+checks() { variant "$3" && want=$1 text=$2 && shift 3 && gives "$want" "$text" server d.lua "$@"; }
+# fuzzes STATUS PATTERN LUA
+fuzzes() { variant "$3" && gives "$1" "$2" fuzz --server d.lua --seeds 10 --jobs 1 --fail-fast; }
+# plays STATUS PATTERN BODY [DRIVER]
+plays() {
+    echo "scenario 'case' { seeds = 1, run = function(c) local cli = c:client {}; $3 end }" >case.lua
+    gives "$1" "$2" run case.lua -v --server "${4:-d.lua}"
+}
+
+checks 0 'nondeterminism: none in 4' ''
+gives 0 'needs membership changes' run scenarios/servers/failures --server d.lua --seeds 1 --jobs 1
+fuzzes 0 '1 held' ''
+plays 0 '1 held' 'for _, k in ipairs { "http", "encodings", "fuzz", "exec" } do expect(cli:get(k) == "passed") end' \
+    library_driver.lua
+plays 0 '1 held' 'c:load { rate = 50, mix = { get = 1, put = 1, delete = 1, lease = 2 } }; sleep(9); c:await_converged()'
+plays 3 'needs key ranges' 'cli:range("a", "b")'
+plays 3 'needs watches' 'cli:watch("a")'
+
+# Each guarantee finds its bug, and only if it is declared.
+stale='local old = {}; function d.get(m, k) local v = old[k]; old[k] = get(m, k); if now() < 9 then return v end return old[k] end'
+fuzzes 1 'not linearizable' "$stale"
+fuzzes 0 '1 held' "$stale d.guarantees = { 'durability', 'store', 'progress' }"
+fuzzes 1 'acknowledged write lost' 'd.guarantees = { "durability" }; function d.put(...) return random(9) == 1 or put(...) end'
+fuzzes 1 'members disagree' 'd.guarantees = { "store" }; function d.get(m, k) return m.id > 1 and get(m, k) or nil end'
+fuzzes 1 'lease ended early' 'local grant = d.grant; function d.grant(m, ttl) return grant(m, ttl / 2) end'
+variant 'function d.ready(m) return m.incarnation == 1 end'
+plays 1 'm2 is not ready' 'c:await_healthy(); c[2]:crash()'
+variant 'd.guarantees = { "durability" }; function d.ready(m) return m.incarnation == 1 end'
+plays 3 'final reads are impossible' 'c:await_healthy(); c[2]:crash()'
+
+# Outcomes, redirects and processes.
+fuzzes 0 '1 held' 'function d.put(...) return put(...) and random(3) > 1 or fail("lost reply") end'
+fuzzes 1 'not linearizable' 'function d.put(...) return put(...) and random(3) > 1 or reject("wrongly") end'
+checks 0 '^ok.*each operation' 'function d.put(m, ...) if m.id ~= 3 then redirect(m.id == 1 and "m3:80" or nil) end return put(m, ...) end'
+# shellcheck disable=SC2016 # The wrapper expands it.
+printf '#!/usr/bin/env sh\nmkdir -p /data/a && exec "$(dirname "$0")/echo"\n' >run.sh
+wrapped='d.programs = { "./run.sh", "./echo", "mkdir", "dirname" }; function d.start() return { "run.sh" } end'
+checks 2 'chmod +x' "$wrapped"
+chmod +x run.sh
+checks 0 '^ok.*restart' "$wrapped"
+variant 'd.programs[2] = "sleep"; function d.start() return { "echo" }, { "sleep", 2 } end'
+plays 1 'exited unexpectedly' 'sleep(3)'
+checks 0 'unsupported system calls: "shmget"' '' --server-args shmget
+checks 0 'unsupported system calls: none' 'd.optional_calls = { "shmget" }' --server-args shmget
+if grep -qw rdrand /proc/cpuinfo; then
+    checks 1 'the instruction rdrand in .*/echo' '' --server-args rdrand
+    grep -q 'at the system call write' out || fail "the divergence is not located"
+fi
+
+# Mistakes.
+checks 2 'd.lua:2: .*near' 'local = 1'
+checks 2 'd.lua:2: garantees: .*expected "guarantees"' 'd.garantees = {}'
+checks 2 'd.lua:2: guarantees: .*one of: history' 'd.guarantees = { "linearizable" }'
+checks 2 'd.lua:1: put: .*expected a function' 'd.put = nil'
+checks 2 'd.lua:2: programs: cannot find "./none"' 'd.programs = { "./none" }'
+checks 2 'd.lua:2: mounts: cannot find' 'd.mounts = { ["/app"] = "none" }'
+checks 2 'd.lua:2: tcp: can be called only inside' 'tcp(1, 80)'
+checks 2 'd.lua:2: start: the program must be listed' 'function d.start() return { "ls" } end'
+checks 2 'd.lua:2: start: word 2' 'function d.start(m) return { "echo", m.host, "x" } end'
+checks 2 'stay in the foreground' 'd.programs = { "true" }; function d.start() return { "true" } end'
+checks 1 'nothing listens on port 81' 'd.ready = 81'
+checks 2 'd.lua:2: leader: .*expected a member' 'function d.leader() return "node-1" end'
+checks 2 'd.lua:2: put: .*return true' 'function d.put() end'
+checks 2 'd.lua:2: get: .*fail()' 'function d.get() return nil, "error" end'
+checks 2 'd.lua:2: .*did you mean "http"' 'function d.get() htpp() end'
+checks 2 'd.lua:2: json.decode' 'function d.get() return json.decode("<") end'
+checks 2 'd.lua:2: tcp: port' 'function d.get(m) return tcp(m) end'
+checks 2 'd.lua:2: endless loop' 'function d.get() while true do local _ = ("x"):rep(100):rep(1000) end end'
+
+# Identity and bundles.
+variant ''
+echo 'experiment "e" { grid = { n = { 1 } }, trials = 1, run = function(c) c:await_healthy(); record("t", now()) end }' >e.lua
+gives 0 '' sweep e.lua --server d.lua -o results
+gives 0 written bundle results
+tar -tf results.tar.gz | grep -q scripts/memory_driver.lua || fail "the bundle lacks the driver's module"
+gives 2 'pass --server yourself' verify results.tar.gz
+gives 0 '' verify results.tar.gz --server d.lua
+gives 0 '' fuzz --server d.lua --seeds 1 --db runs.db
+echo '-- changed' >>memory_driver.lua
+gives 2 'server-build' fuzz --server d.lua --db runs.db --resume
+mv d.lua gone.lua
+gives 3 'd.lua: cannot be read' verify results.tar.gz --server d.lua
+
+gives 0 'created new/driver.lua' server --new new
+gives 2 'exists' server --new new
+if [ -x /usr/bin/python3 ]; then
+    set -- run scenarios/servers/failures --filter 'lose power' --server new/driver.lua --seeds 2 --jobs 1
+    gives 0 '1 held' "$@"
+    gives 1 'acknowledged write lost\|not linearizable' "$@" --server-args --no-sync --fail-fast
+fi
+finish
