@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Several things that were changed, with commas between. */
+/* A comma-separated list of changes. */
 struct list {
     char *out;
     size_t used;

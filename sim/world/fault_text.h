@@ -1,5 +1,5 @@
-/* What was done to a disk or a clock, in words. The event that tells of it is of few words,
- * for it belongs to the run's digest; these are for whoever reads along. */
+/* Descriptions of disk and clock faults. They are shown beside an event's own text, which is part
+ * of the digest and so cannot change. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_WORLD_FAULT_TEXT_H
 #define SIM_WORLD_FAULT_TEXT_H
@@ -16,7 +16,7 @@ void sim_disk_done_words(const struct sim_disk_done *done, char out[SIM_FAULT_WO
 
 /* "clock runs 200 ppm fast", "clock is right again" */
 void sim_drift_words(int64_t drift_ppm, char out[SIM_FAULT_WORDS]);
-/* "wall clock jumps by -2 s", by `what` it does. */
+/* "wall clock jumps by -2 s" */
 void sim_shift_words(const char *what, int64_t shift_ns, char out[SIM_FAULT_WORDS]);
 
 #endif

@@ -82,10 +82,10 @@ const char *sim_member_stop(struct sim_world *world, sim_machine_number member)
         return why;
     }
     if (machine->is_paused) {
-        return sim_refuse(world, "%s is paused: a stopped process cannot leave gracefully", machine->name);
+        return sim_refuse(world, "%s is paused: resume it before a graceful stop", machine->name);
     }
     if (machine->is_in_step) {
-        return sim_refuse(world, "%s is in the middle of a step: it can be killed there, not asked to leave",
+        return sim_refuse(world, "%s cannot stop gracefully at its own injection point; crash it, or use spawn",
                           machine->name);
     }
     world->cost.operator_actions++;
@@ -244,7 +244,7 @@ const char *sim_member_stall_disk(struct sim_world *world, sim_machine_number me
     static const char *const texts[] = {"data disk stalled", "log disk stalled", "disk stalled"};
     struct sim_machine *machine = sim_machine_at(world, member);
     if (part != SIM_DISK_PART_COUNT && !sim_disk_is_log_apart(machine->disk)) {
-        return "its log has no disk of its own: disk = { log_apart = true }";
+        return "stalling one device needs disk = { log_apart = true }";
     }
     sim_emit_text(world, SIM_EVENT_FAULT, member, NULL, base_bytes_of(texts[part]));
     sim_cover(machine, SIM_FAULT_DISK_STALL);
@@ -385,7 +385,7 @@ const char *sim_machine_freeze(struct sim_world *world, sim_machine_number numbe
         check_freeze(world->check, duration_ns);
     }
     char words[SIM_FAULT_WORDS];
-    sim_shift_words("clock stands still for", (int64_t)duration_ns, words);
+    sim_shift_words("clock freezes for", (int64_t)duration_ns, words);
     clock_changed(machine, words);
     return NULL;
 }

@@ -1,10 +1,9 @@
-/* Links that hold what is sent over them until they are released: then all of it goes on
- * its way at once, in order. Nobody is told, as behind a router that has stopped to
- * forward. A cut loses what is held. */
+/* A held link queues frames silently, like a router that has stopped forwarding, and sends them in
+ * order when it is released. A cut loses the queued frames. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/inside.h"
 
-/* A frame, and what was drawn for its way when it was sent. */
+/* A frame with the random draws made when it was sent. */
 struct sim_held {
     struct sim_held *next;
     struct sim_frame *frame;

@@ -158,7 +158,7 @@ static void count_step(struct sim_machine *machine)
     }
     if (++machine->steps_then == STEPS_AT_ONCE) {
         check_violate(world->check, CHECK_ASSERTION, world->now_ns, machine->number,
-                      "%s has taken %d steps at one instant, and wants to go on", machine->name,
+                      "%s is in a livelock: %d steps without simulated time advancing", machine->name,
                       STEPS_AT_ONCE);
     }
 }

@@ -389,10 +389,10 @@ static void no_progress(struct sim_world *world, const struct cluster_view *view
     if (!view->has_leader) {
         snprintf(missing, sizeof missing, "there is no leader");
     } else if (world->probe_state != PROBE_ANSWERED) {
-        snprintf(missing, sizeof missing, "no %s is answered",
-                 world->has_probed_write ? "change of the membership" : "write");
+        snprintf(missing, sizeof missing, "no %s has succeeded",
+                 world->has_probed_write ? "membership change" : "write");
     } else if (view->stranger != 0) {
-        snprintf(missing, sizeof missing, "m%" PRIu32 " still runs, which is no member any more",
+        snprintf(missing, sizeof missing, "m%" PRIu32 " is still running after its removal",
                  view->stranger);
     } else if (detached != 0) {
         snprintf(missing, sizeof missing, "m%" PRIu32 " is not ready or does not follow the leader", detached);
@@ -403,9 +403,9 @@ static void no_progress(struct sim_world *world, const struct cluster_view *view
                  view->applied_high);
     }
     check_violate(world->check, CHECK_PROGRESS, world->now_ns, last,
-                  "%" PRIu32 " of %" PRIu32 " voters have been able to talk for %" PRIu64
-                  " ms since everything healed or last moved, "
-                  "and %s%s",
+                  "%" PRIu32 " of %" PRIu32 " voters have been connected for %" PRIu64
+                  " ms without faults or progress, "
+                  "but %s%s",
                   count_live(world, view, &newest->voters), newest->voters.count, bound_ns(world) / 1000000,
                   missing, applied);
     check_end(world->check, world->now_ns); /* The progress checker may be disabled. */

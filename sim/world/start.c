@@ -1,4 +1,4 @@
-/* Members are made, told who they are, and started. */
+/* Creates and starts members. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
@@ -96,7 +96,7 @@ void sim_member_url(const struct sim_world *world, sim_machine_number member, ch
     }
 }
 
-/* The first tick comes after a part of a tick from the machine's own stream. */
+/* The first tick has a random phase, so that members do not tick together. */
 static void ticks_begin(struct sim_machine *machine, uint64_t local_ns)
 {
     machine->tick_ns = machine->options.tick_ns;
@@ -181,10 +181,10 @@ const char *sim_member_move(struct sim_world *world, sim_machine_number member)
 {
     struct sim_machine *machine = sim_machine_at(world, member);
     if (machine->is_in_step) {
-        return sim_refuse(world, "%s cannot move in the middle of its own work", machine->name);
+        return sim_refuse(world, "%s cannot move at its own injection point; use spawn", machine->name);
     }
     if (machine->address == SIM_ADDRESSES_MAX) {
-        return sim_refuse(world, "%s has moved %d times, which is the most there can be", machine->name,
+        return sim_refuse(world, "%s has moved %d times, which is the limit", machine->name,
                           SIM_ADDRESSES_MAX);
     }
     const char *refusal = machine->is_alive ? sim_member_crash(world, member) : NULL;

@@ -1,4 +1,4 @@
-/* What can be seen of members from outside. */
+/* Members' status, for scenarios. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/inside.h"
 
@@ -30,13 +30,12 @@ void sim_member_view(struct sim_world *world, sim_machine_number member, bool wi
     if (machine->is_alive) {
         world->target->status(machine, &status);
     }
-    /* Begun anew after its directory was emptied, it has yet to find out where it belongs. An operator
-     * still names it by the id that it had. */
-    bool is_nowhere = machine->is_alive && machine->is_booting && machine->has_forgotten;
+    /* A wiped member has no cluster until it has bootstrapped, but operators still use its old id. */
+    bool has_no_cluster = machine->is_alive && machine->is_booting && machine->has_forgotten;
     *out = (struct sim_member_view){
         .number = member,
         .member_id = machine->member_id,
-        .cluster_id = is_nowhere ? 0 : machine->cluster_id,
+        .cluster_id = has_no_cluster ? 0 : machine->cluster_id,
         .name = machine->name,
         .role = role_text(machine, &status),
         .exit = machine->exit,

@@ -99,7 +99,7 @@ static void client_watched(void *context, uint64_t watch, const struct wire_watc
     const struct sim_machine *machine = context;
     if (watch < CLIENT_OWN_WATCHES && !watcher_of(machine, watch)) {
         check_violate(machine->world->check, CHECK_WATCH, machine->world->now_ns, machine->number,
-                      "client %" PRIu32 " is told of changes by watch %" PRIu64 ", which it has cancelled",
+                      "client %" PRIu32 " received events for watch %" PRIu64 " after cancelling it",
                       sim_client_number(machine->number), watch);
     }
     struct wire_message message = {.kind = WIRE_WATCH, .watch = *batch};
