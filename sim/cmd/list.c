@@ -125,8 +125,17 @@ static void print_scenario(const struct script_scenario *scenario)
     print_words("shows", scenario->shows);
 }
 
+/* How long to run each scenario; 0 is to its end. Running many on a server would take hours. */
+static uint64_t trial_ns(const struct sim_target *target, size_t scenario_count)
+{
+    if (!sim_target_can(target, SIM_CAN_PROCESSES)) {
+        return 0;
+    }
+    return scenario_count <= 10 ? UINT64_C(5000000000) : 1;
+}
+
 /* Whether a scenario needs what the core lacks shows when it asks for it. */
-static void print_fit(const struct list *list, const struct campaign_unit *unit,
+static void print_fit(const struct list *list, const struct campaign_unit *unit, uint64_t until_ns,
                       struct script_worlds **worlds)
 {
     const struct campaign_plan_options *plan = &list->plan.options;
@@ -134,6 +143,7 @@ static void print_fit(const struct list *list, const struct campaign_unit *unit,
                                                .point = unit->scenario->point,
                                                .params = plan->params,
                                                .param_count = plan->param_count,
+                                               .until_ns = until_ns,
                                                .steps = &campaign_worker_steps};
     struct script_outcome outcome = {0};
     campaign_watch_init(&(struct campaign_watch){.run_ns = CAMPAIGN_SEED_NS,
@@ -146,7 +156,7 @@ static void print_fit(const struct list *list, const struct campaign_unit *unit,
     if (outcome.verdict == SCRIPT_INAPPLICABLE) {
         printf("      does not apply: %s\n", outcome.error);
     } else {
-        printf("      applies\n");
+        printf("      applies%s\n", until_ns == 0 ? "" : ", unless a later step needs more");
     }
     script_outcome_release(&outcome);
 }
@@ -169,7 +179,7 @@ static int list_scenarios(struct list *list)
         }
         print_scenario(plan.units[i].scenario);
         if (list->plan.options.core || list->plan.options.server) {
-            print_fit(list, &plan.units[i], &worlds);
+            print_fit(list, &plan.units[i], trial_ns(list->plan.options.target, plan.unit_count), &worlds);
         }
     }
     script_worlds_free(worlds);

@@ -46,4 +46,6 @@ write_case '' 'async_storage = true'
 on_etcd 0 'cluster.async_storage' list case.lua
 write_case 'at("apply Put", print)'
 on_etcd 0 'injection point "apply Put"' list case.lua
+write_case 'sleep(10) c[1]:stall(1)'
+on_etcd 0 'applies, unless a later step' list case.lua
 finish
