@@ -26,6 +26,7 @@
  *
  * Times are simulated. Nothing in it depends on how long the campaign took. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/json_values.h"
 #include "reports/report.h"
 #include "reports/text.h"
 #include "sim/campaign/checkers.h"
@@ -44,10 +45,7 @@ static json_t *number(uint64_t value)
 
 static json_t *text(const char *value)
 {
-    char *clean = report_text_clean(value);
-    json_t *string = json_string(clean);
-    free(clean);
-    return string;
+    return report_json_text(value);
 }
 
 /* Text that is clean already and to be freed. */
@@ -188,19 +186,6 @@ static json_t *cost(const struct sim_cost *spent)
     return all;
 }
 
-static json_t *events(const struct campaign_failure *failure)
-{
-    json_t *all = json_array();
-    for (size_t i = 0; i < failure->event_count; i++) {
-        json_t *one = json_object();
-        json_object_set_new(one, "time_ns", number(failure->events[i].time_ns));
-        json_object_set_new(one, "member", text(failure->events[i].member));
-        json_object_set_new(one, "what", text(failure->events[i].text));
-        json_array_append_new(all, one);
-    }
-    return all;
-}
-
 static json_t *failures(const struct campaign *campaign, const struct campaign_tally *tally)
 {
     json_t *all = json_array();
@@ -223,7 +208,7 @@ static json_t *failures(const struct campaign *campaign, const struct campaign_t
         json_object_set_new(one, "drawn", text(failure->drawn ? failure->drawn : ""));
         json_object_set_new(one, "replay",
                             own_text(report_text_replay(campaign, tally->scenario, failure->seed)));
-        json_object_set_new(one, "events", events(failure));
+        json_object_set_new(one, "events", report_json_events(failure->events, failure->event_count));
         json_array_append_new(all, one);
     }
     return all;

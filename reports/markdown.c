@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/markdown.h"
 
+#include "reports/explanation.h"
 #include "reports/report.h"
 #include "reports/text.h"
 #include "sim/campaign/text.h"
@@ -53,7 +54,7 @@ static void put_scenario(const struct report_run *run, const char *replay, FILE 
         fprintf(out, "The scenario:\n\n%slua\n%s%s%s\n\n", fence, clean, text[size - 1] == '\n' ? "" : "\n",
                 fence);
         free(clean);
-    } else if (run->failure) {
+    } else if (run->failure && !run->plan->branch && !run->plan->without) {
         fprintf(out, "To reduce it to a minimal failing scenario:\n\n```sh\nfaultline shrink%s\n```\n\n",
                 replay + strlen("faultline replay"));
     }
@@ -72,6 +73,9 @@ void report_markdown(const struct report_run *run, const struct campaign_event *
         fprintf(out, "%s:\n\n```text\n", run->failure ? "Failure timeline" : "Timeline");
         campaign_events_print(events, event_count, event_count, out);
         fputs("```\n\n", out);
+    }
+    if (run->explanation) {
+        report_explanation_print(run, true, out);
     }
     put_scenario(run, replay, out);
     fputs("Final events:\n\n```mermaid\n", out);

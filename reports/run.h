@@ -16,6 +16,7 @@ struct report_run {
     const struct campaign_failure *failure; /* NULL: it held. */
     uint64_t seed;
     const struct report_parted *parted; /* Compared with another run; NULL: with none. */
+    const struct explanation *explanation; /* May be NULL. */
 };
 
 /* Was it a judge who ended it? Then outcome->violation says where. */

@@ -20,7 +20,7 @@ const size_t script_tape_text_size = sizeof script_tape_text;
 pkg_check_modules(FAULTLINE_SECCOMP REQUIRED IMPORTED_TARGET GLOBAL libseccomp)
 
 faultline_library(sim
-    SOURCES ${script_prelude} check/signature.c
+    SOURCES ${script_prelude}
     TABLES
         check/judges.def
         script/api.def
@@ -36,6 +36,7 @@ add_subdirectory(bench)
 add_subdirectory(campaign)
 add_subdirectory(check)
 add_subdirectory(disk)
+add_subdirectory(explain)
 add_subdirectory(guest)
 add_subdirectory(linux)
 add_subdirectory(script)

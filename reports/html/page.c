@@ -10,6 +10,7 @@
 #include "core/base/status.h"
 #include "core/raft/types.h"
 #include "core/wire/wire.h"
+#include "reports/explanation.h"
 #include "reports/flight.h"
 #include "reports/origin.h"
 #include "reports/html/page_text.h"
@@ -19,6 +20,7 @@
 #include "sim/campaign/names.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/trace/event_text.h"
+#include "sim/world/impairments.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -309,6 +311,21 @@ static json_t *parted(const struct report_parted *parted)
     return one;
 }
 
+static json_t *impairments(const struct report_page *page)
+{
+    const struct script_outcome *outcome = page->run->outcome;
+    uint64_t count = outcome->impairments ? outcome->impairments->count : 0;
+    uint64_t most = page->survey->outline_max;
+    json_t *all = json_array();
+    for (uint64_t i = count > most ? count - most : 0; i < count; i++) {
+        const struct sim_impairment *one = &outcome->impairments->items[i];
+        uint64_t to_ns = one->to_ns < outcome->time_ns ? one->to_ns : outcome->time_ns;
+        json_array_append_new(all, json_pack("{sI sI si ss}", "from", (json_int_t)one->from_ns, "to",
+                                             (json_int_t)to_ns, "machine", (int)one->machine, "text", one->text));
+    }
+    return all;
+}
+
 static json_t *about(const struct report_page *page)
 {
     const struct report_run *run = page->run;
@@ -327,6 +344,8 @@ static json_t *about(const struct report_page *page)
     json_object_set_new(all, "failure", failure(run));
     json_object_set_new(all, "drawn", drawn(run->outcome));
     json_object_set_new(all, "story", story(run->failure));
+    json_object_set_new(all, "impairments", impairments(page));
+    json_object_set_new(all, "explanation", run->explanation ? report_explanation_object(run) : json_null());
     json_object_set_new(all, "parted", parted(run->parted));
     json_object_set_new(all, "end", json_integer((json_int_t)run->outcome->time_ns));
     json_object_set_new(all, "relevant", json_integer(groups));

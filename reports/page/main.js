@@ -199,8 +199,11 @@ sayDetail();
 setMoment(slotAt((about.failure?.time ?? runEnd) + 1) - 1);
 element("tab-story").hidden = !about.story;
 setTab(about.story ? "story" : "matters");
+if (explanation) {
+  showExplanation();
+}
 if (!followLink() && about.failure && about.failure.time !== undefined) {
-  lookAtEnding();
+  (explanation?.decisive ? lookAtDecisive : lookAtEnding)();
 } else if (view.to >= runEnd && view.from <= 0) {
   lookAtWhole();
 }

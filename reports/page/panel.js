@@ -246,6 +246,10 @@ function slotOfNumber(number) {
 
 function fillList() {
   const list = element("list");
+  if (listed === "causes") {
+    fillCauses(list);
+    return;
+  }
   if (listed === "story") {
     fillStory(list);
     return;
@@ -286,6 +290,7 @@ function markRow() {
 
 function setTab(name) {
   listed = name;
+  element("tab-causes").setAttribute("aria-selected", String(name === "causes"));
   element("tab-story").setAttribute("aria-selected", String(name === "story"));
   element("tab-other").setAttribute("aria-selected", String(name === "other"));
   element("tab-matters").setAttribute("aria-selected", String(name === "matters"));

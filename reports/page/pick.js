@@ -73,6 +73,11 @@ function pickSpan(lane, time, y) {
   if (pause) {
     return { slot: pause.slot, title: `${lane.name} is paused`, rest: during(pause) };
   }
+  const impairments = lane.impairments.filter(holds);
+  if (impairments.length > 0) {
+    const texts = impairments.map((span) => span.text).concat(cut ? [cutText(lane, cut.links)] : []);
+    return { slot: -1, title: texts.join("; "), rest: texts.length === 1 ? during(impairments[0]) : "" };
+  }
   return cut ? { slot: -1, title: `${lane.name}: ${cutText(lane, cut.links)}`, rest: during(cut) } : null;
 }
 

@@ -3,7 +3,8 @@
  * drawn; where that is too much for single messages, how many there were instead. */
 
 const GUTTER = 74; /* Names of lanes. */
-const AXIS = 26;
+const CURVE = about.explanation?.decisive ? 72 : 0; /* Height of the probability plot. */
+const AXIS = CURVE + 26;
 const LINES_MAX = 3000; /* Messages drawn one by one. */
 const LABELS_MAX = 60;
 const BIN = 4; /* Pixels of a count. */
@@ -540,8 +541,8 @@ function drawVerdict() {
   const width = context.measureText(failure.lead).width + 12;
   const left = Math.min(x, size.width - width);
   context.fillStyle = colour;
-  context.fillRect(left, 3, width, 17);
-  write(failure.lead, left + 6, 15, palette.on, "600 11px system-ui, sans-serif");
+  context.fillRect(left, CURVE + 3, width, 17);
+  write(failure.lead, left + 6, CURVE + 15, palette.on, "600 11px system-ui, sans-serif");
   const lane = laneOf.get(failure.machine);
   if (failure.machine > 0 && lane && !lane.isHidden) {
     context.lineWidth = 2;
@@ -600,6 +601,7 @@ function draw() {
   context.fillRect(0, 0, size.width, size.height);
   drawGap();
   laneList.forEach(drawShades);
+  laneList.forEach(drawImpairments);
   drawGrid();
   laneList.forEach(drawLaneLine);
   laneList.forEach(drawCalls);
@@ -611,6 +613,7 @@ function draw() {
     drawCounts();
   }
   laneList.forEach(drawShadeTexts);
+  laneList.forEach(drawImpairmentTexts);
   laneList.forEach(drawRoles);
   drawMarks();
   drawPast();
@@ -619,6 +622,7 @@ function draw() {
   drawMoment();
   drawGutter();
   drawAxis();
+  drawProbability();
   drawParted();
   drawVerdict();
 }

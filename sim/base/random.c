@@ -26,6 +26,22 @@ static uint64_t multiply_high(uint64_t a, uint64_t b)
     return (uint64_t)(((wide)a * b) >> 64);
 }
 
+/* Applied to every draw, so that a branch reaches all streams, including those created later. */
+static _Thread_local uint64_t branch_key;
+static _Thread_local const struct sim_random *unbranched;
+
+void sim_random_branch(uint64_t seed, const struct sim_random *except)
+{
+    branch_key = mix(seed); /* 0 only for 0. */
+    unbranched = except;
+}
+
+static uint64_t next(struct sim_random *random)
+{
+    uint64_t draw = sim_pcg_next(random->state);
+    return branch_key == 0 || random == unbranched ? draw : mix(draw ^ branch_key);
+}
+
 void sim_random_init(struct sim_random *random, uint64_t seed, uint32_t machine, uint32_t incarnation,
                      enum sim_purpose purpose)
 {
@@ -42,19 +58,19 @@ void sim_random_init(struct sim_random *random, uint64_t seed, uint32_t machine,
 
 uint64_t sim_random_u64(struct sim_random *random)
 {
-    return sim_pcg_next(random->state);
+    return next(random);
 }
 
 uint64_t sim_random_below(struct sim_random *random, uint64_t bound)
 {
-    uint64_t draw = sim_pcg_next(random->state);
+    uint64_t draw = next(random);
     return multiply_high(draw, bound);
 }
 
 uint64_t sim_random_between(struct sim_random *random, uint64_t low, uint64_t high)
 {
     assert(low <= high);
-    uint64_t draw = sim_pcg_next(random->state);
+    uint64_t draw = next(random);
     uint64_t span = high - low + 1;
     return span == 0 ? draw : low + multiply_high(draw, span);
 }
@@ -62,6 +78,6 @@ uint64_t sim_random_between(struct sim_random *random, uint64_t low, uint64_t hi
 bool sim_random_ppm(struct sim_random *random, uint32_t ppm)
 {
     assert(ppm <= PPM_ALL);
-    uint64_t draw = sim_pcg_next(random->state);
+    uint64_t draw = next(random);
     return multiply_high(draw, PPM_ALL) < ppm;
 }

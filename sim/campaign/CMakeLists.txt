@@ -29,6 +29,7 @@ faultline_sources(sim
         text.c
         timeline/causes.c
         timeline/cluster_state.c
+        timeline/commits.c
         timeline/relevant.c
         timeline/ring.c
         timeline/subject.c

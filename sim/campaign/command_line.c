@@ -131,12 +131,12 @@ void campaign_print_core(FILE *out, const struct campaign_plan_options *plan)
     }
 }
 
-void campaign_print_replay(FILE *out, const struct campaign_plan_options *plan,
-                           const struct script_scenario *scenario, uint64_t seed)
+void campaign_print_command(FILE *out, const char *command, const struct campaign_plan_options *plan,
+                            const struct script_scenario *scenario, uint64_t seed)
 {
     plan = campaign_run_options_of(plan, scenario);
     campaign_print_program(out);
-    fputs(" replay ", out);
+    fprintf(out, " %s ", command);
     campaign_print_path(out, scenario->file);
     fprintf(out, " --seed %" PRIu64 " --scenario ", seed);
     campaign_print_quoted(out, scenario->name);
@@ -148,5 +148,17 @@ void campaign_print_replay(FILE *out, const struct campaign_plan_options *plan,
         fputs(" --param ", out);
         campaign_print_quoted(out, pair);
         free(pair);
+    }
+}
+
+void campaign_print_replay(FILE *out, const struct campaign_plan_options *plan,
+                           const struct script_scenario *scenario, uint64_t seed)
+{
+    campaign_print_command(out, "replay", plan, scenario, seed);
+    if (plan->without) {
+        fprintf(out, " --without %s", plan->without);
+    }
+    if (plan->branch) {
+        fprintf(out, " --branch %s", plan->branch);
     }
 }

@@ -110,6 +110,7 @@ static void look_at(void *context, uint64_t task, struct base_buffer *result)
     struct script_outcome outcome = {0};
     script_run(tally->file, tally->scenario->number, &options, &worlds, &outcome);
     size_t count = 0;
+    story.impairments = outcome.impairments;
     struct campaign_event *events = campaign_story_take(&story, &count);
     put_events(result, events, count);
     base_put_bytes(result, base_bytes_of(""));

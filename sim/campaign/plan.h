@@ -52,6 +52,8 @@ struct campaign_plan_options {
     const char *server_binaries[8];
     const char *server_args;
     const char *server_build;
+    const char *branch; /* The arguments of replay's --branch and --without, for replay lines. */
+    const char *without;
     const char *known; /* The argument of --known, or NULL. It takes effect through `target`. */
 };
 

@@ -81,6 +81,12 @@ void campaign_print_failure(const struct campaign_printer *printer, const struct
     if (failure->event_count > 0) {
         campaign_events_print(failure->events, failure->event_count, failure->event_count, out);
     }
+    bool is_violation = failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN;
+    if (is_violation && !printer->is_explaining && !plan->branch && !plan->without) {
+        fprintf(out, "find its cause with\n  ");
+        campaign_print_command(out, "explain", plan, tally->scenario, failure->seed);
+        fprintf(out, "\n");
+    }
     fprintf(out, "replay it with\n  ");
     campaign_print_replay(out, plan, tally->scenario, failure->seed);
     fprintf(out, "\n");

@@ -63,6 +63,7 @@ faultline_sources(sim
         raft/sticky.c
         service/agreement.c
         selection.c
+        signature.c
         service/answer.c
         service/durability.c
         service/history.c

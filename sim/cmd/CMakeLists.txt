@@ -3,6 +3,7 @@ target_sources(faultline PRIVATE
     bench.c
     bench_compare.c
     bench_server.c
+    branch.c
     bundle.c
     check.c
     claims_table.c
@@ -10,6 +11,7 @@ target_sources(faultline PRIVATE
     completion.c
     core.c
     core_checks.c
+    explain.c
     file.c
     find.c
     folder.c

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 uint8_t *cmd_file_read(const char *path, const char *magic, size_t *size)
 {
@@ -34,4 +35,17 @@ uint8_t *cmd_file_read(const char *path, const char *magic, size_t *size)
         return NULL;
     }
     return data;
+}
+
+bool cmd_file_can_write(const char *path)
+{
+    bool is_there = access(path, F_OK) == 0;
+    FILE *file = fopen(path, "ab");
+    if (file) {
+        (void)fclose(file);
+    }
+    if (file && !is_there) {
+        (void)remove(path);
+    }
+    return file != NULL;
 }

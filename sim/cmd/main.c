@@ -19,6 +19,7 @@ const struct cmd cmd_all[] = {
     {"sweep", "run experiments over parameter grids and plot the results", cmd_sweep},
     {"replay", "rerun one seed and show its events", cmd_replay},
     {"trace", "print a trace written by replay --trace, or compare two", cmd_trace},
+    {"explain", "find which faults a failure needs, and when it became inevitable", cmd_explain},
     {"shrink", "reduce a failing run to a minimal scenario", cmd_shrink},
     {"list", "list scenarios, checkers, claims or injection points", cmd_list},
     {"init", "create a scenario project with editor and CI configuration", cmd_init},

@@ -14,6 +14,7 @@
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/timeline/timeline.h"
 #include "sim/campaign/workers/watchdog.h"
+#include "sim/cmd/branch.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/file.h"
 #include "sim/cmd/find.h"
@@ -44,6 +45,9 @@ struct replay {
     bool is_markdown;
     struct campaign_printer printer;
     struct script_worlds *worlds;
+    struct script_variation variation;
+    struct script_faults faults; /* Of the original run, for --without. */
+    struct check_violation violation;
 };
 
 /* Every event on a line of its own, as it happens. */
@@ -57,6 +61,22 @@ static bool set_from(void *target, const char *value)
 {
     struct replay *replay = target;
     return campaign_text_duration(value, &replay->from_ns);
+}
+
+static bool set_branch(void *target, const char *value)
+{
+    struct replay *replay = target;
+    bool is_first = !replay->plan.options.branch;
+    replay->plan.options.branch = value;
+    return is_first && cmd_branch_parse(value, &replay->variation);
+}
+
+static bool set_without(void *target, const char *value)
+{
+    struct replay *replay = target;
+    bool is_first = !replay->plan.options.without;
+    replay->plan.options.without = value;
+    return is_first;
 }
 
 static bool set_until(void *target, const char *value)
@@ -138,6 +158,10 @@ static const struct campaign_argument known[] = {
      "a scenario name"},
     {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
     CMD_PLAN_CORE,
+    {"--branch", "TIME:SEED", "continue from this simulated time with other random choices", set_branch,
+     "one TIME:SEED, such as 3.5s:7"},
+    {"--without", "LIST", "skip these faults, numbered as by faultline explain", set_without,
+     "one list, such as 2,5"},
     {"--until", "TIME", "stop at this simulated time", set_until, "a duration such as 12.5s"},
     {"--seed-time", "DURATION", "CPU time limit for the run (default: 60s)", set_seed_time,
      "a duration such as 90s"},
@@ -188,6 +212,7 @@ static void run(struct replay *replay, const struct campaign_unit *unit, struct 
                                                  .interrupt = script_interrupt,
                                                  .may_wait = true,
                                                  .status = CMD_UNJUDGED});
+    options.variation = plan->branch || plan->without ? &replay->variation : NULL;
     options.steps = &campaign_worker_steps;
     *outcome = (struct script_outcome){0};
     campaign_watch_begin();
@@ -360,6 +385,7 @@ static void look_at_failure(struct replay *replay, const struct campaign_unit *u
     struct script_outcome outcome;
     campaign_story_init(&story, failure);
     run(replay, unit, &story.sink, &outcome);
+    story.impairments = outcome.impairments;
     failure->events = campaign_story_take(&story, &failure->event_count);
     script_outcome_release(&outcome);
     campaign_story_release(&story);
@@ -546,6 +572,33 @@ static int graver(int a, int b)
     return gravity[a] >= gravity[b] ? a : b;
 }
 
+/* Runs the original to number its faults. Returns false after printing an error. */
+static bool omit_faults(struct replay *replay, const struct campaign_plan *plan)
+{
+    struct replay original = {.plan = replay->plan,
+                              .seed_ns = replay->seed_ns,
+                              .variation.record = &replay->faults};
+    struct script_outcome outcome;
+    if (plan->unit_count != 1) {
+        fprintf(stderr, "faultline replay: --without needs one scenario; select it with --scenario\n");
+        return false;
+    }
+    run(&original, plan->units, NULL, &outcome);
+    replay->worlds = original.worlds;
+    replay->violation = outcome.violation;
+    replay->variation.faults = &replay->faults;
+    replay->variation.violation = replay->violation.sentence;
+    script_outcome_release(&outcome);
+    if (!cmd_branch_omit(replay->plan.options.without, &replay->faults)) {
+        fprintf(stderr,
+                "faultline replay: --without: found \"%s\", expected \"none\" or numbers of the run's %" PRIu32
+                " faults, such as 1,2\n",
+                replay->plan.options.without, replay->faults.count);
+        return false;
+    }
+    return true;
+}
+
 static int replay_all(struct replay *replay)
 {
     struct campaign_plan plan;
@@ -555,7 +608,8 @@ static int replay_all(struct replay *replay)
         return CMD_WRONG;
     }
     cmd_plan_doubt(&replay->plan, &plan);
-    int status = write_files(replay, &plan);
+    bool is_ready = !replay->plan.options.without || omit_faults(replay, &plan);
+    int status = is_ready ? write_files(replay, &plan) : CMD_WRONG;
     for (size_t i = 0; status != CMD_WRONG && i < plan.unit_count; i++) {
         status = graver(status, replay_unit(replay, &plan.units[i]));
     }
@@ -601,6 +655,7 @@ int cmd_replay(int argc, char **argv)
         status = cmd_plan_use_core(&replay->plan, "replay") ? replay_all(replay) : CMD_WRONG;
     }
     free(arguments.words);
+    free(replay->faults.items);
     free(replay);
     return status;
 }

@@ -10,6 +10,7 @@
 #include "sim/campaign/workers/cpu_count.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/cmd/cmd.h"
+#include "sim/cmd/file.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/plan.h"
 #include "sim/shrink/pins.h"
@@ -236,20 +237,6 @@ static int shrink_unit(const struct shrinking *shrinking, const struct campaign_
     return status;
 }
 
-/* Can it be? A file that is there stays as it is, for nothing may come of all this. */
-static bool can_be_written(const char *path)
-{
-    bool is_there = access(path, F_OK) == 0;
-    FILE *file = fopen(path, "ab");
-    if (file) {
-        (void)fclose(file);
-    }
-    if (file && !is_there) {
-        (void)remove(path);
-    }
-    return file != NULL;
-}
-
 static int shrink(struct shrinking *shrinking)
 {
     struct campaign_plan plan;
@@ -265,7 +252,7 @@ static int shrink(struct shrinking *shrinking)
     if (plan.unit_count != 1) {
         fprintf(stderr, "faultline shrink: found %zu scenarios, expected one; select it with --scenario\n",
                 plan.unit_count);
-    } else if (shrinking->output && !can_be_written(shrinking->output)) {
+    } else if (shrinking->output && !cmd_file_can_write(shrinking->output)) {
         status = report_write_error("shrink", shrinking->output, errno);
     } else {
         status = shrink_unit(shrinking, &plan.units[0]);

@@ -240,6 +240,11 @@ void sim_disk_settle(struct sim_disk *disk)
     }
 }
 
+uint64_t sim_disk_stalled_until(const struct sim_disk *disk, enum sim_disk_part part)
+{
+    return disk->devices[part].stalled_ns;
+}
+
 void sim_disk_unstall(struct sim_disk *disk)
 {
     uint64_t now = now_ns(disk);

@@ -121,6 +121,7 @@ void sim_disk_stall(struct sim_disk *disk, uint64_t duration_ns);
 void sim_disk_stall_part(struct sim_disk *disk, enum sim_disk_part part, uint64_t duration_ns);
 /* Whatever is left of that is over. */
 void sim_disk_unstall(struct sim_disk *disk);
+uint64_t sim_disk_stalled_until(const struct sim_disk *disk, enum sim_disk_part part);
 
 /* --- what happens to a machine --- */
 

@@ -34,6 +34,7 @@ faultline_sources(sim
         file.c
         globals.c
         handle.c
+        intercept.c
         needs.c
         object.c
         options.c

@@ -4,11 +4,13 @@
 #include "sim/script/needs.h"
 
 #include "sim/script/file.h"
+#include "sim/script/intercept.h"
 #include "sim/script/object.h"
 #include "sim/script/taping.h"
 #include "sim/script/text.h"
 #include "sim/world/export.h"
 #include "sim/world/client/load.h"
+#include "sim/world/impairments.h"
 #include "sim/world/trap.h"
 
 #include <assert.h>
@@ -358,6 +360,14 @@ static void give_up(struct script_run *run, const char *why)
     violate(run, text);
 }
 
+static void branch_if_due(const struct script_run *run, const struct script_variation *variation,
+                          uint64_t time_ns)
+{
+    if (time_ns >= variation->branch_ns) {
+        sim_random_branch(variation->branch_seed, variation->faults ? &run->state->random : NULL);
+    }
+}
+
 /* From the start to the end; on return the outcome is a verdict or a violation. */
 static void loop(struct script_run *run, const struct script_run_options *options, struct script_outcome *out)
 {
@@ -368,6 +378,9 @@ static void loop(struct script_run *run, const struct script_run_options *option
         if (!run->tasks && !is_healed) {
             sim_loads_stop_all(run->world);
             sim_world_heal_all(run->world);
+            if (run->impairments) {
+                sim_impairments_update(run->impairments, run->world);
+            }
             is_healed = true;
             healed_ns = sim_world_now(run->world); /* Settling has as long again. */
             if (options->tape) {
@@ -387,6 +400,9 @@ static void loop(struct script_run *run, const struct script_run_options *option
         }
         if (options->steps) {
             (*options->steps)++;
+        }
+        if (options->variation) {
+            branch_if_due(run, options->variation, sim_world_next_ns(run->world));
         }
         bool has_stepped = sim_world_step(run->world);
         if (is_violated(run) || (!has_stepped && sim_world_halted(run->world, NULL))) {
@@ -451,6 +467,10 @@ static int set_up(lua_State *lua)
     run->start = reading->place;
     script_need_world(lua, &worlds->options, reading->needs);
     worlds->options.target = script_target(lua);
+    if (setup->options->variation) {
+        script_intercept_options(run->intercept, &run->start, &worlds->options);
+        branch_if_due(run, setup->options->variation, 0);
+    }
     if (worlds->world) {
         sim_world_reset(worlds->world, &worlds->options, setup->options->seed);
     } else {
@@ -458,6 +478,7 @@ static int set_up(lua_State *lua)
     }
     base_arena_reset(&worlds->arena);
     run->world = worlds->world;
+    run->impairments = run->intercept ? sim_impairments_new(run->world) : NULL;
     sim_trap_watch(run->world);
     run->boots = base_arena_alloc(run->arena, (SIM_MEMBERS_MAX + 1) * sizeof *run->boots);
     memset(run->boots, 0, (SIM_MEMBERS_MAX + 1) * sizeof *run->boots);
@@ -639,10 +660,15 @@ void script_run(const struct script_file *file, uint32_t number, const struct sc
     run.ready_end = &run.ready;
     run.state =
         script_state_new(script_file_sources(file), options->params, options->param_count, options->seed);
+    if (options->sink || options->variation) {
+        run.intercept = script_intercept_new(run.state, options->variation);
+    }
     if (options->tape) {
         script_tape_open(run.state, options->tape);
     }
     run_trapped(&setup, out);
+    sim_random_branch(0, NULL);
+    out->impairments = run.impairments;
     if (options->tape && !options->tape->is_ended) {
         script_tape_end(options->tape, out->time_ns, false);
     }
@@ -656,6 +682,7 @@ void script_run(const struct script_file *file, uint32_t number, const struct sc
     run.state->drawn_count = 0;
     drop_answers(&run);
     script_state_free(run.state);
+    script_intercept_free(run.intercept);
     script_locale_leave(before);
 }
 
@@ -682,6 +709,8 @@ void script_outcome_release(struct script_outcome *outcome)
         free((void *)(uintptr_t)outcome->drawn[i].name);
         free((void *)(uintptr_t)outcome->drawn[i].value);
     }
+    sim_impairments_free(outcome->impairments);
+    outcome->impairments = NULL;
     free(outcome->drawn);
     outcome->drawn = NULL;
     outcome->drawn_count = 0;

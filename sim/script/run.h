@@ -82,6 +82,8 @@ struct script_run {
     struct script_metric *metrics;
     uint32_t sometimes_count, sometimes_capacity;
     struct script_sometimes *sometimes;
+    struct script_intercept *intercept; /* Both are NULL unless the run has a sink or a variation. */
+    struct sim_impairments *impairments;
 };
 
 /* The run under way; an error when a file is only read. */

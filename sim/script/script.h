@@ -214,6 +214,7 @@ struct script_outcome {
     struct sim_coverage *coverage; /* NULL: the run did not come so far. */
     struct script_param *drawn;    /* What param() answered, by name, in order of first use. */
     struct check_plan checkers;    /* All zero if the run did not start. */
+    struct sim_impairments *impairments; /* NULL unless the run had a sink or a variation. */
 };
 
 struct script_tape;
@@ -228,6 +229,7 @@ struct script_run_options {
     struct script_tape *tape; /* Initialised: takes down what the script does; NULL: nothing does. */
     const char *disks;        /* Leave the members' directories in this folder; NULL: no. */
     volatile uint64_t *steps; /* Counted up at each step of world or script, for a watchdog; may be NULL. */
+    const struct script_variation *variation; /* NULL: the run as the seed defines it. */
 };
 
 /* Run one scenario on one seed. `worlds` keeps a world's memory from run to run:

@@ -16,6 +16,7 @@ faultline_sources(sim
         faults.c
         flow_control.c
         host.c
+        impairments.c
         link_hold.c
         machine.c
         member_options.c

@@ -635,6 +635,11 @@ void sim_world_conclude(struct sim_world *world)
     }
 }
 
+uint64_t sim_world_next_ns(struct sim_world *world)
+{
+    return sim_queue_next_ns(world->queue);
+}
+
 bool sim_world_step(struct sim_world *world)
 {
     struct sim_item item;

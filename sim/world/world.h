@@ -39,6 +39,8 @@ bool sim_world_is_in_step(const struct sim_world *world);
 const struct sim_options *sim_world_options(const struct sim_world *world);
 /* Let the next event happen. false: nothing is left to happen. */
 bool sim_world_step(struct sim_world *world);
+/* The time of the next step; UINT64_MAX if there is none. */
+uint64_t sim_world_next_ns(struct sim_world *world);
 /* Did a field a predicate may ask for change since the last call? (Role, term,
  * leader, commit, applied, liveness, a watch or call; for native waits.) */
 bool sim_world_take_changed(struct sim_world *world);

@@ -80,6 +80,8 @@ browse --virtual-time-budget=1000 --dump-dom "file://$work/asks.html" >dom
 
 "$program" replay case.lua --seed 1 --html run.html >said || [ $? = 1 ] || { cat said; exit 1; }
 "$program" run case.lua "$root/tests/campaign/held.lua" --seeds 2 --jobs 1 --html campaign.html >said || [ $? = 1 ] || { cat said; exit 1; }
+"$program" explain case.lua --seed 1 --runs 2 --html explain.html >said || [ $? = 1 ] || { cat said; exit 1; }
+look explain light
 for page in run campaign; do
     look "$page" light
     look "$page" dark

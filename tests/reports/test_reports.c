@@ -78,7 +78,7 @@ Test(reports, html_has_coverage_where_there_were_faults, .init = setup, .fini = 
     tally->passed[RAFT_MSG_APP][SIM_LEADER][SIM_FOLLOWER] = 44;
     text = fixture_report(&fixture, report_html);
     cr_assert(strstr(text,
-                     "2 of 61 pairs of a fault and a role, 1 of 6 of a fault and a kind of message."));
+                     "2 of 61 fault and role pairs, 1 of 6 fault and message type pairs."));
     cr_assert(
         strstr(text,
                "<tr><th scope=\"row\">wipe</th><td class=\"never\"></td><td class=\"never\"></td><td class=\"never\"></td>"

@@ -221,12 +221,16 @@ static void step_to_object(struct walk *walk)
 {
     uint32_t distance = 0;
     struct row *first = NULL;
+    bool has_revocation = false;
     for (size_t i = walk->count; i > 0; i--) {
         struct row *row = &walk->rows[i - 1];
         if (row->kept->reason == CAMPAIGN_OF_OBJECT && is_by_another(walk, &row->kept->event)) {
             lower_distance(row, distance + 5);
         } else if (row->kept->reason == CAMPAIGN_OF_OBJECT) {
-            lower_distance(row, distance);
+            enum sim_event_kind kind = row->kept->event.kind;
+            bool is_revocation = kind == SIM_EVENT_EXPIRE || kind == SIM_EVENT_REVOCATION;
+            lower_distance(row, is_revocation && !has_revocation ? 0 : distance);
+            has_revocation = has_revocation || is_revocation;
             distance += distance < 6 ? 1 : 3;
             first = row;
         }

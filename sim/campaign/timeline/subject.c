@@ -146,7 +146,8 @@ bool campaign_subject_is_said(const struct campaign_subject *subject, const char
 bool campaign_subject_is_of(const struct campaign_subject *subject, const struct sim_event *event)
 {
     const uint64_t *fields = event->fields;
-    if (event->kind == SIM_EVENT_RENEW || event->kind == SIM_EVENT_EXPIRE) {
+    if (event->kind == SIM_EVENT_RENEW || event->kind == SIM_EVENT_EXPIRE ||
+        event->kind == SIM_EVENT_REVOCATION) {
         return campaign_subject_has(&subject->leases, fields[0]);
     }
     if (event->kind == SIM_EVENT_APPEND || event->kind == SIM_EVENT_TRUNCATE ||

@@ -4,8 +4,10 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/timeline/causes.h"
 #include "sim/campaign/timeline/cluster_state.h"
+#include "sim/campaign/timeline/commits.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/trace/call_text.h"
+#include "sim/world/impairments.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -13,7 +15,7 @@
 #include <stdlib.h>
 
 /* At KEPT_MAX events the older half is dropped, except faults that are still in effect. */
-enum { TEXT_MAX = 512, LINKS_SIZE = 60, KEPT_MAX = 1 << 15, OPEN_MAX = 64 };
+enum { TEXT_MAX = 512, LINKS_SIZE = 60, KEPT_MAX = 1 << 15, OPEN_MAX = 64, STATE_MAX = 2000 };
 
 static bool is_of_links(enum sim_event_kind kind)
 {
@@ -272,14 +274,44 @@ static size_t merge_log(struct campaign_story *timeline, struct campaign_event *
     return total;
 }
 
+/* Says who proposed a revocation, in what role, and whether a newer leader existed. */
+static void keep_revocation(struct campaign_story *timeline, const struct sim_event *event)
+{
+    const struct campaign_standing *standing = timeline->standing;
+    bool is_named = campaign_subject_is_of(&timeline->subject, event);
+    uint64_t term = standing->members[event->machine].term;
+    char text[TEXT_MAX];
+    if (!is_named && (timeline->subject.leases.count > 0 || !(timeline->groups & CAMPAIGN_LEASES))) {
+        return;
+    }
+    campaign_names_text(&timeline->names, timeline->sink.recorder, event, text, sizeof text / 2);
+    size_t used = strlen(text);
+    if (event->kind == SIM_EVENT_EXPIRE) {
+        used +=
+            (size_t)snprintf(text + used, sizeof text - used,
+                             ": proposes to revoke it as %s in term %" PRIu64,
+                             standing->members[event->machine].is_leader ? "leader" : "former leader", term);
+    }
+    for (uint32_t i = 1; i <= standing->member_count; i++) {
+        if (i != event->machine && standing->members[i].is_leader && standing->members[i].term >= term) {
+            term = standing->members[i].term;
+            (void)snprintf(text + used, sizeof text - used, ", although m%" PRIu32 " leads term %" PRIu64, i,
+                           term);
+        }
+    }
+    keep(timeline, is_named ? CAMPAIGN_OF_OBJECT : CAMPAIGN_OF_JUDGE, event, text);
+}
+
 static void take(void *context, const struct sim_event *event)
 {
     struct campaign_story *timeline = context;
     const struct sim_recorder *recorder = timeline->sink.recorder;
     campaign_names_learn(&timeline->names, event);
-    if (event->time_ns > timeline->until_ns) {
+    bool is_void = recorder && recorder->words && strcmp(recorder->words, "disk is unchanged") == 0;
+    if (event->time_ns > timeline->until_ns || is_void) {
         return;
     }
+    campaign_commits_learn(timeline, event);
     if (event->kind == SIM_EVENT_INVOKE || event->kind == SIM_EVENT_RETURN) {
         if (recorder && recorder->answer) {
             end_call(timeline, event, recorder);
@@ -295,6 +327,8 @@ static void take(void *context, const struct sim_event *event)
         keep_log(timeline, event);
     } else if (event->kind == SIM_EVENT_RECEIVE) {
         remember_message(timeline, &timeline->received, event);
+    } else if (event->kind == SIM_EVENT_EXPIRE || event->kind == SIM_EVENT_REVOCATION) {
+        keep_revocation(timeline, event);
     } else if (event->kind == SIM_EVENT_VOTE) {
         if (is_notable_vote(timeline, event)) {
             keep(timeline, CAMPAIGN_OF_VOTE, event, NULL);
@@ -324,6 +358,7 @@ void campaign_story_init(struct campaign_story *timeline, const struct campaign_
     timeline->kept = campaign_alloc(KEPT_MAX * sizeof timeline->kept[0]);
     timeline->open = campaign_alloc(OPEN_MAX * sizeof timeline->open[0]);
     timeline->standing = campaign_alloc(sizeof *timeline->standing);
+    timeline->commits = campaign_commits_new();
     campaign_subject_read(&timeline->subject, failure->sentence);
     /* A scenario's own assertion quotes values as well as keys. */
     timeline->has_object =
@@ -347,21 +382,61 @@ void campaign_story_release(struct campaign_story *timeline)
     free(timeline->heard.text);
     free(timeline->received.text);
     free(timeline->standing);
+    free(timeline->commits);
     campaign_names_release(&timeline->names);
     *timeline = (struct campaign_story){0};
+}
+
+/* Inserts the commit of a lost write in order, in place of its plain row. Returns the new count. */
+static size_t merge_commit(const struct campaign_story *timeline, struct campaign_event *rows, size_t count)
+{
+    struct campaign_event row;
+    size_t slot = 0;
+    if (!campaign_commits_row(timeline, &row)) {
+        return count;
+    }
+    while (slot < count && rows[slot].number <= row.number) {
+        slot++;
+    }
+    if (slot > 0 && rows[slot - 1].number == row.number && row.machine <= SIM_MEMBERS_MAX) {
+        free(rows[--slot].text);
+    } else {
+        memmove(rows + slot + 1, rows + slot, (count++ - slot) * sizeof row);
+    }
+    rows[slot] = row;
+    return count;
+}
+
+/* The leaders and all faults in force. */
+static void describe_state(const struct campaign_story *timeline, char text[STATE_MAX])
+{
+    uint32_t omitted = 0;
+    campaign_standing_print(timeline->standing, text);
+    size_t used = strlen(text);
+    for (uint32_t i = 0; timeline->impairments && i < timeline->impairments->count; i++) {
+        const struct sim_impairment *one = &timeline->impairments->items[i];
+        if (one->from_ns > timeline->until_ns || one->to_ns <= timeline->until_ns) {
+            continue;
+        }
+        if (used + 2 * sizeof one->text < STATE_MAX) {
+            used += (size_t)snprintf(text + used, STATE_MAX - used, "; %s", one->text);
+        } else {
+            (void)snprintf(text + used, STATE_MAX - used, "; and %" PRIu32 " more", ++omitted);
+        }
+    }
 }
 
 struct campaign_event *campaign_story_take(struct campaign_story *timeline, size_t *count)
 {
     struct campaign_event *events =
-        campaign_alloc((CAMPAIGN_STORY_ROWS + CAMPAIGN_LOG_ROWS) * sizeof events[0]);
+        campaign_alloc((CAMPAIGN_STORY_ROWS + CAMPAIGN_LOG_ROWS + 1) * sizeof events[0]);
     format_message(timeline, &timeline->heard);
     format_message(timeline, &timeline->received);
     size_t taken = campaign_causes_find(timeline, events, CAMPAIGN_STORY_ROWS - 1);
-    taken = merge_log(timeline, events, taken);
+    taken = merge_commit(timeline, events, merge_log(timeline, events, taken));
     if (taken > 0) {
-        char text[CAMPAIGN_STANDING_TEXT];
-        campaign_standing_print(timeline->standing, text);
+        char text[STATE_MAX];
+        describe_state(timeline, text);
         events[taken] = (struct campaign_event){.time_ns = timeline->until_ns,
                                                 .number = events[taken - 1].number,
                                                 .text = campaign_text_copy(text)};

@@ -1,0 +1,250 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/explanation.h"
+
+#include "reports/text.h"
+#include "sim/campaign/print.h"
+#include "sim/campaign/text.h"
+#include "sim/campaign/timeline/ring.h"
+#include "sim/campaign/workers/stop.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+enum { BAR_WIDTH = 20 };
+
+struct writer {
+    const struct report_run *run;
+    const struct explanation *explanation;
+    bool is_markdown;
+    FILE *out;
+};
+
+const char *report_explanation_verdict(const struct explain_test *test)
+{
+    static const char *const words[] = {
+        [EXPLAIN_OPEN] = "undecided", [EXPLAIN_NEEDED] = "needed", [EXPLAIN_NOT_NEEDED] = "not needed"};
+    return test->contributes ? "contributes" : words[test->verdict];
+}
+
+static double seconds(uint64_t time_ns)
+{
+    return (double)time_ns / 1e9;
+}
+
+void report_explanation_moment(const struct explanation *explanation, char out[SCRIPT_TEXT_MAX])
+{
+    const struct explain_sample *rise = &explanation->points[explanation->rise];
+    if (explanation->point_count < 2) {
+        (void)snprintf(out, SCRIPT_TEXT_MAX, "The probability over time was not estimated.");
+    } else if (explanation->is_certain) {
+        (void)snprintf(out, SCRIPT_TEXT_MAX,
+                       "The script alone makes the violation certain: %" PRIu32 " of %" PRIu32
+                       " continuations from time 0 fail.",
+                       rise->failed, rise->runs);
+    } else {
+        (void)snprintf(out, SCRIPT_TEXT_MAX,
+                       "The probability of the violation starts at %.0f%%. Its steepest rise, from %.0f%% to "
+                       "%.0f%%, is between %.6fs and %.6fs.",
+                       100 * explain_probability(explanation->points), 100 * explain_probability(rise),
+                       100 * explain_probability(rise + 1), seconds(explanation->from_ns),
+                       seconds(explanation->to_ns));
+    }
+}
+
+static void heading(const struct writer *writer, const char *text)
+{
+    fprintf(writer->out, writer->is_markdown ? "\n### %s\n\n" : "\n%s\n", text);
+}
+
+static void markup(const struct writer *writer, const char *text)
+{
+    fputs(writer->is_markdown ? text : "", writer->out);
+}
+
+static void put_text(const struct writer *writer, const char *text)
+{
+    if (writer->is_markdown) {
+        report_text_markdown(writer->out, text);
+    } else {
+        fputs(text, writer->out);
+    }
+}
+
+static void put_counts(const struct writer *writer, const struct explain_sample *sample)
+{
+    fprintf(writer->out, "%" PRIu32 " of %" PRIu32 " fail", sample->failed, sample->runs);
+    if (sample->other > 0) {
+        fprintf(writer->out, " (%" PRIu32 " more fail differently)", sample->other);
+    }
+}
+
+static void put_fault(const struct writer *writer, uint32_t slot)
+{
+    const struct script_fault *fault = &writer->explanation->faults.items[slot];
+    const struct explain_test *test = &writer->explanation->tests[slot];
+    bool is_own = strcmp(fault->file, writer->run->scenario->file) == 0;
+    fprintf(writer->out,
+            writer->is_markdown ? "| %" PRIu32 " | %.3fs | %s | without the "
+                                : "%4" PRIu32 " %8.3fs  %-11s  without the ",
+            slot + 1, seconds(fault->time_ns), report_explanation_verdict(test));
+    put_text(writer, fault->text);
+    fputs(" (", writer->out);
+    put_text(writer, is_own ? "line" : fault->file);
+    fprintf(writer->out, "%c%" PRIu32 "): ", is_own ? ' ' : ':', fault->line);
+    put_counts(writer, &test->without);
+    fprintf(writer->out, "; with it: %" PRIu32 " of %" PRIu32 "%s\n", test->with.failed, test->with.runs,
+            writer->is_markdown ? " |" : "");
+}
+
+static void put_reduced(const struct writer *writer)
+{
+    const struct explanation *explanation = writer->explanation;
+    bool has_kept = false;
+    bool has_substitute = false;
+    for (uint32_t i = 0; i < explanation->faults.count; i++) {
+        const struct explain_test *test = &explanation->tests[i];
+        if (!test->is_spare) {
+            fprintf(writer->out, "%s %" PRIu32, has_kept ? "," : "With only fault(s)", i + 1);
+            has_kept = true;
+            has_substitute |= test->verdict == EXPLAIN_NOT_NEEDED && !test->contributes;
+        }
+    }
+    fputs(has_kept ? ": " : "Without any of these faults: ", writer->out);
+    put_counts(writer, &explanation->reduced);
+    fputs(has_substitute
+              ? ". Unneeded faults may substitute for each other: removing them all stops the violation.\n"
+              : ".\n",
+          writer->out);
+}
+
+static void put_faults(const struct writer *writer)
+{
+    const struct explanation *explanation = writer->explanation;
+    uint32_t open = 0;
+    heading(writer, "Which faults were needed");
+    if (explanation->faults.count == 0) {
+        fputs("The run injected no fault before the violation.\n", writer->out);
+        return;
+    }
+    markup(writer, "| Fault | Time | Verdict | Reruns with the same violation |\n|---|---|---|---|\n");
+    for (uint32_t i = 0; i < explanation->faults.count; i++) {
+        put_fault(writer, i);
+        open += explanation->tests[i].verdict == EXPLAIN_OPEN;
+    }
+    markup(writer, "\n");
+    if (explanation->reduced.runs > 0) {
+        put_reduced(writer);
+    }
+    if (open > 0 && explanation->has_tested_faults) {
+        fprintf(writer->out,
+                "%" PRIu32 " undecided: too few continuations fail even with the fault. Raise --runs, or "
+                "explain the output of faultline shrink.\n",
+                open);
+    }
+}
+
+/* Omits the points inside a plateau. */
+static void put_curve(const struct writer *writer)
+{
+    const struct explanation *explanation = writer->explanation;
+    markup(writer, "\n```text\n");
+    for (uint32_t i = 0; i + 1 < explanation->point_count; i++) {
+        const struct explain_sample *point = &explanation->points[i];
+        int width = (int)(explain_probability(point) * BAR_WIDTH + 0.5);
+        if (i == 0 || point[-1].failed != point->failed || point[1].failed != point->failed ||
+            point[1].runs == 0) {
+            fprintf(writer->out, "  %13.6fs  |%-*.*s|  ", seconds(point->time_ns), BAR_WIDTH, width,
+                    "####################");
+            put_counts(writer, point);
+            fputc('\n', writer->out);
+        }
+    }
+    markup(writer, "```\n\n");
+}
+
+static void put_branch(const struct writer *writer, const char *title, const struct explain_sample *sample)
+{
+    char time[32];
+    if (sample->holding_seed == UINT64_MAX) {
+        return;
+    }
+    campaign_text_time(sample->time_ns, time);
+    fprintf(writer->out, "%s:\n", title);
+    if (writer->is_markdown) {
+        char *replay = report_run_replay(writer->run);
+        fprintf(writer->out, "\n```sh\n%s", replay);
+        free(replay);
+    } else {
+        fputs("  ", writer->out);
+        campaign_print_replay(writer->out, writer->run->plan, writer->run->scenario, writer->run->seed);
+    }
+    if (sample->without > 0) {
+        fprintf(writer->out, " --without %" PRId64, sample->without);
+    }
+    fprintf(writer->out, " --branch %s:%" PRIu64 "\n", time, sample->holding_seed);
+    markup(writer, "```\n\n");
+}
+
+static void put_moment(const struct writer *writer)
+{
+    const struct explanation *explanation = writer->explanation;
+    char sentence[SCRIPT_TEXT_MAX];
+    heading(writer, "When it became inevitable");
+    report_explanation_moment(explanation, sentence);
+    fprintf(writer->out, "%s\n", sentence);
+    if (explanation->point_count < 2) {
+        return;
+    }
+    if (!explanation->is_certain) {
+        put_curve(writer);
+    }
+    fprintf(writer->out, "Events from %.6fs to %.6fs", seconds(explanation->from_ns),
+            seconds(explanation->to_ns));
+    if (explanation->events_omitted > 0) {
+        fprintf(writer->out, " (%" PRIu64 " others omitted)", explanation->events_omitted);
+    }
+    if (explanation->event_count == 0) {
+        fputs(": none; the choice was internal, such as a timeout or a thread schedule.\n", writer->out);
+    } else {
+        fputs(":\n", writer->out);
+        markup(writer, "\n```text\n");
+        campaign_events_print(explanation->events, explanation->event_count, explanation->event_count,
+                              writer->out);
+        markup(writer, "```\n\n");
+    }
+    put_branch(writer, "A continuation that avoids the violation", &explanation->points[explanation->rise]);
+}
+
+static void put_limits(const struct writer *writer)
+{
+    const struct explanation *explanation = writer->explanation;
+    if (explanation->is_stopped) {
+        fprintf(writer->out, "\nStopped by %s after %" PRIu64 " runs. Left open: %s%s.\n",
+                campaign_stop_signal() ? campaign_stop_name(campaign_stop_signal()) : "--time",
+                explanation->runs, explanation->has_tested_faults ? "" : "the faults marked undecided, and ",
+                explanation->point_count < 2 ? "when the violation became inevitable"
+                                             : "a more precise decisive interval");
+    }
+    if (explanation->lost > 0) {
+        fprintf(writer->out, "\n%" PRIu64 " of %" PRIu64 " runs reached no verdict and are not counted.\n",
+                explanation->lost, explanation->runs);
+    }
+}
+
+void report_explanation_print(const struct report_run *run, bool is_markdown, FILE *out)
+{
+    const struct writer writer = {.run = run,
+                                  .explanation = run->explanation,
+                                  .is_markdown = is_markdown,
+                                  .out = out};
+    put_faults(&writer);
+    for (uint32_t i = run->explanation->faults.count; i-- > 0;) {
+        if (run->explanation->tests[i].verdict == EXPLAIN_NEEDED) {
+            put_branch(&writer, "A run without the last needed fault", &run->explanation->tests[i].without);
+            break;
+        }
+    }
+    put_moment(&writer);
+    put_limits(&writer);
+    markup(&writer, "\n### The run\n\n");
+}

@@ -1,0 +1,15 @@
+/* Values that several JSON documents share. Each returns a new reference. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef REPORTS_JSON_VALUES_H
+#define REPORTS_JSON_VALUES_H
+
+#include "sim/campaign/statistics/tally.h"
+
+#include <jansson.h>
+
+/* Any bytes, as a valid string. */
+json_t *report_json_text(const char *text);
+/* [{time_ns member what}] */
+json_t *report_json_events(const struct campaign_event *events, size_t count);
+
+#endif

@@ -1,0 +1,310 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "reports/explanation.h"
+#include "reports/html/page.h"
+#include "reports/markdown.h"
+#include "reports/write_error.h"
+#include "sim/campaign/arguments.h"
+#include "sim/campaign/memory.h"
+#include "sim/campaign/print.h"
+#include "sim/campaign/text.h"
+#include "sim/campaign/timeline/relevant.h"
+#include "sim/campaign/timeline/timeline.h"
+#include "sim/campaign/workers/cpu_count.h"
+#include "sim/campaign/workers/pool.h"
+#include "sim/campaign/workers/stop.h"
+#include "sim/cmd/cmd.h"
+#include "sim/cmd/file.h"
+#include "sim/cmd/find.h"
+#include "sim/cmd/plan.h"
+#include "sim/explain/experiments.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+enum { RUNS_MAX = 100000 };
+
+struct command {
+    struct cmd_plan plan; /* First: shared setters take it. */
+    struct explain_options options;
+    uint64_t limit_ns;
+    const char *json;
+    const char *html;
+    bool is_markdown;
+    struct report_survey survey;
+};
+
+static bool read_count(const char *value, uint32_t most, uint32_t *out)
+{
+    uint64_t count = 0;
+    bool is_good = campaign_text_u64(value, &count) && count > 0 && count <= most;
+    *out = (uint32_t)count;
+    return is_good;
+}
+
+static bool set_jobs(void *target, const char *value)
+{
+    return read_count(value, CAMPAIGN_WORKERS_MAX, &((struct command *)target)->options.jobs);
+}
+
+static bool set_runs(void *target, const char *value)
+{
+    return read_count(value, RUNS_MAX, &((struct command *)target)->options.runs);
+}
+
+static bool set_time(void *target, const char *value)
+{
+    struct command *command = target;
+    return campaign_text_duration(value, &command->limit_ns) && command->limit_ns > 0;
+}
+
+static bool set_seed_time(void *target, const char *value)
+{
+    struct command *command = target;
+    return campaign_text_duration(value, &command->options.seed_ns) && command->options.seed_ns > 0;
+}
+
+static bool set_json(void *target, const char *value)
+{
+    ((struct command *)target)->json = value;
+    return value[0] != '\0';
+}
+
+static bool set_html(void *target, const char *value)
+{
+    ((struct command *)target)->html = value;
+    return value[0] != '\0';
+}
+
+static bool set_markdown(void *target, const char *value)
+{
+    (void)value;
+    ((struct command *)target)->is_markdown = true;
+    return true;
+}
+
+static const struct campaign_argument known[] = {
+    {"--seed", "N", "the failing seed", cmd_plan_set_seed, "a number"},
+    {"--scenario", "NAME", "the scenario to explain, if PATH has several", cmd_plan_set_scenario,
+     "a scenario name"},
+    {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
+    CMD_PLAN_CORE,
+    {"--runs", "N", "continuations per estimate (default: by the cost of a run)", set_runs,
+     "a number from 1 to 100000"},
+    {"--jobs", "N", "number of worker processes (default: available CPUs)", set_jobs,
+     "a number from 1 to 1024"},
+    {"--time", "DURATION", "stop experimenting after this much real time", set_time,
+     "a duration such as 60s"},
+    {"--seed-time", "DURATION", "CPU time limit per run (default: 60s)", set_seed_time,
+     "a duration such as 90s"},
+    {"--json", "FILE", "write the explanation as JSON", set_json, "a file name"},
+    {"--html", "FILE", "write the run diagram, with the probability of the violation", set_html,
+     "a file name"},
+    {"--md", NULL, "print a bug report in Markdown", set_markdown, NULL},
+};
+
+/* Rewrites one line on a terminal; in a log, adds a line every ten seconds. */
+static void show_progress(const char *phase, uint64_t runs)
+{
+    static uint64_t shown_ns;
+    bool is_terminal = isatty(STDERR_FILENO);
+    uint64_t now_ns = campaign_real_ns();
+    shown_ns = shown_ns == 0 && !is_terminal ? now_ns : shown_ns;
+    if (now_ns - shown_ns >= (is_terminal ? 100000000 : UINT64_C(10000000000))) {
+        fprintf(stderr, is_terminal ? "\r\033[K%s: %" PRIu64 " runs" : "%s: %" PRIu64 " runs\n", phase, runs);
+        shown_ns = now_ns;
+    }
+}
+
+static void run_original(struct command *command, struct script_faults *faults,
+                         struct script_outcome *outcome)
+{
+    const struct campaign_unit *unit = command->options.unit;
+    const struct script_variation variation = {.record = faults};
+    struct script_run_options options = explain_run_options(&command->options);
+    struct script_worlds *worlds = NULL;
+    report_survey_init(&command->survey);
+    options.sink = &command->survey.sink;
+    options.variation = &variation;
+    campaign_watch_init(&(struct campaign_watch){.run_ns = command->options.seed_ns,
+                                                 .interrupt = script_interrupt,
+                                                 .status = CMD_UNJUDGED});
+    campaign_watch_begin();
+    script_run(unit->file, unit->scenario->number, &options, &worlds, outcome);
+    campaign_watch_end();
+    script_worlds_free(worlds);
+}
+
+/* Returns whether the run repeats exactly. */
+static bool rerun(const struct command *command, const struct report_run *run, struct sim_sink *sink)
+{
+    struct script_outcome outcome;
+    report_run_play(run, command->options.unit->file, sink, &outcome);
+    bool is_same = strcmp(outcome.digest, run->outcome->digest) == 0;
+    script_outcome_release(&outcome);
+    return is_same;
+}
+
+static bool write_file(const struct command *command, const struct report_run *run, const char *path,
+                       bool is_page)
+{
+    FILE *out = fopen(path, "w");
+    if (!out) {
+        return false;
+    }
+    if (is_page) {
+        struct report_page *page = report_page_new(run, &command->survey, out);
+        (void)rerun(command, run, report_page_sink(page));
+        report_page_end(page);
+    } else {
+        report_explanation_json(run, out);
+    }
+    bool is_good = ferror(out) == 0;
+    return fclose(out) == 0 && is_good;
+}
+
+static int write_reports(const struct command *command, const struct report_run *run)
+{
+    const struct campaign_failure *failure = run->failure;
+    int status = CMD_VIOLATED;
+    if (command->is_markdown) {
+        struct report_sequence *sequence =
+            report_sequence_new(campaign_relevant(failure->judge), failure->time_ns);
+        (void)rerun(command, run, report_sequence_sink(sequence));
+        report_markdown(run, failure->events, failure->event_count, sequence, stdout);
+        report_sequence_free(sequence);
+    } else {
+        report_explanation_print(run, false, stdout);
+    }
+    if (command->json && !write_file(command, run, command->json, false)) {
+        status = report_write_error("explain", command->json, errno);
+    }
+    if (command->html && !write_file(command, run, command->html, true)) {
+        status = report_write_error("explain", command->html, errno);
+    }
+    return status;
+}
+
+static int explain_failure(const struct command *command, struct campaign_tally *tally,
+                           const struct script_outcome *outcome, const struct script_faults *faults)
+{
+    struct campaign_failure *failure = &tally->failures[0];
+    struct explanation explanation;
+    struct campaign_story timeline;
+    const struct report_run run = {.plan = &command->plan.options,
+                                   .scenario = tally->scenario,
+                                   .outcome = outcome,
+                                   .failure = failure,
+                                   .seed = failure->seed,
+                                   .explanation = &explanation};
+    campaign_story_init(&timeline, failure);
+    bool repeats = rerun(command, &run, &timeline.sink);
+    timeline.impairments = outcome->impairments;
+    failure->events = campaign_story_take(&timeline, &failure->event_count);
+    campaign_story_release(&timeline);
+    if (!repeats) {
+        fputs("faultline explain: two runs of this seed differ; faultline run --verify shows where\n",
+              stderr);
+        return CMD_UNJUDGED;
+    }
+    if (!command->is_markdown) {
+        const struct campaign_printer printer = {.out = stdout,
+                                                 .has_colour = campaign_wants_colour(stdout),
+                                                 .is_explaining = true};
+        campaign_print_failure(&printer, run.plan, tally, failure);
+        (void)fflush(stdout);
+    }
+    campaign_stop_catch();
+    explain_init(&explanation, &command->options, outcome, faults);
+    fputs(isatty(STDERR_FILENO) ? "\r\033[K" : "", stderr);
+    int status = write_reports(command, &run);
+    explain_release(&explanation);
+    return status;
+}
+
+static int explain_seed(struct command *command)
+{
+    uint64_t seed = command->plan.options.seed_first;
+    struct script_faults faults = {0};
+    struct campaign_result result = {0};
+    int status = CMD_HELD;
+    run_original(command, &faults, &result.outcome);
+    if (result.outcome.verdict == SCRIPT_VIOLATED) {
+        struct campaign_tally tally;
+        campaign_tally_init(&tally, command->options.unit);
+        (void)campaign_tally_add(&tally, seed, &result);
+        status = explain_failure(command, &tally, &result.outcome, &faults);
+        campaign_tally_release(&tally);
+    } else if (result.outcome.verdict == SCRIPT_HELD) {
+        printf("seed %" PRIu64 " held: there is nothing to explain\n", seed);
+    } else {
+        fprintf(stderr, "faultline explain: %s\n", result.outcome.error);
+        status = result.outcome.verdict == SCRIPT_WRONG ? CMD_WRONG : CMD_UNJUDGED;
+    }
+    script_outcome_release(&result.outcome);
+    free(faults.items);
+    return status;
+}
+
+static int explain_plan(struct command *command)
+{
+    const char *const outputs[] = {command->json, command->html};
+    struct campaign_plan plan;
+    char error[SCRIPT_TEXT_MAX];
+    int status = CMD_WRONG;
+    for (size_t i = 0; i < sizeof outputs / sizeof outputs[0]; i++) {
+        if (outputs[i] && !cmd_file_can_write(outputs[i])) {
+            return report_write_error("explain", outputs[i], errno);
+        }
+    }
+    if (!campaign_plan_init(&plan, &command->plan.options, error)) {
+        fprintf(stderr, "faultline explain: %s\n", error);
+        return CMD_WRONG;
+    }
+    cmd_plan_doubt(&command->plan, &plan);
+    if (plan.unit_count == 1) {
+        command->options.unit = plan.units;
+        command->options.stop_ns =
+            command->limit_ns > 0 ? campaign_real_ns() + command->limit_ns : UINT64_MAX;
+        status = explain_seed(command);
+    } else {
+        fprintf(stderr, "faultline explain: found %zu scenarios, expected one; select it with --scenario\n",
+                plan.unit_count);
+    }
+    campaign_plan_release(&plan);
+    return status;
+}
+
+int cmd_explain(int argc, char **argv)
+{
+    struct command command = {.plan.options.kind = CAMPAIGN_BOTH,
+                              .options = {.plan = &command.plan.options,
+                                          .jobs = campaign_cpu_count(),
+                                          .seed_ns = CAMPAIGN_SEED_NS,
+                                          .progress = show_progress}};
+    struct campaign_arguments arguments = {.command = "explain",
+                                           .usage = "PATH --seed N [options]",
+                                           .known = known,
+                                           .known_count = sizeof known / sizeof known[0],
+                                           .target = &command};
+    arguments.words = campaign_alloc((size_t)argc * sizeof arguments.words[0]);
+    int status = CMD_WRONG;
+    bool is_read = campaign_arguments_read(&arguments, argc - 1, argv + 1, stderr);
+    if (is_read && arguments.wants_help) {
+        campaign_arguments_help(&arguments, stdout);
+        puts("Exit status: 1 the seed fails; 0 it holds; 2 invalid input; 3 it cannot be checked.");
+        status = CMD_HELD;
+    } else if (is_read && (arguments.word_count == 0 || !command.plan.options.has_seeds)) {
+        fprintf(stderr, "faultline explain: found no %s, expected %s\n",
+                arguments.word_count == 0 ? "PATH" : "--seed", arguments.usage);
+    } else if (is_read && cmd_plan_use_core(&command.plan, "explain")) {
+        cmd_find_words(&arguments);
+        command.plan.options.paths = arguments.words;
+        command.plan.options.path_count = arguments.word_count;
+        status = explain_plan(&command);
+    }
+    free(arguments.words);
+    return status;
+}

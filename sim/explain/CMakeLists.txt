@@ -1,0 +1,8 @@
+# SPDX-License-Identifier: Apache-2.0
+faultline_sources(sim
+    SOURCES
+        explain.c
+        necessity.c
+        probability.c
+        sample.c
+)

@@ -1,0 +1,342 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/intercept.h"
+
+#include "sim/base/memory.h"
+#include "sim/script/bindings/member.h"
+#include "sim/script/object.h"
+#include "sim/world/impairments.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { TEXT_MAX = sizeof((struct script_fault *)NULL)->text };
+
+struct method {
+    const struct script_class *class;
+    const char *name;
+    /* Describes the fault; a digit stands for that argument and * for all but self. NULL: the call is a
+     * fault only if it starts an impairment, since `m:slow(1)` is a repair. */
+    const char *text;
+    const char *option; /* If set, `text` applies only to calls with this option. */
+};
+
+static const struct method methods[] = {
+    {&script_cluster_class, "partition", "partition *", NULL},
+    {&script_cluster_class, "isolate", "partition that isolates 2", NULL},
+    {&script_cluster_class, "cut", "cut from 2 to 3", NULL},
+    {&script_cluster_class, "hold", "held traffic from 2 to 3", NULL},
+    {&script_cluster_class, "link", NULL, NULL},
+    {&script_cluster_class, "network", NULL, NULL},
+    {&script_cluster_class, "release", NULL, NULL},
+    {&script_cluster_class, "heal", NULL, NULL},
+    {&script_cluster_class, "start", NULL, NULL},
+    {&script_member_class, "crash", "crash of 1", NULL},
+    {&script_member_class, "power_off", "power-off of 1", NULL},
+    {&script_member_class, "stop", "graceful stop of 1", NULL},
+    {&script_member_class, "pause", "pause of 1", NULL},
+    {&script_member_class, "wipe", "disk wipe of 1", NULL},
+    {&script_member_class, "move", "address move of 1", NULL},
+    {&script_member_class, "restart", "stale disk image on 1", "image"},
+    {&script_member_class, "disk", "disk rot on 1", "rot"},
+    {&script_member_class, "resume", NULL, NULL},
+    {&script_member_class, "stall", NULL, NULL},
+    {&script_member_class, "slow", NULL, NULL},
+    {&script_member_class, "clock", NULL, NULL},
+    {&script_client_class, "pause", "pause of 1", NULL},
+    {&script_client_class, "disconnect", "disconnect of 1", NULL},
+    {&script_client_class, "resume", NULL, NULL},
+    {&script_client_class, "clock", NULL, NULL},
+    {&script_discovery_class, "crash", "crash of the discovery service", NULL},
+    {&script_discovery_class, "pause", "pause of the discovery service", NULL},
+    {&script_discovery_class, "restart", NULL, NULL},
+    {&script_discovery_class, "resume", NULL, NULL},
+};
+
+struct script_intercept {
+    struct script_variation variation;
+    struct script_faults sites;     /* `nth` counts the calls at each. */
+    struct script_faults triggered; /* Faults of callbacks; `text` holds their arguments. */
+};
+
+/* --- descriptions --- */
+
+static void append(char out[TEXT_MAX], const char *text)
+{
+    size_t used = strlen(out);
+    while (*text != '\0' && used + 1 < TEXT_MAX) {
+        out[used++] = *text++;
+    }
+    out[used] = '\0';
+}
+
+static void append_machine(lua_State *lua, int index, char out[TEXT_MAX])
+{
+    const struct script_numbered *member = script_object_at(lua, index, &script_member_class);
+    const struct script_numbered *client = script_object_at(lua, index, &script_client_class);
+    char name[32] = "";
+    if (client) {
+        (void)snprintf(name, sizeof name, "c%u", (unsigned)sim_client_number((uint32_t)client->number));
+    } else if (member || lua_type(lua, index) == LUA_TNUMBER) {
+        (void)snprintf(name, sizeof name, "m%u",
+                       member ? (unsigned)member->number : (unsigned)lua_tointeger(lua, index));
+    }
+    append(out, lua_type(lua, index) == LUA_TSTRING ? lua_tostring(lua, index) : name);
+}
+
+/* Appends arguments that are machines or lists of machines: "m1 m2 | m3". */
+static void append_arguments(lua_State *lua, int first, int last, char out[TEXT_MAX])
+{
+    for (int index = first; index <= last; index++) {
+        append(out, index > first ? " | " : "");
+        append_machine(lua, index, out);
+        for (lua_Unsigned i = 1; lua_istable(lua, index) && i <= lua_rawlen(lua, index); i++) {
+            (void)lua_rawgeti(lua, index, (lua_Integer)i);
+            append(out, i > 1 ? " " : "");
+            append_machine(lua, lua_gettop(lua), out);
+            lua_pop(lua, 1);
+        }
+    }
+}
+
+static bool has_option(lua_State *lua, const char *name)
+{
+    int top = lua_gettop(lua);
+    bool has_it = lua_istable(lua, 2) && lua_getfield(lua, 2, name) != LUA_TNIL;
+    lua_settop(lua, top);
+    return has_it;
+}
+
+static void describe(lua_State *lua, const struct method *method, char out[TEXT_MAX])
+{
+    bool applies = method->text && (!method->option || has_option(lua, method->option));
+    out[0] = '\0';
+    for (const char *at = applies ? method->text : ""; *at != '\0'; at++) {
+        if (*at == '*') {
+            append_arguments(lua, 2, lua_gettop(lua), out);
+        } else if (*at >= '1' && *at <= '3') {
+            append_arguments(lua, *at - '0', *at - '0', out);
+        } else {
+            append(out, (char[]){*at, '\0'});
+        }
+    }
+}
+
+/* --- identity --- */
+
+static bool is_same_site(const struct script_fault *a, const struct script_fault *b)
+{
+    return a->line == b->line && strcmp(a->method, b->method) == 0 && strcmp(a->file, b->file) == 0;
+}
+
+static struct script_fault *add(struct script_faults *all, const struct script_fault *fault)
+{
+    all->items = sim_grow(all->items, &all->capacity, all->count + 1, sizeof *fault);
+    all->items[all->count] = *fault;
+    return &all->items[all->count++];
+}
+
+static struct script_fault *find_or_add(struct script_faults *all, const struct script_fault *fault)
+{
+    for (uint32_t i = 0; i < all->count; i++) {
+        if (is_same_site(&all->items[i], fault) && strcmp(all->items[i].text, fault->text) == 0) {
+            return &all->items[i];
+        }
+    }
+    return add(all, fault);
+}
+
+static const struct script_fault *find(const struct script_faults *all, const struct script_fault *fault)
+{
+    for (uint32_t i = 0; all && i < all->count; i++) {
+        if (all->items[i].nth == fault->nth && is_same_site(&all->items[i], fault)) {
+            return &all->items[i];
+        }
+    }
+    return NULL;
+}
+
+/* Repeats by a callback are one fault: `if m.alive then m:crash() end` would retry a skipped crash. */
+static struct script_fault identify(lua_State *lua, struct script_intercept *intercept,
+                                    const struct script_run *run, const struct method *method)
+{
+    struct script_place place = run->current ? run->current->place : run->start;
+    (void)script_where(lua, &place, NULL);
+    struct script_fault fault = {.file = place.source->path,
+                                 .line = place.line,
+                                 .method = method->name,
+                                 .time_ns = sim_world_now(run->world)};
+    struct script_fault *site = find_or_add(&intercept->sites, &fault);
+    fault.nth = site->nth + 1;
+    if (lua == run->state->lua) {
+        append_arguments(lua, 1, lua_gettop(lua), fault.text);
+        fault = *find_or_add(&intercept->triggered, &fault);
+    }
+    site->nth += fault.nth > site->nth;
+    return fault;
+}
+
+static bool is_omitted(const struct script_intercept *intercept, const struct script_fault *fault)
+{
+    const struct script_fault *original = find(intercept->variation.faults, fault);
+    return original && original->is_omitted;
+}
+
+/* --- wrappers; the upvalues are the original function, the intercept and the method's slot --- */
+
+static int insert_original(lua_State *lua)
+{
+    lua_pushvalue(lua, lua_upvalueindex(1));
+    lua_insert(lua, 1);
+    return lua_gettop(lua) - 1;
+}
+
+/* Without its crash, a member refuses the restart that follows. */
+static int call_tolerantly(lua_State *lua)
+{
+    if (lua_pcall(lua, insert_original(lua), LUA_MULTRET, 0) == LUA_OK) {
+        return lua_gettop(lua);
+    }
+    return script_state_of(lua)->is_doomed ? lua_error(lua) : 0;
+}
+
+static int skip(lua_State *lua, const struct method *method)
+{
+    lua_settop(lua, 1);
+    return strcmp(method->name, "restart") == 0 ? call_tolerantly(lua) : 0;
+}
+
+static int call_fault(lua_State *lua)
+{
+    struct script_intercept *intercept = lua_touserdata(lua, lua_upvalueindex(2));
+    const struct method *method = &methods[lua_tointeger(lua, lua_upvalueindex(3))];
+    const struct script_variation *variation = &intercept->variation;
+    struct script_run *run = script_run_check(lua, method->name);
+    struct script_fault fault = identify(lua, intercept, run, method);
+    struct sim_impairments *impairments = run->impairments;
+    if (is_omitted(intercept, &fault)) {
+        return skip(lua, method);
+    }
+    describe(lua, method, fault.text);
+    sim_impairments_update(impairments, run->world); /* A new machine's drift is not due to this call. */
+    uint32_t before = impairments->count;
+    int results = variation->faults ? call_tolerantly(lua) : lua_tocfunction(lua, lua_upvalueindex(1))(lua);
+    sim_impairments_update(impairments, run->world);
+    for (uint32_t i = before; i < impairments->count && (!method->text || method->option); i++) {
+        append(fault.text, fault.text[0] != '\0' ? " and " : "");
+        append(fault.text, impairments->items[i].text);
+        char *amount = strstr(fault.text, " ("); /* The script's line has it. */
+        if (amount) {
+            *amount = '\0';
+        }
+    }
+    if (variation->record && fault.text[0] != '\0' && !find(variation->record, &fault)) {
+        (void)add(variation->record, &fault);
+    }
+    return results;
+}
+
+static bool starts_with_same_place(const char *a, const char *b)
+{
+    const char *end = strstr(a, ": ");
+    return end && strncmp(a, b, (size_t)(end - a) + 1) == 0;
+}
+
+/* A script that waits for the effect of a skipped fault must go on, or that fault would seem needed. */
+static int end_expectation(lua_State *lua, int status, lua_KContext returns_leader)
+{
+    const struct script_intercept *intercept = lua_touserdata(lua, lua_upvalueindex(2));
+    struct script_state *state = script_state_of(lua);
+    if (status == LUA_OK || status == LUA_YIELD) {
+        return lua_gettop(lua);
+    }
+    if (!state->run || !state->is_doomed || state->doom != SCRIPT_VIOLATED ||
+        starts_with_same_place(state->doom_text, intercept->variation.violation)) {
+        return lua_error(lua);
+    }
+    state->is_doomed = false;
+    script_push_member(lua, returns_leader ? sim_leader(state->run->world) : 0);
+    return 1;
+}
+
+static int call_expectation(lua_State *lua)
+{
+    lua_KContext returns_leader = (lua_KContext)lua_tointeger(lua, lua_upvalueindex(3));
+    int status = lua_pcallk(lua, insert_original(lua), LUA_MULTRET, 0, returns_leader, end_expectation);
+    return end_expectation(lua, status, returns_leader);
+}
+
+/* `class` is NULL for a global. */
+static void wrap(lua_State *lua, struct script_intercept *intercept, const struct script_class *class,
+                 const char *name, lua_CFunction wrapper, size_t slot)
+{
+    if (class) {
+        (void)lua_rawgetp(lua, LUA_REGISTRYINDEX, class);
+    } else {
+        lua_pushglobaltable(lua);
+    }
+    (void)lua_getfield(lua, -1, name);
+    assert(lua_iscfunction(lua, -1));
+    lua_pushlightuserdata(lua, intercept);
+    lua_pushinteger(lua, (lua_Integer)slot);
+    lua_pushcclosure(lua, wrapper, 3);
+    lua_setfield(lua, -2, name);
+    lua_pop(lua, 1);
+}
+
+struct script_intercept *script_intercept_new(struct script_state *state,
+                                              const struct script_variation *variation)
+{
+    static const char *const expectations[] = {"await_leader",    "await_healthy", "await_applied",
+                                               "await_converged", "expect",        "eventually",
+                                               "always"};
+    struct script_intercept *intercept = sim_allocate(sizeof *intercept);
+    if (variation) {
+        intercept->variation = *variation;
+    }
+    for (size_t i = 0; i < sizeof methods / sizeof methods[0]; i++) {
+        wrap(state->lua, intercept, methods[i].class, methods[i].name, call_fault, i);
+    }
+    for (size_t i = 0; intercept->variation.faults && i < sizeof expectations / sizeof expectations[0]; i++) {
+        bool is_method = strncmp(expectations[i], "await_", 6) == 0;
+        wrap(state->lua, intercept, is_method ? &script_cluster_class : NULL, expectations[i],
+             call_expectation, i == 0);
+    }
+    return intercept;
+}
+
+void script_intercept_options(struct script_intercept *intercept, const struct script_place *place,
+                              struct sim_options *options)
+{
+    const struct {
+        const char *name;
+        uint32_t *ppm;
+    } rates[] = {
+        {"packet loss", &options->network.loss_ppm},
+        {"packet duplication", &options->network.duplicate_ppm},
+        {"packet reordering", &options->network.reorder_ppm},
+        {"packet corruption", &options->network.corrupt_ppm},
+        {"clock drift", &options->drift_ppm},
+    };
+    for (size_t i = 0; i < sizeof rates / sizeof rates[0]; i++) {
+        struct script_fault fault = {.file = place->source->path,
+                                     .line = place->line,
+                                     .method = rates[i].name};
+        (void)snprintf(fault.text, sizeof fault.text, "background %s of %g%%", rates[i].name,
+                       (double)*rates[i].ppm / 10000);
+        if (is_omitted(intercept, &fault)) {
+            *rates[i].ppm = 0;
+        } else if (intercept->variation.record && *rates[i].ppm > 0) {
+            (void)add(intercept->variation.record, &fault);
+        }
+    }
+}
+
+void script_intercept_free(struct script_intercept *intercept)
+{
+    if (intercept) {
+        free(intercept->sites.items);
+        free(intercept->triggered.items);
+        free(intercept);
+    }
+}
