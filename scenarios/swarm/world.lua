@@ -154,8 +154,9 @@ local function background(self)
   end
   local options = self.cluster
   options.commit_interval = every("commit_interval", 30, { 20*ms, 100*ms })
-  options.compact_period = every("compact_period", 20, { 2*s, 10*s })
-  options.compact_hash_check = every("compact_hash_check", 20, { 500*ms, 2*s })
+  local unit = offers("etcd") and s or 10*s -- These propose entries, whose retries alone can saturate a simple core.
+  options.compact_period = every("compact_period", 20, { 2 * unit, 10 * unit })
+  options.compact_hash_check = every("compact_hash_check", 20, { unit / 2, 2 * unit })
   options.initial_corrupt_check = exists("initial_corrupt_check", 20)
   self.disk.log_apart = exists("log_apart", 20)
   if exists("defrag", 20) then self.kinds[#self.kinds + 1] = "defrag" end

@@ -23,6 +23,8 @@ finds() {
 
 build -O1 "$cores/tutorial/snapshots.c"
 passes
+# The slowest disks, with periodic compaction.
+core 0 '1 held' "$swarm" --seed 204
 
 build -O1 "$cores/paxos/paxos.c"
 gives 0 'checks held' core ./core.so --seeds 1
