@@ -86,6 +86,20 @@ function faults.kinds.blackout(swarm)
   end
 end
 
+-- A server may delay or refuse a shutdown, so SIGKILL follows SIGTERM, as under a service manager.
+---@param m faultline.member
+---@param length number
+function faults.kinds.stop(_, m, length)
+  local deadline = now() + 10*s
+  m:stop()
+  spawn(function()
+    while m.alive and now() < deadline do sleep(50*ms) end
+    if m.alive then m:crash() end
+    sleep(length)
+    if not m.alive then m:restart() end
+  end)
+end
+
 local step_count = 0
 
 ---@param swarm swarm.state

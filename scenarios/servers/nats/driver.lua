@@ -87,10 +87,13 @@ function driver.ready(m)
 end
 
 ---@param m table
----@return string? name of the stream's leader
+---@return string? name of the stream's leader, once the member has caught up with it
 function driver.leader(m)
   local info = json.decode((request(driver.connect(m), "$JS.API.STREAM.INFO.KV_main", "")))
   if info.error then fail(info.error.description) end
+  for _, replica in ipairs(info.cluster and info.cluster.replicas or {}) do
+    if replica.name == m.name and not replica.current then fail("the replica is not current") end
+  end
   return #m.members == 1 and m.name or info.cluster and info.cluster.leader
 end
 

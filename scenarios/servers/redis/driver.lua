@@ -10,6 +10,7 @@ local driver = {
   guarantees = { "durability", "store", "progress", "failover" },
   -- After a pause or a clock jump Sentinel does nothing for 30 s, which must fit in 30 election timeouts.
   cluster = { election = 3*s },
+  poll = 500*ms,
 }
 
 ---@class redis.connection

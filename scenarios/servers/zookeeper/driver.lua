@@ -35,7 +35,8 @@ function driver.start(m)
   return {
     "java", "-Xmx128m", "-XX:-UsePerfData", "-XX:TieredStopAtLevel=1", "-Dzookeeper.jmx.log4j.disable=true",
     "-Dorg.slf4j.simpleLogger.log.org.apache.zookeeper.server.NIOServerCnxn=error",
-    "-cp", JAR .. ":/usr/share/java/slf4j-simple.jar", "org.apache.zookeeper.server.quorum.QuorumPeerMain", "/etc/zoo.cfg",
+    "-cp", JAR .. ":/usr/share/java/slf4j-simple.jar",
+    "org.apache.zookeeper.server.quorum.QuorumPeerMain", "/etc/zoo.cfg",
   }
 end
 

@@ -50,7 +50,8 @@ local function check_fields()
     check.that(FIELDS[key]:find(type(value)), at(key), value, "a " .. FIELDS[key])
   end
   local has_leases = driver.grant or driver.renew or driver.revoke
-  for key in ("name programs guarantees start ready get put" .. (has_leases and " grant renew revoke" or "")):gmatch("%S+") do
+  local required = "name programs guarantees start ready get put" .. (has_leases and " grant renew revoke" or "")
+  for key in required:gmatch("%S+") do
     check.that(driver[key], shared.path .. ":1: " .. key, nil, "a " .. FIELDS[key])
   end
   check.that(driver.name:find("^%w[%w._-]*$") and #driver.name < 32, at("name"), driver.name,
