@@ -2,12 +2,11 @@
 # SPDX-License-Identifier: Apache-2.0
 # Regenerate run-page.png, the picture in the top-level README. Needs chromium.
 # usage: sh scenarios/manual/screenshot.sh PROGRAM [REPLAY-ARGUMENT...]
-# Run it from the source directory. The default run is the libraft failure, whose adapter must be built.
+# Run it from the source directory. The default run is a failure of etcd, which must have been downloaded.
 set -eu
 program=${1:?usage: screenshot.sh PROGRAM [REPLAY-ARGUMENT...]}
 shift
-[ $# -gt 0 ] || set -- scenarios/cores/raft.lua --seed 1 --core scenarios/cores/libraft/libraft.so \
-    --scenario 'what a client was told stays, though an old leader comes back'
+[ $# -gt 0 ] || set -- scenarios/servers/etcd/20418-stale-read.lua --seed 1 --server etcd
 here=$(cd "$(dirname "$0")" && pwd)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

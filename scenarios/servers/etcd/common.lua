@@ -28,16 +28,16 @@ function common.force_snapshot(c, follower)
 end
 
 ---Compacts a single member at a deletion, and crashes it at a random sync of its database.
----The member needs a small compaction batch limit.
+---The member needs a compaction batch limit of 2.
 ---@param c faultline.cluster
 ---@return integer revision of the deletion of key "a"
 function common.crash_in_compaction(c)
   local client = c:client { timeout = 2*s }
-  for i = 1, random(2, 5) do client:put("a", i) end
+  for i = 1, choose { 1, 3 } do client:put("a", i) end -- The deletion completes a batch.
   local revision = client:delete("a")
   sleep(200*ms)
   local is_armed = true
-  at("after:syscall fdatasync /snap/db", { nth = random(2, 8) }, function(m)
+  at("after:syscall fdatasync /snap/db", { nth = random(3, 7) }, function(m)
     if is_armed then m:crash() end
   end)
   client:compact(revision)
