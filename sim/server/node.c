@@ -3,6 +3,7 @@
 #include "sim/server/state.h"
 
 #include "sim/base/memory.h"
+#include "sim/linux/net/flow.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -59,7 +60,7 @@ static void transmit(void *context, uint32_t address, struct base_bytes packet)
     const struct server_node *node = context;
     uint32_t to = server_machine_at(node->world, address);
     if (to != 0 && sim_has_link(node->world, node->machine->number, to)) {
-        sim_packet_send(node->world, node->machine->number, to, packet);
+        sim_packet_send(node->world, node->machine->number, to, linux_packet_flow(packet), packet);
     }
 }
 

@@ -1,10 +1,12 @@
 /* Like etcd's rafthttp, the built-in core sends entries and snapshots on connections of their own, so
  * heartbeats and votes pass a long transfer. A short backlog stands for the network's own FIFO buffer,
- * which all connections share. */
+ * which all connections share. Server processes get the same from flow queueing, as in Linux's fq_codel:
+ * small packets pass another connection's large ones. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/flow_control.h"
 
 enum {
+    SMALL_PACKET_BYTES = 1500,
     GROWING_WINDOW_BYTES = 64 * 1024,    /* gRPC's initial window. Smaller ones are fixed. */
     WINDOW_BYTES_MAX = 16 * 1024 * 1024, /* grpc-go: bdpLimit */
     REFILL_MS = 100,                     /* A member retries blocked watches this often. */
@@ -23,8 +25,11 @@ static bool is_raft(const struct sim_frame *frame, enum raft_message_type type)
     return frame->message && frame->message->kind == WIRE_RAFT && frame->message->raft.type == type;
 }
 
-bool sim_flow_is_bulk(const struct sim_frame *frame)
+bool sim_flow_is_bulk(const struct sim_link *link, const struct sim_frame *frame)
 {
+    if (frame->is_packet) {
+        return frame->connection == link->bulk_flow;
+    }
     return is_raft(frame, RAFT_MSG_APP) || is_raft(frame, RAFT_MSG_SNAP) ||
            (frame->message && frame->message->kind == WIRE_SNAPSHOT_CHUNK);
 }
@@ -54,9 +59,12 @@ enum sim_departure sim_flow_depart(const struct sim_world *world, struct sim_lin
 {
     uint64_t now_ns = world->now_ns;
     uint64_t bandwidth = sim_options_of(world, link)->bandwidth_bytes;
-    bool is_congested = sim_world_can(world, SIM_CAN_RAFT_MESSAGES) &&
+    if (frame->is_packet && sim_packet_bytes(frame).size > SMALL_PACKET_BYTES) {
+        link->bulk_flow = frame->connection;
+    }
+    bool is_congested = (frame->is_packet || sim_world_can(world, SIM_CAN_RAFT_MESSAGES)) &&
                         link->bulk_free_ns > now_ns + world->machines[frame->from]->options.heartbeat_ns / 2;
-    bool is_bulk = sim_flow_is_bulk(frame);
+    bool is_bulk = sim_flow_is_bulk(link, frame);
     bool passes = is_congested && !is_bulk && !frame->is_reset;
     *left_ns = now_ns;
     if (is_repeated_append(link, frame) && is_congested) {

@@ -38,7 +38,7 @@ struct sim_frame {
     uint32_t from;
     uint32_t to;
     uint32_t cuts;                /* The link's count of cuts when it left. */
-    uint64_t connection;          /* A client's, else 0. */
+    uint64_t connection;          /* A client's, or a packet's flow; else 0. */
     bool is_reset;                /* The connection is gone, or the peer's process is. */
     bool is_datagram;             /* Raft's own: may be lost, doubled, overtaken. */
     bool is_corrupt;              /* Bits flipped under way, and the checksum says so. */
@@ -68,6 +68,7 @@ struct sim_link {
     uint64_t bulk_free_ns;       /* and for them alone. */
     raft_term append_term;       /* Of the last append that took bandwidth. */
     raft_index append_index;
+    uint64_t bulk_flow; /* Of the last large packet. */
     uint64_t full_ns; /* When a watch last found the window full; 0 if never. */
 };
 
@@ -505,7 +506,8 @@ void sim_network_send(struct sim_world *world, struct sim_frame *frame);
 struct sim_frame *sim_frame_new(struct sim_world *world, uint32_t from, uint32_t to, uint64_t connection,
                                 const struct wire_message *message);
 /* Sends opaque bytes as a datagram; the target's own transport makes streams of them. */
-void sim_packet_send(struct sim_world *world, uint32_t from, uint32_t to, struct base_bytes bytes);
+void sim_packet_send(struct sim_world *world, uint32_t from, uint32_t to, uint32_t flow,
+                     struct base_bytes bytes);
 struct base_bytes sim_packet_bytes(const struct sim_frame *frame);
 void sim_frame_free(struct sim_world *world, struct sim_frame *frame);
 /* Count its bytes as under way, from now until it is freed. */

@@ -99,10 +99,13 @@ struct base_bytes sim_packet_bytes(const struct sim_frame *frame)
     return (struct base_bytes){(const uint8_t *)(frame + 1), frame->size_bytes - sizeof *frame};
 }
 
-void sim_packet_send(struct sim_world *world, uint32_t from, uint32_t to, struct base_bytes bytes)
+void sim_packet_send(struct sim_world *world, uint32_t from, uint32_t to, uint32_t flow,
+                     struct base_bytes bytes)
 {
     world->cost.bytes += bytes.size;
-    sim_network_send(world, packet_new(world, from, to, bytes));
+    struct sim_frame *frame = packet_new(world, from, to, bytes);
+    frame->connection = flow;
+    sim_network_send(world, frame);
 }
 
 /* Checkers cannot interpret the fields of every target's peer messages. */
@@ -159,7 +162,7 @@ static void push(struct sim_world *world, struct sim_link *link, struct sim_fram
             arrival_ns = link->last_arrival_ns;
         }
         link->last_arrival_ns = arrival_ns;
-        if (link->bulk_free_ns == 0 || !sim_flow_is_bulk(frame)) {
+        if (link->bulk_free_ns == 0 || !sim_flow_is_bulk(link, frame)) {
             link->control_arrival_ns = arrival_ns;
         }
     }

@@ -2,6 +2,7 @@
 -- The operations depend only on the seed and on earlier replies.
 
 local keys, values = { "a", "a/1", "a/2", "b", "c\0", "d" }, { "", "one", "two", "\0\255" }
+local members = param("members", 1)
 local leases, lease_names, revision = {}, {}, 1
 
 -- Lease ids are arbitrary, and only the code of an error is specified.
@@ -49,6 +50,8 @@ local function branch()
   for i = 1, random(0, 3) do
     local name = choose { "put", "put", "get", "range", "delete" }
     list[i] = name == "delete" and { name, choose(keys) } or { name, arguments[name]() }
+    -- A failing read makes real members diverge (scenarios/servers/etcd/18667-diverging-txn.lua).
+    if members > 1 and (name == "get" or name == "range") then list[i][#list[i]].rev = nil end
   end
   return list
 end
@@ -79,7 +82,7 @@ local function use_lease(cli)
 end
 
 scenario "random operations" {
-  cluster = { members = param("members", 1) },
+  cluster = { members = members },
   run = function(c)
     c:await_healthy()
     local cli, watches = c:client { endpoints = { 1 } }, {}

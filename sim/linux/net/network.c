@@ -1,6 +1,7 @@
 /* The IP layer of a machine: packets, loopback, and which socket has which address. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
+#include "sim/linux/net/flow.h"
 
 enum { PORT_FIRST = 32768, PORT_COUNT = 28232 };
 
@@ -65,6 +66,13 @@ void linux_network_send(struct linux_kernel *kernel, const struct linux_packet *
     } else {
         kernel->host.transmit(kernel->host.context, packet->destination, base_buffer_view(buffer));
     }
+}
+
+uint32_t linux_packet_flow(struct base_bytes packet)
+{
+    uint32_t ports;
+    memcpy(&ports, packet.data + 3 * sizeof(uint32_t), sizeof ports); /* After the flags and addresses. */
+    return ports;
 }
 
 void linux_network_refuse(struct linux_kernel *kernel, const struct linux_packet *packet)
