@@ -40,7 +40,7 @@ static size_t number_size(const char *at, bool starts_word)
     return size;
 }
 
-/* Replaces each number with N, and optionally empties quoted strings. */
+/* Replaces each number with N, and optionally each quoted string with S. */
 static void generalize(char *text, bool hides_strings)
 {
     char *to = text;
@@ -49,7 +49,14 @@ static void generalize(char *text, bool hides_strings)
         size_t sign = starts_word && *at == '-' && strspn(at + 1, DIGITS) > 0;
         size_t size = number_size(at + sign, starts_word);
         const char *quote = hides_strings && *at == '"' ? strchr(at + 1, '"') : NULL;
-        if (size > 0) {
+        /* A signal and its code offset are all that tells two crashes of a library apart. */
+        size_t kept = strncmp(at, "+0x", 3) == 0 ? 3 : strncmp(at, "signal ", 7) == 0 ? 7 : 0;
+        if (kept > 0) {
+            kept += strspn(at + kept, DIGITS "abcdef");
+            memmove(to, at, kept);
+            to += kept;
+            at += kept;
+        } else if (size > 0) {
             *to++ = 'N';
             at += sign + size;
         } else if (quote) {

@@ -31,7 +31,7 @@ static bool is_server(const struct explanation *explanation)
 
 static uint64_t cost_us(const struct explanation *explanation, const struct script_outcome *outcome)
 {
-    return is_server(explanation) ? 300000 + outcome->time_ns / 40000 : 700 + outcome->events * 2 / 3;
+    return is_server(explanation) ? 300000 + outcome->time_ns / 40000 : 700 + outcome->events;
 }
 
 uint64_t explain_runs_left(const struct explanation *explanation, uint64_t began_us)
