@@ -67,6 +67,11 @@ local function latency(election)
     or pareto(unit, 3)
 end
 
+-- A core that syncs and replicates one entry at a time must still be able to carry the workload.
+---@param election number
+---@return number
+local function delay_scale(election) return offers("etcd") and election or math.min(election, 500*ms) end
+
 local function network(members)
   local election = members.election
   local is_narrow, width = random(100) <= 15, choose { 1*MiB, 10*MiB }
@@ -76,7 +81,7 @@ local function network(members)
   -- Entries one by one that are lost again and again carry less than the clients ask for.
   local queues = members.max_message == 1 and { 4096, 4096, 4096 } or { 16, 64, 256 }
   return {
-    latency = latency(election),
+    latency = latency(delay_scale(election)),
     loss = where("loss", 40, { 0.0001, 0.001, 0.01, 0.05 }, 0),
     duplicate = where("duplicate", 40, { 0.001, 0.01, 0.1 }, 0),
     reorder = where("reorder", 40, { 0.001, 0.01, 0.1 }, 0),
@@ -191,7 +196,7 @@ function world.draw(is_beyond)
   local self = { kinds = {} }
   self.cluster = cluster(is_beyond)
   self.network = network(self.cluster)
-  self.disk = disk(self.cluster.election)
+  self.disk = disk(delay_scale(self.cluster.election))
   self.clock = { drift = where("drift", 50, { 10*ppm, 200*ppm, 1000*ppm }, 0) }
   self.work, self.answers = work(self), answers(self)
   self.leases = draw("leases", random(0, 3))
