@@ -216,16 +216,28 @@ static bool is_by_another(const struct walk *walk, const struct sim_event *event
            !campaign_subject_has(machines, event->machine);
 }
 
+/* Servers report no applied entries, so a reply is the only trace of the write that a read missed. */
+static bool returns_named_revision(const struct walk *walk, const struct row *row)
+{
+    const struct sim_event *event = &row->kept->event;
+    return event->kind == SIM_EVENT_RETURN && walk->timeline->has_log &&
+           strncmp(row->kept->text, "get ", 4) != 0 &&
+           campaign_subject_has(&walk->timeline->subject.revisions, event->fields[3]);
+}
+
 /* Selects the first and the latest events on the named keys, leases and entries. */
 static void step_to_object(struct walk *walk)
 {
     uint32_t distance = 0;
     struct row *first = NULL;
     bool has_revocation = false;
+    bool has_missed = false;
     for (size_t i = walk->count; i > 0; i--) {
         struct row *row = &walk->rows[i - 1];
         if (row->kept->reason == CAMPAIGN_OF_OBJECT && is_by_another(walk, &row->kept->event)) {
-            lower_distance(row, distance + 5);
+            bool is_missed = !has_missed && returns_named_revision(walk, row);
+            lower_distance(row, is_missed ? 1 : distance + 5);
+            has_missed = has_missed || is_missed;
         } else if (row->kept->reason == CAMPAIGN_OF_OBJECT) {
             enum sim_event_kind kind = row->kept->event.kind;
             bool is_revocation = kind == SIM_EVENT_EXPIRE || kind == SIM_EVENT_REVOCATION;

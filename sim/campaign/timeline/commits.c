@@ -181,7 +181,7 @@ bool campaign_commits_row(const struct campaign_story *timeline, struct campaign
                    checker == CHECK_STATE_MACHINE || checker == CHECK_PERSISTED;
     const struct commit *commit =
         is_loss && commits->named.event.number > 0 ? &commits->named : &commits->overwritten;
-    char text[TEXT_MAX] = "this write was acknowledged by the only member, without replication";
+    char text[TEXT_MAX] = "the write was acknowledged by the only member, without replication";
     if (commit->event.number == 0 || (commit->last == 0 && timeline->standing->member_count > 1)) {
         return false;
     }

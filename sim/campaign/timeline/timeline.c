@@ -151,6 +151,9 @@ static bool is_change(const struct campaign_story *timeline, const struct sim_ev
     if (event->kind != SIM_EVENT_CONFIGURATION) {
         return true;
     }
+    if (timeline->has_log && timeline->standing->members[event->machine].term <= 1) {
+        return false; /* A server adds its initial members one by one. */
+    }
     for (size_t i = timeline->kept_count; i > 0; i--) {
         const struct sim_event *before = &timeline->kept[i - 1].event;
         if (before->kind == event->kind && before->machine == event->machine) {
@@ -324,6 +327,7 @@ static void take(void *context, const struct sim_event *event)
     if (is_stream && event->machine > SIM_MEMBERS_MAX) {
         remember_message(timeline, &timeline->heard, event);
     } else if (event->kind == SIM_EVENT_LOG) {
+        timeline->has_log = true;
         keep_log(timeline, event);
     } else if (event->kind == SIM_EVENT_RECEIVE) {
         remember_message(timeline, &timeline->received, event);

@@ -52,6 +52,7 @@ struct campaign_story {
     struct campaign_event log[CAMPAIGN_LOG_ROWS];
     size_t log_count;
     size_t fatal_count; /* Of those, the lines from the fatal error on. */
+    bool has_log;       /* The members are server processes. */
     struct campaign_commits *commits;
     /* Borrowed from the run's outcome. Set it before campaign_story_take to list all faults in force. */
     const struct sim_impairments *impairments;
