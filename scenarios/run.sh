@@ -40,7 +40,8 @@ esac
 case $server in
 '' | /*) ;;
 *[./]*) set -- "$@" --server "$PWD/$server" ;; # The run starts in another folder.
-*) [ -n "$has_binary" ] || sh "$root/scenarios/servers/download.sh" "$server" ;;
+etcd | nats) [ -n "$has_binary" ] || sh "$root/scenarios/servers/download.sh" "$server" ;;
+*) sh "$root/scenarios/servers/download.sh" "$server" ;; # These need more than one file.
 esac
 
 cd "$root"

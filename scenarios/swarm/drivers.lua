@@ -113,7 +113,8 @@ local function start_client(swarm, name, m)
     while not swarm.is_over do
       step_count = step_count + 1
       step(client, tostring(step_count))
-      sleep(random(3) == 1 and 1*ms or random() * E)
+      -- At this rate, requests of different clients overlap only if they share a beat.
+      sleep(choose { 1*ms, random() * E, E - now() % E + random() * ms })
     end
   end)
 end

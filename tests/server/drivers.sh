@@ -25,6 +25,9 @@ plays() {
 checks 0 'nondeterminism: none in 4' ''
 gives 0 'needs membership changes' run scenarios/servers/failures --server d.lua --seeds 1 --jobs 1
 fuzzes 0 '1 held' ''
+variant 'd.cluster = { members = 2, election = 200*ms }'
+gives 0 '9 held' run scenarios/servers/failures --server d.lua --seeds 1 --jobs 1
+variant ''
 plays 0 '1 held' 'for _, k in ipairs { "http", "encodings", "fuzz", "exec" } do expect(cli:get(k) == "passed") end' \
     library_driver.lua
 plays 0 '1 held' 'c:load { rate = 50, mix = { get = 1, put = 1, delete = 1, lease = 2 } }; sleep(9); c:await_converged()'
@@ -33,9 +36,10 @@ plays 3 'needs watches' 'cli:watch("a")'
 
 # Each guarantee finds its bug, and only if it is declared.
 stale='local old = {}; function d.get(m, k) local v = old[k]; old[k] = get(m, k); if now() < 9 then return v end return old[k] end'
-fuzzes 1 'not linearizable' "$stale"
+fuzzes 1 'not linearizable' "$stale d.guarantees = { 'history' }"
 fuzzes 0 '1 held' "$stale d.guarantees = { 'durability', 'store', 'progress' }"
 fuzzes 1 'acknowledged write lost' 'd.guarantees = { "durability" }; function d.put(...) return random(9) == 1 or put(...) end'
+fuzzes 1 'compare-and-swap' 'function d.cas(m, k, old, new) local v = get(m, k); sleep(1*ms); return v == old and put(m, k, new) end'
 fuzzes 1 'members disagree' 'd.guarantees = { "store" }; function d.get(m, k) return m.id > 1 and get(m, k) or nil end'
 fuzzes 1 'lease ended early' 'local grant = d.grant; function d.grant(m, ttl) return grant(m, ttl / 2) end'
 variant 'function d.ready(m) return m.incarnation == 1 end'
@@ -93,6 +97,11 @@ gives 0 '' verify results.tar.gz --server d.lua
 gives 0 '' fuzz --server d.lua --seeds 1 --db runs.db
 echo '-- changed' >>memory_driver.lua
 gives 2 'server-build' fuzz --server d.lua --db runs.db --resume
+variant 'd.mounts = { ["/app"] = "." }'
+gives 0 '' fuzz --server d.lua --seeds 1 --db mounted.db
+gives 0 '' fuzz --server d.lua --db mounted.db --resume
+: >server.py
+gives 2 'server-build' fuzz --server d.lua --db mounted.db --resume
 mv d.lua gone.lua
 gives 3 'd.lua: cannot be read' verify results.tar.gz --server d.lua
 

@@ -1,6 +1,6 @@
 -- A deposed leader must discard the entries that it could not commit. README.md has the analysis.
 scenario "a deposed leader rejoins with uncommitted entries" {
-  needs = { "processes" }, seeds = 5,
+  needs = { "processes" }, seeds = 20,
   run = function(c)
     c:await_healthy()
     local old, rest = c:leader(), c:followers()

@@ -91,7 +91,20 @@ static bool find_program(const struct driver_file *file, const char *word, char 
            find_in_folders(file, 0, word, out) || server_find_on_path(word, out);
 }
 
-static void hash_tree(struct driver_file *file, const char *path)
+static int is_visible(const struct dirent *entry)
+{
+    return entry->d_name[0] != '.' && strcmp(entry->d_name, "__pycache__") != 0;
+}
+
+static int is_code(const struct dirent *entry)
+{
+    char extension[16];
+    const char *dot = strrchr(entry->d_name, '.');
+    return dot && (size_t)snprintf(extension, sizeof extension, "%s ", dot) < sizeof extension &&
+           strstr(".class .jar .java .js .pl .py .rb .sh .so ", extension);
+}
+
+static void hash_tree(struct driver_file *file, const char *path, int (*filter)(const struct dirent *))
 {
     struct stat facts;
     struct dirent **entries = NULL;
@@ -102,12 +115,12 @@ static void hash_tree(struct driver_file *file, const char *path)
     if (S_ISREG(facts.st_mode) && server_hash_file(path, text)) {
         base_sha256_put(&file->sha, base_bytes_of(text));
     }
-    int count = S_ISDIR(facts.st_mode) ? scandir(path, &entries, NULL, alphasort) : 0;
+    int count = S_ISDIR(facts.st_mode) ? scandir(path, &entries, filter, alphasort) : 0;
     for (int i = 0; i < count; i++) {
         const char *name = entries[i]->d_name;
-        if (name[0] != '.' && snprintf(text, sizeof text, "%s/%s", path, name) < SERVER_PATH_MAX) {
+        if (snprintf(text, sizeof text, "%s/%s", path, name) < SERVER_PATH_MAX) {
             base_sha256_put(&file->sha, base_bytes_of(name));
-            hash_tree(file, text);
+            hash_tree(file, text, filter);
         }
         free(entries[i]);
     }
@@ -120,12 +133,12 @@ static bool is_folder(const char *path)
     return stat(path, &facts) == 0 && S_ISDIR(facts.st_mode);
 }
 
-/* System folders are too large to hash, and results may be written into the current one. */
-static bool is_hashed(const char *word, const char *real)
+/* System folders are too large, and results may be written beside the driver or into the current folder. */
+static bool is_hashed_whole(const char *word, const char *real)
 {
     char current[SERVER_PATH_MAX];
-    return !is_folder(real) || (word[0] != '/' && strspn(word, "./") < strlen(word) &&
-                                !(getcwd(current, sizeof current) && below(current, real)));
+    return word[0] != '/' && strspn(word, "./") < strlen(word) &&
+           !(getcwd(current, sizeof current) && below(current, real));
 }
 
 /* native.add_mount(path, host path) returns whether the host has the file. */
@@ -141,9 +154,7 @@ int driver_add_mount(lua_State *lua)
     is_found = is_found && realpath(path, real);
     if (is_found) {
         mount(file, luaL_checkstring(lua, 1), real);
-        if (is_hashed(word, real)) {
-            hash_tree(file, real);
-        }
+        hash_tree(file, real, is_hashed_whole(word, real) ? is_visible : is_code);
     }
     lua_pushboolean(lua, is_found);
     return 1;
@@ -208,7 +219,7 @@ void driver_place_programs(struct driver_file *file)
     uint32_t mount_count = binaries->mounts.count;
     for (uint32_t i = 0; i < binaries->count; i++) {
         place_program(file, &binaries->items[i], mount_count);
-        hash_tree(file, binaries->items[i].host_path);
+        hash_tree(file, binaries->items[i].host_path, NULL);
     }
 }
 

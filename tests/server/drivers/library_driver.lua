@@ -42,7 +42,8 @@ end
 
 function tests.exec()
   write_file("/tmp/a/b", "file\n")
-  local result = exec({ "sh", "-c", "cat b -; echo $X >&2; exit 3", env = { X = 2*s }, cwd = "/tmp/a" }, { input = "in" })
+  local command = { "sh", "-c", "cat b -; echo $X >&2; exit 3", env = { X = 2*s }, cwd = "/tmp/a" }
+  local result = exec(command, { input = "in" })
   assert(result.status == 3 and result.stdout == "file\nin\n" and result.stderr == "2\n")
   assert(exec { "sh", "-c", "/bin/ls" }.status == 126, "an unlisted program does not run")
   assert(not try(exec, { "echo" }, { timeout = 10*ms }) and read_file("/none") == nil)

@@ -1,0 +1,29 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# shipped.sh PROGRAM: the shipped drivers on the distribution's servers, with the commands that reproduce their findings.
+set -eu
+root=$(cd "$(dirname "$0")/../.." && pwd)
+[ "$(uname -m)" = x86_64 ] || { echo "skipped: server binaries need x86-64"; exit 77; }
+# shellcheck source=tests/input/common.sh
+. "$root/tests/input/common.sh"
+ln -s "$root/scenarios" "$root/build" .
+
+download() { flock "$root/scenarios/servers" sh "$root/scenarios/servers/download.sh" "$1"; }
+
+download redis
+gives 1 'acknowledged write lost' run scenarios/servers/failures --filter 'minority side' --server redis --fail-fast --jobs 1
+
+download nats
+gives 0 'nondeterminism: none' server nats
+if grep -q '^nats 2\.9\.' out; then
+    gives 1 'members disagree\|write lost' run scenarios/servers/nats/deposed-leader.lua --server nats --fail-fast --jobs 1
+else
+    gives 0 '1 held' run scenarios/servers/nats/deposed-leader.lua --server nats --seeds 3 --jobs 1
+fi
+
+if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
+    gives 0 'nondeterminism: none' server redis
+    download zookeeper
+    gives 0 '^ok *leases' server zookeeper
+fi
+finish
