@@ -40,7 +40,8 @@ def serve(client: socket.socket) -> None:
     client.settimeout(1)
     with client, client.makefile("rb") as stream:
         method, path, _ = stream.readline().split()
-        headers = dict(line[:-2].split(b": ", 1) for line in iter(stream.readline, b"\r\n"))
+        lines = iter(lambda: stream.readline() or b"\r\n", b"\r\n")
+        headers = dict(line[:-2].partition(b": ")[::2] for line in lines)
         body = stream.read(int(headers[b"Content-Length"]))
         status, value = apply(method, os.path.basename(path), headers.get(b"Expected"), body)
         client.sendall(b"HTTP/1.1 %d \r\nContent-Length: %d\r\n\r\n%s" % (status, len(value), value))
@@ -52,5 +53,5 @@ listener = socket.create_server(("", int(sys.argv[1])))
 while True:
     try:
         serve(listener.accept()[0])
-    except (OSError, ValueError) as error:
+    except (KeyError, OSError, ValueError) as error:
         print("request failed:", error, flush=True)
