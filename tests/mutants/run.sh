@@ -69,6 +69,15 @@ detects() {
     [ "$status" = 1 ]
 }
 
+# Any change to the campaign or the core moves the first failing seed, so a miss gets the budget of SCORES.md.
+detects_in_budget() {
+    detects "$1" && return
+    case $seeds$1 in
+    scenarios/swarm/*) detects "$1 --seeds 3000" ;;
+    *) return 1 ;;
+    esac
+}
+
 replays() {
     line=$(sed -n 's/^ *[^ ]*\(faultline replay .*\)$/\1/p' "$work/run.log" | head -n 1)
     [ -n "$line" ] || return 1
@@ -120,7 +129,7 @@ while read -r mutant <&3; do
     verdict=
     if ! sh "$here/build.sh" "$build" "$mutant" "$work" >"$work/build.log" 2>&1; then
         verdict="does not build: $(grep -m 1 error "$work/build.log" || tail -n 1 "$work/build.log")"
-    elif ! detects "$(get finds "$mutant")"; then
+    elif ! detects_in_budget "$(get finds "$mutant")"; then
         verdict="not caught (exit status $status) by faultline run $(get finds "$mutant")$extra"
     elif ! replays; then
         verdict="caught, but its replay line does not reproduce the violation: ${line:-none was printed}"
