@@ -8,7 +8,8 @@ local patience = { within = 30*min, every = 1*s }
 ---@return boolean
 function operators.suits() return offers("server") end
 
--- Draw the options in which members may differ. Every heartbeat is well below every election timeout.
+-- Draw the options in which members may differ. Every heartbeat is well below every election timeout. PreVote stays
+-- on: without it, a stale member with the shortest timeout resets the others' timers forever, in etcd too.
 ---@param heartbeat number the shortest in the cluster
 ---@return faultline.cluster_options
 local function member_options(heartbeat)
@@ -16,7 +17,7 @@ local function member_options(heartbeat)
     heartbeat = heartbeat * choose { 1, 1, 2 }, election = heartbeat * choose { 10, 10, 20, 50 },
     max_inflight = choose { 1, 4, 64, 512, 512 }, max_message = choose { 4*KiB, 64*KiB, 1*MiB, 1*MiB },
     snapshot_entries = choose { 500, 10000 }, catchup_entries = choose { 100, 5000 },
-    pre_vote = random(4) > 1, lease_checkpoint = random(3) == 1, quota = choose { 2048, 8192 } * MiB,
+    check_quorum = random(4) > 1, lease_checkpoint = random(3) == 1, quota = choose { 2048, 8192 } * MiB,
   }
 end
 
