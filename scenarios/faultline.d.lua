@@ -616,7 +616,7 @@ local client = {}
 ---`cli:pause()`: suspend the client
 function client:pause() end
 
----`cli:resume()`: resume the process
+---`cli:resume()`: resume the client
 function client:resume() end
 
 ---`cli:disconnect()`: close all connections
@@ -660,7 +660,7 @@ function client:compact(rev) end
 ---@return faultline.watch
 function client:watch(key, options) end
 
----`cli:grant(ttl)`: return a new lease; lease:auto(true) keeps it alive
+---`cli:grant(ttl)`: return a lease of ttl whole seconds; lease:auto(true) keeps it alive
 ---@return faultline.lease|false, faultline.error?
 function client:grant(ttl) end
 
@@ -750,7 +750,7 @@ function lease:revoke() end
 ---@field revision integer latest store revision reported to the watch
 local watch = {}
 
----`watch:next{within=}`: wait for the next event: {type=, key=, value=, prev=, …}
+---`watch:next{within=}`: return the next "put" or "delete" event as {type=, key=, value=, prev=, …}, or false, err
 ---@return faultline.record|false, faultline.error?
 function watch:next(options) end
 

@@ -26,7 +26,8 @@ local function swap(client, expected, value)
 end
 
 scenario "members start, name one leader and serve" {
-  note = "check start, ready, leader, get and put; the server must listen on 0.0.0.0 or m.address",
+  note = "check start, ready, leader, get and put; the server must listen on 0.0.0.0 or m.address. "
+    .. "Without replication, set cluster = { members = 1 }",
   seeds = 1,
   run = function(c)
     c:await_healthy()

@@ -38,7 +38,8 @@ static size_t edits_between(const char *a, const char *b)
 const char *sim_nearest(const char *word, const char *const *names, size_t count)
 {
     const char *nearest = NULL;
-    size_t nearest_edits = strlen(word) / 3 + 2;
+    /* All options share their dashes, which must not make unrelated ones seem close. */
+    size_t nearest_edits = strlen(word + strspn(word, "-")) / 3 + 2;
     for (size_t i = 0; i < count; i++) {
         size_t edits = edits_between(word, names[i]);
         if (edits < nearest_edits) {

@@ -66,18 +66,18 @@ static const struct campaign_argument known[] = {
 
 static const char looks[] =
     "A history is a file of events, each with a process, a type (invoke, ok, fail or info), a\n"
-    "function (read, write, cas, append, delete) and a value; keys and times where there are any:\n"
+    "function (read, write, cas, append, delete) and a value, and optionally a key and a time:\n"
     "  {:process 0, :type :invoke, :f :write, :value 1}\n"
     "  {\"process\":0,\"type\":\"ok\",\"f\":\"write\",\"key\":\"x\",\"value\":1,\"time\":20}\n"
     "  0\t:invoke\t:cas\t[1 2]\n"
-    "or of calls with both their times:\n"
+    "or of operations with call and return times:\n"
     "  {\"client\":0,\"op\":\"read\",\"key\":\"x\",\"output\":1,\"call\":10,\"return\":20}\n"
-    "or a table of either, with names above:\n"
+    "or a CSV table of either, with a header row:\n"
     "  client,op,key,value,start,end\n"
     "Jepsen's and Maelstrom's history.edn, history.txt and jepsen.log are read as they are, and so\n"
     "are the operations.json of etcd's robustness tests, with --model etcd. Several files are one\n"
-    "run, ordered by time; they may be packed with gzip or zstd, and - is standard input.\n"
-    "Exit status: 0 linearizable, 1 not, 2 a file that is wrong, 3 not judged within the effort.\n";
+    "run, ordered by time; they may be compressed with gzip or zstd, and - is standard input.\n"
+    "Exit status: 0 linearizable; 1 not linearizable; 2 invalid input; 3 undecided within --effort.\n";
 
 int cmd_check(int argc, char **argv)
 {

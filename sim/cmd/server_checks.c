@@ -26,8 +26,12 @@ struct suite {
 static void on_log(void *context, const char *machine, const char *line)
 {
     struct suite *suite = context;
-    (void)snprintf(suite->log[suite->line_count++ % LOG_LINES], sizeof suite->log[0], "%s | %s", machine,
-                   line);
+    char text[sizeof suite->log[0]];
+    (void)snprintf(text, sizeof text, "%s | %s", machine, line);
+    /* A retried operation would otherwise push the server's own output out of the ring. */
+    if (suite->line_count == 0 || strcmp(text, suite->log[(suite->line_count - 1) % LOG_LINES]) != 0) {
+        memcpy(suite->log[suite->line_count++ % LOG_LINES], text, sizeof text);
+    }
 }
 
 static void on_unsupported(void *context, const char *request)

@@ -118,6 +118,7 @@ int cmd_wal(int argc, char **argv)
         status = CMD_WRONG;
     } else if (arguments.wants_help) {
         campaign_arguments_help(&arguments, stdout);
+        puts("Prints and verifies log segments (*.wal) of the built-in core, saved by replay --disks.");
         status = CMD_HELD;
     } else if (arguments.word_count == 0) {
         fprintf(stderr, "faultline wal: found no FILE, expected log segments\n");

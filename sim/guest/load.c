@@ -79,7 +79,11 @@ static bool open_object(struct guest_core *core, const char *path, char *why, ui
     core->object = dlopen(here, RTLD_NOW | RTLD_LOCAL);
     guest_statics_after();
     if (!core->object) {
-        (void)snprintf(why, why_size, "%s: cannot be loaded: %s", path, dlerror());
+        const char *error = dlerror();
+        bool is_program =
+            strstr(error, "ELF header") || strstr(error, "too short") || strstr(error, "executable");
+        (void)snprintf(why, why_size, "%s: cannot be loaded: %s%s", path, error,
+                       is_program ? "; for a script or program, use 'exec:COMMAND'" : "");
         return false;
     }
     core->table = dlsym(core->object, "faultline_core");

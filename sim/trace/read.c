@@ -181,7 +181,7 @@ struct sim_trace *sim_trace_open(struct base_bytes bytes, char *error, size_t si
 {
     size_t start = TRACE_MAGIC_BYTES + 4;
     if (bytes.size < start || memcmp(bytes.data, trace_magic, TRACE_MAGIC_BYTES - 1) != 0) {
-        (void)snprintf(error, size, "found no %s at the beginning, expected a trace", trace_magic);
+        (void)snprintf(error, size, "found no %s header, expected a file from replay --trace", trace_magic);
         return NULL;
     }
     char version = (char)bytes.data[TRACE_MAGIC_BYTES - 1];

@@ -275,7 +275,7 @@ bool sim_point_parse(const char *text, struct sim_point_match *out, char *error,
     at += length;
     if (verb->is_bare) {
         if (has_when) {
-            snprintf(error, size, "found before or after with %s, which is a notice and has neither",
+            snprintf(error, size, "found before or after with %s, a state change that takes neither",
                      verb->name);
             return false;
         }

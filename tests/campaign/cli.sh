@@ -36,6 +36,7 @@ shape() {
     try help nothing
     try run
     try run --sedes 3 held.lua
+    try replay --jobs 1 held.lua
     try run held.lua --seeds
     try run held.lua --seeds 0
     try run held.lua --seeds=9..3

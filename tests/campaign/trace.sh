@@ -101,7 +101,7 @@ printf 'FAULTTR9 and what a later program makes of it' >"$work/later.trace"
 ends 2 trace "$work/later.trace"
 says "later.trace: found version 9, expected at most 2"
 ends 2 trace held.lua
-says "held.lua: found no FAULTTR at the beginning, expected a trace"
+says "held.lua: found no FAULTTR header, expected a file from replay --trace"
 ends 2 trace "$work"
 ends 2 trace "$work/nothing"
 says "nothing: cannot be read"

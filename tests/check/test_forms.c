@@ -193,7 +193,7 @@ Test(check_forms, files_of_one_run_are_ordered_by_time)
                  CHECK_NOT_LINEARIZABLE);
     refused(
         CHECK_MODEL_CAS_REGISTER, (const char *const[]){writer, "[0 :invoke :write 1]\n", NULL}, 1,
-        "found \"an event without a time\", expected one in each: events of several files are ordered by it");
+        "found \"an event without a time\", expected a time on every event, to merge several files");
 }
 
 /* One file that was made of several. */
@@ -247,15 +247,15 @@ Test(check_forms, deep_nesting_is_refused)
     char text[4000] = "{:process 0 :type :ok :f :read :value ";
     memset(text + strlen(text), '[', 3000);
     refused(CHECK_MODEL_CAS_REGISTER, (const char *const[]){text, NULL}, 0,
-            "found \"[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[\", expected less nesting: 200 levels at most");
+            "found \"[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[\", expected at most 200 levels of nesting");
 }
 
 Test(check_forms, what_is_found_is_fit_to_print)
 {
     refused(CHECK_MODEL_CAS_REGISTER, (const char *const[]){"{:a 1}\x1b[31m\xff", NULL}, 0,
-            "found \"an event\", expected a process and a type in it");
+            "found \"an event\", expected process and type fields");
     refused(CHECK_MODEL_CAS_REGISTER, (const char *const[]){"\x1b[31m\xff\n", NULL}, 0,
-            "found \"\\x1b[31m\\xff\", expected a map, a line of a log or a table with names");
+            "found \"\\x1b[31m\\xff\", expected an EDN or JSON map, a log line or a CSV header");
 }
 
 /* --- etcd's robustness reports --- */
@@ -390,7 +390,7 @@ Test(check_forms, calls_that_went_wrong)
 Test(check_forms, calls_without_an_end)
 {
     refused(CHECK_MODEL_KV, (const char *const[]){"{\"op\":\"put\",\"value\":\"1\",\"start\":1}\n", NULL}, 0,
-            "found \"calls that never end\", expected the time of each one's return; null if it is unknown");
+            "found \"calls that never end\", expected a return time for each call, or null if unknown");
     refused(CHECK_MODEL_KV,
             (const char *const[]){"{\"op\":\"put\",\"value\":\"1\",\"start\":1,\"latency_ms\":5}\n", NULL}, 0,
             "found \"how long a call took\", expected the time at which it ended");

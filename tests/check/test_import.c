@@ -95,14 +95,14 @@ static void refused(const char *bytes, uint32_t line, const char *error)
 Test(check_import, says_where_and_what)
 {
     refused("{:process 0 :type :invoke :f :get :key 1}\n\nhello\n", 3,
-            "found \"hello\", expected a map, a line of a log or a table with names");
+            "found \"hello\", expected an EDN or JSON map, a log line or a CSV header");
     refused("{:process 0 :type :went}\n", 1, "found \"went\", expected invoke, ok, fail or info");
     refused("{:process 0 :type :invoke :f :jump}\n", 1,
             "found \"jump\", expected read, get, write, put, cas, append or delete");
     refused("{:process 0 :type :ok :f :get}\n", 1,
-            "found \"ok\", expected an invoke of this process before it");
+            "found \"ok\", expected an earlier invoke by this process");
     refused("{:process 0 :type :invoke :f :get\n", 2, "found \"the end\", expected a value");
-    refused("{\"process\":0}\n", 1, "found \"an event\", expected a process and a type in it");
+    refused("{\"process\":0}\n", 1, "found \"an event\", expected process and type fields");
     refused("{:process 0 :type :invoke :f}\n", 1, "found \"}\", expected a value");
 }
 
@@ -110,13 +110,13 @@ Test(check_import, says_where_and_what)
 Test(check_import, without_an_event_is_refused)
 {
     refused("", 1,
-            "found \"an empty file\", expected events of a client history: a process, a type and a function "
-            "each");
+            "found \"an empty file\", expected history events, each with a process, "
+            "a type and a function");
     refused("Notes on Tuesday.\nNothing here is a history.\n", 1,
-            "found \"Notes on Tuesday.\", expected events of a client history: a process, a type and a "
-            "function each");
+            "found \"Notes on Tuesday.\", expected history events, each with a process, "
+            "a type and a function");
     refused("[]\n", 1,
-            "found \"[]\", expected events of a client history: a process, a type and a function each");
+            "found \"[]\", expected history events, each with a process, a type and a function");
 }
 
 Test(check_import, of_the_nemesis_alone_is_a_history)
@@ -217,7 +217,7 @@ Test(check_import, lines_are_counted)
 {
     refused("INFO x - 0 :invoke :put [1\n2]\n", 1, "found \"the end\", expected a value");
     refused("{:process 0 :type :invoke :f :put :value \"a\\\n\"}\n\nhello\n", 4,
-            "found \"hello\", expected a map, a line of a log or a table with names");
+            "found \"hello\", expected an EDN or JSON map, a log line or a CSV header");
     refused("{:process 0 :type :invoke\n :f :cas :key 1\n :value 2\n}\n", 1,
-            "found \"cas\", expected a pair of values with it");
+            "found \"cas\", expected a value of the form [old new]");
 }

@@ -253,7 +253,7 @@ static uint32_t read_value(struct check_data *data, uint32_t depth)
 {
     check_data_skip(data);
     if (depth > CHECK_DEPTH_MAX) {
-        (void)check_data_refuse_here(data, "less nesting: 200 levels at most");
+        (void)check_data_refuse_here(data, "at most 200 levels of nesting");
         return CHECK_DATUM_NONE;
     }
     if (data->count >= CHECK_DATA_MAX) {

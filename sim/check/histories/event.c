@@ -545,7 +545,7 @@ static bool set_map(struct check_events *events, const struct check_datum *map, 
     }
     open_maps(events, event, &whole);
     if (event->type == CHECK_EVENT_NONE || (!event->process.data && event->type != CHECK_EVENT_INFO)) {
-        return check_data_refuse(data, base_bytes_of("an event"), "a process and a type in it");
+        return check_data_refuse(data, base_bytes_of("an event"), "process and type fields");
     }
     if (event->type == CHECK_EVENT_OK && whole.is_undone) {
         event->type = type_undone(event);
@@ -863,7 +863,7 @@ enum check_events_status check_events_next(struct check_events *events, struct c
             continue;
         }
         if (!strchr("{[(#", c)) {
-            (void)check_data_refuse_here(data, "a map, a line of a log or a table with names");
+            (void)check_data_refuse_here(data, "an EDN or JSON map, a log line or a CSV header");
             return CHECK_EVENTS_WRONG;
         }
         events->number++;

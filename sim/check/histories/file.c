@@ -137,7 +137,7 @@ static struct verdict judge_revisions(const struct check_revisions *revised)
 {
     static const char *const reasons[] = {
         [CHECK_REVISED_FINE] = "",
-        [CHECK_REVISED_TWICE] = "two writes made one revision",
+        [CHECK_REVISED_TWICE] = "two writes returned the same revision",
         [CHECK_REVISED_OLD] = "a later revision was returned before this operation began",
         [CHECK_REVISED_CONTENT] = "a read returned a value that the key did not have at that revision",
     };

@@ -254,7 +254,7 @@ static bool begin_operation(struct reader *reader, const struct check_event *eve
         const struct check_datum *wanted = event->wanted ? event->wanted : value; /* {expected, value} */
         bool is_named = event->expected && wanted;
         if (!is_named && !is_pair(value)) {
-            return refuse(reader, event, event->function, "a pair of values with it");
+            return refuse(reader, event, event->function, "a value of the form [old new]");
         }
         operation.from =
             value_of(reader, is_named ? event->expected : check_datum_part(reader->data, value, 0));
@@ -446,7 +446,7 @@ static bool take_event(struct reader *reader, const struct check_event *event)
     }
     if (slot == CHECK_TABLE_NONE) {
         return refuse(reader, event, base_bytes_of(event->type == CHECK_EVENT_OK ? "ok" : "fail"),
-                      "an invoke of this process before it");
+                      "an earlier invoke by this process");
     }
     return end(reader, event, slot);
 }
@@ -488,7 +488,7 @@ static bool refuse_nothing(struct check_import *import)
 {
     const struct check_text *text = &import->texts[0];
     struct check_data data = {.bytes = text->bytes, .end = text->size, .line = 1};
-    const char *expected = "events of a client history: a process, a type and a function each";
+    const char *expected = "history events, each with a process, a type and a function";
     check_data_skip(&data);
     (void)(data.at < data.end ? check_data_refuse_here(&data, expected)
                               : check_data_refuse(&data, base_bytes_of("an empty file"), expected));
@@ -529,14 +529,14 @@ static bool survey_all(struct check_import *import, struct survey *survey)
         }
         if (import->text_count > 1 && survey->bare_line > 0) {
             return refuse_text(import, number, survey->bare_line, base_bytes_of("an event without a time"),
-                               "one in each: events of several files are ordered by it");
+                               "a time on every event, to merge several files");
         }
         is_mixed |= survey->is_mixed && !survey->is_indexed;
     }
     survey->is_mixed = is_mixed;
     if (survey->is_whole && !survey->has_end) {
         return refuse_text(import, 0, 1, base_bytes_of("calls that never end"),
-                           "the time of each one's return; null if it is unknown");
+                           "a return time for each call, or null if unknown");
     }
     return survey->events > 0 || refuse_nothing(import);
 }
