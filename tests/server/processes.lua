@@ -95,3 +95,13 @@ scenario "peer traffic shows roles when the log is silent" {
     expect(status.leader == new.member_id and status.term == new.term)
   end,
 }
+
+scenario "watching a member does not make it panic at its removal" {
+  run = function(c)
+    c:await_healthy()
+    local leader = c:leader()
+    expect(c:remove_member(leader))
+    eventually(function() return leader.exit end)
+    expect(leader.exit == "removed")
+  end,
+}

@@ -9,7 +9,8 @@
 
 void etcd_output(struct server_node *node, const char *line)
 {
-    struct etcd_log *log = &((struct etcd_member *)node->driver_state)->log;
+    struct etcd_member *member = node->driver_state;
+    struct etcd_log *log = &member->log;
     struct raft_status_report *raft = &node->status.raft;
     struct etcd_line seen;
     etcd_line_parse(line, &seen);
@@ -39,7 +40,10 @@ void etcd_output(struct server_node *node, const char *line)
         log->is_removed = true;
         break;
     case ETCD_LINE_FATAL:
-        if (log->fatal[0] == '\0') {
+        if (member->monitor.pending_count > 0 && node->world->is_reconfigured &&
+            strstr(seen.text, "failed to find local ID")) {
+            log->is_removed = true; /* The monitor's poll raced with the removal; the scenario did nothing. */
+        } else if (log->fatal[0] == '\0') {
             (void)snprintf(log->fatal, sizeof log->fatal, "%s", seen.text);
         }
         break;

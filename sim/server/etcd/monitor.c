@@ -163,6 +163,15 @@ static void poll_status(struct server_node *node)
     }
 }
 
+/* A status request makes a member panic once it has applied its own removal (etcd#21966). */
+static bool is_removed(const struct server_node *node)
+{
+    const struct raft_conf_state *configuration = &node->configuration;
+    raft_id id = node->status.member_id;
+    return id != RAFT_NONE && configuration->voters.count > 0 && !raft_id_set_has(&configuration->voters, id) &&
+           !raft_id_set_has(&configuration->learners, id);
+}
+
 static void on_timer(void *context)
 {
     struct server_node *node = context;
@@ -181,8 +190,8 @@ static void on_timer(void *context)
         monitor->session = etcd_session_open(&settings);
         return;
     }
-    if (monitor->pending_count > 0) {
-        return; /* The reply sets the timer again. */
+    if (monitor->pending_count > 0 || is_removed(node)) {
+        return; /* The reply, or the next configuration, sets the timer again. */
     }
     bool is_quiet = now_ns - monitor->changed_ns >= QUIET_NS;
     bool is_due = now_ns - monitor->polled_ns >= INTERVAL_NS;
