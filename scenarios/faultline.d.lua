@@ -144,7 +144,7 @@
 ---@field reorder? faultline.fraction `reorder = 0`: fraction of datagrams that may be reordered
 ---@field corrupt? faultline.fraction `corrupt = 0`: fraction of frames in which one to three bits flip
 ---@field bandwidth? faultline.size `bandwidth = nil`: bytes per second per link; nil: unlimited
----@field queue? integer `queue = 4096`: maximum frames in flight per link; more are dropped, except snapshot chunks, which wait
+---@field queue? integer `queue = 4096`: maximum frames in flight per link; more are dropped, except snapshot chunks and client traffic that is being read
 ---@field window? faultline.size `window = 64*KiB`: flow-control window for watch events and snapshot chunks
 
 ---@class faultline.disk_options
