@@ -25,5 +25,8 @@ if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
     gives 0 'nondeterminism: none' server redis
     download zookeeper
     gives 0 '^ok *leases' server zookeeper
+    set -- run scenarios/servers/zookeeper/first-snapshot.lua
+    gives 1 'exited unexpectedly' "$@" --server scenarios/servers/zookeeper/unsynced-driver.lua --fail-fast
+    gives 0 '1 held' "$@" --server zookeeper --seeds 2
 fi
 finish

@@ -10,7 +10,7 @@ local JAR = "/usr/share/java/zookeeper.jar"
 local driver = {
   name = "zookeeper",
   setup = "sh scenarios/run.sh --server zookeeper",
-  programs = { "java" },
+  programs = { "java", "sync" },
   mounts = { JAR },
   version = { "java", "-XX:-UsePerfData", "-cp", JAR, "org.apache.zookeeper.version.VersionInfoMain" },
   guarantees = { "history", "durability", "store", "lease", "progress", "failover" },
@@ -47,9 +47,14 @@ function driver.leader(m)
   return mode and mode ~= "follower"
 end
 
+---Syncs the first snapshot, whose loss would otherwise end most runs with a power loss: see README.md.
 ---@param m table
 ---@return boolean
-function driver.ready(m) return driver.leader(m) ~= nil end
+function driver.ready(m)
+  if driver.leader(m) == nil then return false end
+  m.is_synced = m.is_synced or exec { "sync" }.status == 0
+  return m.is_synced
+end
 
 ---@param socket driver.socket
 ---@param packet string
