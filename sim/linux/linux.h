@@ -205,4 +205,7 @@ struct linux_usage {
 
 struct linux_usage linux_kernel_usage(const struct linux_kernel *kernel);
 
+/* Both ports of a transmitted packet, which tell apart the connections between two machines. */
+uint32_t linux_packet_flow(struct base_bytes packet);
+
 #endif

@@ -3,7 +3,6 @@
 #include "sim/server/state.h"
 
 #include "sim/base/memory.h"
-#include "sim/linux/net/flow.h"
 
 #include <inttypes.h>
 #include <stdio.h>

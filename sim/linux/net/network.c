@@ -1,7 +1,6 @@
 /* The IP layer of a machine: packets, loopback, and which socket has which address. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
-#include "sim/linux/net/flow.h"
 
 enum { PORT_FIRST = 32768, PORT_COUNT = 28232 };
 
