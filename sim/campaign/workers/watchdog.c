@@ -5,6 +5,7 @@
 #define _XOPEN_SOURCE 700
 #include "sim/campaign/workers/watchdog.h"
 
+#include "sim/base/child_wait.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/script/text.h"
 #include "sim/world/world.h"
@@ -86,7 +87,8 @@ static void overdue(uint64_t now_ns, const char *why, int status)
 /* Called once per real second. */
 static void detect_blocking(uint64_t now_ns)
 {
-    watch.blocked_seconds = now_ns - watch.second_began_ns < BLOCKED_NS ? watch.blocked_seconds + 1 : 0;
+    bool is_blocked = now_ns - watch.second_began_ns < BLOCKED_NS && !sim_is_waiting_for_child;
+    watch.blocked_seconds = is_blocked ? watch.blocked_seconds + 1 : 0;
     watch.second_began_ns = now_ns;
     watch.second_left_ns = SECOND_NS;
     if (watch.blocked_seconds == CAMPAIGN_STEP_SECONDS && !watch.limits.may_wait) {

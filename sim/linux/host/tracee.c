@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/host/control.h"
 
+#include "sim/base/child_wait.h"
 #include "sim/base/memory.h"
 
 #include <assert.h>
@@ -19,9 +20,11 @@ enum { FLAG_RESUME = 1 << 16, ERESTARTNOINTR = 513 };
 int linux_control_wait(struct linux_tracee *tracee)
 {
     pid_t found;
+    sim_is_waiting_for_child = true;
     do {
         found = waitpid(tracee->pid, &tracee->status, __WALL);
     } while (found < 0 && errno == EINTR);
+    sim_is_waiting_for_child = false;
     tracee->arena->stop_count++;
     if (found < 0 || !WIFSTOPPED(tracee->status)) {
         tracee->pid = 0;
