@@ -2,6 +2,7 @@
 faultline_sources(sim
     SOURCES
         affinity.c
+        child_wait.c
         csv.c
         dist.c
         encoding.c
