@@ -237,6 +237,7 @@ local function perform(task, request)
     tried[id] = true
     id = failure.target or next_candidate(tried)
     if not id then break end
+    native.log(("driver: %s redirected to m%d"):format(request.name, id))
   end
   return "no leader"
 end
