@@ -113,6 +113,7 @@ faultline_sources(sim
         raft/membership.h
         raft/persisted.h
         raft/sticky.h
+        selection.h
         service/answer.h
         service/durability.h
         service/history.h
