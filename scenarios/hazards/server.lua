@@ -46,7 +46,8 @@ scenario "server: what a timeout is called" {
     for _, m in ipairs(c:members()) do
       if m ~= leader then
         expect(answers[m] == nil or answers[m] == (m == new and "timeout, leader failed" or "timeout"),
-          "the timeout names its cause; got " .. tostring(answers[m]) .. " at " .. (m == new and "the new leader" or "its follower"))
+          "the timeout names its cause; got " .. tostring(answers[m])
+            .. " at " .. (m == new and "the new leader" or "its follower"))
       end
     end
     sometimes("the new leader reports a leader failure", answers[new] == "timeout, leader failed")

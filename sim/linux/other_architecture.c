@@ -74,4 +74,5 @@ UNREACHABLE(const char *linux_kernel_unsupported(const struct linux_kernel *kern
 UNREACHABLE(bool linux_kernel_is_listening(const struct linux_kernel *kernel, uint16_t port))
 UNREACHABLE(struct linux_usage linux_kernel_usage(const struct linux_kernel *kernel))
 UNREACHABLE(void linux_kernel_hook_call(struct linux_kernel *kernel, const char *name))
+UNREACHABLE(uint32_t linux_packet_flow(struct base_bytes packet))
 /* NOLINTEND(misc-unused-parameters) */

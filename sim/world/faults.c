@@ -85,7 +85,8 @@ const char *sim_member_stop(struct sim_world *world, sim_machine_number member)
         return sim_refuse(world, "%s is paused: resume it before a graceful stop", machine->name);
     }
     if (machine->is_in_step) {
-        return sim_refuse(world, "%s cannot stop gracefully at its own injection point; crash it, or use spawn",
+        return sim_refuse(world,
+                          "%s cannot stop gracefully at its own injection point; crash it, or use spawn",
                           machine->name);
     }
     world->cost.operator_actions++;

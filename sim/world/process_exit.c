@@ -91,7 +91,6 @@ bool sim_world_broken(struct sim_world *world, const char *what, bool is_asserti
     sim_emit_text(world, SIM_EVENT_STOPPED, number, NULL, base_bytes_of(what));
     check_violate(world->check, CHECK_ASSERTION, world->now_ns, number, "%s %s: %s",
                   number > 0 ? world->machines[number]->name : "a client",
-                  is_assertion ? "failed an assertion" : "crashed during a step",
-                  what);
+                  is_assertion ? "failed an assertion" : "crashed during a step", what);
     return number > 0;
 }

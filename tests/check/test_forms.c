@@ -191,9 +191,8 @@ Test(check_forms, files_of_one_run_are_ordered_by_time)
     cr_assert_eq(judge_two("{\"process\":0,\"type\":\"invoke\",\"f\":\"read\",\"time\":70}\n"
                            "{\"process\":0,\"type\":\"ok\",\"f\":\"read\",\"value\":1,\"time\":80}\n"),
                  CHECK_NOT_LINEARIZABLE);
-    refused(
-        CHECK_MODEL_CAS_REGISTER, (const char *const[]){writer, "[0 :invoke :write 1]\n", NULL}, 1,
-        "found \"an event without a time\", expected a time on every event, to merge several files");
+    refused(CHECK_MODEL_CAS_REGISTER, (const char *const[]){writer, "[0 :invoke :write 1]\n", NULL}, 1,
+            "found \"an event without a time\", expected a time on every event, to merge several files");
 }
 
 /* One file that was made of several. */

@@ -9,14 +9,14 @@ set -eu
 cp "$faultline" "$here/faults.lua" .
 cp "$etcd" renamed
 chmod a+rwx .
-on_etcd 0 '1 held' run faults.lua --seeds $seeds --jobs 1 --db first.db
+on_etcd 0 '1 held' run faults.lua --seeds "$seeds" --jobs 1 --db first.db
 set --
 [ "$(id -u)" != 0 ] || set -- setpriv --reuid=65534 --regid=65534 --clear-groups
-"$@" env -i TZ=Asia/Kathmandu GOGC=1 ETCD_NAME=other ./faultline run faults.lua --seeds $seeds --jobs 3 \
+"$@" env -i TZ=Asia/Kathmandu GOGC=1 ETCD_NAME=other ./faultline run faults.lua --seeds "$seeds" --jobs 3 \
     --db second.db --server etcd --server-binary ./renamed >out 2>&1 || fail "the second campaign"
 for run in first second; do
     sqlite3 $run.db 'SELECT digest FROM run ORDER BY seed' >$run
 done
 diff first second >out || fail "the digests differ"
-[ "$(sort -u first | wc -l)" = $seeds ] || fail "expected $seeds distinct digests"
+[ "$(sort -u first | wc -l)" = "$seeds" ] || fail "expected $seeds distinct digests"
 finish

@@ -48,4 +48,9 @@ write_case 'at("apply Put", print)'
 on_etcd 0 'injection point "apply Put"' list case.lua
 write_case 'sleep(10) c[1]:stall(1)'
 on_etcd 0 'applies, unless a later step' list case.lua
+
+# Faultline must link on other architectures too.
+grep -o 'linux_[a-z_]*(' "$root/sim/linux/linux.h" | while read -r name; do
+    has "$name" "$root/sim/linux/other_architecture.c"
+done
 finish

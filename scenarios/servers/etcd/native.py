@@ -38,7 +38,7 @@ class Cluster:
              f"--listen-client-urls={client}", f"--advertise-client-urls={client}",
              f"--listen-peer-urls={peer}", f"--initial-advertise-peer-urls={peer}",
              "--initial-cluster=" + ",".join(f"m{i}={self.peer_urls[i]}" for i in peers), *flags],
-            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, env={})
+            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, env={"LC_ALL": "C"})
 
     def kill(self, *members: int) -> None:
         for member in members:

@@ -168,8 +168,8 @@ static bool is_removed(const struct server_node *node)
 {
     const struct raft_conf_state *configuration = &node->configuration;
     raft_id id = node->status.member_id;
-    return id != RAFT_NONE && configuration->voters.count > 0 && !raft_id_set_has(&configuration->voters, id) &&
-           !raft_id_set_has(&configuration->learners, id);
+    return id != RAFT_NONE && configuration->voters.count > 0 &&
+           !raft_id_set_has(&configuration->voters, id) && !raft_id_set_has(&configuration->learners, id);
 }
 
 static void on_timer(void *context)
