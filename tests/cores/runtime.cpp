@@ -15,7 +15,9 @@ static void *start(const fl_host *host, const fl_start *)
 {
     static Owner global;
     thread_local Owner local;
-    assert(++*global.count == 1 && ++*local.count == 1);
+    ++*global.count;
+    ++*local.count;
+    assert(*global.count == 1 && *local.count == 1);
     try {
         throw new Owner[2];
     } catch (Owner *leaked) { // --verify detects a leak by the changing address.

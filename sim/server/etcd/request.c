@@ -222,8 +222,9 @@ static const char *const paths[WIRE_REQUEST_KIND_COUNT] = {
 
 const char *etcd_encode(const struct wire_request *request, struct base_arena *arena, struct base_bytes *out)
 {
+    const char *path = request->kind == WIRE_KV ? operations[request->op.kind].path : paths[request->kind];
     *out = etcd_bytes(encode(request, arena));
-    return request->kind == WIRE_KV ? operations[request->op.kind].path : paths[request->kind];
+    return path;
 }
 
 const char *etcd_encode_disarm(const struct wire_member *alarm, struct base_arena *arena,

@@ -14,7 +14,9 @@ int main(int argc, char **argv)
     const struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(80)};
     int listener = socket(AF_INET, SOCK_STREAM, 0);
     if (argc > 1 && strcmp(argv[1], "shmget") == 0) {
-        (void)shmget(IPC_PRIVATE, 0, 0);
+        if (shmget(IPC_PRIVATE, 0, 0) < 0) {
+            perror("shmget");
+        }
     } else if (argc > 1) {
         unsigned long number;
         __asm__ volatile("rdrand %0" : "=r"(number));
