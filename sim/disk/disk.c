@@ -356,6 +356,16 @@ static size_t partial(uint64_t draw, size_t size)
     return (size_t)sim_random_below(&random, (uint64_t)size + 1);
 }
 
+/* How far a file can be written without more space. Truncation extends a file without reserving
+ * blocks, so on a full file system a write into that tail fails. */
+static uint64_t reserved_bytes(const struct sim_disk *disk, const struct disk_inode *inode)
+{
+    if (disk->has_journal && disk->used_bytes >= disk->behaviour.full_bytes) {
+        return inode->data_end > inode->allocated ? inode->data_end : inode->allocated;
+    }
+    return sim_disk_file_used_bytes(inode);
+}
+
 void sim_disk_write(struct sim_disk *disk, uint64_t token, disk_file file, uint64_t offset,
                     struct base_bytes bytes, const struct disk_tag *tags, uint32_t tag_count)
 {
@@ -365,7 +375,7 @@ void sim_disk_write(struct sim_disk *disk, uint64_t token, disk_file file, uint6
     bool fails = upper_chance(draw, behaviour->write_error_ppm) || inode->has_failed;
     bool goes_astray = lower_chance(draw, behaviour->misdirect_ppm);
     uint64_t end = offset + bytes.size;
-    uint64_t held = sim_disk_file_used_bytes(inode);
+    uint64_t held = reserved_bytes(disk, inode);
     uint64_t more = end > held ? end - held : 0;
     bool is_full = behaviour->full_bytes > 0 && more > 0 && disk->used_bytes + more > behaviour->full_bytes;
     if (!fails && !is_full) {

@@ -109,6 +109,16 @@ Test(linux_storage, faults_become_errno)
     }
 }
 
+Test(linux_storage, truncation_reserves_no_space)
+{
+    struct rig_machine *machine = support_start(1, "guest extend");
+    sim_disk_behave(machine->disk, &(struct sim_disk_behaviour){.full_bytes = (1 << 16) + 1});
+    support_finish(machine);
+    cr_expect(strstr(machine->output.data, "truncate = 0 \noverwrite = 1 \nhole = -1 ENOSPC\nreserved = 1 "),
+              "%s", machine->output.data);
+    rig_free(machine->rig);
+}
+
 Test(linux_storage, a_stall_blocks_syncs_of_its_own_device)
 {
     for (int part = 0; part < SIM_DISK_PART_COUNT; part++) {

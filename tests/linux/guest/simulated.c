@@ -136,6 +136,17 @@ CASE(append)
     guest_show("fallocate", fallocate(fd, 0, 0, 64 << 20));
 }
 
+CASE(extend)
+{
+    int reserved = create_with("reserved", 0, 'n', 1);
+    int sparse = create_with("sparse", 0, 'n', 1);
+    guest_show("fallocate", fallocate(reserved, 0, 0, 1 << 16));
+    guest_show("truncate", ftruncate(sparse, 1 << 20));
+    guest_show("overwrite", pwrite(sparse, "x", 1, 0));
+    guest_show("hole", pwrite(sparse, "x", 1, 1 << 19));
+    guest_show("reserved", pwrite(reserved, "x", 1, 1 << 15));
+}
+
 CASE(await_rot)
 {
     const char *mapped = mmap(NULL, 1, PROT_READ, MAP_SHARED, create_with("db", O_SYNC, 'n', 1), 0);
