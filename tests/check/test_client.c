@@ -196,6 +196,26 @@ Test(check_client, renewal_of_a_live_lease_is_denied)
     box_expect(CHECK_LEASE, "does not exist");
 }
 
+Test(check_client, denial_by_a_deposed_leader_has_its_own_symptom)
+{
+    for (raft_term term = 2; term <= 3; term++) {
+        box_open();
+        box_reply(box_send(2, (struct wire_request){.kind = WIRE_LEASE_GRANT, .lease = LEASE}),
+                  (struct wire_response){.ttl_s = 5, .term = 3});
+        box_reply(box_send(1, (struct wire_request){.kind = WIRE_LEASE_KEEPALIVE, .lease = LEASE}),
+                  (struct wire_response){.term = term});
+        box_expect(CHECK_LEASE, term == 2 ? "lease denied in an old term" : "lease ended early");
+    }
+}
+
+Test(check_client, binary_keys_are_escaped)
+{
+    lease_call(WIRE_LEASE_GRANT, 5);
+    box_put("é\x01", "1", LEASE, 2);
+    box_get(2, "é\x01", NULL, 0, 0, 3);
+    box_expect(CHECK_LEASE, "\"é\\x01\"");
+}
+
 Test(check_client, fast_clock_shortens_a_lease)
 {
     put_leased(2);

@@ -58,9 +58,11 @@ static uint64_t earliest_end(const struct check_clients *clients, struct check_p
     return promise.from_ns + true_duration(promise.ttl_ns, MILLION + clients->check->options.drift_ppm);
 }
 
-static void check_not_early(struct check_clients *clients, const struct seen_lease *lease,
-                            struct check_promise promise, uint64_t gone_ns, uint32_t member,
-                            const char *evidence)
+static const char ended_early[] = "lease ended early";
+
+static void check_not_early(struct check_clients *clients, const char *symptom,
+                            const struct seen_lease *lease, struct check_promise promise, uint64_t gone_ns,
+                            uint32_t member, const char *evidence)
 {
     struct check *check = clients->check;
     bool is_unfenced = check->options.is_lease_unfenced;
@@ -74,10 +76,10 @@ static void check_not_early(struct check_clients *clients, const struct seen_lea
     check_clients_arm(clients, CHECK_LEASE);
     if (gone_ns + check_lease_allowance_ns(check, lease->requested_s) < end_ns) {
         check_clients_report(clients, CHECK_LEASE, 0, member,
-                             "lease ended early: lease %" PRIx64
+                             "%s: lease %" PRIx64
                              " was gone by %s (%s), expected it to last until %s (m%" PRIu32
                              " acknowledged a TTL of %" PRIu64 " s for a request sent at %s)",
-                             (uint64_t)lease->id, check_seconds(check, gone_ns), evidence,
+                             symptom, (uint64_t)lease->id, check_seconds(check, gone_ns), evidence,
                              check_seconds(check, end_ns), lease->promised_by,
                              promise.ttl_ns / CHECK_SECOND_NS, check_seconds(check, promise.from_ns));
     }
@@ -122,7 +124,8 @@ static void acknowledged(struct check_clients *clients, const struct seen_cluste
         lease->promised_by = request->member;
     }
     if (lease->gone_ns != 0 && is_tracked(clients, cluster, lease)) {
-        check_not_early(clients, lease, promise, lease->gone_ns, request->member, "its keys were deleted");
+        check_not_early(clients, ended_early, lease, promise, lease->gone_ns, request->member,
+                        "its keys were deleted");
     }
 }
 
@@ -149,7 +152,7 @@ static void check_listing(struct check_clients *clients, const struct seen_clust
         if (lease->listed_by == process && lease->listed_stamp < request->stamp &&
             is_tracked(clients, cluster, lease)) {
             lease->listed_by = 0;
-            check_not_early(clients, lease, lease->promise, clients->now, request->member,
+            check_not_early(clients, ended_early, lease, lease->promise, clients->now, request->member,
                             check_text(clients, "m%" PRIu32 " no longer listed it", request->member));
         }
     }
@@ -181,7 +184,10 @@ void check_leases_replied(struct check_clients *clients, struct seen_cluster *cl
         ended_by(lease, response->revision);
     } else if (!is_ok || sent->kind == WIRE_LEASE_KEEPALIVE ||
                (sent->kind == WIRE_LEASE_TIME_TO_LIVE && response->ttl_s < 0)) {
-        check_not_early(clients, lease, request->promise, clients->now, request->member,
+        /* A signature of its own: accepting stale replies must not also accept early revocations. */
+        bool is_stale = response->term != 0 && response->term < cluster->term;
+        check_not_early(clients, is_stale ? "lease denied in an old term" : ended_early, lease,
+                        request->promise, clients->now, request->member,
                         check_text(clients, "m%" PRIu32 " told client %" PRIu32 " that it does not exist",
                                    request->member, check_client_number(request->client)));
     }
@@ -199,7 +205,7 @@ void check_leases_key_gone(struct check_clients *clients, struct seen_cluster *c
     ended_by(lease, revision);
     if (lease->gone_ns == 0 || gone_ns < lease->gone_ns) {
         lease->gone_ns = gone_ns;
-        check_not_early(clients, lease, lease->promise, gone_ns, member,
+        check_not_early(clients, ended_early, lease, lease->promise, gone_ns, member,
                         check_text(clients, "m%" PRIu32 " had deleted its key %s", member,
                                    check_text_key(clients, key->name)));
     }

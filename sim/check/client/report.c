@@ -1,6 +1,7 @@
 /* Violation messages of the client-side checkers. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/state.h"
+#include "sim/check/utf8.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -50,11 +51,12 @@ const char *check_text(struct check_clients *clients, const char *format, ...)
 
 static const char *quoted(struct check_clients *clients, const uint8_t *bytes, size_t size, size_t shown)
 {
-    char text[KEY_SHOWN + 1] = "";
-    for (size_t at = 0; at < size && at < shown; at++) {
-        text[at] = (char)(bytes[at] >= ' ' && bytes[at] <= '~' ? bytes[at] : '?');
+    char text[4 * KEY_SHOWN + 1];
+    size_t printed = check_utf8_print(text, sizeof text, bytes, size < shown ? size : shown);
+    if (printed > KEY_SHOWN) {
+        (void)check_utf8_print(text, KEY_SHOWN + 1, bytes, size < shown ? size : shown);
     }
-    return check_text(clients, "\"%s%s\"", text, size > shown ? "..." : "");
+    return check_text(clients, "\"%s%s\"", text, size > shown || printed > KEY_SHOWN ? "..." : "");
 }
 
 const char *check_text_key(struct check_clients *clients, struct base_bytes key)
