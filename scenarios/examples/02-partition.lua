@@ -9,7 +9,8 @@ scenario "example: the smaller side of a partition stands still" {
     minority[#minority + 1], majority[#majority + 1] = few, many
     c:partition(minority, majority)
 
-    local revision, err = few:put("k", "few")
+    -- A write that times out may still commit after healing, so it gets a key of its own.
+    local revision, err = few:put("other", "few")
     expect(not revision, "a minority commits nothing")
     note("the minority says " .. err.code)
     expect(many:put("k", "many"), "the majority accepts writes")
