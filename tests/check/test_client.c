@@ -306,6 +306,24 @@ Test(check_client, durability_alone_permits_stale_reads)
     box_expect(CHECK_DURABILITY, "acknowledged a write of \"2\"");
 }
 
+Test(check_client, a_write_that_all_final_reads_miss_has_time_to_appear)
+{
+    for (uint64_t lag_s = 20; lag_s <= 40; lag_s += 20) {
+        box_open_with((struct check_options){.guarantees = CHECK_BIT(DURABILITY)});
+        for (box_put("a", "1", 0, 0); box_final_round(); box.now += SECOND) {
+            const char *value = box.now < lag_s * SECOND ? NULL : "1";
+            box_get(1, "a", value, 0, 0, 0);
+            box_get(2, "a", value, 0, 0, 0);
+        }
+        check_clients_end(box.check, box.now);
+        if (lag_s == 20) {
+            box_expect_silence();
+        } else {
+            box_expect(CHECK_DURABILITY, "acknowledged write lost");
+        }
+    }
+}
+
 Test(check_client, replicas_without_revisions_must_converge)
 {
     box_open_with((struct check_options){.guarantees = CHECK_BIT(STORE)});

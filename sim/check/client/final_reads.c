@@ -45,6 +45,9 @@ bool check_final_round(struct check *check, uint64_t now, const struct check_fin
         }
         return false;
     }
+    if (unread == 0 && !clients->needs_final_round) {
+        clients->needs_final_round = check_registers_may_lag(clients, now);
+    }
     uint64_t wanted = clients->needs_final_round ? reader->members : unread;
     clients->needs_final_round &= !may_send;
     for (uint32_t member = 1; may_send && member <= RAFT_MEMBERS_MAX; member++) {

@@ -365,6 +365,24 @@ void check_registers_search(struct check_clients *clients, bool is_last)
     }
 }
 
+bool check_registers_may_lag(struct check_clients *clients, uint64_t now)
+{
+    const struct check *check = clients->check;
+    uint32_t count = clients->accesses.count;
+    if (count == 0 || !(check->plan.black_box & CHECK_BIT(DURABILITY)) ||
+        !(check->plan.unsupported & CHECK_BIT(HISTORY)) || now > clients->final_ns + CHECK_GRACE_NS) {
+        return false;
+    }
+    struct check_recording recording;
+    check_recording_init(&recording);
+    add_unfinished_writes(clients);
+    fill_recording(clients, CHECK_DURABILITY, &recording);
+    clients->accesses.count = count;
+    bool lacks_write = check_linear_within(&recording, CHECK_EFFORT).verdict == CHECK_NOT_LINEARIZABLE;
+    check_recording_release(&recording);
+    return lacks_write;
+}
+
 void check_registers_forget(struct check_clients *clients)
 {
     check_registers_search(clients, true);

@@ -398,3 +398,5 @@ void check_registers_search(struct check_clients *clients, bool is_last);
 void check_registers_forget(struct check_clients *clients);
 
 #endif
+/* Whether the final reads lack a write that a store with stale reads still has time to show. */
+bool check_registers_may_lag(struct check_clients *clients, uint64_t now);
