@@ -48,6 +48,9 @@ variant 'd.guarantees = { "durability" }; function d.ready(m) return m.incarnati
 plays 3 'final reads are impossible' 'c:await_healthy(); c[2]:crash()'
 
 # Outcomes, redirects and processes.
+variant 'function d.connect(m) local s = tcp(m, 80):send("x"); sleep(0.05); return s end
+    function d.put(s, k, v) if k == "k" then s:send("y") end return put(s, k, v) end'
+plays 0 '1 held' 'c:await_healthy(); expect(not cli:put("k", "v"))'
 fuzzes 0 '1 held' 'function d.put(...) return put(...) and random(3) > 1 or fail("lost reply") end'
 fuzzes 1 'not linearizable' 'function d.put(...) return put(...) and random(3) > 1 or reject("wrongly") end'
 checks 0 '^ok.*each operation' 'function d.put(m, ...) if m.id ~= 3 then redirect(m.id == 1 and "m3:80" or nil) end return put(m, ...) end'

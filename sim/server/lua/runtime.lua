@@ -131,18 +131,19 @@ local function take_connection(task, id, deadline)
   task.scope.idle[id] = idle
   while #idle > 0 do
     local connection, is_open = table.remove(idle), true
-    for _, handle in ipairs(connection.handles) do is_open = is_open and not handle.result end
+    for _, handle in ipairs(connection.live) do is_open = is_open and not handle.result end
     if is_open and connection.server == running[id] then return connection end
     tasks.close(connection.handles)
   end
-  local connection = { value = members[id], handles = {}, server = running[id] }
+  local connection = { value = members[id], handles = {}, live = {}, server = running[id] }
   if not driver.connect then return connection end
   local ok, result = call(task, "connect", deadline, members[id])
   if not ok then return nil, result end
   check.that(result, at("connect"), result, "it to return a connection")
-  connection.value = result
+  -- A socket that the server has already closed stays valid, so that its use is a failure, not a mistake.
+  connection.value, connection.handles = result, task.owned
   for _, handle in ipairs(task.owned) do
-    if handle.result then tasks.close { handle } else table.insert(connection.handles, handle) end
+    if not handle.result then table.insert(connection.live, handle) end
   end
   return connection
 end
