@@ -13,7 +13,9 @@ trap 'rm -rf "$work"' EXIT
 
 # Status 1 is the violation that the picture shows.
 "$program" replay "$@" --html "$work/run.html" >/dev/null || [ $? = 1 ]
-# Chromium cannot use its sandbox as root or in most containers; it opens only the page written above.
-chromium --headless --no-sandbox --disable-gpu --disable-background-networking --hide-scrollbars --log-level=3 \
+# Chromium cannot use its sandbox as root.
+set --
+[ "$(id -u)" != 0 ] || set -- --no-sandbox
+chromium --headless "$@" --disable-gpu --disable-background-networking --hide-scrollbars --log-level=3 \
     --user-data-dir="$work/profile" --window-size="${SIZE:-1400,800}" --virtual-time-budget=2000 \
     --screenshot="$here/run-page.png" "file://$work/run.html"
