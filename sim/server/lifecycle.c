@@ -57,7 +57,7 @@ void server_launch(struct server_node *node, struct server_command *command)
     } else {
         assert(node->sidecar_count < SERVER_SIDECARS_MAX);
         int pid = server_node_spawn(node, command, (struct base_bytes){0});
-        node->sidecars[node->sidecar_count++] = pid;
+        node->sidecars[node->sidecar_count++] = (struct server_sidecar){.pid = pid};
     }
     if (node->machine->is_leaving) { /* The request to stop came while the driver prepared the start. */
         server_stop(node->machine);
@@ -103,7 +103,7 @@ void server_stop(struct sim_machine *machine)
     struct server_node *node = server_node_of(machine);
     (void)linux_kernel_signal(node->kernel, node->pid, SIGTERM);
     for (uint32_t i = 0; i < node->sidecar_count; i++) {
-        (void)linux_kernel_signal(node->kernel, node->sidecars[i], SIGTERM);
+        (void)linux_kernel_signal(node->kernel, node->sidecars[i].pid, SIGTERM);
     }
 }
 

@@ -79,15 +79,15 @@ void server_node_log(const struct server_node *node, struct base_bytes line, cha
     }
 }
 
-/* Sidecars are expected to exit during a graceful stop. */
-static bool is_essential(const struct server_node *node, int pid)
+/* NULL unless the member needs the process. Sidecars are expected to exit during a graceful stop. */
+static char *last_line_of(struct server_node *node, int pid)
 {
     for (uint32_t i = 0; i < node->sidecar_count; i++) {
-        if (node->sidecars[i] == pid) {
-            return !node->machine->is_leaving;
+        if (node->sidecars[i].pid == pid) {
+            return node->machine->is_leaving ? NULL : node->sidecars[i].last_line;
         }
     }
-    return pid == node->pid;
+    return pid == node->pid ? node->last_line : NULL;
 }
 
 static void output(void *context, int pid, int stream, struct base_bytes line)
@@ -95,8 +95,9 @@ static void output(void *context, int pid, int stream, struct base_bytes line)
     struct server_node *node = context;
     char text[SERVER_LINE_MAX];
     server_node_log(node, line, text);
-    if (!server_tool_output(node, pid, stream, line) && is_essential(node, pid) && line.size > 0) {
-        (void)snprintf(node->last_line, sizeof node->last_line, "%.255s", text);
+    char *last_line = node->has_exited ? NULL : last_line_of(node, pid);
+    if (!server_tool_output(node, pid, stream, line) && last_line && line.size > 0) {
+        (void)snprintf(last_line, sizeof node->last_line, "%.255s", text);
         if (node->server->driver->output) {
             node->server->driver->output(node, text);
         }
@@ -106,7 +107,9 @@ static void output(void *context, int pid, int stream, struct base_bytes line)
 static void exited(void *context, int pid, int status, int signal)
 {
     struct server_node *node = context;
-    if (!server_tool_exited(node, pid, signal != 0 ? 128 + signal : status) && is_essential(node, pid)) {
+    const char *last_line = last_line_of(node, pid);
+    if (!server_tool_exited(node, pid, signal != 0 ? 128 + signal : status) && last_line) {
+        memmove(node->last_line, last_line, sizeof node->last_line);
         node->has_exited = true;
         node->exit_status = status;
         node->exit_signal = signal;

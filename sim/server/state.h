@@ -49,6 +49,12 @@ struct server_backup {
     uint64_t cluster_id;
 };
 
+/* A further process that a member needs. */
+struct server_sidecar {
+    int pid;
+    char last_line[256];
+};
+
 /* One machine, in sim_machine.target_state. */
 struct server_node {
     struct sim_machine *machine;
@@ -67,7 +73,7 @@ struct server_node {
 
     /* A member's process. */
     int pid;
-    int sidecars[SERVER_SIDECARS_MAX]; /* Further processes that it needs. */
+    struct server_sidecar sidecars[SERVER_SIDECARS_MAX];
     uint32_t sidecar_count;
     struct server_command next; /* Starts when `pid` has exited successfully. */
     bool has_exited;

@@ -62,6 +62,11 @@ chmod +x run.sh
 checks 0 '^ok.*restart' "$wrapped"
 variant 'd.programs[2] = "sleep"; function d.start() return { "echo" }, { "sleep", 2 } end'
 plays 1 'exited unexpectedly' 'sleep(3)'
+failing='{ "sh", "-c", "echo cause; sleep 2; exit 1" }' other='{ "sh", "-c", "sleep 1; echo noise; sleep 9" }'
+for commands in "$failing, $other" "$other, $failing"; do
+    variant "d.programs = { 'sh', 'sleep' }; function d.ready() return true end function d.start() return $commands end"
+    plays 1 'exit status 1 after: cause' 'sleep(3)'
+done
 checks 0 'unsupported system calls: "shmget"' '' --server-args shmget
 checks 0 'unsupported system calls: none' 'd.optional_calls = { "shmget" }' --server-args shmget
 if grep -qw rdrand /proc/cpuinfo; then
