@@ -25,6 +25,9 @@ if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
     gives 0 'nondeterminism: none' server redis
     download zookeeper
     gives 0 '^ok *leases' server zookeeper
+    set -- 0 '1 held'
+    ! grep -q '^zookeeper 3\.8\.0' out || set -- 1 'exited unexpectedly'
+    gives "$@" run scenarios/servers/zookeeper/empty-log.lua --server zookeeper
     set -- run scenarios/servers/zookeeper/first-snapshot.lua
     gives 1 'exited unexpectedly' "$@" --server scenarios/servers/zookeeper/unsynced-driver.lua --fail-fast
     gives 0 '1 held' "$@" --server zookeeper --seeds 2
