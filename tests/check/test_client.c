@@ -324,6 +324,17 @@ Test(check_client, a_write_that_all_final_reads_miss_has_time_to_appear)
     }
 }
 
+Test(check_client, agreement_by_chance_does_not_end_the_final_reads)
+{
+    box_open_with((struct check_options){.guarantees = CHECK_BIT(STORE)});
+    box_put("a", "1", 0, 0);
+    for (int round = 0; box_final_round(); round++, box.now += SECOND) {
+        box_get(1, "a", round % 3 == 0 ? NULL : "1", 0, 0, 0);
+        box_get(2, "a", "1", 0, 0, 0);
+    }
+    box_expect(CHECK_STORE, "members disagree");
+}
+
 Test(check_client, replicas_without_revisions_must_converge)
 {
     box_open_with((struct check_options){.guarantees = CHECK_BIT(STORE)});

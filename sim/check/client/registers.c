@@ -8,7 +8,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-enum { ACCESSES_MAX = 1000000 };
+enum { ACCESSES_MAX = 1000000, CONFIRMATIONS = 16 };
 
 #define STILL_OPEN UINT64_MAX
 
@@ -84,6 +84,7 @@ static void compare_final(const struct reply *reply, struct seen_key *key, struc
         plain->written_stamp < clients->final_stamp) {
         check_clients_arm(clients, CHECK_STORE);
         if (value.digest != plain->final_value.digest) {
+            plain->unconfirmed = CONFIRMATIONS;
             plain->differs_since_ns = plain->differs_since_ns ? plain->differs_since_ns : clients->now;
             if (clients->now <= plain->differs_since_ns + CHECK_GRACE_NS) {
                 clients->needs_final_round = true;
@@ -95,6 +96,10 @@ static void compare_final(const struct reply *reply, struct seen_key *key, struc
                                      value_text(clients, &plain->final_value), plain->final_member,
                                      check_seconds(clients->check, clients->now - clients->final_ns));
             }
+        } else if (plain->unconfirmed > 0) {
+            /* If any replica may answer a read, one round can agree by chance. */
+            plain->unconfirmed--;
+            clients->needs_final_round = true;
         }
     }
     plain->final_stamp = clients->stamp;

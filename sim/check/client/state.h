@@ -125,6 +125,7 @@ struct seen_register {
     uint32_t final_member;
     struct seen_value final_value;
     uint64_t differs_since_ns; /* and since when final reads disagree; 0 if they never did. */
+    uint32_t unconfirmed;      /* Further reads that must agree. */
 };
 
 /* Exists from the first request or reply that names it. */
