@@ -397,7 +397,7 @@ void check_registers_reply(struct check_clients *clients, struct seen_cluster *c
 void check_registers_search(struct check_clients *clients, bool is_last);
 /* Searches one last time, and discards the accesses. */
 void check_registers_forget(struct check_clients *clients);
-
-#endif
 /* Whether the final reads lack a write that a store with stale reads still has time to show. */
 bool check_registers_may_lag(struct check_clients *clients, uint64_t now);
+
+#endif
