@@ -276,6 +276,39 @@ Test(check_persisted, a_lossy_world_may_lose)
     rig_release(&rig);
 }
 
+Test(check_commit, external_core_reports_commit_and_role_separately)
+{
+    static const struct {
+        uint32_t observations, committer, holders;
+        enum raft_role role;
+        enum check_judge verdict;
+    } cases[] = {
+        {CHECK_SEES_EXTERNAL_CORE, 1, 2, RAFT_FOLLOWER, CHECK_COUNT},
+        {CHECK_SEES_EXTERNAL_CORE, 1, 2, RAFT_CANDIDATE, CHECK_COUNT},
+        {CHECK_SEES_EXTERNAL_CORE, 1, 1, RAFT_FOLLOWER, CHECK_COMMIT},
+        {CHECK_SEES_EXTERNAL_CORE, 2, 2, RAFT_FOLLOWER, CHECK_COMMIT},
+        {CHECK_SEES_BUILT_IN, 1, 2, RAFT_FOLLOWER, CHECK_COMMIT},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct rig rig;
+        struct check_options options = rig_options();
+        options.observations = cases[i].observations;
+        rig_init_with(&rig, &options);
+        rig_hard_state(&rig, 2, 5, 1);
+        rig_lead(&rig, 1, 5);
+        rig_commit(&rig, "a");
+        check_role(rig.check, rig.now, 1, cases[i].role, 6, 0);
+        raft_term term = cases[i].role == RAFT_CANDIDATE ? 6 : 5;
+        for (uint32_t member = 1; member <= cases[i].holders; member++) {
+            rig_append(&rig, member, 2, term, "b");
+            rig_durable(&rig, member, 2, 2, term);
+        }
+        check_commit(rig.check, rig.now, cases[i].committer, 2);
+        EXPECT(cases[i].verdict);
+        rig_release(&rig);
+    }
+}
+
 Test(check_commit, quorum_is_not_durable)
 {
     struct rig rig;

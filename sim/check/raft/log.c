@@ -271,6 +271,14 @@ static void note_boundary(struct check_cluster *cluster, raft_term term, raft_in
     cluster->boundaries[cluster->boundary_count++] = (struct check_boundary){.term = term, .index = index};
 }
 
+/* An external core reports its role and its commit index separately, so a leader's commit can appear
+ * after it was deposed, and a sole voter's before it has won. */
+static bool may_have_led(const struct check *check, const struct check_member *member, raft_term term)
+{
+    return (check->options.observations & CHECK_SEES_CONTRACT) &&
+           (member->led_term == term || (member->role == RAFT_CANDIDATE && member->term == term));
+}
+
 /* `member` is the first to commit `tip`. */
 static void extend_committed(struct check *check, uint64_t now, struct check_member *member,
                              struct check_tip tip)
@@ -297,6 +305,9 @@ static void extend_committed(struct check *check, uint64_t now, struct check_mem
         }
         check_persisted_quorum(check, now, member, tip);
         note_boundary(cluster, member->term, tip.index);
+    } else if (may_have_led(check, member, tip.term)) {
+        check_persisted_quorum(check, now, member, tip);
+        note_boundary(cluster, tip.term, tip.index);
     } else if (cluster->boundary_count > 0) {
         check_found(check, cluster, CHECK_COMMIT, now, member->number,
                     "follower ahead of the commit index: m%" PRIu32 " committed entry %" PRIu64

@@ -311,7 +311,8 @@ void check_persisted_quorum(struct check *check, uint64_t now, struct check_memb
                         "committed without a quorum: m%" PRIu32 ", leader of term %" PRIu64
                         ", committed entry %" PRIu64 " of term %" PRIu64 ", but it is durable on %" PRIu32
                         " of %" PRIu32 " voters",
-                        member->number, member->term, tip.index, tip.term, count, half->count);
+                        member->number, member->role == RAFT_LEADER ? member->term : tip.term, tip.index,
+                        tip.term, count, half->count);
         }
     }
 }
