@@ -457,7 +457,8 @@ end
 -- Whoever was let in meanwhile and found nobody to ask may be needed for a quorum: its operator starts it again.
 local function ask_again(c)
   for _, m in ipairs(c:members()) do
-    if not m.alive and asks_again(m) then m:restart() end
+    local has_stopped_late = m.exit == "stopped" and offers("processes") -- Real etcd's shutdown has no deadline.
+    if not m.alive and (asks_again(m) or has_stopped_late) then m:restart() end
   end
 end
 
