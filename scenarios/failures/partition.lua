@@ -151,8 +151,8 @@ for _, n in ipairs { 3, 5, 7 } do
       expect(down - t >= E - H - 10*ms, "the leader does not step down before E - H")
       expect(down - t <= 2*E + 10*ms, "the leader steps down within 2E")
       expect(not read, "the old leader serves no linearizable read")
-      -- Real etcd renews without a quorum, and its next leader extends every lease to make up for that.
-      expect(not renewed or offers("processes"), "the old leader renews no lease")
+      -- Real etcd renews until it steps down; its successor extends every lease to make up for that.
+      expect(not renewed or (offers("processes") and renewed < down), "the old leader renews no lease")
       expect(old.commit <= committed, "the old leader commits nothing")
       local ok = write:await()
       expect(ok == false, "the old leader acknowledges no write")
