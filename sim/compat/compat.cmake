@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Keeps C programs written for earlier releases working; tests/compat checks it.
 include(${CMAKE_CURRENT_LIST_DIR}/moved_headers.cmake)
-faultline_sources(sim SOURCES sim/compat/v0_1.c HEADERS sim/compat/v0_1.h)
+faultline_sources(sim SOURCES sim/compat/v0_1.c HEADERS sim/compat/v0_1.h sim/compat/v0_2.h)
 
 # faultline_append_include(header included): only the installed copy gets the include, so code in this
 # tree cannot depend on the old interface.
@@ -15,3 +15,5 @@ endfunction()
 foreach(header campaign/names.h check/service/overheard.h check/service/watch.h disk/disk.h script/api.h)
     faultline_append_include(sim/${header} sim/compat/v0_1.h)
 endforeach()
+# sim/world/inside.h includes this one before it declares the machine.
+faultline_append_include(sim/world/stage.h sim/compat/v0_2.h)

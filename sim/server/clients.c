@@ -48,10 +48,11 @@ static void observe_response(const struct server_connection *connection, const s
 {
     struct sim_machine *member = connection->member;
     struct server_run *run = member->world->target_state;
-    member->served++;
+    member->as_member.served++;
     if (response->data.size > 0) {
         struct server_backup *backup = sim_allocate(sizeof *backup);
-        *backup = (struct server_backup){run->backups, checksum(response->data), member->cluster_id};
+        *backup =
+            (struct server_backup){run->backups, checksum(response->data), member->as_member.cluster_id};
         run->backups = backup;
     }
     if (is_accepted(connection) && connection->client->server->driver->replied) {
@@ -61,7 +62,7 @@ static void observe_response(const struct server_connection *connection, const s
 
 static void mark_lost(struct server_connection *connection)
 {
-    connection->member->connection_count -= is_accepted(connection);
+    connection->member->as_member.connection_count -= is_accepted(connection);
     connection->is_lost = true;
 }
 
@@ -75,7 +76,7 @@ static void deliver(void *context, const struct wire_message *message)
         mark_lost(connection);
     } else if (message->kind == WIRE_WELCOME) {
         connection->incarnation = connection->member->life;
-        connection->member->connection_count += is_accepted(connection);
+        connection->member->as_member.connection_count += is_accepted(connection);
     } else if (message->kind == WIRE_RESPONSE) {
         observe_response(connection, &message->response);
     }
@@ -104,7 +105,7 @@ static void open_connection(struct server_node *node, struct sim_machine *member
     const struct server_session settings = {.node = node,
                                             .kernel = node->kernel,
                                             .address = server_address(member->number, member->address),
-                                            .timeout_ns = node->machine->timeout_ns,
+                                            .timeout_ns = node->machine->as_client.timeout_ns,
                                             .context = connection,
                                             .deliver = deliver};
     *connection = (struct server_connection){.next = node->connections,

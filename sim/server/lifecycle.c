@@ -83,10 +83,10 @@ void server_start(struct sim_machine *machine)
     }
     node->server->driver->command(node, &before, &node->next);
     add_arguments(node, &node->next);
-    if (machine->restore) {
+    if (machine->as_member.restore) {
         check_restoring(world->check, machine->number);
         sim_disaster_started(machine);
-    } else if (machine->is_forced) {
+    } else if (machine->as_member.is_forced) {
         check_forced(world->check, world->now_ns, machine->number);
     }
     if (world->halt != SIM_HALT_NONE) {
@@ -170,7 +170,7 @@ void server_exited(struct server_node *node)
     machine->end = member_end_of(base_bytes_of(machine->exit));
     sim_emit_text(world, SIM_EVENT_STOPPED, machine->number, NULL, base_bytes_of(machine->exit));
     /* Only a scenario that configures members itself can have meant one to be misconfigured. */
-    bool is_scripted = world->options.cluster.start_none || machine->boot.has_peers;
+    bool is_scripted = world->options.cluster.start_none || machine->as_member.boot.has_peers;
     if (machine->end == MEMBER_END_OPTIONS && !is_scripted) {
         sim_world_halt(world, SIM_HALT_USAGE, "%s on %s rejects its %s", world->target->name, machine->name,
                        machine->exit);

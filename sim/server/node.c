@@ -124,7 +124,7 @@ static bool call(void *context, const struct linux_call *system_call)
         observer->call(observer->context, node->machine->name, node->world->now_ns, system_call->name,
                        linux_kernel_digest(node->kernel));
     }
-    if (!node->machine->is_client) {
+    if (sim_is_member(node->machine)) {
         server_pass_call(node, system_call);
     }
     return node->machine->doom != SIM_DOOM_NONE || node->deferred != 0;
@@ -181,7 +181,8 @@ static void create_kernel(struct server_node *node)
                                     .output = output,
                                     .exited = exited,
                                     .call = call,
-                                    .tap = machine->is_client || !node->server->driver->traffic ? NULL : tap,
+                                    .tap =
+                                        sim_is_member(machine) && node->server->driver->traffic ? tap : NULL,
                                     .abandon = abandon};
     const struct linux_options options = {.seed = node->world->seed,
                                           .machine = machine->number,
@@ -214,7 +215,7 @@ const char *server_unsupported(const struct server_node *node)
 
 static void free_kernel(struct server_node *node)
 {
-    if (!node->machine->is_client) {
+    if (sim_is_member(node->machine)) {
         node->server->driver->release(node);
     }
     node->server->cpu_ns += linux_kernel_usage(node->kernel).host_cpu_ns;
@@ -240,7 +241,7 @@ struct server_node *server_node_of(struct sim_machine *machine)
     sim_random_init(&random, world->seed, machine->number, 0, SIM_FOR_WORLD);
     uint64_t wall_ns = world->now_ns + sim_random_below(&random, WALL_ERROR_NS);
     node->wall_base_ns = SERVER_EPOCH_NS + (int64_t)wall_ns - (int64_t)sim_machine_now(machine);
-    node->driver_state = machine->is_client ? NULL : sim_allocate(node->server->driver->member_size);
+    node->driver_state = sim_is_member(machine) ? sim_allocate(node->server->driver->member_size) : NULL;
     create_kernel(node);
     return node;
 }

@@ -33,7 +33,7 @@ static void conclude(struct sim_world *world)
         if (node && node->pid != 0) {
             server_node_record_digest(node);
         }
-        if (call && (check_first(world->check) || !(node->machine->is_client || node->status.is_ready))) {
+        if (call && (check_first(world->check) || (sim_is_member(node->machine) && !node->status.is_ready))) {
             sim_world_halt(world, SIM_HALT_UNJUDGED,
                            "%s made an unsupported system call (%s), so its failure may be the emulation's",
                            node->machine->name, call);

@@ -16,8 +16,9 @@ static void update_station(struct server_node *node)
                                                 [RAFT_CANDIDATE] = SIM_CANDIDATE,
                                                 [RAFT_LEADER] = SIM_LEADER,
                                                 [RAFT_PRE_CANDIDATE] = SIM_PRE_CANDIDATE};
-    node->machine->is_learner = node->status.is_learner;
-    node->machine->station = node->status.is_learner ? SIM_LEARNER : stations[node->status.raft.role];
+    node->machine->as_member.is_learner = node->status.is_learner;
+    node->machine->as_member.station =
+        node->status.is_learner ? SIM_LEARNER : stations[node->status.raft.role];
     node->world->has_changed = true;
 }
 
@@ -34,13 +35,13 @@ void server_status_reset(struct server_node *node)
 void server_saw_identity(struct server_node *node, uint64_t cluster_id, raft_id member_id)
 {
     struct sim_machine *machine = node->machine;
-    if (!machine->is_booting || member_id == RAFT_NONE) {
+    if (!machine->as_member.is_booting || member_id == RAFT_NONE) {
         return;
     }
-    machine->has_forgotten &= member_id == machine->member_id;
-    machine->is_booting = false;
-    machine->cluster_id = cluster_id;
-    machine->member_id = member_id;
+    machine->has_forgotten &= member_id == machine->as_member.member_id;
+    machine->as_member.is_booting = false;
+    machine->as_member.cluster_id = cluster_id;
+    machine->as_member.member_id = member_id;
     node->status.cluster_id = cluster_id;
     node->status.member_id = member_id;
     node->world->has_changed = true;
@@ -61,8 +62,8 @@ void server_saw_role(struct server_node *node, enum raft_role role, raft_term te
     raft->leader = leader;
     update_station(node);
     sim_emit(node->world, SIM_EVENT_ROLE, node->machine->number, (uint64_t[]){role, term, leader});
-    if (role == RAFT_LEADER && !node->machine->is_booting) {
-        sim_host_led(node->world, node->machine->cluster_id);
+    if (role == RAFT_LEADER && !node->machine->as_member.is_booting) {
+        sim_host_led(node->world, node->machine->as_member.cluster_id);
     }
     if (is_new_role) {
         sim_machine_notice(node->machine, SIM_VERB_ROLE, sim_point_role(role), term, 0);
@@ -114,7 +115,7 @@ void server_saw_configuration(struct server_node *node, const struct raft_conf_s
         return;
     }
     node->configuration = *configuration;
-    node->status.is_learner = raft_id_set_has(&configuration->learners, node->machine->member_id);
+    node->status.is_learner = raft_id_set_has(&configuration->learners, node->machine->as_member.member_id);
     update_station(node);
     node->world->recorder.configuration = &node->configuration;
     sim_emit(node->world, SIM_EVENT_CONFIGURATION, node->machine->number,

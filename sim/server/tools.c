@@ -71,7 +71,7 @@ static struct sim_machine *machine_for(struct sim_world *world, sim_machine_numb
 {
     struct server_run *run = world->target_state;
     if (number == 0 && run->operator_machine == 0) {
-        run->operator_machine = sim_machine_add(world, true)->number;
+        run->operator_machine = sim_machine_new(world, SIM_ROLE_CLIENT)->number;
     }
     return sim_machine_at(world, number != 0 ? number : run->operator_machine);
 }

@@ -7,45 +7,46 @@ static void start(struct sim_machine *machine)
 {
     struct sim_member_config told;
     sim_member_config_init(&told, machine);
-    machine->member = member_new(&told.config, sim_heap_allocator(machine->heap), &machine->host,
-                                 &machine->platter, &machine->observer);
-    member_start(machine->member, sim_machine_now(machine));
+    machine->as_member.member =
+        member_new(&told.config, sim_heap_allocator(machine->heap), &machine->as_member.host,
+                   &machine->as_member.platter, &machine->as_member.observer);
+    member_start(machine->as_member.member, sim_machine_now(machine));
 }
 
 static void stop(struct sim_machine *machine)
 {
-    member_leave(machine->member, sim_machine_now(machine));
+    member_leave(machine->as_member.member, sim_machine_now(machine));
 }
 
 static void kill_member(struct sim_machine *machine)
 {
-    machine->member = NULL; /* The world resets the member's heap. */
+    machine->as_member.member = NULL; /* The world resets the member's heap. */
 }
 
 static void receive(struct sim_machine *machine, uint64_t now_ns, uint64_t connection,
                     const struct wire_message *message)
 {
-    member_receive(machine->member, now_ns, connection, message);
+    member_receive(machine->as_member.member, now_ns, connection, message);
 }
 
 static void peer_unreachable(struct sim_machine *machine, uint64_t now_ns, raft_id peer)
 {
-    member_unreachable(machine->member, now_ns, peer);
+    member_unreachable(machine->as_member.member, now_ns, peer);
 }
 
 static void due(struct sim_machine *machine, uint64_t now_ns)
 {
-    member_due(machine->member, now_ns);
+    member_due(machine->as_member.member, now_ns);
 }
 
 static void run_stage(struct sim_machine *machine, uint64_t now_ns, enum host_stage stage)
 {
-    member_run(machine->member, now_ns, stage);
+    member_run(machine->as_member.member, now_ns, stage);
 }
 
 static void disk_done(struct sim_machine *machine, uint64_t token, enum disk_status status)
 {
-    member_disk_done(machine->member, sim_machine_now(machine), token, status);
+    member_disk_done(machine->as_member.member, sim_machine_now(machine), token, status);
 }
 
 static void client_send(struct sim_machine *client, uint32_t member, uint64_t connection,
@@ -58,27 +59,28 @@ static void client_send(struct sim_machine *client, uint32_t member, uint64_t co
 
 static void get_status(const struct sim_machine *machine, struct member_status *out)
 {
-    member_get_status(machine->member, out);
+    member_get_status(machine->as_member.member, out);
 }
 
 static const struct raft_conf_state *configuration(const struct sim_machine *machine)
 {
-    return member_configuration(machine->member);
+    return member_configuration(machine->as_member.member);
 }
 
 static const struct wire_member *members(const struct sim_machine *machine, uint32_t *count)
 {
-    return member_list(machine->member, count);
+    return member_list(machine->as_member.member, count);
 }
 
 static bool term_at(const struct sim_machine *machine, raft_index index, raft_term *term)
 {
-    return member_term_at(machine->member, index, term) == RAFT_OK;
+    return member_term_at(machine->as_member.member, index, term) == RAFT_OK;
 }
 
 static uint64_t hash(const struct sim_machine *machine, bool with_membership)
 {
-    return with_membership ? member_state_hash(machine->member) : member_store_hash(machine->member);
+    return with_membership ? member_state_hash(machine->as_member.member)
+                           : member_store_hash(machine->as_member.member);
 }
 
 static enum base_status read_backup(const struct sim_world *world, struct base_bytes file,

@@ -37,7 +37,7 @@ static void begin_run(struct sim_world *world)
 static void conclude(struct sim_world *world)
 {
     for (uint32_t number = 1; number <= world->member_count; number++) {
-        if (world->machines[number]->guest) {
+        if (world->machines[number]->as_member.guest) {
             guest_coverage_write(number);
         }
     }
@@ -85,16 +85,16 @@ void sim_guest_begin(struct sim_machine *machine, const struct member_config *co
     const struct guest_start start = {
         .config = config,
         .allocator = sim_heap_allocator(machine->heap),
-        .host = &machine->host,
-        .disk = &machine->platter,
-        .observer = &machine->observer,
+        .host = &machine->as_member.host,
+        .disk = &machine->as_member.platter,
+        .observer = &machine->as_member.observer,
         .report = &report,
         .number = machine->number,
         .life = machine->life,
     };
-    machine->guest = guest_new(guest->core, &start);
-    machine->member = guest_member(machine->guest);
-    guest_begin(machine->guest, local_ns);
+    machine->as_member.guest = guest_new(guest->core, &start);
+    machine->as_member.member = guest_member(machine->as_member.guest);
+    guest_begin(machine->as_member.guest, local_ns);
 }
 
 static void start(struct sim_machine *machine)
@@ -106,16 +106,16 @@ static void start(struct sim_machine *machine)
 
 static void stop(struct sim_machine *machine)
 {
-    guest_leave(machine->guest, sim_machine_now(machine));
+    guest_leave(machine->as_member.guest, sim_machine_now(machine));
 }
 
 static void kill_member(struct sim_machine *machine)
 {
-    if (machine->guest) {
-        guest_end(machine->guest);
+    if (machine->as_member.guest) {
+        guest_end(machine->as_member.guest);
     }
-    machine->guest = NULL;
-    machine->member = NULL;
+    machine->as_member.guest = NULL;
+    machine->as_member.member = NULL;
 }
 
 static void receive(struct sim_machine *machine, uint64_t now_ns, uint64_t connection,
@@ -124,43 +124,43 @@ static void receive(struct sim_machine *machine, uint64_t now_ns, uint64_t conne
     if (message->kind == WIRE_RAFT) {
         sim_host_hear(machine, message->raft.from, machine->world->machines[connection >> SIM_SENDER_SHIFT]);
     }
-    guest_receive(machine->guest, now_ns, connection, message);
+    guest_receive(machine->as_member.guest, now_ns, connection, message);
 }
 
 static void peer_unreachable(struct sim_machine *machine, uint64_t now_ns, raft_id peer)
 {
-    guest_unreachable(machine->guest, now_ns, peer);
+    guest_unreachable(machine->as_member.guest, now_ns, peer);
 }
 
 static void due(struct sim_machine *machine, uint64_t now_ns)
 {
-    guest_due(machine->guest, now_ns);
+    guest_due(machine->as_member.guest, now_ns);
 }
 
 static void run_stage(struct sim_machine *machine, uint64_t now_ns, enum host_stage stage)
 {
-    guest_run(machine->guest, now_ns, stage);
+    guest_run(machine->as_member.guest, now_ns, stage);
 }
 
 static bool is_blocked(const struct sim_machine *machine)
 {
-    return machine->guest && guest_is_standing(machine->guest);
+    return machine->as_member.guest && guest_is_standing(machine->as_member.guest);
 }
 
 static void disk_done(struct sim_machine *machine, uint64_t token, enum disk_status status)
 {
-    guest_disk_done(machine->guest, sim_machine_now(machine), token, status);
+    guest_disk_done(machine->as_member.guest, sim_machine_now(machine), token, status);
 }
 
 static const struct wire_member *members(const struct sim_machine *machine, uint32_t *count)
 {
-    return guest_membership_list(machine->guest, count);
+    return guest_membership_list(machine->as_member.guest, count);
 }
 
 static enum sim_removal removal(const struct sim_machine *machine)
 {
     const struct guest_target *guest = machine->world->target->context;
-    const struct guest_change *change = guest_membership_removal(guest->core, machine->member_id);
+    const struct guest_change *change = guest_membership_removal(guest->core, machine->as_member.member_id);
     return !change ? SIM_NOT_REMOVED : change->is_confirmed ? SIM_REMOVED : SIM_MAYBE_REMOVED;
 }
 

@@ -8,7 +8,7 @@
 static uint32_t peers_of(const struct sim_machine *machine, struct member_peer *peers, char urls[][32],
                          char names[][16])
 {
-    const struct sim_boot *boot = &machine->boot;
+    const struct sim_boot *boot = &machine->as_member.boot;
     const struct sim_cluster_options *cluster = &machine->world->options.cluster;
     /* Without scripted bootstrap, a member learns of later members from its log. */
     if (boot->has_peers && sim_world_can(machine->world, SIM_CAN_BOOTSTRAP)) {
@@ -36,7 +36,7 @@ static uint32_t ticks_of(const struct sim_machine *machine, uint64_t time_ns)
 static struct member_config config_of(const struct sim_machine *machine)
 {
     const struct sim_cluster_options *options = &machine->options;
-    const struct sim_boot *boot = &machine->boot;
+    const struct sim_boot *boot = &machine->as_member.boot;
     const struct sim_dist *candidate = &options->candidate_timeout;
     bool is_range = candidate->kind == SIM_DIST_UNIFORM && candidate->b > candidate->a_ns;
     return (struct member_config){
@@ -63,7 +63,7 @@ void sim_member_config_init(struct sim_member_config *out, const struct sim_mach
 {
     out->config = config_of(machine);
     sim_member_url(machine->world, machine->number, out->own_url);
-    out->config.url = machine->boot.url ? machine->boot.url : out->own_url;
+    out->config.url = machine->as_member.boot.url ? machine->as_member.boot.url : out->own_url;
     out->config.peers = out->peers;
     out->config.peer_count = peers_of(machine, out->peers, out->urls, out->names);
     sim_disaster_configure(machine, &out->config);

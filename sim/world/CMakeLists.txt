@@ -39,6 +39,7 @@ faultline_sources(sim
         views.c
         world.c
     HEADERS
+        client/client_state.def
         client/hold.h
         client/load.h
         client/session.h
@@ -47,6 +48,7 @@ faultline_sources(sim
         export.h
         fault_text.h
         inside.h
+        member_state.def
         memory/heap.h
         memory/pool.h
         options.h

@@ -16,8 +16,8 @@ static uint64_t connection_of(const struct sim_frame *frame)
 
 static struct sim_connection *connection_find(struct sim_machine *machine, const struct sim_frame *frame)
 {
-    for (uint32_t i = 0; i < machine->connection_count; i++) {
-        struct sim_connection *connection = &machine->connections[i];
+    for (uint32_t i = 0; i < machine->as_member.connection_count; i++) {
+        struct sim_connection *connection = &machine->as_member.connections[i];
         if (connection->client == frame->from && connection->number == frame->connection) {
             return connection;
         }
@@ -27,18 +27,19 @@ static struct sim_connection *connection_find(struct sim_machine *machine, const
 
 static void connection_open(struct sim_machine *machine, const struct sim_frame *frame)
 {
-    machine->connections = sim_grow(machine->connections, &machine->connection_capacity,
-                                    machine->connection_count + 1, sizeof *machine->connections);
-    machine->connections[machine->connection_count++] =
+    machine->as_member.connections =
+        sim_grow(machine->as_member.connections, &machine->as_member.connection_capacity,
+                 machine->as_member.connection_count + 1, sizeof *machine->as_member.connections);
+    machine->as_member.connections[machine->as_member.connection_count++] =
         (struct sim_connection){.client = frame->from, .number = frame->connection};
 }
 
 static void connection_close(struct sim_machine *machine, struct sim_connection *connection)
 {
-    uint32_t slot = (uint32_t)(connection - machine->connections);
+    uint32_t slot = (uint32_t)(connection - machine->as_member.connections);
     check_hung_up(machine->world->check, machine->number, connection->client);
-    machine->connection_count--;
-    memmove(connection, connection + 1, (machine->connection_count - slot) * sizeof *connection);
+    machine->as_member.connection_count--;
+    memmove(connection, connection + 1, (machine->as_member.connection_count - slot) * sizeof *connection);
 }
 
 /* A member accepts a client's frame only on an open connection. */
@@ -81,9 +82,9 @@ static void emit_receive(struct sim_machine *machine, const struct sim_frame *fr
 
 static uint64_t peer_id(const struct sim_machine *machine, uint32_t number)
 {
-    for (uint32_t i = 0; i < machine->peer_count; i++) {
-        if (machine->peers[i].number == number) {
-            return machine->peers[i].id;
+    for (uint32_t i = 0; i < machine->as_member.peer_count; i++) {
+        if (machine->as_member.peers[i].number == number) {
+            return machine->as_member.peers[i].id;
         }
     }
     return RAFT_NONE;
@@ -113,11 +114,11 @@ static bool receive_point(struct sim_machine *machine, const struct sim_frame *f
 static void receive_peer_reset(struct sim_machine *machine, const struct sim_frame *frame, uint64_t local_ns)
 {
     uint64_t number = frame->connection & ((UINT64_C(1) << SIM_QUESTION_BITS) - 1);
-    if (number == 0 && frame->from == machine->asked_whom) {
-        number = machine->asked_number;
+    if (number == 0 && frame->from == machine->as_member.asked_whom) {
+        number = machine->as_member.asked_number;
     }
     if (number != 0) {
-        member_unanswered(machine->member, local_ns, number);
+        member_unanswered(machine->as_member.member, local_ns, number);
     }
     uint64_t id = frame->connection == 0 ? peer_id(machine, frame->from) : RAFT_NONE;
     if (id != RAFT_NONE) {
@@ -127,7 +128,7 @@ static void receive_peer_reset(struct sim_machine *machine, const struct sim_fra
 
 static bool is_peer(const struct sim_world *world, uint32_t number)
 {
-    return !world->machines[number]->is_client || world->machines[number]->registry;
+    return world->machines[number]->role != SIM_ROLE_CLIENT;
 }
 
 /* A peer is gone, or a client's connection is broken. */
@@ -154,30 +155,30 @@ void sim_machine_receive(struct sim_machine *machine, struct sim_frame *frame, u
         uint32_t kind = sim_coverage_message(frame->message);
         world->coverage.passed[kind][sim_station_of(sender)][sim_station_of(machine)]++;
     }
-    if (machine->registry) {
+    if (machine->role == SIM_ROLE_DISCOVERY) {
         sim_registry_arrive(machine, frame);
-    } else if (machine->is_client) {
+    } else if (machine->role == SIM_ROLE_CLIENT) {
         sim_client_arrive(machine, frame);
     } else if (frame->is_reset) {
         receive_reset(machine, frame, local_ns);
     } else if (!receive_point(machine, frame, SIM_POINT_BEFORE)) {
         /* Killed before it could take it. */
     } else if (is_peer(world, frame->from)) {
-        if (!machine->is_booting && sim_world_can(world, SIM_CAN_RAFT_MESSAGES)) {
+        if (!machine->as_member.is_booting && sim_world_can(world, SIM_CAN_RAFT_MESSAGES)) {
             check_receive(world->check, world->now_ns, machine->number, frame->from, frame->message);
         }
         world->target->receive(machine, local_ns, connection_of(frame), frame->message);
     } else if (admit(machine, frame)) {
         if (frame->message->kind == WIRE_REQUEST) {
-            machine->served++;
+            machine->as_member.served++;
             sim_cover_asked(machine, &frame->message->request);
         }
-        if (!machine->is_booting) {
+        if (!machine->as_member.is_booting) {
             check_receive(world->check, world->now_ns, machine->number, frame->from, frame->message);
         }
         world->target->receive(machine, local_ns, connection_of(frame), frame->message);
     }
-    if (!machine->is_client && !frame->is_reset) {
+    if (sim_is_member(machine) && !frame->is_reset) {
         (void)receive_point(machine, frame, SIM_POINT_AFTER);
     }
     sim_frame_free(world, frame);
@@ -190,7 +191,7 @@ static bool maybe_retransmit(struct sim_machine *machine, struct sim_frame *fram
     enum { ATTEMPTS_MAX = 10 }; /* Nearly four minutes. */
     bool is_kept = !frame->is_reset && !machine->is_powered && frame->attempts < ATTEMPTS_MAX &&
                    (frame->message->kind == WIRE_REQUEST || frame->message->kind == WIRE_PING) &&
-                   machine->world->machines[frame->from]->is_client && frame->connection != 0;
+                   !sim_is_member(machine->world->machines[frame->from]) && frame->connection != 0;
     if (is_kept) {
         uint64_t pause_ns = UINT64_C(200000000) << frame->attempts++;
         sim_push(machine->world, machine->world->now_ns + pause_ns, SIM_ITEM_FRAME, machine->number, frame,

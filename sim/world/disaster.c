@@ -17,7 +17,7 @@ sim_machine_number sim_member_vacant(struct sim_world *world, uint64_t taken)
     if (world->member_count == SIM_MEMBERS_MAX) {
         return 0;
     }
-    return sim_machine_add(world, false)->number;
+    return sim_machine_new(world, SIM_ROLE_MEMBER)->number;
 }
 
 const char *sim_member_restore(struct sim_world *world, sim_machine_number member,
@@ -27,9 +27,9 @@ const char *sim_member_restore(struct sim_world *world, sim_machine_number membe
     uint64_t actions = world->cost.operator_actions;
     const char *refusal = machine->has_started ? sim_member_wipe(world, member) : NULL;
     if (!refusal) {
-        machine->restore = restore;
+        machine->as_member.restore = restore;
         refusal = sim_member_start(world, member, boot);
-        machine->restore = NULL;
+        machine->as_member.restore = NULL;
         world->cost.operator_actions = actions + 2; /* The tool is run, then the member. */
     }
     return refusal;
@@ -38,19 +38,19 @@ const char *sim_member_restore(struct sim_world *world, sim_machine_number membe
 const char *sim_member_force(struct sim_world *world, sim_machine_number member)
 {
     struct sim_machine *machine = sim_machine_at(world, member);
-    machine->is_forced = true;
+    machine->as_member.is_forced = true;
     const char *refusal = sim_member_start(world, member, NULL);
-    machine->is_forced = false;
+    machine->as_member.is_forced = false;
     return refusal;
 }
 
 void sim_disaster_configure(const struct sim_machine *machine, struct member_config *config)
 {
-    config->force_new_cluster = machine->is_forced;
-    if (machine->restore) {
-        config->backup = machine->restore->file;
-        config->bump_revision = machine->restore->bump_revision;
-        config->mark_compacted = machine->restore->mark_compacted;
+    config->force_new_cluster = machine->as_member.is_forced;
+    if (machine->as_member.restore) {
+        config->backup = machine->as_member.restore->file;
+        config->bump_revision = machine->as_member.restore->bump_revision;
+        config->mark_compacted = machine->as_member.restore->mark_compacted;
     }
 }
 
@@ -58,12 +58,12 @@ void sim_disaster_started(const struct sim_machine *machine)
 {
     struct member_backup_info info;
     struct sim_world *world = machine->world;
-    if (!machine->restore) {
+    if (!machine->as_member.restore) {
         return;
     }
-    enum base_status status = world->target->read_backup(world, machine->restore->file, &info);
-    struct check_restored restored = {.bump = (int64_t)machine->restore->bump_revision,
-                                      .is_compacted = machine->restore->mark_compacted};
+    enum base_status status = world->target->read_backup(world, machine->as_member.restore->file, &info);
+    struct check_restored restored = {.bump = (int64_t)machine->as_member.restore->bump_revision,
+                                      .is_compacted = machine->as_member.restore->mark_compacted};
     if (status == BASE_OK) {
         restored.cluster_id = info.cluster_id;
         restored.index = info.index;

@@ -104,9 +104,11 @@ const char *sim_member_stop(struct sim_world *world, sim_machine_number member)
 static uint64_t begin_gap(struct sim_machine *machine)
 {
     uint64_t local_ns = sim_machine_now(machine);
-    bool stands_still = machine->is_paused || machine->stalled_until_ns > machine->world->now_ns;
-    if (!stands_still && local_ns >= machine->tick_next_local_ns) {
-        machine->early_ticks = (local_ns - machine->tick_base_ns) / machine->tick_ns - machine->ticks_told;
+    bool stands_still = machine->is_paused || machine->as_member.stalled_until_ns > machine->world->now_ns;
+    if (!stands_still && local_ns >= machine->as_member.tick_next_local_ns) {
+        machine->as_member.early_ticks =
+            (local_ns - machine->as_member.tick_base_ns) / machine->as_member.tick_ns -
+            machine->as_member.ticks_told;
     }
     return local_ns;
 }
@@ -123,7 +125,7 @@ const char *sim_member_pause(struct sim_world *world, sim_machine_number member)
     }
     sim_emit(world, SIM_EVENT_PAUSE, member, NULL);
     sim_cover(machine, SIM_FAULT_PAUSE);
-    machine->paused_local_ns = begin_gap(machine);
+    machine->as_member.paused_local_ns = begin_gap(machine);
     machine->is_paused = true;
     sim_machine_changed(machine, SIM_CHANGE_PAUSE);
     return NULL;
@@ -133,17 +135,19 @@ const char *sim_member_pause(struct sim_world *world, sim_machine_number member)
 static uint64_t ticks_after_gap(struct sim_machine *machine, uint64_t gap_began_ns, uint64_t local_ns)
 {
     uint64_t before = 0;
-    if (gap_began_ns >= machine->tick_next_local_ns) {
-        before = (gap_began_ns - machine->tick_base_ns) / machine->tick_ns - machine->ticks_told;
+    if (gap_began_ns >= machine->as_member.tick_next_local_ns) {
+        before = (gap_began_ns - machine->as_member.tick_base_ns) / machine->as_member.tick_ns -
+                 machine->as_member.ticks_told;
     }
-    uint64_t passed = (local_ns - machine->tick_base_ns) / machine->tick_ns - machine->ticks_told;
+    uint64_t passed = (local_ns - machine->as_member.tick_base_ns) / machine->as_member.tick_ns -
+                      machine->as_member.ticks_told;
     if (passed <= before) {
         return passed;
     }
     /* The tick number goes on from here as if the lost ones had never been. */
     uint64_t lost = passed - before - 1;
-    machine->tick_base_ns += lost * machine->tick_ns;
-    machine->tick_next_local_ns += lost * machine->tick_ns;
+    machine->as_member.tick_base_ns += lost * machine->as_member.tick_ns;
+    machine->as_member.tick_next_local_ns += lost * machine->as_member.tick_ns;
     return before + 1;
 }
 
@@ -154,10 +158,10 @@ static void end_gap(struct sim_machine *machine, uint64_t gap_began_ns)
     uint64_t draw = sim_random_u64(&machine->random_schedule);
     uint64_t ticks = ticks_after_gap(machine, gap_began_ns, local_ns);
     if (ticks > 0 && machine->work_count > 0) {
-        machine->work_before_tick = (uint32_t)(draw % (machine->work_count + 1));
+        machine->as_member.work_before_tick = (uint32_t)(draw % (machine->work_count + 1));
     }
-    machine->tick_timer.due_ns = machine->world->now_ns;
-    sim_timer_set(machine, &machine->tick_timer, SIM_ITEM_TICK, machine->world->now_ns);
+    machine->as_member.tick_timer.due_ns = machine->world->now_ns;
+    sim_timer_set(machine, &machine->as_member.tick_timer, SIM_ITEM_TICK, machine->world->now_ns);
 }
 
 const char *sim_member_resume(struct sim_world *world, sim_machine_number member)
@@ -177,7 +181,7 @@ const char *sim_member_resume(struct sim_world *world, sim_machine_number member
     sim_machine_changed(machine, SIM_CHANGE_PAUSE);
     if (sim_world_can(world, SIM_CAN_INTERNALS)) {
         sim_stages_look(machine);
-        end_gap(machine, machine->paused_local_ns);
+        end_gap(machine, machine->as_member.paused_local_ns);
         sim_machine_begin(machine);
     }
     return NULL;
@@ -204,7 +208,7 @@ const char *sim_member_wipe(struct sim_world *world, sim_machine_number member)
     sim_disk_wipe(machine->disk);
     machine->is_wiped = true;
     machine->has_forgotten = true;
-    machine->survivor_count = 0;
+    machine->as_member.survivor_count = 0;
     machine->is_harmed = is_harmful(sim_disk_behaviour(machine->disk)); /* The drive is the same. */
     check_wipe(world->check, world->now_ns, member);
     if (sim_disk_behaviour(machine->disk)->is_lying) {
@@ -222,20 +226,22 @@ const char *sim_member_stall_timer(struct sim_world *world, sim_machine_number m
     }
     sim_emit_text(world, SIM_EVENT_FAULT, member, NULL, base_bytes_of("timer stalled"));
     sim_cover(machine, SIM_FAULT_TIMER);
-    if (machine->stalled_until_ns <= world->now_ns) {
-        machine->stalled_local_ns = begin_gap(machine);
+    if (machine->as_member.stalled_until_ns <= world->now_ns) {
+        machine->as_member.stalled_local_ns = begin_gap(machine);
     }
-    machine->stalled_until_ns = world->now_ns + duration_ns;
-    sim_disturb(machine, machine->stalled_until_ns);
-    sim_timer_set(machine, &machine->tick_timer, SIM_ITEM_TICK, machine->stalled_until_ns);
+    machine->as_member.stalled_until_ns = world->now_ns + duration_ns;
+    sim_disturb(machine, machine->as_member.stalled_until_ns);
+    sim_timer_set(machine, &machine->as_member.tick_timer, SIM_ITEM_TICK,
+                  machine->as_member.stalled_until_ns);
     return NULL;
 }
 
 void sim_machine_unstall(struct sim_machine *machine)
 {
-    if (machine->stalled_until_ns != 0 && machine->stalled_until_ns <= machine->world->now_ns) {
-        machine->stalled_until_ns = 0;
-        (void)ticks_after_gap(machine, machine->stalled_local_ns, sim_machine_now(machine));
+    if (machine->as_member.stalled_until_ns != 0 &&
+        machine->as_member.stalled_until_ns <= machine->world->now_ns) {
+        machine->as_member.stalled_until_ns = 0;
+        (void)ticks_after_gap(machine, machine->as_member.stalled_local_ns, sim_machine_now(machine));
     }
 }
 
@@ -318,7 +324,7 @@ const char *sim_member_restart_from(struct sim_world *world, sim_machine_number 
     sim_machine_changed(machine, SIM_CHANGE_WIPE);
     sim_disk_restore(machine->disk, world->images[image - 1]);
     machine->has_forgotten = true;
-    machine->survivor_count = 0;
+    machine->as_member.survivor_count = 0;
     check_wipe(world->check, world->now_ns, member);
     return sim_member_start(world, member, NULL);
 }
@@ -328,7 +334,7 @@ const char *sim_member_slow(struct sim_world *world, sim_machine_number member, 
 {
     struct sim_machine *machine = sim_machine_at(world, member);
     bool is_all = stage >= HOST_STAGE_COUNT;
-    uint32_t before = is_all ? machine->slow_thousandths : machine->stages[stage].slow_thousandths;
+    uint32_t before = is_all ? machine->slow_thousandths : machine->as_member.stages[stage].slow_thousandths;
     if (thousandths == (before == 0 ? SIM_USUAL_PACE : before)) {
         return NULL;
     }
@@ -356,10 +362,10 @@ static void clock_changed(struct sim_machine *machine, const char *words)
     sim_emit_words(world, SIM_EVENT_CLOCK, machine->number, NULL, "", words);
     sim_cover(machine, SIM_FAULT_CLOCK);
     sim_machine_changed(machine, SIM_CHANGE_CLOCK);
-    bool has_timers = machine->is_client || sim_world_can(world, SIM_CAN_INTERNALS);
+    bool has_timers = !sim_is_member(machine) || sim_world_can(world, SIM_CAN_INTERNALS);
     if (has_timers && machine->is_alive && !machine->is_paused) {
-        if (!machine->is_client) {
-            sim_timer_set(machine, &machine->tick_timer, SIM_ITEM_TICK, world->now_ns);
+        if (sim_is_member(machine)) {
+            sim_timer_set(machine, &machine->as_member.tick_timer, SIM_ITEM_TICK, world->now_ns);
         }
         sim_timer_set(machine, &machine->due_timer, SIM_ITEM_DUE, world->now_ns);
     }
@@ -369,7 +375,7 @@ const char *sim_machine_drift(struct sim_world *world, sim_machine_number number
 {
     struct sim_machine *machine = sim_machine_at(world, number);
     sim_clock_set_drift(&machine->clock, world->now_ns, drift_ppm);
-    if (!machine->is_client) {
+    if (sim_is_member(machine)) {
         check_drift(world->check, (uint32_t)(drift_ppm < 0 ? -drift_ppm : drift_ppm));
     }
     char words[SIM_FAULT_WORDS];
@@ -382,7 +388,7 @@ const char *sim_machine_freeze(struct sim_world *world, sim_machine_number numbe
 {
     struct sim_machine *machine = sim_machine_at(world, number);
     sim_clock_freeze(&machine->clock, world->now_ns, duration_ns);
-    if (!machine->is_client) {
+    if (sim_is_member(machine)) {
         check_freeze(world->check, duration_ns);
     }
     char words[SIM_FAULT_WORDS];

@@ -88,7 +88,7 @@ bool sim_flow_has_backpressure(const struct sim_world *world, const struct sim_l
                                const struct sim_frame *frame)
 {
     const struct sim_machine *receiver = world->machines[frame->to];
-    bool is_client_stream = receiver->is_client || world->machines[frame->from]->is_client;
+    bool is_client_stream = !sim_is_member(receiver) || !sim_is_member(world->machines[frame->from]);
     return is_client_stream && !frame->is_packet && is_read(link, receiver) &&
            link->waiting < BACKLOG_FRAMES_MAX;
 }
@@ -111,6 +111,6 @@ bool sim_stream_is_full(const struct sim_world *world, uint32_t from, uint32_t t
     }
     const struct sim_machine *receiver = world->machines[to];
     bool grows =
-        receiver->is_client && is_read(link, receiver) && options->window_bytes >= GROWING_WINDOW_BYTES;
+        !sim_is_member(receiver) && is_read(link, receiver) && options->window_bytes >= GROWING_WINDOW_BYTES;
     return !grows || link->window >= grown_window_bytes(options);
 }

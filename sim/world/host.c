@@ -10,7 +10,7 @@
 static uint64_t host_random(void *context)
 {
     struct sim_machine *machine = context;
-    return sim_random_u64(&machine->random_raft);
+    return sim_random_u64(&machine->as_member.random_raft);
 }
 
 /* The digits from `*at` on, which moves behind them. */
@@ -48,23 +48,23 @@ static void host_add_peer(void *context, raft_id id, struct base_bytes url)
     struct sim_machine *machine = context;
     uint32_t address = 0;
     uint32_t number = number_of_url(machine->world, url, &address);
-    for (uint32_t i = 0; i < machine->peer_count; i++) {
-        if (machine->peers[i].id == id) {
-            machine->peers[i].number = number;
-            machine->peers[i].address = address;
+    for (uint32_t i = 0; i < machine->as_member.peer_count; i++) {
+        if (machine->as_member.peers[i].id == id) {
+            machine->as_member.peers[i].number = number;
+            machine->as_member.peers[i].address = address;
             return;
         }
     }
-    if (number != 0 && machine->peer_count < SIM_MEMBERS_MAX) {
-        machine->peers[machine->peer_count++] =
+    if (number != 0 && machine->as_member.peer_count < SIM_MEMBERS_MAX) {
+        machine->as_member.peers[machine->as_member.peer_count++] =
             (struct sim_peer){.id = id, .number = number, .address = address};
     }
 }
 
 void sim_host_hear(struct sim_machine *machine, raft_id id, const struct sim_machine *peer)
 {
-    for (uint32_t i = 0; i < machine->peer_count; i++) {
-        if (machine->peers[i].id == id) {
+    for (uint32_t i = 0; i < machine->as_member.peer_count; i++) {
+        if (machine->as_member.peers[i].id == id) {
             return;
         }
     }
@@ -76,11 +76,11 @@ void sim_host_hear(struct sim_machine *machine, raft_id id, const struct sim_mac
 static void host_remove_peer(void *context, raft_id id)
 {
     struct sim_machine *machine = context;
-    for (uint32_t i = 0; i < machine->peer_count; i++) {
-        if (machine->peers[i].id == id) {
-            machine->peer_count--;
-            memmove(&machine->peers[i], &machine->peers[i + 1],
-                    (machine->peer_count - i) * sizeof machine->peers[0]);
+    for (uint32_t i = 0; i < machine->as_member.peer_count; i++) {
+        if (machine->as_member.peers[i].id == id) {
+            machine->as_member.peer_count--;
+            memmove(&machine->as_member.peers[i], &machine->as_member.peers[i + 1],
+                    (machine->as_member.peer_count - i) * sizeof machine->as_member.peers[0]);
             return;
         }
     }
@@ -146,8 +146,9 @@ static bool lives_there(const struct sim_world *world, const struct sim_peer *pe
 
 bool sim_host_knows(const struct sim_machine *machine, const struct sim_machine *peer)
 {
-    for (uint32_t i = 0; i < machine->peer_count; i++) {
-        if (machine->peers[i].number == peer->number && lives_there(machine->world, &machine->peers[i])) {
+    for (uint32_t i = 0; i < machine->as_member.peer_count; i++) {
+        if (machine->as_member.peers[i].number == peer->number &&
+            lives_there(machine->world, &machine->as_member.peers[i])) {
             return true;
         }
     }
@@ -159,8 +160,8 @@ bool sim_host_knows(const struct sim_machine *machine, const struct sim_machine 
  * moved gets them as long as it knows where we are; snapshots it does not get. */
 static uint32_t number_of_peer(const struct sim_machine *machine, raft_id id, bool is_stream)
 {
-    for (uint32_t i = 0; i < machine->peer_count; i++) {
-        const struct sim_peer *peer = &machine->peers[i];
+    for (uint32_t i = 0; i < machine->as_member.peer_count; i++) {
+        const struct sim_peer *peer = &machine->as_member.peers[i];
         if (peer->id != id) {
             continue;
         }
@@ -203,8 +204,8 @@ static void host_ask(void *context, struct base_bytes url, uint64_t number,
         !(to == machine->world->registry || lives_there(machine->world, &asked))) {
         return; /* Nobody will ever answer there. */
     }
-    machine->asked_number = number;
-    machine->asked_whom = to;
+    machine->as_member.asked_number = number;
+    machine->as_member.asked_whom = to;
     uint64_t connection = (uint64_t)(machine->life & SIM_LIFE_MASK) << SIM_QUESTION_BITS |
                           (number & ((UINT64_C(1) << SIM_QUESTION_BITS) - 1));
     outbox_put(machine, sim_frame_new(machine->world, machine->number, to, connection, message));
@@ -217,8 +218,9 @@ static void host_reply(void *context, uint64_t connection, const struct wire_mes
     uint64_t number = connection & ((UINT64_C(1) << 40) - 1);
     assert(to >= 1 && to <= machine->world->machine_count);
     bool is_open = to <= machine->world->member_count;
-    for (uint32_t i = 0; i < machine->connection_count && !is_open; i++) {
-        is_open = machine->connections[i].client == to && machine->connections[i].number == number;
+    for (uint32_t i = 0; i < machine->as_member.connection_count && !is_open; i++) {
+        is_open = machine->as_member.connections[i].client == to &&
+                  machine->as_member.connections[i].number == number;
     }
     if (is_open) {
         struct sim_frame *frame = sim_frame_new(machine->world, machine->number, to, number, message);
@@ -243,20 +245,20 @@ static bool host_is_full(void *context, uint64_t connection)
 static void host_set_tick(void *context, uint64_t ticks)
 {
     struct sim_machine *machine = context;
-    uint64_t number = ticks > UINT64_MAX / 2 ? UINT64_MAX : machine->ticks_told + ticks;
-    if (number == machine->tick_due && machine->tick_timer.due_ns != UINT64_MAX) {
+    uint64_t number = ticks > UINT64_MAX / 2 ? UINT64_MAX : machine->as_member.ticks_told + ticks;
+    if (number == machine->as_member.tick_due && machine->as_member.tick_timer.due_ns != UINT64_MAX) {
         return;
     }
-    machine->tick_due = number;
+    machine->as_member.tick_due = number;
     uint64_t due_ns = UINT64_MAX;
-    uint64_t first_ns = machine->tick_base_ns + machine->tick_ns;
-    if (number != UINT64_MAX && number <= (UINT64_MAX - first_ns) / machine->tick_ns) {
-        due_ns = sim_clock_true(&machine->clock, first_ns + (number - 1) * machine->tick_ns);
+    uint64_t first_ns = machine->as_member.tick_base_ns + machine->as_member.tick_ns;
+    if (number != UINT64_MAX && number <= (UINT64_MAX - first_ns) / machine->as_member.tick_ns) {
+        due_ns = sim_clock_true(&machine->clock, first_ns + (number - 1) * machine->as_member.tick_ns);
     }
-    if (due_ns < machine->stalled_until_ns) {
-        due_ns = machine->stalled_until_ns;
+    if (due_ns < machine->as_member.stalled_until_ns) {
+        due_ns = machine->as_member.stalled_until_ns;
     }
-    sim_timer_set(machine, &machine->tick_timer, SIM_ITEM_TICK, due_ns);
+    sim_timer_set(machine, &machine->as_member.tick_timer, SIM_ITEM_TICK, due_ns);
 }
 
 static void host_set_due(void *context, uint64_t due_ns)
@@ -269,10 +271,10 @@ static void host_set_due(void *context, uint64_t due_ns)
 static void host_wake(void *context, enum host_stage stage)
 {
     struct sim_machine *machine = context;
-    if ((machine->woken & 1u << stage) != 0 || machine->doom != SIM_DOOM_NONE) {
+    if ((machine->as_member.woken & 1u << stage) != 0 || machine->doom != SIM_DOOM_NONE) {
         return;
     }
-    machine->woken |= 1u << stage;
+    machine->as_member.woken |= 1u << stage;
     struct sim_work work = {.kind = SIM_WORK_STAGE, .value = stage};
     sim_machine_later(machine, &work);
 }
@@ -291,7 +293,7 @@ static void host_stop(void *context, struct base_bytes reason)
 
 void sim_host_init(struct sim_machine *machine)
 {
-    machine->host = (struct host){
+    machine->as_member.host = (struct host){
         .context = machine,
         .random = host_random,
         .add_peer = host_add_peer,

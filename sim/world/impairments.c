@@ -102,7 +102,7 @@ static void scan_link(struct scan *scan, const struct sim_link_options *link)
 static void scan_links(struct scan *scan, const struct sim_machine *from)
 {
     const struct sim_world *world = scan->world;
-    uint32_t last = from->is_client ? world->member_count : world->machine_count;
+    uint32_t last = !sim_is_member(from) ? world->member_count : world->machine_count;
     for (uint32_t to = 1; to <= last; to++) {
         const struct sim_link *link = world->machines[to] ? sim_link_of(world, from->number, to) : NULL;
         if (!link || !(link->is_held || link->options != 0)) {
@@ -145,14 +145,14 @@ static void scan_machine(struct scan *scan, const struct sim_machine *machine)
     }
     add_until(scan, "clock freeze", "", clock->frozen_until_ns);
     add_amount(scan, "wall clock skew", clock->wall_offset_ns / 100000, " s");
-    if (machine->is_client) {
+    if (!sim_is_member(machine)) {
         add_if(scan, machine->is_paused, "pause", "");
         return;
     }
-    add_until(scan, "timer stall", "", machine->is_alive ? machine->stalled_until_ns : 0);
+    add_until(scan, "timer stall", "", machine->is_alive ? machine->as_member.stalled_until_ns : 0);
     add_slowdown(scan, "CPU", machine->slow_thousandths);
     for (uint32_t stage = 0; stage < HOST_STAGE_COUNT; stage++) {
-        add_slowdown(scan, sim_stage_texts[stage], machine->stages[stage].slow_thousandths);
+        add_slowdown(scan, sim_stage_texts[stage], machine->as_member.stages[stage].slow_thousandths);
     }
     scan_disk(scan, machine->disk);
 }

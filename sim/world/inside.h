@@ -166,129 +166,97 @@ struct sim_asked {
     bool is_open;
 };
 
+enum sim_role { SIM_ROLE_MEMBER, SIM_ROLE_CLIENT, SIM_ROLE_DISCOVERY };
+
+struct sim_member_state {
+#include "sim/world/member_state.def"
+};
+
+struct sim_client_state {
+#include "sim/world/client/client_state.def"
+};
+
+/* What every machine has, followed by the state of its role. */
 struct sim_machine {
     struct sim_machine *next; /* Among the spare ones. */
     struct sim_world *world;
     uint32_t number;
-    bool is_client;
+    enum sim_role role;
+    char name[16];
+    struct sim_cluster_options options;
+    void *target_state; /* Owned by the target. */
+    struct sim_clock clock;
+    uint64_t disturbed_ns; /* Something was done to it, or its links, up to then. */
+
+    /* Power, and the process. */
+    bool is_powered;
     bool is_alive; /* The process runs, or is paused. */
     bool is_paused;
-    bool is_powered;
-    bool has_started;                  /* Ever. */
-    bool is_stopping;                  /* It said stop in this step. */
-    bool is_leaving;                   /* The operator asked it to. */
-    const struct sim_restore *restore; /* While it is started from a backup. */
-    bool is_forced;                    /* While it is started as the only one. */
-    bool is_booting;                   /* It has not said yet who it is. */
-    uint64_t asked_number;             /* Its last question, */
-    uint32_t asked_whom;               /* and whom. */
-    bool heals;                        /* Comes back when the world heals. */
-    uint32_t life;                     /* Incarnation, from 1. */
-    char name[16];
+    bool has_started; /* Ever. */
+    bool is_stopping; /* It said stop in this step. */
+    bool is_leaving;  /* The operator asked it to. */
+    bool is_in_step;
+    enum sim_doom doom;
+    uint32_t life;           /* Incarnation, from 1. */
     char exit[256];          /* Why its process ended, in words; "" while it runs. */
     enum sim_doom killed_by; /* NONE: it ended by itself, */
     enum member_end end;     /* for this. */
-    struct sim_cluster_options options;
-    struct sim_boot boot;
-
-    struct sim_clock clock;
-    struct sim_random random_raft;
-    struct sim_random random_network;
-    struct sim_random random_corrupt;
-    struct sim_random random_schedule;
-    struct sim_random random_disk;
-    struct sim_random random_power;
+    struct sim_heap *heap;
 
     /* The processor. */
     uint64_t busy_until_ns;
     uint64_t cpu_event_ns;     /* UINT64_MAX: none under way. */
     uint32_t slow_thousandths; /* SIM_USUAL_PACE unless slowed. */
-    uint32_t slow_stages;      /* Bits of those with a pace of their own, */
-    uint32_t busy_stages;      /* and of those that may have something waiting. */
-    struct sim_stage stages[HOST_STAGE_COUNT];
     struct sim_work *work;
     uint32_t work_first, work_count, work_capacity;
     struct sim_frame *outbox, **outbox_end;
-    uint32_t woken; /* Bits of stages in `work`. */
-
-    /* Ticks, on the monotonic clock. */
-    uint64_t tick_ns;
-    uint64_t tick_base_ns; /* Local instant of tick 0. */
-    uint64_t ticks_told;
-    uint64_t tick_due;           /* Number of the tick the member wants next. */
-    uint64_t tick_next_local_ns; /* Local instant of tick ticks_told + 1. */
-    uint64_t stalled_until_ns;   /* True; 0: not stalled. */
-    uint64_t stalled_local_ns;   /* Local instants at which a stall or a pause began. */
-    uint64_t paused_local_ns;
-    uint64_t early_ticks;      /* Passed before a gap and not told yet: they come before all that waits. */
-    uint32_t work_before_tick; /* After a gap: so much of what waits comes before the tick. */
-    struct sim_soft_timer tick_timer;
-    struct sim_soft_timer due_timer;
-
-    struct sim_disk *disk;
-    struct sim_disk_host disk_host;
-    struct disk_tag *survivors; /* Unsynced and whole after a power loss, until the restart. */
-    uint32_t survivor_count, survivor_capacity;
-    struct disk platter;                   /* The disk as the member gets it. */
-    uint64_t unsynced[SIM_UNSYNCED_FILES]; /* Kinds written and not synced, by file. */
-    struct sim_asked asked[SIM_ASKED_MAX];
-    uint32_t asked_next;
-    enum sim_station station; /* While it lives: its role, as others see it. */
-    bool is_learner;
-    bool is_wiped;                     /* Nothing is on its disk since it ran last. */
-    uint64_t disturbed_ns;             /* Something was done to it, or its links, up to then. */
-    uint64_t appended, appended_bytes; /* Entries that its log was given, ever. */
-    bool is_harmed;                    /* Faults beyond a power loss were done to its disk. */
-    bool has_forgotten;                /* The member's directory was deleted, or put back as it once was. */
-    bool is_in_step;
     uint64_t stepped_ns; /* Its last step, */
     uint32_t steps_then; /* and how many it took at that instant. */
-    enum sim_doom doom;
-    struct sim_heap *heap;
-    struct host host;
-    struct host_observer observer;
-    struct guest *guest; /* On another core: what its member stands on; else NULL. */
-    struct member *member;
-    void *target_state; /* Owned by the target. */
-    uint64_t member_id;
-    uint64_t cluster_id;
-    uint32_t address; /* How often it has moved. */
-    struct sim_peer peers[SIM_MEMBERS_MAX];
-    uint32_t peer_count;
-    struct sim_connection *connections;
-    uint32_t connection_count, connection_capacity;
-    struct member_status last; /* As it was when it went down. */
-    uint64_t last_hash;
-    uint64_t served;
+    struct sim_soft_timer due_timer;
+    struct sim_random random_schedule;
 
-    /* A client's. */
-    struct client *client;
-    struct client_host client_host;
-    uint32_t endpoints[SIM_MEMBERS_MAX];
-    uint8_t endpoint_addresses[SIM_MEMBERS_MAX]; /* Where it believes them to live. */
-    uint64_t told_members; /* Whom it is to call since its list was renewed; 0: all those. */
-    bool is_hanging_up;    /* The scenario has it close its connections. */
-    uint32_t endpoint_count;
-    struct sim_call *calls;
-    uint32_t call_count, call_capacity;
-    uint64_t timeout_ns; /* Of its calls. */
-    uint64_t notice_ns;  /* So long it takes to find that a member is gone, and another; 0: for ever. */
-    uint64_t pause_ns;   /* So long at most it does not try to connect, after others were vain. */
-    uint64_t made_ns;
-    uint64_t ping_timeout_ns;
-    struct sim_watcher *watchers; /* By number. */
-    uint32_t watcher_count, watcher_capacity;
-    uint64_t watch_number;
-    struct sim_kept_lease *kept;
-    uint32_t kept_count, kept_capacity;
-    struct sim_locker *lockers;
-    uint32_t locker_count, locker_capacity;
-
-    struct kv *registry; /* The discovery service's store; nobody else has one. */
-
+    /* The network. */
+    uint32_t address;     /* How often it has moved. */
     struct sim_link *out; /* To each member, by number. */
-    struct sim_link *in;  /* A client's: from each member. */
+    struct sim_link *in;  /* From each member; NULL on a member. */
+    struct sim_random random_network;
+    struct sim_random random_corrupt;
+
+    /* The disk; NULL for a role that stores nothing. */
+    struct sim_disk *disk;
+    struct sim_disk_host disk_host;
+    struct sim_random random_disk;
+    struct sim_random random_power;
+    bool is_wiped;      /* Nothing is on its disk since it ran last. */
+    bool is_harmed;     /* Faults beyond a power loss were done to its disk. */
+    bool has_forgotten; /* Its directory was deleted, or put back as it once was. */
+
+    /* The state of the other roles stays zero. Releases up to 0.2 had these fields directly in the
+     * machine, and the installed header still offers them there (sim/compat/v0_2.h). */
+    union {
+        struct sim_member_state as_member;
+#ifdef SIM_RELEASED_FIELD_NAMES
+        struct {
+#include "sim/world/member_state.def"
+        };
+#endif
+    };
+    union {
+        struct sim_client_state as_client;
+#ifdef SIM_RELEASED_FIELD_NAMES
+        struct {
+#include "sim/world/client/client_state.def"
+        };
+#endif
+    };
+    struct kv *registry; /* The discovery service's store. */
+    bool is_client;      /* Deprecated: true for every role but a member. */
 };
+
+static inline bool sim_is_member(const struct sim_machine *machine)
+{
+    return machine->role == SIM_ROLE_MEMBER;
+}
 
 struct sim_timer {
     struct sim_timer *next; /* Free list. */
@@ -394,6 +362,8 @@ static inline void sim_machine_changed(struct sim_machine *machine, enum sim_cha
 void sim_world_halt(struct sim_world *world, enum sim_halt halt, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 struct sim_machine *sim_machine_at(const struct sim_world *world, uint32_t number);
+struct sim_machine *sim_machine_new(struct sim_world *world, enum sim_role role);
+/* Deprecated: use sim_machine_new. */
 struct sim_machine *sim_machine_add(struct sim_world *world, bool is_client);
 void sim_emit(struct sim_world *world, enum sim_event_kind kind, uint32_t machine, const uint64_t *fields);
 void sim_emit_text(struct sim_world *world, enum sim_event_kind kind, uint32_t machine,

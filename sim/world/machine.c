@@ -75,33 +75,37 @@ void sim_machine_drop_work(struct sim_machine *machine)
         sim_frame_free(machine->world, frame);
     }
     machine->outbox_end = &machine->outbox;
-    machine->woken = 0;
-    machine->work_before_tick = 0;
+    machine->as_member.woken = 0;
+    machine->as_member.work_before_tick = 0;
 }
 
 static void tell(struct sim_machine *machine, uint64_t local_ns, uint64_t ticks)
 {
-    machine->ticks_told += ticks;
-    machine->tick_next_local_ns = machine->tick_base_ns + (machine->ticks_told + 1) * machine->tick_ns;
-    member_tick(machine->member, local_ns, ticks);
+    machine->as_member.ticks_told += ticks;
+    machine->as_member.tick_next_local_ns =
+        machine->as_member.tick_base_ns + (machine->as_member.ticks_told + 1) * machine->as_member.tick_ns;
+    member_tick(machine->as_member.member, local_ns, ticks);
 }
 
 /* The ticks the member has not been told of yet. */
 static void tell_ticks(struct sim_machine *machine, uint64_t local_ns)
 {
-    if (machine->early_ticks > 0) {
-        uint64_t ticks = machine->early_ticks;
-        machine->early_ticks = 0;
+    if (machine->as_member.early_ticks > 0) {
+        uint64_t ticks = machine->as_member.early_ticks;
+        machine->as_member.early_ticks = 0;
         tell(machine, local_ns, ticks);
     }
-    if (machine->stalled_until_ns > machine->world->now_ns || machine->work_before_tick > 0) {
+    if (machine->as_member.stalled_until_ns > machine->world->now_ns ||
+        machine->as_member.work_before_tick > 0) {
         return;
     }
     sim_machine_unstall(machine);
-    if (local_ns < machine->tick_next_local_ns) {
+    if (local_ns < machine->as_member.tick_next_local_ns) {
         return;
     }
-    tell(machine, local_ns, (local_ns - machine->tick_base_ns) / machine->tick_ns - machine->ticks_told);
+    tell(machine, local_ns,
+         (local_ns - machine->as_member.tick_base_ns) / machine->as_member.tick_ns -
+             machine->as_member.ticks_told);
 }
 
 static uint64_t member_cost(struct sim_machine *machine, const struct member_work *before,
@@ -123,7 +127,7 @@ static void flush(struct sim_machine *machine)
         sim_network_send(machine->world, frame);
     }
     machine->outbox_end = &machine->outbox;
-    if (!machine->is_client) {
+    if (machine->disk) {
         sim_disk_settle(machine->disk);
     }
     if (machine->doom != SIM_DOOM_NONE) {
@@ -167,22 +171,23 @@ static void step(struct sim_machine *machine, const struct sim_work *work)
 {
     uint64_t local_ns = sim_machine_now(machine);
     count_step(machine);
-    if (machine->is_client) {
+    if (!sim_is_member(machine)) {
         step_client(machine, work, local_ns);
         return;
     }
     const struct sim_target *target = machine->world->target;
-    struct member_work before = *member_get_work(machine->member);
+    struct member_work before = *member_get_work(machine->as_member.member);
     enum host_stage stage = HOST_STAGE_COUNT;
-    if ((machine->slow_stages | machine->busy_stages) != 0) {
+    if ((machine->as_member.slow_stages | machine->as_member.busy_stages) != 0) {
         stage = sim_stage_of(machine, work);
     }
     machine->is_in_step = true;
-    if (stage == HOST_RAFT || ((machine->slow_stages | machine->busy_stages) & 1u << HOST_RAFT) == 0) {
+    if (stage == HOST_RAFT ||
+        ((machine->as_member.slow_stages | machine->as_member.busy_stages) & 1u << HOST_RAFT) == 0) {
         tell_ticks(machine, local_ns);
     }
-    if (machine->work_before_tick > 0) {
-        machine->work_before_tick--;
+    if (machine->as_member.work_before_tick > 0) {
+        machine->as_member.work_before_tick--;
     }
     switch (work->kind) {
     case SIM_WORK_FRAME:
@@ -198,12 +203,12 @@ static void step(struct sim_machine *machine, const struct sim_work *work)
         target->disk_done(machine, work->token, (enum disk_status)work->value);
         break;
     case SIM_WORK_STAGE:
-        machine->woken &= ~(1u << work->value);
+        machine->as_member.woken &= ~(1u << work->value);
         target->stage(machine, local_ns, (enum host_stage)work->value);
         break;
     }
     machine->is_in_step = false;
-    uint64_t cost_ns = member_cost(machine, &before, member_get_work(machine->member));
+    uint64_t cost_ns = member_cost(machine, &before, member_get_work(machine->as_member.member));
     machine->busy_until_ns = machine->world->now_ns + cost_ns;
     sim_stage_charge(machine, stage, cost_ns);
     flush(machine);
@@ -293,7 +298,8 @@ void sim_machine_input(struct sim_machine *machine, const struct sim_work *work)
 
 void sim_machine_timer(struct sim_machine *machine, enum sim_item_kind kind)
 {
-    struct sim_soft_timer *timer = kind == SIM_ITEM_TICK ? &machine->tick_timer : &machine->due_timer;
+    struct sim_soft_timer *timer =
+        kind == SIM_ITEM_TICK ? &machine->as_member.tick_timer : &machine->due_timer;
     uint64_t now_ns = machine->world->now_ns;
     if (timer->event_ns != now_ns) {
         return; /* An older event, overtaken by an earlier one. */

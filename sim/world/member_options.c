@@ -57,7 +57,7 @@ uint64_t sim_default_wait_ns(const struct sim_world *world)
     uint64_t bootstrap_ns = ELECTIONS_AFTER_BOOTSTRAP * election_ns;
     for (uint32_t number = 1; number <= world->member_count; number++) {
         const struct sim_machine *machine = world->machines[number];
-        bootstrap_ns += machine->is_alive && machine->is_booting ? PEER_PROBE_NS : 0;
+        bootstrap_ns += machine->is_alive && machine->as_member.is_booting ? PEER_PROBE_NS : 0;
     }
     return bootstrap_ns > WAIT_ELECTIONS * election_ns ? bootstrap_ns : WAIT_ELECTIONS * election_ns;
 }

@@ -332,7 +332,7 @@ void sim_network_send(struct sim_world *world, struct sim_frame *frame)
     if (frame->message) {
         world->cost.bytes += wire_encoded_size(frame->message);
         emit_send(world, frame);
-        if (!sender->is_client && !is_opaque(world, frame->message)) {
+        if (sim_is_member(sender) && !is_opaque(world, frame->message)) {
             check_send(world->check, world->now_ns, frame->from, frame->to, frame->message);
         }
     }
@@ -365,13 +365,13 @@ static bool is_broken(const struct sim_world *world, const struct sim_frame *fra
     if (frame->connection == 0) {
         return false;
     }
-    bool is_from_client = world->machines[frame->from]->is_client;
+    bool is_from_client = !sim_is_member(world->machines[frame->from]);
     uint32_t client = is_from_client ? frame->from : frame->to;
     uint32_t member = is_from_client ? frame->to : frame->from;
     const struct sim_link *link = sim_link_of(world, client, member);
     if (link->stream != frame->connection) {
         /* It has opened another since, and its last word on this one may be lost. */
-        return link->stream != 0 && world->machines[frame->to]->is_client;
+        return link->stream != 0 && !sim_is_member(world->machines[frame->to]);
     }
     return link->stream_cuts != stream_cuts(world, client, member);
 }

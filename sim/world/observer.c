@@ -37,7 +37,7 @@ static enum sim_station station_of(const struct sim_machine *machine, enum raft_
     case RAFT_FOLLOWER:
         break;
     }
-    return machine->is_learner ? SIM_LEARNER : SIM_FOLLOWER;
+    return machine->as_member.is_learner ? SIM_LEARNER : SIM_FOLLOWER;
 }
 
 static void on_role(void *context, enum raft_role role, raft_term term, raft_id leader)
@@ -49,10 +49,10 @@ static void on_role(void *context, enum raft_role role, raft_term term, raft_id 
     struct sim_world *world = machine->world;
     world->has_changed = true;
     sim_emit(world, SIM_EVENT_ROLE, machine->number, (uint64_t[]){role, term, leader});
-    machine->station = station_of(machine, role);
+    machine->as_member.station = station_of(machine, role);
     check_role(world->check, world->now_ns, machine->number, role, term, leader);
     if (role == RAFT_LEADER) {
-        sim_host_led(world, machine->cluster_id);
+        sim_host_led(world, machine->as_member.cluster_id);
     }
     sim_machine_notice(machine, SIM_VERB_ROLE, sim_point_role(role), term, 0);
 }
@@ -77,8 +77,8 @@ static void on_append(void *context, const struct raft_entry *entry)
     }
     struct sim_world *world = machine->world;
     world->cost.entries++;
-    machine->appended++;
-    machine->appended_bytes += entry->size;
+    machine->as_member.appended++;
+    machine->as_member.appended_bytes += entry->size;
     world->recorder.entry = entry;
     sim_emit(world, SIM_EVENT_APPEND, machine->number, (uint64_t[]){entry->index, entry->term, entry->size});
     check_append(world->check, world->now_ns, machine->number, entry);
@@ -132,9 +132,9 @@ static void on_configuration(void *context, const struct raft_conf_state *config
         sim_emit(world, SIM_EVENT_CONFIGURATION, machine->number,
                  (uint64_t[]){configuration->voters.count, configuration->learners.count});
     }
-    machine->is_learner = raft_id_set_has(&configuration->learners, machine->member_id);
-    if (machine->station == SIM_FOLLOWER || machine->station == SIM_LEARNER) {
-        machine->station = machine->is_learner ? SIM_LEARNER : SIM_FOLLOWER;
+    machine->as_member.is_learner = raft_id_set_has(&configuration->learners, machine->as_member.member_id);
+    if (machine->as_member.station == SIM_FOLLOWER || machine->as_member.station == SIM_LEARNER) {
+        machine->as_member.station = machine->as_member.is_learner ? SIM_LEARNER : SIM_FOLLOWER;
     }
     check_configuration(world->check, world->now_ns, machine->number, configuration);
 }
@@ -155,14 +155,14 @@ static void on_identity(void *context, uint64_t cluster_id, raft_id member_id)
         return;
     }
     struct sim_world *world = machine->world;
-    machine->has_forgotten &= member_id == machine->member_id;
-    machine->cluster_id = cluster_id;
-    machine->member_id = member_id;
-    machine->is_booting = false;
+    machine->has_forgotten &= member_id == machine->as_member.member_id;
+    machine->as_member.cluster_id = cluster_id;
+    machine->as_member.member_id = member_id;
+    machine->as_member.is_booting = false;
     sim_learn_id(world, member_id, machine->number);
     sim_emit(world, SIM_EVENT_IDENTITY, machine->number, (uint64_t[]){cluster_id, member_id});
     check_identity(world->check, world->now_ns, machine->number, cluster_id, member_id);
-    if (machine->restore) {
+    if (machine->as_member.restore) {
         check_restoring(world->check, machine->number);
     }
 }
@@ -171,21 +171,21 @@ static void on_identity(void *context, uint64_t cluster_id, raft_id member_id)
 static void tell_survivors(struct sim_machine *machine, const struct raft_status_report *status)
 {
     struct sim_world *world = machine->world;
-    for (uint32_t i = 0; i < machine->survivor_count; i++) {
-        const struct disk_tag *tag = &machine->survivors[i];
+    for (uint32_t i = 0; i < machine->as_member.survivor_count; i++) {
+        const struct disk_tag *tag = &machine->as_member.survivors[i];
         raft_term term = 0;
         bool is_found = true;
         if (tag->record == DISK_HARD_STATE) {
             is_found = tag->term == status->hard_state.term && tag->vote == status->hard_state.vote;
         } else if (tag->record == DISK_ENTRY) {
-            is_found =
-                member_term_at(machine->member, tag->last_index, &term) == RAFT_OK && term == tag->term;
+            is_found = member_term_at(machine->as_member.member, tag->last_index, &term) == RAFT_OK &&
+                       term == tag->term;
         }
         if (is_found) {
             check_durable(world->check, world->now_ns, machine->number, tag);
         }
     }
-    machine->survivor_count = 0;
+    machine->as_member.survivor_count = 0;
 }
 
 static void on_started(void *context, const struct raft_status_report *status)
@@ -367,7 +367,7 @@ static void on_snapshot(void *context, raft_index index, raft_term term, uint64_
 
 void sim_observer_init(struct sim_machine *machine)
 {
-    machine->observer = (struct host_observer){
+    machine->as_member.observer = (struct host_observer){
         .context = machine,
         .raft = {.context = machine,
                  .role = on_role,

@@ -9,7 +9,7 @@
 /* The kinds of what was appended since the file's last sync wait for it here. */
 static uint64_t *pending_of(struct sim_machine *machine, disk_file file)
 {
-    return &machine->unsynced[file % SIM_UNSYNCED_FILES];
+    return &machine->as_member.unsynced[file % SIM_UNSYNCED_FILES];
 }
 
 static uint64_t kinds_of(const char *name, const struct disk_tag *tags, uint32_t tag_count)
@@ -46,7 +46,7 @@ static bool pass(struct sim_machine *machine, enum sim_point_when when, enum sim
 static void expect_done(struct sim_machine *machine, uint64_t token, enum sim_point_verb verb, uint64_t kinds)
 {
     if (machine->world->reach) {
-        struct sim_asked *asked = &machine->asked[machine->asked_next++ % SIM_ASKED_MAX];
+        struct sim_asked *asked = &machine->as_member.asked[machine->as_member.asked_next++ % SIM_ASKED_MAX];
         *asked = (struct sim_asked){.token = token, .verb = verb, .kinds = kinds, .is_open = true};
     }
 }
@@ -54,7 +54,7 @@ static void expect_done(struct sim_machine *machine, uint64_t token, enum sim_po
 void sim_platter_done(struct sim_machine *machine, uint64_t token)
 {
     for (uint32_t i = 0; machine->world->reach && i < SIM_ASKED_MAX; i++) {
-        struct sim_asked *asked = &machine->asked[i];
+        struct sim_asked *asked = &machine->as_member.asked[i];
         if (asked->is_open && asked->token == token) {
             asked->is_open = false;
             (void)pass(machine, SIM_POINT_AFTER, asked->verb, asked->kinds, NULL);
@@ -190,7 +190,7 @@ static void platter_sync_directory(void *context, uint64_t token, const char *di
 
 void sim_platter_init(struct sim_machine *machine)
 {
-    machine->platter = (struct disk){
+    machine->as_member.platter = (struct disk){
         .context = machine,
         .list = platter_list,
         .open = platter_open,
@@ -206,6 +206,6 @@ void sim_platter_init(struct sim_machine *machine)
         .remove = platter_remove,
         .sync_directory = platter_sync_directory,
     };
-    memset(machine->unsynced, 0, sizeof machine->unsynced);
-    memset(machine->asked, 0, sizeof machine->asked);
+    memset(machine->as_member.unsynced, 0, sizeof machine->as_member.unsynced);
+    memset(machine->as_member.asked, 0, sizeof machine->as_member.asked);
 }

@@ -13,9 +13,9 @@ static void reset_connections(struct sim_machine *machine)
             sim_network_reset(world, machine->number, other, 0);
         }
     }
-    for (uint32_t i = 0; i < machine->connection_count; i++) {
-        sim_network_reset(world, machine->number, machine->connections[i].client,
-                          machine->connections[i].number);
+    for (uint32_t i = 0; i < machine->as_member.connection_count; i++) {
+        sim_network_reset(world, machine->number, machine->as_member.connections[i].client,
+                          machine->as_member.connections[i].number);
     }
 }
 
@@ -37,8 +37,9 @@ void sim_machine_end(struct sim_machine *machine, enum sim_doom killed_by, bool 
     static const char *const exits[] = {[SIM_DOOM_CRASH] = "crashed", [SIM_DOOM_POWER_OFF] = "powered off"};
     struct sim_world *world = machine->world;
     assert(machine->is_alive);
-    world->target->status(machine, &machine->last);
-    machine->last_hash = machine->last.revision > 0 ? world->target->hash(machine, false) : 0;
+    world->target->status(machine, &machine->as_member.last);
+    machine->as_member.last_hash =
+        machine->as_member.last.revision > 0 ? world->target->hash(machine, false) : 0;
     machine->is_alive = false;
     machine->is_paused = false;
     machine->is_stopping = false;
@@ -56,9 +57,9 @@ void sim_machine_end(struct sim_machine *machine, enum sim_doom killed_by, bool 
     if (!is_silent && !sim_world_can(world, SIM_CAN_PROCESSES)) { /* A process's kernel sends resets. */
         reset_connections(machine);
     }
-    machine->connection_count = 0;
-    machine->peer_count = 0;
-    machine->tick_timer = (struct sim_soft_timer){UINT64_MAX, UINT64_MAX};
+    machine->as_member.connection_count = 0;
+    machine->as_member.peer_count = 0;
+    machine->as_member.tick_timer = (struct sim_soft_timer){UINT64_MAX, UINT64_MAX};
     machine->due_timer = (struct sim_soft_timer){UINT64_MAX, UINT64_MAX};
     machine->cpu_event_ns = UINT64_MAX;
     world->has_changed = true;

@@ -21,8 +21,7 @@ static struct sim_machine *registry_of(struct sim_world *world)
         return world->machines[world->registry];
     }
     sim_announce(world);
-    struct sim_machine *machine = sim_machine_add(world, true);
-    snprintf(machine->name, sizeof machine->name, "discovery");
+    struct sim_machine *machine = sim_machine_new(world, SIM_ROLE_DISCOVERY);
     world->registry = machine->number;
     if (!machine->heap) {
         machine->heap = sim_heap_new();

@@ -43,9 +43,9 @@ static void heal_disk(struct sim_world *world, uint32_t number)
 
 static void heal_timer(struct sim_machine *machine)
 {
-    if (machine->is_alive && machine->stalled_until_ns > machine->world->now_ns) {
-        machine->stalled_until_ns = machine->world->now_ns;
-        sim_timer_set(machine, &machine->tick_timer, SIM_ITEM_TICK, machine->world->now_ns);
+    if (machine->is_alive && machine->as_member.stalled_until_ns > machine->world->now_ns) {
+        machine->as_member.stalled_until_ns = machine->world->now_ns;
+        sim_timer_set(machine, &machine->as_member.tick_timer, SIM_ITEM_TICK, machine->world->now_ns);
     }
 }
 
@@ -69,9 +69,9 @@ void sim_world_heal_all(struct sim_world *world)
         if (!machine) {
             continue;
         }
-        if (machine->is_client) {
-            if (!machine->is_alive) {
-                (void)sim_registry_restart(world); /* Of what has no disk, only it ever goes down. */
+        if (!sim_is_member(machine)) {
+            if (machine->role == SIM_ROLE_DISCOVERY && !machine->is_alive) {
+                (void)sim_registry_restart(world);
             } else if (machine->is_paused) {
                 (void)sim_client_resume(world, number);
             }
@@ -126,7 +126,7 @@ static uint32_t count_live(const struct sim_world *world, const struct cluster_v
 {
     uint32_t count = 0;
     for (uint32_t i = 0; i < view->live; i++) {
-        count += raft_id_set_has(ids, world->machines[view->members[i]]->member_id);
+        count += raft_id_set_has(ids, world->machines[view->members[i]]->as_member.member_id);
     }
     return count;
 }
@@ -158,7 +158,8 @@ static bool must_elect(const struct sim_world *world, const struct cluster_view 
     const struct raft_conf_state *newest = configuration_of(world, view->newest);
     for (uint32_t i = 0; i < view->live; i++) {
         const struct raft_conf_state *own = configuration_of(world, view->members[i]);
-        bool stands = raft_id_set_has(&newest->voters, world->machines[view->members[i]]->member_id);
+        bool stands =
+            raft_id_set_has(&newest->voters, world->machines[view->members[i]]->as_member.member_id);
         if (stands && own && own->voters.count > 0 && !is_quorum_live(world, view, own)) {
             return false;
         }
@@ -188,7 +189,7 @@ static void view_measure(struct sim_world *world, struct cluster_view *view)
         struct sim_machine *machine = world->machines[view->members[i]];
         struct member_status status;
         world->target->status(machine, &status);
-        if (!raft_conf_has(newest, machine->member_id)) {
+        if (!raft_conf_has(newest, machine->as_member.member_id)) {
             if (sim_world_can(world, SIM_CAN_REMOVAL_NOTICE)) {
                 view->stranger = machine->number;
             }
@@ -203,7 +204,8 @@ static void view_measure(struct sim_world *world, struct cluster_view *view)
         view->applied_sum += status.applied;
         /* A core that does not tell who leads names itself: whether writes are answered will show. */
         bool leads = status.raft.role == RAFT_LEADER;
-        view->has_leader |= leads || (!sim_world_can(world, SIM_CAN_ROLE) && status.raft.leader == machine->member_id);
+        view->has_leader |= leads || (!sim_world_can(world, SIM_CAN_ROLE) &&
+                                      status.raft.leader == machine->as_member.member_id);
         view->belonging++;
     }
 }
@@ -212,7 +214,8 @@ static void view_measure(struct sim_world *world, struct cluster_view *view)
 static bool is_left_behind(const struct sim_world *world, const struct sim_machine *machine)
 {
     enum sim_removal removal = world->target->removal ? world->target->removal(machine) : SIM_NOT_REMOVED;
-    return removal == SIM_REMOVED || (removal == SIM_MAYBE_REMOVED && machine->station != SIM_LEADER);
+    return removal == SIM_REMOVED ||
+           (removal == SIM_MAYBE_REMOVED && machine->as_member.station != SIM_LEADER);
 }
 
 /* The clusters that live, by the order of their first member. */
@@ -221,18 +224,18 @@ static uint32_t views_of(struct sim_world *world, struct cluster_view *views, ui
     uint32_t count = 0;
     for (uint32_t number = 1; number <= world->member_count; number++) {
         struct sim_machine *machine = world->machines[number];
-        if (!machine->is_alive || machine->is_booting || is_left_behind(world, machine)) {
+        if (!machine->is_alive || machine->as_member.is_booting || is_left_behind(world, machine)) {
             continue;
         }
         uint32_t slot = 0;
-        while (slot < count && views[slot].cluster_id != machine->cluster_id) {
+        while (slot < count && views[slot].cluster_id != machine->as_member.cluster_id) {
             slot++;
         }
         if (slot == count) {
             if (count == max) {
                 continue;
             }
-            views[count++] = (struct cluster_view){.cluster_id = machine->cluster_id};
+            views[count++] = (struct cluster_view){.cluster_id = machine->as_member.cluster_id};
         }
         view_add(world, &views[slot], number);
     }
@@ -430,7 +433,7 @@ static bool is_anyone_booting(const struct sim_world *world)
 {
     for (uint32_t number = 1; number <= world->member_count; number++) {
         const struct sim_machine *machine = world->machines[number];
-        if (machine->is_alive && machine->is_booting) {
+        if (machine->is_alive && machine->as_member.is_booting) {
             return true;
         }
     }

@@ -78,12 +78,12 @@ static void look_later(struct sim_machine *machine, const struct sim_stage *stag
 void sim_stage_set(struct sim_machine *machine, enum host_stage stage, uint32_t thousandths)
 {
     assert(stage < HOST_STAGE_COUNT);
-    machine->stages[stage].slow_thousandths = thousandths;
-    machine->slow_stages &= ~(1u << stage);
+    machine->as_member.stages[stage].slow_thousandths = thousandths;
+    machine->as_member.slow_stages &= ~(1u << stage);
     if (thousandths != 0 && thousandths != SIM_USUAL_PACE) {
-        machine->slow_stages |= 1u << stage;
+        machine->as_member.slow_stages |= 1u << stage;
     }
-    struct sim_stage *paced = &machine->stages[stage];
+    struct sim_stage *paced = &machine->as_member.stages[stage];
     if (paced->count > 0 || paced->until_ns > machine->world->now_ns) {
         paced->until_ns = machine->world->now_ns + extra_ns(paced, turn_ns(machine));
         look_later(machine, paced);
@@ -92,14 +92,14 @@ void sim_stage_set(struct sim_machine *machine, enum host_stage stage, uint32_t 
 
 bool sim_stage_holds(struct sim_machine *machine, const struct sim_work *work)
 {
-    if (machine->busy_stages == 0 && machine->slow_stages == 0) {
+    if (machine->as_member.busy_stages == 0 && machine->as_member.slow_stages == 0) {
         return false;
     }
     enum host_stage number = sim_stage_of(machine, work);
     if (number == HOST_STAGE_COUNT || work->is_released) {
         return false;
     }
-    struct sim_stage *stage = &machine->stages[number];
+    struct sim_stage *stage = &machine->as_member.stages[number];
     uint64_t now_ns = machine->world->now_ns;
     bool is_idle = stage->count == 0 && !stage->is_released && stage->until_ns <= now_ns;
     if (is_idle) {
@@ -110,7 +110,7 @@ bool sim_stage_holds(struct sim_machine *machine, const struct sim_work *work)
         stage->until_ns = now_ns + delay_ns;
     }
     push(stage, work);
-    machine->busy_stages |= 1u << number;
+    machine->as_member.busy_stages |= 1u << number;
     if (stage->count == 1 && !stage->is_released) {
         look_later(machine, stage);
     }
@@ -122,27 +122,27 @@ void sim_stage_charge(struct sim_machine *machine, enum host_stage number, uint6
     if (number == HOST_STAGE_COUNT) {
         return;
     }
-    struct sim_stage *stage = &machine->stages[number];
+    struct sim_stage *stage = &machine->as_member.stages[number];
     stage->is_released = false;
     stage->until_ns = machine->world->now_ns + extra_ns(stage, cost_ns);
     if (stage->count > 0) {
         look_later(machine, stage);
     } else if (stage->until_ns <= machine->world->now_ns) {
-        machine->busy_stages &= ~(1u << number);
+        machine->as_member.busy_stages &= ~(1u << number);
     }
 }
 
 void sim_stages_look(struct sim_machine *machine)
 {
     for (uint32_t number = 0; number < HOST_STAGE_COUNT; number++) {
-        struct sim_stage *stage = &machine->stages[number];
+        struct sim_stage *stage = &machine->as_member.stages[number];
         if (stage->count > 0 && !stage->is_released && stage->until_ns <= machine->world->now_ns) {
             struct sim_work work = pop(stage);
             work.is_released = true;
             stage->is_released = true;
             sim_machine_later(machine, &work);
         } else if (stage->count == 0 && !stage->is_released && stage->until_ns <= machine->world->now_ns) {
-            machine->busy_stages &= ~(1u << number);
+            machine->as_member.busy_stages &= ~(1u << number);
         }
     }
 }
@@ -150,7 +150,7 @@ void sim_stages_look(struct sim_machine *machine)
 void sim_stages_drop(struct sim_machine *machine)
 {
     for (uint32_t number = 0; number < HOST_STAGE_COUNT; number++) {
-        struct sim_stage *stage = &machine->stages[number];
+        struct sim_stage *stage = &machine->as_member.stages[number];
         while (stage->count > 0) {
             struct sim_work work = pop(stage);
             if (work.frame) {
@@ -160,15 +160,15 @@ void sim_stages_drop(struct sim_machine *machine)
         stage->is_released = false;
         stage->until_ns = 0;
     }
-    machine->busy_stages = 0;
+    machine->as_member.busy_stages = 0;
 }
 
 void sim_stages_release(struct sim_machine *machine)
 {
     for (uint32_t number = 0; number < HOST_STAGE_COUNT; number++) {
-        free(machine->stages[number].work);
-        machine->stages[number] = (struct sim_stage){0};
+        free(machine->as_member.stages[number].work);
+        machine->as_member.stages[number] = (struct sim_stage){0};
     }
-    machine->slow_stages = 0;
-    machine->busy_stages = 0;
+    machine->as_member.slow_stages = 0;
+    machine->as_member.busy_stages = 0;
 }

@@ -20,7 +20,7 @@ const char *sim_refuse(struct sim_world *world, const char *format, ...)
 struct sim_machine *sim_live_member(struct sim_world *world, uint32_t number, const char **why)
 {
     struct sim_machine *machine = sim_machine_at(world, number);
-    if (machine->is_client || !machine->is_alive) {
+    if (!sim_is_member(machine) || !machine->is_alive) {
         *why = sim_refuse(world, "%s is down (%s)", machine->name,
                           machine->exit[0] ? machine->exit : "never started");
         return NULL;
@@ -45,12 +45,12 @@ sim_machine_number sim_member_new(struct sim_world *world)
         return 0;
     }
     world->has_changed = true;
-    return sim_machine_add(world, false)->number;
+    return sim_machine_new(world, SIM_ROLE_MEMBER)->number;
 }
 
 void sim_member_assign(struct sim_world *world, sim_machine_number member, uint64_t member_id)
 {
-    sim_machine_at(world, member)->member_id = member_id;
+    sim_machine_at(world, member)->as_member.member_id = member_id;
 }
 
 uint64_t sim_voters(struct sim_world *world)
@@ -74,7 +74,7 @@ uint64_t sim_voters(struct sim_world *world)
     for (uint32_t number = 1; number <= world->member_count; number++) {
         bool is_voter = newest ? false : number <= world->options.cluster.members;
         for (uint32_t i = 0; newest && i < newest->voters.count; i++) {
-            is_voter |= newest->voters.ids[i] == world->machines[number]->member_id;
+            is_voter |= newest->voters.ids[i] == world->machines[number]->as_member.member_id;
         }
         voters |= is_voter ? UINT64_C(1) << (number - 1) : 0;
     }
@@ -99,15 +99,15 @@ void sim_member_url(const struct sim_world *world, sim_machine_number member, ch
 /* The first tick has a random phase, so that members do not tick together. */
 static void ticks_begin(struct sim_machine *machine, uint64_t local_ns)
 {
-    machine->tick_ns = machine->options.tick_ns;
-    uint64_t phase_ns = sim_random_below(&machine->random_schedule, machine->tick_ns) + 1;
+    machine->as_member.tick_ns = machine->options.tick_ns;
+    uint64_t phase_ns = sim_random_below(&machine->random_schedule, machine->as_member.tick_ns) + 1;
     uint64_t first_ns = local_ns + phase_ns;
     /* Tick 1 at `first_ns`; tick 0 may have been before the clock's 0, and wraps. */
-    machine->tick_base_ns = first_ns - machine->tick_ns;
-    machine->ticks_told = 0;
-    machine->early_ticks = 0;
-    machine->tick_due = 0;
-    machine->tick_next_local_ns = first_ns;
+    machine->as_member.tick_base_ns = first_ns - machine->as_member.tick_ns;
+    machine->as_member.ticks_told = 0;
+    machine->as_member.early_ticks = 0;
+    machine->as_member.tick_due = 0;
+    machine->as_member.tick_next_local_ns = first_ns;
 }
 
 static void begin(struct sim_machine *machine)
@@ -122,14 +122,15 @@ static void begin(struct sim_machine *machine)
     machine->is_stopping = false;
     machine->is_leaving = false;
     machine->has_started = true;
-    machine->heals = true;
-    machine->is_booting = true;
+    machine->as_member.heals = true;
+    machine->as_member.is_booting = true;
     machine->is_wiped = false;
     machine->exit[0] = '\0';
     machine->end = MEMBER_END_OTHER;
     machine->busy_until_ns = world->now_ns;
-    machine->stalled_until_ns = 0;
-    sim_random_init(&machine->random_raft, world->seed, machine->number, machine->life, SIM_FOR_RAFT);
+    machine->as_member.stalled_until_ns = 0;
+    sim_random_init(&machine->as_member.random_raft, world->seed, machine->number, machine->life,
+                    SIM_FOR_RAFT);
     sim_random_init(&machine->random_network, world->seed, machine->number, machine->life, SIM_FOR_NETWORK);
     uint64_t local_ns = sim_machine_now(machine);
     ticks_begin(machine, local_ns);
@@ -144,7 +145,7 @@ static void begin(struct sim_machine *machine)
     machine->is_in_step = true;
     world->target->start(machine);
     machine->is_in_step = false;
-    machine->survivor_count = 0;
+    machine->as_member.survivor_count = 0;
     world->has_changed = true;
     sim_machine_begin(machine);
 }
@@ -165,7 +166,7 @@ const char *sim_member_start(struct sim_world *world, sim_machine_number member,
         return sim_refuse(world, "%s is running already", machine->name);
     }
     if (boot) {
-        machine->boot = *boot;
+        machine->as_member.boot = *boot;
     }
     world->cost.operator_actions++;
     begin(machine);

@@ -26,16 +26,16 @@ void sim_member_view(struct sim_world *world, sim_machine_number member, bool wi
                      struct sim_member_view *out)
 {
     struct sim_machine *machine = sim_machine_at(world, member);
-    struct member_status status = machine->last;
+    struct member_status status = machine->as_member.last;
     if (machine->is_alive) {
         world->target->status(machine, &status);
     }
     /* A wiped member has no cluster until it has bootstrapped, but operators still use its old id. */
-    bool has_no_cluster = machine->is_alive && machine->is_booting && machine->has_forgotten;
+    bool has_no_cluster = machine->is_alive && machine->as_member.is_booting && machine->has_forgotten;
     *out = (struct sim_member_view){
         .number = member,
-        .member_id = machine->member_id,
-        .cluster_id = has_no_cluster ? 0 : machine->cluster_id,
+        .member_id = machine->as_member.member_id,
+        .cluster_id = has_no_cluster ? 0 : machine->as_member.cluster_id,
         .name = machine->name,
         .role = role_text(machine, &status),
         .exit = machine->exit,
@@ -55,14 +55,15 @@ void sim_member_view(struct sim_world *world, sim_machine_number member, bool wi
         .database_bytes = status.database_bytes,
         .disk_used_bytes = sim_disk_used_bytes(machine->disk),
         .memory_bytes = sim_heap_used_bytes(machine->heap),
-        .requests_served = machine->served,
-        .connections = machine->connection_count,
+        .requests_served = machine->as_member.served,
+        .connections = machine->as_member.connection_count,
         .local_ns = sim_machine_now(machine),
         .wall_ns = sim_clock_wall(&machine->clock, world->now_ns),
     };
     if (with_hash) {
         out->state_hash = machine->is_alive ? world->target->hash(machine, true) : 0;
-        out->store_hash = machine->is_alive ? world->target->hash(machine, false) : machine->last_hash;
+        out->store_hash =
+            machine->is_alive ? world->target->hash(machine, false) : machine->as_member.last_hash;
     }
 }
 
@@ -85,8 +86,8 @@ bool sim_member_is_current(const struct sim_world *world, sim_machine_number mem
     if (world->target->removal && world->target->removal(machine) == SIM_REMOVED) {
         return false;
     }
-    for (uint32_t i = 0; i + 1 < world->led_count && !machine->is_booting; i++) {
-        if (world->led[i] == machine->cluster_id) {
+    for (uint32_t i = 0; i + 1 < world->led_count && !machine->as_member.is_booting; i++) {
+        if (world->led[i] == machine->as_member.cluster_id) {
             return false;
         }
     }

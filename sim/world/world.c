@@ -39,7 +39,7 @@ void sim_announce(struct sim_world *world)
 
 enum sim_station sim_station_of(const struct sim_machine *machine)
 {
-    return machine->is_client ? SIM_CLIENT : machine->is_alive ? machine->station : SIM_DOWN;
+    return !sim_is_member(machine) ? SIM_CLIENT : machine->is_alive ? machine->as_member.station : SIM_DOWN;
 }
 
 void sim_cover(struct sim_machine *machine, enum sim_fault fault)
@@ -145,9 +145,10 @@ static void disk_durable(void *context, const struct disk_tag *tag)
 static void disk_survived(void *context, const struct disk_tag *tag)
 {
     struct sim_machine *machine = context;
-    machine->survivors = sim_grow(machine->survivors, &machine->survivor_capacity,
-                                  machine->survivor_count + 1, sizeof *machine->survivors);
-    machine->survivors[machine->survivor_count++] = *tag;
+    machine->as_member.survivors =
+        sim_grow(machine->as_member.survivors, &machine->as_member.survivor_capacity,
+                 machine->as_member.survivor_count + 1, sizeof *machine->as_member.survivors);
+    machine->as_member.survivors[machine->as_member.survivor_count++] = *tag;
 }
 
 static void disk_lost(void *context, disk_file file, uint64_t offset, uint64_t size_bytes)
@@ -201,10 +202,10 @@ static void clock_make(struct sim_machine *machine)
 }
 
 /* Memory of an earlier machine of the same kind, or new. */
-static struct sim_machine *machine_take(struct sim_world *world, bool is_client)
+static struct sim_machine *machine_take(struct sim_world *world, enum sim_role role)
 {
     struct sim_machine **at = &world->spare;
-    while (*at && (*at)->is_client != is_client) {
+    while (*at && (*at)->role != role) {
         at = &(*at)->next;
     }
     struct sim_machine *machine = *at;
@@ -216,20 +217,20 @@ static struct sim_machine *machine_take(struct sim_world *world, bool is_client)
     *machine = (struct sim_machine){
         .disk = kept.disk,
         .heap = kept.heap,
-        .survivors = kept.survivors,
-        .survivor_capacity = kept.survivor_capacity,
+        .as_member.survivors = kept.as_member.survivors,
+        .as_member.survivor_capacity = kept.as_member.survivor_capacity,
         .work = kept.work,
         .work_capacity = kept.work_capacity,
-        .connections = kept.connections,
-        .connection_capacity = kept.connection_capacity,
-        .calls = kept.calls,
-        .call_capacity = kept.call_capacity,
-        .watchers = kept.watchers,
-        .watcher_capacity = kept.watcher_capacity,
-        .kept = kept.kept,
-        .kept_capacity = kept.kept_capacity,
-        .lockers = kept.lockers,
-        .locker_capacity = kept.locker_capacity,
+        .as_member.connections = kept.as_member.connections,
+        .as_member.connection_capacity = kept.as_member.connection_capacity,
+        .as_client.calls = kept.as_client.calls,
+        .as_client.call_capacity = kept.as_client.call_capacity,
+        .as_client.watchers = kept.as_client.watchers,
+        .as_client.watcher_capacity = kept.as_client.watcher_capacity,
+        .as_client.kept = kept.as_client.kept,
+        .as_client.kept_capacity = kept.as_client.kept_capacity,
+        .as_client.lockers = kept.as_client.lockers,
+        .as_client.locker_capacity = kept.as_client.locker_capacity,
         .out = kept.out,
         .in = kept.in,
     };
@@ -241,7 +242,7 @@ static void links_make(struct sim_machine *machine)
     size_t size = (SIM_MEMBERS_MAX + 1) * sizeof *machine->out;
     if (!machine->out) {
         machine->out = sim_allocate(size);
-        machine->in = machine->is_client ? sim_allocate(size) : NULL;
+        machine->in = sim_is_member(machine) ? NULL : sim_allocate(size);
     } else {
         memset(machine->out, 0, size);
         if (machine->in) {
@@ -254,38 +255,10 @@ static void links_make(struct sim_machine *machine)
 static_assert((int)SIM_MEMBERS_MAX == (int)RAFT_MEMBERS_MAX,
               "members of a world are those of a configuration");
 
-struct sim_machine *sim_machine_add(struct sim_world *world, bool is_client)
+static void member_make(struct sim_machine *machine)
 {
-    uint32_t number = is_client ? world->machine_count + 1 : ++world->member_count;
-    assert(is_client ? number < SIM_MACHINES_MAX : number <= SIM_MEMBERS_MAX);
-    if (number >= world->machine_capacity) {
-        world->machine_capacity *= 2;
-        world->machines = sim_resize(world->machines, world->machine_capacity * sizeof *world->machines);
-    }
-    struct sim_machine *machine = machine_take(world, is_client);
-    world->machines[number] = machine;
-    world->machine_count = number > world->machine_count ? number : world->machine_count;
-    machine->world = world;
-    machine->number = number;
-    machine->is_client = is_client;
-    machine->is_powered = true;
-    machine->is_alive = is_client;
-    machine->outbox_end = &machine->outbox;
-    machine->cpu_event_ns = UINT64_MAX;
-    machine->tick_timer = (struct sim_soft_timer){UINT64_MAX, UINT64_MAX};
-    machine->due_timer = (struct sim_soft_timer){UINT64_MAX, UINT64_MAX};
-    links_make(machine);
-    clock_make(machine);
-    sim_random_init(&machine->random_raft, world->seed, machine->number, 1, SIM_FOR_RAFT);
-    sim_random_init(&machine->random_network, world->seed, machine->number, 1, SIM_FOR_NETWORK);
-    sim_random_init(&machine->random_corrupt, world->seed, machine->number, 0, SIM_FOR_CORRUPT);
-    sim_random_init(&machine->random_schedule, world->seed, machine->number, 0, SIM_FOR_SCHEDULE);
-    if (is_client) {
-        snprintf(machine->name, sizeof machine->name, "c%u", sim_client_number(machine->number));
-        return machine;
-    }
     snprintf(machine->name, sizeof machine->name, "m%u", machine->number);
-    machine->options = *options_of(world, machine->number);
+    machine->options = *options_of(machine->world, machine->number);
     machine->slow_thousandths = SIM_USUAL_PACE;
     disk_make(machine);
     if (!machine->heap) {
@@ -294,7 +267,53 @@ struct sim_machine *sim_machine_add(struct sim_world *world, bool is_client)
     sim_host_init(machine);
     sim_observer_init(machine);
     sim_platter_init(machine);
+}
+
+struct sim_machine *sim_machine_new(struct sim_world *world, enum sim_role role)
+{
+    bool is_member = role == SIM_ROLE_MEMBER;
+    uint32_t number = is_member ? ++world->member_count : world->machine_count + 1;
+    assert(is_member ? number <= SIM_MEMBERS_MAX : number < SIM_MACHINES_MAX);
+    if (number >= world->machine_capacity) {
+        world->machine_capacity *= 2;
+        world->machines = sim_resize(world->machines, world->machine_capacity * sizeof *world->machines);
+    }
+    struct sim_machine *machine = machine_take(world, role);
+    world->machines[number] = machine;
+    world->machine_count = number > world->machine_count ? number : world->machine_count;
+    machine->world = world;
+    machine->number = number;
+    machine->role = role;
+    machine->is_client = !is_member;
+    machine->is_powered = true;
+    machine->is_alive = !is_member;
+    machine->outbox_end = &machine->outbox;
+    machine->cpu_event_ns = UINT64_MAX;
+    machine->as_member.tick_timer = (struct sim_soft_timer){UINT64_MAX, UINT64_MAX};
+    machine->due_timer = (struct sim_soft_timer){UINT64_MAX, UINT64_MAX};
+    links_make(machine);
+    clock_make(machine);
+    sim_random_init(&machine->as_member.random_raft, world->seed, machine->number, 1, SIM_FOR_RAFT);
+    sim_random_init(&machine->random_network, world->seed, machine->number, 1, SIM_FOR_NETWORK);
+    sim_random_init(&machine->random_corrupt, world->seed, machine->number, 0, SIM_FOR_CORRUPT);
+    sim_random_init(&machine->random_schedule, world->seed, machine->number, 0, SIM_FOR_SCHEDULE);
+    switch (role) {
+    case SIM_ROLE_MEMBER:
+        member_make(machine);
+        break;
+    case SIM_ROLE_CLIENT:
+        snprintf(machine->name, sizeof machine->name, "c%u", sim_client_number(machine->number));
+        break;
+    case SIM_ROLE_DISCOVERY:
+        snprintf(machine->name, sizeof machine->name, "discovery");
+        break;
+    }
     return machine;
+}
+
+struct sim_machine *sim_machine_add(struct sim_world *world, bool is_client)
+{
+    return sim_machine_new(world, is_client ? SIM_ROLE_CLIENT : SIM_ROLE_MEMBER);
 }
 
 /* The ring's 64 buckets should span the usual delay. */
@@ -374,7 +393,7 @@ static void populate(struct sim_world *world, const struct sim_options *options,
     sim_random_init(&world->random, seed, 0, 0, SIM_FOR_WORLD);
     check_make(world);
     for (uint32_t i = 0; i < options->cluster.members + options->cluster.learners; i++) {
-        (void)sim_machine_add(world, false);
+        (void)sim_machine_new(world, SIM_ROLE_MEMBER);
     }
 }
 
@@ -418,10 +437,10 @@ static void depopulate(struct sim_world *world)
         }
         sim_machine_drop_work(machine);
         sim_stages_release(machine);
-        if (machine->is_client) {
+        if (machine->role == SIM_ROLE_CLIENT) {
             sim_client_drop(machine);
         }
-        if (machine->is_alive && !machine->is_client) {
+        if (machine->is_alive && sim_is_member(machine)) {
             world->target->kill(machine);
         }
         if (machine->heap) {
@@ -453,13 +472,13 @@ static void machine_free(struct sim_machine *machine)
         sim_disk_free(machine->disk);
     }
     sim_heap_free(machine->heap);
-    free(machine->survivors);
+    free(machine->as_member.survivors);
     free(machine->work);
-    free(machine->connections);
-    free(machine->calls);
-    free(machine->watchers);
-    free(machine->kept);
-    free(machine->lockers);
+    free(machine->as_member.connections);
+    free(machine->as_client.calls);
+    free(machine->as_client.watchers);
+    free(machine->as_client.kept);
+    free(machine->as_client.lockers);
     free(machine->out);
     free(machine->in);
     free(machine);

@@ -5,6 +5,7 @@
 #include "sim/compat/v0_1.h"
 #include "sim/disk/disk.h"
 #include "sim/script/api.h"
+#include "sim/world/inside.h"
 
 #include <assert.h>
 #include <string.h>
@@ -56,8 +57,15 @@ static void watch_starts_after_its_revision(void)
     check_free(check);
 }
 
+static void machines_keep_their_field_names(void)
+{
+    static struct sim_machine machine = {.as_member.member_id = 7, .as_client.timeout_ns = 9};
+    assert(machine.member_id == 7 && machine.timeout_ns == 9 && !machine.is_client);
+}
+
 int main(void)
 {
+    machines_keep_their_field_names();
     rot_takes_both_forms();
     watch_starts_after_its_revision();
     assert(strcmp(script_api_nearest_global("slep"), "sleep") == 0);

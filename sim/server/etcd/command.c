@@ -214,7 +214,7 @@ void etcd_command(struct server_node *node, struct server_command *before, struc
         sim_world_halt(node->world, SIM_HALT_INAPPLICABLE,
                        "needs the discovery service, which %s does not offer", node->server->name);
     }
-    if (node->machine->restore) {
+    if (node->machine->as_member.restore) {
         restore_command(node, &told.config, before);
     }
     server_arguments_add(arguments, "etcd");
@@ -239,7 +239,7 @@ void etcd_tool(struct server_node *node, struct server_command *command)
     server_arguments_add(&command->environment, "ETCDCTL_API=3");
     /* On a member's machine etcdctl's default, the local member, applies. It rejects the variable
      * together with the flag. */
-    bool has_endpoints = !node->machine->is_client;
+    bool has_endpoints = sim_is_member(node->machine);
     for (uint32_t i = 0; i < command->arguments.count; i++) {
         has_endpoints |= strncmp(command->arguments.items[i], "--endpoints", strlen("--endpoints")) == 0;
     }

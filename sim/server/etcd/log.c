@@ -21,7 +21,7 @@ void etcd_output(struct server_node *node, const char *line)
     case ETCD_LINE_ROLE:
         log->reports_roles = true;
         server_saw_role(node, seen.role, seen.term,
-                        seen.role == RAFT_LEADER ? node->machine->member_id : RAFT_NONE);
+                        seen.role == RAFT_LEADER ? node->machine->as_member.member_id : RAFT_NONE);
         break;
     case ETCD_LINE_LEADER:
         server_saw_role(node, raft->role, seen.term, seen.id);

@@ -54,7 +54,7 @@ static void record_revocation(struct server_node *node, const struct raft_entry 
     const Pb__Proposal *proposal =
         etcd_unpack(&arena, &pb__proposal__descriptor, (struct base_bytes){entry->data, entry->size});
     if (proposal && proposal->revoke && proposal->header &&
-        proposal->header->id >> PROPOSER_SHIFT == (node->machine->member_id & 0xffff)) {
+        proposal->header->id >> PROPOSER_SHIFT == (node->machine->as_member.member_id & 0xffff)) {
         const struct raft_status_report *raft = &node->status.raft;
         sim_emit(node->world, SIM_EVENT_REVOCATION, node->machine->number,
                  (uint64_t[]){proposal->revoke->id, raft->role, raft->hard_state.term});
@@ -153,7 +153,8 @@ static void on_delivered(void *context, uint64_t cluster_id, const struct raft_m
     struct server_node *node = tap->node;
     struct etcd_heard *heard = &((struct etcd_member *)node->driver_state)->heard;
     const struct wire_message wire = {.kind = WIRE_RAFT, .raft = *message};
-    bool is_current = cluster_id == node->machine->cluster_id && message->to == node->machine->member_id &&
+    bool is_current = cluster_id == node->machine->as_member.cluster_id &&
+                      message->to == node->machine->as_member.member_id &&
                       message->term >= node->status.raft.hard_state.term;
     if (is_current && message->type == RAFT_MSG_HEARTBEAT) {
         heard->heartbeat_commit = message->commit;

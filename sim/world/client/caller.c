@@ -16,34 +16,36 @@
 static uint64_t client_random(void *context)
 {
     struct sim_machine *machine = context;
-    return sim_random_u64(&machine->random_raft);
+    return sim_random_u64(&machine->as_member.random_raft);
 }
 
 /* Is the endpoint's member still to be found at the address the client knows? */
 static bool lives_there(const struct sim_machine *machine, uint32_t endpoint)
 {
-    uint32_t member = machine->endpoints[endpoint];
-    return sim_machine_at(machine->world, member)->address == machine->endpoint_addresses[endpoint];
+    uint32_t member = machine->as_client.endpoints[endpoint];
+    return sim_machine_at(machine->world, member)->address == machine->as_client.endpoint_addresses[endpoint];
 }
 
 static void client_send(void *context, uint32_t endpoint, uint64_t connection,
                         const struct wire_message *message)
 {
     struct sim_machine *machine = context;
-    assert(endpoint < machine->endpoint_count);
+    assert(endpoint < machine->as_client.endpoint_count);
     if (!lives_there(machine, endpoint)) {
         return; /* Nobody answers where it lived before. */
     }
     struct sim_world *world = machine->world;
-    uint32_t member = machine->endpoints[endpoint];
-    bool is_told = machine->told_members == 0 || (machine->told_members >> (member - 1) & 1) != 0;
+    uint32_t member = machine->as_client.endpoints[endpoint];
+    bool is_told =
+        machine->as_client.told_members == 0 || (machine->as_client.told_members >> (member - 1) & 1) != 0;
     if (message->kind == WIRE_HELLO && !is_told) {
         check_strayed(world->check, world->now_ns, member, machine->number);
-    } else if (message->kind == WIRE_GOODBYE && is_told && !machine->is_hanging_up &&
-               client_is_connected(machine->client, endpoint) && world->now_ns > machine->notice_ns &&
-               sim_hearing_is_in_time(machine, member, machine->ping_timeout_ns)) {
+    } else if (message->kind == WIRE_GOODBYE && is_told && !machine->as_client.is_hanging_up &&
+               client_is_connected(machine->as_client.client, endpoint) &&
+               world->now_ns > machine->as_client.notice_ns &&
+               sim_hearing_is_in_time(machine, member, machine->as_client.ping_timeout_ns)) {
         check_deserted(world->check, world->now_ns, member, machine->number,
-                       world->now_ns - machine->notice_ns);
+                       world->now_ns - machine->as_client.notice_ns);
     }
     check_client_sent(world->check, world->now_ns, machine->number, member, connection, message);
     world->target->client_send(machine, member, connection, message);
@@ -87,11 +89,11 @@ static int compare_watch(const void *key, const void *item)
 /* The caller's watcher; NULL: it has asked for none of that number, or has cancelled it. */
 static struct sim_watcher *watcher_of(const struct sim_machine *machine, uint64_t watch)
 {
-    if (machine->watcher_count == 0) {
+    if (machine->as_client.watcher_count == 0) {
         return NULL;
     }
-    return bsearch(&watch, machine->watchers, machine->watcher_count, sizeof *machine->watchers,
-                   compare_watch);
+    return bsearch(&watch, machine->as_client.watchers, machine->as_client.watcher_count,
+                   sizeof *machine->as_client.watchers, compare_watch);
 }
 
 static void client_watched(void *context, uint64_t watch, const struct wire_watch *batch)
@@ -129,12 +131,12 @@ static void complete_call(struct sim_world *world, struct sim_machine *machine,
                           const struct sim_completion *completion)
 {
     uint32_t slot = 0;
-    while (slot < machine->call_count && machine->calls[slot].call != completion->call) {
+    while (slot < machine->as_client.call_count && machine->as_client.calls[slot].call != completion->call) {
         slot++;
     }
-    assert(slot < machine->call_count); /* Answered once. */
-    struct sim_call call = machine->calls[slot];
-    machine->calls[slot] = machine->calls[--machine->call_count];
+    assert(slot < machine->as_client.call_count); /* Answered once. */
+    struct sim_call call = machine->as_client.calls[slot];
+    machine->as_client.calls[slot] = machine->as_client.calls[--machine->as_client.call_count];
     const struct wire_response *response = &completion->message->response;
     world->recorder.asked = &call.request->request;
     world->recorder.answer = response;
@@ -146,7 +148,8 @@ static void complete_call(struct sim_world *world, struct sim_machine *machine,
     world->recorder.answer = NULL;
     world->recorder.took_ns = 0;
     /* That a member was begun anew long ago it may only find by the call. */
-    if (response->status != BASE_OK && !call.is_for_one && sim_hearing_had_way(machine, machine->made_ns)) {
+    if (response->status != BASE_OK && !call.is_for_one &&
+        sim_hearing_had_way(machine, machine->as_client.made_ns)) {
         check_unserved(world->check, world->now_ns, machine->number, &call.request->request, response->status,
                        call.began_ns);
     }
@@ -176,10 +179,10 @@ static void complete_lock(struct sim_world *world, struct sim_machine *machine,
 {
     const struct wire_response *response = &completion->message->response;
     world->has_changed = true;
-    for (uint32_t i = 0; i < machine->locker_count; i++) {
-        if (machine->lockers[i].lock == completion->lock) {
-            struct sim_locker locker = machine->lockers[i];
-            machine->lockers[i] = machine->lockers[--machine->locker_count];
+    for (uint32_t i = 0; i < machine->as_client.locker_count; i++) {
+        if (machine->as_client.lockers[i].lock == completion->lock) {
+            struct sim_locker locker = machine->as_client.lockers[i];
+            machine->as_client.lockers[i] = machine->as_client.lockers[--machine->as_client.locker_count];
             locker.done(locker.context, response->status, response->revision, completion->is_unknown);
             return;
         }
@@ -226,11 +229,11 @@ static uint64_t call_note(struct sim_machine *machine, const struct wire_request
                           void *context)
 {
     struct sim_world *world = machine->world;
-    machine->calls =
-        sim_grow(machine->calls, &machine->call_capacity, machine->call_count + 1, sizeof *machine->calls);
+    machine->as_client.calls = sim_grow(machine->as_client.calls, &machine->as_client.call_capacity,
+                                        machine->as_client.call_count + 1, sizeof *machine->as_client.calls);
     struct wire_message message = {.kind = WIRE_REQUEST, .request = *request};
     size_t size = wire_flat_size(&message);
-    struct sim_call *call = &machine->calls[machine->call_count++];
+    struct sim_call *call = &machine->as_client.calls[machine->as_client.call_count++];
     *call = (struct sim_call){
         .number = ++world->call_number,
         .done = done,
@@ -257,14 +260,14 @@ static void client_asked(void *context, uint64_t call, const struct wire_request
 {
     struct sim_machine *machine = context;
     (void)call_note(machine, request, NULL, NULL);
-    machine->calls[machine->call_count - 1].call = call;
+    machine->as_client.calls[machine->as_client.call_count - 1].call = call;
 }
 
 /* Before a call into the client from outside its machine's own steps, */
 static struct client *enter(struct sim_machine *machine)
 {
     machine->is_in_step = true;
-    return machine->client;
+    return machine->as_client.client;
 }
 
 /* and after it. */
@@ -289,23 +292,24 @@ uint64_t sim_members_open(const struct sim_world *world)
 sim_machine_number sim_client_new(struct sim_world *world, const struct sim_client_options *options)
 {
     sim_announce(world);
-    struct sim_machine *machine = sim_machine_add(world, true);
-    machine->endpoint_count = options->endpoint_count;
+    struct sim_machine *machine = sim_machine_new(world, SIM_ROLE_CLIENT);
+    machine->as_client.endpoint_count = options->endpoint_count;
     for (uint32_t i = 0; i < options->endpoint_count; i++) {
-        machine->endpoints[i] = options->endpoints[i];
+        machine->as_client.endpoints[i] = options->endpoints[i];
     }
     uint64_t open = options->endpoint_count == 0 ? sim_members_open(world) : 0;
     for (uint32_t number = 1; number <= world->member_count; number++) {
         if ((open >> (number - 1) & 1) != 0) {
-            machine->endpoints[machine->endpoint_count++] = number;
+            machine->as_client.endpoints[machine->as_client.endpoint_count++] = number;
         }
     }
-    for (uint32_t i = 0; i < machine->endpoint_count; i++) {
-        machine->endpoint_addresses[i] = (uint8_t)sim_machine_at(world, machine->endpoints[i])->address;
+    for (uint32_t i = 0; i < machine->as_client.endpoint_count; i++) {
+        machine->as_client.endpoint_addresses[i] =
+            (uint8_t)sim_machine_at(world, machine->as_client.endpoints[i])->address;
     }
     uint64_t request_ns = UINT64_C(5000000000) + 2 * world->options.cluster.election_ns;
     struct client_config config = {
-        .endpoint_count = machine->endpoint_count,
+        .endpoint_count = machine->as_client.endpoint_count,
         .timeout_ns = options->timeout_ns == 0 ? 2 * request_ns : options->timeout_ns,
         .keepalive_every_ns = options->keepalive_every_ns,
         .keepalive_timeout_ns = options->keepalive_timeout_ns,
@@ -314,10 +318,11 @@ sim_machine_number sim_client_new(struct sim_world *world, const struct sim_clie
         .redial_max_ns = options->reconnect_ns,
         .renews_in_turn = options->renews_in_turn,
     };
-    machine->timeout_ns = config.timeout_ns;
-    machine->made_ns = world->now_ns;
-    machine->ping_timeout_ns = config.keepalive_timeout_ns != 0 ? config.keepalive_timeout_ns : UINT64_MAX;
-    machine->client_host = (struct client_host){
+    machine->as_client.timeout_ns = config.timeout_ns;
+    machine->as_client.made_ns = world->now_ns;
+    machine->as_client.ping_timeout_ns =
+        config.keepalive_timeout_ns != 0 ? config.keepalive_timeout_ns : UINT64_MAX;
+    machine->as_client.client_host = (struct client_host){
         .context = machine,
         .random = client_random,
         .send = client_send,
@@ -328,10 +333,11 @@ sim_machine_number sim_client_new(struct sim_world *world, const struct sim_clie
         .asked = client_asked,
         .locked = client_locked,
     };
-    machine->client = client_new(&config, sim_heap_allocator(world->client_heap), &machine->client_host);
-    uint64_t silence_ns = client_silence_ns(machine->client);
-    machine->pause_ns = client_pause_ns(machine->client);
-    machine->notice_ns = silence_ns == 0 ? 0 : silence_ns + machine->pause_ns;
+    machine->as_client.client =
+        client_new(&config, sim_heap_allocator(world->client_heap), &machine->as_client.client_host);
+    uint64_t silence_ns = client_silence_ns(machine->as_client.client);
+    machine->as_client.pause_ns = client_pause_ns(machine->as_client.client);
+    machine->as_client.notice_ns = silence_ns == 0 ? 0 : silence_ns + machine->as_client.pause_ns;
     client_start(enter(machine), sim_machine_now(machine));
     settle(machine);
     return machine->number;
@@ -341,8 +347,8 @@ sim_machine_number sim_client_new(struct sim_world *world, const struct sim_clie
 static uint32_t endpoint_of(const struct sim_machine *machine, sim_machine_number member)
 {
     uint32_t endpoint = 0;
-    while (endpoint < machine->endpoint_count &&
-           !(machine->endpoints[endpoint] == member && lives_there(machine, endpoint))) {
+    while (endpoint < machine->as_client.endpoint_count &&
+           !(machine->as_client.endpoints[endpoint] == member && lives_there(machine, endpoint))) {
         endpoint++;
     }
     return endpoint;
@@ -352,35 +358,37 @@ static uint32_t endpoint_of(const struct sim_machine *machine, sim_machine_numbe
 static uint32_t endpoint_free(const struct sim_machine *machine, uint32_t known, const bool *is_used)
 {
     uint32_t endpoint = 0;
-    while (endpoint < known && (is_used[endpoint] || !client_endpoint_is_free(machine->client, endpoint))) {
+    while (endpoint < known &&
+           (is_used[endpoint] || !client_endpoint_is_free(machine->as_client.client, endpoint))) {
         endpoint++;
     }
-    return endpoint < known ? endpoint : machine->endpoint_count;
+    return endpoint < known ? endpoint : machine->as_client.endpoint_count;
 }
 
 void sim_client_endpoints(struct sim_world *world, sim_machine_number client, uint64_t members)
 {
     struct sim_machine *machine = sim_machine_at(world, client);
-    uint32_t known = machine->endpoint_count; /* To the client, so far. */
+    uint32_t known = machine->as_client.endpoint_count; /* To the client, so far. */
     bool is_used[SIM_MEMBERS_MAX] = {false};
     for (uint32_t number = 1; number <= world->member_count; number++) {
         uint32_t endpoint = endpoint_of(machine, number);
         if ((members >> (number - 1) & 1) == 0) {
             continue;
         }
-        if (endpoint == machine->endpoint_count) {
+        if (endpoint == machine->as_client.endpoint_count) {
             endpoint = endpoint_free(machine, known, is_used);
         }
         if (endpoint == SIM_MEMBERS_MAX) {
             continue; /* So many addresses are still in use. */
         }
-        machine->endpoint_count += endpoint == machine->endpoint_count;
-        machine->endpoints[endpoint] = number;
-        machine->endpoint_addresses[endpoint] = (uint8_t)sim_machine_at(world, number)->address;
+        machine->as_client.endpoint_count += endpoint == machine->as_client.endpoint_count;
+        machine->as_client.endpoints[endpoint] = number;
+        machine->as_client.endpoint_addresses[endpoint] = (uint8_t)sim_machine_at(world, number)->address;
         is_used[endpoint] = true;
     }
-    machine->told_members = members;
-    client_set_endpoints(enter(machine), sim_machine_now(machine), is_used, machine->endpoint_count);
+    machine->as_client.told_members = members;
+    client_set_endpoints(enter(machine), sim_machine_now(machine), is_used,
+                         machine->as_client.endpoint_count);
     settle(machine);
 }
 
@@ -389,7 +397,7 @@ uint64_t sim_client_call(struct sim_world *world, sim_machine_number client,
 {
     struct sim_machine *machine = sim_machine_at(world, client);
     uint64_t number = call_note(machine, request, done, context);
-    machine->calls[machine->call_count - 1].call =
+    machine->as_client.calls[machine->as_client.call_count - 1].call =
         client_call(enter(machine), sim_machine_now(machine), request);
     settle(machine);
     return number;
@@ -400,13 +408,14 @@ uint64_t sim_client_call_at(struct sim_world *world, sim_machine_number client, 
 {
     struct sim_machine *machine = sim_machine_at(world, client);
     uint32_t endpoint = endpoint_of(machine, member);
-    if (endpoint == machine->endpoint_count || client_endpoint_is_free(machine->client, endpoint)) {
+    if (endpoint == machine->as_client.endpoint_count ||
+        client_endpoint_is_free(machine->as_client.client, endpoint)) {
         return 0;
     }
     uint64_t number = call_note(machine, request, done, context);
-    machine->calls[machine->call_count - 1].call =
+    machine->as_client.calls[machine->as_client.call_count - 1].call =
         client_call_at(enter(machine), sim_machine_now(machine), endpoint, request);
-    machine->calls[machine->call_count - 1].is_for_one = true;
+    machine->as_client.calls[machine->as_client.call_count - 1].is_for_one = true;
     settle(machine);
     return number;
 }
@@ -415,10 +424,11 @@ uint64_t sim_client_watch(struct sim_world *world, sim_machine_number client,
                           const struct wire_request *create, sim_watch_batch batch, void *context)
 {
     struct sim_machine *machine = sim_machine_at(world, client);
-    machine->watchers = sim_grow(machine->watchers, &machine->watcher_capacity, machine->watcher_count + 1,
-                                 sizeof *machine->watchers);
-    uint64_t watch = ++machine->watch_number;
-    machine->watchers[machine->watcher_count++] =
+    machine->as_client.watchers =
+        sim_grow(machine->as_client.watchers, &machine->as_client.watcher_capacity,
+                 machine->as_client.watcher_count + 1, sizeof *machine->as_client.watchers);
+    uint64_t watch = ++machine->as_client.watch_number;
+    machine->as_client.watchers[machine->as_client.watcher_count++] =
         (struct sim_watcher){.watch = watch, .batch = batch, .context = context};
     client_watch(enter(machine), sim_machine_now(machine), watch, create);
     settle(machine);
@@ -427,12 +437,12 @@ uint64_t sim_client_watch(struct sim_world *world, sim_machine_number client,
 
 bool sim_client_watch_has_begun(struct sim_world *world, sim_machine_number client, uint64_t watch)
 {
-    return client_watch_has_begun(sim_machine_at(world, client)->client, watch);
+    return client_watch_has_begun(sim_machine_at(world, client)->as_client.client, watch);
 }
 
 uint64_t sim_client_timeout(struct sim_world *world, sim_machine_number client)
 {
-    return sim_machine_at(world, client)->timeout_ns;
+    return sim_machine_at(world, client)->as_client.timeout_ns;
 }
 
 void sim_client_watch_cancel(struct sim_world *world, sim_machine_number client, uint64_t watch)
@@ -440,7 +450,7 @@ void sim_client_watch_cancel(struct sim_world *world, sim_machine_number client,
     struct sim_machine *machine = sim_machine_at(world, client);
     struct sim_watcher *watcher = watcher_of(machine, watch);
     if (watcher) {
-        const struct sim_watcher *last = &machine->watchers[--machine->watcher_count];
+        const struct sim_watcher *last = &machine->as_client.watchers[--machine->as_client.watcher_count];
         memmove(watcher, watcher + 1, (size_t)(last - watcher) * sizeof *watcher);
         client_watch_cancel(enter(machine), sim_machine_now(machine), watch);
         settle(machine);
@@ -458,10 +468,11 @@ uint64_t sim_client_lock(struct sim_world *world, sim_machine_number client, str
                          int64_t lease, uint64_t within_ns, sim_lock_done done, void *context)
 {
     struct sim_machine *machine = sim_machine_at(world, client);
-    machine->lockers = sim_grow(machine->lockers, &machine->locker_capacity, machine->locker_count + 1,
-                                sizeof *machine->lockers);
+    machine->as_client.lockers =
+        sim_grow(machine->as_client.lockers, &machine->as_client.locker_capacity,
+                 machine->as_client.locker_count + 1, sizeof *machine->as_client.lockers);
     uint64_t lock = client_lock(enter(machine), sim_machine_now(machine), name, lease, within_ns);
-    machine->lockers[machine->locker_count++] =
+    machine->as_client.lockers[machine->as_client.locker_count++] =
         (struct sim_locker){.lock = lock, .done = done, .context = context};
     settle(machine);
     return lock;
@@ -470,9 +481,9 @@ uint64_t sim_client_lock(struct sim_world *world, sim_machine_number client, str
 void sim_client_lock_abandon(struct sim_world *world, sim_machine_number client, uint64_t lock)
 {
     struct sim_machine *machine = sim_machine_at(world, client);
-    for (uint32_t i = 0; i < machine->locker_count; i++) {
-        if (machine->lockers[i].lock == lock) {
-            machine->lockers[i] = machine->lockers[--machine->locker_count];
+    for (uint32_t i = 0; i < machine->as_client.locker_count; i++) {
+        if (machine->as_client.lockers[i].lock == lock) {
+            machine->as_client.lockers[i] = machine->as_client.lockers[--machine->as_client.locker_count];
             client_lock_abandon(enter(machine), sim_machine_now(machine), lock);
             settle(machine);
             return;
@@ -482,9 +493,9 @@ void sim_client_lock_abandon(struct sim_world *world, sim_machine_number client,
 
 static void keep_no_more(struct sim_machine *machine, int64_t lease)
 {
-    for (uint32_t i = machine->kept_count; i > 0; i--) {
-        if (machine->kept[i - 1].lease == lease) {
-            machine->kept[i - 1] = machine->kept[--machine->kept_count];
+    for (uint32_t i = machine->as_client.kept_count; i > 0; i--) {
+        if (machine->as_client.kept[i - 1].lease == lease) {
+            machine->as_client.kept[i - 1] = machine->as_client.kept[--machine->as_client.kept_count];
         }
     }
 }
@@ -494,9 +505,9 @@ void sim_client_lease_keep(struct sim_world *world, sim_machine_number client, i
 {
     struct sim_machine *machine = sim_machine_at(world, client);
     keep_no_more(machine, lease);
-    machine->kept =
-        sim_grow(machine->kept, &machine->kept_capacity, machine->kept_count + 1, sizeof *machine->kept);
-    machine->kept[machine->kept_count++] =
+    machine->as_client.kept = sim_grow(machine->as_client.kept, &machine->as_client.kept_capacity,
+                                       machine->as_client.kept_count + 1, sizeof *machine->as_client.kept);
+    machine->as_client.kept[machine->as_client.kept_count++] =
         (struct sim_kept_lease){.lease = lease, .ttl_ns = (uint64_t)ttl_s * UINT64_C(1000000000)};
     client_lease_keep(enter(machine), sim_machine_now(machine), lease, ttl_s, until_ns);
     settle(machine);
@@ -506,12 +517,12 @@ void sim_client_lease_forget(struct sim_world *world, sim_machine_number client,
 {
     struct sim_machine *machine = sim_machine_at(world, client);
     keep_no_more(machine, lease);
-    client_lease_forget(machine->client, lease);
+    client_lease_forget(machine->as_client.client, lease);
 }
 
 uint64_t sim_client_lease_deadline(struct sim_world *world, sim_machine_number client, int64_t lease)
 {
-    return client_lease_deadline(sim_machine_at(world, client)->client, lease);
+    return client_lease_deadline(sim_machine_at(world, client)->as_client.client, lease);
 }
 
 const char *sim_client_pause(struct sim_world *world, sim_machine_number client)
@@ -542,46 +553,47 @@ const char *sim_client_resume(struct sim_world *world, sim_machine_number client
 void sim_client_disconnect(struct sim_world *world, sim_machine_number client)
 {
     struct sim_machine *machine = sim_machine_at(world, client);
-    machine->is_hanging_up = true;
+    machine->as_client.is_hanging_up = true;
     client_disconnect(enter(machine), sim_machine_now(machine));
-    machine->is_hanging_up = false;
+    machine->as_client.is_hanging_up = false;
     settle(machine);
 }
 
 void sim_client_arrive(struct sim_machine *machine, const struct sim_frame *frame)
 {
     uint32_t endpoint = endpoint_of(machine, frame->from);
-    if (endpoint == machine->endpoint_count) {
+    if (endpoint == machine->as_client.endpoint_count) {
         return;
     }
     uint64_t local_ns = sim_machine_now(machine);
     if (frame->is_reset) {
-        client_reset(machine->client, local_ns, endpoint, frame->connection);
+        client_reset(machine->as_client.client, local_ns, endpoint, frame->connection);
     } else {
         check_client_received(machine->world->check, machine->world->now_ns, machine->number, frame->message);
-        client_receive(machine->client, local_ns, endpoint, frame->connection, frame->message);
+        client_receive(machine->as_client.client, local_ns, endpoint, frame->connection, frame->message);
     }
 }
 
 bool sim_client_is_with(const struct sim_machine *machine, sim_machine_number member)
 {
     uint32_t endpoint = endpoint_of(machine, member);
-    return endpoint < machine->endpoint_count && client_is_connected(machine->client, endpoint);
+    return endpoint < machine->as_client.endpoint_count &&
+           client_is_connected(machine->as_client.client, endpoint);
 }
 
 void sim_client_due(struct sim_machine *machine)
 {
-    client_due(machine->client, sim_machine_now(machine));
+    client_due(machine->as_client.client, sim_machine_now(machine));
 }
 
 void sim_client_drop(struct sim_machine *machine)
 {
-    for (uint32_t i = 0; i < machine->call_count; i++) {
-        sim_pool_give(machine->world->pool, machine->calls[i].request);
+    for (uint32_t i = 0; i < machine->as_client.call_count; i++) {
+        sim_pool_give(machine->world->pool, machine->as_client.calls[i].request);
     }
-    machine->call_count = 0;
-    machine->watcher_count = 0;
-    machine->locker_count = 0;
-    machine->kept_count = 0;
-    machine->client = NULL; /* Its memory is the clients' heap. */
+    machine->as_client.call_count = 0;
+    machine->as_client.watcher_count = 0;
+    machine->as_client.locker_count = 0;
+    machine->as_client.kept_count = 0;
+    machine->as_client.client = NULL; /* Its memory is the clients' heap. */
 }

@@ -41,19 +41,19 @@ static void probe_cancelled_watches(struct sim_world *world)
         const struct check_held_watch held = check_watch_at(world->check, place);
         const struct sim_machine *client = world->machines[held.client];
         uint64_t since_ns = held.unwanted_ns != 0 ? held.unwanted_ns : world->now_ns;
-        bool can_notify = client && client->is_client && client->is_alive && !client->is_paused &&
+        bool can_notify = client && !sim_is_member(client) && client->is_alive && !client->is_paused &&
                           sim_client_is_with(client, held.member) &&
                           sim_stream_is_whole(world, held.client, held.member) &&
                           is_open(client, world->machines[held.member], since_ns);
         check_watch_unwanted(world->check, world->now_ns, place,
-                             can_notify && !client_has_watch(client->client, held.watch));
+                             can_notify && !client_has_watch(client->as_client.client, held.watch));
     }
 }
 
 static bool is_open_to_all(const struct sim_machine *client, uint64_t since_ns)
 {
-    for (uint32_t i = 0; i < client->endpoint_count; i++) {
-        if (!is_open(client, client->world->machines[client->endpoints[i]], since_ns)) {
+    for (uint32_t i = 0; i < client->as_client.endpoint_count; i++) {
+        if (!is_open(client, client->world->machines[client->as_client.endpoints[i]], since_ns)) {
             return false;
         }
     }
@@ -78,18 +78,19 @@ bool sim_hearing_is_in_time(const struct sim_machine *client, uint32_t member, u
 
 bool sim_hearing_had_way(const struct sim_machine *client, uint64_t since_ns)
 {
-    if (client->timeout_ns < 6 * LONG_NS || !is_open_to_all(client, since_ns)) {
+    if (client->as_client.timeout_ns < 6 * LONG_NS || !is_open_to_all(client, since_ns)) {
         return false;
     }
     /* A ping that times out fails the calls on its connection. */
-    uint64_t limit_ns =
-        client->timeout_ns < client->ping_timeout_ns ? client->timeout_ns : client->ping_timeout_ns;
+    uint64_t limit_ns = client->as_client.timeout_ns < client->as_client.ping_timeout_ns
+                            ? client->as_client.timeout_ns
+                            : client->as_client.ping_timeout_ns;
     bool has_voter = false;
-    for (uint32_t i = 0; i < client->endpoint_count; i++) {
-        if (!sim_hearing_is_in_time(client, client->endpoints[i], limit_ns)) {
+    for (uint32_t i = 0; i < client->as_client.endpoint_count; i++) {
+        if (!sim_hearing_is_in_time(client, client->as_client.endpoints[i], limit_ns)) {
             return false;
         }
-        has_voter |= !client->world->machines[client->endpoints[i]]->is_learner;
+        has_voter |= !client->world->machines[client->as_client.endpoints[i]]->as_member.is_learner;
     }
     return has_voter;
 }
@@ -98,10 +99,11 @@ bool sim_hearing_had_way(const struct sim_machine *client, uint64_t since_ns)
 static void probe_orphaned_watch(struct sim_machine *client, struct sim_watcher *watcher, bool is_held)
 {
     struct sim_world *world = client->world;
-    bool is_wanted = !is_held && client_has_watch(client->client, watcher->watch);
+    bool is_wanted = !is_held && client_has_watch(client->as_client.client, watcher->watch);
     if (!is_wanted || watcher->adrift_ns == 0 || !is_open_to_all(client, watcher->adrift_ns)) {
         watcher->adrift_ns = is_wanted ? world->now_ns : 0;
-    } else if (client->notice_ns != 0 && world->now_ns - watcher->adrift_ns > client->notice_ns + SLACK_NS) {
+    } else if (client->as_client.notice_ns != 0 &&
+               world->now_ns - watcher->adrift_ns > client->as_client.notice_ns + SLACK_NS) {
         check_violate(world->check, CHECK_WATCH, world->now_ns, client->number,
                       "watch not resumed: no member has served watch %" PRIu64 " of client %" PRIu32
                       " for %" PRIu64 " s, although all its endpoints are reachable",
@@ -115,8 +117,8 @@ static uint64_t longest_delay(const struct sim_machine *client)
 {
     const struct sim_world *world = client->world;
     uint64_t delay_ns = 0;
-    for (uint32_t i = 0; i < client->endpoint_count; i++) {
-        uint32_t member = client->endpoints[i];
+    for (uint32_t i = 0; i < client->as_client.endpoint_count; i++) {
+        uint32_t member = client->as_client.endpoints[i];
         uint64_t there_ns = one_way_ns(world, client->number, member);
         uint64_t back_ns = one_way_ns(world, member, client->number);
         delay_ns = delay_ns > there_ns ? delay_ns : there_ns;
@@ -129,21 +131,22 @@ static uint64_t longest_delay(const struct sim_machine *client)
 static void probe_leases(struct sim_machine *client)
 {
     struct sim_world *world = client->world;
-    for (uint32_t i = client->kept_count; i > 0; i--) {
-        struct sim_kept_lease *kept = &client->kept[i - 1];
-        if (client_lease_deadline(client->client, kept->lease) > sim_machine_now(client)) {
+    for (uint32_t i = client->as_client.kept_count; i > 0; i--) {
+        struct sim_kept_lease *kept = &client->as_client.kept[i - 1];
+        if (client_lease_deadline(client->as_client.client, kept->lease) > sim_machine_now(client)) {
             kept->held_ns = world->now_ns;
             continue;
         }
         /* Its connections may still be backing off from earlier faults. */
-        uint64_t from_ns = kept->held_ns > client->pause_ns ? kept->held_ns - client->pause_ns : 0;
-        from_ns = from_ns > client->made_ns ? from_ns : client->made_ns;
+        uint64_t from_ns =
+            kept->held_ns > client->as_client.pause_ns ? kept->held_ns - client->as_client.pause_ns : 0;
+        from_ns = from_ns > client->as_client.made_ns ? from_ns : client->as_client.made_ns;
         bool is_near = longest_delay(client) <= kept->ttl_ns / DELAYS_PER_TTL &&
                        check_latency_bound_ns(world->check) <= kept->ttl_ns / 2;
         if (kept->held_ns != 0 && is_near && sim_hearing_had_way(client, from_ns)) {
             check_lapsed(world->check, world->now_ns, client->number, kept->lease, kept->held_ns);
         }
-        *kept = client->kept[--client->kept_count];
+        *kept = client->as_client.kept[--client->as_client.kept_count];
     }
 }
 
@@ -166,15 +169,15 @@ void sim_hearing_look(struct sim_world *world)
         samples_watches ? watch_count / WATCHES_PER_LOOK : world->watch_looks_to_skip - 1;
     for (uint32_t number = 1; number <= world->machine_count; number++) {
         struct sim_machine *client = world->machines[number];
-        if (!client || !client->is_client || !client->is_alive || client->is_paused) {
+        if (!client || sim_is_member(client) || !client->is_alive || client->is_paused) {
             continue;
         }
         probe_leases(client);
-        for (uint32_t i = 0; samples_watches && i < client->watcher_count; i++) {
+        for (uint32_t i = 0; samples_watches && i < client->as_client.watcher_count; i++) {
             uint64_t since_ns = 0;
-            uint64_t watch = client->watchers[i].watch;
+            uint64_t watch = client->as_client.watchers[i].watch;
             uint32_t member = check_watch_member(world->check, number, watch, &since_ns);
-            probe_orphaned_watch(client, &client->watchers[i], member != 0);
+            probe_orphaned_watch(client, &client->as_client.watchers[i], member != 0);
             if (member != 0 && is_open(client, world->machines[member], since_ns) &&
                 !is_throttled(client, member, watch_count)) {
                 check_watch_rest(world->check, world->now_ns, number, watch);

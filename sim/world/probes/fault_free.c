@@ -93,11 +93,11 @@ static const struct sim_machine *common_leader(const struct sim_world *world)
             leader = leader ? leader : sim_reach_leader(world, machine);
             live++;
         }
-        if (machine->is_alive && (!leader || machine->cluster_id != leader->cluster_id)) {
+        if (machine->is_alive && (!leader || machine->as_member.cluster_id != leader->as_member.cluster_id)) {
             return NULL;
         }
     }
-    const struct raft_conf_state *state = leader ? member_configuration(leader->member) : NULL;
+    const struct raft_conf_state *state = leader ? member_configuration(leader->as_member.member) : NULL;
     if (!state || raft_conf_is_joint(state) || state->voters.count + state->learners.count != live) {
         return NULL;
     }
@@ -110,13 +110,13 @@ static bool is_fault_free(const struct sim_world *world, struct delays *delays)
     if (!leader || !check_observes(world->check, CHECK_SEES_TIMING)) {
         return false;
     }
-    const struct raft_conf_state *state = member_configuration(leader->member);
+    const struct raft_conf_state *state = member_configuration(leader->as_member.member);
     for (uint32_t a = 1; a <= world->member_count; a++) {
         const struct sim_machine *from = world->machines[a];
         if (!from->is_alive) {
             continue;
         }
-        if (!is_member_healthy(from, delays) || !raft_conf_has(state, from->member_id)) {
+        if (!is_member_healthy(from, delays) || !raft_conf_has(state, from->as_member.member_id)) {
             return false;
         }
         for (uint32_t b = 1; b <= world->member_count; b++) {

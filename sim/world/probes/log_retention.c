@@ -65,10 +65,10 @@ void sim_thrift_look(struct sim_world *world)
             continue;
         }
         struct raft_status_report report;
-        member_get_report(machine->member, &report);
+        member_get_report(machine->as_member.member, &report);
         struct files files = {
             .kept = {.member = number,
-                     .applied = member_applied(machine->member),
+                     .applied = member_applied(machine->as_member.member),
                      .log_first = report.first_index,
                      .behind = machine->options.catchup_entries},
             .oldest = UINT64_MAX,

@@ -23,7 +23,7 @@ void sim_disturb(struct sim_machine *machine, uint64_t until_ns)
     if (machine->disturbed_ns < until_ns) {
         machine->disturbed_ns = until_ns;
     }
-    if (!machine->is_client) {
+    if (sim_is_member(machine)) {
         check_disturbed(machine->world->check);
     }
 }
@@ -46,8 +46,8 @@ static bool is_disk_healthy(const struct sim_machine *machine)
 
 static bool is_healthy(const struct sim_machine *machine)
 {
-    return machine->is_alive && !machine->is_paused && !machine->is_booting &&
-           machine->slow_thousandths == SIM_USUAL_PACE && machine->slow_stages == 0 &&
+    return machine->is_alive && !machine->is_paused && !machine->as_member.is_booting &&
+           machine->slow_thousandths == SIM_USUAL_PACE && machine->as_member.slow_stages == 0 &&
            machine->work_count <= WAITING_MAX && is_disk_healthy(machine);
 }
 
@@ -70,14 +70,14 @@ bool sim_reach_is_undisturbed(const struct sim_machine *machine)
 
 bool sim_reach_holds_back(const struct sim_machine *machine)
 {
-    return machine->options.backoff > 1 && machine->station == SIM_CANDIDATE;
+    return machine->options.backoff > 1 && machine->as_member.station == SIM_CANDIDATE;
 }
 
 bool sim_reach_is_known(const struct sim_machine *from, const struct sim_machine *to, bool must_be)
 {
-    for (uint32_t i = 0; i < from->peer_count; i++) {
-        if (from->peers[i].id == to->member_id) {
-            return from->peers[i].number == to->number && sim_host_knows(from, to);
+    for (uint32_t i = 0; i < from->as_member.peer_count; i++) {
+        if (from->as_member.peers[i].id == to->as_member.member_id) {
+            return from->as_member.peers[i].number == to->number && sim_host_knows(from, to);
         }
     }
     return !must_be;
@@ -108,7 +108,7 @@ uint64_t sim_reach_longest(const struct sim_dist *dist)
 static uint64_t whole_bytes(const struct sim_machine *leader)
 {
     struct member_status status;
-    member_get_status(leader->member, &status);
+    member_get_status(leader->as_member.member, &status);
     return status.state_bytes + status.log_bytes;
 }
 
@@ -123,7 +123,7 @@ uint64_t sim_reach_state_ns(const struct sim_machine *leader, uint64_t round_ns)
     /* Each chunk waits for the previous one, which is polled every 5 ms (core/member/snapshot.h). Allow
      * twice that. */
     enum { PIECE_BYTES = 64 * 1024, LOOK_NS = 5000000 };
-    return (1 + member_store_bytes(leader->member) / PIECE_BYTES) * 2 * (round_ns + LOOK_NS);
+    return (1 + member_store_bytes(leader->as_member.member) / PIECE_BYTES) * 2 * (round_ns + LOOK_NS);
 }
 
 static struct check_way catch_up_bound(const struct sim_machine *leader, const struct sim_machine *member)
@@ -133,8 +133,8 @@ static struct check_way catch_up_bound(const struct sim_machine *leader, const s
     const struct sim_link_options *there = link_options(leader, member);
     const struct sim_link_options *back = link_options(member, leader);
     struct raft_status_report report;
-    member_get_report(leader->member, &report);
-    raft_index applied = member_applied(member->member);
+    member_get_report(leader->as_member.member, &report);
+    raft_index applied = member_applied(member->as_member.member);
     uint64_t round_ns = sim_reach_longest(&there->latency) + sim_reach_longest(&back->latency) +
                         sim_reach_longest(&world->options.disk.write) +
                         sim_reach_longest(&world->options.disk.sync);
@@ -149,7 +149,8 @@ static struct check_way catch_up_bound(const struct sim_machine *leader, const s
         .bound_ns = BOUND_ELECTIONS * sim_longest_election_ns(world) + 10 * SECOND_NS + 50 * round_ns +
                     (there->bandwidth_bytes == 0 ? 0 : transmission_ns(there, whole_bytes(leader))) +
                     sim_reach_state_ns(leader, round_ns) + missing * entry_ns,
-        .work_ns = transmission_ns(there, leader->appended_bytes) + leader->appended * entry_ns,
+        .work_ns =
+            transmission_ns(there, leader->as_member.appended_bytes) + leader->as_member.appended * entry_ns,
     };
 }
 
@@ -159,12 +160,12 @@ const struct sim_machine *sim_reach_leader(const struct sim_world *world, const 
     raft_term term = 0;
     for (uint32_t number = 1; number <= world->member_count; number++) {
         const struct sim_machine *machine = world->machines[number];
-        if (!machine->is_alive || machine->station != SIM_LEADER ||
-            machine->cluster_id != member->cluster_id) {
+        if (!machine->is_alive || machine->as_member.station != SIM_LEADER ||
+            machine->as_member.cluster_id != member->as_member.cluster_id) {
             continue;
         }
         struct raft_status_report report;
-        member_get_report(machine->member, &report);
+        member_get_report(machine->as_member.member, &report);
         if (report.hard_state.term > term) {
             leader = machine;
             term = report.hard_state.term;
@@ -175,8 +176,9 @@ const struct sim_machine *sim_reach_leader(const struct sim_world *world, const 
 
 static bool can_replicate(const struct sim_machine *leader, const struct sim_machine *member)
 {
-    const struct raft_conf_state *configuration = member_configuration(leader->member);
-    return sim_reach_is_sound(leader) && configuration && raft_conf_has(configuration, member->member_id) &&
+    const struct raft_conf_state *configuration = member_configuration(leader->as_member.member);
+    return sim_reach_is_sound(leader) && configuration &&
+           raft_conf_has(configuration, member->as_member.member_id) &&
            sim_reach_is_known(leader, member, true) && sim_reach_is_known(member, leader, false) &&
            is_link_healthy(leader, member) && is_link_healthy(member, leader);
 }
@@ -184,12 +186,14 @@ static bool can_replicate(const struct sim_machine *leader, const struct sim_mac
 /* The time allowed for a reply; 0 if the member is unhealthy or defragmenting. */
 static uint64_t reply_bound(const struct sim_machine *machine)
 {
-    if (!is_healthy(machine) || !is_undisturbed(machine) || member_is_defragmenting(machine->member)) {
+    if (!is_healthy(machine) || !is_undisturbed(machine) ||
+        member_is_defragmenting(machine->as_member.member)) {
         return 0;
     }
     const struct sim_cpu_options *cpu = &machine->world->options.cpu;
     uint64_t queue_ns = WAITING_MAX * (cpu->request_ns + cpu->message_ns + 2 * cpu->entry_ns);
-    return member_request_timeout(machine->member) + machine->options.election_ns + SECOND_NS + queue_ns;
+    return member_request_timeout(machine->as_member.member) + machine->options.election_ns + SECOND_NS +
+           queue_ns;
 }
 
 void sim_reach_look(struct sim_world *world)
@@ -214,11 +218,12 @@ void sim_reach_look(struct sim_world *world)
     }
     for (uint32_t number = 1; number <= world->member_count; number++) {
         const struct sim_machine *member = world->machines[number];
-        if (member->station == SIM_LEADER || sim_reach_holds_back(member) || !sim_reach_is_sound(member)) {
+        if (member->as_member.station == SIM_LEADER || sim_reach_holds_back(member) ||
+            !sim_reach_is_sound(member)) {
             check_unreachable(world->check, number);
             continue;
         }
-        if (!leader || leader->cluster_id != member->cluster_id) {
+        if (!leader || leader->as_member.cluster_id != member->as_member.cluster_id) {
             leader = sim_reach_leader(world, member);
         }
         if (leader && leader != member && can_replicate(leader, member)) {
