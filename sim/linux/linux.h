@@ -15,6 +15,9 @@
 /* Where programs see the machine's sim_disk: "/data/a/b" is the disk's "a/b". Every other path is
  * on a private volume without faults or latency, which survives power loss and wipes. */
 #define LINUX_DISK_PATH "/data"
+#define LINUX_REPORT_PATH "/dev/report"
+
+enum { LINUX_REPORT_STREAM = 3 };
 
 struct linux_kernel;
 struct linux_connection;
@@ -149,6 +152,9 @@ void linux_kernel_mount(struct linux_kernel *kernel, const char *path, const cha
 int linux_kernel_write_file(struct linux_kernel *kernel, const char *path, struct base_bytes bytes);
 int linux_kernel_make_directory(struct linux_kernel *kernel, const char *path);
 int linux_kernel_remove_tree(struct linux_kernel *kernel, const char *path);
+/* Creates LINUX_REPORT_PATH. Programs may open, truncate and sync it like a log file, and each line
+ * written to it reaches `output` as LINUX_REPORT_STREAM of pid 0. */
+void linux_kernel_add_report_file(struct linux_kernel *kernel);
 /* The caller frees `*bytes`, which has a terminator after `*size` bytes. */
 int linux_kernel_read_file(struct linux_kernel *kernel, const char *path, uint8_t **bytes, size_t *size);
 

@@ -185,6 +185,9 @@ static bool is_writable(const struct linux_handle *handle)
 int64_t linux_sys_ftruncate(struct linux_thread *thread)
 {
     struct linux_handle *handle = linux_handle_of(thread->file);
+    if (linux_is_report_file(thread->file)) {
+        return 0;
+    }
     return is_writable(handle) ? resize(handle, thread->arg[1].u64) : -EINVAL;
 }
 
@@ -328,5 +331,5 @@ int64_t linux_handle_sync(struct linux_thread *thread, struct linux_handle *hand
 int64_t linux_sys_fsync(struct linux_thread *thread)
 {
     struct linux_handle *handle = linux_handle_of(thread->file);
-    return handle ? linux_handle_sync(thread, handle) : -EINVAL;
+    return handle ? linux_handle_sync(thread, handle) : linux_is_report_file(thread->file) ? 0 : -EINVAL;
 }

@@ -65,6 +65,16 @@ struct linux_file *linux_output_open(struct linux_kernel *kernel, int pid, int s
     return &output->file;
 }
 
+void linux_kernel_add_report_file(struct linux_kernel *kernel)
+{
+    (void)linux_files_install(kernel, LINUX_REPORT_PATH, S_IFCHR | 0666, base_bytes_of(""));
+}
+
+bool linux_is_report_file(const struct linux_file *file)
+{
+    return file->type->write == output_write && ((const struct output *)file)->stream == LINUX_REPORT_STREAM;
+}
+
 static int64_t discard(struct linux_file *file, struct linux_io *io)
 {
     (void)file;
@@ -107,6 +117,9 @@ struct linux_file *linux_device_open(struct linux_process *process, const char *
         if (strcmp(name, devices[i].name) == 0) {
             return linux_file_new(process->kernel, &devices[i].type, sizeof(struct linux_file), flags);
         }
+    }
+    if (strcmp(name, strrchr(LINUX_REPORT_PATH, '/') + 1) == 0) {
+        return linux_output_open(process->kernel, 0, LINUX_REPORT_STREAM);
     }
     for (int fd = 0; fd < 3; fd++) {
         if (strcmp(name, streams[fd]) == 0) {

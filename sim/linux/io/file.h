@@ -106,6 +106,7 @@ void linux_epoll_notify(struct linux_file *file, uint32_t events);
 void linux_epoll_forget(struct linux_file *file);
 /* The reading end of a pipe that holds these bytes and has no writer. */
 struct linux_file *linux_pipe_of(struct linux_kernel *kernel, struct base_bytes bytes);
+bool linux_is_report_file(const struct linux_file *file);
 struct linux_file *linux_output_open(struct linux_kernel *kernel, int pid, int stream);
 /* `name` is the part after "/dev/" or "/dev/fd/". NULL if there is no such device. */
 struct linux_file *linux_device_open(struct linux_process *process, const char *name, int flags);
