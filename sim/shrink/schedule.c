@@ -102,7 +102,7 @@ void campaign_schedule_release(struct campaign_schedule *schedule)
 
 bool campaign_schedule_is_name(const char *text, size_t size)
 {
-    static const char *const kinds[] = {"cli", "lease", "watch", "load", "lock", "backup", "image"};
+    static const char *const kinds[] = {"cli", "lease", "watch", "load", "lock", "backup", "image", "app"};
     for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
         size_t length = strlen(kinds[i]);
         if (size > length && strncmp(text, kinds[i], length) == 0) {

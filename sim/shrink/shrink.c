@@ -307,7 +307,9 @@ static size_t step_count(const struct campaign_schedule *schedule, size_t piece)
     if (piece >= SCRIPT_TAPE_OPTIONS) {
         /* A point is met once, as it was; without its member or number it would be again. */
         const struct campaign_act *act = &schedule->acts[(piece - SCRIPT_TAPE_OPTIONS) / 2];
-        text = act->is_demand || text == act->point ? NULL : text;
+        /* With another command line or environment, an application would fail for another reason. */
+        bool is_fixed = act->is_demand || strncmp(act->text, "c:app", strlen("c:app")) == 0;
+        text = is_fixed || text == act->point ? NULL : text;
     }
     return text ? campaign_reduce_count(text) + (piece < SCRIPT_TAPE_OPTIONS) : 0;
 }
