@@ -533,6 +533,7 @@ const char *sim_client_pause(struct sim_world *world, sim_machine_number client)
     }
     machine->is_paused = true;
     sim_emit(world, SIM_EVENT_PAUSE, client, NULL);
+    sim_machine_changed(machine, SIM_CHANGE_PAUSE);
     return NULL;
 }
 
