@@ -134,6 +134,7 @@
 ---@field binary? string `binary = ""`: with --server: a NAME from --server-binary NAME=PATH; empty for the default binary
 ---@field args? string|string[] `args = ""`: with --server: extra command-line arguments, as one string or a list
 ---@field thread_delay? faultline.duration `thread_delay = nil`: with --server: 2 % of thread wake-ups are delayed by up to this long
+---@field compaction_batch? integer `compaction_batch = nil`: with --server etcd: revisions deleted in one step of a compaction; nil: 1000
 ---@field start? "bootstrap"|"none" `start = "bootstrap"`: "none" leaves all members stopped
 ---@field member? table<integer, faultline.cluster_options> `member = {}`: per-member overrides: { [3] = {…} }
 
@@ -348,6 +349,7 @@
 ---@field binary? string `binary = nil`: replaces cluster.binary
 ---@field args? string|string[] `args = nil`: replaces cluster.args
 ---@field thread_delay? faultline.duration `thread_delay = nil`: replaces cluster.thread_delay
+---@field compaction_batch? integer `compaction_batch = nil`: replaces cluster.compaction_batch
 ---@field image? faultline.image `image = nil`: start from a stale copy made by m:image()
 
 ---@class faultline.member_stall_options

@@ -34,11 +34,12 @@ for argument; do
 done
 case $server in
 '') set -- scenarios/failures --claims "$@" ;;
-etcd) set -- scenarios/servers/claims --claims "$@" ;;
+etcd | etcd@*) set -- scenarios/servers/claims --claims "$@" ;;
 *) set -- scenarios/servers/failures "$@" ;;
 esac
 case $server in
 '' | /*) ;;
+etcd@*) "$root/build/faultline" server --get "$server" ;;
 *[./]*) set -- "$@" --server "$PWD/$server" ;; # The run starts in another folder.
 etcd | nats) [ -n "$has_binary" ] || sh "$root/scenarios/servers/download.sh" "$server" ;;
 *) sh "$root/scenarios/servers/download.sh" "$server" ;; # These need more than one file.

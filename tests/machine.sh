@@ -17,8 +17,8 @@ smoke_test='cd /root
 faultline run failures --filter "failed leader" --seeds 1
 faultline init mine
 faultline run mine/scenarios --seeds 5
-sh "$(dirname "$(command -v faultline)")/../share/faultline/scenarios/servers/download.sh" etcd etcd
-faultline run servers/claims/leader.lua --seeds 1 --server etcd --server-binary etcd/usr/bin/etcd'
+faultline server --get etcd
+faultline run servers/claims/leader.lua --seeds 1 --server etcd'
 
 for release; do
     bare "$root/$release" "$release"

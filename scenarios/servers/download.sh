@@ -1,36 +1,61 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# download.sh NAME [FOLDER]: unpack the distribution's packages of a server into FOLDER (default:
-# build/servers/NAME), where --server NAME finds them. Needs no root and starts no service.
+# download.sh NAME[@VERSION] [FOLDER]: unpack a server into FOLDER (default: build/servers/NAME), where
+# --server finds it: the distribution's packages, or an official release of etcd. Needs no root and
+# starts no service. The program embeds this script for `faultline server --get`.
 set -eu
-root=$(cd "$(dirname "$0")/../.." && pwd)
 name=${1:-}
+
+die() {
+    echo "download: $*" >&2
+    exit 2
+}
+
+# One case per server. Its missing dependencies are unpacked too, unless it is self-contained.
+is_self_contained=
 case $name in
-etcd) packages="etcd-server etcd-client" ;;
-nats) packages="nats-server" ;;
+etcd) packages="etcd-server etcd-client" is_self_contained=yes ;;
+nats) packages="nats-server" is_self_contained=yes ;;
 redis) packages="redis-server redis-tools" ;;
 zookeeper)
     packages="libzookeeper-java libslf4j-java libcommons-cli-java libcommons-io-java"
     [ -x /usr/bin/java ] || packages="$packages default-jre-headless"
     ;;
-*)
-    echo "download: found '$name', expected etcd, nats, redis or zookeeper" >&2
-    exit 2
-    ;;
+etcd@*) ;;
+*@*) die "found '$name', but only etcd can be chosen by version" ;;
+*) die "found '$name', expected etcd, etcd@VERSION, nats, redis or zookeeper" ;;
 esac
-folder=${2:-$root/build/servers/$name}
-[ ! -d "$folder/usr" ] || exit 0
-if ! command -v apt-get >/dev/null 2>&1; then
-    echo "download: found no apt-get; install $name yourself, or pass --server-binary PATH" >&2
-    exit 2
-fi
 
-mkdir -p "$folder"
-folder=$(cd "$folder" && pwd)
-work=$(mktemp -d "$folder/download.XXXXXX")
-trap 'rm -rf "$work"' EXIT
-cd "$work"
-echo "downloading $packages into $folder" >&2
+# download URL FILE. An https URL is never redirected to plain http.
+download() {
+    case $1 in https:*) protocols='=https' ;; *) protocols='=http,https' ;; esac
+    curl --fail --silent --show-error --location --proto-redir "$protocols" --connect-timeout 30 \
+        --speed-limit 1 --speed-time 60 --output "$2" --url "$1" ||
+        die "cannot get $1; check the version, or set FAULTLINE_ETCD_MIRROR to a copy of the releases"
+}
+
+unpack_release() {
+    command -v curl >/dev/null 2>&1 || die "found no curl; install it, or pass --server-binary PATH"
+    site=${FAULTLINE_ETCD_MIRROR:-https://github.com/etcd-io/etcd/releases/download}
+    site=${site%/}/v${name#etcd@}
+    release=etcd-v${name#etcd@}-linux-amd64
+    echo "downloading $site/$release.tar.gz into $folder" >&2
+    download "$site/SHA256SUMS" sums
+    published=$(tr -d '\r*' <sums | awk -v file="$release.tar.gz" '$2 == file { print tolower($1); exit }')
+    [ -n "$published" ] || die "$site/SHA256SUMS does not list $release.tar.gz"
+    download "$site/$release.tar.gz" archive
+    actual=$(sha256sum <archive | cut -d ' ' -f 1)
+    [ "$actual" = "$published" ] || die "$release.tar.gz has the SHA-256 $actual, expected $published"
+    tar -tzf archive >contents || die "$release.tar.gz is not a tar archive"
+    grep -qxF "$release/etcd" contents || die "$release.tar.gz does not contain $release/etcd"
+    mkdir -p tree/usr/bin
+    # Only the programs' bytes are taken, so no path or link in the archive reaches the file system.
+    for program in etcd etcdctl etcdutl; do
+        grep -qxF "$release/$program" contents || continue
+        tar -xzOf archive "$release/$program" >"tree/usr/bin/$program"
+        chmod 755 "tree/usr/bin/$program"
+    done
+}
 
 # The system's package lists may be missing or outdated, and updating them needs root.
 with_own_lists() {
@@ -42,28 +67,47 @@ with_own_lists() {
 # shellcheck disable=SC2086 # The packages are separate words.
 fetch() {
     missing=
-    case $name in redis | zookeeper)
+    if [ -z "$is_self_contained" ]; then
         "$@" --simulate --no-install-recommends install $packages >plan || return
         missing=$(sed -n 's/^Inst \([^ ]*\) (.*/\1/p' plan)
-        ;;
-    esac
+    fi
     "$@" download $packages $missing
 }
 
-if ! { fetch apt-get -qq || { with_own_lists update && fetch with_own_lists; }; } >log 2>&1; then
-    cat log >&2
-    echo "download: apt-get failed; install $name yourself, or pass --server-binary PATH" >&2
-    exit 2
-fi
-for package in ./*.deb; do
-    dpkg-deb -x "$package" tree
-done
-# The JRE's installation script would create this link.
-if [ -x tree/usr/lib/jvm/default-java/bin/java ]; then
-    mkdir -p tree/usr/bin
-    ln -sf ../lib/jvm/default-java/bin/java tree/usr/bin/java
-fi
-for part in etc lib; do
-    if [ -d "tree/$part" ]; then cp -a "tree/$part" "$folder/"; fi
-done
-mv tree/usr "$folder/usr" # In one step, so that an interrupted download is repeated.
+unpack_packages() {
+    command -v apt-get >/dev/null 2>&1 ||
+        die "found no apt-get; install $name yourself, or pass --server-binary PATH"
+    echo "downloading $packages into $folder" >&2
+    if ! { fetch apt-get -qq || { with_own_lists update && fetch with_own_lists; }; } >log 2>&1; then
+        cat log >&2
+        die "apt-get failed; install $name yourself, or pass --server-binary PATH"
+    fi
+    for package in ./*.deb; do
+        dpkg-deb -x "$package" tree
+    done
+    # The JRE's installation script would create this link.
+    if [ -x tree/usr/lib/jvm/default-java/bin/java ]; then
+        mkdir -p tree/usr/bin
+        ln -sf ../lib/jvm/default-java/bin/java tree/usr/bin/java
+    fi
+    for part in etc lib; do
+        if [ -d "tree/$part" ]; then cp -a "tree/$part" "$folder/"; fi
+    done
+}
+
+case $name in *@*)
+    [ "$(expr "$name" : 'etcd@[0-9]\{1,\}\.[0-9]\{1,\}\.[0-9]\{1,\}[-.0-9a-z]*$')" != 0 ] ||
+        die "found '$name', expected a full version such as etcd@3.7.1"
+    ;;
+esac
+folder=${2:-$(cd "$(dirname "$0")/../.." && pwd)/build/servers/$name}
+[ ! -d "$folder/usr" ] || exit 0
+mkdir -p "$folder" || die "cannot create $folder"
+folder=$(cd "$folder" && pwd)
+work=$(mktemp -d "$folder/download.XXXXXX") || die "cannot write to $folder"
+trap 'rm -rf "$work"; rmdir "$folder" 2>/dev/null || true' EXIT
+trap 'exit 2' HUP INT TERM
+cd "$work"
+case $name in *@*) unpack_release ;; *) unpack_packages ;; esac
+# In one step, so that an interrupted download is repeated. A concurrent one may have finished first.
+mv -T tree/usr "$folder/usr" 2>/dev/null || [ -d "$folder/usr" ] || die "cannot write to $folder"

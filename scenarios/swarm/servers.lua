@@ -80,7 +80,7 @@ local world = {
     pre_vote = param("pre_vote", random(3) > 1),
     snapshot_entries = param("snapshot_entries", choose { 5, 20, 10000 }),
     thread_delay = param("thread_delay", choose { 0, 1*ms, 10*ms }),
-    args = batch > 0 and "--experimental-compaction-batch-limit " .. batch or "",
+    compaction_batch = batch > 0 and batch or nil,
   },
   network = { latency = { 0.1*ms, param("latency", choose { 1*ms, 10*ms }) }, loss = 0, reorder = 0 },
   kinds = subset("faults", {

@@ -29,6 +29,7 @@ target_sources(faultline PRIVATE
     server.c
     server_checks.c
     server_divergence.c
+    server_get.c
     shard.c
     shrink.c
     skeleton.c

@@ -5,6 +5,7 @@ set(embedded_files
     scenarios/ci/github.yml
     scenarios/ci/gitlab.yml
     scenarios/examples/01-first.lua
+    scenarios/servers/download.sh
     sim/cmd/checks.lua
     sim/cmd/init/luarc.json
     sim/cmd/new/README

@@ -1,4 +1,4 @@
-/* `faultline server`: tests a driver, or generates one. */
+/* `faultline server`: tests a driver, generates one, or downloads a server. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/arguments.h"
@@ -9,6 +9,7 @@
 #include "sim/cmd/embedded.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/server_checks.h"
+#include "sim/cmd/server_get.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -18,6 +19,7 @@
 struct request {
     struct cmd_plan plan; /* First, for the shared setters. */
     bool is_new;
+    const char *wanted; /* By --get. */
 };
 
 static bool set_new(void *target, const char *value)
@@ -27,7 +29,17 @@ static bool set_new(void *target, const char *value)
     return true;
 }
 
+static bool set_get(void *target, const char *value)
+{
+    struct request *request = target;
+    bool is_first = !request->wanted;
+    request->wanted = value;
+    return is_first && value[0] != '\0';
+}
+
 static const struct campaign_argument known[] = {
+    {"--get", "NAME[@VERSION]", "download the distribution's packages, or a release of etcd, into the cache",
+     set_get, "one server, such as redis or etcd@3.7.1"},
     {"--new", NULL, "write a working driver and its example server (default: ./driver.lua)", set_new, NULL},
     {"--seeds", "N", "run each check on seeds 1 to N, or A..B (default: 1)", cmd_plan_set_seeds,
      "a positive number, or A..B with A <= B"},
@@ -85,6 +97,13 @@ static int generate(const char *place)
 static int act(struct request *request, const struct campaign_arguments *arguments)
 {
     struct campaign_plan_options *plan = &request->plan.options;
+    if (request->wanted && (request->is_new || arguments->word_count > 0)) {
+        fprintf(stderr, "faultline server: found --get with --new or a driver, expected one of them\n");
+        return CMD_WRONG;
+    }
+    if (request->wanted) {
+        return cmd_server_get(request->wanted) ? CMD_HELD : CMD_WRONG;
+    }
     if (request->is_new && arguments->word_count <= 1) {
         return generate(arguments->word_count == 1 ? arguments->words[0] : "driver.lua");
     }
@@ -103,12 +122,13 @@ static int act(struct request *request, const struct campaign_arguments *argumen
 int cmd_server(int argc, char **argv)
 {
     struct request request = {0};
-    struct campaign_arguments arguments = {.command = "server",
-                                           .usage = "DRIVER.lua|NAME [options], or --new [FILE.lua|FOLDER]",
-                                           .known = known,
-                                           .known_count = sizeof known / sizeof known[0],
-                                           .words = campaign_alloc((size_t)argc * sizeof(char *)),
-                                           .target = &request};
+    struct campaign_arguments arguments = {
+        .command = "server",
+        .usage = "DRIVER.lua|NAME [options], --new [FILE.lua|FOLDER], or --get NAME[@VERSION]",
+        .known = known,
+        .known_count = sizeof known / sizeof known[0],
+        .words = campaign_alloc((size_t)argc * sizeof(char *)),
+        .target = &request};
     int status = campaign_arguments_read(&arguments, argc - 1, argv + 1, stderr) ? CMD_HELD : CMD_WRONG;
     if (status == CMD_HELD && arguments.wants_help) {
         campaign_arguments_help(&arguments, stdout);

@@ -7,6 +7,7 @@
 #include "sim/campaign/run_options.h"
 #include "sim/cmd/find.h"
 #include "sim/guest/load.h"
+#include "sim/server/cache.h"
 #include "sim/server/server.h"
 
 #include <stdio.h>
@@ -51,13 +52,13 @@ static const struct sim_target *open_core(const struct campaign_plan_options *op
 const char *cmd_find_driver(const char *server)
 {
     static char path[CMD_FOLDER_MAX];
+    if (strcmp(server, "etcd") == 0 || server_is_release(server)) {
+        return server;
+    }
     bool is_path = strpbrk(server, "./") != NULL;
     (void)snprintf(path, sizeof path, "%s%s/driver.lua", is_path ? "" : "servers/", server);
     if (is_path) {
         return access(path, F_OK) == 0 ? path : server;
-    }
-    if (strcmp(server, "etcd") == 0) {
-        return server;
     }
     const char *shipped = cmd_find_scenarios(path);
     return access(shipped, F_OK) == 0 ? shipped : NULL;

@@ -32,10 +32,12 @@ add_library(faultline_server STATIC
     arguments.c
     binaries.c
     buffer.c
+    cache.c
     clients.c
     etcd/backup.c
     etcd/command.c
     etcd/etcd.c
+    etcd/flags.c
     etcd/log.c
     etcd/log_line.c
     etcd/monitor.c
@@ -45,6 +47,7 @@ add_library(faultline_server STATIC
     etcd/request.c
     etcd/session.c
     etcd/traffic.c
+    etcd/version.c
     grpc.c
     lifecycle.c
     lua/events.c

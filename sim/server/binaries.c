@@ -2,6 +2,7 @@
 #define _XOPEN_SOURCE 700
 #include "sim/server/binaries.h"
 
+#include "sim/server/cache.h"
 #include "sim/server/driver.h"
 
 #include <errno.h>
@@ -68,6 +69,13 @@ bool server_binaries_add(struct server_binaries *binaries, const struct server_d
                          const char *name, const char *path, char error[SERVER_ERROR_MAX])
 {
     struct linux_error cause;
+    char release[SERVER_PATH_MAX];
+    if (server_is_release(path) && access(path, F_OK) != 0) {
+        if (!server_find_release(path, release, error)) {
+            return false;
+        }
+        path = release;
+    }
     if (server_binary_named(binaries, name)) {
         (void)snprintf(error, SERVER_ERROR_MAX,
                        "found two binaries named \"%s\", expected NAME=PATH with distinct names", name);
@@ -80,7 +88,7 @@ bool server_binaries_add(struct server_binaries *binaries, const struct server_d
     if (!check_program(binaries, path, &cause)) {
         (void)snprintf(error, SERVER_ERROR_MAX,
                        "%s\nName an x86-64 Linux program with --server-binary PATH, or download one with: "
-                       "sh scenarios/run.sh --server %s",
+                       "faultline server --get %s",
                        cause.text, driver->name);
         return false;
     }
@@ -134,7 +142,8 @@ bool server_find_unpacked(const char *server, const char *path, char out[SERVER_
     char unpacked[256];
     (void)snprintf(unpacked, sizeof unpacked, "../build/servers/%s/%s", server, path);
     return (realpath("/proc/self/exe", self) && find_beside(self, unpacked, out)) ||
-           find_in(".", 1, unpacked + strlen("../"), out);
+           find_in(".", 1, unpacked + strlen("../"), out) ||
+           (server_cache_folder(server, self) && find_in(self, strlen(self), path, out));
 }
 
 bool server_find_on_path(const char *name, char out[SERVER_PATH_MAX])
@@ -177,11 +186,28 @@ static bool choose_initial(struct server_binaries *binaries, const struct server
     binaries->initial = unnamed ? unnamed : binaries->initial;
     if (!binaries->initial) {
         (void)snprintf(error, SERVER_ERROR_MAX,
-                       "found no %s binary under build/servers or on PATH.\nName one with --server-binary "
-                       "PATH, install it, or download it with: sh scenarios/run.sh --server %s",
+                       "found no %s binary under build/servers, in the cache or on PATH.\nName one with "
+                       "--server-binary PATH, install it, or download it with: faultline server --get %s",
                        driver->program, driver->name);
     }
     return binaries->initial != NULL;
+}
+
+/* The tool beside each other version of the server, as "TOOL@NAME". */
+static void add_versions_of(struct server_binaries *binaries, const struct server_driver *driver,
+                            const char *tool)
+{
+    char path[SERVER_PATH_MAX];
+    char ignored[SERVER_ERROR_MAX];
+    for (uint32_t i = 0; i < binaries->count; i++) {
+        const struct server_binary *server = &binaries->items[i];
+        char name[sizeof server->name];
+        (void)snprintf(name, sizeof name, "%.31s@%.31s", tool, server->name);
+        if (server->help && server != binaries->initial && find_beside(server->host_path, tool, path) &&
+            server_binaries_add(binaries, driver, name, path, ignored)) {
+            binaries->items[binaries->count - 1].is_tool = true;
+        }
+    }
 }
 
 /* Tools are optional. If any lies beside the server, the others are not taken from elsewhere,
@@ -196,6 +222,9 @@ static void add_tools(struct server_binaries *binaries, const struct server_driv
         is_beside |= find_beside(server, *tool, path);
     }
     for (const char *const *tool = driver->tools; *tool; tool++) {
+        if (!server_binary_named(binaries, *tool)) {
+            add_versions_of(binaries, driver, *tool);
+        }
         if (is_beside ? find_beside(server, *tool, path) : find(driver, *tool, path)) {
             (void)server_binaries_add(binaries, driver, *tool, path, ignored);
         }
@@ -252,15 +281,17 @@ bool server_binaries_init(struct server_binaries *binaries, const struct server_
             return false;
         }
     }
-    if (!choose_initial(binaries, driver, error)) {
+    if ((server_is_release(options->name) &&
+         !server_binaries_add(binaries, driver, driver->program, options->name, error)) ||
+        !choose_initial(binaries, driver, error)) {
         return false;
     }
-    add_tools(binaries, driver);
     for (uint32_t i = 0; i < binaries->count; i++) {
         if (!binaries->items[i].is_tool && !identify(binaries, driver, &binaries->items[i], error)) {
             return false;
         }
     }
+    add_tools(binaries, driver);
     return true;
 }
 

@@ -46,7 +46,7 @@ bool server_binaries_add(struct server_binaries *binaries, const struct server_d
                          const char *name, const char *path, char error[SERVER_ERROR_MAX]);
 bool server_binaries_add_option(struct server_binaries *binaries, const struct server_driver *driver,
                                 const char *option, char error[SERVER_ERROR_MAX]);
-/* Looks where scenarios/servers/download.sh unpacks the packages of a server. */
+/* Looks where scenarios/servers/download.sh unpacks a server: under build/servers, then in the cache. */
 bool server_find_unpacked(const char *server, const char *path, char out[SERVER_PATH_MAX]);
 bool server_find_on_path(const char *name, char out[SERVER_PATH_MAX]);
 bool server_hash_file(const char *path, char out[2 * BASE_SHA256_SIZE + 1]);

@@ -3,6 +3,7 @@
 
 #include "sim/base/affinity.h"
 #include "sim/base/memory.h"
+#include "sim/server/cache.h"
 #include "sim/server/state.h"
 
 #include <stdio.h>
@@ -147,7 +148,7 @@ struct sim_target *server_open(const struct server_options *options, char error[
         .enable_point = server_enable_point,
     };
     server_status_bind(&server->target);
-    bool is_etcd = strcmp(options->name, etcd_driver.name) == 0;
+    bool is_etcd = strcmp(options->name, etcd_driver.name) == 0 || server_is_release(options->name);
     if (!(is_etcd ? open_etcd(server, error) : server_open_lua_driver(server, error))) {
         close_target(&server->target);
         return NULL;

@@ -9,7 +9,7 @@ enum { SERVER_BINARIES_MAX = 8, SERVER_ERROR_MAX = 1024 };
 
 /* Strings are borrowed for the life of the target. */
 struct server_options {
-    const char *name;            /* "etcd", or the path of a driver. */
+    const char *name;            /* "etcd", "etcd@VERSION", or the path of a driver. */
     const char *const *binaries; /* "PATH" or "NAME=PATH". */
     uint32_t binary_count;
     const char *arguments; /* Appended to every member's command line; may be NULL. */

@@ -8,7 +8,7 @@ set -eu
 write_case 'c:await_leader { within = 1 }'
 gives 2 'expected etcd' run case.lua --server nonsense
 gives 2 'without --server' run case.lua --server-binary "$etcd"
-gives 2 'scenarios/run.sh --server etcd' run case.lua --server etcd --server-binary ./missing
+gives 2 'faultline server --get etcd' run case.lua --server etcd --server-binary ./missing
 printf '#!/bin/sh\n' >script
 chmod +x script
 gives 2 'ELF' run case.lua --server etcd --server-binary ./script

@@ -4,7 +4,7 @@ local common = require "common"
 
 scenario "a snapshot is sent during a compaction" {
   seeds = 20,
-  cluster = { snapshot_entries = 5, args = "--experimental-compaction-batch-limit 1" },
+  cluster = { snapshot_entries = 5, compaction_batch = 1 },
   run = function(c)
     c:await_healthy()
     local follower = c:followers()[1]

@@ -4,7 +4,7 @@ local common = require "common"
 
 scenario "a member crashes during a compaction" {
   seeds = 30,
-  cluster = { members = 1, args = "--experimental-compaction-batch-limit 2" },
+  cluster = { members = 1, compaction_batch = 2 },
   run = function(c)
     common.crash_in_compaction(c)
     c:client():get("a")

@@ -4,7 +4,7 @@ local common = require "common"
 
 scenario "a watch starts at a deletion whose compaction was interrupted" {
   seeds = 30,
-  cluster = { members = 1, args = "--experimental-compaction-batch-limit 2" },
+  cluster = { members = 1, compaction_batch = 2 },
   run = function(c)
     local revision = common.crash_in_compaction(c)
     local client = c:client()

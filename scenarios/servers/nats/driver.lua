@@ -4,7 +4,7 @@ local WRONG_SEQUENCE = 10071
 
 local driver = {
   name = "nats",
-  setup = "sh scenarios/run.sh --server nats",
+  setup = "faultline server --get nats",
   programs = { "nats-server" },
   version = { "nats-server", "--version" },
   -- No "history": any replica may answer a direct get, so reads may be stale.

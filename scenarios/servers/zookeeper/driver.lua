@@ -9,7 +9,7 @@ local JAR = "/usr/share/java/zookeeper.jar"
 
 local driver = {
   name = "zookeeper",
-  setup = "sh scenarios/run.sh --server zookeeper",
+  setup = "faultline server --get zookeeper",
   programs = { "java", "sync" },
   mounts = { JAR },
   version = { "java", "-XX:-UsePerfData", "-cp", JAR, "org.apache.zookeeper.version.VersionInfoMain" },

@@ -42,8 +42,21 @@ struct etcd_member {
     struct etcd_tap *taps;
 };
 
-/* command.c */
+/* version.c */
+#define ETCD_VERSION(major, minor, patch) ((major)*1000000u + (minor)*1000u + (patch))
 void etcd_inspect(struct server_binary *binary);
+/* 0 if the binary does not say. */
+uint32_t etcd_version(const struct server_binary *binary);
+const struct server_binary *etcd_binary_of(const struct server_node *node);
+/* The tool of a member's own version; on other machines, of the newest in use. May be NULL. */
+const struct server_binary *etcd_tool_named(const struct server_node *node, const char *name);
+/* On a version that the driver does not know, ends the run as not judged and returns true. */
+bool etcd_halt_if_newer(const struct server_node *node, const char *reason);
+
+/* flags.c: halts the run if this version cannot express an option. */
+void etcd_add_options(const struct server_node *node, struct server_command *command);
+
+/* command.c */
 void etcd_command(struct server_node *node, struct server_command *before, struct server_command *server);
 void etcd_tool(struct server_node *node, struct server_command *command);
 

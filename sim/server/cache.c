@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/cache.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* The XDG Base Directory Specification says to ignore a relative path. */
+bool server_cache_folder(const char *name, char out[SERVER_PATH_MAX])
+{
+    const char *cache = getenv("XDG_CACHE_HOME");
+    bool is_set = cache && cache[0] == '/';
+    const char *base = is_set ? cache : getenv("HOME");
+    return base && base[0] != '\0' &&
+           snprintf(out, SERVER_PATH_MAX, "%s%s/faultline/servers/%s", base, is_set ? "" : "/.cache", name) <
+               SERVER_PATH_MAX;
+}
+
+bool server_is_release(const char *word)
+{
+    return strncmp(word, "etcd@", strlen("etcd@")) == 0 && !strchr(word, '/');
+}
+
+bool server_find_release(const char *release, char out[SERVER_PATH_MAX], char error[SERVER_ERROR_MAX])
+{
+    if (server_find_unpacked(release, "usr/bin/etcd", out)) {
+        return true;
+    }
+    (void)snprintf(error, SERVER_ERROR_MAX,
+                   "found no %.100s in the cache. Download it with: faultline server --get %.100s", release,
+                   release);
+    return false;
+}

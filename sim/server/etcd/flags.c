@@ -1,0 +1,165 @@
+/* Translates cluster options into the flags and feature gates of one version of etcd. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/etcd/etcd.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+enum { SPELLING_MAX = 96 };
+
+enum flag_type { FLAG_BOOL, FLAG_U32, FLAG_U64, FLAG_MS, FLAG_DURATION };
+
+#define OPTION(name, field, type, flag, always)                                                              \
+    {                                                                                                        \
+        name, offsetof(struct sim_cluster_options, field), flag, type, always                                \
+    }
+
+/* An option that differs from its default and has no flag in this version of etcd makes the
+ * scenario inapplicable. `is_always_passed` marks defaults that differ between versions. */
+static const struct option {
+    const char *name;
+    size_t offset;
+    const char *flag;
+    enum flag_type type;
+    bool is_always_passed;
+} options[] = {
+    OPTION("heartbeat", heartbeat_ns, FLAG_MS, "heartbeat-interval", false),
+    OPTION("election", election_ns, FLAG_MS, "election-timeout", false),
+    OPTION("pre_vote", pre_vote, FLAG_BOOL, "pre-vote", true),
+    OPTION("snapshot_entries", snapshot_entries, FLAG_U64, "snapshot-count", true),
+    OPTION("catchup_entries", catchup_entries, FLAG_U64, "snapshot-catchup-entries", false),
+    OPTION("max_request", max_request_bytes, FLAG_U64, "max-request-bytes", false),
+    OPTION("commit_interval", commit_interval_ns, FLAG_DURATION, "backend-batch-interval", false),
+    OPTION("max_learners", learners_max, FLAG_U32, "max-learners", false),
+    OPTION("quota", quota_bytes, FLAG_U64, "quota-backend-bytes", false),
+    OPTION("corrupt_check", corrupt_check_ns, FLAG_DURATION, "corrupt-check-time", false),
+    OPTION("initial_corrupt_check", initial_corrupt_check, FLAG_BOOL, "initial-corrupt-check", false),
+    OPTION("compact_hash_check", compact_check_ns, FLAG_DURATION, "compact-hash-check-time", false),
+    OPTION("compact_period", compact_period_ns, FLAG_DURATION, "auto-compaction-retention", false),
+    OPTION("compact_revisions", compact_revisions, FLAG_U64, "auto-compaction-retention", false),
+    OPTION("compaction_batch", compaction_batch, FLAG_U32, "compaction-batch-limit", false),
+    OPTION("progress_notify", progress_notify_ns, FLAG_DURATION, "watch-progress-notify-interval", false),
+    OPTION("lease_checkpoint", lease_checkpoint, FLAG_BOOL, "enable-lease-checkpoint", false),
+    OPTION("strict_reconfig", strict_reconfig, FLAG_BOOL, "strict-reconfig-check", false),
+    OPTION("tick", tick_ns, FLAG_U64, NULL, false),
+    OPTION("election_spread", election_spread_ns, FLAG_U64, NULL, false),
+    OPTION("candidate_timeout", candidate_timeout.a_ns, FLAG_U64, NULL, false),
+    OPTION("backoff", backoff, FLAG_U32, NULL, false),
+    OPTION("vote_resets", vote_resets_granted, FLAG_BOOL, NULL, false),
+    OPTION("check_quorum", check_quorum, FLAG_BOOL, NULL, false),
+    OPTION("max_inflight", max_inflight, FLAG_U32, NULL, false),
+    OPTION("max_message", max_message_bytes, FLAG_U64, NULL, false),
+    OPTION("segment", segment_bytes, FLAG_U64, NULL, false),
+    OPTION("preallocate", allocate_bytes, FLAG_U64, NULL, false),
+    OPTION("async_storage", async_storage, FLAG_BOOL, NULL, false),
+    OPTION("lease_fencing", lease_fencing, FLAG_BOOL, NULL, false),
+    OPTION("read", read_lease, FLAG_BOOL, NULL, false),
+};
+
+/* 3.6 replaced these switches by feature gates, and 3.7 dropped the flags. */
+static const struct {
+    const char *flag;
+    const char *gate;
+} gates[] = {
+    {"initial-corrupt-check", "InitialCorruptCheck"},
+    {"enable-lease-checkpoint", "LeaseCheckpoint"},
+    {"compact-hash-check-enabled", "CompactHashCheck"},
+};
+
+/* Does a line of the usage text start with this word? Descriptions also mention flags that are gone. */
+static bool is_listed(const struct server_binary *binary, const char *word)
+{
+    for (const char *at = binary->help; (at = strstr(at, word)) != NULL; at++) {
+        const char *start = at;
+        while (start > binary->help && (start[-1] == ' ' || start[-1] == '\t')) {
+            start--;
+        }
+        if ((start == binary->help || start[-1] == '\n') && strchr(" =\n", at[strlen(word)])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Writes what precedes the value: the flag, its feature gate or its experimental form. */
+static bool spell(const struct server_binary *binary, const char *flag, char out[SPELLING_MAX])
+{
+    (void)snprintf(out, SPELLING_MAX, "--%s", flag);
+    if (!binary->help || is_listed(binary, out)) {
+        return true;
+    }
+    for (size_t i = 0; i < sizeof gates / sizeof gates[0]; i++) {
+        if (strcmp(gates[i].flag, flag) == 0 && is_listed(binary, gates[i].gate)) {
+            (void)snprintf(out, SPELLING_MAX, "--feature-gates=%s", gates[i].gate);
+            return true;
+        }
+    }
+    (void)snprintf(out, SPELLING_MAX, "--experimental-%s", flag);
+    uint32_t version = etcd_version(binary);
+    bool is_unlisted = strcmp(flag, "snapshot-catchup-entries") == 0 && version >= ETCD_VERSION(3, 5, 14) &&
+                       version < ETCD_VERSION(3, 6, 0);
+    return is_unlisted || is_listed(binary, out);
+}
+
+static uint64_t value_of(const struct sim_cluster_options *cluster, const struct option *option)
+{
+    const void *field = (const char *)cluster + option->offset;
+    if (option->type == FLAG_BOOL) {
+        return *(const bool *)field;
+    }
+    return option->type == FLAG_U32 ? *(const uint32_t *)field : *(const uint64_t *)field;
+}
+
+/* Returns false if this version has no such flag, or the flag cannot take the value. */
+static bool add_flag(struct server_command *command, const char *flag, enum flag_type type, uint64_t value)
+{
+    char spelling[SPELLING_MAX];
+    if (!flag || !spell(command->binary, flag, spelling) || (type == FLAG_MS && value % SERVER_MS != 0)) {
+        return false;
+    }
+    if (type == FLAG_BOOL) {
+        server_arguments_add(&command->arguments, "%s=%s", spelling, value ? "true" : "false");
+    } else {
+        server_arguments_add(&command->arguments, "%s=%" PRIu64 "%s", spelling,
+                             type == FLAG_MS ? value / SERVER_MS : value, type == FLAG_DURATION ? "ns" : "");
+    }
+    return true;
+}
+
+static void refuse(const struct server_node *node, const struct option *option)
+{
+    const struct server_binary *binary = etcd_binary_of(node);
+    char text[SPELLING_MAX];
+    bool is_gone = option->flag && !spell(binary, option->flag, text);
+    (void)snprintf(text, sizeof text, "it has no known flag for cluster.%s", option->name);
+    if (!is_gone || !etcd_halt_if_newer(node, text)) {
+        sim_world_halt(node->world, SIM_HALT_INAPPLICABLE,
+                       "needs a value of cluster.%s that no flag of etcd %s can set", option->name,
+                       binary->version);
+    }
+}
+
+void etcd_add_options(const struct server_node *node, struct server_command *command)
+{
+    const struct sim_cluster_options *own = &node->machine->options;
+    struct sim_options defaults;
+    sim_options_init(&defaults);
+    defaults.cluster.tick_ns = own->heartbeat_ns;
+    defaults.cluster.election_spread_ns = own->election_ns;
+    for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
+        const struct option *option = &options[i];
+        uint64_t value = value_of(own, option);
+        if (option->is_always_passed) {
+            (void)add_flag(command, option->flag, option->type, value);
+        } else if (value != value_of(&defaults.cluster, option) &&
+                   !add_flag(command, option->flag, option->type, value)) {
+            refuse(node, option);
+        }
+    }
+    if (own->compact_revisions > 0) {
+        server_arguments_add(&command->arguments, "--auto-compaction-mode=revision");
+    }
+    if (own->compact_check_ns > 0) {
+        (void)add_flag(command, "compact-hash-check-enabled", FLAG_BOOL, true);
+    }
+}

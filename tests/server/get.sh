@@ -1,0 +1,60 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# get.sh PROGRAM: `server --get` against a release site on loopback. The real site is never contacted.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/common.sh"
+
+cp "$faultline" faultline # Away from build/servers, like an installed program.
+faultline=$work/faultline
+mkdir site
+python3 -u -m http.server --bind 127.0.0.1 --directory site 0 >address 2>/dev/null &
+site=$!
+trap 'kill "$site" 2>/dev/null; rm -rf "$work"' EXIT
+until grep -q port address; do
+    kill -0 "$site"
+    sleep 0.1
+done
+FAULTLINE_ETCD_MIRROR=http://127.0.0.1:$(sed -n 's/.* port \([0-9]*\).*/\1/p' address)
+export FAULTLINE_ETCD_MIRROR XDG_CACHE_HOME="$work/a cache" no_proxy=127.0.0.1
+cache=$XDG_CACHE_HOME/faultline/servers
+
+# publish VERSION FILE…: in the layout of etcd's releases.
+publish() (
+    release=etcd-v$1-linux-amd64
+    mkdir -p "site/v$1/$release"
+    cd "site/v$1"
+    shift
+    ln -s "$@" "$release"
+    tar -chf - "$release" | gzip -1 >"$release.tar.gz"
+    { echo "$(echo other | sha256sum | cut -d ' ' -f 1)  $release.tar.gz.sig" && sha256sum "$release.tar.gz"; } >SHA256SUMS
+)
+
+publish 1.0.0 "$etcd"
+write_case 'expect(c:client():put("k", "v")) c[1]:crash() c[1]:restart { binary = param("to", "") }'
+gives 2 'faultline server --get etcd@1.0.0' run case.lua --server etcd@1.0.0
+gives 0 'select it with --server etcd@1.0.0' server --get etcd@1.0.0
+cmp "$etcd" "$cache/etcd@1.0.0/usr/bin/etcd"
+gives 0 ' 1 held' run case.lua --server etcd@1.0.0 --server-binary new=etcd@1.0.0 --param to=new
+gives 2 'faultline server --get etcd@1.0.1' run case.lua --server etcd@1.0.0 --server-binary new=etcd@1.0.1
+rm -r site/v1.0.0
+gives 0 'etcd@1.0.0 is in' server --get etcd@1.0.0
+
+publish 1.0.1 "$work/case.lua"
+gives 2 'does not contain' server --get etcd@1.0.1
+echo damage >>site/v1.0.1/etcd-v1.0.1-linux-amd64.tar.gz
+gives 2 'has the SHA-256 .*, expected' server --get etcd@1.0.1
+echo '<html>' >site/v1.0.1/SHA256SUMS
+gives 2 'does not list' server --get etcd@1.0.1
+gives 2 'cannot get .*/v1.0.2/SHA256SUMS' server --get etcd@1.0.2
+for name in etcd@3.7 etcd@ etcd@../1.0.0; do
+    gives 2 'expected a full version' server --get "$name"
+done
+gives 2 'only etcd' server --get redis@7.0.0
+gives 2 'expected etcd' server --get nonsense
+[ "$(ls "$cache")" = etcd@1.0.0 ] || fail "a failed download left files behind"
+
+# Without a version, the cache is searched before PATH.
+mv "$cache/etcd@1.0.0" "$cache/etcd"
+PATH=/usr/bin:/bin gives 0 ' 1 held' run case.lua --server etcd
+finish
