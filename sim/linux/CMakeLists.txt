@@ -31,9 +31,12 @@ set(sources
     files/name.c
     files/path.c
     files/volume.c
+    host/cpuid_trap.c
+    host/elf_file.c
     host/launch.c
     host/patch.c
     host/preflight.c
+    host/processor.c
     host/run.c
     host/spin.c
     host/tracee.c
@@ -64,11 +67,14 @@ set(sources
     net/unix.c
     process/clock.c
     process/copy.c
+    process/environment.c
     process/exec.c
     process/futex.c
     process/hints.c
     process/identity.c
     process/instructions.c
+    process/layout.c
+    process/loader.c
     process/memory.c
     process/process.c
     process/scheduler.c

@@ -32,7 +32,7 @@ struct linux_error {
 /* Can this host supervise programs? Starts one short-lived process. Create no kernel if
  * it cannot. */
 bool linux_check_host(struct linux_error *error);
-/* Is this host file an executable x86-64 ELF program whose loader exists? */
+/* Is this host file an executable x86-64 ELF program? */
 bool linux_check_program(const char *host_path, struct linux_error *error);
 
 /* --- what a kernel asks of its host --- */
@@ -168,6 +168,8 @@ struct linux_command {
     struct base_bytes input;        /* Standard input. */
 };
 
+/* Is this path on the machine a script, or an ELF program whose loader the machine has? */
+bool linux_kernel_check_program(struct linux_kernel *kernel, const char *path, struct linux_error *error);
 /* Returns the simulated pid, or 0 with `error` set. */
 int linux_kernel_spawn(struct linux_kernel *kernel, const struct linux_command *command,
                        struct linux_error *error);

@@ -61,6 +61,8 @@ UNREACHABLE(int linux_kernel_make_directory(struct linux_kernel *kernel, const c
 UNREACHABLE(int linux_kernel_remove_tree(struct linux_kernel *kernel, const char *path))
 UNREACHABLE(int linux_kernel_read_file(struct linux_kernel *kernel, const char *path, uint8_t **bytes,
                                        size_t *size))
+UNREACHABLE(bool linux_kernel_check_program(struct linux_kernel *kernel, const char *path,
+                                            struct linux_error *error))
 UNREACHABLE(int linux_kernel_spawn(struct linux_kernel *kernel, const struct linux_command *command,
                                    struct linux_error *error))
 UNREACHABLE(bool linux_kernel_signal(struct linux_kernel *kernel, int pid, int signal))

@@ -177,8 +177,8 @@ Test(linux_supervisor, no_process_outlives_a_killed_supervisor, .timeout = 120)
 
 Test(linux_supervisor, a_forbidding_host_is_explained)
 {
-    static const char *const calls[] = {"ptrace", "personality", "process_vm_readv"};
-    for (int i = 0; i < 3; i++) {
+    static const char *const calls[] = {"ptrace", "process_vm_readv"};
+    for (int i = 0; i < 2; i++) {
         if (fork() == 0) {
             struct linux_error error;
             scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ALLOW);

@@ -37,8 +37,7 @@ int64_t linux_sys_io_setup(struct linux_thread *thread)
     if (error < 0 || id != 0 || thread->arg[0].i32 <= 0) {
         return error < 0 ? error : -EINVAL;
     }
-    id = linux_tracee_call(memory->tracee, SYS_mmap,
-                           (uint64_t[6]){0, PAGE_SIZE, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS});
+    id = linux_memory_map(memory, (uint64_t[6]){0, PAGE_SIZE, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS});
     if (id < 0) {
         return id;
     }
@@ -56,8 +55,7 @@ int64_t linux_sys_io_destroy(struct linux_thread *thread)
     }
     linux_aio_remove(link);
     linux_wake_waiters(thread->kernel, NULL);
-    return linux_tracee_call(linux_tracee_of(thread), SYS_munmap,
-                             (uint64_t[6]){thread->arg[0].u64, PAGE_SIZE});
+    return linux_memory_unmap(thread->process->memory, thread->arg[0].u64, PAGE_SIZE);
 }
 
 /* The result of the operation on thread->file, or LINUX_BLOCKED. */

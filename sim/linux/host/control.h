@@ -36,6 +36,7 @@ struct linux_tracee {
     struct linux_context *loaded;   /* Whose vectors the processor holds, or NULL. */
     bool is_in_stub;                /* Stopped where the stub takes the next thread from the page. */
     bool is_ahead;
+    bool traps_cpuid;
     uint32_t record_slot; /* The next to hand out. After the last comes */
     enum linux_stop stop; /* the real stop. */
     uint64_t stop_clock_ns;
@@ -60,6 +61,15 @@ bool linux_control_load(struct linux_tracee *tracee, struct linux_context *conte
 size_t linux_control_vector_bytes(void);
 bool linux_control_is_fault(struct linux_tracee *tracee, siginfo_t *fault);
 void linux_control_start_ticks(struct linux_tracee *tracee);
+
+/* Does nothing on a host without CPUID faulting, where process/environment.c has to suffice. */
+void linux_cpuid_trap(struct linux_tracee *tracee);
+/* Call before the tracee runs. */
+void linux_cpuid_prepare(const struct linux_tracee *tracee);
+/* Completes the instruction at the tracee's `fault` if it is cpuid. That takes no simulated time,
+ * because a host without the trap must give the same run. */
+bool linux_cpuid_maybe_answer(struct linux_tracee *tracee);
+void linux_cpuid_release(const struct linux_tracee *tracee);
 
 /* Counts a stop at a system call, and patches its site once it has proved frequent. */
 void linux_patch_site(struct linux_tracee *tracee, const struct user_regs_struct *call);

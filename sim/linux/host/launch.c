@@ -1,8 +1,10 @@
-/* Starts a tracee, and removes what a new process would inherit from the host. */
+/* Starts a tracee with an empty address space. It executes Faultline's own file, of which no
+ * instruction runs, and then loses its mappings. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/host/control.h"
 
 #include "sim/base/memory.h"
+#include "sim/linux/host/addresses.h"
 
 #include <asm/hwcap2.h>
 #include <assert.h>
@@ -10,17 +12,15 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <seccomp.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/auxv.h>
 #include <sys/mman.h>
-#include <sys/personality.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
-
-enum { PROGRAM_FD = LINUX_ARENA_FD + 1, STACK_BYTES = 8 << 20 };
 
 static_assert(sizeof(struct linux_page) + PAGE_SIZE <= LINUX_PAGE_BYTES, "the stub's stack follows");
 
@@ -65,7 +65,7 @@ void linux_arena_close(struct linux_arena *arena)
 
 /* --- in the child --- */
 
-#define CONTAINER_REMEDY "start a container with --cap-add SYS_PTRACE --security-opt seccomp=unconfined"
+#define CONTAINER_REMEDY "start a container with --cap-add SYS_PTRACE and the default seccomp profile"
 
 /* Reports a failure through the shared page. */
 static void require(struct linux_arena *arena, bool is_done, const char *what, const char *remedy)
@@ -78,18 +78,16 @@ static void require(struct linux_arena *arena, bool is_done, const char *what, c
     }
 }
 
-/* The program is executed by descriptor, because its host path would move the stack. */
-static bool arrange_descriptors(int arena_fd, const char *host_path)
+static bool arrange_descriptors(int arena_fd)
 {
     if (dup2(arena_fd, LINUX_ARENA_FD) < 0 || fcntl(LINUX_ARENA_FD, F_SETFD, 0) != 0) {
         return false;
     }
-    closefrom(PROGRAM_FD);
+    closefrom(LINUX_ARENA_FD + 1);
     for (int fd = 0; fd < LINUX_ARENA_FD; fd++) {
         (void)close(fd);
     }
-    int fd = open(host_path, O_RDONLY | O_CLOEXEC);
-    return fd >= 0 && dup3(fd, PROGRAM_FD, O_CLOEXEC) >= 0;
+    return true;
 }
 
 /* Every call stops for the supervisor. One by another ABI, such as int 0x80, kills the process. */
@@ -105,8 +103,7 @@ static bool install_filter(void)
     return errno == 0;
 }
 
-static _Noreturn void become_tracee(struct linux_arena *arena, const struct linux_launch *launch,
-                                    pid_t parent)
+static _Noreturn void become_tracee(struct linux_arena *arena, const char *const *arguments, pid_t parent)
 {
     /* This covers the time until PTRACE_O_EXITKILL is set. */
     if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent) {
@@ -114,12 +111,7 @@ static _Noreturn void become_tracee(struct linux_arena *arena, const struct linu
     }
     (void)setpgid(0, 0);
     (void)setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
-    require(arena, arrange_descriptors(arena->fd, launch->host_path), launch->host_path,
-            "check that it is readable");
-    require(arena, setrlimit(RLIMIT_STACK, &(struct rlimit){STACK_BYTES, STACK_BYTES}) == 0,
-            "cannot set the stack limit", "raise `ulimit -Hs` to 8192");
-    require(arena, personality(ADDR_NO_RANDOMIZE) >= 0,
-            "this host forbids disabling address randomization with personality()", CONTAINER_REMEDY);
+    require(arena, arrange_descriptors(arena->fd), "cannot pass on shared memory", "check `ulimit -n`");
     require(arena, ptrace(PTRACE_TRACEME, 0, NULL, NULL) == 0, "this host forbids ptrace",
             "run outside `strace -f` and debuggers, set kernel.yama.ptrace_scope to 0 or 1, "
             "or " CONTAINER_REMEDY);
@@ -131,9 +123,10 @@ static _Noreturn void become_tracee(struct linux_arena *arena, const struct linu
             "use a kernel with CONFIG_SECCOMP_FILTER, or " CONTAINER_REMEDY);
     require(arena, prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0, "this host cannot trap rdtsc",
             "use a native x86-64 Linux kernel");
-    (void)syscall(SYS_execveat, PROGRAM_FD, "", launch->arguments, launch->environment, AT_EMPTY_PATH);
+    (void)syscall(SYS_execve, "/proc/self/exe", arguments, NULL);
+    (void)syscall(SYS_execve, "/proc/self/exe", (const char *[]){"faultline", NULL}, NULL); /* After E2BIG. */
     (void)prctl(PR_SET_TSC, PR_TSC_ENABLE);
-    require(arena, false, launch->host_path, "check that it runs outside Faultline");
+    require(arena, false, "this host cannot execute /proc/self/exe", "mount /proc");
     abort();
 }
 
@@ -147,7 +140,7 @@ static bool map_shared(struct linux_tracee *tracee, uint64_t address, uint64_t s
     return linux_tracee_call(tracee, SYS_mmap, arguments) == (int64_t)address;
 }
 
-/* Borrows the program's first instruction for the call that maps the stub. */
+/* Borrows the first instruction for the call that maps the stub. */
 static bool map_stub(struct linux_tracee *tracee)
 {
     void *entry = (void *)tracee->gadget.rip;
@@ -159,34 +152,29 @@ static bool map_stub(struct linux_tracee *tracee)
     return is_mapped && map_shared(tracee, LINUX_PAGE_ADDRESS, LINUX_PAGE_BYTES, PROT_READ | PROT_WRITE);
 }
 
-static bool rewrite_auxiliary_vector(struct linux_tracee *tracee, const struct linux_launch *launch)
+/* What the host has mapped above a program's addresses stays. Its stack there holds the command line
+ * that ps shows, and newer kernels refuse to unmap their vDSO. */
+static bool clear_memory(struct linux_tracee *tracee)
 {
-    uint64_t at = tracee->gadget.rsp + 8;
-    uint64_t pair[2];
-    for (int lists = 0; lists < 2; at += 8) { /* Arguments and environment. */
-        if (linux_tracee_read(tracee, at, pair, 8) != 8) {
-            return false;
-        }
-        lists += pair[0] == 0;
-    }
-    for (; linux_tracee_read(tracee, at, pair, sizeof pair) == sizeof pair && pair[0] != AT_NULL;
-         at += sizeof pair) {
-        if (pair[0] == AT_RANDOM) {
-            (void)linux_tracee_write(tracee, pair[1], launch->random, sizeof launch->random);
-        } else if (pair[0] == AT_SYSINFO_EHDR) {
-            pair[1] = LINUX_STUB_ADDRESS;
-        } else if (pair[0] >= AT_UID && pair[0] <= AT_EGID) {
-            pair[1] = launch->user_id;
-        }
-        if (linux_tracee_write(tracee, at, pair, sizeof pair) != sizeof pair) {
-            return false;
-        }
-    }
-    return true;
+    uint64_t stub_end = LINUX_STUB_ADDRESS + LINUX_STUB_BYTES;
+    return linux_tracee_call(tracee, SYS_munmap, (uint64_t[6]){0, LINUX_PAGE_ADDRESS}) == 0 &&
+           linux_tracee_call(tracee, SYS_munmap, (uint64_t[6]){stub_end, LINUX_ADDRESS_END - stub_end}) == 0;
 }
 
-static bool take_over(struct linux_tracee *tracee, const struct linux_launch *launch,
-                      struct linux_context *context)
+static bool set_name(struct linux_tracee *tracee, const char *name)
+{
+    char text[16] = {0};
+    (void)snprintf(text, sizeof text, "%.15s", basename(name));
+    uint64_t address = LINUX_PAGE_ADDRESS + offsetof(struct linux_page, argument);
+    if (linux_tracee_write(tracee, address, text, sizeof text) != sizeof text) {
+        return false;
+    }
+    (void)linux_tracee_call(tracee, SYS_prctl, (uint64_t[6]){PR_SET_NAME, address});
+    tracee->arena->page->argument[0] = '\0';
+    return !linux_tracee_is_lost(tracee);
+}
+
+static bool take_over(struct linux_tracee *tracee, const char *name, struct linux_context *context)
 {
     long options = PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACEFORK | PTRACE_O_TRACEEXEC |
                    PTRACE_O_TRACESYSGOOD;
@@ -200,10 +188,10 @@ static bool take_over(struct linux_tracee *tracee, const struct linux_launch *la
     linux_control_get_vectors(tracee, context);
     linux_context_reset_vectors(context);
     tracee->gadget = context->registers;
-    return tracee->xsave_size > 0 && map_stub(tracee) && rewrite_auxiliary_vector(tracee, launch);
+    return tracee->xsave_size > 0 && map_stub(tracee) && clear_memory(tracee) && set_name(tracee, name);
 }
 
-struct linux_tracee *linux_tracee_launch(struct linux_arena *arena, const struct linux_launch *launch,
+struct linux_tracee *linux_tracee_launch(struct linux_arena *arena, const char *const *arguments,
                                          struct linux_context *context, struct linux_error *error)
 {
     char *report = arena->page->argument;
@@ -211,7 +199,7 @@ struct linux_tracee *linux_tracee_launch(struct linux_arena *arena, const struct
     pid_t parent = getpid();
     pid_t pid = fork();
     if (pid == 0) {
-        become_tracee(arena, launch, parent);
+        become_tracee(arena, arguments, parent);
     }
     if (pid < 0) {
         (void)linux_fail(error, "cannot start a process: %s; use fewer jobs or raise `ulimit -u`",
@@ -221,7 +209,7 @@ struct linux_tracee *linux_tracee_launch(struct linux_arena *arena, const struct
     struct linux_tracee *tracee = sim_allocate(sizeof *tracee);
     tracee->arena = arena;
     tracee->pid = pid;
-    if (!take_over(tracee, launch, context)) {
+    if (!take_over(tracee, arguments[0], context)) {
         (void)linux_fail(error, "%s",
                          report[0] != '\0'
                              ? report
@@ -230,6 +218,7 @@ struct linux_tracee *linux_tracee_launch(struct linux_arena *arena, const struct
         linux_tracee_free(tracee);
         return NULL;
     }
+    linux_cpuid_trap(tracee);
     linux_control_start_ticks(tracee);
     return tracee;
 }

@@ -6,15 +6,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/host/control.h"
 
+#include "sim/linux/host/addresses.h"
+
 #include <elf.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
 
 enum { HITS_BEFORE_PATCH = 4, TRAMPOLINE_BYTES = 32, JUMP_BYTES = 5, SYSCALL_BYTES = 2 };
 
-/* Within a jump's reach of fixed programs, position-independent ones, and libraries. The host never
- * chooses these addresses for a mapping, so a program's addresses do not depend on patches. */
-static const uint64_t areas[LINUX_TRAMPOLINE_AREA_COUNT] = {0x100000, 0x555550000000, 0x7ffff9000000};
+static const uint64_t areas[LINUX_TRAMPOLINE_AREA_COUNT] = {LINUX_TRAMPOLINE_LOW, LINUX_TRAMPOLINE_MIDDLE,
+                                                            LINUX_TRAMPOLINE_HIGH};
 
 /* `code` is the eight bytes before the syscall. Returns how many of the last can move, or 0. */
 static size_t movable_size(const uint8_t code[8], uint64_t number)

@@ -10,6 +10,7 @@ enum { SPIN_LENGTH_MAX = 4096 };
 
 static enum linux_stop run_until_stop(struct linux_tracee *tracee)
 {
+    linux_cpuid_prepare(tracee);
     for (uint32_t ticks = 0; ticks < LINUX_COMPUTE_SECONDS_MAX * (1000000 / LINUX_TICK_US);) {
         int event = linux_control_resume(tracee, PTRACE_CONT);
         if (event == LINUX_EVENT_ENTRY) {
@@ -18,7 +19,7 @@ static enum linux_stop run_until_stop(struct linux_tracee *tracee)
         if (event == LINUX_EVENT_LOST) {
             return LINUX_STOP_LOST;
         }
-        if (linux_control_is_fault(tracee, &tracee->fault)) {
+        if (linux_control_is_fault(tracee, &tracee->fault) && !linux_cpuid_maybe_answer(tracee)) {
             return tracee->arena->page->is_in_stub ? LINUX_STOP_CALL : LINUX_STOP_FAULT;
         }
         if (event != LINUX_TICK_SIGNAL) {

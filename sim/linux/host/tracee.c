@@ -6,6 +6,7 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <sched.h>
 #include <stdlib.h>
 #include <sys/resource.h>
@@ -94,6 +95,13 @@ int64_t linux_tracee_call(struct linux_tracee *tracee, uint64_t number, const ui
     return (int64_t)registers.rax;
 }
 
+int64_t linux_tracee_open(struct linux_tracee *tracee, const char *host_path)
+{
+    memcpy(tracee->arena->page->argument, host_path, strlen(host_path) + 1);
+    uint64_t address = LINUX_PAGE_ADDRESS + offsetof(struct linux_page, argument);
+    return linux_tracee_call(tracee, SYS_open, (uint64_t[6]){address, O_RDONLY});
+}
+
 void linux_control_start_ticks(struct linux_tracee *tracee)
 {
     struct itimerval timer = {{0, LINUX_TICK_US}, {0, LINUX_TICK_US}};
@@ -116,6 +124,7 @@ struct linux_tracee *linux_tracee_fork(struct linux_tracee *tracee)
     copy->pid = (pid_t)pid;
     copy->loaded = NULL;
     (void)linux_control_wait(copy);
+    linux_cpuid_trap(copy);
     linux_control_start_ticks(copy);
     return copy;
 }
@@ -128,6 +137,7 @@ void linux_tracee_free(struct linux_tracee *tracee)
         (void)kill(tracee->pid, SIGKILL);
         (void)linux_control_wait(tracee);
     }
+    linux_cpuid_release(tracee);
     free(tracee);
 }
 
@@ -156,11 +166,6 @@ size_t linux_tracee_write(struct linux_tracee *tracee, uint64_t address, const v
     tracee->arena->recorder = NULL;
     struct iovec local = {(void *)(uintptr_t)bytes, size};
     ssize_t done = process_vm_writev(tracee->pid, &local, 1, &(struct iovec){(void *)address, size}, 1, 0);
-    if (done <= 0 && size > 0) {
-        /* The main stack grows on a real access, such as a signal frame, but not on a remote one. */
-        (void)linux_tracee_call(tracee, SYS_rt_sigpending, (uint64_t[6]){address, 1});
-        done = process_vm_writev(tracee->pid, &local, 1, &(struct iovec){(void *)address, size}, 1, 0);
-    }
     return done < 0 ? 0 : (size_t)done;
 }
 

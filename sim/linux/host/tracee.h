@@ -46,14 +46,6 @@ enum linux_stop {
 
 enum { LINUX_COMPUTE_SECONDS_MAX = 5 };
 
-struct linux_launch {
-    const char *host_path;
-    const char *const *arguments;
-    const char *const *environment;
-    uint64_t random[2]; /* For AT_RANDOM. */
-    uint32_t user_id;
-};
-
 struct linux_tracee;
 
 /* Fills in the error and returns false. */
@@ -62,8 +54,9 @@ bool linux_fail(struct linux_error *error, const char *format, ...) __attribute_
 bool linux_arena_open(struct linux_arena *arena, bool is_ptrace_only, struct linux_error *error);
 void linux_arena_close(struct linux_arena *arena);
 
-/* Loads a program and sets `context` to its first instruction. NULL on failure. */
-struct linux_tracee *linux_tracee_launch(struct linux_arena *arena, const struct linux_launch *launch,
+/* An empty address space; `context` becomes the state of a new thread. The host shows `arguments` as
+ * its command line. NULL on failure. */
+struct linux_tracee *linux_tracee_launch(struct linux_arena *arena, const char *const *arguments,
                                          struct linux_context *context, struct linux_error *error);
 /* A copy of the address space; NULL if the host refuses. */
 struct linux_tracee *linux_tracee_fork(struct linux_tracee *tracee);
@@ -83,6 +76,8 @@ void linux_context_sanitize_vectors(struct linux_context *context);
 
 /* Executes a system call on the host kernel. Returns its result or -errno. */
 int64_t linux_tracee_call(struct linux_tracee *tracee, uint64_t number, const uint64_t arguments[6]);
+/* Opens a host file for reading. Returns the tracee's descriptor or -errno. */
+int64_t linux_tracee_open(struct linux_tracee *tracee, const char *host_path);
 /* These return how many bytes were accessible. */
 size_t linux_tracee_read(struct linux_tracee *tracee, uint64_t address, void *bytes, size_t size);
 size_t linux_tracee_write(struct linux_tracee *tracee, uint64_t address, const void *bytes, size_t size);

@@ -3,6 +3,7 @@
 #include "sim/linux/kernel.h"
 
 #include "sim/base/affinity.h"
+#include "sim/linux/process/loader.h"
 
 enum { SCRIPT_DEPTH_MAX = 4, SCRIPT_LINE_MAX = 256, WORD_BYTES_MAX = 1 << 17, LIST_BYTES_MAX = 1 << 19 };
 
@@ -14,10 +15,10 @@ struct words {
 };
 
 struct program {
-    struct linux_node node;
+    struct linux_executable executable;
     struct words arguments;
     struct words environment;
-    struct linux_error error; /* Set if the host is at fault. */
+    struct linux_error error; /* Set if the file or the host is at fault. */
 };
 
 static void insert_word(struct words *words, uint32_t slot, const char *text)
@@ -59,7 +60,7 @@ static void apply_script_line(struct words *arguments, const char *path, char *l
 /* Follows scripts to the ELF file that runs them. */
 static int find_executable(struct linux_thread *thread, const char *path, struct program *program)
 {
-    struct linux_node *node = &program->node;
+    struct linux_node *node = &program->executable.program.node;
     for (int depth = 0; depth <= SCRIPT_DEPTH_MAX; depth++) {
         int error = linux_resolve_at(thread, AT_FDCWD, path, LINUX_FOLLOW, node);
         if (error < 0) {
@@ -85,11 +86,11 @@ static int find_executable(struct linux_thread *thread, const char *path, struct
     return -ELOOP;
 }
 
-static void replace_image(struct linux_thread *thread, struct linux_tracee *tracee, const char *path)
+static void replace_image(struct linux_thread *thread, struct linux_memory *memory, const char *path)
 {
     struct linux_process *process = thread->process;
     linux_process_vacate(process, thread);
-    process->memory = linux_memory_new(tracee, NULL);
+    process->memory = memory;
     free(process->program);
     process->program = linux_copy_text(path);
     linux_descriptors_close(process, true);
@@ -104,6 +105,30 @@ static void replace_image(struct linux_thread *thread, struct linux_tracee *trac
     (void)snprintf(thread->name, sizeof thread->name, "%.15s", basename(path));
 }
 
+/* Returns NULL with the program's error set. */
+static struct linux_memory *load(struct linux_kernel *kernel, struct program *program,
+                                 struct linux_context *context)
+{
+    struct words *environment = &program->environment;
+    environment->list = sim_grow(environment->list, &environment->capacity,
+                                 environment->count + LINUX_PIN_COUNT + 1, sizeof environment->list[0]);
+    linux_environment_pin(environment->list, &environment->count, program->executable.program.node.path);
+    if (!kernel->arena.page &&
+        !linux_arena_open(&kernel->arena, kernel->options.is_ptrace_only, &program->error)) {
+        return NULL;
+    }
+    const char *const *arguments = (const char *const *)program->arguments.list;
+    struct linux_tracee *tracee = linux_tracee_launch(&kernel->arena, arguments, context, &program->error);
+    struct linux_memory *memory = tracee ? linux_memory_new(tracee, NULL) : NULL;
+    if (memory && !linux_executable_load(kernel, &program->executable, arguments,
+                                         (const char *const *)environment->list, memory, &context->registers,
+                                         &program->error)) {
+        linux_memory_drop(memory);
+        return NULL;
+    }
+    return memory;
+}
+
 static int execute(struct linux_thread *thread, const char *path, struct program *program)
 {
     struct linux_kernel *kernel = thread->kernel;
@@ -111,25 +136,16 @@ static int execute(struct linux_thread *thread, const char *path, struct program
         insert_word(&program->arguments, 0, "");
     }
     int error = find_executable(thread, path, program);
+    error = error < 0 ? error : linux_executable_read(kernel, &program->executable, &program->error);
     if (error < 0) {
         return error;
     }
-    struct linux_launch launch = {.host_path = program->node.host_path,
-                                  .arguments = (const char *const *)program->arguments.list,
-                                  .environment = (const char *const *)program->environment.list,
-                                  .user_id = LINUX_USER_ID};
-    linux_random_bytes(kernel, launch.random, sizeof launch.random);
-    if (!linux_check_program(launch.host_path, &program->error) ||
-        !(kernel->arena.page ||
-          linux_arena_open(&kernel->arena, kernel->options.is_ptrace_only, &program->error))) {
-        return -ENOEXEC;
-    }
     struct linux_context context;
-    struct linux_tracee *tracee = linux_tracee_launch(&kernel->arena, &launch, &context, &program->error);
-    if (!tracee) {
+    struct linux_memory *memory = load(kernel, program, &context);
+    if (!memory) {
         return -ENOEXEC;
     }
-    replace_image(thread, tracee, program->node.path);
+    replace_image(thread, memory, program->executable.program.node.path);
     thread->context = context;
     return 0;
 }
@@ -180,12 +196,12 @@ static bool start(struct linux_thread *thread, const struct linux_command *comma
 {
     struct linux_process *process = thread->process;
     struct program program = {0};
+    struct linux_node node;
     const char *directory = command->directory ? command->directory : "/";
-    if (linux_resolve(thread->kernel, NULL, "/", directory, LINUX_FOLLOW, &program.node) < 0 ||
-        !S_ISDIR(program.node.mode)) {
+    if (linux_resolve(thread->kernel, NULL, "/", directory, LINUX_FOLLOW, &node) < 0 || !S_ISDIR(node.mode)) {
         return linux_fail(error, "%s: no such directory on the simulated machine", directory);
     }
-    process->directory = &linux_handle_open(thread->kernel, &program.node, O_RDONLY)->file;
+    process->directory = &linux_handle_open(thread->kernel, &node, O_RDONLY)->file;
     (void)linux_descriptor_add(process, linux_pipe_of(thread->kernel, command->input), 0);
     (void)linux_descriptor_add(process, linux_output_open(thread->kernel, process->pid, 1), 0);
     (void)linux_descriptor_add(process, linux_output_open(thread->kernel, process->pid, 2), 0);
@@ -202,6 +218,22 @@ static bool start(struct linux_thread *thread, const struct linux_command *comma
     release_words(&program.arguments);
     release_words(&program.environment);
     return result == 0;
+}
+
+bool linux_kernel_check_program(struct linux_kernel *kernel, const char *path, struct linux_error *error)
+{
+    struct linux_executable executable;
+    struct linux_node *node = &executable.program.node;
+    char magic[2] = {0};
+    int result = linux_resolve(kernel, NULL, "/", path, LINUX_FOLLOW, node);
+    if (result < 0) {
+        return linux_fail(error, "%s: %s", path, strerror(-result));
+    }
+    if (S_ISREG(node->mode) && !(node->mode & 0111)) {
+        return linux_fail(error, "%s: not executable", path);
+    }
+    (void)linux_node_read(node, 0, magic, sizeof magic);
+    return memcmp(magic, "#!", sizeof magic) == 0 || linux_executable_read(kernel, &executable, error) == 0;
 }
 
 int linux_kernel_spawn(struct linux_kernel *kernel, const struct linux_command *command,

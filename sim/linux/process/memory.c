@@ -1,9 +1,11 @@
-/* Address spaces. The host kernel manages them; this file redirects file mappings, and remembers
- * those of simulated files. */
+/* Address spaces. The host kernel holds their pages; this file chooses their addresses, redirects file
+ * mappings, and remembers those of simulated files. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
 #include <sys/mman.h>
+
+enum { PROTECTIONS = PROT_READ | PROT_WRITE | PROT_EXEC };
 
 struct linux_mapping {
     struct linux_mapping *next;
@@ -15,7 +17,7 @@ struct linux_mapping {
 
 static uint64_t page_end(uint64_t address, uint64_t size)
 {
-    return (address + size + PAGE_SIZE - 1) & PAGE_MASK;
+    return linux_page_up(address + size);
 }
 
 static void add_mapping(struct linux_mapping **link, struct linux_mapping mapping)
@@ -62,7 +64,9 @@ struct linux_memory *linux_memory_new(struct linux_tracee *tracee, const struct 
     struct linux_memory *memory = sim_allocate(sizeof *memory);
     memory->tracee = tracee;
     memory->reference_count = 1;
-    memory->trapped_code = parent ? parent->trapped_code : (struct linux_span){0};
+    if (parent) {
+        linux_layout_copy(&memory->layout, &parent->layout);
+    }
     for (const struct linux_mapping *mapping = parent ? parent->mappings : NULL; mapping;
          mapping = mapping->next) {
         add_mapping(&memory->mappings, *mapping);
@@ -78,6 +82,7 @@ void linux_memory_drop(struct linux_memory *memory)
         while (memory->aio) {
             linux_aio_remove(&memory->aio);
         }
+        linux_layout_release(&memory->layout);
         free(memory);
     }
 }
@@ -98,24 +103,92 @@ static int64_t pass_on(struct linux_thread *thread)
     return linux_tracee_call(linux_tracee_of(thread), thread->call, arguments);
 }
 
+/* Takes the hint if it is free, as Linux does. Returns 0 if there is no room. */
+static uint64_t choose_address(const struct linux_layout *layout, uint64_t hint, uint64_t size,
+                               uint64_t flags)
+{
+    uint64_t limit = flags & MAP_32BIT ? UINT64_C(1) << 31 : LINUX_MAPPINGS_END;
+    hint &= PAGE_MASK;
+    return hint < limit && linux_layout_is_free(layout, hint, size) ? hint
+                                                                    : linux_layout_place(layout, size, limit);
+}
+
+int64_t linux_memory_map(struct linux_memory *memory, const uint64_t arguments[6])
+{
+    uint64_t address = arguments[0];
+    uint64_t size = linux_page_up(arguments[1]);
+    uint64_t flags = arguments[3] & ~(uint64_t)MAP_GROWSDOWN; /* The layout would not see it grow. */
+    if (size > 0 && !(flags & (MAP_FIXED | MAP_FIXED_NOREPLACE))) {
+        address = choose_address(&memory->layout, address, size, flags);
+        flags |= MAP_FIXED;
+        if (address == 0) {
+            return -ENOMEM;
+        }
+    } else if (size > 0 && (flags & MAP_FIXED_NOREPLACE) && address % PAGE_SIZE == 0 &&
+               !linux_layout_is_free(&memory->layout, address, size)) {
+        return -EEXIST;
+    }
+    int64_t result = linux_tracee_call(memory->tracee, SYS_mmap,
+                                       (uint64_t[6]){address, arguments[1], arguments[2], flags, arguments[4],
+                                                     arguments[5]});
+    if (result >= 0) {
+        linux_layout_add(&memory->layout,
+                         (struct linux_region){(uint64_t)result, (uint64_t)result + size,
+                                               (int)(arguments[2] & PROTECTIONS), flags & MAP_SHARED});
+        forget_range(memory, (uint64_t)result, (uint64_t)result + size);
+    }
+    return result;
+}
+
+int64_t linux_memory_unmap(struct linux_memory *memory, uint64_t address, uint64_t size)
+{
+    int64_t result = linux_tracee_call(memory->tracee, SYS_munmap, (uint64_t[6]){address, size});
+    if (result == 0) {
+        linux_layout_remove(&memory->layout, address, page_end(address, size));
+        forget_range(memory, address, page_end(address, size));
+    }
+    return result;
+}
+
+/* Maps with the call's arguments as they are now. */
+static int64_t map(struct linux_thread *thread)
+{
+    uint64_t arguments[6];
+    memcpy(arguments, thread->arg, sizeof arguments);
+    return linux_memory_map(thread->process->memory, arguments);
+}
+
+/* A failure returns the old break. */
 int64_t linux_sys_brk(struct linux_thread *thread)
 {
-    return pass_on(thread);
+    struct linux_memory *memory = thread->process->memory;
+    struct linux_layout *layout = &memory->layout;
+    uint64_t wanted = thread->arg[0].u64;
+    uint64_t old_end = linux_page_up(layout->heap_end);
+    uint64_t end = linux_page_up(wanted);
+    int64_t result = wanted < layout->heap_start || wanted > LINUX_ADDRESS_END ? -ENOMEM : 0;
+    if (result == 0 && end < old_end) {
+        result = linux_memory_unmap(memory, end, old_end - end);
+    } else if (result == 0 && end > old_end) {
+        uint64_t flags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_FIXED_NOREPLACE;
+        result =
+            linux_memory_map(memory, (uint64_t[6]){old_end, end - old_end, PROT_READ | PROT_WRITE, flags});
+    }
+    layout->heap_end = result < 0 ? layout->heap_end : wanted;
+    return (int64_t)layout->heap_end;
 }
 
 static int64_t map_host_file(struct linux_thread *thread, const char *host_path)
 {
     struct linux_tracee *tracee = linux_tracee_of(thread);
-    memcpy(thread->kernel->arena.page->argument, host_path, strlen(host_path) + 1);
-    uint64_t path = LINUX_PAGE_ADDRESS + offsetof(struct linux_page, argument);
-    thread->arg[4].i64 = linux_tracee_call(tracee, SYS_open, (uint64_t[6]){path, O_RDONLY});
+    thread->arg[4].i64 = linux_tracee_open(tracee, host_path);
     if (thread->arg[4].i64 < 0) {
         return thread->arg[4].i64;
     }
-    int64_t result = pass_on(thread);
+    int64_t result = map(thread);
     (void)linux_tracee_call(tracee, SYS_close, (uint64_t[6]){thread->arg[4].u64});
     if (result > 0 && (thread->arg[2].i32 & PROT_EXEC)) {
-        linux_instructions_trap(thread, host_path, (struct linux_span){(uint64_t)result, thread->arg[1].u64});
+        linux_instructions_hide(thread, host_path, (struct linux_span){(uint64_t)result, thread->arg[1].u64});
     }
     return result;
 }
@@ -147,7 +220,7 @@ static int64_t map_file(struct linux_thread *thread, struct linux_handle *handle
     }
     arg[4].u64 = LINUX_ARENA_FD;
     arg[5].u64 += linux_mirror_open(handle->inode);
-    return pass_on(thread);
+    return map(thread);
 }
 
 int64_t linux_sys_mmap(struct linux_thread *thread)
@@ -164,37 +237,53 @@ int64_t linux_sys_mmap(struct linux_thread *thread)
     }
     /* The result must not depend on the host's free memory, and bbolt would populate 10 GiB. */
     arg[3].i32 = (arg[3].i32 & ~(MAP_POPULATE | MAP_LOCKED)) | MAP_NORESERVE;
-    int64_t result = is_anonymous ? pass_on(thread) : map_file(thread, handle);
+    int64_t result = is_anonymous ? map(thread) : map_file(thread, handle);
     if (result == -ENOMEM) {
         return linux_unsupported(thread->kernel, ENOMEM,
                                  "mmap of more memory than the host allows (see `ulimit -v`)");
     }
-    if (result >= 0) {
+    if (result >= 0 && handle && handle->inode) {
         struct linux_mapping mapping = {NULL, (uint64_t)result, page_end((uint64_t)result, arg[1].u64),
                                         handle, arg[3].i32 & MAP_SHARED};
-        forget_range(thread->process->memory, mapping.start, mapping.end);
-        if (handle && handle->inode) {
-            add_mapping(&thread->process->memory->mappings, mapping);
-        }
+        add_mapping(&thread->process->memory->mappings, mapping);
     }
     return result;
 }
 
 int64_t linux_sys_munmap(struct linux_thread *thread)
 {
-    int64_t result = pass_on(thread);
-    if (result == 0) {
-        forget_range(thread->process->memory, thread->arg[0].u64,
-                     page_end(thread->arg[0].u64, thread->arg[1].u64));
+    return linux_memory_unmap(thread->process->memory, thread->arg[0].u64, thread->arg[1].u64);
+}
+
+/* Rewrites the arguments of mremap so that the host has no choice. Returns false if there is no room. */
+static bool choose_destination(const struct linux_layout *layout, union linux_argument *arg)
+{
+    uint64_t old_size = linux_page_up(arg[1].u64);
+    uint64_t size = linux_page_up(arg[2].u64);
+    uint32_t flags = arg[3].u32;
+    if ((flags & MREMAP_FIXED) || size == 0 || arg[0].u64 % PAGE_SIZE != 0) {
+        return true;
     }
-    return result;
+    if (!(flags & MREMAP_DONTUNMAP) &&
+        (size <= old_size || linux_layout_is_free(layout, arg[0].u64 + old_size, size - old_size))) {
+        arg[3].u64 = flags & ~(uint32_t)MREMAP_MAYMOVE;
+        return true;
+    }
+    arg[3].u64 = flags | MREMAP_FIXED;
+    arg[4].u64 = flags & MREMAP_MAYMOVE ? linux_layout_place(layout, size, LINUX_MAPPINGS_END) : 0;
+    return arg[4].u64 != 0;
 }
 
 int64_t linux_sys_mremap(struct linux_thread *thread)
 {
     struct linux_memory *memory = thread->process->memory;
     uint64_t from = thread->arg[0].u64;
-    int64_t result = pass_on(thread);
+    const struct linux_region *found = linux_layout_find(&memory->layout, from);
+    if (!found) {
+        return from % PAGE_SIZE == 0 ? -EFAULT : -EINVAL;
+    }
+    struct linux_region region = *found;
+    int64_t result = choose_destination(&memory->layout, thread->arg) ? pass_on(thread) : -ENOMEM;
     if (result < 0) {
         return result;
     }
@@ -204,7 +293,13 @@ int64_t linux_sys_mremap(struct linux_thread *thread)
     if (old) {
         add_mapping(&moved, (struct linux_mapping){NULL, (uint64_t)result, end, old->handle, old->is_shared});
     }
-    forget_range(memory, from, page_end(from, thread->arg[1].u64));
+    if (!(thread->arg[3].u32 & MREMAP_DONTUNMAP)) {
+        linux_layout_remove(&memory->layout, from, page_end(from, thread->arg[1].u64));
+        forget_range(memory, from, page_end(from, thread->arg[1].u64));
+    }
+    region.start = (uint64_t)result;
+    region.end = end;
+    linux_layout_add(&memory->layout, region);
     forget_range(memory, (uint64_t)result, end);
     if (moved) {
         moved->next = memory->mappings;
@@ -223,7 +318,17 @@ int64_t linux_sys_mprotect(struct linux_thread *thread)
             return -EACCES;
         }
     }
-    return pass_on(thread);
+    struct linux_layout *layout = &thread->process->memory->layout;
+    if ((thread->arg[2].i32 & PROT_GROWSDOWN) && LINUX_STACK_END - thread->arg[0].u64 <= LINUX_STACK_BYTES) {
+        thread->arg[0].u64 = LINUX_STACK_END - LINUX_STACK_BYTES; /* To the host it is an ordinary mapping. */
+        thread->arg[1].u64 = end - thread->arg[0].u64;
+        thread->arg[2].i32 &= ~PROT_GROWSDOWN;
+    }
+    int64_t result = pass_on(thread);
+    if (result == 0) {
+        linux_layout_protect(layout, thread->arg[0].u64, end, thread->arg[2].i32 & PROTECTIONS);
+    }
+    return result;
 }
 
 int64_t linux_sys_madvise(struct linux_thread *thread)

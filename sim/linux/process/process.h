@@ -5,6 +5,7 @@
 
 #include "sim/linux/host/tracee.h"
 #include "sim/linux/io/file.h"
+#include "sim/linux/process/layout.h"
 
 #include <sys/resource.h>
 
@@ -106,7 +107,7 @@ struct linux_memory {
     uint32_t reference_count;
     struct linux_mapping *mappings; /* Of simulated files. */
     struct linux_aio *aio;
-    struct linux_span trapped_code;
+    struct linux_layout layout;
 };
 
 /* An interval timer, POSIX timer or timerfd. It is in the kernel's list while it is set. */
@@ -202,9 +203,16 @@ void linux_deschedule(struct linux_thread *thread, uint64_t duration_ns);
 /* --- instructions.c --- */
 
 /* Call when a host file has been mapped as code. */
-void linux_instructions_trap(struct linux_thread *thread, const char *path, struct linux_span code);
+void linux_instructions_hide(struct linux_thread *thread, const char *path, struct linux_span code);
 /* Returns false if the fault is the program's own. */
 bool linux_instructions_emulate(struct linux_thread *thread, const siginfo_t *fault);
+
+/* --- environment.c --- */
+
+enum { LINUX_PIN_COUNT = 4 };
+
+/* Adds to the owned strings of `list`, which has room for LINUX_PIN_COUNT more and a final NULL. */
+void linux_environment_pin(char **list, uint32_t *count, const char *program);
 
 /* --- hints.c --- */
 
@@ -289,6 +297,10 @@ int64_t linux_return_bytes(struct linux_thread *thread, uint64_t address, const 
 /* Takes the tracee, and copies the mappings of `parent`, which may be NULL. */
 struct linux_memory *linux_memory_new(struct linux_tracee *tracee, const struct linux_memory *parent);
 void linux_memory_drop(struct linux_memory *memory);
+/* mmap on the host, at an address that the layout chooses. Returns it or -errno. */
+int64_t linux_memory_map(struct linux_memory *memory, const uint64_t arguments[6]);
+/* Returns 0 or -errno. */
+int64_t linux_memory_unmap(struct linux_memory *memory, uint64_t address, uint64_t size);
 void linux_memory_path(const struct linux_memory *memory, uint64_t address, char path[PATH_MAX]);
 
 #endif

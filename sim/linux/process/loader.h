@@ -1,0 +1,31 @@
+/* Loads an ELF program and its interpreter into an empty address space, and builds its stack. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_LINUX_PROCESS_LOADER_H
+#define SIM_LINUX_PROCESS_LOADER_H
+
+#include "sim/linux/files/files.h"
+#include "sim/linux/host/elf_file.h"
+#include "sim/linux/process/process.h"
+
+struct linux_object {
+    struct linux_node node;
+    struct linux_elf elf;
+    uint64_t bias; /* Once loaded: what is added to the addresses in the file. */
+};
+
+struct linux_executable {
+    struct linux_object program;
+    struct linux_object interpreter; /* If the program names one. */
+};
+
+/* Reads the headers of `program.node`, and finds its interpreter on the simulated machine. Returns 0,
+ * or -errno with `error` set. */
+int linux_executable_read(struct linux_kernel *kernel, struct linux_executable *executable,
+                          struct linux_error *error);
+/* Sets the instruction and stack pointers. Both lists end with NULL. */
+bool linux_executable_load(struct linux_kernel *kernel, struct linux_executable *executable,
+                           const char *const *arguments, const char *const *environment,
+                           struct linux_memory *memory, struct user_regs_struct *registers,
+                           struct linux_error *error);
+
+#endif
