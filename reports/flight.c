@@ -13,7 +13,7 @@
  * what goes to the member and for what comes from it. */
 enum {
     NEAR = SIM_MEMBERS_MAX + 1,
-    FAR = SIM_MACHINES_MAX + 1,
+    FAR = SIM_NUMBER_MAX + 1,
     LINKS = 2 * NEAR * FAR,
     LATE_NS = 10000000, /* Said so long before a start, it came before it. */
     SAYS = 5            /* What a message says: is it Raft's; then its fields after the machine. */

@@ -22,8 +22,8 @@ struct sent {
 };
 
 struct state {
-    uint32_t *clocks[SIM_MACHINES_MAX + 1]; /* Their lengths are in `sizes`. */
-    uint32_t sizes[SIM_MACHINES_MAX + 1];
+    uint32_t *clocks[SIM_NUMBER_MAX + 1]; /* Their lengths are in `sizes`. */
+    uint32_t sizes[SIM_NUMBER_MAX + 1];
     struct report_flight *flight;
     struct sent *sent; /* Sorted by event number. */
     size_t sent_count;
@@ -99,7 +99,7 @@ static void put_event(void *context, const struct sim_event *event, const struct
         state->flight = report_flight_new();
     }
     uint64_t sent = report_flight_match(state->flight, event);
-    if (!is_shown(event) || machine > SIM_MACHINES_MAX) {
+    if (!is_shown(event) || machine > SIM_NUMBER_MAX) {
         return;
     }
     reserve(state, machine, machine + 1);
@@ -135,7 +135,7 @@ static void put_event(void *context, const struct sim_event *event, const struct
 static void release(void *context)
 {
     struct state *state = context;
-    for (uint32_t i = 0; i <= SIM_MACHINES_MAX; i++) {
+    for (uint32_t i = 0; i <= SIM_NUMBER_MAX; i++) {
         free(state->clocks[i]);
     }
     for (size_t i = 0; i < state->sent_count; i++) {

@@ -53,8 +53,7 @@ struct report_perfetto {
     struct member members[SIM_MEMBERS_MAX + 1];
     struct lane *lanes;
     size_t lane_count;
-    uint32_t first_lanes[SIM_MACHINES_MAX + 1]
-                        [2]; /* Of each client, b 0 and 1: its place and one; 0: none. */
+    uint32_t first_lanes[SIM_NUMBER_MAX + 1][2]; /* Of each client, b 0 and 1: its place and one; 0: none. */
     bool has_any;
     bool has_world, has_clients, has_notes;
     uint64_t time_ns; /* Of the last event. */
@@ -218,7 +217,7 @@ static struct lane *lane_add(struct report_perfetto *perfetto, uint32_t pid, uin
 /* Where a client's own events go: its lane of frames, b 0; calls have lanes from 1. */
 static struct lane *lane_of_client(struct report_perfetto *perfetto, uint32_t client, uint32_t b)
 {
-    assert(client <= SIM_MACHINES_MAX);
+    assert(client <= SIM_NUMBER_MAX);
     if (b < 2 && perfetto->first_lanes[client][b] > 0) {
         return &perfetto->lanes[perfetto->first_lanes[client][b] - 1];
     }

@@ -44,7 +44,7 @@ void campaign_names_machine(uint32_t machine, char out[CAMPAIGN_NAME_MAX])
     if (machine == 0) {
         (void)snprintf(out, CAMPAIGN_NAME_MAX, "world");
     } else {
-        (void)snprintf(out, CAMPAIGN_NAME_MAX, "%c%u", machine > SIM_MEMBERS_MAX ? 'c' : 'm',
+        (void)snprintf(out, CAMPAIGN_NAME_MAX, "%c%u", sim_machine_letter(machine),
                        sim_client_number(machine));
     }
 }

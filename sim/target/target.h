@@ -10,6 +10,7 @@
 
 struct guest_core;
 struct script_sources;
+struct sim_app_host;
 struct sim_command;
 struct sim_machine;
 struct sim_point_match;
@@ -102,6 +103,9 @@ struct sim_target {
                                     struct member_backup_info *out);
     /* A scenario wants this injection point. Returns false if the target never passes it. */
     bool (*enable_point)(struct sim_world *world, const struct sim_point_match *match);
+
+    const struct sim_app_host *apps; /* With SIM_CAN_PROCESSES. */
+    const char *faults;              /* The user's --faults for scenarios with applications, or NULL. */
 };
 
 static inline bool sim_target_can(const struct sim_target *target, enum sim_capability capability)

@@ -138,16 +138,15 @@ static void put_seconds(struct line *line, uint64_t time_ns)
     put_text(line, digits);
 }
 
-/* "m3"; clients, "c2". */
+/* "m3"; clients, "c2"; applications, "a1". */
 static void put_machine(struct line *line, uint64_t number)
 {
     if (number == 0) {
         put_text(line, "none");
         return;
     }
-    bool is_client = number > SIM_MEMBERS_MAX;
-    put_char(line, is_client ? 'c' : 'm');
-    put_decimal(line, is_client ? number - SIM_MEMBERS_MAX : number);
+    put_char(line, sim_machine_letter(number));
+    put_decimal(line, number > UINT32_MAX ? number - SIM_MEMBERS_MAX : sim_client_number((uint32_t)number));
 }
 
 static void put_id(struct line *line, const struct sim_recorder *recorder, uint64_t id)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 faultline_sources(sim
     SOURCES
+        application.c
         client/caller.c
         client/capacity.c
         client/final_reads.c

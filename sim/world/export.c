@@ -83,6 +83,14 @@ const char *sim_world_export(struct sim_world *world, const char *folder)
             (void)sim_disk_list(world->machines[number]->disk, directories[i], visit, &export);
         }
     }
+    for (uint32_t i = 1; i <= world->apps.count && is_made; i++) {
+        const struct sim_machine *app = sim_machine_at(world, SIM_MACHINES_MAX + i);
+        char path[1024];
+        snprintf(path, sizeof path, "%s/%s", folder, app->name);
+        if (!sim_disk_export(app->disk, path, world->text, sizeof world->text)) {
+            return world->text;
+        }
+    }
     if (!is_made) {
         snprintf(world->text, sizeof world->text, "%s", folder);
     }

@@ -4,9 +4,11 @@
 #include "sim/world/inside.h"
 
 #include "sim/base/memory.h"
+#include "sim/world/application.h"
 #include "sim/world/fault_text.h"
 
 #include <inttypes.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -16,7 +18,9 @@ static void crash(struct sim_machine *machine)
     sim_cover(machine, SIM_FAULT_CRASH);
     sim_emit(world, SIM_EVENT_CRASH, machine->number, (uint64_t[]){machine->life});
     sim_machine_end(machine, SIM_DOOM_CRASH, false);
-    check_down(world->check, world->now_ns, machine->number, false);
+    if (sim_is_member(machine)) {
+        check_down(world->check, world->now_ns, machine->number, false);
+    }
 }
 
 static void power_off(struct sim_machine *machine)
@@ -30,7 +34,9 @@ static void power_off(struct sim_machine *machine)
     }
     machine->is_powered = false;
     sim_disk_power_loss(machine->disk, &machine->random_power);
-    check_down(world->check, world->now_ns, machine->number, true);
+    if (sim_is_member(machine)) {
+        check_down(world->check, world->now_ns, machine->number, true);
+    }
     world->has_changed = true;
 }
 
@@ -92,6 +98,9 @@ const char *sim_member_stop(struct sim_world *world, sim_machine_number member)
     world->cost.operator_actions++;
     machine->is_leaving = true;
     sim_cover(machine, SIM_FAULT_STOP);
+    if (machine->role == SIM_ROLE_APPLICATION) {
+        return sim_app_signal(world, member, SIGTERM, "TERM");
+    }
     machine->is_in_step = true;
     world->target->stop(machine);
     machine->is_in_step = false;
@@ -125,7 +134,9 @@ const char *sim_member_pause(struct sim_world *world, sim_machine_number member)
     }
     sim_emit(world, SIM_EVENT_PAUSE, member, NULL);
     sim_cover(machine, SIM_FAULT_PAUSE);
-    machine->as_member.paused_local_ns = begin_gap(machine);
+    if (sim_is_member(machine)) {
+        machine->as_member.paused_local_ns = begin_gap(machine);
+    }
     machine->is_paused = true;
     sim_machine_changed(machine, SIM_CHANGE_PAUSE);
     return NULL;
@@ -210,6 +221,9 @@ const char *sim_member_wipe(struct sim_world *world, sim_machine_number member)
     machine->has_forgotten = true;
     machine->as_member.survivor_count = 0;
     machine->is_harmed = is_harmful(sim_disk_behaviour(machine->disk)); /* The drive is the same. */
+    if (!sim_is_member(machine)) {
+        return NULL;
+    }
     check_wipe(world->check, world->now_ns, member);
     if (sim_disk_behaviour(machine->disk)->is_lying) {
         check_lie(world->check, world->now_ns, member);
@@ -279,7 +293,7 @@ void sim_member_set_disk(struct sim_world *world, sim_machine_number member,
     sim_emit_words(world, SIM_EVENT_FAULT, member, NULL, "disk behaves differently", words);
     sim_cover(machine, SIM_FAULT_DISK);
     machine->is_harmed |= is_harmful(behaviour);
-    if (behaviour->is_lying) {
+    if (behaviour->is_lying && sim_is_member(machine)) {
         check_lie(world->check, world->now_ns, member);
     }
     sim_disk_behave(machine->disk, behaviour);
@@ -325,7 +339,9 @@ const char *sim_member_restart_from(struct sim_world *world, sim_machine_number 
     sim_disk_restore(machine->disk, world->images[image - 1]);
     machine->has_forgotten = true;
     machine->as_member.survivor_count = 0;
-    check_wipe(world->check, world->now_ns, member);
+    if (sim_is_member(machine)) {
+        check_wipe(world->check, world->now_ns, member);
+    }
     return sim_member_start(world, member, NULL);
 }
 
@@ -362,7 +378,7 @@ static void clock_changed(struct sim_machine *machine, const char *words)
     sim_emit_words(world, SIM_EVENT_CLOCK, machine->number, NULL, "", words);
     sim_cover(machine, SIM_FAULT_CLOCK);
     sim_machine_changed(machine, SIM_CHANGE_CLOCK);
-    bool has_timers = !sim_is_member(machine) || sim_world_can(world, SIM_CAN_INTERNALS);
+    bool has_timers = !machine->disk || sim_world_can(world, SIM_CAN_INTERNALS);
     if (has_timers && machine->is_alive && !machine->is_paused) {
         if (sim_is_member(machine)) {
             sim_timer_set(machine, &machine->as_member.tick_timer, SIM_ITEM_TICK, world->now_ns);

@@ -102,14 +102,14 @@ static void scan_link(struct scan *scan, const struct sim_link_options *link)
 static void scan_links(struct scan *scan, const struct sim_machine *from)
 {
     const struct sim_world *world = scan->world;
-    uint32_t last = !sim_is_member(from) ? world->member_count : world->machine_count;
-    for (uint32_t to = 1; to <= last; to++) {
-        const struct sim_link *link = world->machines[to] ? sim_link_of(world, from->number, to) : NULL;
+    for (const struct sim_machine *to = NULL; (to = sim_machine_next(world, to));) {
+        const struct sim_link *link = sim_has_link(world, from->number, to->number)
+                                          ? sim_link_of(world, from->number, to->number)
+                                          : NULL;
         if (!link || !(link->is_held || link->options != 0)) {
             continue;
         }
-        (void)snprintf(scan->where, sizeof scan->where, "from %.12s to %.12s", from->name,
-                       world->machines[to]->name);
+        (void)snprintf(scan->where, sizeof scan->where, "from %.12s to %.12s", from->name, to->name);
         add_if(scan, link->is_held, "held traffic", "");
         if (link->options != 0) {
             scan_link(scan, sim_options_of(world, link));
@@ -147,6 +147,8 @@ static void scan_machine(struct scan *scan, const struct sim_machine *machine)
     add_amount(scan, "wall clock skew", clock->wall_offset_ns / 100000, " s");
     if (!sim_is_member(machine)) {
         add_if(scan, machine->is_paused, "pause", "");
+    }
+    if (!machine->disk) {
         return;
     }
     add_until(scan, "timer stall", "", machine->is_alive ? machine->as_member.stalled_until_ns : 0);
@@ -186,11 +188,9 @@ void sim_impairments_update(struct sim_impairments *all, const struct sim_world 
 {
     struct scan scan = {.all = all, .world = world, .where = "on all links"};
     scan_network(&scan);
-    for (uint32_t number = 1; number <= world->machine_count; number++) {
-        if (world->machines[number]) {
-            scan_machine(&scan, world->machines[number]);
-            scan_links(&scan, world->machines[number]);
-        }
+    for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
+        scan_machine(&scan, machine);
+        scan_links(&scan, machine);
     }
     for (uint32_t i = 0; i < all->open_count; i++) {
         struct sim_impairment *ended = &all->items[all->open[i]];

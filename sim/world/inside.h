@@ -166,7 +166,7 @@ struct sim_asked {
     bool is_open;
 };
 
-enum sim_role { SIM_ROLE_MEMBER, SIM_ROLE_CLIENT, SIM_ROLE_DISCOVERY };
+enum sim_role { SIM_ROLE_MEMBER, SIM_ROLE_CLIENT, SIM_ROLE_DISCOVERY, SIM_ROLE_APPLICATION };
 
 struct sim_member_state {
 #include "sim/world/member_state.def"
@@ -174,6 +174,16 @@ struct sim_member_state {
 
 struct sim_client_state {
 #include "sim/world/client/client_state.def"
+};
+
+struct sim_app_options;
+struct sim_app_report;
+
+struct sim_app_state {
+    const struct sim_app_options *options;
+    bool needs_files; /* The next start writes the files of the options. */
+    int status;       /* Of its last exit, as a shell reports it. */
+    uint64_t signals; /* Bits of those that the scenario has sent to this incarnation. */
 };
 
 /* What every machine has, followed by the state of its role. */
@@ -217,8 +227,8 @@ struct sim_machine {
 
     /* The network. */
     uint32_t address;     /* How often it has moved. */
-    struct sim_link *out; /* To each member, by number. */
-    struct sim_link *in;  /* From each member; NULL on a member. */
+    struct sim_link *out; /* To each member, by number; on an application, to each machine. */
+    struct sim_link *in;  /* From the same machines; NULL on a member. */
     struct sim_random random_network;
     struct sim_random random_corrupt;
 
@@ -249,6 +259,7 @@ struct sim_machine {
         };
 #endif
     };
+    struct sim_app_state as_app;
     struct kv *registry; /* The discovery service's store. */
     bool is_client;      /* Deprecated: true for every role but a member. */
 };
@@ -268,6 +279,13 @@ struct sim_timer {
 struct sim_id {
     uint64_t id;
     uint32_t number;
+};
+
+struct sim_apps {
+    uint32_t count;
+    void (*listen)(void *context, const struct sim_app_report *report);
+    void *context;
+    struct sim_queued_report *first, *last;
 };
 
 struct sim_world {
@@ -291,8 +309,9 @@ struct sim_world {
 
     struct sim_machine **machines; /* By number; NULL beyond the members, up to the clients. */
     uint32_t machine_capacity;
-    uint32_t machine_count; /* Highest number. */
+    uint32_t machine_count; /* Highest number, without applications. */
     uint32_t member_count;
+    struct sim_apps apps;
     struct sim_machine *spare;          /* Memory of earlier seeds' machines, by kind. */
     struct sim_link_options links[255]; /* From 1: options of single links. */
     uint32_t link_count;
@@ -344,6 +363,33 @@ struct sim_world {
         uint64_t next_round_ns;
     } final_reads;
 };
+
+/* NULL if no machine has this number. */
+static inline struct sim_machine *sim_machine_find(const struct sim_world *world, uint32_t number)
+{
+    bool is_app = number > SIM_MACHINES_MAX && number - SIM_MACHINES_MAX <= world->apps.count;
+    return number <= world->machine_count || is_app ? world->machines[number] : NULL;
+}
+
+/* Visits the machines of every role in order, starting from NULL. Returns NULL after the last. */
+static inline struct sim_machine *sim_machine_next(const struct sim_world *world,
+                                                   const struct sim_machine *machine)
+{
+    uint32_t number = machine ? machine->number + 1 : 1;
+    if (number > world->member_count && number <= SIM_MEMBERS_MAX) {
+        number = SIM_MEMBERS_MAX + 1;
+    }
+    if (number > world->machine_count && number <= SIM_MACHINES_MAX) {
+        number = SIM_MACHINES_MAX + 1;
+    }
+    return sim_machine_find(world, number);
+}
+
+/* The highest number that the machine's `out` and `in` have a link for. */
+static inline uint32_t sim_last_link(const struct sim_machine *machine)
+{
+    return machine->role == SIM_ROLE_APPLICATION ? SIM_NUMBER_MAX : SIM_MEMBERS_MAX;
+}
 
 static inline bool sim_world_can(const struct sim_world *world, enum sim_capability capability)
 {

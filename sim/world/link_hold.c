@@ -25,9 +25,9 @@ void sim_dam_keep(struct sim_world *world, struct sim_link *link, struct sim_fra
     link->held_count++;
 }
 
-static void drop(struct sim_world *world, struct sim_link *links)
+static void drop(struct sim_world *world, struct sim_link *links, uint32_t last)
 {
-    for (uint32_t member = 1; links && member <= world->member_count; member++) {
+    for (uint32_t member = 1; links && member <= last; member++) {
         struct sim_held *next = NULL;
         for (struct sim_held *held = links[member].held_first; held; held = next) {
             next = held->next;
@@ -40,11 +40,10 @@ static void drop(struct sim_world *world, struct sim_link *links)
 
 void sim_dams_drop(struct sim_world *world)
 {
-    for (uint32_t number = 1; number <= world->machine_count; number++) {
-        if (world->machines[number]) {
-            drop(world, world->machines[number]->out);
-            drop(world, world->machines[number]->in);
-        }
+    for (struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
+        uint32_t last = machine->role == SIM_ROLE_APPLICATION ? sim_last_link(machine) : world->member_count;
+        drop(world, machine->out, last);
+        drop(world, machine->in, last);
     }
 }
 

@@ -33,10 +33,10 @@ enum { RETRANSMIT_NS = 200000000 };
 
 struct sim_link *sim_link_of(const struct sim_world *world, uint32_t from, uint32_t to)
 {
-    if (to <= world->member_count) {
+    if (to <= world->member_count || sim_is_app_number(from)) {
         return &world->machines[from]->out[to];
     }
-    assert(from <= world->member_count);
+    assert(from <= world->member_count || sim_is_app_number(to));
     return &world->machines[to]->in[from];
 }
 
@@ -429,16 +429,17 @@ static void heal_one(struct sim_world *world, uint32_t a, uint32_t b)
 
 bool sim_has_link(const struct sim_world *world, sim_machine_number a, sim_machine_number b)
 {
-    return a != b && (a <= world->member_count || b <= world->member_count);
+    return a != b && (a <= world->member_count || b <= world->member_count || sim_is_app_number(a) ||
+                      sim_is_app_number(b));
 }
 
 /* Call `visit` for every directed link there is. */
 static void each_link(struct sim_world *world, void (*visit)(struct sim_world *world, uint32_t a, uint32_t b))
 {
-    for (uint32_t a = 1; a <= world->machine_count; a++) {
-        for (uint32_t b = 1; b <= world->machine_count; b++) {
-            if (sim_has_link(world, a, b) && world->machines[a] && world->machines[b]) {
-                visit(world, a, b);
+    for (const struct sim_machine *a = NULL; (a = sim_machine_next(world, a));) {
+        for (const struct sim_machine *b = NULL; (b = sim_machine_next(world, b));) {
+            if (sim_has_link(world, a->number, b->number)) {
+                visit(world, a->number, b->number);
             }
         }
     }
@@ -475,20 +476,22 @@ void sim_cut(struct sim_world *world, sim_machine_number a, sim_machine_number b
 
 void sim_isolate(struct sim_world *world, sim_machine_number member)
 {
-    for (uint32_t other = 1; other <= world->member_count; other++) {
-        if (other != member) {
-            cut_one(world, member, other);
-            cut_one(world, other, member);
+    for (const struct sim_machine *other = NULL; (other = sim_machine_next(world, other));) {
+        bool are_apps = sim_is_app_number(member) && sim_is_app_number(other->number);
+        if (other->number != member && (sim_is_member(other) || are_apps)) {
+            cut_one(world, member, other->number);
+            cut_one(world, other->number, member);
         }
     }
 }
 
 void sim_partition(struct sim_world *world, const uint32_t *groups, uint32_t machine_count)
 {
-    for (uint32_t a = 1; a <= world->machine_count; a++) {
-        for (uint32_t b = 1; b <= world->machine_count; b++) {
-            bool is_link = a <= world->member_count || b <= world->member_count;
-            if (a == b || !is_link || !world->machines[a] || !world->machines[b]) {
+    for (const struct sim_machine *from = NULL; (from = sim_machine_next(world, from));) {
+        for (const struct sim_machine *to = NULL; (to = sim_machine_next(world, to));) {
+            uint32_t a = from->number;
+            uint32_t b = to->number;
+            if (!sim_has_link(world, a, b)) {
                 continue;
             }
             uint32_t group_a = a < machine_count ? groups[a] : 0;
@@ -500,6 +503,20 @@ void sim_partition(struct sim_world *world, const uint32_t *groups, uint32_t mac
             }
         }
     }
+}
+
+bool sim_is_network_whole(const struct sim_world *world)
+{
+    for (const struct sim_machine *a = NULL; (a = sim_machine_next(world, a));) {
+        for (const struct sim_machine *b = NULL; (b = sim_machine_next(world, b));) {
+            const struct sim_link *link =
+                sim_has_link(world, a->number, b->number) ? sim_link_of(world, a->number, b->number) : NULL;
+            if (link && (link->is_cut || link->is_held)) {
+                return false;
+            }
+        }
+    }
+    return true;
 }
 
 bool sim_is_cut(const struct sim_world *world, sim_machine_number a, sim_machine_number b)

@@ -11,12 +11,28 @@
 enum {
     SIM_MEMBERS_MAX = 64,    /* Members, learners and those that join later. */
     SIM_ADDRESSES_MAX = 250, /* Times that one of them can move. */
-    SIM_MACHINES_MAX = 4096  /* Members 1 to 64, clients from 65 on. Machine 0 is nobody. */
+    SIM_MACHINES_MAX = 4096, /* Members 1 to 64, clients from 65 on. Machine 0 is nobody. */
+    SIM_APPS_MAX = 16,       /* Applications are numbered after SIM_MACHINES_MAX. */
+    SIM_NUMBER_MAX = SIM_MACHINES_MAX + SIM_APPS_MAX
 };
 
-/* People count clients from 1. What is no client keeps its number. */
+static inline bool sim_is_app_number(uint64_t machine)
+{
+    return machine > SIM_MACHINES_MAX && machine <= SIM_NUMBER_MAX;
+}
+
+/* A machine's name is this letter and its sim_client_number: m1, c1, a1. */
+static inline char sim_machine_letter(uint64_t machine)
+{
+    return "mca"[(machine > SIM_MEMBERS_MAX) + sim_is_app_number(machine)];
+}
+
+/* People count clients and applications from 1. A member keeps its number. */
 static inline uint32_t sim_client_number(uint32_t machine)
 {
+    if (sim_is_app_number(machine)) {
+        return machine - SIM_MACHINES_MAX;
+    }
     return machine > SIM_MEMBERS_MAX ? machine - SIM_MEMBERS_MAX : machine;
 }
 

@@ -2,7 +2,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/inside.h"
 
+#include "sim/world/application.h"
+
 #include <assert.h>
+#include <signal.h>
 #include <stdio.h>
 
 static void reset_connections(struct sim_machine *machine)
@@ -37,9 +40,11 @@ void sim_machine_end(struct sim_machine *machine, enum sim_doom killed_by, bool 
     static const char *const exits[] = {[SIM_DOOM_CRASH] = "crashed", [SIM_DOOM_POWER_OFF] = "powered off"};
     struct sim_world *world = machine->world;
     assert(machine->is_alive);
-    world->target->status(machine, &machine->as_member.last);
-    machine->as_member.last_hash =
-        machine->as_member.last.revision > 0 ? world->target->hash(machine, false) : 0;
+    if (sim_is_member(machine)) {
+        world->target->status(machine, &machine->as_member.last);
+        machine->as_member.last_hash =
+            machine->as_member.last.revision > 0 ? world->target->hash(machine, false) : 0;
+    }
     machine->is_alive = false;
     machine->is_paused = false;
     machine->is_stopping = false;
@@ -47,8 +52,15 @@ void sim_machine_end(struct sim_machine *machine, enum sim_doom killed_by, bool 
     if (killed_by != SIM_DOOM_NONE) {
         machine->end = MEMBER_END_OTHER;
         snprintf(machine->exit, sizeof machine->exit, "%s", exits[killed_by]);
-    } else {
+    } else if (sim_is_member(machine)) {
         report_exit(machine);
+    }
+    world->has_changed = true;
+    if (machine->role == SIM_ROLE_APPLICATION) {
+        machine->as_app.status = killed_by != SIM_DOOM_NONE ? 128 + SIGKILL : machine->as_app.status;
+        world->target->apps->kill(machine);
+        sim_disk_crash(machine->disk);
+        return;
     }
     sim_machine_drop_work(machine);
     world->target->kill(machine);
@@ -62,15 +74,14 @@ void sim_machine_end(struct sim_machine *machine, enum sim_doom killed_by, bool 
     machine->as_member.tick_timer = (struct sim_soft_timer){UINT64_MAX, UINT64_MAX};
     machine->due_timer = (struct sim_soft_timer){UINT64_MAX, UINT64_MAX};
     machine->cpu_event_ns = UINT64_MAX;
-    world->has_changed = true;
 }
 
 /* The machine whose step is running, or 0. */
 static uint32_t in_step(const struct sim_world *world)
 {
-    uint32_t number = world->machine_count;
-    while (number > 0 && !(world->machines[number] && world->machines[number]->is_in_step)) {
-        number--;
+    uint32_t number = 0;
+    for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
+        number = machine->is_in_step ? machine->number : number;
     }
     return number;
 }

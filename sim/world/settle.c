@@ -5,6 +5,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/raft/conf_change.h"
 #include "core/raft/id_set.h"
+#include "sim/world/application.h"
 #include "sim/world/client/final_reads.h"
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
@@ -54,6 +55,7 @@ void sim_world_heal_all(struct sim_world *world)
     sim_loads_stop_all(world);
     uint64_t actions = world->cost.operator_actions;
     sim_network_heal(world);
+    sim_apps_end(world);
     world->options.network.loss_ppm = 0;
     world->options.network.duplicate_ppm = 0;
     world->options.network.reorder_ppm = 0;

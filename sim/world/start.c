@@ -1,5 +1,6 @@
 /* Creates and starts members. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/world/application.h"
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
 
@@ -20,7 +21,7 @@ const char *sim_refuse(struct sim_world *world, const char *format, ...)
 struct sim_machine *sim_live_member(struct sim_world *world, uint32_t number, const char **why)
 {
     struct sim_machine *machine = sim_machine_at(world, number);
-    if (!sim_is_member(machine) || !machine->is_alive) {
+    if (!machine->disk || !machine->is_alive) {
         *why = sim_refuse(world, "%s is down (%s)", machine->name,
                           machine->exit[0] ? machine->exit : "never started");
         return NULL;
@@ -110,7 +111,8 @@ static void ticks_begin(struct sim_machine *machine, uint64_t local_ns)
     machine->as_member.tick_next_local_ns = first_ns;
 }
 
-static void begin(struct sim_machine *machine)
+/* What the start of a process means for a machine of any role. */
+static void begin_incarnation(struct sim_machine *machine)
 {
     struct sim_world *world = machine->world;
     sim_announce(world);
@@ -122,20 +124,38 @@ static void begin(struct sim_machine *machine)
     machine->is_stopping = false;
     machine->is_leaving = false;
     machine->has_started = true;
-    machine->as_member.heals = true;
-    machine->as_member.is_booting = true;
     machine->is_wiped = false;
     machine->exit[0] = '\0';
     machine->end = MEMBER_END_OTHER;
     machine->busy_until_ns = world->now_ns;
+    sim_random_init(&machine->random_network, world->seed, machine->number, machine->life, SIM_FOR_NETWORK);
+    sim_emit(world, machine->life == 1 ? SIM_EVENT_START : SIM_EVENT_RESTART, machine->number,
+             (uint64_t[]){machine->life});
+}
+
+static void begin_application(struct sim_machine *machine)
+{
+    machine->as_app.needs_files |= machine->is_wiped;
+    machine->as_app.signals = 0;
+    begin_incarnation(machine);
+    machine->world->target->apps->start(machine);
+    machine->world->has_changed = true;
+}
+
+static void begin(struct sim_machine *machine)
+{
+    struct sim_world *world = machine->world;
+    if (machine->role == SIM_ROLE_APPLICATION) {
+        begin_application(machine);
+        return;
+    }
+    begin_incarnation(machine);
+    machine->as_member.heals = true;
+    machine->as_member.is_booting = true;
     machine->as_member.stalled_until_ns = 0;
     sim_random_init(&machine->as_member.random_raft, world->seed, machine->number, machine->life,
                     SIM_FOR_RAFT);
-    sim_random_init(&machine->random_network, world->seed, machine->number, machine->life, SIM_FOR_NETWORK);
-    uint64_t local_ns = sim_machine_now(machine);
-    ticks_begin(machine, local_ns);
-    sim_emit(world, machine->life == 1 ? SIM_EVENT_START : SIM_EVENT_RESTART, machine->number,
-             (uint64_t[]){machine->life});
+    ticks_begin(machine, sim_machine_now(machine));
     check_start(world->check, world->now_ns, machine->number, machine->life);
     const struct check_options options = sim_check_options(world, &machine->options);
     check_member_options(world->check, machine->number, &options);

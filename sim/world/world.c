@@ -4,6 +4,7 @@
 #include "sim/world/member_options.h"
 
 #include "sim/base/memory.h"
+#include "sim/world/application.h"
 #include "sim/world/fault_text.h"
 
 #include <assert.h>
@@ -85,7 +86,7 @@ void sim_push(struct sim_world *world, uint64_t time_ns, enum sim_item_kind kind
 
 struct sim_machine *sim_machine_at(const struct sim_world *world, uint32_t number)
 {
-    assert(number >= 1 && number <= world->machine_count && world->machines[number]);
+    assert(sim_machine_find(world, number));
     return world->machines[number];
 }
 
@@ -239,7 +240,7 @@ static struct sim_machine *machine_take(struct sim_world *world, enum sim_role r
 
 static void links_make(struct sim_machine *machine)
 {
-    size_t size = (SIM_MEMBERS_MAX + 1) * sizeof *machine->out;
+    size_t size = (sim_last_link(machine) + 1) * sizeof *machine->out;
     if (!machine->out) {
         machine->out = sim_allocate(size);
         machine->in = sim_is_member(machine) ? NULL : sim_allocate(size);
@@ -269,18 +270,43 @@ static void member_make(struct sim_machine *machine)
     sim_platter_init(machine);
 }
 
+static void application_make(struct sim_machine *machine)
+{
+    snprintf(machine->name, sizeof machine->name, "a%u", sim_client_number(machine->number));
+    machine->options = machine->world->options.cluster;
+    machine->slow_thousandths = SIM_USUAL_PACE;
+    machine->is_alive = false;
+    disk_make(machine);
+    /* The checkers follow only the disks of members. */
+    machine->disk_host.written = NULL;
+    machine->disk_host.durable = NULL;
+    machine->disk_host.survived = NULL;
+}
+
+static uint32_t take_number(struct sim_world *world, enum sim_role role)
+{
+    if (role == SIM_ROLE_MEMBER) {
+        assert(world->member_count < SIM_MEMBERS_MAX);
+        return ++world->member_count;
+    }
+    if (role == SIM_ROLE_APPLICATION) {
+        assert(world->apps.count < SIM_APPS_MAX);
+        return SIM_MACHINES_MAX + ++world->apps.count;
+    }
+    assert(world->machine_count + 1 < SIM_MACHINES_MAX);
+    return ++world->machine_count;
+}
+
 struct sim_machine *sim_machine_new(struct sim_world *world, enum sim_role role)
 {
     bool is_member = role == SIM_ROLE_MEMBER;
-    uint32_t number = is_member ? ++world->member_count : world->machine_count + 1;
-    assert(is_member ? number <= SIM_MEMBERS_MAX : number < SIM_MACHINES_MAX);
+    uint32_t number = take_number(world, role);
     if (number >= world->machine_capacity) {
-        world->machine_capacity *= 2;
+        world->machine_capacity = 2 * number;
         world->machines = sim_resize(world->machines, world->machine_capacity * sizeof *world->machines);
     }
     struct sim_machine *machine = machine_take(world, role);
     world->machines[number] = machine;
-    world->machine_count = number > world->machine_count ? number : world->machine_count;
     machine->world = world;
     machine->number = number;
     machine->role = role;
@@ -306,6 +332,9 @@ struct sim_machine *sim_machine_new(struct sim_world *world, enum sim_role role)
         break;
     case SIM_ROLE_DISCOVERY:
         snprintf(machine->name, sizeof machine->name, "discovery");
+        break;
+    case SIM_ROLE_APPLICATION:
+        application_make(machine);
         break;
     }
     return machine;
@@ -430,11 +459,8 @@ static void depopulate(struct sim_world *world)
         world->completions = completion->next;
         sim_pool_give(world->pool, completion);
     }
-    for (uint32_t number = 1; number <= world->machine_count; number++) {
-        struct sim_machine *machine = world->machines[number];
-        if (!machine) {
-            continue;
-        }
+    sim_apps_drop_reports(world);
+    for (struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
         sim_machine_drop_work(machine);
         sim_stages_release(machine);
         if (machine->role == SIM_ROLE_CLIENT) {

@@ -268,7 +268,7 @@ const char *sim_registry_restart(struct sim_world *world);
  * talk to all; replaces an earlier partition. groups[i] is the group of machine
  * i (0: none); clients in no list reach all. */
 void sim_partition(struct sim_world *world, const uint32_t *groups, uint32_t machine_count);
-/* Cut a member off all other members. */
+/* Cut a machine off all other members, and an application off the other applications too. */
 void sim_isolate(struct sim_world *world, sim_machine_number member);
 /* What a sends no longer reaches b. */
 void sim_cut(struct sim_world *world, sim_machine_number a, sim_machine_number b);
@@ -285,6 +285,8 @@ void sim_network(struct sim_world *world, const struct sim_link_options *options
 /* The options in force between two machines (0, 0: everybody's). */
 void sim_link_options(struct sim_world *world, sim_machine_number a, sim_machine_number b,
                       struct sim_link_options *out);
+/* No link is cut or held. */
+bool sim_is_network_whole(const struct sim_world *world);
 /* Deprecated: unused, and kept only because it was released. */
 bool sim_is_cut(const struct sim_world *world, sim_machine_number a, sim_machine_number b);
 

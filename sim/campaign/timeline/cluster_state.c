@@ -113,7 +113,7 @@ static void put_members(struct line *line, const struct campaign_standing *stand
 
 static void put_machine(struct line *line, uint32_t number)
 {
-    put(line, " %c%" PRIu32, number > SIM_MEMBERS_MAX ? 'c' : 'm', sim_client_number(number));
+    put(line, " %c%" PRIu32, sim_machine_letter(number), sim_client_number(number));
 }
 
 /* "; cut: m1 to m2 m3, m2 to m1". Cuts are directional. */

@@ -99,9 +99,9 @@ void campaign_subject_read(struct campaign_subject *subject, const char *sentenc
         size_t size = (size_t)(at - word);
         if (size == 0) {
             at = *at == '"' ? read_key(subject, at + 1) : at + 1;
-        } else if ((word[0] == 'm' || word[0] == 'c') && size > 1 && size < 8 &&
+        } else if ((word[0] == 'm' || word[0] == 'c' || word[0] == 'a') && size > 1 && size < 8 &&
                    strspn(word + 1, "0123456789") >= size - 1) {
-            uint64_t before = word[0] == 'c' ? SIM_MEMBERS_MAX : 0; /* "m3", "c2" */
+            uint64_t before = word[0] == 'c' ? SIM_MEMBERS_MAX : word[0] == 'a' ? SIM_MACHINES_MAX : 0;
             add(&subject->machines, before + strtoull(word + 1, NULL, 10));
         } else if (*at == ' ' && is_word_byte(at[1])) {
             read_number(subject, word, size, at + 1);
