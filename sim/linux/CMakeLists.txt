@@ -31,6 +31,7 @@ set(sources
     files/name.c
     files/path.c
     files/volume.c
+    host/access.c
     host/cpuid_trap.c
     host/elf_file.c
     host/launch.c

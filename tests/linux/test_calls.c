@@ -5,11 +5,13 @@
 #include <asm/hwcap2.h>
 #include <sys/auxv.h>
 
-static const char *const cases[] = {"contents",    "names",     "attributes",    "locks",    "mappings",
-                                    "descriptors", "epoll",     "select",        "clocks",   "threads",
-                                    "processes",   "signals",   "interruptions", "identity", "connecting",
-                                    "streams",     "datagrams", "unix_names",    "rights",   "interfaces",
-                                    "aio",         "timers",    "shared_memory", "hot_calls"};
+static const char *const cases[] = {"contents",      "names",       "attributes",    "locks",
+                                    "mappings",      "descriptors", "epoll",         "select",
+                                    "clocks",        "threads",     "processes",     "signals",
+                                    "interruptions", "identity",    "connecting",    "streams",
+                                    "datagrams",     "unix_names",  "rights",        "interfaces",
+                                    "aio",           "timers",      "shared_memory", "hot_calls",
+                                    "address_space"};
 
 enum { CASE_COUNT = sizeof cases / sizeof cases[0] };
 

@@ -177,18 +177,15 @@ Test(linux_supervisor, no_process_outlives_a_killed_supervisor, .timeout = 120)
 
 Test(linux_supervisor, a_forbidding_host_is_explained)
 {
-    static const char *const calls[] = {"ptrace", "process_vm_readv"};
-    for (int i = 0; i < 2; i++) {
-        if (fork() == 0) {
-            struct linux_error error;
-            scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ALLOW);
-            seccomp_rule_add(filter, SCMP_ACT_ERRNO(EPERM), seccomp_syscall_resolve_name(calls[i]), 0);
-            _exit(seccomp_load(filter) || linux_check_host(&error) || !strstr(error.text, calls[i]) ||
-                  !strstr(error.text, "--cap-add"));
-        }
-        int status;
-        cr_assert(wait(&status) > 0 && status == 0, "%s", calls[i]);
+    if (fork() == 0) {
+        struct linux_error error;
+        scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ALLOW);
+        seccomp_rule_add(filter, SCMP_ACT_ERRNO(EPERM), SCMP_SYS(ptrace), 0);
+        _exit(seccomp_load(filter) || linux_check_host(&error) || !strstr(error.text, "ptrace") ||
+              !strstr(error.text, "--cap-add"));
     }
+    int status;
+    cr_assert(wait(&status) > 0 && status == 0);
 }
 
 static void expect_refusal(const char *path, const char *reason)

@@ -14,9 +14,10 @@ enum { LINUX_TICK_SIGNAL = SIGPROF, LINUX_TICK_US = 10000 };
 /* What linux_control_resume returns, beside signal numbers. */
 enum {
     LINUX_EVENT_LOST = 0,
-    LINUX_EVENT_ENTRY = SIGTRAP | PTRACE_EVENT_SECCOMP << 8,
+    LINUX_EVENT_ENTRY = SIGTRAP | PTRACE_EVENT_SECCOMP << 8, /* To a call that the host will execute. */
     LINUX_EVENT_EXEC = SIGTRAP | PTRACE_EVENT_EXEC << 8,
-    LINUX_EVENT_RETURN = SIGTRAP | 0x80
+    LINUX_EVENT_RETURN = SIGTRAP | 0x80, /* From such a call, after PTRACE_SYSCALL. */
+    LINUX_EVENT_CALL = SIGTRAP | 0x80    /* One that the host skips, after PTRACE_SYSEMU. */
 };
 
 enum { LINUX_SYSCALL_OPCODE = 0x050f, LINUX_XSAVE_BYTES_MAX = 1 << 15, LINUX_TRAMPOLINE_AREA_COUNT = 3 };
@@ -31,6 +32,8 @@ struct linux_tracee {
     struct linux_arena *arena;
     pid_t pid; /* 0 once reaped. */
     int status;
+    int memory_fd; /* -1 unless the host refuses process_vm_readv. */
+    const struct linux_layout *layout;
     int event;                      /* Where it is stopped. */
     struct user_regs_struct gadget; /* Registers that lead to a syscall instruction. */
     struct linux_context *loaded;   /* Whose vectors the processor holds, or NULL. */

@@ -90,7 +90,7 @@ static bool arrange_descriptors(int arena_fd)
     return true;
 }
 
-/* Every call stops for the supervisor. One by another ABI, such as int 0x80, kills the process. */
+/* No call reaches the host without a stop for the supervisor. */
 static bool install_filter(void)
 {
     scmp_filter_ctx filter = seccomp_init(SCMP_ACT_TRACE(0));
@@ -209,11 +209,12 @@ struct linux_tracee *linux_tracee_launch(struct linux_arena *arena, const char *
     struct linux_tracee *tracee = sim_allocate(sizeof *tracee);
     tracee->arena = arena;
     tracee->pid = pid;
+    tracee->memory_fd = -1;
     if (!take_over(tracee, arguments[0], context)) {
         (void)linux_fail(error, "%s",
                          report[0] != '\0'
                              ? report
-                             : "cannot control a child process with ptrace and process_vm_readv; use native "
+                             : "cannot control a child process with ptrace, or reach its memory; use native "
                                "x86-64 Linux, or " CONTAINER_REMEDY);
         linux_tracee_free(tracee);
         return NULL;

@@ -2,7 +2,7 @@
  *
  * A known instruction before `syscall` is replaced with a jump to a trampoline, which executes it
  * and enters the stub. The `syscall` itself stays, so return addresses are unchanged, and a jump to
- * it or a restart still works. A site that cannot be patched keeps stopping through seccomp. */
+ * it or a restart still works. A site that cannot be patched keeps stopping through ptrace. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/host/control.h"
 

@@ -8,12 +8,13 @@
 
 enum { SPIN_LENGTH_MAX = 4096 };
 
+/* PTRACE_SYSEMU stops before any seccomp filter. A container's filter would otherwise answer some calls. */
 static enum linux_stop run_until_stop(struct linux_tracee *tracee)
 {
     linux_cpuid_prepare(tracee);
     for (uint32_t ticks = 0; ticks < LINUX_COMPUTE_SECONDS_MAX * (1000000 / LINUX_TICK_US);) {
-        int event = linux_control_resume(tracee, PTRACE_CONT);
-        if (event == LINUX_EVENT_ENTRY) {
+        int event = linux_control_resume(tracee, PTRACE_SYSEMU);
+        if (event == LINUX_EVENT_CALL) {
             return LINUX_STOP_CALL;
         }
         if (event == LINUX_EVENT_LOST) {
@@ -47,7 +48,7 @@ static enum linux_stop resume(struct linux_tracee *tracee, struct linux_context 
     struct linux_page *page = tracee->arena->page;
     struct linux_context *replaced = NULL;
     page->registers = context->registers;
-    page->registers.orig_rax = UINT64_MAX; /* The host skips the call that the tracee is stopped at. */
+    page->registers.orig_rax = UINT64_MAX; /* Or the host might restart the call. */
     page->predicted_count = 0;
     page->is_in_stub = false;
     page->swaps_vectors = tracee->loaded != context;
@@ -67,7 +68,7 @@ static enum linux_stop resume(struct linux_tracee *tracee, struct linux_context 
         linux_context_sanitize_vectors(replaced);
     }
     tracee->is_in_stub =
-        page->is_in_stub && tracee->event == LINUX_EVENT_ENTRY && context->registers.gs_base == 0;
+        page->is_in_stub && tracee->event == LINUX_EVENT_CALL && context->registers.gs_base == 0;
     return stop;
 }
 
@@ -113,6 +114,9 @@ enum linux_stop linux_tracee_run(struct linux_tracee *tracee, struct linux_conte
     page->clock_ns = tracee->stop_clock_ns;
     *fault = tracee->fault;
     linux_control_get_registers(tracee, &context->registers);
+    if (tracee->stop == LINUX_STOP_CALL && context->registers.rcx != context->registers.rip) {
+        return LINUX_STOP_LOST; /* Not `syscall` but `int $0x80`, whose numbers mean other calls. */
+    }
     if (tracee->stop == LINUX_STOP_CALL && arena->has_fast_path) {
         linux_patch_site(tracee, &context->registers);
     }

@@ -12,9 +12,9 @@
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
-#include <sys/uio.h>
 #include <sys/wait.h>
 #include <time.h>
+#include <unistd.h>
 
 enum { FLAG_RESUME = 1 << 16, ERESTARTNOINTR = 513 };
 
@@ -76,10 +76,9 @@ int64_t linux_tracee_call(struct linux_tracee *tracee, uint64_t number, const ui
     assert(!tracee->is_ahead);
     tracee->is_in_stub = false;
     tracee->arena->recorder = NULL;
-    bool is_at_entry = tracee->event == LINUX_EVENT_ENTRY;
     struct user_regs_struct registers = tracee->gadget;
     registers.rax = number;
-    registers.orig_rax = is_at_entry ? number : UINT64_MAX;
+    registers.orig_rax = UINT64_MAX;
     registers.rdi = arguments[0];
     registers.rsi = arguments[1];
     registers.rdx = arguments[2];
@@ -87,7 +86,7 @@ int64_t linux_tracee_call(struct linux_tracee *tracee, uint64_t number, const ui
     registers.r8 = arguments[4];
     registers.r9 = arguments[5];
     if (ptrace(PTRACE_SETREGS, tracee->pid, NULL, &registers) != 0 ||
-        !(is_at_entry || linux_control_reach(tracee, PTRACE_CONT, LINUX_EVENT_ENTRY)) ||
+        !linux_control_reach(tracee, PTRACE_CONT, LINUX_EVENT_ENTRY) ||
         !linux_control_reach(tracee, PTRACE_SYSCALL, LINUX_EVENT_RETURN)) {
         return -ESRCH;
     }
@@ -123,6 +122,7 @@ struct linux_tracee *linux_tracee_fork(struct linux_tracee *tracee)
     *copy = *tracee;
     copy->pid = (pid_t)pid;
     copy->loaded = NULL;
+    copy->memory_fd = -1;
     (void)linux_control_wait(copy);
     linux_cpuid_trap(copy);
     linux_control_start_ticks(copy);
@@ -137,37 +137,14 @@ void linux_tracee_free(struct linux_tracee *tracee)
         (void)kill(tracee->pid, SIGKILL);
         (void)linux_control_wait(tracee);
     }
+    if (tracee->memory_fd >= 0) {
+        (void)close(tracee->memory_fd);
+    }
     linux_cpuid_release(tracee);
     free(tracee);
 }
 
 /* --- inspection --- */
-
-size_t linux_tracee_read(struct linux_tracee *tracee, uint64_t address, void *bytes, size_t size)
-{
-    const struct linux_record *record = tracee->arena->record;
-    for (int i = 0; i < 2 && tracee->arena->recorder == tracee; i++) {
-        if (record->addresses[i] == address && record->sizes[i] == size) {
-            memcpy(bytes, record->bytes + (i == 0 ? 0 : record->sizes[0]), size);
-            return size;
-        }
-    }
-    assert(!tracee->is_ahead);
-    struct iovec remote = {(void *)address, size};
-    ssize_t done = process_vm_readv(tracee->pid, &(struct iovec){bytes, size}, 1, &remote, 1, 0);
-    return done < 0 ? 0 : (size_t)done;
-}
-
-size_t linux_tracee_write(struct linux_tracee *tracee, uint64_t address, const void *bytes, size_t size)
-{
-    if (tracee->is_ahead) { /* The stub has stored these bytes. */
-        return size;
-    }
-    tracee->arena->recorder = NULL;
-    struct iovec local = {(void *)(uintptr_t)bytes, size};
-    ssize_t done = process_vm_writev(tracee->pid, &local, 1, &(struct iovec){(void *)address, size}, 1, 0);
-    return done < 0 ? 0 : (size_t)done;
-}
 
 uint64_t linux_tracee_cpu_ns(const struct linux_tracee *tracee)
 {

@@ -46,6 +46,7 @@ enum linux_stop {
 
 enum { LINUX_COMPUTE_SECONDS_MAX = 5 };
 
+struct linux_layout;
 struct linux_tracee;
 
 /* Fills in the error and returns false. */
@@ -78,6 +79,8 @@ void linux_context_sanitize_vectors(struct linux_context *context);
 int64_t linux_tracee_call(struct linux_tracee *tracee, uint64_t number, const uint64_t arguments[6]);
 /* Opens a host file for reading. Returns the tracee's descriptor or -errno. */
 int64_t linux_tracee_open(struct linux_tracee *tracee, const char *host_path);
+/* The layout is borrowed. It says which pages a program may access. */
+void linux_tracee_set_layout(struct linux_tracee *tracee, const struct linux_layout *layout);
 /* These return how many bytes were accessible. */
 size_t linux_tracee_read(struct linux_tracee *tracee, uint64_t address, void *bytes, size_t size);
 size_t linux_tracee_write(struct linux_tracee *tracee, uint64_t address, const void *bytes, size_t size);

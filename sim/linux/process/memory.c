@@ -63,6 +63,7 @@ struct linux_memory *linux_memory_new(struct linux_tracee *tracee, const struct 
 {
     struct linux_memory *memory = sim_allocate(sizeof *memory);
     memory->tracee = tracee;
+    linux_tracee_set_layout(tracee, &memory->layout);
     memory->reference_count = 1;
     if (parent) {
         linux_layout_copy(&memory->layout, &parent->layout);

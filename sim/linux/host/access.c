@@ -1,0 +1,77 @@
+/* Reads and writes a tracee's memory.
+ *
+ * The seccomp profile of Docker 20 allows ptrace but not process_vm_readv. /proc/PID/mem serves there. It
+ * ignores page protections, so they are checked here, to give a program the same EFAULT on every host. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/host/control.h"
+
+#include "sim/linux/process/layout.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <sys/mman.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+void linux_tracee_set_layout(struct linux_tracee *tracee, const struct linux_layout *layout)
+{
+    tracee->layout = layout;
+}
+
+static size_t accessible_size(const struct linux_tracee *tracee, uint64_t address, size_t size,
+                              int protection)
+{
+    if (!tracee->layout || address - LINUX_PAGE_ADDRESS < LINUX_PAGE_BYTES + LINUX_STUB_BYTES) {
+        return size;
+    }
+    uint64_t end = address;
+    for (const struct linux_region *region; end - address < size &&
+                                            (region = linux_layout_find(tracee->layout, end)) &&
+                                            (region->protection & protection);) {
+        end = region->end;
+    }
+    return end - address < size ? end - address : size;
+}
+
+static size_t transfer(struct linux_tracee *tracee, bool writes, uint64_t address, void *bytes, size_t size)
+{
+    if (tracee->memory_fd < 0) {
+        struct iovec local = {bytes, size};
+        struct iovec remote = {(void *)address, size};
+        ssize_t done = (writes ? process_vm_writev : process_vm_readv)(tracee->pid, &local, 1, &remote, 1, 0);
+        if (done >= 0 || (errno != EPERM && errno != ENOSYS)) {
+            return done < 0 ? 0 : (size_t)done;
+        }
+        char path[32];
+        (void)snprintf(path, sizeof path, "/proc/%d/mem", tracee->pid);
+        tracee->memory_fd = open(path, O_RDWR | O_CLOEXEC);
+    }
+    size = accessible_size(tracee, address, size, writes ? PROT_WRITE : PROT_READ);
+    ssize_t done = writes ? pwrite(tracee->memory_fd, bytes, size, (off_t)address)
+                          : pread(tracee->memory_fd, bytes, size, (off_t)address);
+    return done < 0 ? 0 : (size_t)done;
+}
+
+size_t linux_tracee_read(struct linux_tracee *tracee, uint64_t address, void *bytes, size_t size)
+{
+    const struct linux_record *record = tracee->arena->record;
+    for (int i = 0; i < 2 && tracee->arena->recorder == tracee; i++) {
+        if (record->addresses[i] == address && record->sizes[i] == size) {
+            memcpy(bytes, record->bytes + (i == 0 ? 0 : record->sizes[0]), size);
+            return size;
+        }
+    }
+    assert(!tracee->is_ahead);
+    return transfer(tracee, false, address, bytes, size);
+}
+
+size_t linux_tracee_write(struct linux_tracee *tracee, uint64_t address, const void *bytes, size_t size)
+{
+    if (tracee->is_ahead) { /* The stub has stored these bytes. */
+        return size;
+    }
+    tracee->arena->recorder = NULL;
+    return transfer(tracee, true, address, (void *)(uintptr_t)bytes, size);
+}
