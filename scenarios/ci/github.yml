@@ -2,6 +2,7 @@
 # Save it as .github/workflows/faultline.yml
 # Set the repository's variable FAULTLINE_URL (Settings, Actions, Variables) to the git URL of
 # Faultline's source, and FAULTLINE_REF to a branch or tag to pin a version.
+# `faultline init --server NAME` writes this file for a real server.
 name: faultline
 on: [push, pull_request]
 jobs:

@@ -2,6 +2,7 @@
 # Save it as .gitlab-ci.yml, or include it from there.
 # Set the project's variable FAULTLINE_URL (Settings, CI/CD, Variables) to the git URL of
 # Faultline's source, and FAULTLINE_REF to a branch or tag to pin a version.
+# `faultline init --server NAME` writes this file for a real server.
 faultline build:
   image: debian:12
   timeout: 30 minutes

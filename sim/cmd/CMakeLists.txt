@@ -39,4 +39,5 @@ target_sources(faultline PRIVATE
     verify.c
     verify_command.c
     wal.c
+    workflow.c
 )

@@ -8,6 +8,7 @@ set(embedded_files
     scenarios/servers/download.sh
     sim/cmd/checks.lua
     sim/cmd/init/luarc.json
+    sim/cmd/init/server.lua
     sim/cmd/new/README
     sim/cmd/new/first.lua
     sim/cmd/new/c/Makefile

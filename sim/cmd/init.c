@@ -5,6 +5,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/embedded.h"
+#include "sim/cmd/workflow.h"
 #include "sim/script/define.h"
 
 #include <errno.h>
@@ -23,6 +24,7 @@ struct file {
 
 struct init {
     struct file ci;
+    const char *server; /* May be NULL. */
 };
 
 static bool set_ci(void *target, const char *value)
@@ -35,9 +37,17 @@ static bool set_ci(void *target, const char *value)
     return strcmp(value, "github") == 0;
 }
 
+static bool set_server(void *target, const char *value)
+{
+    ((struct init *)target)->server = value;
+    return cmd_workflow_accepts(value);
+}
+
 static const struct campaign_argument known[] = {
     {"--ci", "NAME", "CI system to configure: github or gitlab (default: github)", set_ci,
      "github or gitlab"},
+    {"--server", "NAME|DRIVER.lua", "make CI download this server and run the scenarios on it", set_server,
+     "etcd, etcd@VERSION, nats, redis, zookeeper, or a driver's path in the project, without spaces"},
 };
 
 /* Creates a new file and its parent folders. */
@@ -54,13 +64,15 @@ static FILE *create(char *path)
     return fopen(path, "wx");
 }
 
-static bool write_file(const char *folder, const struct file *file)
+static bool write_file(const struct init *init, const char *folder, const struct file *file)
 {
     char path[PATH_BYTES_MAX];
     (void)snprintf(path, sizeof path, "%s/%s", folder, file->to);
     FILE *out = create(path);
     bool is_good = out != NULL;
-    if (out && file->from) {
+    if (out && init->server && file->from == init->ci.from) {
+        cmd_workflow_write(out, cmd_embedded(file->from), init->server);
+    } else if (out && file->from) {
         struct base_bytes text = cmd_embedded(file->from);
         (void)fwrite(text.data, 1, text.size, out);
     } else if (out) {
@@ -97,7 +109,8 @@ static bool is_free(const char *folder, const struct file files[FILES])
 
 static int begin(const struct init *init, const char *folder)
 {
-    const struct file files[FILES] = {{"scenarios/examples/01-first.lua", "scenarios/first.lua"},
+    const struct file files[FILES] = {{init->server ? "init/server.lua" : "scenarios/examples/01-first.lua",
+                                       "scenarios/first.lua"},
                                       {"init/luarc.json", ".luarc.json"},
                                       {NULL, "faultline.d.lua"},
                                       init->ci};
@@ -105,7 +118,7 @@ static int begin(const struct init *init, const char *folder)
         return CMD_WRONG;
     }
     for (int i = 0; i < FILES; i++) {
-        if (!write_file(folder, &files[i])) {
+        if (!write_file(init, folder, &files[i])) {
             return CMD_WRONG;
         }
     }
@@ -113,9 +126,14 @@ static int begin(const struct init *init, const char *folder)
     campaign_print_program(stdout);
     fputs(" run ", stdout);
     campaign_print_path(stdout, folder);
-    puts("/scenarios");
+    printf("/scenarios%s%s\n", init->server ? " --server " : "", init->server ? init->server : "");
     printf("%s/%s  points the Lua language server at %s\n", folder, files[1].to, files[2].to);
     printf("%s/%s  runs the scenarios in CI; its header lists the variables to set\n", folder, files[3].to);
+    if (init->server && cmd_workflow_downloads(init->server)) {
+        fputs("download the server with: ", stdout);
+        campaign_print_program(stdout);
+        printf(" server --get %s\n", init->server);
+    }
     return CMD_HELD;
 }
 

@@ -2,7 +2,7 @@
 faultline_test(server . SOURCES test_etcd.c NEEDS faultline_server)
 faultline_test_script(server_scenarios "server" server/scenarios.sh $<TARGET_FILE:faultline>)
 faultline_test_script(server_drivers "server" server/drivers.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
-foreach(name shipped bugs claims commands determinism differential errors get)
+foreach(name shipped bugs claims commands containers determinism differential errors get)
     faultline_test_script(server_${name} "server;unsanitized" server/${name}.sh $<TARGET_FILE:faultline>
         ${CMAKE_C_COMPILER})
 endforeach()

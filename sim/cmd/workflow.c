@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "sim/cmd/workflow.h"
+
+#include "sim/server/cache.h"
+
+#include <assert.h>
+#include <regex.h>
+#include <string.h>
+
+#define RUN "faultline run scenarios"
+
+enum { LINE_BYTES_MAX = 512 };
+
+static bool matches(const char *text, const char *pattern)
+{
+    regex_t compiled;
+    int status = regcomp(&compiled, pattern, REG_EXTENDED | REG_NOSUB);
+    assert(status == 0);
+    bool is_match = regexec(&compiled, text, 0, NULL, 0) == 0;
+    regfree(&compiled);
+    return is_match;
+}
+
+bool cmd_workflow_downloads(const char *server)
+{
+    return matches(server, "^(etcd(@[0-9]+\\.[0-9]+\\.[0-9]+[-.0-9a-z]*)?|nats|redis|zookeeper)$");
+}
+
+bool cmd_workflow_accepts(const char *server)
+{
+    return cmd_workflow_downloads(server) ||
+           (matches(server, "^[A-Za-z0-9._][-A-Za-z0-9._/]*$") && strpbrk(server, "./"));
+}
+
+/* `indent` starts a command in the CI system's list of commands. */
+static void write_download(FILE *out, const char *indent, const char *server)
+{
+    if (server_is_release(server)) {
+        fprintf(out, "%sapt-get -qq -y install --no-install-recommends curl ca-certificates >/dev/null\n",
+                indent);
+    }
+    if (cmd_workflow_downloads(server)) {
+        fprintf(out, "%sfaultline server --get %s\n", indent, server);
+    } else {
+        fprintf(out, "%.*s# Install or build the programs of %s here.\n%sfaultline server %s\n",
+                (int)strspn(indent, " "), indent, server, indent, server);
+    }
+}
+
+static void write_line(FILE *out, const char *line, const char *server)
+{
+    const char *run = strstr(line, RUN);
+    if (strstr(line, "init --server")) {
+        fprintf(out,
+                "# It tests %s. The containers need no options: the default seccomp profiles of Docker and\n"
+                "# Podman allow what Faultline uses. The runners must be x86-64.\n",
+                server);
+        return;
+    }
+    if (strstr(line, "- name: run scenarios")) {
+        fputs("      - name: get the server\n        run: |\n", out);
+        write_download(out, "          ", server);
+    } else if (strstr(line, "# The merge job reports violations. ")) { /* GitLab's. */
+        write_download(out, "    - ", server);
+    }
+    if (run) {
+        fprintf(out, "%.*s" RUN " --server %s", (int)(run - line), line, server);
+    }
+    fputs(run ? run + strlen(RUN) : line, out);
+}
+
+void cmd_workflow_write(FILE *out, struct base_bytes template, const char *server)
+{
+    char line[LINE_BYTES_MAX];
+    size_t size = 0;
+    for (size_t at = 0; at < template.size; at++) {
+        assert(size + 1 < sizeof line);
+        line[size++] = (char)template.data[at];
+        if (template.data[at] == '\n') {
+            line[size] = '\0';
+            write_line(out, line, server);
+            size = 0;
+        }
+    }
+}
