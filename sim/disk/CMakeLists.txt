@@ -8,7 +8,9 @@ faultline_sources(sim
         file.c
         name.c
         posix.c
+        space.c
         torn_write.c
+        unwritten.c
     HEADERS
         disk.h
         state.h

@@ -22,6 +22,7 @@
 #include "sim/disk/disk.h"
 
 #include "sim/base/memory.h"
+#include "sim/disk/posix.h"
 #include "sim/disk/state.h"
 
 #include <assert.h>
@@ -147,6 +148,28 @@ static struct disk_operation pop_operation(struct disk_device *device)
     return operation;
 }
 
+/* The fault model of posix.h. A file's sync fails only for its data. */
+static void finish_journalled(struct sim_disk *disk, const struct disk_operation *operation)
+{
+    bool is_file = operation->kind == DISK_OPERATION_SYNC;
+    if (operation->status == DISK_OK ? operation->is_lie : !is_file) {
+        return;
+    }
+    if (disk->is_ordered) {
+        sim_disk_names_commit(disk, operation->journal_end);
+    } else {
+        const char *directory = is_file ? NULL : sim_disk_name(disk, operation->inode + 1);
+        sim_disk_names_commit_own(disk, operation->inode, directory, operation->journal_end);
+    }
+    if (is_file && operation->status == DISK_OK) {
+        sim_disk_file_synced(disk, &disk->inodes[operation->inode], operation->upto);
+    } else if (is_file) {
+        struct sim_random random;
+        sim_random_init(&random, operation->chance, 0, 0, SIM_FOR_DISK);
+        sim_disk_unwritten_fail(disk, &disk->inodes[operation->inode], operation->upto, &random);
+    }
+}
+
 /* What a sync does to the medium, now that it completes. */
 static void finish(struct sim_disk *disk, const struct disk_operation *operation)
 {
@@ -154,14 +177,13 @@ static void finish(struct sim_disk *disk, const struct disk_operation *operation
         return;
     }
     disk->syncs++;
-    bool is_effective = operation->status == DISK_OK && !operation->is_lie;
-    /* A file's sync fails for its data. Its truncations stay, or a running process would see them undone. */
-    bool has_lost_data = operation->kind == DISK_OPERATION_SYNC && operation->status != DISK_OK;
-    if (disk->has_journal && (is_effective || has_lost_data)) {
-        sim_disk_names_commit(disk, operation->journal_end);
+    if (disk->has_journal) {
+        finish_journalled(disk, operation);
+        return;
     }
+    bool is_effective = operation->status == DISK_OK && !operation->is_lie;
     if (operation->kind == DISK_OPERATION_SYNC_DIRECTORY) {
-        if (is_effective && !disk->has_journal) {
+        if (is_effective) {
             sim_disk_names_synced(disk, operation->directory, operation->upto);
         }
         return;
@@ -171,11 +193,7 @@ static void finish(struct sim_disk *disk, const struct disk_operation *operation
     } else if (operation->status == DISK_IO_ERROR && (operation->chance & 1) == 1) {
         struct sim_random random;
         sim_random_init(&random, operation->chance, 0, 0, SIM_FOR_DISK);
-        uint64_t size = disk->inodes[operation->inode].size;
         sim_disk_file_lose(disk, operation->inode, operation->upto, &random);
-        if (disk->has_journal && disk->inodes[operation->inode].size != size) {
-            sim_disk_file_truncate(disk, &disk->inodes[operation->inode], size); /* The cached size stays. */
-        }
     }
 }
 
@@ -356,14 +374,14 @@ static size_t partial(uint64_t draw, size_t size)
     return (size_t)sim_random_below(&random, (uint64_t)size + 1);
 }
 
-/* How far a file can be written without more space. Truncation extends a file without reserving
- * blocks, so on a full file system a write into that tail fails. */
-static uint64_t reserved_bytes(const struct sim_disk *disk, const struct disk_inode *inode)
+/* How much more space a file needs to hold a range. */
+static uint64_t space_needed(struct sim_disk *disk, const struct disk_inode *inode, uint64_t from, uint64_t end)
 {
-    if (disk->has_journal && disk->used_bytes >= disk->behaviour.full_bytes) {
-        return inode->data_end > inode->allocated ? inode->data_end : inode->allocated;
+    if (inode->is_sparse) {
+        return sim_disk_space_prepare(disk, inode, from, end);
     }
-    return sim_disk_file_used_bytes(inode);
+    uint64_t held = sim_disk_file_used_bytes(inode);
+    return end > held ? end - held : 0;
 }
 
 void sim_disk_write(struct sim_disk *disk, uint64_t token, disk_file file, uint64_t offset,
@@ -374,9 +392,7 @@ void sim_disk_write(struct sim_disk *disk, uint64_t token, disk_file file, uint6
     uint64_t draw = sim_random_u64(disk->random);
     bool fails = upper_chance(draw, behaviour->write_error_ppm) || inode->has_failed;
     bool goes_astray = lower_chance(draw, behaviour->misdirect_ppm);
-    uint64_t end = offset + bytes.size;
-    uint64_t held = reserved_bytes(disk, inode);
-    uint64_t more = end > held ? end - held : 0;
+    uint64_t more = space_needed(disk, inode, offset, offset + bytes.size);
     bool is_full = behaviour->full_bytes > 0 && more > 0 && disk->used_bytes + more > behaviour->full_bytes;
     if (!fails && !is_full) {
         sim_disk_file_write(disk, inode, offset, bytes, goes_astray ? draw : 0);
@@ -389,6 +405,7 @@ void sim_disk_write(struct sim_disk *disk, uint64_t token, disk_file file, uint6
     }
     if (!inode->has_failed) {
         uint64_t lacking = is_full ? disk->used_bytes + more - behaviour->full_bytes : 0;
+        lacking = inode->is_sparse ? disk_least(lacking, more) : lacking;
         size_t fitting = lacking < bytes.size ? bytes.size - (size_t)lacking : 0;
         size_t size = fails ? partial(draw, fitting) : fitting;
         disk->last_written_bytes = size;
@@ -419,19 +436,29 @@ void sim_disk_truncate(struct sim_disk *disk, uint64_t token, disk_file file, ui
     ask_write(disk, "truncate", inode->is_log, token, fails ? DISK_IO_ERROR : DISK_OK);
 }
 
-void sim_disk_allocate(struct sim_disk *disk, uint64_t token, disk_file file, uint64_t size_bytes)
+static void allocate(struct sim_disk *disk, uint64_t token, disk_file file, uint64_t from, uint64_t size_bytes)
 {
     struct disk_inode *inode = sim_disk_inode_of(disk, file);
     uint64_t draw = sim_random_u64(disk->random);
     bool fails = upper_chance(draw, disk->behaviour.write_error_ppm) || inode->has_failed;
-    uint64_t held = sim_disk_file_used_bytes(inode);
-    uint64_t more = size_bytes > held ? size_bytes - held : 0;
+    uint64_t more = space_needed(disk, inode, from, size_bytes);
     uint64_t full = disk->behaviour.full_bytes;
     bool is_full = full > 0 && more > 0 && disk->used_bytes + more > full;
     if (!fails && !is_full) {
-        sim_disk_file_allocate(disk, inode, size_bytes);
+        sim_disk_space_set(disk, inode, from, size_bytes, true);
+        sim_disk_file_allocate(disk, inode, inode->is_sparse ? later(inode->allocated, size_bytes) : size_bytes);
     }
     ask_write(disk, "allocate", inode->is_log, token, fails ? DISK_IO_ERROR : is_full ? DISK_FULL : DISK_OK);
+}
+
+void sim_disk_allocate(struct sim_disk *disk, uint64_t token, disk_file file, uint64_t size_bytes)
+{
+    allocate(disk, token, file, 0, size_bytes);
+}
+
+void sim_disk_reserve_range(struct sim_disk *disk, disk_file file, uint64_t from, uint64_t end)
+{
+    allocate(disk, 0, file, from, end);
 }
 
 /* A sync of whatever kind; the caller fills in of what. */
@@ -539,6 +566,10 @@ void sim_disk_sync_directory(struct sim_disk *disk, uint64_t token, const char *
         return;
     }
     operation->kind = DISK_OPERATION_SYNC_DIRECTORY;
+    operation->inode = disk->has_journal ? sim_disk_name_find(disk, directory) : DISK_NO_SLOT;
+    if (operation->inode != DISK_NO_SLOT) {
+        sim_disk_inode_keep(disk, operation->inode);
+    }
 }
 
 /* --- the table --- */
@@ -649,7 +680,7 @@ const struct sim_disk_behaviour *sim_disk_behaviour(const struct sim_disk *disk)
 
 uint64_t sim_disk_used_bytes(const struct sim_disk *disk)
 {
-    return disk->used_bytes;
+    return disk->used_bytes - sim_disk_space_removed(disk);
 }
 
 uint64_t sim_disk_unsynced_bytes(const struct sim_disk *disk)

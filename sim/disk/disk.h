@@ -57,6 +57,8 @@ struct sim_disk_attributes {
     uint32_t mode; /* As in struct stat; 0 for the files of a simulated core. */
     uint64_t number;
     int64_t modified_ns;
+    int64_t accessed_ns;
+    int64_t changed_ns;
 };
 
 /* `host` and its context, `random` (SIM_FOR_DISK) are borrowed and outlive it. */

@@ -35,11 +35,15 @@ void sim_disk_free(struct sim_disk *disk)
     if (!disk) {
         return;
     }
+    for (uint32_t i = 0; i < disk->inode_count; i++) {
+        sim_disk_unwritten_evict(&disk->inodes[i]);
+    }
     sim_disk_bytes_free(disk);
     for (uint32_t i = 0; i < disk->inode_capacity; i++) {
         free(disk->inodes[i].changes);
         free(disk->inodes[i].saved);
         free(disk->inodes[i].tags);
+        free(disk->inodes[i].extents);
     }
     free(disk->inodes);
     free(disk->names);
@@ -66,6 +70,7 @@ void sim_disk_reset(struct sim_disk *disk)
     disk->armed_ns = UINT64_MAX;
     disk->syncs = 0;
     disk->has_journal = false;
+    disk->is_ordered = false;
     disk->journal_committed = 0;
     disk->journal_aged = 0;
     disk->inode_number_last = 0;
@@ -105,6 +110,14 @@ static void check_down(const struct sim_disk *disk)
     }
 }
 
+/* Space stays reserved if the reservation was synced, or lies within the size that survived. */
+static void lose_space(struct sim_disk *disk, struct disk_inode *inode)
+{
+    uint64_t end = inode->size > inode->allocated_synced ? inode->size : inode->allocated_synced;
+    sim_disk_space_set(disk, inode, end, UINT64_MAX, false);
+    inode->allocated = inode->allocated_synced;
+}
+
 void sim_disk_power_loss(struct sim_disk *disk, struct sim_random *random)
 {
     sim_disk_crash(disk);
@@ -114,6 +127,10 @@ void sim_disk_power_loss(struct sim_disk *disk, struct sim_random *random)
         if (inode->reference_count > 0) {
             sim_disk_file_allocate(disk, inode, 0);
             sim_disk_file_lose(disk, slot, inode->change_first + inode->change_count, random);
+            if (inode->is_sparse) {
+                sim_disk_unwritten_evict(inode);
+                lose_space(disk, inode);
+            }
         }
     }
     disk->journal_committed = disk->name_change_next;
@@ -231,8 +248,9 @@ void sim_disk_restore(struct sim_disk *disk, const struct sim_disk_image *image)
         sim_disk_file_write(disk, inode, 0, (struct base_bytes){file->data, file->data_size}, 0);
         sim_disk_file_synced(disk, inode, inode->change_first + inode->change_count);
         sim_disk_file_cut(disk, inode, file->size);
-        inode->attributes.mode = file->attributes.mode;
-        inode->attributes.modified_ns = file->attributes.modified_ns;
+        uint64_t number = inode->attributes.number;
+        inode->attributes = file->attributes;
+        inode->attributes.number = number;
         sim_disk_name_put(disk, file->name, slot);
         sim_disk_inode_drop(disk, slot);
     }

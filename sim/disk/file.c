@@ -65,6 +65,7 @@ uint32_t sim_disk_inode_new(struct sim_disk *disk)
     inode->data_end = 0;
     inode->journal_end = 0;
     inode->aged_upto = 0;
+    inode->allocated_synced = 0;
     inode->size = 0;
     inode->allocated = 0;
     return slot;
@@ -90,6 +91,9 @@ void sim_disk_inode_drop(struct sim_disk *disk, uint32_t slot)
     disk->used_bytes -= sim_disk_file_used_bytes(inode);
     inode->size = 0;
     inode->allocated = 0;
+    inode->extent_count = 0;
+    inode->extent_bytes = 0;
+    sim_disk_unwritten_evict(inode);
     sim_disk_file_forget(inode);
     sim_disk_bytes_drop(disk, inode);
 }
@@ -108,6 +112,9 @@ struct disk_inode *sim_disk_inode_of(struct sim_disk *disk, disk_file file)
 
 uint64_t sim_disk_file_used_bytes(const struct disk_inode *inode)
 {
+    if (inode->is_sparse) {
+        return inode->extent_bytes;
+    }
     return inode->size > inode->allocated ? inode->size : inode->allocated;
 }
 
@@ -167,6 +174,7 @@ void sim_disk_file_put(struct sim_disk *disk, struct disk_inode *inode, uint64_t
         set_size(disk, inode, end);
     }
     sim_disk_bytes_write(inode, offset, bytes, size);
+    sim_disk_space_set(disk, inode, offset, end, true);
 }
 
 void sim_disk_file_cut(struct sim_disk *disk, struct disk_inode *inode, uint64_t size)
@@ -208,6 +216,10 @@ void sim_disk_file_truncate(struct sim_disk *disk, struct disk_inode *inode, uin
     uint64_t end = inode->is_sparse ? inode->data_end : inode->size;
     if (size < end) {
         save(inode, change, end - size);
+    }
+    if (inode->is_sparse && size <= inode->size) {
+        inode->allocated = disk_least(inode->allocated, size);
+        sim_disk_space_set(disk, inode, size, UINT64_MAX, false);
     }
     sim_disk_file_cut(disk, inode, size);
 }
@@ -304,6 +316,7 @@ static void misdirect(struct sim_disk *disk, struct disk_inode *inode, const str
 void sim_disk_file_synced(struct sim_disk *disk, struct disk_inode *inode, uint64_t upto)
 {
     check(inode);
+    inode->allocated_synced = inode->allocated;
     if (upto <= inode->change_first) {
         return;
     }
@@ -314,6 +327,7 @@ void sim_disk_file_synced(struct sim_disk *disk, struct disk_inode *inode, uint6
             misdirect(disk, inode, &inode->changes[i]);
         }
     }
+    sim_disk_unwritten_update(inode, count);
     tell_durable(disk, inode, inode->changes[count - 1].tag_end);
     drop_changes(inode, count);
     check(inode);

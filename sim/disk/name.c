@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/disk/state.h"
 
+#include "sim/base/memory.h"
+
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -173,6 +175,9 @@ static void rename_one(struct sim_disk *disk, const char *from, const char *to)
     copy_name(change->to, to);
     change->replaced = sim_disk_name_find(disk, to);
     keep(disk, change->replaced);
+    if (change->replaced != DISK_NO_SLOT) {
+        disk->inodes[change->replaced].removed_at = change->number;
+    }
     if (strcmp(from, to) != 0) {
         assign(disk, to, inode);
         assign(disk, from, DISK_NO_SLOT);
@@ -205,7 +210,7 @@ void sim_disk_name_remove(struct sim_disk *disk, const char *name)
 {
     uint32_t inode = sim_disk_name_find(disk, name);
     assert(inode != DISK_NO_SLOT);
-    add_change(disk, DISK_NAME_REMOVE, name, inode);
+    disk->inodes[inode].removed_at = add_change(disk, DISK_NAME_REMOVE, name, inode)->number;
     assign(disk, name, DISK_NO_SLOT);
 }
 
@@ -255,6 +260,59 @@ void sim_disk_names_commit(struct sim_disk *disk, uint64_t upto)
         }
     }
     disk->name_change_count = kept;
+}
+
+/* Are the names equal, or is one below the other? */
+static bool are_related(const char *a, const char *b)
+{
+    size_t i = 0;
+    while (a[i] != '\0' && a[i] == b[i]) {
+        i++;
+    }
+    return i > 0 && (a[i] == b[i] || (a[i] == '\0' && b[i] == '/') || (a[i] == '/' && b[i] == '\0'));
+}
+
+static bool depends_on(const struct disk_name_change *later, const struct disk_name_change *earlier)
+{
+    return later->inode == earlier->inode || later->replaced == earlier->inode ||
+           are_related(later->name, earlier->name) || are_related(later->name, earlier->to) ||
+           are_related(later->to, earlier->name) || are_related(later->to, earlier->to);
+}
+
+/* What stays uncommitted can still be undone, because no committed change depends on it. */
+void sim_disk_names_commit_own(struct sim_disk *disk, uint32_t inode, const char *directory, uint64_t upto)
+{
+    struct disk_name_change *changes = disk->name_changes;
+    if (disk->name_change_count == 0) {
+        return;
+    }
+    uint32_t *chosen = sim_allocate(disk->name_change_count * sizeof chosen[0]); /* Descending. */
+    uint32_t count = 0;
+    for (uint32_t end = disk->name_change_count, first; end > 0; end = first) {
+        bool is_needed = false; /* The changes of one number, a renamed tree, go together. */
+        for (first = end; first > 0 && changes[first - 1].number == changes[end - 1].number; first--) {
+            const struct disk_name_change *change = &changes[first - 1];
+            bool is_listed = directory && (is_in(change->name, directory) ||
+                                           (change->kind == DISK_NAME_RENAME && is_in(change->to, directory)));
+            is_needed = is_needed || (change->number < upto && (change->inode == inode || is_listed));
+            for (uint32_t i = 0; i < count && !is_needed; i++) {
+                is_needed = depends_on(&changes[chosen[i]], change);
+            }
+        }
+        for (uint32_t i = end; is_needed && i > first; i--) {
+            chosen[count++] = i - 1;
+        }
+    }
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < disk->name_change_count; i++) {
+        if (count > 0 && chosen[count - 1] == i) {
+            release_change(disk, &changes[chosen[--count]]);
+        } else {
+            changes[kept++] = changes[i];
+        }
+    }
+    disk->name_change_count = kept;
+    free(chosen);
 }
 
 /* --- loss --- */

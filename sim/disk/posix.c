@@ -20,6 +20,21 @@ void sim_disk_use_journal(struct sim_disk *disk)
     disk->has_journal = true;
 }
 
+void sim_disk_set_ordered(struct sim_disk *disk, bool is_ordered)
+{
+    disk->is_ordered = is_ordered;
+}
+
+uint64_t sim_disk_file_space(const struct sim_disk *disk, disk_file file)
+{
+    return sim_disk_file_used_bytes(inode_at(disk, file));
+}
+
+uint64_t sim_disk_seek(const struct sim_disk *disk, disk_file file, uint64_t offset, bool wants_data)
+{
+    return sim_disk_space_seek(inode_at(disk, file), offset, wants_data);
+}
+
 disk_file sim_disk_find(const struct sim_disk *disk, const char *name)
 {
     uint32_t slot = sim_disk_name_find(disk, name);
@@ -110,11 +125,25 @@ void sim_disk_poke(struct sim_disk *disk, disk_file file, uint64_t offset, struc
     sim_disk_file_write(disk, sim_disk_inode_of(disk, file), offset, bytes, 0);
 }
 
+void sim_disk_clear(struct sim_disk *disk, disk_file file, uint64_t from, uint64_t end, bool frees)
+{
+    static const uint8_t zeros[16 * DISK_PAGE_BYTES];
+    struct disk_inode *inode = sim_disk_inode_of(disk, file);
+    uint64_t data_end = disk_least(end, inode->data_end);
+    for (uint64_t at = from; (at = sim_disk_space_seek(inode, at, true)) < data_end; at += sizeof zeros) {
+        sim_disk_file_write(disk, inode, at,
+                            (struct base_bytes){zeros, disk_least(sizeof zeros, data_end - at)}, 0);
+    }
+    sim_disk_space_set(disk, inode, from, end, !frees);
+}
+
 void sim_disk_fill(struct sim_disk *disk, disk_file file, struct base_bytes bytes)
 {
     struct disk_inode *inode = sim_disk_inode_of(disk, file);
     sim_disk_file_forget(inode);
     sim_disk_file_cut(disk, inode, 0);
+    sim_disk_unwritten_evict(inode);
+    sim_disk_space_set(disk, inode, 0, UINT64_MAX, false);
     sim_disk_file_put(disk, inode, 0, bytes.data, bytes.size);
 }
 

@@ -1,9 +1,10 @@
 /* A disk under a journalling POSIX file system, for unmodified programs.
  *
- * Fault model. It is narrower than that of disk.c, so that a power loss does only what ext4 or XFS
- * may do. Name changes and truncations form one journal, of which a prefix survives. Syncing a
- * directory commits the whole journal; syncing a file commits it up to that file's last change.
- * Unsynced data is torn by sector, as in torn_write.c. A failed write does not affect later ones.
+ * Fault model. It is narrower than that of disk.c, so that a power loss does only what a Linux file
+ * system may do. Name changes and truncations form one journal, of which a prefix survives. Syncing a
+ * directory commits the changes in it, and syncing a file its own; each brings along the earlier changes
+ * that it depends on, and no others. Unsynced data is torn by sector, as in torn_write.c. A failed sync
+ * leaves pages clean but unwritten: see unwritten.c. A failed write does not affect later ones.
  *
  * A directory is an empty file with a directory's mode, and its rename moves the names below it
  * atomically. Zeros that were never written take no memory and never rot. */
@@ -17,18 +18,26 @@ enum { SIM_DISK_NAME_LENGTH_MAX = 255 };
 
 /* Selects this model until the next reset. */
 void sim_disk_use_journal(struct sim_disk *disk);
+/* If set, a directory's sync commits the whole journal, and a file's up to that file's last change. */
+void sim_disk_set_ordered(struct sim_disk *disk, bool is_ordered);
 
 /* The file of a name, without opening it; 0 if there is none. */
 disk_file sim_disk_find(const struct sim_disk *disk, const char *name);
 /* Valid until the next file is created. */
 struct sim_disk_attributes *sim_disk_attributes(struct sim_disk *disk, disk_file file);
 uint64_t sim_disk_file_size(const struct sim_disk *disk, disk_file file);
+/* What its data and reservations take. */
+uint64_t sim_disk_file_space(const struct sim_disk *disk, disk_file file);
+/* SEEK_DATA or SEEK_HOLE, by blocks. Returns the file's size if there is none. */
+uint64_t sim_disk_seek(const struct sim_disk *disk, disk_file file, uint64_t offset, bool wants_data);
 /* Only zeros follow this offset. */
 uint64_t sim_disk_data_end(const struct sim_disk *disk, disk_file file);
 uint32_t sim_disk_link_count(const struct sim_disk *disk, disk_file file);
 /* The length of the longest name below a directory; 0 if it is empty. */
 size_t sim_disk_longest_below(const struct sim_disk *disk, const char *directory);
 
+/* Like sim_disk_allocate, for a part of a file. */
+void sim_disk_reserve_range(struct sim_disk *disk, disk_file file, uint64_t from, uint64_t end);
 /* The status that sim_disk_take will report for the latest operation other than a sync. */
 enum disk_status sim_disk_last_status(const struct sim_disk *disk);
 /* How many bytes the latest failed write stored. */
@@ -44,6 +53,8 @@ bool sim_disk_write_back(struct sim_disk *disk);
 void sim_disk_peek(const struct sim_disk *disk, disk_file file, uint64_t offset, void *bytes, size_t size);
 /* An unsynced write to an open file, as a store through a mapping is. */
 void sim_disk_poke(struct sim_disk *disk, disk_file file, uint64_t offset, struct base_bytes bytes);
+/* An unsynced write of zeros, which never extends the file. It may also free the range's space. */
+void sim_disk_clear(struct sim_disk *disk, disk_file file, uint64_t from, uint64_t end, bool frees);
 /* Replaces the content of an open file, durably. */
 void sim_disk_fill(struct sim_disk *disk, disk_file file, struct base_bytes bytes);
 /* Gives an open file a name, durably, replacing any other file of that name. */

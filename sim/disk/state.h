@@ -9,6 +9,7 @@
 
 enum {
     DISK_SECTOR_BYTES = 512, /* Written whole or not at all. */
+    DISK_PAGE_BYTES = 4096,  /* Of the page cache, and a block of the file system. */
     DISK_NAME_MAX = 256       /* With its terminator. */
 };
 
@@ -27,6 +28,11 @@ struct disk_change {
     uint64_t journal_at;  /* The disk's name_change_next when it was made. */
 };
 
+struct disk_extent {
+    uint64_t from;
+    uint64_t end;
+};
+
 /* A file, named or not. `pieces` are the page cache: the medium's bytes are had by
  * undoing all changes. */
 struct disk_inode {
@@ -39,6 +45,13 @@ struct disk_inode {
     uint64_t data_end;    /* Only zeros follow. */
     uint64_t journal_end; /* Syncing it commits the journal up to this number. */
     uint64_t aged_upto;   /* The next write-back covers the changes before this number. */
+    uint64_t removed_at;  /* The number of the latest change that took a name from it. */
+    uint64_t allocated_synced;
+    struct disk_extent *extents; /* If it is sparse: the space it takes; ascending, and not touching. */
+    uint32_t extent_count;
+    uint32_t extent_capacity;
+    uint64_t extent_bytes;
+    struct disk_old_page *old_pages; /* See unwritten.c. */
     uint8_t **pieces; /* Of one size: bytes.c. */
     uint32_t piece_count;
     uint32_t piece_capacity;
@@ -137,6 +150,7 @@ struct sim_disk {
     uint64_t syncs;
 
     bool has_journal;           /* See posix.h. */
+    bool is_ordered;            /* A sync commits all earlier name changes. */
     uint64_t journal_committed; /* Name changes and truncations before this number are durable. */
     uint64_t journal_aged;      /* The next write-back commits up to this number. */
     uint64_t inode_number_last;
@@ -196,6 +210,29 @@ void sim_disk_file_cut(struct sim_disk *disk, struct disk_inode *inode, uint64_t
 /* No change needs undoing any more. */
 void sim_disk_file_forget(struct disk_inode *inode);
 
+/* --- space.c: for sparse files only --- */
+
+/* How many bytes of the range take no space yet. */
+uint64_t sim_disk_space_missing(const struct disk_inode *inode, uint64_t from, uint64_t end);
+/* The same, after reclaiming the space of removed files if it is needed. */
+uint64_t sim_disk_space_prepare(struct sim_disk *disk, const struct disk_inode *inode, uint64_t from,
+                                uint64_t end);
+void sim_disk_space_set(struct sim_disk *disk, struct disk_inode *inode, uint64_t from, uint64_t end,
+                        bool is_used);
+uint64_t sim_disk_space_seek(const struct disk_inode *inode, uint64_t offset, bool wants_data);
+/* The part of used_bytes that only an uncommitted removal still holds. */
+uint64_t sim_disk_space_removed(const struct sim_disk *disk);
+
+/* --- unwritten.c --- */
+
+/* Like sim_disk_file_synced, but at least one of the written pages does not reach the medium. */
+void sim_disk_unwritten_fail(struct sim_disk *disk, struct disk_inode *inode, uint64_t upto,
+                             struct sim_random *random);
+/* The first `count` changes are about to be synced. */
+void sim_disk_unwritten_update(struct disk_inode *inode, uint32_t count);
+/* The cache gets the medium's version of such pages. */
+void sim_disk_unwritten_evict(struct disk_inode *inode);
+
 /* --- torn_write.c --- */
 
 /* Changes before number `upto` get on the medium in part; later ones stay as they
@@ -214,6 +251,9 @@ uint32_t sim_disk_directory_find(const struct sim_disk *disk, const char *direct
 void sim_disk_names_synced(struct sim_disk *disk, uint32_t directory, uint64_t upto);
 /* Journal only: everything before number `upto` is durable. */
 void sim_disk_names_commit(struct sim_disk *disk, uint64_t upto);
+/* Journal only: of the changes before number `upto`, those of an inode and those in a directory are
+ * durable, with all that they depend on. Either may be absent: DISK_NO_SLOT, NULL. */
+void sim_disk_names_commit_own(struct sim_disk *disk, uint32_t inode, const char *directory, uint64_t upto);
 /* Any of the unsynced changes may be undone. */
 void sim_disk_names_lose(struct sim_disk *disk, struct sim_random *random);
 /* A name that is durable at once: for a restored copy. */

@@ -37,8 +37,10 @@ static void undo_all(struct loss *loss)
         sim_disk_file_cut(loss->disk, inode, change->size_before);
         if (change->saved_size > 0) {
             sim_disk_bytes_write(inode, change->offset, inode->saved + change->saved_at, change->saved_size);
+            sim_disk_space_set(loss->disk, inode, change->offset, change->offset + change->saved_size, true);
         }
     }
+    sim_disk_unwritten_evict(inode);
 }
 
 /* Does the sector get what change `i` wrote? Once it did not, it stays behind: a

@@ -26,10 +26,12 @@ set(sources
     files/attributes.c
     files/directory.c
     files/handle.c
+    files/inotify.c
     files/lock.c
     files/mirror.c
     files/name.c
     files/path.c
+    files/times.c
     files/volume.c
     host/access.c
     host/cpuid_trap.c
@@ -51,6 +53,9 @@ set(sources
     io/queue.c
     io/signalfd.c
     io/transfer.c
+    ipc/object.c
+    ipc/segment.c
+    ipc/semaphore.c
     kernel.c
     net/address.c
     net/connection.c
@@ -66,6 +71,11 @@ set(sources
     net/tcp_input.c
     net/tcp_output.c
     net/unix.c
+    proc/machine.c
+    proc/maps.c
+    proc/missing.c
+    proc/process.c
+    proc/tree.c
     process/clock.c
     process/copy.c
     process/environment.c
@@ -77,8 +87,10 @@ set(sources
     process/layout.c
     process/loader.c
     process/memory.c
+    process/origin.c
     process/process.c
     process/scheduler.c
+    process/settings.c
     process/signal.c
     process/signal_frame.c
     process/timer.c

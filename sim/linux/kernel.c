@@ -164,6 +164,8 @@ void linux_kernel_power_off(struct linux_kernel *kernel)
     kernel->is_off = true;
     linux_network_abort(kernel);
     linux_kernel_kill_all(kernel);
+    linux_ipc_remove_all(kernel);
+    linux_files_power_off(kernel);
 }
 
 void linux_kernel_power_on(struct linux_kernel *kernel, uint32_t incarnation)
@@ -176,6 +178,7 @@ void linux_kernel_power_on(struct linux_kernel *kernel, uint32_t incarnation)
     if (!kernel->scheduler.threads) {
         kernel->clock_ns = 0; /* The host's monotonic clock may start again. */
     }
+    kernel->boot_count += kernel->is_off;
     kernel->is_off = false;
     kernel->armed_ns = LINUX_NEVER;
     linux_settle(kernel);

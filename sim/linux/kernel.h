@@ -5,7 +5,9 @@
 
 #include "sim/base/memory.h"
 #include "sim/linux/files/files.h"
+#include "sim/linux/ipc/ipc.h"
 #include "sim/linux/net/net.h"
+#include "sim/linux/proc/proc.h"
 #include "sim/linux/process/process.h"
 
 #include <assert.h>
@@ -18,6 +20,7 @@
 #define LINUX_US UINT64_C(1000)
 #define LINUX_MS UINT64_C(1000000)
 #define LINUX_SECOND UINT64_C(1000000000)
+#define LINUX_CLOCK_TICK_NS (10 * LINUX_MS)
 
 enum { LINUX_USER_ID = 1000, LINUX_UNSUPPORTED_MAX = 64 };
 
@@ -44,6 +47,11 @@ struct linux_kernel {
     struct linux_timer *timers;
     struct linux_files *files; /* NULL until first used. */
     struct linux_network network;
+    struct linux_pipe *named_pipes;
+    struct linux_ipc *ipc;
+    int last_ipc_id;
+    uint32_t last_file_number;
+    uint32_t boot_count;
 
     uint8_t *buffer;
     size_t buffer_size;

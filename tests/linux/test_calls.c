@@ -11,7 +11,9 @@ static const char *const cases[] = {"contents",      "names",       "attributes"
                                     "interruptions", "identity",    "connecting",    "streams",
                                     "datagrams",     "unix_names",  "rights",        "interfaces",
                                     "aio",           "timers",      "shared_memory", "hot_calls",
-                                    "address_space"};
+                                    "segments",      "semaphores",  "named_pipes",   "orphans",
+                                    "proc",          "settings",    "times",         "inotify",
+                                    "holes",         "oddities",    "address_space"};
 
 enum { CASE_COUNT = sizeof cases / sizeof cases[0] };
 

@@ -95,11 +95,13 @@ Test(linux_supervisor, unsupported_requests_are_listed_once)
     struct rig_machine *machine = support_start(1, "guest unsupported");
     linux_kernel_mount(machine->kernel, "/mounted/guest", GUEST, false);
     support_finish(machine);
-    cr_assert_str_eq(linux_kernel_unsupported(machine->kernel, 0), "inotify_init1");
+    cr_assert_str_eq(linux_kernel_unsupported(machine->kernel, 0), "fanotify_init");
     cr_assert_str_eq(linux_kernel_unsupported(machine->kernel, 1), "system call 9999");
     cr_assert_str_eq(linux_kernel_unsupported(machine->kernel, 2),
                      "execve of /mounted/guest, which is not an allowed program");
-    cr_assert_null(linux_kernel_unsupported(machine->kernel, 3));
+    cr_assert_str_eq(linux_kernel_unsupported(machine->kernel, 3), "/proc/PID/pagemap");
+    cr_assert_str_eq(linux_kernel_unsupported(machine->kernel, 4), "/sys/class/block/vda/size");
+    cr_assert_null(linux_kernel_unsupported(machine->kernel, 5));
     rig_free(machine->rig);
 }
 

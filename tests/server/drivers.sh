@@ -67,8 +67,8 @@ for commands in "$failing, $other" "$other, $failing"; do
     variant "d.programs = { 'sh', 'sleep' }; function d.ready() return true end function d.start() return $commands end"
     plays 1 'exit status 1 after: cause' 'sleep(3)'
 done
-checks 0 'unsupported system calls: "shmget"' '' --server-args shmget
-checks 0 'unsupported system calls: none' 'd.optional_calls = { "shmget" }' --server-args shmget
+checks 0 'unsupported system calls: "msgget"' '' --server-args msgget
+checks 0 'unsupported system calls: none' 'd.optional_calls = { "msgget" }' --server-args msgget
 if grep -qw rdrand /proc/cpuinfo; then
     checks 1 'the instruction rdrand in .*/echo' '' --server-args rdrand
     grep -q 'at the system call write' out || fail "the divergence is not located"

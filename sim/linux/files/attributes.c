@@ -6,15 +6,12 @@
 #include <sys/statfs.h>
 #include <unistd.h>
 
-enum { BLOCK_BYTES = 4096 };
+enum { BLOCK_BYTES = 4096, SECOND_NS = 1000000000 };
 
 #define UNLIMITED_DISK_BYTES (UINT64_C(256) << 30)
 
-static int node_of_file(struct linux_file *file, struct linux_node *node)
+void linux_node_of_file(struct linux_file *file, struct linux_node *node)
 {
-    if (!file) {
-        return -EBADF;
-    }
     const struct linux_handle *handle = linux_handle_of(file);
     linux_file_path(file, node->path);
     (void)snprintf(node->host_path, PATH_MAX, "%s", handle && handle->host_path ? handle->host_path : "");
@@ -22,7 +19,31 @@ static int node_of_file(struct linux_file *file, struct linux_node *node)
     node->file = handle && handle->inode ? handle->inode->file : 0;
     node->size = handle ? linux_handle_size(handle) : 0;
     node->mode = handle ? handle->mode : file->type->mode | 0600;
-    return 0;
+    node->number = handle ? 0 : file->number;
+}
+
+static int node_of_file(struct linux_file *file, struct linux_node *node)
+{
+    if (file) {
+        linux_node_of_file(file, node);
+    }
+    return file ? 0 : -EBADF;
+}
+
+static dev_t device_of(const struct linux_node *node)
+{
+    return node->number != 0 ? 3 : node->volume == &node->volume->kernel->files->root ? 1 : 2;
+}
+
+uint64_t linux_node_key(const struct linux_node *node)
+{
+    return linux_node_number(node) << 2 | device_of(node);
+}
+
+static struct timespec timespec_of(int64_t ns)
+{
+    int64_t rest = (ns % SECOND_NS + SECOND_NS) % SECOND_NS;
+    return (struct timespec){(ns - rest) / SECOND_NS, rest};
 }
 
 /* The file that the first arguments name, by descriptor or by path. */
@@ -64,7 +85,7 @@ int64_t linux_sys_newfstatat(struct linux_thread *thread)
         return error;
     }
     struct stat status = {
-        .st_dev = node.volume == &thread->kernel->files->root ? 1 : 2,
+        .st_dev = device_of(&node),
         .st_ino = linux_node_number(&node),
         .st_nlink = 1,
         .st_mode = node.mode,
@@ -72,18 +93,24 @@ int64_t linux_sys_newfstatat(struct linux_thread *thread)
         .st_gid = LINUX_USER_ID,
         .st_size = S_ISDIR(node.mode) ? BLOCK_BYTES : (off_t)node.size,
         .st_blksize = BLOCK_BYTES,
-        .st_blocks = (blkcnt_t)((node.size + BLOCK_BYTES - 1) / BLOCK_BYTES * (BLOCK_BYTES / 512)),
-        .st_mtim = {.tv_sec = 1},
     };
-    if (node.file != 0) {
-        const struct sim_disk_attributes *attributes = sim_disk_attributes(node.volume->disk, node.file);
-        status.st_mode = attributes->mode;
-        status.st_nlink = sim_disk_link_count(node.volume->disk, node.file);
-        status.st_mtim =
-            (struct timespec){attributes->modified_ns / 1000000000, attributes->modified_ns % 1000000000};
+    status.st_atime = status.st_mtime = status.st_ctime = LINUX_HOST_FILE_SECONDS;
+    for (struct linux_inode *inode = node.volume->inodes; inode; inode = inode->next) {
+        linux_mirror_collect(inode, 0,
+                             inode->file == node.file ? node.size : 0); /* Stores change its times. */
     }
-    status.st_atim = status.st_mtim;
-    status.st_ctim = status.st_mtim;
+    const struct sim_disk_attributes *attributes = linux_attributes(node.volume, node.file, node.path);
+    if (attributes) {
+        status.st_mode = attributes->mode;
+        status.st_atim = timespec_of(attributes->accessed_ns);
+        status.st_mtim = timespec_of(attributes->modified_ns);
+        status.st_ctim = timespec_of(attributes->changed_ns);
+    }
+    if (node.file != 0) {
+        status.st_nlink = sim_disk_link_count(node.volume->disk, node.file);
+    }
+    uint64_t used = node.file != 0 ? sim_disk_file_space(node.volume->disk, node.file) : node.size;
+    status.st_blocks = (blkcnt_t)((used + BLOCK_BYTES - 1) / BLOCK_BYTES * (BLOCK_BYTES / 512));
     return linux_copy_out(thread, operands(thread)[0].u64, &status, sizeof status);
 }
 
@@ -97,7 +124,9 @@ int64_t linux_sys_statfs(struct linux_thread *thread)
     uint64_t total = sim_disk_behaviour(node.volume->disk)->full_bytes;
     total = total == 0 ? UNLIMITED_DISK_BYTES : total;
     uint64_t free_blocks = (total - linux_min(total, sim_disk_used_bytes(node.volume->disk))) / BLOCK_BYTES;
-    struct statfs status = {.f_type = EXT4_SUPER_MAGIC,
+    struct statfs status = {.f_type = linux_path_after(node.path, "/proc")  ? PROC_SUPER_MAGIC
+                                      : linux_path_after(node.path, "/sys") ? SYSFS_MAGIC
+                                                                            : EXT4_SUPER_MAGIC,
                             .f_bsize = BLOCK_BYTES,
                             .f_blocks = total / BLOCK_BYTES,
                             .f_bfree = free_blocks,
@@ -131,9 +160,11 @@ int64_t linux_sys_fchmodat(struct linux_thread *thread)
 {
     struct linux_node node;
     int error = find_subject(thread, 0, &node);
-    if (error == 0 && node.file != 0) {
-        sim_disk_attributes(node.volume->disk, node.file)->mode =
-            (node.mode & S_IFMT) | (operands(thread)[0].u32 & 07777);
+    struct sim_disk_attributes *attributes =
+        error < 0 ? NULL : linux_attributes(node.volume, node.file, node.path);
+    if (attributes) {
+        attributes->mode = (node.mode & S_IFMT) | (operands(thread)[0].u32 & 07777);
+        linux_event_on_node(&node, IN_ATTRIB);
     }
     return error < 0 ? error : check_writable(&node);
 }
@@ -141,12 +172,35 @@ int64_t linux_sys_fchmodat(struct linux_thread *thread)
 int64_t linux_sys_fchownat(struct linux_thread *thread)
 {
     struct linux_node node;
-    int error = find_subject(thread, thread->call == SYS_fchownat ? thread->arg[4].i32 : 0, &node);
+    int error = find_subject(thread,
+                             thread->call == SYS_fchownat ? thread->arg[4].i32
+                             : thread->call == SYS_lchown ? AT_SYMLINK_NOFOLLOW
+                                                          : 0,
+                             &node);
     for (int i = 0; i < 2 && error == 0; i++) {
         int id = operands(thread)[i].i32;
         error = id == -1 || id == LINUX_USER_ID ? 0 : -EPERM;
     }
+    if (error == 0) {
+        linux_event_on_node(&node, IN_ATTRIB);
+    }
     return error;
+}
+
+static bool is_valid_time(struct timespec time)
+{
+    return time.tv_nsec == UTIME_NOW || time.tv_nsec == UTIME_OMIT ||
+           (time.tv_nsec >= 0 && time.tv_nsec < SECOND_NS);
+}
+
+/* Like a file system, it clamps what it cannot store. */
+static void set_time(struct linux_kernel *kernel, int64_t *ns, struct timespec time)
+{
+    int64_t limit = INT64_MAX / SECOND_NS - 1;
+    int64_t seconds = time.tv_sec > limit ? limit : time.tv_sec < -limit ? -limit : time.tv_sec;
+    if (time.tv_nsec != UTIME_OMIT) {
+        *ns = time.tv_nsec == UTIME_NOW ? linux_clock_wall(kernel) : seconds * SECOND_NS + time.tv_nsec;
+    }
 }
 
 int64_t linux_sys_utimensat(struct linux_thread *thread)
@@ -154,15 +208,17 @@ int64_t linux_sys_utimensat(struct linux_thread *thread)
     struct linux_node node;
     struct timespec times[2] = {{0, UTIME_NOW}, {0, UTIME_NOW}};
     uint64_t address = thread->arg[2].u64;
-    uint64_t ns = (uint64_t)linux_clock_wall(thread->kernel);
     int error = find_subject(thread, thread->arg[1].u64 == 0 ? AT_EMPTY_PATH : thread->arg[3].i32, &node);
     error = error < 0 || address == 0 ? error : linux_copy_struct(thread, address, times, sizeof times);
-    if (error < 0 || times[1].tv_nsec == UTIME_OMIT) {
+    error = error < 0 || (is_valid_time(times[0]) && is_valid_time(times[1])) ? error : -EINVAL;
+    if (error < 0 || (times[0].tv_nsec == UTIME_OMIT && times[1].tv_nsec == UTIME_OMIT)) {
         return error;
     }
-    error = times[1].tv_nsec == UTIME_NOW ? 0 : linux_time_in(thread, address + sizeof times[0], 1, &ns);
-    if (error == 0 && node.file != 0) {
-        sim_disk_attributes(node.volume->disk, node.file)->modified_ns = (int64_t)ns;
+    struct sim_disk_attributes *attributes = linux_attributes(node.volume, node.file, node.path);
+    if (attributes) {
+        set_time(thread->kernel, &attributes->accessed_ns, times[0]);
+        set_time(thread->kernel, &attributes->modified_ns, times[1]);
+        linux_event_on_node(&node, IN_ATTRIB);
     }
     return error < 0 ? error : check_writable(&node);
 }

@@ -1,6 +1,8 @@
-/* Listing directories, in order of name, and the working directory. */
+/* Listing directories, and the working directory. Like ext4, a listing follows a seeded hash of the names. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
+
+#include "core/base/hash.h"
 
 #include <dirent.h>
 
@@ -35,9 +37,21 @@ static void add_mounted(struct linux_handle *handle, const struct linux_mount *m
     }
 }
 
-static int compare_names(const void *a, const void *b)
+static uint64_t rank_of(const char *name, const struct linux_options *options)
 {
-    return strcmp(*(char *const *)a, *(char *const *)b);
+    if (strcmp(name, ".") == 0 || strcmp(name, "..") == 0) {
+        return 0;
+    }
+    return options ? base_hash_bytes(base_hash_u64(options->seed, options->machine), base_bytes_of(name))
+                   : strlen(name);
+}
+
+/* Without `options`, numbers ascend, as in /proc. */
+static int compare_names(const void *a, const void *b, void *options)
+{
+    const char *names[2] = {*(char *const *)a, *(char *const *)b};
+    uint64_t ranks[2] = {rank_of(names[0], options), rank_of(names[1], options)};
+    return ranks[0] != ranks[1] ? (ranks[0] < ranks[1] ? -1 : 1) : strcmp(names[0], names[1]);
 }
 
 /* Gathers candidates. The reader skips duplicates, and names that do not exist when it gets there. */
@@ -50,7 +64,9 @@ static void gather(struct linux_handle *handle, const struct linux_node *node)
     for (const struct linux_mount *mount = handle->file.kernel->files->mounts; mount; mount = mount->next) {
         add_mounted(handle, mount, node->path);
     }
-    qsort(handle->entries, handle->entry_count, sizeof(char *), compare_names);
+    linux_proc_list(handle->file.kernel, node->path, add_entry, handle);
+    qsort_r(handle->entries, handle->entry_count, sizeof(char *), compare_names,
+            linux_proc_covers(node->path) ? NULL : &handle->file.kernel->options);
 }
 
 int64_t linux_sys_getdents64(struct linux_thread *thread)

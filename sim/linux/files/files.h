@@ -9,8 +9,13 @@
 
 #include "sim/disk/posix.h"
 #include "sim/linux/io/file.h"
+#include "sim/linux/io/queue.h"
+
+#include <sys/inotify.h>
 
 #define LINUX_FILE_BYTES_MAX (UINT64_C(1) << 32)
+
+enum { LINUX_HOST_FILE_SECONDS = 1672531200 }; /* The times of every host file: 2023-01-01. */
 
 struct linux_aio;
 
@@ -19,6 +24,7 @@ struct linux_volume {
     struct sim_disk *disk;
     const char *prefix; /* Its path without a final slash. */
     struct linux_inode *inodes;
+    struct sim_disk_attributes top; /* Of its top directory, which the disk does not store. */
 };
 
 struct linux_mount {
@@ -34,6 +40,9 @@ struct linux_files {
     struct sim_disk_host root_host;
     struct sim_random root_random;
     struct linux_mount *mounts;
+    struct linux_lock *locks;
+    struct linux_watch *watches;
+    uint32_t last_cookie;
     uint64_t last_window;
     uint64_t write_back_ns; /* True time. */
 };
@@ -44,7 +53,7 @@ struct linux_inode {
     struct linux_volume *volume;
     disk_file file; /* Open. */
     uint32_t reference_count;
-    struct linux_lock *locks;
+    uint32_t sync_error_count;
     uint64_t window; /* Its mirror's offset in the arena; 0 if it has not been mapped. */
     bool has_stores; /* A shared mapping is or was writable. */
 };
@@ -54,13 +63,16 @@ struct linux_handle {
     struct linux_file file;
     uint32_t mode;
     uint64_t position;
-    bool owes_error; /* An I/O error cut the last write short; the next one reports it. */
+    uint64_t key;              /* See linux_node_key. */
+    uint32_t sync_error_count; /* How many of the inode's it has reported, or came before it. */
+    bool owes_error;           /* An I/O error cut the last write short; the next one reports it. */
     struct linux_volume *volume;
     struct linux_inode *inode; /* NULL for a host file or the top of a volume, which have */
     char *path;                /* a fixed path. */
     char *host_path;
     uint64_t host_size;
-    char **entries; /* A directory's names when reading began. */
+    struct linux_queue text; /* Of a generated file, when reading began. */
+    char **entries;          /* A directory's names when reading began. */
     uint32_t entry_count;
     uint32_t entry_capacity;
 };
@@ -71,10 +83,19 @@ struct linux_node {
     uint64_t size;
     struct linux_volume *volume;
     disk_file file;      /* 0 unless it is a simulated file. */
+    uint32_t number;     /* Of a pipe, socket or device that was not reached by a path; otherwise 0. */
     bool is_executable;  /* Its mount is. */
     char path[PATH_MAX]; /* Absolute, without links. */
     char host_path[PATH_MAX];
 };
+
+/* The rest of `path`, if it is `prefix` or lies below it; otherwise NULL. */
+static inline const char *linux_path_after(const char *path, const char *prefix)
+{
+    size_t length = strlen(prefix);
+    return strncmp(path, prefix, length) == 0 && (path[length] == '/' || path[length] == '\0') ? path + length
+                                                                                               : NULL;
+}
 
 enum { LINUX_FOLLOW = 1, LINUX_MAY_BE_NEW = 2 };
 
@@ -84,6 +105,7 @@ enum { LINUX_FOLLOW = 1, LINUX_MAY_BE_NEW = 2 };
 
 struct linux_files *linux_files_of(struct linux_kernel *kernel);
 void linux_files_free(struct linux_kernel *kernel);
+void linux_files_power_off(struct linux_kernel *kernel);
 void linux_files_run(struct linux_kernel *kernel);
 uint64_t linux_files_next(const struct linux_kernel *kernel);
 void linux_volume_changed(struct linux_volume *volume);
@@ -97,7 +119,7 @@ int linux_files_install(struct linux_kernel *kernel, const char *path, uint32_t 
 
 /* Fills in the node for its `path`, following no link. */
 void linux_lookup(struct linux_kernel *kernel, struct linux_node *node);
-/* `process`, for /proc/self/exe, may be NULL. */
+/* `process`, for /proc/self, may be NULL. */
 int linux_resolve(struct linux_kernel *kernel, const struct linux_process *process, const char *base,
                   const char *path, int how, struct linux_node *node);
 int linux_resolve_at(struct linux_thread *thread, int fd, const char *path, int how, struct linux_node *node);
@@ -113,6 +135,28 @@ int64_t linux_node_read(const struct linux_node *node, uint64_t offset, void *by
 int64_t linux_host_read(const char *host_path, uint64_t offset, void *bytes, size_t size);
 bool linux_mount_translate(const struct linux_mount *mount, const char *path, char host_path[PATH_MAX]);
 
+/* --- attributes.c, times.c --- */
+
+void linux_node_of_file(struct linux_file *file, struct linux_node *node);
+/* Identifies a file on its machine. */
+uint64_t linux_node_key(const struct linux_node *node);
+/* NULL for a host file or a generated one. Valid until the next file is created. */
+struct sim_disk_attributes *linux_attributes(struct linux_volume *volume, disk_file file, const char *path);
+/* `events` are inotify's, for the file or for an entry of it. `attributes` may be NULL. */
+void linux_times_update(struct linux_kernel *kernel, struct sim_disk_attributes *attributes, uint32_t events);
+/* Call on bytes that were read from a host file. */
+void linux_times_fix_cache(const char *host_path, uint64_t offset, uint8_t *bytes, size_t size);
+
+/* --- inotify.c: each updates times, and queues one of inotify's events --- */
+
+void linux_event_in_parent(const struct linux_node *node, uint32_t event);
+void linux_event_on_self(const struct linux_node *node, uint32_t event);
+/* These two do both. */
+void linux_event_on_node(const struct linux_node *node, uint32_t event);
+void linux_event_on_handle(struct linux_handle *handle, uint32_t event);
+/* The file has neither a name nor a handle any more. */
+void linux_event_deleted(struct linux_files *files, uint64_t key);
+
 /* --- name.c, handle.c, directory.c, lock.c, aio.c --- */
 
 /* Creates what a node with mode 0 names, and updates the node. */
@@ -120,7 +164,11 @@ int linux_node_create(struct linux_node *node, uint32_t mode);
 struct linux_handle *linux_handle_open(struct linux_kernel *kernel, const struct linux_node *node, int flags);
 /* NULL for NULL and for other kinds of files. */
 struct linux_handle *linux_handle_of(struct linux_file *file);
+/* A new file of zeros on the private volume, without a name. */
+struct linux_handle *linux_handle_anonymous(struct linux_kernel *kernel, uint64_t size);
 uint64_t linux_handle_size(const struct linux_handle *handle);
+/* Where a read or write starts. */
+uint64_t linux_handle_offset(const struct linux_handle *handle, bool writes, const struct linux_io *io);
 /* The current path; "" if it has none. */
 void linux_file_path(struct linux_file *file, char path[PATH_MAX]);
 /* Starts or continues a sync. May also return LINUX_BLOCKED. */

@@ -24,12 +24,16 @@ static struct linux_inode *open_inode(const struct linux_node *node)
     return inode;
 }
 
-static void close_inode(struct linux_inode *inode)
+static void close_inode(struct linux_inode *inode, uint64_t key)
 {
     if (!inode || --inode->reference_count > 0) {
         return;
     }
     linux_mirror_close(inode);
+    struct linux_files *files = inode->volume->kernel->files;
+    if (files->watches && sim_disk_link_count(inode->volume->disk, inode->file) == 0) {
+        linux_event_deleted(files, key);
+    }
     sim_disk_close(inode->volume->disk, inode->file);
     struct linux_inode **link = &inode->volume->inodes;
     while (*link != inode) {
@@ -44,10 +48,33 @@ uint64_t linux_handle_size(const struct linux_handle *handle)
     return handle->inode ? sim_disk_file_size(handle->volume->disk, handle->inode->file) : handle->host_size;
 }
 
+uint64_t linux_handle_offset(const struct linux_handle *handle, bool writes, const struct linux_io *io)
+{
+    bool appends = writes && ((handle->file.flags & O_APPEND) || io->appends);
+    return appends ? linux_handle_size(handle) : io->has_offset ? io->offset : handle->position;
+}
+
+/* A read from the start generates the text again. */
+static int64_t read_generated(struct linux_handle *handle, uint64_t offset, struct linux_io *io)
+{
+    if (offset == 0 || handle->text.size == 0) {
+        linux_queue_release(&handle->text);
+        int error = linux_proc_read(handle->file.kernel, NULL, handle->path, &handle->text);
+        if (error < 0) {
+            return error;
+        }
+    }
+    size_t size = linux_min(io->size, handle->text.size - linux_min(offset, handle->text.size));
+    if (size > 0) {
+        memcpy(io->bytes, handle->text.front + offset, size);
+    }
+    return (int64_t)size;
+}
+
 static int64_t handle_read(struct linux_file *file, struct linux_io *io)
 {
     struct linux_handle *handle = (struct linux_handle *)file;
-    uint64_t offset = io->has_offset ? io->offset : handle->position;
+    uint64_t offset = linux_handle_offset(handle, false, io);
     int64_t count;
     if (S_ISDIR(handle->mode)) {
         return -EISDIR;
@@ -58,15 +85,33 @@ static int64_t handle_read(struct linux_file *file, struct linux_io *io)
         enum disk_status status =
             sim_disk_read(handle->volume->disk, handle->inode->file, offset, io->bytes, io->size, &got);
         count = status == DISK_OK ? (int64_t)got : -EIO;
+    } else if (handle->host_path[0] == '\0') {
+        count = read_generated(handle, offset, io);
     } else {
         count = linux_host_read(handle->host_path, offset, io->bytes, io->size);
+        linux_times_fix_cache(handle->host_path, offset, io->bytes, count < 0 ? 0 : (size_t)count);
+    }
+    if (count > 0) {
+        linux_event_on_handle(handle, IN_ACCESS);
     }
     handle->position += count > 0 && !io->has_offset ? (uint64_t)count : 0;
     return count;
 }
 
+/* Only the current thread changes files. */
+static uint64_t size_limit(const struct linux_handle *handle)
+{
+    return handle->file.kernel->scheduler.current->process->limits[RLIMIT_FSIZE].rlim_cur;
+}
+
 static int check_size(const struct linux_handle *handle, uint64_t size)
 {
+    struct linux_thread *thread = handle->file.kernel->scheduler.current;
+    if (size > size_limit(handle)) {
+        linux_signal_send(thread->process, thread, SIGXFSZ,
+                          (struct linux_signal_origin){SI_USER, thread->process->pid, 0});
+        return -EFBIG;
+    }
     return size < LINUX_FILE_BYTES_MAX
                ? 0
                : linux_unsupported(handle->file.kernel, EFBIG, "a file of 4 GiB or more");
@@ -74,8 +119,7 @@ static int check_size(const struct linux_handle *handle, uint64_t size)
 
 static int modified(struct linux_handle *handle)
 {
-    sim_disk_attributes(handle->volume->disk, handle->inode->file)->modified_ns =
-        linux_clock_wall(handle->file.kernel);
+    linux_event_on_handle(handle, IN_MODIFY);
     return linux_volume_result(handle->volume);
 }
 
@@ -83,11 +127,13 @@ static int64_t handle_write(struct linux_file *file, struct linux_io *io)
 {
     struct linux_handle *handle = (struct linux_handle *)file;
     struct sim_disk *disk = handle->volume->disk;
-    uint64_t offset = file->flags & O_APPEND ? linux_handle_size(handle)
-                      : io->has_offset       ? io->offset
-                                             : handle->position;
-    if (io->size == 0 || check_size(handle, offset + io->size) < 0) {
-        return io->size == 0 ? 0 : -EFBIG;
+    uint64_t offset = linux_handle_offset(handle, true, io);
+    if (io->size == 0 || !handle->inode) {
+        return (int64_t)io->size; /* Generated files ignore what is written. */
+    }
+    io->size = offset < size_limit(handle) ? linux_min(io->size, size_limit(handle) - offset) : io->size;
+    if (check_size(handle, offset + io->size) < 0) {
+        return -EFBIG;
     }
     if (handle->owes_error) {
         handle->owes_error = false;
@@ -112,7 +158,11 @@ static void handle_close(struct linux_file *file)
 {
     struct linux_handle *handle = (struct linux_handle *)file;
     linux_locks_release(handle, handle);
-    close_inode(handle->inode);
+    if (!(file->flags & O_PATH) && file->kernel->files->watches) {
+        linux_event_on_handle(handle, file->flags & O_ACCMODE ? IN_CLOSE_WRITE : IN_CLOSE_NOWRITE);
+    }
+    close_inode(handle->inode, handle->key);
+    linux_queue_release(&handle->text);
     linux_directory_forget(handle);
     free(handle->entries);
     free(handle->path);
@@ -133,9 +183,11 @@ struct linux_handle *linux_handle_open(struct linux_kernel *kernel, const struct
 {
     struct linux_handle *handle = linux_file_new(kernel, &handle_type, sizeof *handle, flags);
     handle->mode = node->mode;
+    handle->key = linux_node_key(node);
     handle->volume = node->volume;
     if (node->file != 0) {
         handle->inode = open_inode(node);
+        handle->sync_error_count = handle->inode->sync_error_count;
     } else {
         handle->path = linux_copy_text(node->path);
         handle->host_path = linux_copy_text(node->host_path);
@@ -165,7 +217,7 @@ void linux_file_path(struct linux_file *file, char path[PATH_MAX])
 
 static int resize(struct linux_handle *handle, uint64_t size)
 {
-    if (size > INT64_MAX || check_size(handle, size) < 0) {
+    if (size > INT64_MAX || (size > linux_handle_size(handle) && check_size(handle, size) < 0)) {
         return size > INT64_MAX ? -EINVAL : -EFBIG;
     }
     uint64_t old = linux_handle_size(handle);
@@ -179,7 +231,7 @@ static int resize(struct linux_handle *handle, uint64_t size)
 
 static bool is_writable(const struct linux_handle *handle)
 {
-    return handle && (handle->file.flags & O_ACCMODE) != O_RDONLY;
+    return handle && handle->inode && (handle->file.flags & O_ACCMODE) != O_RDONLY;
 }
 
 int64_t linux_sys_ftruncate(struct linux_thread *thread)
@@ -196,7 +248,7 @@ static int resize_node(struct linux_kernel *kernel, const struct linux_node *nod
     if (!S_ISREG(node->mode) || node->file == 0) {
         return S_ISDIR(node->mode) ? -EISDIR : node->file == 0 ? -EROFS : -EINVAL;
     }
-    struct linux_handle *handle = linux_handle_open(kernel, node, O_WRONLY);
+    struct linux_handle *handle = linux_handle_open(kernel, node, O_PATH);
     int error = resize(handle, size);
     linux_file_drop(&handle->file);
     return error;
@@ -207,6 +259,16 @@ int64_t linux_sys_truncate(struct linux_thread *thread)
     struct linux_node node;
     int error = linux_resolve_argument(thread, 0, LINUX_FOLLOW, &node);
     return error < 0 ? error : resize_node(thread->kernel, &node, thread->arg[2].u64);
+}
+
+static void clear_range(struct linux_handle *handle, uint64_t from, uint64_t end, bool frees)
+{
+    linux_mirror_collect(handle->inode, from, linux_min(end, LINUX_FILE_BYTES_MAX));
+    sim_disk_clear(handle->volume->disk, handle->inode->file, from, end, frees);
+    linux_mirror_refresh(handle->inode, linux_min(from, LINUX_FILE_BYTES_MAX),
+                         linux_min(end, LINUX_FILE_BYTES_MAX));
+    linux_event_on_handle(handle, IN_MODIFY);
+    linux_volume_changed(handle->volume);
 }
 
 int64_t linux_sys_fallocate(struct linux_thread *thread)
@@ -220,15 +282,27 @@ int64_t linux_sys_fallocate(struct linux_thread *thread)
     if (!is_writable(handle)) {
         return handle ? -EBADF : -ESPIPE;
     }
-    if (mode & ~FALLOC_FL_KEEP_SIZE) {
+    if (mode & ~(FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) {
         return linux_unsupported(thread->kernel, EOPNOTSUPP, "fallocate with mode %#x", mode);
+    }
+    if (mode & FALLOC_FL_PUNCH_HOLE) {
+        if (mode != (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE)) {
+            return -EOPNOTSUPP;
+        }
+        clear_range(handle, thread->arg[2].u64, end, true);
+        return 0;
     }
     if (check_size(handle, end) < 0) {
         return -EFBIG;
     }
-    sim_disk_allocate(handle->volume->disk, 0, handle->inode->file, end);
+    sim_disk_reserve_range(handle->volume->disk, handle->inode->file, thread->arg[2].u64, end);
     int error = linux_volume_result(handle->volume);
-    return error == 0 && mode == 0 && end > linux_handle_size(handle) ? resize(handle, end) : error;
+    if (error == 0 && (mode & FALLOC_FL_ZERO_RANGE)) {
+        clear_range(handle, thread->arg[2].u64, end, false);
+    }
+    return error == 0 && !(mode & FALLOC_FL_KEEP_SIZE) && end > linux_handle_size(handle)
+               ? resize(handle, end)
+               : error;
 }
 
 int64_t linux_sys_lseek(struct linux_thread *thread)
@@ -247,7 +321,16 @@ int64_t linux_sys_lseek(struct linux_thread *thread)
     if (whence > SEEK_HOLE || position > INT64_MAX) {
         return -EINVAL;
     }
-    handle->position = whence == SEEK_HOLE ? size : position;
+    if (whence >= SEEK_DATA && handle->inode) {
+        linux_mirror_collect(handle->inode, position, size);
+        position = sim_disk_seek(handle->volume->disk, handle->inode->file, position, whence == SEEK_DATA);
+    } else if (whence == SEEK_HOLE) {
+        position = size;
+    }
+    if (whence == SEEK_DATA && position >= size) {
+        return -ENXIO;
+    }
+    handle->position = position;
     return (int64_t)handle->position;
 }
 
@@ -267,10 +350,19 @@ static int prepare_existing(struct linux_kernel *kernel, const struct linux_node
     if (!S_ISREG(node->mode)) {
         return S_ISLNK(node->mode) ? -ELOOP : S_ISSOCK(node->mode) ? -ENXIO : 0;
     }
+    if (node->file == 0 && node->host_path[0] == '\0') {
+        return (flags & O_ACCMODE) && !(node->mode & 0200) ? -EACCES : 0;
+    }
     if (node->file == 0 && (flags & O_ACCMODE)) {
         return -EROFS;
     }
     return flags & O_TRUNC ? resize_node(kernel, node, 0) : 0;
+}
+
+/* A path that ends with a slash names a directory, which open cannot create. */
+static int create(struct linux_node *node, const char *path, uint32_t mode)
+{
+    return path[strlen(path) - 1] == '/' ? -EISDIR : linux_node_create(node, S_IFREG | mode);
 }
 
 int64_t linux_sys_openat(struct linux_thread *thread)
@@ -283,17 +375,25 @@ int64_t linux_sys_openat(struct linux_thread *thread)
         return -EOPNOTSUPP;
     }
     bool follows = !(flags & O_NOFOLLOW) && !((flags & O_CREAT) && (flags & O_EXCL));
+    if (thread->is_retry) {
+        return linux_pipe_await(thread, flags);
+    }
     struct linux_node node;
-    int error =
-        linux_resolve_argument(thread, 0,
-                               (follows ? LINUX_FOLLOW : 0) | (flags & O_CREAT ? LINUX_MAY_BE_NEW : 0),
-                               &node);
+    char path[PATH_MAX];
+    int how = (follows ? LINUX_FOLLOW : 0) | (flags & O_CREAT ? LINUX_MAY_BE_NEW : 0);
+    int error = linux_copy_string(thread, thread->arg[1].u64, path, sizeof path);
+    error = error < 0 ? error : linux_resolve_at(thread, thread->arg[0].i32, path, how, &node);
     if (error == 0) {
-        error = node.mode == 0 ? linux_node_create(&node, S_IFREG | mode)
-                               : prepare_existing(thread->kernel, &node, flags);
+        error = node.mode == 0 ? create(&node, path, mode) : prepare_existing(thread->kernel, &node, flags);
     }
     if (error < 0) {
         return error;
+    }
+    if (!(flags & O_PATH)) {
+        linux_event_on_node(&node, IN_OPEN);
+    }
+    if (S_ISFIFO(node.mode) && !(flags & O_PATH)) {
+        return linux_pipe_open(thread, linux_node_key(&node), flags);
     }
     struct linux_file *file = S_ISCHR(node.mode)
                                   ? linux_device_open(thread->process, basename(node.path), flags)
@@ -313,7 +413,14 @@ int64_t linux_handle_sync(struct linux_thread *thread, struct linux_handle *hand
     if (wait->is_done) {
         wait->is_done = false;
         wait->ticket = 0;
-        return -wait->error;
+        if (!handle->inode) {
+            return -wait->error;
+        }
+        /* Each open file learns of a failure once, whoever's sync met it: see Linux's errseq_t. */
+        handle->inode->sync_error_count += wait->error != 0;
+        bool has_failed = handle->sync_error_count != handle->inode->sync_error_count;
+        handle->sync_error_count = handle->inode->sync_error_count;
+        return has_failed ? -EIO : 0;
     }
     if (wait->ticket == 0) {
         wait->ticket = ++thread->kernel->scheduler.last_ticket;

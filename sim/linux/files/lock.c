@@ -1,5 +1,4 @@
-/* Advisory locks: flock, and the byte-range locks of processes and of open files. Deadlocks are not
- * detected. Locks on host files always succeed. */
+/* Advisory locks: flock(2), and the byte-range locks of processes and of open files, after fcntl(2). */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
@@ -8,8 +7,11 @@
 /* flock is independent of the other locks, so it locks a byte that they cannot reach. */
 #define RANGE_END ((uint64_t)INT64_MAX + 1)
 
+enum { DEADLOCK_LENGTH_MAX = 10 }; /* Linux's MAX_DEADLK_ITERATIONS. */
+
 struct linux_lock {
     struct linux_lock *next;
+    uint64_t key; /* Of the file. */
     const void *owner;
     int pid;
     int type; /* F_RDLCK, F_WRLCK or F_UNLCK. */
@@ -29,13 +31,13 @@ static void insert(struct linux_lock **link, struct linux_lock lock, uint64_t st
 
 static bool overlaps(const struct linux_lock *a, const struct linux_lock *b)
 {
-    return a->start < b->end && b->start < a->end;
+    return a->key == b->key && a->start < b->end && b->start < a->end;
 }
 
-static const struct linux_lock *find_conflict(const struct linux_inode *inode,
+static const struct linux_lock *find_conflict(const struct linux_kernel *kernel,
                                               const struct linux_lock *wanted)
 {
-    for (const struct linux_lock *lock = inode && wanted->type != F_UNLCK ? inode->locks : NULL; lock;
+    for (const struct linux_lock *lock = wanted->type != F_UNLCK ? kernel->files->locks : NULL; lock;
          lock = lock->next) {
         if (lock->owner != wanted->owner && overlaps(lock, wanted) &&
             (lock->type == F_WRLCK || wanted->type == F_WRLCK)) {
@@ -45,9 +47,9 @@ static const struct linux_lock *find_conflict(const struct linux_inode *inode,
     return NULL;
 }
 
-static void apply(struct linux_inode *inode, struct linux_lock wanted)
+static void apply(struct linux_kernel *kernel, struct linux_lock wanted)
 {
-    for (struct linux_lock **link = &inode->locks; *link;) {
+    for (struct linux_lock **link = &kernel->files->locks; *link;) {
         struct linux_lock old = **link;
         if (old.owner != wanted.owner || !overlaps(&old, &wanted)) {
             link = &(*link)->next;
@@ -57,31 +59,53 @@ static void apply(struct linux_inode *inode, struct linux_lock wanted)
         *link = old.next;
         insert(link, old, wanted.end, old.end);
         insert(link, old, old.start, wanted.start);
-        linux_wake_waiters(inode->volume->kernel, NULL);
+        linux_wake_waiters(kernel, NULL);
     }
-    insert(&inode->locks, wanted, wanted.start, wanted.end);
+    insert(&kernel->files->locks, wanted, wanted.start, wanted.end);
 }
 
 void linux_locks_release(struct linux_handle *handle, const void *owner)
 {
-    if (handle && handle->inode) {
-        apply(handle->inode, (struct linux_lock){.owner = owner, .type = F_UNLCK, .end = UINT64_MAX});
+    if (handle) {
+        apply(handle->file.kernel,
+              (struct linux_lock){.key = handle->key, .owner = owner, .type = F_UNLCK, .end = UINT64_MAX});
     }
+}
+
+/* Does the holder wait for the caller, perhaps through others? Only locks of processes count. */
+static bool would_deadlock(const struct linux_thread *caller, int holder)
+{
+    for (int length = 0; length < DEADLOCK_LENGTH_MAX && holder > 0 && holder != caller->process->pid;
+         length++) {
+        const struct linux_thread *thread = caller->kernel->scheduler.threads;
+        while (thread && !(thread->process->pid == holder && thread->state == LINUX_WAITS_ANY &&
+                           thread->wait.lock_holder > 0)) {
+            thread = thread->next;
+        }
+        holder = thread ? thread->wait.lock_holder : 0;
+    }
+    return holder == caller->process->pid;
 }
 
 static int64_t acquire(struct linux_thread *thread, struct linux_lock wanted, bool waits)
 {
     struct linux_handle *handle = linux_handle_of(thread->file);
-    if (!handle || !handle->inode) {
+    if (!handle) {
         return 0;
     }
-    if (find_conflict(handle->inode, &wanted)) {
+    wanted.key = handle->key;
+    const struct linux_lock *conflict = find_conflict(thread->kernel, &wanted);
+    thread->wait.lock_holder = conflict && waits && wanted.pid > 0 ? conflict->pid : 0;
+    if (would_deadlock(thread, thread->wait.lock_holder)) {
+        return -EDEADLK;
+    }
+    if (conflict) {
         return waits ? linux_block(thread, LINUX_WAITS_ANY, 0, LINUX_INTERRUPTED) : -EAGAIN;
     }
     if (linux_descriptor_file(thread->process, thread->arg[0].i32) != thread->file) {
         return -EBADF; /* Closed during the wait: nothing would release the lock. */
     }
-    apply(handle->inode, wanted);
+    apply(thread->kernel, wanted);
     return 0;
 }
 
@@ -91,7 +115,7 @@ int64_t linux_sys_flock(struct linux_thread *thread)
     if (operation != LOCK_SH && operation != LOCK_EX && operation != LOCK_UN) {
         return -EINVAL;
     }
-    struct linux_lock wanted = {NULL, thread->file, -1, F_UNLCK, RANGE_END, RANGE_END + 1};
+    struct linux_lock wanted = {NULL, 0, thread->file, -1, F_UNLCK, RANGE_END, RANGE_END + 1};
     (void)acquire(thread, wanted, false); /* A conversion first gives up the old lock. */
     wanted.type = operation == LOCK_SH ? F_RDLCK : operation == LOCK_EX ? F_WRLCK : F_UNLCK;
     return acquire(thread, wanted, !(thread->arg[1].i32 & LOCK_NB));
@@ -126,14 +150,14 @@ int64_t linux_locks_control(struct linux_thread *thread, int command)
         to > RANGE_END) {
         return -EINVAL;
     }
-    struct linux_lock wanted = {NULL,           thread->file,        -1,
-                                request.l_type, linux_min(from, to), linux_max(from, to)};
+    struct linux_lock wanted = {NULL,           handle ? handle->key : 0, thread->file,       -1,
+                                request.l_type, linux_min(from, to),      linux_max(from, to)};
     if (command < F_OFD_GETLK) {
         wanted.owner = thread->process;
         wanted.pid = thread->process->pid;
     }
     if (command == F_GETLK || command == F_OFD_GETLK) {
-        return report_conflict(thread, find_conflict(handle ? handle->inode : NULL, &wanted));
+        return report_conflict(thread, find_conflict(thread->kernel, &wanted));
     }
     if (wanted.type != F_UNLCK &&
         (thread->file->flags & O_ACCMODE) == (wanted.type == F_RDLCK ? O_WRONLY : O_RDONLY)) {

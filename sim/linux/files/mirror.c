@@ -68,6 +68,8 @@ static void collect_chunk(struct linux_inode *inode, uint64_t from, size_t size)
         if (memcmp(page.data, cached + at, page.size) != 0) {
             linux_digest(inode->volume->kernel, page.data, page.size);
             sim_disk_poke(inode->volume->disk, inode->file, from + at, page);
+            linux_times_update(inode->volume->kernel, sim_disk_attributes(inode->volume->disk, inode->file),
+                               IN_MODIFY);
             linux_volume_changed(inode->volume);
         }
     }

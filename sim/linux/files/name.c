@@ -21,15 +21,21 @@ static int add_name(struct linux_node *node, disk_file file)
     }
     sim_disk_create(node->volume->disk, 0, file, linux_node_name(node));
     linux_lookup(node->volume->kernel, node);
-    return linux_volume_result(node->volume);
+    error = linux_volume_result(node->volume);
+    if (error == 0) {
+        linux_event_in_parent(node, IN_CREATE);
+    }
+    return error;
 }
 
 static int create_with(struct linux_node *node, uint32_t mode, const char *content)
 {
     struct sim_disk *disk = node->volume->disk;
     disk_file file = sim_disk_reserve(disk);
-    sim_disk_attributes(disk, file)->mode = mode;
-    sim_disk_attributes(disk, file)->modified_ns = linux_clock_wall(node->volume->kernel);
+    struct sim_disk_attributes *attributes = sim_disk_attributes(disk, file);
+    attributes->mode = mode;
+    attributes->modified_ns = attributes->changed_ns = attributes->accessed_ns =
+        linux_clock_wall(node->volume->kernel);
     sim_disk_fill(disk, file, base_bytes_of(content));
     int error = add_name(node, file);
     sim_disk_close(disk, file);
@@ -50,6 +56,19 @@ int64_t linux_sys_mkdirat(struct linux_thread *thread)
                : linux_node_create(&node, S_IFDIR | (thread->arg[2].u32 & 01777 & ~thread->process->umask));
 }
 
+int64_t linux_sys_mknodat(struct linux_thread *thread)
+{
+    struct linux_node node;
+    uint32_t kind = thread->arg[2].u32 & S_IFMT ? thread->arg[2].u32 & S_IFMT : S_IFREG;
+    if (kind != S_IFREG && kind != S_IFIFO && kind != S_IFSOCK) {
+        return kind == S_IFCHR || kind == S_IFBLK || kind == S_IFDIR ? -EPERM : -EINVAL;
+    }
+    int error = linux_resolve_argument(thread, 0, LINUX_MAY_BE_NEW, &node);
+    return error < 0
+               ? error
+               : linux_node_create(&node, kind | (thread->arg[2].u32 & 07777 & ~thread->process->umask));
+}
+
 static int check_simulated(const struct linux_node *node)
 {
     return node->file != 0 ? 0 : node->host_path[0] != '\0' ? -EROFS : -EBUSY;
@@ -64,17 +83,50 @@ static int check_removable(const struct linux_node *node, bool as_directory)
     return has_entries ? -ENOTEMPTY : check_simulated(node);
 }
 
+/* How many dots the last component of a path argument consists of, if it is "." or "..". */
+static size_t final_dots(struct linux_thread *thread, int slot)
+{
+    char path[PATH_MAX];
+    size_t end = linux_copy_string(thread, thread->arg[slot].u64, path, sizeof path) < 0 ? 0 : strlen(path);
+    while (end > 0 && path[end - 1] == '/') {
+        end--;
+    }
+    path[end] = '\0';
+    const char *name = basename(path);
+    return strcmp(name, ".") == 0 || strcmp(name, "..") == 0 ? strlen(name) : 0;
+}
+
+/* The handle keeps the file alive for its events, and reports its deletion when it closes. */
+static struct linux_handle *hold(const struct linux_node *node)
+{
+    return linux_handle_open(node->volume->kernel, node, O_PATH);
+}
+
 int64_t linux_sys_unlinkat(struct linux_thread *thread)
 {
     struct linux_node node;
     int flags = thread->call == SYS_unlinkat ? thread->arg[2].i32 : 0;
+    bool as_directory = flags != 0 || thread->call == SYS_rmdir;
     int error = flags & ~AT_REMOVEDIR ? -EINVAL : linux_resolve_argument(thread, 0, 0, &node);
-    error = error < 0 ? error : check_removable(&node, flags != 0 || thread->call == SYS_rmdir);
+    size_t dots = error == 0 && as_directory ? final_dots(thread, 1) : 0;
+    error = error < 0   ? error
+            : dots == 0 ? check_removable(&node, as_directory)
+            : dots == 1 ? -EINVAL
+                        : -ENOTEMPTY;
     if (error < 0) {
         return error;
     }
+    struct linux_handle *handle = hold(&node);
     sim_disk_remove(node.volume->disk, 0, linux_node_name(&node));
-    return linux_volume_result(node.volume);
+    error = linux_volume_result(node.volume);
+    if (error == 0 && !as_directory) {
+        linux_event_on_self(&node, IN_ATTRIB);
+    }
+    linux_file_drop(&handle->file);
+    if (error == 0) {
+        linux_event_in_parent(&node, IN_DELETE);
+    }
+    return error;
 }
 
 static int resolve_pair(struct linux_thread *thread, int how, struct linux_node *from, struct linux_node *to)
@@ -88,7 +140,7 @@ static int resolve_pair(struct linux_thread *thread, int how, struct linux_node 
     return error < 0 ? error : from->volume != to->volume ? -EXDEV : check_simulated(from);
 }
 
-static int rename_node(const struct linux_node *from, const struct linux_node *to)
+static int rename_node(const struct linux_node *from, struct linux_node *to)
 {
     const char *name = linux_node_name(from);
     size_t length = strlen(name);
@@ -106,8 +158,20 @@ static int rename_node(const struct linux_node *from, const struct linux_node *t
     if (error < 0) {
         return error;
     }
+    struct linux_handle *replaced = to->mode == 0 ? NULL : hold(to);
     sim_disk_rename(from->volume->disk, 0, name, linux_node_name(to));
-    return linux_volume_result(from->volume);
+    error = linux_volume_result(from->volume);
+    if (error == 0) {
+        to->mode = from->mode;
+        linux_event_in_parent(from, IN_MOVED_FROM);
+        linux_event_in_parent(to, IN_MOVED_TO);
+        if (replaced) {
+            linux_event_on_self(to, IN_ATTRIB);
+        }
+        linux_event_on_self(from, IN_MOVE_SELF);
+    }
+    linux_file_drop(replaced ? &replaced->file : NULL);
+    return error;
 }
 
 int64_t linux_sys_renameat(struct linux_thread *thread)
@@ -119,6 +183,7 @@ int64_t linux_sys_renameat(struct linux_thread *thread)
         return linux_unsupported(thread->kernel, EINVAL, "renameat2 with flags %#x", flags);
     }
     int error = resolve_pair(thread, 0, &from, &to);
+    error = error == 0 && final_dots(thread, 1) + final_dots(thread, 3) > 0 ? -EBUSY : error;
     return error < 0 ? error : flags != 0 && to.mode != 0 ? -EEXIST : rename_node(&from, &to);
 }
 
@@ -131,7 +196,10 @@ int64_t linux_sys_linkat(struct linux_thread *thread)
     if (error < 0 || S_ISDIR(from.mode)) {
         return error < 0 ? error : -EPERM;
     }
-    struct linux_handle *handle = linux_handle_open(thread->kernel, &from, O_PATH);
+    struct linux_handle *handle = hold(&from);
+    if (to.mode == 0) {
+        linux_event_on_self(&from, IN_ATTRIB);
+    }
     error = add_name(&to, from.file);
     linux_file_drop(&handle->file);
     return error;
@@ -161,17 +229,22 @@ int64_t linux_sys_readlinkat(struct linux_thread *thread)
                                           linux_min(strlen(target), thread->arg[3].u32));
 }
 
-/* A file on the private volume, whose name lasts only for this call. */
+/* Its name lasts only for this call. */
+struct linux_handle *linux_handle_anonymous(struct linux_kernel *kernel, uint64_t size)
+{
+    struct linux_node node = {.path = "/proc/anonymous"};
+    (void)linux_files_install(kernel, node.path, S_IFREG | 0777, (struct base_bytes){0});
+    linux_lookup(kernel, &node);
+    struct linux_handle *handle = linux_handle_open(kernel, &node, O_RDWR);
+    sim_disk_erase(node.volume->disk, linux_node_name(&node));
+    sim_disk_truncate(node.volume->disk, 0, node.file, size);
+    linux_volume_changed(node.volume);
+    return handle;
+}
+
 int64_t linux_sys_memfd_create(struct linux_thread *thread)
 {
-    struct linux_node node;
-    int error = linux_resolve(thread->kernel, NULL, "/", "memfd:", LINUX_MAY_BE_NEW, &node);
-    error = error < 0 ? error : linux_node_create(&node, S_IFREG | 0777);
-    if (error < 0) {
-        return error;
-    }
-    struct linux_handle *handle = linux_handle_open(thread->kernel, &node, O_RDWR);
-    sim_disk_erase(node.volume->disk, linux_node_name(&node));
+    struct linux_handle *handle = linux_handle_anonymous(thread->kernel, 0);
     return linux_descriptor_add(thread->process, &handle->file,
                                 thread->arg[1].u32 & MFD_CLOEXEC ? O_CLOEXEC : 0);
 }

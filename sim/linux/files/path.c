@@ -9,17 +9,9 @@
 
 enum { LINK_COUNT_MAX = 40 };
 
-/* The rest of `path`, if it is `prefix` or lies below it. */
-static const char *rest_of(const char *path, const char *prefix)
-{
-    size_t length = strlen(prefix);
-    return strncmp(path, prefix, length) == 0 && (path[length] == '/' || path[length] == '\0') ? path + length
-                                                                                               : NULL;
-}
-
 bool linux_mount_translate(const struct linux_mount *mount, const char *path, char host_path[PATH_MAX])
 {
-    const char *rest = rest_of(path, mount->path);
+    const char *rest = linux_path_after(path, mount->path);
     return rest && snprintf(host_path, PATH_MAX, "%s%s", mount->host_path, rest) < PATH_MAX;
 }
 
@@ -49,10 +41,12 @@ static bool look_on_host(const struct linux_mount *mount, struct linux_node *nod
 void linux_lookup(struct linux_kernel *kernel, struct linux_node *node)
 {
     struct linux_files *files = linux_files_of(kernel);
-    node->volume = files->data.disk && rest_of(node->path, LINUX_DISK_PATH) ? &files->data : &files->root;
+    node->volume =
+        files->data.disk && linux_path_after(node->path, LINUX_DISK_PATH) ? &files->data : &files->root;
     node->mode = 0;
     node->size = 0;
     node->is_executable = false;
+    node->number = 0;
     node->host_path[0] = '\0';
     const char *name = linux_node_name(node);
     node->file = sim_disk_find(node->volume->disk, name);
@@ -60,13 +54,16 @@ void linux_lookup(struct linux_kernel *kernel, struct linux_node *node)
         node->mode = sim_disk_attributes(node->volume->disk, node->file)->mode;
         node->size = sim_disk_file_size(node->volume->disk, node->file);
     } else if (name[0] == '\0') {
-        node->mode = S_IFDIR | 0700;
+        node->mode = node->volume->top.mode;
     } else if (strncmp(node->path, "/dev/fd/", strlen("/dev/fd/")) == 0) {
         node->mode = S_IFCHR | 0666;
     } else if (node->volume == &files->root) {
         const struct linux_mount *mount = files->mounts;
         while (mount && !look_on_host(mount, node)) {
             mount = mount->next;
+        }
+        if (!mount) {
+            linux_proc_lookup(kernel, node);
         }
     }
 }
@@ -77,7 +74,10 @@ uint64_t linux_node_number(const struct linux_node *node)
     if (node->file != 0) {
         return sim_disk_attributes(node->volume->disk, node->file)->number;
     }
-    const char *rest = rest_of(node->path, "/usr");
+    if (node->number != 0) {
+        return node->number;
+    }
+    const char *rest = linux_path_after(node->path, "/usr");
     return base_hash_bytes(0, base_bytes_of(rest ? rest : node->path)) >> 12;
 }
 
@@ -111,8 +111,8 @@ int linux_node_target(const struct linux_node *node, const struct linux_process 
     if (!S_ISLNK(node->mode)) {
         return -EINVAL;
     }
-    if (process && process->program && strcmp(node->path, "/proc/self/exe") == 0) {
-        size = snprintf(target, PATH_MAX, "%s", process->program);
+    if (node->file == 0 && node->host_path[0] == '\0') {
+        size = linux_proc_target(node, process, target);
     } else if (node->file != 0) {
         size = linux_node_read(node, 0, target, PATH_MAX - 1);
     } else {
@@ -212,7 +212,12 @@ int linux_resolve_at(struct linux_thread *thread, int fd, const char *path, int 
         }
         linux_file_path(file, base);
     }
-    return linux_resolve(thread->kernel, thread->process, base, path, how, node);
+    int error = linux_resolve(thread->kernel, thread->process, base, path, how, node);
+    if ((error == -ENOENT || (error == 0 && node->mode == 0)) && thread->call != SYS_getdents64) {
+        linux_proc_note_missing(node, path);
+        return node->path[0] != '\0' && linux_proc_covers(node->path) ? -ENOENT : error;
+    }
+    return error;
 }
 
 int linux_resolve_argument(struct linux_thread *thread, int slot, int how, struct linux_node *node)

@@ -26,6 +26,8 @@ static void populate(struct linux_kernel *kernel)
     } initial[] = {
         {"/dev/null", S_IFCHR | 0666, ""},
         {"/dev/zero", S_IFCHR | 0666, ""},
+        {"/dev/full", S_IFCHR | 0666, ""},
+        {"/dev/tty", S_IFCHR | 0666, ""},
         {"/dev/random", S_IFCHR | 0666, ""},
         {"/dev/urandom", S_IFCHR | 0666, ""},
         {"/dev/stdin", S_IFCHR | 0666, ""},
@@ -36,14 +38,10 @@ static void populate(struct linux_kernel *kernel)
         {"/etc/passwd", S_IFREG | 0644, "root:x:0:0::/:/bin/sh\nserver:x:1000:1000::/tmp:/bin/sh\n"},
         {"/etc/group", S_IFREG | 0644, "root:x:0:\nserver:x:1000:\n"},
         {"/etc/nsswitch.conf", S_IFREG | 0644, "passwd: files\ngroup: files\nhosts: files\n"},
-        {"/proc/loadavg", S_IFREG | 0444, "0.00 0.00 0.00 1/1 1\n"},
-        {"/proc/meminfo", S_IFREG | 0444,
-         "MemTotal: 4194304 kB\nMemFree: 2097152 kB\nMemAvailable: 2097152 kB\nBuffers: 0 kB\nCached: 0 "
-         "kB\nSwapTotal: 0 kB\nSwapFree: 0 kB\n"},
-        {"/proc/mounts", S_IFREG | 0444,
-         "/dev/vda / ext4 rw 0 0\n/dev/vdb " LINUX_DISK_PATH " ext4 rw 0 0\n"},
-        {"/proc/self/exe", S_IFLNK | 0777, ""},
-        {"/proc/sys/net/core/somaxconn", S_IFREG | 0444, "4096\n"},
+
+        {"/proc", S_IFDIR | 0555, ""},
+        {"/sys", S_IFDIR | 0555, ""},
+        {"/var/tmp", S_IFDIR | 0777, ""},
         {"/run", S_IFDIR | 0777, ""},
         {"/tmp", S_IFDIR | 0777, ""},
         {LINUX_DISK_PATH, S_IFDIR | 0700, ""},
@@ -57,12 +55,21 @@ static void populate(struct linux_kernel *kernel)
     (void)snprintf(text, sizeof text, "127.0.0.1 localhost\n%u.%u.%u.%u %s\n", ip >> 24, ip >> 16 & 255,
                    ip >> 8 & 255, ip & 255, kernel->host_name);
     (void)linux_kernel_write_file(kernel, "/etc/hosts", base_bytes_of(text));
-    (void)snprintf(text, sizeof text, "0-%u\n", kernel->options.cpu_count - 1);
-    (void)linux_kernel_write_file(kernel, "/sys/devices/system/cpu/online", base_bytes_of(text));
-    (void)linux_kernel_write_file(kernel, "/sys/devices/system/cpu/possible", base_bytes_of(text));
+
     for (size_t i = 0; i < sizeof libraries / sizeof libraries[0]; i++) {
         linux_kernel_mount(kernel, libraries[i], libraries[i], false);
     }
+}
+
+static struct linux_volume new_volume(struct linux_kernel *kernel, struct sim_disk *disk, const char *prefix)
+{
+    struct linux_volume volume = {.kernel = kernel,
+                                  .disk = disk,
+                                  .prefix = prefix,
+                                  .top = {.mode = S_IFDIR | 0700}};
+    volume.top.modified_ns = volume.top.changed_ns = volume.top.accessed_ns =
+        kernel->host.wall(kernel->host.context);
+    return volume;
 }
 
 struct linux_files *linux_files_of(struct linux_kernel *kernel)
@@ -73,13 +80,21 @@ struct linux_files *linux_files_of(struct linux_kernel *kernel)
         files->write_back_ns = LINUX_NEVER;
         files->root_host = (struct sim_disk_host){.now = no_time, .arm = no_event};
         sim_random_init(&files->root_random, 0, 0, 0, SIM_FOR_DISK);
-        files->root =
-            (struct linux_volume){kernel, sim_disk_new(&files->root_host, &files->root_random), "", NULL};
+        files->root = new_volume(kernel, sim_disk_new(&files->root_host, &files->root_random), "");
         sim_disk_use_journal(files->root.disk);
         populate(kernel);
-        files->data = (struct linux_volume){kernel, kernel->options.disk, LINUX_DISK_PATH, NULL};
+        files->data = new_volume(kernel, kernel->options.disk, LINUX_DISK_PATH);
     }
     return kernel->files;
+}
+
+/* POSIX shared memory and named semaphores are in memory. */
+void linux_files_power_off(struct linux_kernel *kernel)
+{
+    if (kernel->files && sim_disk_longest_below(kernel->files->root.disk, "dev/shm") > 0) {
+        sim_disk_erase(kernel->files->root.disk, "dev/shm");
+        (void)linux_files_install(kernel, "/dev/shm", S_IFDIR | 0777, (struct base_bytes){0});
+    }
 }
 
 void linux_files_free(struct linux_kernel *kernel)
@@ -90,6 +105,8 @@ void linux_files_free(struct linux_kernel *kernel)
     }
     assert(!files->root.inodes);
     assert(!files->data.inodes);
+    assert(!files->locks);
+    assert(!files->watches);
     while (files->mounts) {
         struct linux_mount *mount = files->mounts;
         files->mounts = mount->next;
@@ -168,7 +185,7 @@ void linux_kernel_disk_done(struct linux_kernel *kernel, uint64_t token, enum di
     if (token == 0) {
         return;
     }
-    if (status != DISK_OK || sim_disk_behaviour(kernel->options.disk)->misdirect_ppm > 0) {
+    if (sim_disk_behaviour(kernel->options.disk)->misdirect_ppm > 0) {
         linux_kernel_disk_changed(kernel);
     }
     for (struct linux_thread *thread = kernel->scheduler.threads; thread; thread = thread->next) {
@@ -210,12 +227,23 @@ static int install_one(struct linux_kernel *kernel, const char *path, uint32_t m
         return -ENAMETOOLONG;
     }
     struct sim_disk *disk = node.volume->disk;
+    uint64_t old_key = linux_node_key(&node);
     disk_file file = sim_disk_reserve(disk);
-    sim_disk_attributes(disk, file)->mode = mode;
-    sim_disk_attributes(disk, file)->modified_ns = kernel->host.wall(kernel->host.context);
+    struct sim_disk_attributes *attributes = sim_disk_attributes(disk, file);
+    attributes->mode = mode;
+    attributes->modified_ns = attributes->changed_ns = attributes->accessed_ns =
+        kernel->host.wall(kernel->host.context);
     sim_disk_fill(disk, file, bytes);
     sim_disk_install(disk, file, linux_node_name(&node));
     sim_disk_close(disk, file);
+    if (kernel->files->watches) {
+        linux_lookup(kernel, &node);
+        linux_event_in_parent(&node, IN_CREATE);
+        linux_event_in_parent(&node, S_ISDIR(mode) ? IN_ATTRIB : IN_MODIFY);
+        linux_event_in_parent(&node, S_ISDIR(mode) ? IN_ATTRIB : IN_CLOSE_WRITE);
+        linux_event_deleted(kernel->files, old_key);
+        linux_settle(kernel);
+    }
     return 0;
 }
 
@@ -265,6 +293,14 @@ int linux_kernel_read_file(struct linux_kernel *kernel, const char *path, uint8_
     int error = linux_resolve(kernel, NULL, "/", path, LINUX_FOLLOW, &node);
     if (error < 0 || S_ISDIR(node.mode)) {
         return error < 0 ? -error : EISDIR;
+    }
+    if (node.file == 0 && node.host_path[0] == '\0') {
+        struct linux_queue text = {0};
+        error = linux_proc_read(kernel, NULL, node.path, &text);
+        *bytes = sim_allocate(text.size + 1);
+        *size = linux_queue_peek(&text, *bytes, text.size);
+        linux_queue_release(&text);
+        return -error;
     }
     for (struct linux_inode *inode = node.volume->inodes; inode; inode = inode->next) {
         linux_mirror_collect(inode, 0, inode->file == node.file ? node.size : 0);

@@ -12,6 +12,7 @@ void *linux_file_new(struct linux_kernel *kernel, const struct linux_file_type *
     *file = (struct linux_file){.type = type,
                                 .kernel = kernel,
                                 .reference_count = 1,
+                                .number = ++kernel->last_file_number,
                                 .flags = flags & ~(O_CLOEXEC | O_CREAT | O_EXCL | O_TRUNC | O_NOCTTY)};
     return file;
 }
@@ -206,9 +207,8 @@ int64_t linux_sys_fcntl(struct linux_thread *thread)
     case F_SET_RW_HINT:
         return 0;
     case F_GETPIPE_SZ:
-        return S_ISFIFO(thread->file->type->mode) ? LINUX_PIPE_BYTES : -EBADF;
-    case F_SETPIPE_SZ: /* As when the user's quota is used up. */
-        return -EPERM;
+    case F_SETPIPE_SZ:
+        return linux_pipe_control(thread->file, command, (uint32_t)value);
     default:
         return linux_unsupported(thread->kernel, EINVAL, "fcntl %d", command);
     }

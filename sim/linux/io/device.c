@@ -95,6 +95,31 @@ static int64_t read_zeros(struct linux_file *file, struct linux_io *io)
     return (int64_t)io->size;
 }
 
+bool linux_is_zero_device(const struct linux_file *file)
+{
+    return file && file->type->read == read_zeros && file->type->write == discard;
+}
+
+static int64_t refuse(struct linux_file *file, struct linux_io *io)
+{
+    (void)file;
+    (void)io;
+    return -ENOSPC;
+}
+
+/* `name` is the target of a link in /proc/PID/fd, such as "pipe:[7]". */
+static struct linux_file *find_by_number(const struct linux_process *process, const char *name, int flags)
+{
+    for (uint32_t fd = 0; fd < process->descriptor_capacity; fd++) {
+        struct linux_file *file = process->descriptors[fd].file;
+        if (file && file->number == strtoul(strchr(name, '[') + 1, NULL, 10) &&
+            ((file->flags & O_ACCMODE) == O_RDWR || ((file->flags ^ flags) & O_ACCMODE) == 0)) {
+            return file;
+        }
+    }
+    return NULL;
+}
+
 static int64_t read_random(struct linux_file *file, struct linux_io *io)
 {
     linux_random_bytes(file->kernel, io->bytes, io->size);
@@ -110,6 +135,7 @@ struct linux_file *linux_device_open(struct linux_process *process, const char *
     } devices[] = {
         {"null", {.mode = S_IFCHR, .read = read_nothing, .write = discard}},
         {"zero", {.mode = S_IFCHR, .read = read_zeros, .write = discard}},
+        {"full", {.mode = S_IFCHR, .read = read_zeros, .write = refuse}},
         {"random", {.mode = S_IFCHR, .read = read_random, .write = discard}},
         {"urandom", {.mode = S_IFCHR, .read = read_random, .write = discard}},
     };
@@ -125,6 +151,9 @@ struct linux_file *linux_device_open(struct linux_process *process, const char *
         if (strcmp(name, streams[fd]) == 0) {
             return linux_file_keep(linux_descriptor_file(process, fd));
         }
+    }
+    if (strchr(name, '[')) {
+        return linux_file_keep(find_by_number(process, name, flags));
     }
     bool is_number = strlen(name) <= 5 && name[strspn(name, "0123456789")] == '\0';
     return is_number ? linux_file_keep(linux_descriptor_file(process, atoi(name))) : NULL;

@@ -37,6 +37,7 @@ struct linux_io {
     size_t lost_bytes;             /* Of a datagram that did not fit. */
     struct linux_rights *rights;   /* Descriptors that travel with the bytes, or NULL. */
     bool accepts_rights;
+    bool appends; /* RWF_APPEND */
 };
 
 /* `read` and `write` never block; they return a count or -errno. Any function may be NULL. */
@@ -55,6 +56,7 @@ struct linux_file {
     const struct linux_file_type *type;
     struct linux_kernel *kernel;
     uint32_t reference_count;
+    uint32_t number; /* Its inode number, unless it has a path. */
     int flags;
     bool has_hint;
     uint32_t hint_fd;
@@ -107,6 +109,12 @@ void linux_epoll_forget(struct linux_file *file);
 /* The reading end of a pipe that holds these bytes and has no writer. */
 struct linux_file *linux_pipe_of(struct linux_kernel *kernel, struct base_bytes bytes);
 bool linux_is_report_file(const struct linux_file *file);
+bool linux_is_zero_device(const struct linux_file *file); /* Accepts NULL. */
+/* Opens the named pipe with this linux_node_key. If that blocks, call linux_pipe_await on each retry. */
+int64_t linux_pipe_open(struct linux_thread *thread, uint64_t key, int flags);
+int64_t linux_pipe_await(struct linux_thread *thread, int flags);
+/* F_GETPIPE_SZ and F_SETPIPE_SZ. Returns the capacity or -errno. */
+int linux_pipe_control(struct linux_file *file, int command, uint32_t size);
 struct linux_file *linux_output_open(struct linux_kernel *kernel, int pid, int stream);
 /* `name` is the part after "/dev/" or "/dev/fd/". NULL if there is no such device. */
 struct linux_file *linux_device_open(struct linux_process *process, const char *name, int flags);

@@ -4,7 +4,7 @@
 
 #include <sys/uio.h>
 
-enum { FILE_CHUNK_BYTES = 1 << 26 };
+enum { FILE_CHUNK_BYTES = 1 << 26, SECTOR_BYTES = 512 };
 
 struct spans {
     const struct linux_span *list;
@@ -76,6 +76,23 @@ static int check_access(const struct linux_file *file, bool writes)
     return (writes ? file->type->write : file->type->read) ? 0 : -EINVAL;
 }
 
+/* open(2): O_DIRECT needs buffers, sizes and an offset that are multiples of the sector size. */
+static bool is_aligned(struct linux_file *file, bool writes, struct spans spans, const struct linux_io *io)
+{
+    const struct linux_handle *handle = linux_handle_of(file);
+    if (!handle || !handle->inode || !(file->flags & O_DIRECT)) {
+        return true;
+    }
+    uint64_t bits = linux_handle_offset(handle, writes, io);
+    if (!writes && bits >= linux_handle_size(handle)) {
+        return true;
+    }
+    for (uint64_t i = 0; i < spans.count; i++) {
+        bits |= spans.list[i].size == 0 ? 0 : spans.list[i].address | spans.list[i].size;
+    }
+    return bits % SECTOR_BYTES == 0;
+}
+
 static int64_t transfer(struct linux_thread *thread, bool writes, struct spans spans, struct linux_io *io)
 {
     struct linux_file *file = thread->file;
@@ -90,6 +107,7 @@ static int64_t transfer(struct linux_thread *thread, bool writes, struct spans s
     bool wants_all =
         is_stream && may_block && (writes || (io->flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL);
     int64_t result = check_access(file, writes);
+    result = result == 0 && total > 0 && !is_aligned(file, writes, spans, io) ? -EINVAL : result;
     for (bool goes_on = result == 0; goes_on;) {
         io->size = linux_min(total - *done, file->type->poll ? LINUX_STREAM_BYTES : FILE_CHUNK_BYTES);
         result = transfer_chunk(thread, writes, spans, io);
@@ -123,14 +141,15 @@ static int64_t read_or_write(struct linux_thread *thread, bool writes)
 {
     uint32_t call = thread->call;
     if (call == SYS_preadv2 || call == SYS_pwritev2) {
-        if (thread->arg[5].i32 & ~(RWF_HIPRI | RWF_DSYNC | RWF_SYNC)) {
+        if (thread->arg[5].i32 & ~(RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_APPEND)) {
             return -EOPNOTSUPP;
         }
         call = thread->arg[3].i64 == -1 ? SYS_readv : SYS_preadv;
     }
     bool is_both = call == SYS_preadv || call == SYS_pwritev;
     struct linux_io io = {.has_offset = is_both || call == SYS_pread64 || call == SYS_pwrite64,
-                          .offset = thread->arg[3].u64};
+                          .offset = thread->arg[3].u64,
+                          .appends = thread->call == SYS_pwritev2 && (thread->arg[5].i32 & RWF_APPEND)};
     struct linux_span span = {thread->arg[1].u64, thread->arg[2].u64};
     if (io.has_offset && (io.offset > INT64_MAX || thread->file->type->poll)) {
         return io.offset > INT64_MAX ? -EINVAL : -ESPIPE;
@@ -173,6 +192,9 @@ int64_t linux_sys_sendfile(struct linux_thread *thread)
                           .offset = handle->position};
     if (address != 0 && linux_copy_in(thread, address, &in.offset, sizeof in.offset) < 0) {
         return -EFAULT;
+    }
+    if (in.offset > INT64_MAX) {
+        return -EINVAL;
     }
     in.bytes = linux_buffer(thread->kernel, in.size);
     int64_t count = from->type->read(from, &in);

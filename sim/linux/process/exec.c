@@ -147,6 +147,7 @@ static int execute(struct linux_thread *thread, const char *path, struct program
     }
     replace_image(thread, memory, program->executable.program.node.path);
     thread->context = context;
+    linux_startup_note(thread, program->arguments.list, program->environment.list);
     return 0;
 }
 

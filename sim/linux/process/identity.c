@@ -3,12 +3,10 @@
 #include "sim/linux/kernel.h"
 
 #include <asm/prctl.h>
-#include <sys/prctl.h>
+
 #include <sys/sysinfo.h>
 #include <sys/times.h>
 #include <sys/utsname.h>
-
-#define TICK_NS (10 * LINUX_MS)
 
 int64_t linux_sys_getpid(struct linux_thread *thread)
 {
@@ -72,7 +70,9 @@ int64_t linux_sys_getresuid(struct linux_thread *thread)
 
 int64_t linux_sys_setuid(struct linux_thread *thread)
 {
-    int count = thread->call == SYS_setuid || thread->call == SYS_setgid ? 1 : 3;
+    int count = thread->call == SYS_setuid || thread->call == SYS_setgid       ? 1
+                : thread->call == SYS_setreuid || thread->call == SYS_setregid ? 2
+                                                                               : 3;
     for (int i = 0; i < count; i++) {
         if (thread->arg[i].i32 != -1 && thread->arg[i].i32 != LINUX_USER_ID) {
             return -EPERM;
@@ -121,19 +121,7 @@ int64_t linux_sys_getcpu(struct linux_thread *thread)
     return error < 0 ? error : linux_copy_out_optional(thread, thread->arg[1].u64, &(int){0}, sizeof(int));
 }
 
-int64_t linux_sys_sched_getaffinity(struct linux_thread *thread)
-{
-    uint64_t set = UINT64_MAX >> (64 - thread->kernel->options.cpu_count);
-    return thread->arg[1].u32 < sizeof set ? -EINVAL
-                                           : linux_return_bytes(thread, thread->arg[2].u64, &set, sizeof set);
-}
-
-int64_t linux_sys_sched_getparam(struct linux_thread *thread)
-{
-    return linux_copy_out(thread, thread->arg[1].u64, &(int){0}, sizeof(int));
-}
-
-/* Only RLIMIT_NOFILE is enforced. */
+/* Only RLIMIT_NOFILE and RLIMIT_FSIZE are enforced. */
 static int exchange_limit(struct linux_thread *thread, struct linux_process *process, uint32_t which,
                           uint64_t from, uint64_t to)
 {
@@ -180,38 +168,9 @@ int64_t linux_sys_getrusage(struct linux_thread *thread)
 
 int64_t linux_sys_times(struct linux_thread *thread)
 {
-    struct tms spent = {.tms_utime = (clock_t)(thread->process->cpu_ns / TICK_NS)};
+    struct tms spent = {.tms_utime = (clock_t)(thread->process->cpu_ns / LINUX_CLOCK_TICK_NS)};
     int error = linux_copy_out_optional(thread, thread->arg[0].u64, &spent, sizeof spent);
-    return error < 0 ? error : (int64_t)(thread->kernel->clock_ns / TICK_NS);
-}
-
-int64_t linux_sys_prctl(struct linux_thread *thread)
-{
-    char name[sizeof thread->name] = {0};
-    switch (thread->arg[0].i32) {
-    case PR_SET_NAME:
-        if (linux_copy_string(thread, thread->arg[1].u64, name, sizeof name - 1) == -EFAULT) {
-            return -EFAULT;
-        }
-        memset(thread->name, 0, sizeof thread->name);
-        memcpy(thread->name, name, strlen(name));
-        return 0;
-    case PR_GET_NAME:
-        return linux_copy_out(thread, thread->arg[1].u64, thread->name, sizeof thread->name);
-    case PR_GET_DUMPABLE:
-        return 1;
-    case PR_SET_DUMPABLE:
-    case PR_SET_NO_NEW_PRIVS:
-    case PR_SET_THP_DISABLE:
-    case PR_SET_TIMERSLACK:
-    case PR_SET_PTRACER:
-        return 0;
-    case PR_SET_VMA:
-    case PR_CAPBSET_READ:
-        return -EINVAL;
-    default:
-        return linux_unsupported(thread->kernel, EINVAL, "prctl %d", thread->arg[0].i32);
-    }
+    return error < 0 ? error : (int64_t)(thread->kernel->clock_ns / LINUX_CLOCK_TICK_NS);
 }
 
 int64_t linux_sys_arch_prctl(struct linux_thread *thread)

@@ -94,7 +94,13 @@ static bool map_object(struct linux_memory *memory, struct linux_object *object,
     int64_t result = fd;
     for (uint32_t i = 0; i < elf->header.e_phnum && result >= 0; i++) {
         if (elf->segments[i].p_type == PT_LOAD) {
-            result = map_segment(memory, &elf->segments[i], object->bias, fd);
+            const Elf64_Phdr *segment = &elf->segments[i];
+            uint64_t lead = segment->p_vaddr % PAGE_SIZE;
+            result = map_segment(memory, segment, object->bias, fd);
+            linux_origin_add(&memory->origins,
+                             (struct linux_span){object->bias + segment->p_vaddr - lead,
+                                                 segment->p_filesz + lead},
+                             segment->p_offset - lead, object->node.path);
         }
     }
     if (fd >= 0) {

@@ -41,6 +41,7 @@ static struct linux_mapping *find_mapping(const struct linux_memory *memory, uin
 
 static void forget_range(struct linux_memory *memory, uint64_t start, uint64_t end)
 {
+    linux_origin_remove(&memory->origins, start, end);
     for (struct linux_mapping **link = &memory->mappings; *link;) {
         struct linux_mapping old = **link;
         if (old.start >= end || old.end <= start) {
@@ -67,6 +68,7 @@ struct linux_memory *linux_memory_new(struct linux_tracee *tracee, const struct 
     memory->reference_count = 1;
     if (parent) {
         linux_layout_copy(&memory->layout, &parent->layout);
+        linux_origin_copy(&memory->origins, parent->origins);
     }
     for (const struct linux_mapping *mapping = parent ? parent->mappings : NULL; mapping;
          mapping = mapping->next) {
@@ -206,7 +208,7 @@ static int allow_stores(struct linux_handle *handle)
 static int64_t map_file(struct linux_thread *thread, struct linux_handle *handle)
 {
     union linux_argument *arg = thread->arg;
-    if (!handle || !S_ISREG(handle->mode)) {
+    if (!handle || !S_ISREG(handle->mode) || (!handle->inode && handle->host_path[0] == '\0')) {
         return -ENODEV;
     }
     bool stores = (arg[3].i32 & MAP_SHARED) && (arg[2].i32 & PROT_WRITE);
@@ -224,15 +226,10 @@ static int64_t map_file(struct linux_thread *thread, struct linux_handle *handle
     return map(thread);
 }
 
-int64_t linux_sys_mmap(struct linux_thread *thread)
+static int64_t map_and_remember(struct linux_thread *thread, bool is_anonymous, struct linux_handle *handle)
 {
     union linux_argument *arg = thread->arg;
-    bool is_anonymous = arg[3].i32 & MAP_ANONYMOUS;
-    struct linux_file *file = is_anonymous ? NULL : linux_descriptor_file(thread->process, arg[4].i32);
-    struct linux_handle *handle = linux_handle_of(file);
-    if (!is_anonymous && !file) {
-        return -EBADF;
-    }
+    uint64_t offset = arg[5].u64;
     if (arg[3].i32 & MAP_HUGETLB) {
         return -ENOMEM;
     }
@@ -248,7 +245,50 @@ int64_t linux_sys_mmap(struct linux_thread *thread)
                                         handle, arg[3].i32 & MAP_SHARED};
         add_mapping(&thread->process->memory->mappings, mapping);
     }
+    if (result >= 0 && handle) {
+        char path[PATH_MAX];
+        linux_file_path(&handle->file, path);
+        linux_origin_add(&thread->process->memory->origins, (struct linux_span){(uint64_t)result, arg[1].u64},
+                         offset, path);
+    }
     return result;
+}
+
+int64_t linux_sys_mmap(struct linux_thread *thread)
+{
+    union linux_argument *arg = thread->arg;
+    struct linux_file *file = linux_descriptor_file(thread->process, arg[4].i32);
+    if ((arg[3].i32 & MAP_ANONYMOUS) || linux_is_zero_device(file)) {
+        arg[3].i32 |= MAP_ANONYMOUS;
+        return map_and_remember(thread, true, NULL);
+    }
+    return file ? map_and_remember(thread, false, linux_handle_of(file)) : -EBADF;
+}
+
+int64_t linux_memory_attach(struct linux_thread *thread, struct linux_handle *handle, struct linux_span span,
+                            int protection, int flags)
+{
+    const uint64_t arguments[6] = {span.address, span.size, (uint64_t)protection, (uint64_t)flags};
+    memcpy(thread->arg, arguments, sizeof arguments);
+    return map_and_remember(thread, false, handle);
+}
+
+bool linux_memory_detach(struct linux_thread *thread, const struct linux_handle *handle,
+                         struct linux_span span)
+{
+    struct linux_memory *memory = thread->process->memory;
+    const struct linux_mapping *mapping = find_mapping(memory, span.address, span.address + 1);
+    if (!mapping || mapping->handle != handle || mapping->start != span.address) {
+        return false;
+    }
+    uint64_t end = page_end(span.address, span.size);
+    for (uint64_t at = span.address; (mapping = find_mapping(memory, at, end));) {
+        at = mapping->end;
+        if (mapping->handle == handle) {
+            (void)linux_memory_unmap(memory, mapping->start, at - mapping->start);
+        }
+    }
+    return true;
 }
 
 int64_t linux_sys_munmap(struct linux_thread *thread)

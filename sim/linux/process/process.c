@@ -31,6 +31,8 @@ static void inherit(struct linux_process *process, struct linux_process *parent)
     process->program = linux_copy_text(parent->program);
     process->directory = linux_file_keep(parent->directory);
     process->umask = parent->umask;
+    process->settings = parent->settings;
+    process->startup = parent->startup;
     memcpy(process->limits, parent->limits, sizeof process->limits);
     memcpy(process->actions, parent->actions, sizeof process->actions);
     linux_descriptors_copy(process, parent);
@@ -49,6 +51,8 @@ struct linux_thread *linux_process_new(struct linux_kernel *kernel, struct linux
     *link = process;
     struct linux_thread *thread = add_thread(process);
     process->pid = thread->tid;
+    linux_clock_update(kernel);
+    process->start_ns = kernel->clock_ns;
     if (parent) {
         inherit(process, parent);
         return thread;
@@ -83,6 +87,18 @@ struct linux_thread *linux_thread_find(struct linux_kernel *kernel, int tid)
 }
 
 /* --- ending --- */
+
+/* As on Linux, the parent is the thread that created a process. */
+static void send_death_signals(const struct linux_thread *thread)
+{
+    for (struct linux_process *child = thread->kernel->processes; child; child = child->next) {
+        if (child->parent == thread->process && child->parent_tid == thread->tid) {
+            child->parent_tid = thread->process->pid;
+            linux_signal_send(child, NULL, child->death_signal,
+                              (struct linux_signal_origin){SI_USER, thread->process->pid, 0});
+        }
+    }
+}
 
 static void end_thread(struct linux_thread *thread)
 {
@@ -123,6 +139,38 @@ static struct linux_signal_origin origin_of(const struct linux_process *child)
                                         has_exited ? WEXITSTATUS(child->status) : WTERMSIG(child->status)};
 }
 
+static void tell_parent(struct linux_process *process)
+{
+    if (process->parent) {
+        const struct linux_action *action = &process->parent->actions[SIGCHLD - 1];
+        linux_signal_send(process->parent, NULL, SIGCHLD, origin_of(process));
+        if (action->handler == (uintptr_t)SIG_IGN || (action->flags & SA_NOCLDWAIT)) {
+            process->parent = NULL;
+        }
+        linux_wake_waiters(process->kernel, NULL);
+    }
+}
+
+static void orphan_children(struct linux_process *process)
+{
+    struct linux_process *reaper = process->parent;
+    while (reaper && (!reaper->is_subreaper || reaper->has_ended)) {
+        reaper = reaper->parent;
+    }
+    for (struct linux_process *child = process->kernel->processes; child; child = child->next) {
+        if (child->parent != process) {
+            continue;
+        }
+        child->parent = reaper;
+        child->parent_tid = reaper ? reaper->pid : 0;
+        if (child->has_ended) {
+            tell_parent(child);
+        }
+        linux_signal_send(child, NULL, child->death_signal,
+                          (struct linux_signal_origin){SI_USER, process->pid, 0});
+    }
+}
+
 void linux_process_end(struct linux_process *process, int status)
 {
     struct linux_kernel *kernel = process->kernel;
@@ -136,17 +184,9 @@ void linux_process_end(struct linux_process *process, int status)
     linux_descriptors_close(process, false);
     linux_file_drop(process->directory);
     linux_timer_set(kernel, &process->alarm, 0);
-    for (struct linux_process *child = kernel->processes; child; child = child->next) {
-        child->parent = child->parent == process ? NULL : child->parent;
-    }
-    if (process->parent) {
-        const struct linux_action *action = &process->parent->actions[SIGCHLD - 1];
-        linux_signal_send(process->parent, NULL, SIGCHLD, origin_of(process));
-        if (action->handler == (uintptr_t)SIG_IGN || (action->flags & SA_NOCLDWAIT)) {
-            process->parent = NULL;
-        }
-        linux_wake_waiters(kernel, NULL);
-    }
+    linux_semaphores_undo(process);
+    orphan_children(process);
+    tell_parent(process);
 }
 
 void linux_process_lost(struct linux_process *process)
@@ -233,6 +273,7 @@ int64_t linux_sys_exit(struct linux_thread *thread)
     end_thread(thread);
     for (const struct linux_thread *other = thread->kernel->scheduler.threads; other; other = other->next) {
         if (other->process == thread->process && other->state != LINUX_ENDED) {
+            send_death_signals(thread);
             return LINUX_NO_RESULT;
         }
     }
@@ -264,6 +305,8 @@ static struct linux_thread *fork_process(struct linux_thread *thread, bool borro
     struct linux_thread *child = linux_process_new(thread->kernel, thread->process);
     child->process->memory = memory;
     child->process->is_borrowing = borrows;
+    child->process->parent_tid = thread->tid;
+    child->disarms_stack = thread->disarms_stack;
     child->alternate_stack = thread->alternate_stack;
     child->alternate_size = thread->alternate_size;
     return child;

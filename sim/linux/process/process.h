@@ -9,6 +9,8 @@
 
 #include <sys/resource.h>
 
+struct linux_handle;
+
 enum { LINUX_SIGNAL_COUNT = 64, LINUX_THREAD_COUNT_MAX = 4096, LINUX_TIMER_COUNT_MAX = 32 };
 
 /* What a handler may return beside a result. */
@@ -46,6 +48,7 @@ struct linux_wait {
     uint64_t ticket; /* Orders futex waiters; identifies a sync. */
     uint64_t futex;
     uint32_t submitted_count;
+    int lock_holder; /* The process whose record lock is in the way. */
     uint32_t futex_bits;
     uint64_t progress; /* Bytes transferred, or a vfork child's pid. */
 };
@@ -97,8 +100,18 @@ struct linux_thread {
     bool has_saved_mask;
     uint64_t alternate_stack;
     uint64_t alternate_size;
+    bool disarms_stack; /* SS_AUTODISARM */
     struct linux_pending pending;
     struct linux_context context;
+};
+
+/* A range of an address space that maps a file. */
+struct linux_origin {
+    struct linux_origin *next;
+    uint64_t start;
+    uint64_t end;
+    uint64_t offset;
+    char path[]; /* When it was mapped. */
 };
 
 /* An address space. A vfork child borrows its parent's. */
@@ -108,6 +121,7 @@ struct linux_memory {
     struct linux_mapping *mappings; /* Of simulated files. */
     struct linux_aio *aio;
     struct linux_layout layout;
+    struct linux_origin *origins;
 };
 
 /* An interval timer, POSIX timer or timerfd. It is in the kernel's list while it is set. */
@@ -125,6 +139,27 @@ struct linux_timer {
     int clock_id;
 };
 
+/* Addresses in the stack that a program started with. */
+struct linux_startup {
+    uint64_t stack;
+    uint64_t vector; /* The auxiliary vector. */
+    uint64_t vector_end;
+    uint64_t arguments; /* The strings. */
+    uint64_t environment;
+    uint64_t end;
+};
+
+/* Inherited, and without effect: see settings.c. */
+struct linux_settings {
+    int nice;
+    int policy;
+    uint32_t timer_slack_ns;
+    bool is_undumpable;
+    bool keeps_capabilities;
+    bool has_no_new_privileges;
+    bool has_no_huge_pages;
+};
+
 struct linux_process {
     struct linux_kernel *kernel;
     struct linux_process *next;
@@ -137,6 +172,12 @@ struct linux_process {
     bool has_ended;
     int status; /* As wait4 reports it. */
     uint64_t cpu_ns;
+    uint64_t start_ns; /* Monotonic. */
+    int parent_tid;
+    int death_signal; /* Sent when that thread ends. */
+    bool is_subreaper;
+    struct linux_settings settings;
+    struct linux_startup startup;
 
     struct linux_memory *memory;
     char *program;
@@ -206,6 +247,17 @@ void linux_deschedule(struct linux_thread *thread, uint64_t duration_ns);
 void linux_instructions_hide(struct linux_thread *thread, const char *path, struct linux_span code);
 /* Returns false if the fault is the program's own. */
 bool linux_instructions_emulate(struct linux_thread *thread, const siginfo_t *fault);
+
+/* --- origin.c --- */
+
+/* Call when a thread is about to run a new program. Both lists end with NULL. */
+void linux_startup_note(struct linux_thread *thread, char *const *arguments, char *const *environment);
+/* The range must have no origin yet. */
+void linux_origin_add(struct linux_origin **link, struct linux_span span, uint64_t offset, const char *path);
+void linux_origin_remove(struct linux_origin **link, uint64_t start, uint64_t end);
+void linux_origin_copy(struct linux_origin **link, const struct linux_origin *from);
+/* The lowest that ends above the address, or NULL. */
+const struct linux_origin *linux_origin_from(const struct linux_origin *list, uint64_t address);
 
 /* --- environment.c --- */
 
@@ -296,6 +348,12 @@ int linux_copy_string(struct linux_thread *thread, uint64_t address, char *text,
 int64_t linux_return_bytes(struct linux_thread *thread, uint64_t address, const void *bytes, size_t size);
 /* Takes the tracee, and copies the mappings of `parent`, which may be NULL. */
 struct linux_memory *linux_memory_new(struct linux_tracee *tracee, const struct linux_memory *parent);
+/* Maps a simulated file from its start. Returns the address or -errno. */
+int64_t linux_memory_attach(struct linux_thread *thread, struct linux_handle *handle, struct linux_span span,
+                            int protection, int flags);
+/* If the file is mapped at the start of the range, unmaps it from the range and returns true. */
+bool linux_memory_detach(struct linux_thread *thread, const struct linux_handle *handle,
+                         struct linux_span span);
 void linux_memory_drop(struct linux_memory *memory);
 /* mmap on the host, at an address that the layout chooses. Returns it or -errno. */
 int64_t linux_memory_map(struct linux_memory *memory, const uint64_t arguments[6]);

@@ -7,6 +7,8 @@
 
 enum { RED_ZONE_BYTES = 128, STACK_BYTES_MIN = 2048, FLAG_DIRECTION = 1 << 10, FLAGS_RESTORED = 0xcd5 };
 
+#define AUTODISARM (UINT32_C(1) << 31) /* SS_AUTODISARM, which the C library does not define. */
+
 /* stack_t with its padding spelled out. */
 struct stack {
     uint64_t base;
@@ -44,7 +46,10 @@ static struct stack alternate_stack(const struct linux_thread *thread)
     uint64_t pointer = thread->context.registers.rsp;
     bool is_on =
         pointer > thread->alternate_stack && pointer - thread->alternate_stack <= thread->alternate_size;
-    uint32_t flags = thread->alternate_size == 0 ? SS_DISABLE : is_on ? SS_ONSTACK : 0;
+    uint32_t flags = thread->alternate_size == 0 ? SS_DISABLE
+                     : thread->disarms_stack     ? AUTODISARM
+                     : is_on                     ? SS_ONSTACK
+                                                 : 0;
     return (struct stack){.base = thread->alternate_stack, .flags = flags, .size = thread->alternate_size};
 }
 
@@ -57,7 +62,8 @@ bool linux_signal_push_frame(struct linux_thread *thread, const struct linux_act
                           .mask = thread->has_saved_mask ? thread->saved_mask : thread->mask};
     memcpy(&frame.info, info, sizeof *info);
     thread->has_saved_mask = false;
-    bool switches = (action->flags & SA_ONSTACK) && frame.stack.flags == 0;
+    bool switches = (action->flags & SA_ONSTACK) && (frame.stack.flags & ~AUTODISARM) == 0;
+    thread->alternate_size = frame.stack.flags == AUTODISARM ? 0 : thread->alternate_size;
     uint64_t top = switches ? frame.stack.base + frame.stack.size : registers->rsp - RED_ZONE_BYTES;
     frame.vectors_address = (top - LINUX_VECTOR_BYTES) & ~UINT64_C(63);
     uint64_t address = frame.vectors_address - offsetof(struct frame, vectors);
@@ -101,6 +107,11 @@ int64_t linux_sys_rt_sigreturn(struct linux_thread *thread)
     memcpy(thread->context.vectors, frame.vectors, sizeof frame.vectors);
     linux_context_sanitize_vectors(&thread->context);
     linux_signal_set_mask(thread, frame.mask);
+    if (frame.stack.flags == AUTODISARM) {
+        thread->alternate_stack = frame.stack.base;
+        thread->alternate_size = frame.stack.size;
+        thread->disarms_stack = true;
+    }
     return LINUX_NO_RESULT;
 }
 
@@ -112,12 +123,15 @@ int64_t linux_sys_sigaltstack(struct linux_thread *thread)
         if (linux_copy_struct(thread, thread->arg[0].u64, &stack, sizeof stack) < 0) {
             return -EFAULT;
         }
+        bool disarms = stack.flags & AUTODISARM;
+        stack.flags &= ~AUTODISARM;
         if (old.flags == SS_ONSTACK || stack.flags > SS_DISABLE) {
             return old.flags == SS_ONSTACK ? -EPERM : -EINVAL;
         }
         if (stack.flags != SS_DISABLE && stack.size < STACK_BYTES_MIN) {
             return -ENOMEM;
         }
+        thread->disarms_stack = disarms;
         thread->alternate_stack = stack.flags == SS_DISABLE ? 0 : stack.base;
         thread->alternate_size = stack.flags == SS_DISABLE ? 0 : stack.size;
     }

@@ -63,10 +63,14 @@ CASE(count_in_memory)
 
 CASE(unsupported)
 {
-    CALL(inotify_init1, 0);
-    CALL(inotify_init1, 0);
+    CALL(fanotify_init, 0, 0);
+    CALL(fanotify_init, 0, 0);
     SHOW(syscall(9999));
     SHOW(execl("/mounted/guest", "guest", NULL));
+    SHOW(open("/proc/self/pagemap", O_RDONLY));
+    SHOW(open("/sys/class/block/vda/size", O_RDONLY));
+    SHOW(open("/sys/kernel/mm/transparent_hugepage/enabled", O_RDONLY));
+    SHOW(open("/proc/4321/pagemap", O_RDONLY));
 }
 
 CASE(mounts)

@@ -1,11 +1,11 @@
 /* Answers each request on port 80 with its body, so that a driver can choose any HTTP response.
- * The argument "shmget" makes an unsupported system call, and "rdrand" makes it nondeterministic. */
+ * The argument "msgget" makes an unsupported system call, and "rdrand" makes it nondeterministic. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _XOPEN_SOURCE 700
 #include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/shm.h>
+#include <sys/msg.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -13,9 +13,9 @@ int main(int argc, char **argv)
 {
     const struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(80)};
     int listener = socket(AF_INET, SOCK_STREAM, 0);
-    if (argc > 1 && strcmp(argv[1], "shmget") == 0) {
-        if (shmget(IPC_PRIVATE, 0, 0) < 0) {
-            perror("shmget");
+    if (argc > 1 && strcmp(argv[1], "msgget") == 0) {
+        if (msgget(IPC_PRIVATE, 0) < 0) {
+            perror("msgget");
         }
     } else if (argc > 1) {
         unsigned long number;
