@@ -5,6 +5,7 @@ faultline_sources(sim
         client/final_reads.c
         client/keys.c
         client/leases.c
+        client/members.c
         client/order.c
         client/recheck.c
         client/registers.c
@@ -12,6 +13,8 @@ faultline_sources(sim
         client/report.c
         client/revisions.c
         client/traffic.c
+        client/unobserved.c
+        client/values.c
         client/versions.c
         client/watches.c
         client/writes.c
@@ -34,6 +37,7 @@ faultline_sources(sim
         histories/show.c
         histories/unpack.c
         histories/value.c
+        limits.c
         liveness/catchup.c
         liveness/fault_free.c
         liveness/leader_stability.c

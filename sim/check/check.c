@@ -52,6 +52,7 @@ void check_free(struct check *check)
     check_lock_release(&check->lock);
     check_watch_release(&check->watch);
     reset_black_box(check, 0);
+    free(check->limits);
     free(check);
 }
 
@@ -65,6 +66,10 @@ void check_reset(struct check *check, const struct check_options *options)
     reset_black_box(check, check->plan.black_box);
     check->is_violated = false;
     check->muted = 0;
+    check->limit_count = 0;
+    check->blinded = 0;
+    check->damage[0] = '\0';
+    check_set_scenario(check, NULL, NULL);
     check->frozen_ns = 0;
     check->has_disk = false;
     check->has_votes = false;
@@ -100,7 +105,20 @@ const char *check_inconclusive(const struct check *check)
 
 struct check_plan check_plan_of(const struct check *check)
 {
-    return check->plan;
+    struct check_plan plan = check->plan;
+    for (int checker = 0; checker < CHECK_COUNT; checker++) {
+        uint64_t bit = check->armed[checker] == 0 ? check->blinded & plan.running & UINT64_C(1) << checker : 0;
+        plan.running &= ~bit;
+        plan.black_box &= ~bit;
+        plan.unsupported |= bit;
+    }
+    return plan;
+}
+
+void check_set_scenario(struct check *check, const char *name, const char *file)
+{
+    check->scenario_name = name;
+    check->scenario_file = file;
 }
 
 bool check_observes(const struct check *check, uint32_t observations)
@@ -153,7 +171,9 @@ static void continue_if_known(struct check *check)
     uint64_t consequences = check_consequences(violation->judge);
     bool may_continue = consequences != UINT64_MAX && !(check->options.shown >> violation->judge & 1);
     check_signature(violation->judge, violation->sentence, signature);
-    if (may_continue && check_known_has(check->options.known, signature)) {
+    if (may_continue &&
+        check_known_accepts(check->options.known, violation, check->scenario_name, check->scenario_file)) {
+        check_limit(check, CHECK_LIMIT_KNOWN, consequences, "%s", signature);
         check->known = check->muted != 0 ? check->known : *violation;
         check->muted |= consequences;
         check->is_violated = false;

@@ -106,6 +106,23 @@ struct check_violation {
     char sentence[512]; /* What broke it. */
 };
 
+/* Something that weakened checkers in a run. Reports list these beside the verdict. */
+enum check_limit_kind {
+    CHECK_LIMIT_EVIDENCE, /* Evidence was missing, or had an innocent explanation. */
+    CHECK_LIMIT_EXIT,     /* An exit was excused. */
+    CHECK_LIMIT_KNOWN,    /* The run continued past the known finding whose signature is the text. */
+    CHECK_LIMIT_KIND_COUNT
+};
+
+enum { CHECK_LIMIT_TEXT_MAX = 320 };
+
+struct check_limit {
+    enum check_limit_kind kind;
+    uint64_t checkers;
+    uint64_t count;                  /* How often it applied. */
+    char text[CHECK_LIMIT_TEXT_MAX]; /* Leaves out what varies by seed, so that runs can be grouped. */
+};
+
 struct check *check_new(void);
 void check_free(struct check *check);
 /* A new run in the same memory. */
@@ -124,6 +141,15 @@ uint64_t check_armed(const struct check *check, enum check_judge judge);
 /* A finding from outside the judges (the world's progress, a stop for a bug). */
 void check_violate(struct check *check, enum check_judge judge, uint64_t time_ns, uint32_t machine,
                    const char *format, ...) __attribute__((format(printf, 5, 6)));
+
+/* Records a limit on those of `checkers` that run. */
+void check_limit(struct check *check, enum check_limit_kind kind, uint64_t checkers, const char *format, ...)
+    __attribute__((format(printf, 4, 5)));
+/* The evidence of `checkers` is unreadable. One that sees nothing at all is not listed as having run. */
+void check_blind(struct check *check, uint64_t checkers, const char *why);
+const struct check_limit *check_limits(const struct check *check, uint32_t *count);
+/* What check_armed counts for this checker, in the plural: "replies". */
+const char *check_evidence_name(enum check_judge checker);
 
 /* --- what they are told; `member` is a machine's number, `now` true time --- */
 
@@ -237,8 +263,23 @@ void check_client_sent(struct check *check, uint64_t now, uint32_t client, uint3
                        uint64_t connection, const struct wire_message *message);
 void check_client_received(struct check *check, uint64_t now, uint32_t client,
                            const struct wire_message *message);
-/* A client whose traffic is invisible starts or ends. It may write, compact and revoke leases. */
+/* A client whose traffic is invisible starts or ends. It may write any key, revoke any lease and change
+ * the membership. Prefer the narrower calls below, which hold for the rest of the run. */
 void check_unobserved_client(struct check *check, uint64_t now, bool is_running);
+/* An invisible client may write these keys (as in struct kv_op), and use leases of its own. */
+void check_unobserved_keys(struct check *check, uint64_t now, struct base_bytes key, struct base_bytes range_end);
+/* The same for all keys that start with `prefix`. */
+void check_unobserved_prefix(struct check *check, uint64_t now, struct base_bytes prefix);
+/* An invisible client may grant, renew or revoke this lease; 0 stands for a new one. */
+void check_unobserved_lease(struct check *check, uint64_t now, int64_t lease);
+/* An invisible client may change the membership. */
+void check_unobserved_membership(struct check *check, uint64_t now);
+/* `member` has answered a request for its member list, from outside the checked clients. */
+void check_member_list(struct check *check, uint64_t now, uint32_t member, const struct wire_response *response);
+/* False only if client traffic proves that no removal of this member has taken effect. */
+bool check_may_be_removed(const struct check *check, raft_id id);
+/* A fault has damaged stored data. Violations that it could explain mention `text`. */
+void check_damaged(struct check *check, const char *text);
 /* `member` wrote a Raft message to a socket. Entry data is opaque; `cluster_id` is 0 if unknown. */
 void check_peer_message(struct check *check, uint64_t now, uint32_t member, uint64_t cluster_id,
                         const struct raft_message *message);

@@ -103,17 +103,46 @@ static const char *symptom(enum check_judge checker, char *text)
     return text;
 }
 
-void check_signature(enum check_judge checker, const char *sentence, char out[CHECK_SIGNATURE_MAX])
+static size_t append(char out[CHECK_SIGNATURE_MAX], size_t size, size_t room, const char *text)
 {
-    char text[512];
-    (void)snprintf(text, sizeof text, "%s", sentence);
-    const char *rest = symptom(checker, text);
-    size_t size = (size_t)snprintf(out, CHECK_SIGNATURE_MAX, "%s: ", check_info(checker)->name);
-    size +=
-        check_utf8_print(out + size, CHECK_SIGNATURE_MAX - size, (const unsigned char *)rest, strlen(rest));
+    size += check_utf8_print(out + size, room - size, (const unsigned char *)text, strlen(text));
     while (out[size - 1] == ' ') {
         out[--size] = '\0';
     }
+    return size;
+}
+
+void check_signature(enum check_judge checker, const char *sentence, char out[CHECK_SIGNATURE_MAX])
+{
+    char text[512];
+    char frame[CHECK_SIGNATURE_MAX / 2] = "";
+    (void)snprintf(text, sizeof text, "%s", sentence);
+    cut_at(text, "; note: ");
+    /* A frame keeps its numbers, because a line may be all that tells two crashes apart. */
+    char *at = checker == CHECK_ASSERTION ? strstr(text, CHECK_CRASH_FRAME) : NULL;
+    if (at) {
+        (void)snprintf(frame, sizeof frame, "%.*s", (int)sizeof frame - 1, at);
+        *at = '\0';
+    }
+    size_t size = (size_t)snprintf(out, CHECK_SIGNATURE_MAX, "%s: ", check_info(checker)->name);
+    size = append(out, size, CHECK_SIGNATURE_MAX - strlen(frame), symptom(checker, text));
+    (void)append(out, size, CHECK_SIGNATURE_MAX, frame);
+}
+
+/* Version 0.2.0 described a crash by its exit alone, and its known-findings files must keep their meaning. */
+static void released_signature(const struct check_violation *violation, char out[CHECK_SIGNATURE_MAX])
+{
+    char text[sizeof violation->sentence];
+    (void)snprintf(text, sizeof text, "%s", violation->sentence);
+    char *message = violation->judge == CHECK_ASSERTION ? strstr(text, CHECK_CRASH_MESSAGE) : NULL;
+    const char *note = message ? strstr(message, CHECK_CRASH_EXIT) : NULL;
+    if (note) {
+        note += strlen(CHECK_CRASH_EXIT);
+        memmove(message + strlen(CHECK_CRASH_MESSAGE), note, strlen(note) + 1);
+    } else if (message) {
+        cut_at(message, CHECK_CRASH_FRAME);
+    }
+    check_signature(violation->judge, text, out);
 }
 
 /* Not fnmatch: signatures contain brackets and backslashes, and must match themselves. */
@@ -138,10 +167,52 @@ bool check_signature_matches(const char *pattern, const char *signature)
     return pattern[strspn(pattern, "*")] == '\0';
 }
 
-bool check_known_has(const struct check_known *known, const char *signature)
+/* A pattern matches the whole path, or what follows any slash in it. */
+static bool matches_path(const char *pattern, const char *path)
 {
-    for (size_t i = 0; known && i < known->count; i++) {
-        if (check_signature_matches(known->patterns[i], signature)) {
+    while (!check_signature_matches(pattern, path)) {
+        path = strchr(path, '/');
+        if (!path) {
+            return false;
+        }
+        path++;
+    }
+    return true;
+}
+
+/* "etcd" matches every version, and "etcd 3.5" matches "etcd 3.5.30" but not "etcd 3.50.1". */
+static bool matches_server(const char *pattern, const char *server)
+{
+    size_t size = strlen(pattern);
+    return check_signature_matches(pattern, server) ||
+           (strncmp(pattern, server, size) == 0 && (server[size] == ' ' || server[size] == '.'));
+}
+
+bool check_known_covers(const struct check_known *known, size_t slot, const char *scenario, const char *file)
+{
+    const struct check_scope *scope = known->scopes ? &known->scopes[slot] : &(const struct check_scope){0};
+    scenario = known->scenario ? known->scenario : scenario;
+    file = known->file ? known->file : file;
+    return (!scope->scenario || (scenario && check_signature_matches(scope->scenario, scenario))) &&
+           (!scope->file || (file && matches_path(scope->file, file))) &&
+           (!scope->server || (known->server && matches_server(scope->server, known->server)));
+}
+
+bool check_known_matches(const struct check_known *known, size_t slot, const struct check_violation *violation)
+{
+    char signature[CHECK_SIGNATURE_MAX];
+    char released[CHECK_SIGNATURE_MAX];
+    check_signature(violation->judge, violation->sentence, signature);
+    released_signature(violation, released);
+    return check_signature_matches(known->patterns[slot], signature) ||
+           check_signature_matches(known->patterns[slot], released);
+}
+
+bool check_known_accepts(const struct check_known *known, const struct check_violation *violation,
+                         const char *scenario, const char *file)
+{
+    for (size_t slot = 0; known && slot < known->count; slot++) {
+        if (check_known_covers(known, slot, scenario, file) && check_known_matches(known, slot, violation)) {
             return true;
         }
     }

@@ -7,17 +7,43 @@
 
 enum { CHECK_SIGNATURE_MAX = 256 };
 
+/* The parts of a crash's sentence: "m1 exited unexpectedly: MESSAGE [at FRAME]; note: it ended with EXIT".
+ * The frame and the note are optional. */
+#define CHECK_CRASH_MESSAGE " exited unexpectedly: "
+#define CHECK_CRASH_FRAME " [at "
+#define CHECK_CRASH_EXIT "; note: it ended with "
+
 /* "lease: lease ended early": the checker and symptom, without what varies by seed. One line of UTF-8. */
 void check_signature(enum check_judge checker, const char *sentence, char out[CHECK_SIGNATURE_MAX]);
+
+/* Where an entry applies. Each is a pattern, or NULL for anywhere. */
+struct check_scope {
+    char *scenario;
+    char *file;
+    char *server;
+    unsigned line; /* Of the entry, in its file. */
+};
 
 struct check_known {
     char **patterns; /* Signatures, in which * matches any text. */
     size_t count;
+    struct check_scope *scopes; /* One for each pattern, or NULL. */
+    const char *server;         /* The system under test, such as "etcd 3.5.30"; may be NULL. */
+    const char *scenario;       /* These two replace those of each run, unless they are NULL. */
+    const char *file;
+    bool is_shipped; /* It came with a driver, so unused entries are no concern of the user's. */
 };
 
 bool check_signature_matches(const char *pattern, const char *signature);
-/* `known` may be NULL. */
-bool check_known_has(const struct check_known *known, const char *signature);
+/* Whether the entry in `slot` covers this scenario of this file; both may be NULL. */
+bool check_known_covers(const struct check_known *known, size_t slot, const char *scenario, const char *file);
+/* Whether its pattern matches the violation's signature, or the one that version 0.2.0 gave it. */
+bool check_known_matches(const struct check_known *known, size_t slot, const struct check_violation *violation);
+/* Whether any entry does both. `known` may be NULL. */
+bool check_known_accepts(const struct check_known *known, const struct check_violation *violation,
+                         const char *scenario, const char *file);
+/* Names the run's scenario, after check_reset. Both texts are borrowed. */
+void check_set_scenario(struct check *check, const char *name, const char *file);
 /* The checkers that may fail merely because `checker` did. UINT64_MAX if any may. */
 uint64_t check_consequences(enum check_judge checker);
 

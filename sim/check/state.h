@@ -198,6 +198,12 @@ struct check {
     struct check_generations *generations; /* These three are NULL unless black-box checkers run. */
     struct check_clients *clients;
     struct check_peers *peers;
+    struct check_limit *limits;
+    uint32_t limit_count;
+    uint64_t blinded;
+    char damage[160]; /* The latest, or "". */
+    const char *scenario_name; /* These two select known findings; they may be NULL. */
+    const char *scenario_file;
 };
 
 static inline const struct check_options *check_options_of(const struct check *check,

@@ -3,6 +3,7 @@
 
 #include "sim/script/needs.h"
 
+#include "sim/check/signature.h"
 #include "sim/script/file.h"
 #include "sim/script/intercept.h"
 #include "sim/script/object.h"
@@ -478,6 +479,8 @@ static int set_up(lua_State *lua)
     }
     base_arena_reset(&worlds->arena);
     run->world = worlds->world;
+    const struct script_scenario *scenario = script_get(reading->file, reading->wanted);
+    check_set_scenario(sim_world_check(run->world), scenario->name, scenario->file);
     run->impairments = run->intercept ? sim_impairments_new(run->world) : NULL;
     sim_trap_watch(run->world);
     run->boots = base_arena_alloc(run->arena, (SIM_MEMBERS_MAX + 1) * sizeof *run->boots);
@@ -538,6 +541,11 @@ static void fill_outcome(const struct script_run *run, struct script_outcome *ou
         (void)snprintf(out->error, sizeof out->error, "%s", check_inconclusive(check));
     }
     out->checkers = check_plan_of(check);
+    const struct check_limit *limits = check_limits(check, &out->limit_count);
+    if (out->limit_count > 0) {
+        size_t size = out->limit_count * sizeof *limits;
+        out->limits = memcpy(base_alloc(&script_memory, size), limits, size);
+    }
     sim_recorder_digest(sim_world_recorder(world), out->digest);
     out->events = sim_world_events(world);
     out->time_ns = sim_world_now(world);
@@ -714,6 +722,9 @@ void script_outcome_release(struct script_outcome *outcome)
     free(outcome->drawn);
     outcome->drawn = NULL;
     outcome->drawn_count = 0;
+    free(outcome->limits);
+    outcome->limits = NULL;
+    outcome->limit_count = 0;
     free(outcome->coverage);
     outcome->coverage = NULL;
     free(outcome->metrics);

@@ -215,6 +215,8 @@ struct script_outcome {
     struct script_param *drawn;    /* What param() answered, by name, in order of first use. */
     struct check_plan checkers;    /* All zero if the run did not start. */
     struct sim_impairments *impairments; /* NULL unless the run had a sink or a variation. */
+    struct check_limit *limits;
+    uint32_t limit_count;
 };
 
 struct script_tape;

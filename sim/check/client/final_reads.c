@@ -17,11 +17,43 @@ static void read_member(struct check_clients *clients, const struct check_final_
         }
         return;
     }
+    bool is_learner = clients->final_learners >> (member - 1) & 1; /* It serves only serializable reads. */
     read.op.key = read.op.range_end = (struct base_bytes){.data = (const uint8_t *)"", .size = 1};
-    read.op.flags = clients->final_members >> (member - 1) & 1 ? KV_KEYS_ONLY : 0;
+    read.op.flags = (clients->final_members >> (member - 1) & 1 ? KV_KEYS_ONLY : 0) |
+                    (is_learner ? KV_SERIALIZABLE : 0);
     reader->send(reader->context, 0, member, &read);
-    if (clients->grant_count > 0) {
+    if (clients->grant_count > 0 && !is_learner) {
         reader->send(reader->context, 0, member, &(struct wire_request){.kind = WIRE_LEASE_LEASES});
+    }
+    if (check_members_are_changed(clients) && !is_learner) {
+        reader->send(reader->context, 0, member, &(struct wire_request){.kind = WIRE_MEMBER_LIST});
+    }
+}
+
+/* Without the final reads, a lost write that no client happened to read would pass. */
+static void lack_final_reads(struct check_clients *clients, const char *reason)
+{
+    struct check *check = clients->check;
+    if (check->plan.black_box & (CHECK_BIT(DURABILITY) | CHECK_BIT(STORE) | CHECK_BIT(CONFIGURATION))) {
+        check->inconclusive = reason;
+    } else {
+        check_clients_limit(clients, CHECK_STORE_CHECKERS, "the final reads were impossible");
+    }
+}
+
+void check_final_evidence(struct check_clients *clients)
+{
+    const struct check *check = clients->check;
+    if (check->is_violated || check->inconclusive || clients->final_members != 0 ||
+        clients->acknowledged_count == 0) {
+        return;
+    }
+    if (check->options.is_exceeded || check->options.is_lossy) {
+        check_clients_limit(clients, CHECK_BIT(DURABILITY) | CHECK_BIT(STORE),
+                            "the scenario's tolerance waives the final reads");
+    } else {
+        lack_final_reads(clients, "no member could serve the final reads, so durability and agreement are "
+                                  "unchecked; set tolerance = \"exceeded\" if the cluster is meant to stay down");
     }
 }
 
@@ -36,12 +68,19 @@ bool check_final_round(struct check *check, uint64_t now, const struct check_fin
         clients->final_stamp = clients->stamp;
         clients->final_ns = now;
     }
+    clients->final_members &= ~reader->failed;
     uint64_t unread = reader->members & ~clients->final_members;
     if (now - clients->final_ns > reader->limit_ns) {
+        if (check->plan.black_box & CHECK_BIT(WATCH) && check_watches_probe(clients, reader, false)) {
+            check_clients_limit(clients, CHECK_BIT(WATCH), "the final reads ran out of time while a watch lagged");
+        }
         check_clients_end(check, now);
         if (unread != 0) {
             check->inconclusive =
                 "a member did not answer the final reads, so durability and agreement are unchecked";
+        } else if (clients->needs_final_round) {
+            check_clients_limit(clients, CHECK_BIT(LEASE) | CHECK_BIT(STORE) | CHECK_BIT(CONFIGURATION),
+                                "the final reads ran out of time while a lease was due or members differed");
         }
         return false;
     }

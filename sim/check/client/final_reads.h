@@ -8,6 +8,7 @@
 
 struct check_final_reader {
     uint64_t members;  /* Bit n - 1 for each member n that should serve reads. */
+    uint64_t failed;   /* Those whose reads in the last round did not all succeed. */
     uint64_t limit_ns; /* For all rounds together. */
     void *context;
     /* Starts a call from `client`, or from the reader's own client if that is 0. */

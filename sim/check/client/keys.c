@@ -28,6 +28,7 @@ struct seen_key *check_seen_key(struct check_clients *clients, struct base_bytes
     if (name.size > 0) {
         memcpy(key + 1, name.data, name.size);
     }
+    check_unobserved_mark(clients, key);
     base_map_insert(&clients->keys, key->name, key);
     return key;
 }

@@ -22,6 +22,7 @@ struct seen_lease {
     int64_t requested_s;
     uint32_t grant_count;  /* Above 1, the id may stand for several leases. */
     bool is_revoked;       /* A client has sent a revocation. */
+    bool is_shared;        /* An unobserved client has named it. */
     uint64_t refreshed_ns; /* The last time that a grant or renewal was sent or acknowledged. */
     uint64_t gone_ns;      /* It had ended by this time; 0 if unknown. */
     int64_t gone_revision; /* The same as a revision. */
@@ -44,7 +45,14 @@ static struct seen_lease *lease_of(struct check_clients *clients, int64_t id)
 static bool is_tracked(const struct check_clients *clients, const struct seen_cluster *cluster,
                        const struct seen_lease *lease)
 {
-    return lease->cluster == cluster && lease->grant_count <= 1 && lease->stamp > clients->unobserved_until;
+    bool is_foreign = lease->is_shared || (lease->grant_count == 0 && clients->has_unobserved_revisions);
+    return lease->cluster == cluster && lease->grant_count <= 1 && !is_foreign &&
+           lease->stamp > clients->unobserved_until;
+}
+
+void check_leases_untrack(struct check_clients *clients, int64_t id)
+{
+    lease_of(clients, id)->is_shared = true;
 }
 
 /* The true time in which a clock at `rate_ppm` advances by `local_ns`. */
@@ -56,6 +64,12 @@ static uint64_t true_duration(uint64_t local_ns, uint64_t rate_ppm)
 static uint64_t earliest_end(const struct check_clients *clients, struct check_promise promise)
 {
     return promise.from_ns + true_duration(promise.ttl_ns, MILLION + clients->check->options.drift_ppm);
+}
+
+bool check_leases_outlasts(struct check_clients *clients, int64_t id)
+{
+    const struct seen_lease *lease = lease_of(clients, id);
+    return !lease->is_revoked && earliest_end(clients, lease->promise) > clients->final_ns + CHECK_GRACE_NS;
 }
 
 static const char ended_early[] = "lease ended early";
@@ -100,6 +114,9 @@ void check_leases_sent(struct check_clients *clients, struct seen_request *reque
     struct seen_lease *lease = lease_of(clients, named_lease(sent));
     request->promise = lease->promise;
     lease->grant_count += sent->kind == WIRE_LEASE_GRANT;
+    if (sent->kind == WIRE_LEASE_GRANT && lease->grant_count == 2) {
+        check_clients_limit(clients, CHECK_BIT(LEASE), "a lease id that was granted twice is unchecked");
+    }
     lease->is_revoked |= sent->kind == WIRE_LEASE_REVOKE;
     if (sent->kind == WIRE_LEASE_KEEPALIVE) {
         lease->refreshed_ns = clients->now;

@@ -91,10 +91,11 @@ static void compare_final(const struct reply *reply, struct seen_key *key, struc
             } else {
                 check_clients_report(clients, CHECK_STORE, 0, member,
                                      "members disagree: key %s has %s on m%" PRIu32 ", but %s on m%" PRIu32
-                                     ", %s after all faults healed",
+                                     ", %s after all faults healed%s",
                                      check_text_key(clients, key->name), value_text(clients, &value), member,
                                      value_text(clients, &plain->final_value), plain->final_member,
-                                     check_seconds(clients->check, clients->now - clients->final_ns));
+                                     check_seconds(clients->check, clients->now - clients->final_ns),
+ check_text_difference(clients, &value, &plain->final_value));
             }
         } else if (plain->unconfirmed > 0) {
             /* If any replica may answer a read, one round can agree by chance. */
@@ -113,6 +114,9 @@ static void record_read(const struct reply *reply, struct seen_key *key, struct 
     struct check_clients *clients = reply->clients;
     const struct seen_request *request = reply->request;
     bool is_final = request->stamp > clients->final_stamp;
+    if (key->unobserved_from != 0) {
+        return;
+    }
     (void)add(reply, key, CHECK_READ, value);
     adopt_value(reply, key, &value);
     if (is_final) {
@@ -125,9 +129,11 @@ static void record_read(const struct reply *reply, struct seen_key *key, struct 
     }
     if (value.is_known) {
         check_leases_alive(clients, reply->cluster, request, key->plain.lease);
-    } else if (is_final ||
-               !(clients->check->plan.unsupported & CHECK_BIT(HISTORY))) { /* Or the read may be stale. */
+    } else if (!(clients->check->plan.unsupported & CHECK_BIT(HISTORY)) ||
+               (is_final && clients->now > clients->final_ns + CHECK_GRACE_NS)) {
         check_leases_key_gone(clients, reply->cluster, key->plain.lease, key, 0, request->member);
+    } else if (is_final) { /* The read may be stale, so the key has until the end of the grace period. */
+        clients->needs_final_round |= check_leases_outlasts(clients, key->plain.lease);
     }
 }
 
@@ -140,7 +146,7 @@ static void record_range(const struct reply *reply, const struct kv_op *op, cons
         if (check_table_find(&listed, key->number) == CHECK_TABLE_NONE) {
             check_table_add(&listed, key->number, slot);
         }
-        record_read(reply, key, check_seen_value(result->records[slot].value));
+        record_read(reply, key, check_value_keep(reply->clients, result->records[slot].value));
     }
     bool is_complete = op->limit <= 0 || result->record_count < op->limit;
     struct seen_range range = check_seen_range(reply->clients, op->key, op->range_end);
@@ -158,6 +164,11 @@ static void record_write(const struct reply *reply, struct seen_key *key, const 
 {
     struct check_clients *clients = reply->clients;
     uint64_t sent = reply->request->stamp;
+    if (key->unobserved_from != 0) { /* Earlier reads may have seen the write, but it constrains nothing. */
+        add_open_write(clients, key, op->kind == KV_PUT ? check_seen_value(op->value) : (struct seen_value){0},
+                       sent);
+        return;
+    }
     struct seen_access *access =
         add(reply, key, CHECK_WRITE,
             op->kind == KV_PUT ? check_seen_value(op->value) : (struct seen_value){0});
@@ -320,12 +331,13 @@ static void report(struct check_clients *clients, enum check_judge checker, cons
     }
     bool is_swap = culprit->action == CHECK_CAS;
     check_clients_report(clients, checker, 0, culprit->member,
-                         "%s: client %" PRIu32 "'s %s of %s on m%" PRIu32 " found %s at %s, but %s",
+                         "%s: client %" PRIu32 "'s %s of %s on m%" PRIu32 " found %s at %s, but %s%s",
                          checker == CHECK_DURABILITY && last ? "acknowledged write lost" : "not linearizable",
                          check_client_number(culprit->client), is_swap ? "compare-and-swap" : "read",
                          check_text_key(clients, culprit->key->name), culprit->member,
                          value_text(clients, is_swap ? &culprit->expected : &culprit->value),
-                         check_seconds(clients->check, culprit->returned_ns), context);
+                         check_seconds(clients->check, culprit->returned_ns), context,
+ last && !is_swap ? check_text_difference(clients, &culprit->value, &last->value) : "");
 }
 
 static void search(struct check_clients *clients, enum check_judge checker, bool is_last)

@@ -148,6 +148,7 @@ static void learn_records(struct reply *reply, const struct kv_op *op, const str
         check_table_add(&listed, key->number, slot);
         struct seen_version version =
             check_version_of(record, visible_revision(reply, op, key), witness(reply, SEEN_IN_READ));
+        version.value = check_value_keep(clients, record->value);
         version.value.is_known = !(op->flags & KV_KEYS_ONLY);
         learn(reply, key, version);
         if (op->revision <= 0 && !(op->flags & KV_SERIALIZABLE)) {
@@ -177,7 +178,7 @@ static struct bounds check_count(struct reply *reply, const struct kv_op *op, in
         bounds.most += may_exist(&state);
     }
     reply->is_undecided |= bounds.least != bounds.most;
-    if (!check_clients_see_all(reply->clients)) { /* There may be keys that no client has named. */
+    if (check_unobserved_in(reply->clients, op->key, op->range_end)) {
         bounds.most = op->range_end.size > 0 ? INT64_MAX : 1;
     }
     if (count < bounds.least || count > bounds.most) {
@@ -320,8 +321,9 @@ static enum truth both(enum truth a, enum truth b)
 /* A guard holds for every key in its range, or for an absent key if the range is empty. */
 static enum truth evaluate_guard(const struct reply *reply, const struct kv_compare *compare)
 {
-    enum truth truth =
-        compare->range_end.size == 0 || check_clients_see_all(reply->clients) ? TRUTH_YES : TRUTH_UNKNOWN;
+    bool has_unnamed_keys =
+        compare->range_end.size > 0 && check_unobserved_in(reply->clients, compare->key, compare->range_end);
+    enum truth truth = has_unnamed_keys ? TRUTH_UNKNOWN : TRUTH_YES;
     bool is_empty = true;
     (void)check_seen_key(reply->clients, compare->key);
     struct seen_range range = check_seen_range(reply->clients, compare->key, compare->range_end);

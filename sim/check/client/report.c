@@ -14,6 +14,11 @@ void check_clients_arm(struct check_clients *clients, enum check_judge checker)
     clients->check->armed[checker] += clients->check->plan.black_box >> checker & 1;
 }
 
+void check_clients_limit(struct check_clients *clients, uint64_t checkers, const char *text)
+{
+    check_limit(clients->check, CHECK_LIMIT_EVIDENCE, checkers & clients->check->plan.black_box, "%s", text);
+}
+
 void check_clients_report(struct check_clients *clients, enum check_judge checker, uint64_t others,
                           uint32_t member, const char *format, ...)
 {
@@ -30,13 +35,16 @@ void check_clients_report(struct check_clients *clients, enum check_judge checke
     (void)vsnprintf(sentence, sizeof sentence, format, arguments);
     va_end(arguments);
     uint32_t lost = check->options.is_lossy ? 0 : check->generations->lost_disk;
-    const char *note =
-        check_text(clients,
-                   "; note: the disk of m%" PRIu32
-                   " was wiped or ignored syncs (set tolerance = \"lossy\" if data loss is intended)",
-                   lost);
-    check_violate(check, checker, clients->now, member, "%s%s", sentence,
-                  lost && checker == CHECK_DURABILITY ? note : "");
+    const char *note = "";
+    if (lost && checker == CHECK_DURABILITY) {
+        note = check_text(clients,
+                          "; note: the disk of m%" PRIu32
+                          " was wiped or ignored syncs (set tolerance = \"lossy\" if data loss is intended)",
+                          lost);
+    } else if (check->damage[0] != '\0') {
+        note = check_text(clients, "; note: %s", check->damage);
+    }
+    check_violate(check, checker, clients->now, member, "%s%s", sentence, note);
 }
 
 const char *check_text(struct check_clients *clients, const char *format, ...)

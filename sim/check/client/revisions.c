@@ -97,7 +97,7 @@ void check_revision_seen(struct check_clients *clients, struct seen_cluster *clu
     /* Each write and each lease accounts for at most one revision. */
     int64_t limit =
         cluster->newest - cluster->gaps.count + clients->writes.count + (int64_t)clients->grant_count;
-    if (revision > limit && check_clients_see_all(clients)) {
+    if (revision > limit && check_clients_see_all(clients) && !clients->has_unobserved_revisions) {
         check_clients_report(clients, CHECK_HISTORY, 0, member,
                              "revision without a write: m%" PRIu32 " reported revision %" PRId64
                              ", but all writes and leases so far account for at most revision %" PRId64,
@@ -108,6 +108,8 @@ void check_revision_seen(struct check_clients *clients, struct seen_cluster *clu
         cluster->base = cluster->newest = revision - 1;
         cluster->base_stamp = clients->stamp;
     } else if (cluster->revisions.count >= 2 * WINDOW) {
+        check_clients_limit(clients, CHECK_STORE_CHECKERS,
+ "reads and events more than 65,536 revisions old may be unchecked");
         check_versions_trim(clients, cluster, cluster->newest - WINDOW);
         drop_through(cluster, cluster->newest - WINDOW);
         cluster->base_stamp = clients->stamp;

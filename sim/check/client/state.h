@@ -135,6 +135,7 @@ struct seen_key {
     uint64_t stamp;
     bool is_ambiguous; /* One transaction may change it twice, which versions cannot express. */
     bool is_written;
+    uint64_t unobserved_from; /* The stamp from which an unobserved client may write it; 0 if none may. */
     struct seen_intents intents;
     CHECK_LIST(struct seen_history) histories; /* By cluster slot. */
     struct seen_register plain;
@@ -183,6 +184,13 @@ struct seen_member {
     uint64_t stamp;
 };
 
+/* Keys that an unobserved client may write. */
+struct seen_scope {
+    struct base_bytes key; /* Both borrowed from the set of keys. */
+    struct base_bytes range_end;
+    uint64_t stamp;
+};
+
 /* One attempt of a call. */
 struct seen_request {
     uint64_t key; /* In check_clients.pending. */
@@ -211,7 +219,7 @@ struct seen_recheck {
     size_t size_bytes;
 };
 
-enum { SEEN_TEXTS = 8, SEEN_TEXT_BYTES = 200 };
+enum { SEEN_TEXTS = 12, SEEN_TEXT_BYTES = 200 };
 
 struct check_clients {
     struct check *check;
@@ -234,6 +242,20 @@ struct check_clients {
     uint64_t unobserved_from;  /* The stamp from which gaps may hold anything; UINT64_MAX if never. */
     uint64_t unobserved_until; /* When the last unobserved client ended; UINT64_MAX while one runs. */
     uint32_t unobserved_count;
+    CHECK_LIST(struct seen_scope) scopes; /* Of unobserved clients whose keys are known. */
+    bool has_unobserved_revisions;        /* Any unobserved client may have added some. */
+    bool has_unobserved_membership;
+
+    struct check_table value_table; /* From digests to slots of `values`. */
+    CHECK_LIST(struct base_bytes) values;
+    size_t value_bytes;
+
+    CHECK_LIST(struct seen_change) changes;
+    CHECK_LIST(struct seen_listing) listings;
+    struct seen_final_lists *final_lists;
+
+    uint64_t write_count; /* Attempts, */
+    uint64_t acknowledged_count; /* and those that succeeded. */
 
     struct check_table lease_table;
     CHECK_LIST(struct seen_lease) leases;
@@ -250,7 +272,8 @@ struct check_clients {
 
     uint64_t final_stamp; /* When the final reads began; UINT64_MAX before. */
     uint64_t final_ns;
-    uint64_t final_members; /* Those that have replied to one. */
+    uint64_t final_members; /* Those that have answered them. */
+    uint64_t final_learners;
     bool needs_final_round;
 
     char texts[SEEN_TEXTS][SEEN_TEXT_BYTES];
@@ -267,6 +290,9 @@ static inline bool check_clients_see_all(const struct check_clients *clients)
     return clients->unobserved_from == UINT64_MAX;
 }
 
+#define CHECK_STORE_CHECKERS                                                                                 \
+    (CHECK_BIT(HISTORY) | CHECK_BIT(DURABILITY) | CHECK_BIT(STORE) | CHECK_BIT(WATCH) | CHECK_BIT(LEASE))
+
 /* traffic.c */
 struct check_clients *check_clients_new(struct check *check);
 void check_clients_free(struct check_clients *clients);
@@ -274,6 +300,35 @@ void check_clients_free(struct check_clients *clients);
 struct check_clients *check_clients_enter(struct check *check, uint64_t now);
 void check_clients_end(struct check *check, uint64_t now);
 struct wire_message *check_message_copy(const struct wire_message *message);
+
+/* final_reads.c */
+/* Gives the run no verdict, or records a limit, if it lacks the evidence that its checkers need. */
+void check_final_evidence(struct check_clients *clients);
+
+/* unobserved.c */
+/* The stamp from which a gap may hold any change of this key; UINT64_MAX if never. */
+uint64_t check_unobserved_from(const struct check_clients *clients, const struct seen_key *key);
+/* Whether the range may have keys that no client has named. */
+bool check_unobserved_in(const struct check_clients *clients, struct base_bytes key, struct base_bytes range_end);
+/* Sets `unobserved_from` of a new key. */
+void check_unobserved_mark(const struct check_clients *clients, struct seen_key *key);
+
+/* values.c */
+/* Like check_seen_value, and keeps a long value for messages while there is room. */
+struct seen_value check_value_keep(struct check_clients *clients, struct base_bytes value);
+/* "; the values first differ at byte N ...", or "" if their first bytes already show that. */
+const char *check_text_difference(struct check_clients *clients, const struct seen_value *a,
+                                  const struct seen_value *b);
+void check_values_free(struct check_clients *clients);
+
+/* members.c */
+void check_members_sent(struct check_clients *clients, const struct seen_request *request);
+/* The outcome is known. `cluster` is NULL if it cannot be checked. */
+void check_members_replied(struct check_clients *clients, const struct seen_cluster *cluster,
+                           const struct seen_request *request, const struct wire_response *response);
+/* Whether the final reads must fetch the member lists. */
+bool check_members_are_changed(const struct check_clients *clients);
+void check_members_release(struct check_clients *clients);
 
 /* recheck.c */
 void check_recheck_version(struct check_clients *clients, struct seen_cluster *cluster, struct seen_key *key,
@@ -285,6 +340,8 @@ void check_rechecks_run(struct check_clients *clients, bool is_last);
 void check_rechecks_release(struct check_clients *clients);
 
 /* report.c. Texts are valid for one message. */
+/* Records a limit on those of `checkers` that use client traffic. */
+void check_clients_limit(struct check_clients *clients, uint64_t checkers, const char *text);
 /* Reports under `checker`, or if that is off, under one of `others`, whose property is violated too. */
 void check_clients_report(struct check_clients *clients, enum check_judge checker, uint64_t others,
                           uint32_t member, const char *format, ...) __attribute__((format(printf, 5, 6)));
@@ -364,6 +421,9 @@ bool check_reply_contents(struct check_clients *clients, struct seen_cluster *cl
                           struct seen_request *request, const struct wire_response *response);
 
 /* leases.c */
+void check_leases_untrack(struct check_clients *clients, int64_t id);
+/* Whether the lease must still exist when the grace period of the final reads ends. */
+bool check_leases_outlasts(struct check_clients *clients, int64_t id);
 void check_leases_sent(struct check_clients *clients, struct seen_request *request);
 void check_leases_replied(struct check_clients *clients, struct seen_cluster *cluster,
                           const struct seen_request *request, const struct wire_response *response);

@@ -33,6 +33,9 @@ void check_clients_free(struct check_clients *clients)
         check_write_free(clients, clients->writes.at[clients->writes.count - 1]);
     }
     check_rechecks_release(clients);
+    check_members_release(clients);
+    check_values_free(clients);
+    free(clients->scopes.at);
     check_seen_keys_release(clients);
     check_seen_clusters_release(clients);
     check_table_release(&clients->pending);
@@ -58,6 +61,8 @@ struct check_clients *check_clients_enter(struct check *check, uint64_t now)
     /* A new generation inherits writes that its clients never sent. */
     if (check->generations->newest > 0 && check_clients_see_all(clients)) {
         clients->unobserved_from = clients->stamp;
+        check_clients_limit(clients, CHECK_STORE_CHECKERS,
+                            "a restore or forced restart began a new history, whose first contents are trusted");
     }
     return clients;
 }
@@ -123,6 +128,8 @@ void check_client_sent(struct check *check, uint64_t now, uint32_t client, uint3
     if (sent->kind == WIRE_COMPACT && sent->revision > clients->compaction_requested) {
         clients->compaction_requested = sent->revision;
     }
+    clients->write_count += request->write != NULL;
+    check_members_sent(clients, request);
     check_leases_sent(clients, request);
     check_watches_sent(clients, request);
 }
@@ -197,10 +204,19 @@ static void on_reply(struct check_clients *clients, struct seen_request *request
     const struct wire_response *response = &reply->response;
     enum wire_request_kind kind = request->message->request.kind;
     struct seen_cluster *cluster = cluster_of(clients, request, response);
-    if (kind == WIRE_KV && request->stamp > clients->final_stamp && response->status != BASE_NO_LEADER) {
-        clients->final_members |= UINT64_C(1) << (request->member - 1);
+    bool is_intact = cluster && cluster->generation >= clients->check->generations->intact_from;
+    if (kind == WIRE_KV && request->stamp > clients->final_stamp) {
+        uint64_t bit = UINT64_C(1) << (request->member - 1);
+        clients->final_members |= response->status == BASE_OK ? bit : 0;
+        clients->final_learners |= response->status == BASE_NOT_SUPPORTED_FOR_LEARNER ? bit : 0;
     }
-    if (!cluster || cluster->generation < clients->check->generations->intact_from) {
+    clients->acknowledged_count += request->write && response->status == BASE_OK;
+    check_members_replied(clients, is_intact ? cluster : NULL, request, response);
+    if (!is_intact) {
+        if (cluster) {
+            check_clients_limit(clients, CHECK_STORE_CHECKERS | CHECK_BIT(MONOTONE) | CHECK_BIT(CONFIGURATION),
+                                "the scenario permits data loss, so replies after a restart or wipe are unchecked");
+        }
         if (cluster && cluster == clients->register_cluster) {
             check_registers_forget(clients);
         }
@@ -244,26 +260,12 @@ void check_client_received(struct check *check, uint64_t now, uint32_t client,
     check_rechecks_run(clients, false);
 }
 
-void check_unobserved_client(struct check *check, uint64_t now, bool is_running)
-{
-    struct check_clients *clients = check_clients_enter(check, now);
-    if (!clients) {
-        return;
-    }
-    assert(is_running || clients->unobserved_count > 0);
-    check_registers_forget(clients);
-    clients->unobserved_count = is_running ? clients->unobserved_count + 1 : clients->unobserved_count - 1;
-    clients->unobserved_until = clients->unobserved_count > 0 ? UINT64_MAX : clients->stamp;
-    if (check_clients_see_all(clients)) {
-        clients->unobserved_from = clients->stamp;
-    }
-}
-
 void check_clients_end(struct check *check, uint64_t now)
 {
     struct check_clients *clients = check_clients_enter(check, now);
     if (clients) {
         check_rechecks_run(clients, true);
         check_registers_search(clients, true);
+        check_final_evidence(clients);
     }
 }

@@ -74,13 +74,13 @@ static struct seen_state extrapolate(const struct check_clients *clients, const 
     struct seen_state state = {.version = check_version_absent(1, false, (struct seen_witness){0})};
     if (count > 0) {
         state.version = history_of(cluster, key)->versions.at[count - 1];
-    } else if (key->stamp > cluster->base_stamp && clients->unobserved_from > cluster->base_stamp) {
+    } else if (key->stamp > cluster->base_stamp && check_unobserved_from(clients, key) > cluster->base_stamp) {
         state.version.until = cluster->base; /* No request had named the key by then. */
     }
     int64_t until = state.version.until;
     uint64_t stamp = gap_stamp(cluster, until, revision);
     if (key->is_ambiguous || (until < revision && until < cluster->base) ||
-        stamp >= clients->unobserved_from) {
+        stamp >= check_unobserved_from(clients, key)) {
         state.may_be_put = state.may_be_deleted = true;
         return state;
     }
@@ -160,7 +160,7 @@ static bool find_author(struct check_clients *clients, struct seen_cluster *clus
 {
     int64_t revision = version->revision;
     uint64_t stamp = gap_stamp(cluster, revision - 1, revision);
-    if (stamp >= clients->unobserved_from) {
+    if (stamp >= check_unobserved_from(clients, key)) {
         return true;
     }
     struct seen_write *author = NULL;
@@ -343,7 +343,8 @@ void check_version_learn(struct check_clients *clients, struct seen_cluster *clu
             check_clients_arm(clients, CHECK_STORE);
         }
         if (!are_compatible(known, &version)) {
-            report_conflict(clients, key, &version, known, "");
+            report_conflict(clients, key, &version, known,
+                            check_text_difference(clients, &version.value, &known->value));
             return;
         }
         is_new_change &= !known->is_change;

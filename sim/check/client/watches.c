@@ -260,6 +260,7 @@ static void learn_event(struct check_clients *clients, const struct seen_watch *
     const struct seen_witness witness = {SEEN_IN_WATCH, watch->member, watch->client};
     int64_t revision = event->record.mod_revision;
     check_revision_seen(clients, watch->cluster, revision, watch->member);
+    (void)check_value_keep(clients, event->record.value);
     /* A missing previous value proves nothing: the server may have compacted it by itself. */
     if (event->has_previous) {
         check_version_learn(clients, watch->cluster, key,

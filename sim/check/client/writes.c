@@ -25,19 +25,19 @@ static void add_intents(struct check_clients *clients, struct seen_write *write,
         if (intent->is_delete && op->range_end.size > 0) {
             intent->range_end = check_seen_key(clients, op->range_end);
         } else if (!intent->is_delete && !(op->flags & KV_IGNORE_VALUE)) {
-            intent->value = check_seen_value(op->value);
+            intent->value = check_value_keep(clients, op->value);
             intent->key->is_written = true;
         }
     }
 }
 
 /* etcd rejects a transaction that puts and deletes one key, but overlooks deletes that are open-ended or nested. */
-static void mark_ambiguous(const struct seen_write *write, const struct kv_op *op, uint32_t depth)
+static void mark_ambiguous(struct check_clients *clients, const struct seen_write *write, const struct kv_op *op, uint32_t depth)
 {
     if (op->kind == KV_TXN) {
         const struct kv_txn *txn = op->txn;
         for (uint32_t slot = 0; slot < txn->success_count + txn->failure_count; slot++) {
-            mark_ambiguous(write,
+            mark_ambiguous(clients, write,
                            slot < txn->success_count ? &txn->success[slot]
                                                      : &txn->failure[slot - txn->success_count],
                            depth + 1);
@@ -46,8 +46,11 @@ static void mark_ambiguous(const struct seen_write *write, const struct kv_op *o
                (depth > 1 || (op->range_end.size == 1 && op->range_end.data[0] == 0))) {
         for (uint32_t slot = 0; slot < write->intents.count; slot++) {
             const struct seen_intent *intent = &write->intents.at[slot];
-            intent->key->is_ambiguous |=
-                !intent->is_delete && check_range_has(op->key, op->range_end, intent->key->name);
+            if (!intent->is_delete && check_range_has(op->key, op->range_end, intent->key->name)) {
+                intent->key->is_ambiguous = true;
+                check_clients_limit(clients, CHECK_STORE_CHECKERS,
+                                    "keys that one transaction could both put and delete are unchecked");
+            }
         }
     }
 }
@@ -70,7 +73,7 @@ struct seen_write *check_write_new(struct check_clients *clients, const struct k
     *write = (struct seen_write){.stamp = clients->stamp, .slot = clients->writes.count};
     *CHECK_PUSH(clients->writes) = write;
     add_intents(clients, write, op);
-    mark_ambiguous(write, op, 0);
+    mark_ambiguous(clients, write, op, 0);
     for (uint32_t slot = 0; slot < write->intents.count; slot++) {
         struct seen_intents *index = index_of(clients, &write->intents.at[slot]);
         *CHECK_PUSH(index->list) = &write->intents.at[slot];

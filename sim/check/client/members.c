@@ -1,0 +1,393 @@
+/* Member lists, as clients see them. A list may be stale, so during a run it only has to be explicable by
+ * the changes that were sent and not rejected. After healing, all lists must be equal and must show every
+ * acknowledged change that no other change can have replaced. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/client/state.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+/* The final lists may disagree for this long, since a change of unknown outcome may still be in flight. */
+#define SETTLE_NS (10 * CHECK_SECOND_NS)
+
+/* A member's attributes. Its URL is borrowed from the set of keys, so equal URLs have equal addresses. */
+struct listed {
+    raft_id id;
+    const struct seen_key *url;
+    bool is_learner;
+};
+
+struct seen_change {
+    enum wire_change_kind kind;
+    struct listed member; /* The id of an addition is 0 until it is acknowledged. */
+    uint64_t sent;        /* Stamps. */
+    uint64_t acknowledged;
+    const struct seen_cluster *cluster; /* That acknowledged it. */
+    bool is_rejected;
+};
+
+/* How a member first appeared in a cluster. */
+struct seen_listing {
+    const struct seen_cluster *cluster;
+    struct listed member;
+    bool is_initial;
+    bool is_original; /* No change of it had been sent by then. */
+};
+
+/* The latest final list of each member. */
+struct seen_final_lists {
+    uint64_t wrong_since_ns;
+    struct {
+        const struct seen_cluster *cluster;
+        uint32_t count;
+        struct listed members[RAFT_MEMBERS_MAX];
+    } of[RAFT_MEMBERS_MAX + 1];
+};
+
+struct list {
+    struct check_clients *clients;
+    const struct seen_cluster *cluster;
+    uint32_t server;
+    uint32_t count;
+    struct listed members[RAFT_MEMBERS_MAX];
+};
+
+void check_members_release(struct check_clients *clients)
+{
+    free(clients->changes.at);
+    free(clients->listings.at);
+    free(clients->final_lists);
+}
+
+bool check_members_are_changed(const struct check_clients *clients)
+{
+    return (clients->check->plan.black_box & CHECK_BIT(CONFIGURATION)) &&
+           (clients->changes.count > 0 || clients->has_unobserved_membership);
+}
+
+static struct listed listed_of(struct check_clients *clients, const struct wire_member *member)
+{
+    return (struct listed){member->id, check_seen_key(clients, member->peer_url), member->is_learner};
+}
+
+static void add_change(struct check_clients *clients, enum wire_change_kind kind, const struct wire_member *member)
+{
+    struct seen_change change = {.kind = kind, .member = listed_of(clients, member), .sent = clients->stamp};
+    change.member.id = kind == WIRE_CHANGE_ADD ? RAFT_NONE : change.member.id;
+    *CHECK_PUSH(clients->changes) = change;
+}
+
+void check_members_sent(struct check_clients *clients, const struct seen_request *request)
+{
+    const struct wire_request *sent = &request->message->request;
+    if (sent->kind == WIRE_MEMBER_ADD) {
+        add_change(clients, WIRE_CHANGE_ADD, &sent->member);
+    } else if (sent->kind == WIRE_MEMBER_REMOVE) {
+        add_change(clients, WIRE_CHANGE_REMOVE, &sent->member);
+    } else if (sent->kind == WIRE_MEMBER_UPDATE) {
+        add_change(clients, WIRE_CHANGE_UPDATE, &sent->member);
+    } else if (sent->kind == WIRE_MEMBER_PROMOTE) {
+        add_change(clients, WIRE_CHANGE_PROMOTE, &sent->member);
+    }
+    for (uint32_t i = 0; sent->kind == WIRE_MEMBER_CHANGE && i < sent->change_count; i++) {
+        add_change(clients, sent->changes[i].kind, &sent->changes[i].member);
+    }
+}
+
+/* A change of this kind and member that was sent, and that was or was not rejected. `url` may be NULL. */
+static const struct seen_change *find_change(const struct check_clients *clients, enum wire_change_kind kind,
+                                             raft_id id, const struct seen_key *url, bool is_rejected)
+{
+    for (uint32_t slot = 0; slot < clients->changes.count; slot++) {
+        const struct seen_change *change = &clients->changes.at[slot];
+        bool is_unnamed = kind == WIRE_CHANGE_ADD && change->member.id == RAFT_NONE;
+        if (change->kind == kind && (is_unnamed || change->member.id == id) &&
+            (!url || change->member.url == url) && change->is_rejected == is_rejected) {
+            return change;
+        }
+    }
+    return NULL;
+}
+
+static bool may_have(const struct check_clients *clients, enum wire_change_kind kind, raft_id id)
+{
+    return find_change(clients, kind, id, NULL, false) != NULL;
+}
+
+static const struct listed *find_listed(const struct listed *members, uint32_t count, raft_id id)
+{
+    for (uint32_t slot = 0; slot < count; slot++) {
+        if (members[slot].id == id) {
+            return &members[slot];
+        }
+    }
+    return NULL;
+}
+
+static const struct seen_listing *find_listing(const struct list *list, raft_id id)
+{
+    for (uint32_t slot = 0; slot < list->clients->listings.count; slot++) {
+        const struct seen_listing *listing = &list->clients->listings.at[slot];
+        if (listing->cluster == list->cluster && (id == RAFT_NONE || listing->member.id == id)) {
+            return listing;
+        }
+    }
+    return NULL;
+}
+
+static const char *member_text(struct check_clients *clients, const struct listed *member)
+{
+    return check_text(clients, "%s %" PRIx64 " at %s", member->is_learner ? "learner" : "voter", member->id,
+                      check_text_key(clients, member->url->name));
+}
+
+/* `kind` is the change that would explain the list. */
+static void report_unexplained(const struct list *list, enum wire_change_kind kind, const struct listed *member,
+                               const char *verb)
+{
+    static const char *const names[WIRE_CHANGE_KIND_COUNT] = {
+        [WIRE_CHANGE_ADD] = "addition",     [WIRE_CHANGE_REMOVE] = "removal", [WIRE_CHANGE_PROMOTE] = "promotion",
+        [WIRE_CHANGE_DEMOTE] = "demotion", [WIRE_CHANGE_UPDATE] = "URL update"};
+    struct check_clients *clients = list->clients;
+    const struct seen_key *url = kind == WIRE_CHANGE_ADD || kind == WIRE_CHANGE_UPDATE ? member->url : NULL;
+    bool is_rejected = find_change(clients, kind, member->id, url, true) != NULL;
+    check_clients_report(clients, CHECK_CONFIGURATION, 0, list->server, "%s %s took effect: m%" PRIu32 " %s %s, but %s",
+                         is_rejected ? "rejected" : "unrequested", names[kind], list->server, verb,
+                         member_text(clients, member),
+                         is_rejected ? "that change was rejected" : "no client requested that change");
+}
+
+static void add_listing(const struct list *list, const struct listed *member, bool is_first_list)
+{
+    struct check_clients *clients = list->clients;
+    bool is_moved = may_have(clients, WIRE_CHANGE_UPDATE, member->id);
+    const struct seen_change *addition =
+        find_change(clients, WIRE_CHANGE_ADD, member->id, is_moved ? NULL : member->url, false);
+    if (!addition && !is_first_list) {
+        report_unexplained(list, WIRE_CHANGE_ADD, member, "lists");
+    }
+    *CHECK_PUSH(clients->listings) = (struct seen_listing){
+        .cluster = list->cluster,
+        .member = *member,
+        .is_initial = !addition,
+        .is_original = !is_moved && !may_have(clients, WIRE_CHANGE_PROMOTE, member->id) &&
+                       !may_have(clients, WIRE_CHANGE_DEMOTE, member->id)};
+}
+
+static void check_attributes(const struct list *list, const struct listed *member, const struct listed *original)
+{
+    enum wire_change_kind role_change = member->is_learner ? WIRE_CHANGE_DEMOTE : WIRE_CHANGE_PROMOTE;
+    if (member->is_learner != original->is_learner && !may_have(list->clients, role_change, member->id)) {
+        report_unexplained(list, role_change, member, "lists");
+    }
+    if (member->url != original->url &&
+        !find_change(list->clients, WIRE_CHANGE_UPDATE, member->id, member->url, false)) {
+        report_unexplained(list, WIRE_CHANGE_UPDATE, member, "lists");
+    }
+}
+
+static void check_explicable(const struct list *list)
+{
+    struct check_clients *clients = list->clients;
+    bool is_first_list = !find_listing(list, RAFT_NONE);
+    for (uint32_t slot = 0; slot < list->count; slot++) {
+        const struct listed *member = &list->members[slot];
+        const struct seen_listing *listing = find_listing(list, member->id);
+        if (!listing) {
+            add_listing(list, member, is_first_list);
+        } else if (listing->is_original) {
+            check_attributes(list, member, &listing->member);
+        }
+    }
+    for (uint32_t slot = 0; slot < clients->listings.count; slot++) {
+        const struct seen_listing *listing = &clients->listings.at[slot];
+        raft_id id = listing->member.id;
+        if (listing->cluster == list->cluster && listing->is_initial &&
+            !find_listed(list->members, list->count, id) && !may_have(clients, WIRE_CHANGE_REMOVE, id)) {
+            report_unexplained(list, WIRE_CHANGE_REMOVE, &listing->member, "does not list");
+        }
+    }
+}
+
+/* Whether a change that was not over before `change` was sent may have undone it. */
+static bool may_be_replaced(const struct check_clients *clients, const struct seen_change *change,
+                            enum wire_change_kind kind)
+{
+    for (uint32_t slot = 0; slot < clients->changes.count; slot++) {
+        const struct seen_change *other = &clients->changes.at[slot];
+        if (other != change && other->kind == kind && other->member.id == change->member.id &&
+            !other->is_rejected && (other->acknowledged == 0 || other->acknowledged > change->sent)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Describes how the list contradicts an acknowledged change; NULL if it does not. */
+static const char *lost_change(const struct list *list, const struct seen_change *change)
+{
+    struct check_clients *clients = list->clients;
+    const struct listed *member = find_listed(list->members, list->count, change->member.id);
+    bool is_lost = false;
+    if (!member) {
+        is_lost = change->kind != WIRE_CHANGE_REMOVE && !may_have(clients, WIRE_CHANGE_REMOVE, change->member.id);
+        return is_lost ? check_text(clients, "does not list member %" PRIx64 ", which was not removed",
+                                    change->member.id)
+                       : NULL;
+    }
+    const char *done = "removed";
+    if (change->kind == WIRE_CHANGE_REMOVE) {
+        is_lost = true;
+    } else if (change->kind == WIRE_CHANGE_UPDATE) {
+        is_lost = member->url != change->member.url && !may_be_replaced(clients, change, WIRE_CHANGE_UPDATE);
+        done = "moved to another URL";
+    } else if (change->kind != WIRE_CHANGE_ADD) {
+        bool is_promotion = change->kind == WIRE_CHANGE_PROMOTE;
+        is_lost = member->is_learner == is_promotion &&
+                  !may_be_replaced(clients, change, is_promotion ? WIRE_CHANGE_DEMOTE : WIRE_CHANGE_PROMOTE);
+        done = is_promotion ? "promoted" : "demoted";
+    }
+    return is_lost ? check_text(clients, "lists %s, which was %s", member_text(clients, member), done) : NULL;
+}
+
+/* Describes a member of `members` that `others` lacks or lists differently; NULL if there is none. */
+static const char *first_difference(struct check_clients *clients, const struct listed *members, uint32_t count,
+                                    const struct listed *others, uint32_t other_count)
+{
+    for (uint32_t slot = 0; slot < count; slot++) {
+        const struct listed *other = find_listed(others, other_count, members[slot].id);
+        if (!other || other->url != members[slot].url || other->is_learner != members[slot].is_learner) {
+            return member_text(clients, &members[slot]);
+        }
+    }
+    return NULL;
+}
+
+/* The violation's sentence, or NULL. */
+static const char *final_fault(const struct list *list, const struct seen_final_lists *lists)
+{
+    struct check_clients *clients = list->clients;
+    for (uint32_t slot = 0; slot < clients->changes.count && !clients->has_unobserved_membership; slot++) {
+        const struct seen_change *change = &clients->changes.at[slot];
+        const char *fault = change->cluster == list->cluster ? lost_change(list, change) : NULL;
+        if (fault) {
+            return check_text(clients, "acknowledged change lost: after healing, m%" PRIu32 " %s", list->server,
+                              fault);
+        }
+    }
+    for (uint32_t other = 1; other <= RAFT_MEMBERS_MAX; other++) {
+        if (lists->of[other].cluster != list->cluster) {
+            continue;
+        }
+        const struct listed *theirs = lists->of[other].members;
+        const char *extra = first_difference(clients, list->members, list->count, theirs, lists->of[other].count);
+        const char *lacking = first_difference(clients, theirs, lists->of[other].count, list->members, list->count);
+        if (extra || lacking) {
+            return check_text(clients, "member lists differ: after healing, m%" PRIu32 " lists %s, but m%" PRIu32 " does not",
+                              extra ? list->server : other, extra ? extra : lacking, extra ? other : list->server);
+        }
+    }
+    return NULL;
+}
+
+static void check_final(const struct list *list)
+{
+    struct check_clients *clients = list->clients;
+    if (!clients->final_lists) {
+        clients->final_lists = base_zalloc(&check_memory, sizeof *clients->final_lists);
+    }
+    struct seen_final_lists *lists = clients->final_lists;
+    lists->of[list->server].cluster = list->cluster;
+    lists->of[list->server].count = list->count;
+    memcpy(lists->of[list->server].members, list->members, sizeof list->members);
+    const char *fault = final_fault(list, lists);
+    if (!fault) {
+        return;
+    }
+    lists->wrong_since_ns = lists->wrong_since_ns != 0 ? lists->wrong_since_ns : clients->now;
+    if (clients->now > lists->wrong_since_ns + SETTLE_NS) {
+        check_clients_report(clients, CHECK_CONFIGURATION, 0, list->server, "%s", fault);
+    } else {
+        clients->needs_final_round = true;
+    }
+}
+
+static void check_list(struct check_clients *clients, const struct seen_cluster *cluster, uint32_t server,
+                       const struct wire_response *response, bool is_final)
+{
+    struct list list = {.clients = clients, .cluster = cluster, .server = server};
+    if (!(clients->check->plan.black_box & CHECK_BIT(CONFIGURATION))) {
+        return;
+    }
+    for (; list.count < response->member_count && list.count < RAFT_MEMBERS_MAX; list.count++) {
+        list.members[list.count] = listed_of(clients, &response->members[list.count]);
+    }
+    check_clients_arm(clients, CHECK_CONFIGURATION);
+    if (!clients->has_unobserved_membership) {
+        check_explicable(&list);
+    }
+    if (is_final) {
+        check_final(&list);
+    }
+}
+
+/* The reply to an addition lists the new member under its URL, unless a later change has been applied too. */
+static void name_addition(struct check_clients *clients, struct seen_change *change,
+                          const struct wire_response *response)
+{
+    for (uint32_t i = 0; i < response->member_count; i++) {
+        if (base_bytes_equal(response->members[i].peer_url, change->member.url->name)) {
+            change->member.id = response->members[i].id;
+        }
+    }
+    const struct list list = {.clients = clients, .cluster = change->cluster};
+    if (change->member.id == RAFT_NONE) {
+        change->cluster = NULL;
+    } else if (change->cluster && find_listing(&list, RAFT_NONE) && !find_listing(&list, change->member.id)) {
+        *CHECK_PUSH(clients->listings) =
+            (struct seen_listing){.cluster = change->cluster, .member = change->member, .is_original = true};
+    }
+}
+
+void check_members_replied(struct check_clients *clients, const struct seen_cluster *cluster,
+                           const struct seen_request *request, const struct wire_response *response)
+{
+    bool is_list = request->message->request.kind == WIRE_MEMBER_LIST;
+    bool is_change = false;
+    for (uint32_t slot = clients->changes.count; slot-- > 0 && clients->changes.at[slot].sent >= request->stamp;) {
+        struct seen_change *change = &clients->changes.at[slot];
+        if (change->sent != request->stamp) {
+            continue;
+        }
+        is_change = true;
+        if (response->status != BASE_OK) {
+            /* An etcd follower retries a promotion at the leader, and may thus be refused by its own success. */
+            change->is_rejected = response->status != BASE_MEMBER_NOT_LEARNER;
+            continue;
+        }
+        change->acknowledged = clients->stamp;
+        change->cluster = cluster;
+        if (change->kind == WIRE_CHANGE_ADD) {
+            name_addition(clients, change, response);
+        }
+    }
+    if (cluster && response->status == BASE_OK && (is_list || (is_change && response->member_count > 0))) {
+        check_list(clients, cluster, request->member, response, is_list && request->stamp > clients->final_stamp);
+    }
+}
+
+void check_member_list(struct check *check, uint64_t now, uint32_t member, const struct wire_response *response)
+{
+    struct check_clients *clients = check_clients_enter(check, now);
+    if (clients && check->generations->of[member] >= check->generations->intact_from) {
+        check_list(clients, check_seen_cluster(clients, response->cluster_id, check->generations->of[member]),
+                   member, response, false);
+    }
+}
+
+bool check_may_be_removed(const struct check *check, raft_id id)
+{
+    const struct check_clients *clients = check->clients;
+    return !clients || clients->has_unobserved_membership || check->generations->newest > 0 ||
+           may_have(clients, WIRE_CHANGE_REMOVE, id);
+}

@@ -1,0 +1,85 @@
+/* The record of what weakened the checkers in a run, and the names of what they examine. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/state.h"
+#include "sim/check/utf8.h"
+
+#include <assert.h>
+#include <stdarg.h>
+#include <stdio.h>
+
+enum { LIMITS_MAX = 32 }; /* Further ones are counted under one text. */
+
+static struct check_limit *find(const struct check *check, const struct check_limit *limit)
+{
+    for (uint32_t slot = 0; slot < check->limit_count; slot++) {
+        if (check->limits[slot].kind == limit->kind && strcmp(check->limits[slot].text, limit->text) == 0) {
+            return &check->limits[slot];
+        }
+    }
+    return NULL;
+}
+
+void check_limit(struct check *check, enum check_limit_kind kind, uint64_t checkers, const char *format, ...)
+{
+    struct check_limit limit = {.kind = kind, .checkers = checkers & check->plan.running};
+    char text[sizeof limit.text];
+    if (limit.checkers == 0) {
+        return;
+    }
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    (void)check_utf8_print(limit.text, sizeof limit.text, (const unsigned char *)text, strlen(text));
+    if (check->limit_count >= LIMITS_MAX && !find(check, &limit)) {
+        (void)snprintf(limit.text, sizeof limit.text, "other causes");
+    }
+    struct check_limit *entry = find(check, &limit);
+    if (!entry) {
+        check->limits = check_resize(check->limits, check->limit_count + 1, sizeof limit);
+        entry = &check->limits[check->limit_count++];
+        *entry = limit;
+    }
+    entry->checkers |= limit.checkers;
+    entry->count++;
+}
+
+void check_blind(struct check *check, uint64_t checkers, const char *why)
+{
+    check->blinded |= checkers;
+    check_limit(check, CHECK_LIMIT_EVIDENCE, checkers, "%s", why);
+}
+
+const struct check_limit *check_limits(const struct check *check, uint32_t *count)
+{
+    *count = check->limit_count;
+    return check->limits;
+}
+
+void check_damaged(struct check *check, const char *text)
+{
+    (void)snprintf(check->damage, sizeof check->damage, "%s", text);
+}
+
+const char *check_evidence_name(enum check_judge checker)
+{
+    static const char *const names[CHECK_COUNT] = {
+        [CHECK_ELECTION] = "leaderships",
+        [CHECK_VOTE] = "votes",
+        [CHECK_LOG_MATCHING] = "entries",
+        [CHECK_MONOTONE] = "indexes or revisions",
+        [CHECK_STORE] = "comparisons between members",
+        [CHECK_HISTORY] = "replies",
+        [CHECK_DURABILITY] = "observations of acknowledged writes",
+        [CHECK_LEASE] = "lease lifetimes",
+        [CHECK_LOCK] = "lock acquisitions",
+        [CHECK_WATCH] = "watch deliveries",
+        [CHECK_ASSERTION] = "process starts",
+        [CHECK_PROGRESS] = "recoveries",
+        [CHECK_EXPECT] = "expectations",
+        [CHECK_CONFIGURATION] = "member lists or changes",
+        [CHECK_SURVIVAL] = "exits",
+    };
+    assert(checker < CHECK_COUNT);
+    return names[checker] ? names[checker] : "events";
+}
