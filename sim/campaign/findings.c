@@ -46,7 +46,8 @@ const struct campaign_finding *campaign_finding_add(struct campaign_tally *tally
                                    .seed = seed,
                                    .violation = *violation};
     check_signature(violation->judge, violation->sentence, one.signature);
-    one.is_known = check_known_accepts(tally->accepted, violation, tally->scenario->name, tally->scenario->file);
+    one.is_known =
+        check_known_accepts(tally->accepted, violation, tally->scenario->name, tally->scenario->file);
     if (slot_of(tally->findings, tally->finding_count, &one) >= SIGNATURES_MAX) {
         (void)snprintf(one.signature, sizeof one.signature, "%s: *", check_info(violation->judge)->name);
     }

@@ -276,8 +276,8 @@ void check_unobserved_lease(struct check *check, uint64_t now, int64_t lease);
 void check_unobserved_membership(struct check *check, uint64_t now);
 /* `member` has answered a request for its member list, from outside the checked clients. */
 void check_member_list(struct check *check, uint64_t now, uint32_t member, const struct wire_response *response);
-/* False only if client traffic proves that no removal of this member has taken effect. */
-bool check_may_be_removed(const struct check *check, raft_id id);
+/* How many attempts to write the client-side checkers have seen, and how many of them succeeded. */
+uint64_t check_write_counts(const struct check *check, uint64_t *acknowledged);
 /* A fault has damaged stored data. Violations that it could explain mention `text`. */
 void check_damaged(struct check *check, const char *text);
 /* `member` wrote a Raft message to a socket. Entry data is opaque; `cluster_id` is 0 if unknown. */

@@ -198,7 +198,8 @@ bool check_known_covers(const struct check_known *known, size_t slot, const char
            (!scope->server || (known->server && matches_server(scope->server, known->server)));
 }
 
-bool check_known_matches(const struct check_known *known, size_t slot, const struct check_violation *violation)
+bool check_known_matches(const struct check_known *known, size_t slot,
+                         const struct check_violation *violation)
 {
     char signature[CHECK_SIGNATURE_MAX];
     char released[CHECK_SIGNATURE_MAX];

@@ -38,7 +38,8 @@ bool check_signature_matches(const char *pattern, const char *signature);
 /* Whether the entry in `slot` covers this scenario of this file; both may be NULL. */
 bool check_known_covers(const struct check_known *known, size_t slot, const char *scenario, const char *file);
 /* Whether its pattern matches the violation's signature, or the one that version 0.2.0 gave it. */
-bool check_known_matches(const struct check_known *known, size_t slot, const struct check_violation *violation);
+bool check_known_matches(const struct check_known *known, size_t slot,
+                         const struct check_violation *violation);
 /* Whether any entry does both. `known` may be NULL. */
 bool check_known_accepts(const struct check_known *known, const struct check_violation *violation,
                          const char *scenario, const char *file);

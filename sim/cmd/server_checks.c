@@ -66,6 +66,12 @@ static enum script_verdict run_seed(struct suite *suite, const struct script_sce
     struct script_outcome outcomes[2] = {0};
     suite->line_count = 0;
     script_run(suite->file, check->number, &options, &suite->worlds, &outcomes[0]);
+    for (uint32_t i = 0; i < outcomes[0].limit_count && outcomes[0].verdict == SCRIPT_HELD; i++) {
+        if (strcmp(outcomes[0].limits[i].text, SERVER_OFFLINE_OPERATION) == 0) {
+            outcomes[0].verdict = SCRIPT_UNJUDGED;
+            (void)snprintf(outcomes[0].error, sizeof outcomes[0].error, SERVER_OFFLINE_OPERATION);
+        }
+    }
     enum script_verdict verdict = outcomes[0].verdict;
     if (verdict == SCRIPT_INAPPLICABLE) {
         const char *need = strstr(outcomes[0].error, "needs ");

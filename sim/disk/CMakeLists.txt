@@ -2,6 +2,7 @@
 faultline_sources(sim
     SOURCES
         bytes.c
+        damage.c
         disk.c
         export.c
         fault.c

@@ -118,6 +118,7 @@ static struct disk_operation *ask(struct sim_disk *disk, bool is_log, uint64_t t
     uint64_t start = later(later(now_ns(disk), device->free_ns), device->stalled_ns);
     device->free_ns = start + latency_ns;
     device->count++;
+    sim_disk_note_status(disk, status);
     struct disk_operation *operation = operation_at(device, device->count - 1);
     *operation = (struct disk_operation){
         .token = token,
@@ -177,6 +178,8 @@ static void finish(struct sim_disk *disk, const struct disk_operation *operation
         return;
     }
     disk->syncs++;
+    disk->has_lied |= operation->is_lie;
+    disk->damage.has_bad_data |= operation->status == DISK_IO_ERROR;
     if (disk->has_journal) {
         finish_journalled(disk, operation);
         return;
@@ -345,10 +348,12 @@ enum disk_status sim_disk_read(struct sim_disk *disk, disk_file file, uint64_t o
     const struct disk_inode *inode = sim_disk_inode_of(disk, file);
     bool fails = sim_random_ppm(disk->random, disk->behaviour.read_error_ppm);
     if (fails) {
+        sim_disk_note_status(disk, DISK_IO_ERROR);
         return DISK_IO_ERROR;
     }
     uint64_t left = offset < inode->size ? inode->size - offset : 0;
     *got = left < size ? (size_t)left : size;
+    sim_disk_note_read(disk, inode, offset, *got);
     sim_disk_bytes_read(inode, offset, bytes, *got);
     return DISK_OK;
 }

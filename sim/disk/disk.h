@@ -155,6 +155,17 @@ void sim_disk_restore(struct sim_disk *disk, const struct sim_disk_image *image)
  * failure, returns false with the path in `failed`. */
 bool sim_disk_export(const struct sim_disk *disk, const char *folder, char *failed, size_t failed_size);
 
+/* What faults have really done since the last wipe, as opposed to what they were set to do. */
+struct sim_disk_damage {
+    uint64_t error_count; /* I/O errors and refusals for lack of space. */
+    uint64_t error_ns;    /* The time of the last one. */
+    /* Data that a process could rely on is gone, or a process has read corrupted bytes. */
+    bool has_bad_data;
+    char places[160]; /* Of the latest corruption: "wal/0 at byte 7, db at byte 4100"; or "". */
+};
+
+const struct sim_disk_damage *sim_disk_damage(const struct sim_disk *disk);
+
 /* --- numbers --- */
 
 uint64_t sim_disk_used_bytes(const struct sim_disk *disk);

@@ -121,6 +121,7 @@ static void lose_space(struct sim_disk *disk, struct disk_inode *inode)
 void sim_disk_power_loss(struct sim_disk *disk, struct sim_random *random)
 {
     sim_disk_crash(disk);
+    sim_disk_note_power_loss(disk);
     sim_disk_names_lose(disk, random);
     for (uint32_t slot = 0; slot < disk->inode_count; slot++) {
         struct disk_inode *inode = &disk->inodes[slot];
@@ -140,6 +141,8 @@ void sim_disk_wipe(struct sim_disk *disk)
 {
     check_down(disk);
     sim_disk_names_clear(disk);
+    disk->damage = (struct sim_disk_damage){0};
+    disk->has_lied = false;
     assert(disk->used_bytes == 0);
 }
 
@@ -187,6 +190,7 @@ static uint32_t rot(struct sim_disk *disk, struct sim_random *random, uint32_t b
         }
         uint8_t *byte = sim_disk_byte(inode, at);
         *byte = (uint8_t)(*byte ^ 1u << bit);
+        sim_disk_note_corruption(disk, inode, at, 1);
     }
     return flipped;
 }
@@ -194,6 +198,7 @@ static uint32_t rot(struct sim_disk *disk, struct sim_random *random, uint32_t b
 uint32_t sim_disk_rot(struct sim_disk *disk, struct sim_random *random, uint32_t bit_count,
                       const struct sim_disk_files *only)
 {
+    disk->damage.places[0] = '\0';
     if (!only) {
         return rot(disk, random, bit_count, 0, disk->name_count);
     }

@@ -63,6 +63,7 @@ uint32_t sim_disk_inode_new(struct sim_disk *disk)
     inode->is_sparse = disk->has_journal;
     inode->attributes = (struct sim_disk_attributes){.number = ++disk->inode_number_last};
     inode->data_end = 0;
+    inode->corrupt_end = 0;
     inode->journal_end = 0;
     inode->aged_upto = 0;
     inode->allocated_synced = 0;
@@ -308,7 +309,9 @@ static void misdirect(struct sim_disk *disk, struct disk_inode *inode, const str
         uint64_t back = at - change->offset;
         *sim_disk_byte(inode, at) = back < change->saved_size ? inode->saved[change->saved_at + back] : 0;
     }
+    sim_disk_note_corruption(disk, inode, from, end - from);
     if (place < durable) {
+        sim_disk_note_corruption(disk, victim, place, disk_least(end - from, durable - place));
         sim_disk_bytes_write(victim, place, bytes, disk_least(end - from, durable - place));
     }
 }

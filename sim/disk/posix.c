@@ -114,9 +114,10 @@ bool sim_disk_write_back(struct sim_disk *disk)
     return is_dirty;
 }
 
-void sim_disk_peek(const struct sim_disk *disk, disk_file file, uint64_t offset, void *bytes, size_t size)
+void sim_disk_peek(struct sim_disk *disk, disk_file file, uint64_t offset, void *bytes, size_t size)
 {
     assert(offset + size <= inode_at(disk, file)->size);
+    sim_disk_note_read(disk, inode_at(disk, file), offset, size);
     sim_disk_bytes_read(inode_at(disk, file), offset, bytes, size);
 }
 

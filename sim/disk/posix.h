@@ -50,7 +50,7 @@ bool sim_disk_write_back(struct sim_disk *disk);
 /* --- without faults, latency or random draws --- */
 
 /* The range lies within the file. */
-void sim_disk_peek(const struct sim_disk *disk, disk_file file, uint64_t offset, void *bytes, size_t size);
+void sim_disk_peek(struct sim_disk *disk, disk_file file, uint64_t offset, void *bytes, size_t size);
 /* An unsynced write to an open file, as a store through a mapping is. */
 void sim_disk_poke(struct sim_disk *disk, disk_file file, uint64_t offset, struct base_bytes bytes);
 /* An unsynced write of zeros, which never extends the file. It may also free the range's space. */

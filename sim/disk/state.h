@@ -67,6 +67,7 @@ struct disk_inode {
     struct disk_tag *tags;
     uint32_t tag_count;
     uint32_t tag_capacity;
+    uint64_t corrupt_first, corrupt_end; /* Corrupted bytes lie in this range. */
 };
 
 struct disk_name {
@@ -156,6 +157,9 @@ struct sim_disk {
     uint64_t inode_number_last;
     enum disk_status last_status;
     uint64_t last_written_bytes;
+
+    struct sim_disk_damage damage;
+    bool has_lied; /* Since the last power loss. */
 };
 
 #define DISK_NO_SLOT UINT32_MAX
@@ -181,6 +185,14 @@ uint8_t *sim_disk_byte(const struct disk_inode *inode, uint64_t offset);
 void sim_disk_bytes_read(const struct disk_inode *inode, uint64_t offset, uint8_t *bytes, uint64_t size);
 void sim_disk_bytes_write(struct disk_inode *inode, uint64_t offset, const uint8_t *bytes, uint64_t size);
 void sim_disk_bytes_zero(struct disk_inode *inode, uint64_t from, uint64_t end);
+
+/* --- damage.c --- */
+
+void sim_disk_note_status(struct sim_disk *disk, enum disk_status status);
+void sim_disk_note_corruption(struct sim_disk *disk, struct disk_inode *inode, uint64_t offset, uint64_t size);
+void sim_disk_note_read(struct sim_disk *disk, const struct disk_inode *inode, uint64_t offset, uint64_t size);
+/* Call before the unsynced changes are lost. */
+void sim_disk_note_power_loss(struct sim_disk *disk);
 
 /* --- file.c --- */
 

@@ -34,6 +34,7 @@ add_library(faultline_server STATIC
     buffer.c
     cache.c
     clients.c
+    crash.c
     etcd/backup.c
     etcd/command.c
     etcd/etcd.c
@@ -46,8 +47,11 @@ add_library(faultline_server STATIC
     etcd/reply.c
     etcd/request.c
     etcd/session.c
+    etcd/tool_effects.c
     etcd/traffic.c
     etcd/version.c
+    evidence.c
+    exits.c
     grpc.c
     lifecycle.c
     lua/events.c

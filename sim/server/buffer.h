@@ -24,4 +24,8 @@ static inline void server_buffer_drop(struct base_buffer *buffer, size_t count)
     }
 }
 
+/* Copies a log line as valid UTF-8, without terminal escape sequences and with spaces for other control
+ * characters. Cuts it to fit, and returns its size. */
+size_t server_printable(struct base_bytes line, char *out, size_t capacity);
+
 #endif

@@ -49,6 +49,7 @@ static void observe_response(const struct server_connection *connection, const s
     struct sim_machine *member = connection->member;
     struct server_run *run = member->world->target_state;
     member->as_member.served++;
+    server_saw_reply(connection->client, response);
     if (response->data.size > 0) {
         struct server_backup *backup = sim_allocate(sizeof *backup);
         *backup =
@@ -135,6 +136,7 @@ void server_client_send(struct sim_machine *client, uint32_t member, uint64_t nu
     } else if (connection && !connection->is_lost) {
         if (message->kind == WIRE_REQUEST) {
             sim_cover_asked(connection->member, &message->request);
+            server_saw_request(node, &message->request);
         }
         node->server->driver->send(connection->session, message);
     }

@@ -51,6 +51,9 @@ struct server_driver {
     /* Completes the environment of a tool that a scenario runs. */
     void (*tool)(struct server_node *node, struct server_command *command);
 
+    /* Tells the checkers what such a tool may change. Returns false, or is NULL, if that is unknown. */
+    bool (*declare_tool)(struct sim_world *world, const struct server_command *command);
+
     void (*started)(struct server_node *node);
     void (*output)(struct server_node *node, const char *line);
     void (*traffic)(struct server_node *node, const struct linux_tap *tap);

@@ -2,6 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 
+#include "core/base/hash.h"
+
 #include <assert.h>
 #include <signal.h>
 #include <stdio.h>
@@ -33,8 +35,18 @@ static void check_process_limit(struct sim_world *world)
     }
 }
 
+static uint64_t hash_command(const struct server_command *command)
+{
+    uint64_t hash = base_hash_bytes(0, base_bytes_of(command->binary->name));
+    for (uint32_t i = 0; i < command->arguments.count; i++) {
+        hash = base_hash_bytes(hash, base_bytes_of(command->arguments.items[i]));
+    }
+    return hash;
+}
+
 static void spawn_server(struct server_node *node)
 {
+    node->command_hash = hash_command(&node->next);
     node->pid = server_node_spawn(node, &node->next, (struct base_bytes){0});
     node->server->driver->started(node);
 }
@@ -72,6 +84,13 @@ void server_start(struct sim_machine *machine)
     server_node_boot(node);
     server_status_reset(node);
     node->last_line[0] = '\0';
+    node->crash = (struct server_crash){0};
+    node->error_count_at_start = sim_disk_damage(machine->disk)->error_count;
+    if (machine->as_member.restore || machine->as_member.is_forced) {
+        server_forget_cluster(node);
+        node->has_lost_directory = false;
+        ((struct server_run *)world->target_state)->has_forced |= machine->as_member.is_forced;
+    }
     node->next.binary = choose_binary(node);
     check_process_limit(world);
     if (world->halt != SIM_HALT_NONE) {
@@ -124,59 +143,14 @@ void server_kill(struct sim_machine *machine)
     server_node_record_digest(node);
 }
 
-/* Failing fast is correct once any disk has returned errors or lost synced data. */
-static bool has_disk_excuse(const struct sim_machine *machine)
-{
-    const struct sim_world *world = machine->world;
-    for (uint32_t number = 1; number <= world->member_count; number++) {
-        if (world->machines[number]->is_harmed) {
-            return true;
-        }
-    }
-    return machine->has_forgotten;
-}
-
-static void describe_exit(const struct server_node *node, char *out, size_t size)
-{
-    out[0] = '\0';
-    if (!node->next.binary) {
-        node->server->driver->explain_exit(node, out, size);
-    }
-    bool is_clean = node->exit_signal == SIGTERM || (node->exit_signal == 0 && node->exit_status == 0);
-    if (out[0] != '\0') {
-        return;
-    }
-    if (node->machine->is_leaving && is_clean) {
-        (void)snprintf(out, size, "stopped");
-    } else if (node->next.binary) {
-        (void)snprintf(out, size, "restore: %.200s", node->last_line);
-    } else {
-        (void)snprintf(out, size, "%s %d%s%.200s", node->exit_signal != 0 ? "signal" : "exit status",
-                       node->exit_signal != 0 ? node->exit_signal : node->exit_status,
-                       node->last_line[0] ? " after: " : "", node->last_line);
-    }
-}
-
 void server_exited(struct server_node *node)
 {
     struct sim_machine *machine = node->machine;
-    struct sim_world *world = node->world;
     node->has_exited = false;
     if (node->next.binary && node->exit_status == 0 && node->exit_signal == 0) {
         spawn_server(node);
         return;
     }
-    describe_exit(node, machine->exit, sizeof machine->exit);
-    machine->end = member_end_of(base_bytes_of(machine->exit));
-    sim_emit_text(world, SIM_EVENT_STOPPED, machine->number, NULL, base_bytes_of(machine->exit));
-    /* Only a scenario that configures members itself can have meant one to be misconfigured. */
-    bool is_scripted = world->options.cluster.start_none || machine->as_member.boot.has_peers;
-    if (machine->end == MEMBER_END_OPTIONS && !is_scripted) {
-        sim_world_halt(world, SIM_HALT_USAGE, "%s on %s rejects its %s", world->target->name, machine->name,
-                       machine->exit);
-    } else if (machine->end == MEMBER_END_OTHER && !has_disk_excuse(machine)) {
-        check_violate(world->check, CHECK_ASSERTION, world->now_ns, machine->number,
-                      "%s exited unexpectedly: %s", machine->name, machine->exit);
-    }
+    server_check_exit(node);
     sim_machine_end(machine, SIM_DOOM_NONE, false);
 }

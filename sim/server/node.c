@@ -66,11 +66,7 @@ static void transmit(void *context, uint32_t address, struct base_bytes packet)
 void server_node_log(const struct server_node *node, struct base_bytes line, char text[SERVER_LINE_MAX])
 {
     const struct server_observer *observer = node->server->observer;
-    size_t size = line.size < SERVER_LINE_MAX ? line.size : SERVER_LINE_MAX - 1;
-    for (size_t i = 0; i < size; i++) {
-        text[i] = (char)(line.data[i] < ' ' ? ' ' : line.data[i]);
-    }
-    text[size] = '\0';
+    size_t size = server_printable(line, text, SERVER_LINE_MAX);
     if (size > 0) {
         sim_emit_text(node->world, SIM_EVENT_LOG, node->machine->number, NULL, base_bytes_of(text));
     }
@@ -98,6 +94,7 @@ static void output(void *context, int pid, int stream, struct base_bytes line)
     char *last_line = node->has_exited ? NULL : last_line_of(node, pid);
     if (!server_tool_output(node, pid, stream, line) && last_line && line.size > 0) {
         (void)snprintf(last_line, sizeof node->last_line, "%.255s", text);
+        server_crash_see(&node->crash, text, node->world->now_ns);
         if (node->server->driver->output) {
             node->server->driver->output(node, text);
         }
@@ -351,6 +348,8 @@ void server_changed(struct sim_machine *machine, enum sim_change change)
         linux_kernel_kill_all(node->kernel); /* A tool may have files open. */
         server_tools_end(node, true);
         node->term_count = 0;
+        node->has_lost_directory = machine->has_started;
+        server_forget_cluster(node);
         break;
     case SIM_CHANGE_POWER_OFF:
         linux_kernel_power_off(node->kernel);

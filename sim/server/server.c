@@ -43,13 +43,7 @@ static void conclude(struct sim_world *world)
     if (driver_of(world)->conclude) {
         driver_of(world)->conclude(world);
     }
-    bool should_serve = world->is_settled && !world->options.cluster.start_none &&
-                        !world->options.tolerance_exceeded && !check_first(world->check);
-    if (should_serve && world->id_count == 0) {
-        sim_world_halt(world, SIM_HALT_UNJUDGED,
-                       "no member of %s ever came up, so nothing was checked; replay with -v to see the logs",
-                       world->target->name);
-    }
+    server_check_evidence(world);
 }
 
 static void end_run(struct sim_world *world)

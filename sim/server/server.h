@@ -8,6 +8,9 @@
 enum { SERVER_BINARIES_MAX = 8, SERVER_ERROR_MAX = 1024 };
 
 /* Strings are borrowed for the life of the target. */
+/* The text of the limit (check_limit) that a driver's put or get without any I/O leaves. */
+#define SERVER_OFFLINE_OPERATION "the driver's put or get succeeded without network traffic or a program"
+
 struct server_options {
     const char *name;            /* "etcd", "etcd@VERSION", or the path of a driver. */
     const char *const *binaries; /* "PATH" or "NAME=PATH". */

@@ -5,6 +5,7 @@
 
 #include "sim/server/binaries.h"
 #include "sim/server/buffer.h"
+#include "sim/server/crash.h"
 #include "sim/server/driver.h"
 #include "sim/world/inside.h"
 
@@ -38,6 +39,11 @@ struct server_run {
     uint32_t operator_machine; /* Runs tools; 0 until it is needed. */
     uint32_t tool_count;
     bool has_run_tool;
+    bool may_have_removed; /* A tool may have removed any member. */
+    bool has_forced;
+    bool was_ready; /* Any member, ever. */
+    bool has_offline_operation;
+    bool has_online_operation;
     struct server_backup *backups;
     void *driver_state;
 };
@@ -80,6 +86,18 @@ struct server_node {
     int exit_status;
     int exit_signal;
     char last_line[256];
+    struct server_crash crash;
+    uint64_t error_count_at_start; /* Of its disk. */
+    uint64_t command_hash;
+    uint64_t served_hash;    /* The command that was last ready on this directory; 0 if none. */
+    bool has_lost_directory; /* Under its present member id. */
+    struct {
+        uint32_t client; /* The last request to remove it; 0 if there was none. */
+        uint64_t request;
+        raft_id id;        /* The member id that is known to be removed. */
+        raft_id exited_id; /* The one whose exit was taken for a removal, */
+        char exit[256];    /* and how it exited. */
+    } removal;
     void *driver_state;
 
     /* A member's status, as last seen. */
@@ -125,6 +143,19 @@ void server_stop(struct sim_machine *machine);
 void server_kill(struct sim_machine *machine);
 void server_exited(struct server_node *node);
 
+/* exits.c */
+/* Sets the machine's `exit` and `end`, and reports an unexpected exit. */
+void server_check_exit(struct server_node *node);
+/* Counts an exit that `cause` excuses. */
+void server_excuse_exit(const struct server_node *node, const char *cause, const char *text);
+/* After healing: reports a member whose exit was taken for a removal, but which is still listed. */
+void server_confirm_removals(struct sim_world *world);
+
+/* evidence.c */
+/* A driver's put or get has succeeded; `is_offline`: without network traffic or a program. */
+void server_saw_operation(struct sim_world *world, bool is_offline);
+void server_check_evidence(struct sim_world *world);
+
 /* points.c */
 bool server_enable_point(struct sim_world *world, const struct sim_point_match *match);
 void server_pass_call(struct server_node *node, const struct linux_call *call);
@@ -158,6 +189,13 @@ void server_saw_commit(struct server_node *node, raft_index index);
 void server_saw_entry(struct server_node *node, raft_index index, raft_term term);
 void server_saw_configuration(struct server_node *node, const struct raft_conf_state *configuration);
 void server_saw_members(struct server_node *node, const struct wire_response *response);
+void server_saw_ready(struct server_node *node);
+/* A client sends a member a request, or gets its reply. */
+void server_saw_request(struct server_node *client, const struct wire_request *request);
+void server_saw_reply(struct server_node *client, const struct wire_response *response);
+bool server_is_removed(const struct server_node *node);
+/* The member's directory is gone, or will belong to a new cluster. */
+void server_forget_cluster(struct server_node *node);
 void server_status_reset(struct server_node *node);
 void server_status_bind(struct sim_target *target);
 

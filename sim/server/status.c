@@ -1,5 +1,5 @@
-/* A server's status as last seen from outside. Checkers do not rely on it: it serves scenarios,
- * injection points and the diagram. */
+/* A server's status as last seen from outside. It serves scenarios, injection points, the diagram and the
+ * wait for convergence. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 
@@ -39,6 +39,7 @@ void server_saw_identity(struct server_node *node, uint64_t cluster_id, raft_id 
         return;
     }
     machine->has_forgotten &= member_id == machine->as_member.member_id;
+    node->has_lost_directory &= machine->has_forgotten;
     machine->as_member.is_booting = false;
     machine->as_member.cluster_id = cluster_id;
     machine->as_member.member_id = member_id;
@@ -122,9 +123,79 @@ void server_saw_configuration(struct server_node *node, const struct raft_conf_s
              (uint64_t[]){configuration->voters.count, configuration->learners.count});
 }
 
+static struct server_node *node_with_id(const struct sim_world *world, raft_id id)
+{
+    uint32_t number = sim_number_of(world, id);
+    return number != 0 && world->machines[number]->as_member.member_id == id
+               ? world->machines[number]->target_state
+               : NULL;
+}
+
+static bool is_listed(const struct wire_response *response, raft_id id)
+{
+    for (uint32_t i = 0; i < response->member_count; i++) {
+        if (response->members[i].id == id) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void server_saw_request(struct server_node *client, const struct wire_request *request)
+{
+    struct server_node *node =
+        request->kind == WIRE_MEMBER_REMOVE ? node_with_id(client->world, request->member.id) : NULL;
+    if (node) {
+        node->removal.client = client->machine->number;
+        node->removal.request = request->id;
+    }
+}
+
+void server_saw_reply(struct server_node *client, const struct wire_response *response)
+{
+    for (uint32_t number = 1; number <= client->world->member_count && response->member_count > 0; number++) {
+        struct server_node *node = client->world->machines[number]->target_state;
+        if (node && node->removal.client == client->machine->number &&
+            node->removal.request == response->id &&
+            !is_listed(response, node->machine->as_member.member_id)) {
+            node->removal.id = node->machine->as_member.member_id;
+            client->world->has_changed = true;
+        }
+    }
+}
+
+bool server_is_removed(const struct server_node *node)
+{
+    return node->removal.id != RAFT_NONE && node->removal.id == node->machine->as_member.member_id;
+}
+
+void server_forget_cluster(struct server_node *node)
+{
+    node->removal.client = 0;
+    node->removal.id = node->removal.exited_id = RAFT_NONE;
+    node->served_hash = 0;
+}
+
+void server_saw_ready(struct server_node *node)
+{
+    node->status.is_ready = true;
+    node->served_hash = node->command_hash;
+    ((struct server_run *)node->world->target_state)->was_ready = true;
+}
+
 void server_saw_members(struct server_node *node, const struct wire_response *response)
 {
     const struct wire_message message = {.kind = WIRE_RESPONSE, .response = *response};
+    /* One process's list never goes back, so a member that has left it was removed. */
+    const struct wire_response *before = node->member_list ? &node->member_list->response : response;
+    for (uint32_t i = 0; i < before->member_count; i++) {
+        struct server_node *gone = node_with_id(node->world, before->members[i].id);
+        if (gone && !is_listed(response, before->members[i].id) &&
+            gone->machine->as_member.cluster_id == response->cluster_id) {
+            gone->removal.id = before->members[i].id;
+        }
+    }
+    check_member_list(node->world->check, node->world->now_ns, node->machine->number, response);
     free(node->member_list);
     node->member_list = wire_flatten(&message, sim_allocate(wire_flat_size(&message)));
     node->world->has_changed = true;
@@ -155,20 +226,24 @@ static bool term_at(const struct sim_machine *machine, raft_index index, raft_te
     return *term != 0;
 }
 
-/* An outdated hash differs between members, so that a comparison cannot pass on old data. */
+static enum sim_removal removal(const struct sim_machine *machine)
+{
+    return machine->target_state && server_is_removed(machine->target_state) ? SIM_REMOVED : SIM_NOT_REMOVED;
+}
+
+/* 0 until the driver has read the store at its present revision, which this call requests. */
 static uint64_t hash(const struct sim_machine *machine, bool with_membership)
 {
     struct server_node *node = machine->target_state;
     (void)with_membership;
-    if (!node->server->driver->refresh) {
-        return 0; /* The final reads compare the members instead. */
-    }
     if (node->hash_revision != 0 && node->hash_revision == node->status.revision) {
         return node->hash;
     }
-    node->wants_hash = true;
-    node->server->driver->refresh(node);
-    return machine->number;
+    if (node->server->driver->refresh && !node->wants_hash) {
+        node->wants_hash = true;
+        node->server->driver->refresh(node);
+    }
+    return 0;
 }
 
 void server_status_bind(struct sim_target *target)
@@ -177,5 +252,6 @@ void server_status_bind(struct sim_target *target)
     target->configuration = configuration;
     target->members = members;
     target->term_at = term_at;
+    target->removal = removal;
     target->hash = hash;
 }

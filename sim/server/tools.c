@@ -16,6 +16,7 @@ struct server_tool {
     struct sim_command command; /* Only the callback outlives server_execute. */
     int pid;
     bool is_from_scenario;
+    bool is_opaque; /* It may change anything. */
     uint64_t timer;
     struct base_buffer streams[2];
 };
@@ -35,7 +36,8 @@ static void end_scenario_tool(const struct server_tool *tool)
     struct server_run *run = world->target_state;
     const struct server_driver *driver = tool->node->server->driver;
     sim_world_cancel(world, tool->timer);
-    if (--run->tool_count == 0) {
+    run->tool_count--;
+    if (tool->is_opaque) {
         check_unobserved_client(world->check, world->now_ns, false);
     }
     for (uint32_t number = 1; driver->refresh && number <= world->member_count; number++) {
@@ -123,8 +125,11 @@ const char *server_execute(struct sim_world *world, const struct sim_command *co
         server_arguments_add(&start.arguments, "%s", *argument);
     }
     server->driver->tool(node, &start);
-    if (run->tool_count++ == 0) {
+    bool is_opaque = !server->driver->declare_tool || !server->driver->declare_tool(world, &start);
+    run->tool_count++;
+    if (is_opaque) {
         check_unobserved_client(world->check, world->now_ns, true);
+        run->may_have_removed |= sim_world_can(world, SIM_CAN_CHANGE);
     }
     run->has_run_tool = true;
     sim_announce(world);
@@ -132,6 +137,7 @@ const char *server_execute(struct sim_world *world, const struct sim_command *co
     (void)server_tool_start(node, &start, command);
     struct server_tool *tool = node->tools;
     tool->is_from_scenario = true;
+    tool->is_opaque = is_opaque;
     tool->timer = sim_world_at(world, world->now_ns + command->within_ns, on_deadline, tool);
     return NULL;
 }

@@ -308,11 +308,19 @@ uint32_t sim_member_rot(struct sim_world *world, sim_machine_number member, uint
     struct sim_disk_files snapshots = {.directory = world->target->snapshot_directory,
                                        .ending = ".snap",
                                        .is_each = where == SIM_ROT_EACH_SNAPSHOT};
-    sim_emit_text(world, SIM_EVENT_FAULT, member, NULL, base_bytes_of(texts[where]));
     sim_cover(machine, SIM_FAULT_ROT);
     machine->is_harmed = true;
     uint32_t flipped = sim_disk_rot(machine->disk, &machine->random_power, bit_count,
                                     where == SIM_ROT_ANYWHERE ? NULL : &snapshots);
+    const char *places = sim_disk_damage(machine->disk)->places;
+    char words[256];
+    (void)snprintf(words, sizeof words, "bits rot%s%s",
+                   flipped > 0 ? " in " : ", but no such file has synced data", places);
+    sim_emit_words(world, SIM_EVENT_FAULT, member, NULL, texts[where], words);
+    if (flipped > 0) {
+        (void)snprintf(words, sizeof words, "bits were flipped on %s, in %s", machine->name, places);
+        check_damaged(world->check, words);
+    }
     sim_machine_changed(machine, SIM_CHANGE_FILES);
     return flipped;
 }

@@ -359,6 +359,7 @@ struct sim_world {
     struct {
         uint32_t client;  /* 0 until the first read. */
         uint64_t members; /* Its endpoints. */
+        uint64_t failed;  /* Those whose reads in this round did not all succeed. */
         uint32_t in_flight;
         uint64_t next_round_ns;
     } final_reads;

@@ -24,7 +24,9 @@ static uint64_t bound_ns(const struct sim_world *world)
 /* Came to an end by a fault, not by a verdict of its own, and has not lost its disk. */
 static bool comes_back(const struct sim_machine *machine)
 {
-    return machine->has_started && !machine->is_alive && !machine->is_wiped &&
+    bool is_removed_server = sim_world_can(machine->world, SIM_CAN_PROCESSES) &&
+                             machine->world->target->removal(machine) == SIM_REMOVED;
+    return machine->has_started && !machine->is_alive && !machine->is_wiped && !is_removed_server &&
            (machine->killed_by != SIM_DOOM_NONE || machine->end == MEMBER_END_STOPPED);
 }
 
@@ -261,6 +263,14 @@ static uint32_t find_detached(struct sim_world *world, const struct cluster_view
     return 0;
 }
 
+/* A server that was removed may never be told, and then serves nothing. */
+static bool is_expected(const struct sim_world *world, const struct cluster_view *view, uint32_t slot)
+{
+    const struct raft_conf_state *newest = configuration_of(world, view->newest);
+    return !sim_world_can(world, SIM_CAN_PROCESSES) || !newest ||
+           raft_conf_has(newest, world->machines[view->members[slot]]->as_member.member_id);
+}
+
 /* Equal applied indexes and equal stores: then the judges get to see them. */
 static bool is_converged(struct sim_world *world, const struct cluster_view *view)
 {
@@ -270,7 +280,7 @@ static bool is_converged(struct sim_world *world, const struct cluster_view *vie
     for (uint32_t i = 0; i < view->live; i++) {
         struct sim_member_view member;
         sim_member_view(world, view->members[i], false, &member);
-        if (member.commit != member.applied || member.last_index != member.commit) {
+        if (is_expected(world, view, i) && (member.commit != member.applied || member.last_index != member.commit)) {
             return false;
         }
     }
@@ -281,6 +291,12 @@ static void on_probe(void *context, const struct wire_response *response, bool i
 {
     struct sim_world *world = context;
     bool is_answered = response->status == BASE_OK && !is_unknown;
+    if (response->status == BASE_INVALID && sim_world_can(world, SIM_CAN_ETCD) &&
+        sim_world_can(world, SIM_CAN_PROCESSES) && !world->has_probed_write) {
+        sim_world_halt(world, SIM_HALT_UNJUDGED,
+                       "%s refused Faultline's final write, which has no credentials; authentication seems to be enabled",
+                       world->target->name);
+    }
     world->is_out_of_space |= response->status == BASE_NO_SPACE;
     bool is_last = world->has_probed_write || !world->is_reconfigured;
     world->probe_state = is_answered && is_last ? PROBE_ANSWERED : PROBE_NONE;
@@ -340,7 +356,7 @@ static uint64_t converged_members(struct sim_world *world, const struct cluster_
     for (uint32_t slot = 0; slot < count; slot++) {
         bool is_serving = has_quorum(world, &views[slot]) && is_converged(world, &views[slot]);
         for (uint32_t i = 0; is_serving && i < views[slot].live; i++) {
-            members |= UINT64_C(1) << (views[slot].members[i] - 1);
+            members |= (uint64_t)is_expected(world, &views[slot], i) << (views[slot].members[i] - 1);
         }
     }
     return members;
@@ -414,8 +430,8 @@ static void no_progress(struct sim_world *world, const struct cluster_view *view
                   count_live(world, view, &newest->voters), newest->voters.count, bound_ns(world) / 1000000,
                   missing, applied);
     check_end(world->check, world->now_ns); /* The progress checker may be disabled. */
-    uint64_t needs_reads = world->target->guarantees & (CHECK_BIT(DURABILITY) | CHECK_BIT(STORE));
-    if (needs_reads != 0 && !check_first(world->check)) {
+    uint64_t needs_reads = check_plan_of(world->check).black_box & (CHECK_BIT(DURABILITY) | CHECK_BIT(STORE));
+    if (needs_reads != 0 && !check_first(world->check) && !check_first_known(world->check)) {
         sim_world_halt(world, SIM_HALT_UNJUDGED, "the final reads are impossible after healing: %s", missing);
     }
     world->is_settled = true;

@@ -19,8 +19,8 @@ static void read_member(struct check_clients *clients, const struct check_final_
     }
     bool is_learner = clients->final_learners >> (member - 1) & 1; /* It serves only serializable reads. */
     read.op.key = read.op.range_end = (struct base_bytes){.data = (const uint8_t *)"", .size = 1};
-    read.op.flags = (clients->final_members >> (member - 1) & 1 ? KV_KEYS_ONLY : 0) |
-                    (is_learner ? KV_SERIALIZABLE : 0);
+    read.op.flags =
+        (clients->final_members >> (member - 1) & 1 ? KV_KEYS_ONLY : 0) | (is_learner ? KV_SERIALIZABLE : 0);
     reader->send(reader->context, 0, member, &read);
     if (clients->grant_count > 0 && !is_learner) {
         reader->send(reader->context, 0, member, &(struct wire_request){.kind = WIRE_LEASE_LEASES});
@@ -52,8 +52,9 @@ void check_final_evidence(struct check_clients *clients)
         check_clients_limit(clients, CHECK_BIT(DURABILITY) | CHECK_BIT(STORE),
                             "the scenario's tolerance waives the final reads");
     } else {
-        lack_final_reads(clients, "no member could serve the final reads, so durability and agreement are "
-                                  "unchecked; set tolerance = \"exceeded\" if the cluster is meant to stay down");
+        lack_final_reads(clients,
+                         "no member could serve the final reads, so durability and agreement are "
+                         "unchecked; set tolerance = \"exceeded\" if the cluster is meant to stay down");
     }
 }
 
@@ -72,7 +73,8 @@ bool check_final_round(struct check *check, uint64_t now, const struct check_fin
     uint64_t unread = reader->members & ~clients->final_members;
     if (now - clients->final_ns > reader->limit_ns) {
         if (check->plan.black_box & CHECK_BIT(WATCH) && check_watches_probe(clients, reader, false)) {
-            check_clients_limit(clients, CHECK_BIT(WATCH), "the final reads ran out of time while a watch lagged");
+            check_clients_limit(clients, CHECK_BIT(WATCH),
+                                "the final reads ran out of time while a watch lagged");
         }
         check_clients_end(check, now);
         if (unread != 0) {

@@ -70,7 +70,8 @@ static struct listed listed_of(struct check_clients *clients, const struct wire_
     return (struct listed){member->id, check_seen_key(clients, member->peer_url), member->is_learner};
 }
 
-static void add_change(struct check_clients *clients, enum wire_change_kind kind, const struct wire_member *member)
+static void add_change(struct check_clients *clients, enum wire_change_kind kind,
+                       const struct wire_member *member)
 {
     struct seen_change change = {.kind = kind, .member = listed_of(clients, member), .sent = clients->stamp};
     change.member.id = kind == WIRE_CHANGE_ADD ? RAFT_NONE : change.member.id;
@@ -142,16 +143,19 @@ static const char *member_text(struct check_clients *clients, const struct liste
 }
 
 /* `kind` is the change that would explain the list. */
-static void report_unexplained(const struct list *list, enum wire_change_kind kind, const struct listed *member,
-                               const char *verb)
+static void report_unexplained(const struct list *list, enum wire_change_kind kind,
+                               const struct listed *member, const char *verb)
 {
-    static const char *const names[WIRE_CHANGE_KIND_COUNT] = {
-        [WIRE_CHANGE_ADD] = "addition",     [WIRE_CHANGE_REMOVE] = "removal", [WIRE_CHANGE_PROMOTE] = "promotion",
-        [WIRE_CHANGE_DEMOTE] = "demotion", [WIRE_CHANGE_UPDATE] = "URL update"};
+    static const char *const names[WIRE_CHANGE_KIND_COUNT] = {[WIRE_CHANGE_ADD] = "addition",
+                                                              [WIRE_CHANGE_REMOVE] = "removal",
+                                                              [WIRE_CHANGE_PROMOTE] = "promotion",
+                                                              [WIRE_CHANGE_DEMOTE] = "demotion",
+                                                              [WIRE_CHANGE_UPDATE] = "URL update"};
     struct check_clients *clients = list->clients;
     const struct seen_key *url = kind == WIRE_CHANGE_ADD || kind == WIRE_CHANGE_UPDATE ? member->url : NULL;
     bool is_rejected = find_change(clients, kind, member->id, url, true) != NULL;
-    check_clients_report(clients, CHECK_CONFIGURATION, 0, list->server, "%s %s took effect: m%" PRIu32 " %s %s, but %s",
+    check_clients_report(clients, CHECK_CONFIGURATION, 0, list->server,
+                         "%s %s took effect: m%" PRIu32 " %s %s, but %s",
                          is_rejected ? "rejected" : "unrequested", names[kind], list->server, verb,
                          member_text(clients, member),
                          is_rejected ? "that change was rejected" : "no client requested that change");
@@ -166,15 +170,17 @@ static void add_listing(const struct list *list, const struct listed *member, bo
     if (!addition && !is_first_list) {
         report_unexplained(list, WIRE_CHANGE_ADD, member, "lists");
     }
-    *CHECK_PUSH(clients->listings) = (struct seen_listing){
-        .cluster = list->cluster,
-        .member = *member,
-        .is_initial = !addition,
-        .is_original = !is_moved && !may_have(clients, WIRE_CHANGE_PROMOTE, member->id) &&
-                       !may_have(clients, WIRE_CHANGE_DEMOTE, member->id)};
+    *CHECK_PUSH(clients->listings) =
+        (struct seen_listing){.cluster = list->cluster,
+                              .member = *member,
+                              .is_initial = !addition,
+                              .is_original = !is_moved &&
+                                             !may_have(clients, WIRE_CHANGE_PROMOTE, member->id) &&
+                                             !may_have(clients, WIRE_CHANGE_DEMOTE, member->id)};
 }
 
-static void check_attributes(const struct list *list, const struct listed *member, const struct listed *original)
+static void check_attributes(const struct list *list, const struct listed *member,
+                             const struct listed *original)
 {
     enum wire_change_kind role_change = member->is_learner ? WIRE_CHANGE_DEMOTE : WIRE_CHANGE_PROMOTE;
     if (member->is_learner != original->is_learner && !may_have(list->clients, role_change, member->id)) {
@@ -230,7 +236,8 @@ static const char *lost_change(const struct list *list, const struct seen_change
     const struct listed *member = find_listed(list->members, list->count, change->member.id);
     bool is_lost = false;
     if (!member) {
-        is_lost = change->kind != WIRE_CHANGE_REMOVE && !may_have(clients, WIRE_CHANGE_REMOVE, change->member.id);
+        is_lost =
+            change->kind != WIRE_CHANGE_REMOVE && !may_have(clients, WIRE_CHANGE_REMOVE, change->member.id);
         return is_lost ? check_text(clients, "does not list member %" PRIx64 ", which was not removed",
                                     change->member.id)
                        : NULL;
@@ -251,8 +258,8 @@ static const char *lost_change(const struct list *list, const struct seen_change
 }
 
 /* Describes a member of `members` that `others` lacks or lists differently; NULL if there is none. */
-static const char *first_difference(struct check_clients *clients, const struct listed *members, uint32_t count,
-                                    const struct listed *others, uint32_t other_count)
+static const char *first_difference(struct check_clients *clients, const struct listed *members,
+                                    uint32_t count, const struct listed *others, uint32_t other_count)
 {
     for (uint32_t slot = 0; slot < count; slot++) {
         const struct listed *other = find_listed(others, other_count, members[slot].id);
@@ -271,8 +278,8 @@ static const char *final_fault(const struct list *list, const struct seen_final_
         const struct seen_change *change = &clients->changes.at[slot];
         const char *fault = change->cluster == list->cluster ? lost_change(list, change) : NULL;
         if (fault) {
-            return check_text(clients, "acknowledged change lost: after healing, m%" PRIu32 " %s", list->server,
-                              fault);
+            return check_text(clients, "acknowledged change lost: after healing, m%" PRIu32 " %s",
+                              list->server, fault);
         }
     }
     for (uint32_t other = 1; other <= RAFT_MEMBERS_MAX; other++) {
@@ -280,11 +287,16 @@ static const char *final_fault(const struct list *list, const struct seen_final_
             continue;
         }
         const struct listed *theirs = lists->of[other].members;
-        const char *extra = first_difference(clients, list->members, list->count, theirs, lists->of[other].count);
-        const char *lacking = first_difference(clients, theirs, lists->of[other].count, list->members, list->count);
+        const char *extra =
+            first_difference(clients, list->members, list->count, theirs, lists->of[other].count);
+        const char *lacking =
+            first_difference(clients, theirs, lists->of[other].count, list->members, list->count);
         if (extra || lacking) {
-            return check_text(clients, "member lists differ: after healing, m%" PRIu32 " lists %s, but m%" PRIu32 " does not",
-                              extra ? list->server : other, extra ? extra : lacking, extra ? other : list->server);
+            return check_text(clients,
+                              "member lists differ: after healing, m%" PRIu32 " lists %s, but m%" PRIu32
+                              " does not",
+                              extra ? list->server : other, extra ? extra : lacking,
+                              extra ? other : list->server);
         }
     }
     return NULL;
@@ -354,7 +366,8 @@ void check_members_replied(struct check_clients *clients, const struct seen_clus
 {
     bool is_list = request->message->request.kind == WIRE_MEMBER_LIST;
     bool is_change = false;
-    for (uint32_t slot = clients->changes.count; slot-- > 0 && clients->changes.at[slot].sent >= request->stamp;) {
+    for (uint32_t slot = clients->changes.count;
+         slot-- > 0 && clients->changes.at[slot].sent >= request->stamp;) {
         struct seen_change *change = &clients->changes.at[slot];
         if (change->sent != request->stamp) {
             continue;
@@ -372,22 +385,17 @@ void check_members_replied(struct check_clients *clients, const struct seen_clus
         }
     }
     if (cluster && response->status == BASE_OK && (is_list || (is_change && response->member_count > 0))) {
-        check_list(clients, cluster, request->member, response, is_list && request->stamp > clients->final_stamp);
+        check_list(clients, cluster, request->member, response,
+                   is_list && request->stamp > clients->final_stamp);
     }
 }
 
-void check_member_list(struct check *check, uint64_t now, uint32_t member, const struct wire_response *response)
+void check_member_list(struct check *check, uint64_t now, uint32_t member,
+                       const struct wire_response *response)
 {
     struct check_clients *clients = check_clients_enter(check, now);
     if (clients && check->generations->of[member] >= check->generations->intact_from) {
         check_list(clients, check_seen_cluster(clients, response->cluster_id, check->generations->of[member]),
                    member, response, false);
     }
-}
-
-bool check_may_be_removed(const struct check *check, raft_id id)
-{
-    const struct check_clients *clients = check->clients;
-    return !clients || clients->has_unobserved_membership || check->generations->newest > 0 ||
-           may_have(clients, WIRE_CHANGE_REMOVE, id);
 }

@@ -77,8 +77,9 @@ void check_rechecks_run(struct check_clients *clients, bool is_last)
         }
         struct seen_recheck *recheck = dequeue(clients);
         if (is_forced && !is_last) {
-            check_clients_limit(clients, CHECK_STORE_CHECKERS,
-                                "over 64 MiB of replies awaited writes in flight, so some were checked only in part");
+            check_clients_limit(
+                clients, CHECK_STORE_CHECKERS,
+                "over 64 MiB of replies awaited writes in flight, so some were checked only in part");
         }
         if (is_decided(clients, recheck) || is_forced || ++recheck->attempts == ATTEMPTS_MAX) {
             discard(recheck);

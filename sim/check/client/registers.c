@@ -95,7 +95,7 @@ static void compare_final(const struct reply *reply, struct seen_key *key, struc
                                      check_text_key(clients, key->name), value_text(clients, &value), member,
                                      value_text(clients, &plain->final_value), plain->final_member,
                                      check_seconds(clients->check, clients->now - clients->final_ns),
- check_text_difference(clients, &value, &plain->final_value));
+                                     check_text_difference(clients, &value, &plain->final_value));
             }
         } else if (plain->unconfirmed > 0) {
             /* If any replica may answer a read, one round can agree by chance. */
@@ -165,8 +165,8 @@ static void record_write(const struct reply *reply, struct seen_key *key, const 
     struct check_clients *clients = reply->clients;
     uint64_t sent = reply->request->stamp;
     if (key->unobserved_from != 0) { /* Earlier reads may have seen the write, but it constrains nothing. */
-        add_open_write(clients, key, op->kind == KV_PUT ? check_seen_value(op->value) : (struct seen_value){0},
-                       sent);
+        add_open_write(clients, key,
+                       op->kind == KV_PUT ? check_seen_value(op->value) : (struct seen_value){0}, sent);
         return;
     }
     struct seen_access *access =
@@ -337,7 +337,8 @@ static void report(struct check_clients *clients, enum check_judge checker, cons
                          check_text_key(clients, culprit->key->name), culprit->member,
                          value_text(clients, is_swap ? &culprit->expected : &culprit->value),
                          check_seconds(clients->check, culprit->returned_ns), context,
- last && !is_swap ? check_text_difference(clients, &culprit->value, &last->value) : "");
+                         last && !is_swap ? check_text_difference(clients, &culprit->value, &last->value)
+                                          : "");
 }
 
 static void search(struct check_clients *clients, enum check_judge checker, bool is_last)

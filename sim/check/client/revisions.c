@@ -109,7 +109,7 @@ void check_revision_seen(struct check_clients *clients, struct seen_cluster *clu
         cluster->base_stamp = clients->stamp;
     } else if (cluster->revisions.count >= 2 * WINDOW) {
         check_clients_limit(clients, CHECK_STORE_CHECKERS,
- "reads and events more than 65,536 revisions old may be unchecked");
+                            "reads and events more than 65,536 revisions old may be unchecked");
         check_versions_trim(clients, cluster, cluster->newest - WINDOW);
         drop_through(cluster, cluster->newest - WINDOW);
         cluster->base_stamp = clients->stamp;

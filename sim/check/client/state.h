@@ -254,7 +254,7 @@ struct check_clients {
     CHECK_LIST(struct seen_listing) listings;
     struct seen_final_lists *final_lists;
 
-    uint64_t write_count; /* Attempts, */
+    uint64_t write_count;        /* Attempts, */
     uint64_t acknowledged_count; /* and those that succeeded. */
 
     struct check_table lease_table;
@@ -309,7 +309,8 @@ void check_final_evidence(struct check_clients *clients);
 /* The stamp from which a gap may hold any change of this key; UINT64_MAX if never. */
 uint64_t check_unobserved_from(const struct check_clients *clients, const struct seen_key *key);
 /* Whether the range may have keys that no client has named. */
-bool check_unobserved_in(const struct check_clients *clients, struct base_bytes key, struct base_bytes range_end);
+bool check_unobserved_in(const struct check_clients *clients, struct base_bytes key,
+                         struct base_bytes range_end);
 /* Sets `unobserved_from` of a new key. */
 void check_unobserved_mark(const struct check_clients *clients, struct seen_key *key);
 

@@ -61,8 +61,9 @@ struct check_clients *check_clients_enter(struct check *check, uint64_t now)
     /* A new generation inherits writes that its clients never sent. */
     if (check->generations->newest > 0 && check_clients_see_all(clients)) {
         clients->unobserved_from = clients->stamp;
-        check_clients_limit(clients, CHECK_STORE_CHECKERS,
-                            "a restore or forced restart began a new history, whose first contents are trusted");
+        check_clients_limit(
+            clients, CHECK_STORE_CHECKERS,
+            "a restore or forced restart began a new history, whose first contents are trusted");
     }
     return clients;
 }
@@ -214,8 +215,9 @@ static void on_reply(struct check_clients *clients, struct seen_request *request
     check_members_replied(clients, is_intact ? cluster : NULL, request, response);
     if (!is_intact) {
         if (cluster) {
-            check_clients_limit(clients, CHECK_STORE_CHECKERS | CHECK_BIT(MONOTONE) | CHECK_BIT(CONFIGURATION),
-                                "the scenario permits data loss, so replies after a restart or wipe are unchecked");
+            check_clients_limit(
+                clients, CHECK_STORE_CHECKERS | CHECK_BIT(MONOTONE) | CHECK_BIT(CONFIGURATION),
+                "the scenario permits data loss, so replies after a restart or wipe are unchecked");
         }
         if (cluster && cluster == clients->register_cluster) {
             check_registers_forget(clients);
@@ -258,6 +260,12 @@ void check_client_received(struct check *check, uint64_t now, uint32_t client,
     }
     free(request.message);
     check_rechecks_run(clients, false);
+}
+
+uint64_t check_write_counts(const struct check *check, uint64_t *acknowledged)
+{
+    *acknowledged = check->clients ? check->clients->acknowledged_count : 0;
+    return check->clients ? check->clients->write_count : 0;
 }
 
 void check_clients_end(struct check *check, uint64_t now)

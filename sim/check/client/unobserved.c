@@ -14,12 +14,14 @@ uint64_t check_unobserved_from(const struct check_clients *clients, const struct
     return is_earlier ? key->unobserved_from : clients->unobserved_from;
 }
 
-bool check_unobserved_in(const struct check_clients *clients, struct base_bytes key, struct base_bytes range_end)
+bool check_unobserved_in(const struct check_clients *clients, struct base_bytes key,
+                         struct base_bytes range_end)
 {
     for (uint32_t slot = 0; slot < clients->scopes.count; slot++) {
         const struct seen_scope *scope = &clients->scopes.at[slot];
         /* Two ranges overlap if one contains the start of the other. */
-        if (check_range_has(scope->key, scope->range_end, key) || check_range_has(key, range_end, scope->key)) {
+        if (check_range_has(scope->key, scope->range_end, key) ||
+            check_range_has(key, range_end, scope->key)) {
             return true;
         }
     }
@@ -53,7 +55,8 @@ static void add_scope(struct check_clients *clients, struct base_bytes key, stru
     }
 }
 
-void check_unobserved_keys(struct check *check, uint64_t now, struct base_bytes key, struct base_bytes range_end)
+void check_unobserved_keys(struct check *check, uint64_t now, struct base_bytes key,
+                           struct base_bytes range_end)
 {
     struct check_clients *clients = check_clients_enter(check, now);
     if (clients) {
@@ -105,8 +108,9 @@ void check_unobserved_membership(struct check *check, uint64_t now)
     struct check_clients *clients = check_clients_enter(check, now);
     if (clients) {
         clients->has_unobserved_membership = true;
-        check_clients_limit(clients, CHECK_BIT(CONFIGURATION),
-                            "an unobserved client may have changed the membership, so lists only have to agree");
+        check_clients_limit(
+            clients, CHECK_BIT(CONFIGURATION),
+            "an unobserved client may have changed the membership, so lists only have to agree");
     }
 }
 

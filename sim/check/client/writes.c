@@ -32,7 +32,8 @@ static void add_intents(struct check_clients *clients, struct seen_write *write,
 }
 
 /* etcd rejects a transaction that puts and deletes one key, but overlooks deletes that are open-ended or nested. */
-static void mark_ambiguous(struct check_clients *clients, const struct seen_write *write, const struct kv_op *op, uint32_t depth)
+static void mark_ambiguous(struct check_clients *clients, const struct seen_write *write,
+                           const struct kv_op *op, uint32_t depth)
 {
     if (op->kind == KV_TXN) {
         const struct kv_txn *txn = op->txn;

@@ -5,6 +5,7 @@
 #include "sim/script/text.h"
 #include "sim/world/client/load.h"
 #include "sim/script/needs.h"
+#include "sim/world/inside.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -164,23 +165,55 @@ static bool has_converged(struct script_run *run, struct script_wait *wait)
     if (!is_level) {
         return false;
     }
+    /* A server reports the hash 0 until its driver has read the store, which asking for it starts. */
+    bool needs_hash = sim_world_can(world, SIM_CAN_PROCESSES) && sim_world_can(world, SIM_CAN_REVISIONS);
+    bool is_same = true;
     sim_member_view(world, leader, true, &first);
     for (sim_machine_number member = 1; member <= sim_member_count(world); member++) {
         struct sim_member_view view;
         sim_member_view(world, member, true, &view);
-        if ((live & script_member_bit(member)) && view.store_hash != first.store_hash) {
-            return false;
+        is_same &= (live & script_member_bit(member)) == 0 || view.store_hash == first.store_hash;
+    }
+    return is_same && !(needs_hash && first.store_hash == 0);
+}
+
+static _Noreturn void fail_diverged(lua_State *lua, const struct script_wait *wait)
+{
+    struct sim_world *world = script_state_of(lua)->run->world;
+    uint64_t live = script_cluster_live(world);
+    char members[320];
+    char within[32];
+    char states[200] = "";
+    for (sim_machine_number member = 1; member <= sim_member_count(world); member++) {
+        struct sim_member_view view;
+        char hash[20] = "unknown";
+        size_t used = strlen(states);
+        sim_member_view(world, member, true, &view);
+        if (view.store_hash != 0) {
+            (void)snprintf(hash, sizeof hash, "%08llx", (unsigned long long)(view.store_hash >> 32));
+        }
+        if (live & script_member_bit(member)) {
+            (void)snprintf(states + used, sizeof states - used, "; %s applied %llu, hash %s", view.name,
+                           (unsigned long long)view.applied, hash);
         }
     }
-    return true;
+    script_cluster_print(world, members);
+    script_text_duration(wait->within_ns, within);
+    script_fail(lua, "%s: found %s, expected the same applied index and store hash on all live members within %s%s",
+                wait->what, members, within, states);
 }
 
 static int end_converged(lua_State *lua, int status, lua_KContext context)
 {
     struct script_wait *wait = (struct script_wait *)context;
+    struct script_run *run = script_state_of(lua)->run;
     (void)status;
-    if (wait->is_late && !has_converged(script_state_of(lua)->run, wait)) {
-        fail_late(lua, wait, "the same applied index and store hash on all live members");
+    if (wait->is_late && !has_converged(run, wait)) {
+        fail_diverged(lua, wait);
+    }
+    if (sim_world_can(run->world, SIM_CAN_PROCESSES) && !sim_world_can(run->world, SIM_CAN_REVISIONS)) {
+        check_limit(sim_world_check(run->world), CHECK_LIMIT_EVIDENCE, CHECK_BIT(EXPECT),
+                    "c:await_converged waited only for a leader, because a driver shows no indexes or hashes");
     }
     return 0;
 }

@@ -160,6 +160,17 @@ static void push_hex(lua_State *lua, uint64_t id, bool is_always)
     (void)lua_pushstring(lua, text);
 }
 
+/* A server's hash is unknown until its driver has read the store. */
+static void push_store_hash(lua_State *lua, struct sim_world *world, uint64_t hash)
+{
+    bool is_unknown = hash == 0 && sim_target_can(sim_world_options(world)->target, SIM_CAN_PROCESSES);
+    push_hex(lua, hash, !is_unknown);
+    if (is_unknown) {
+        check_limit(sim_world_check(world), CHECK_LIMIT_EVIDENCE, CHECK_BIT(EXPECT),
+                    "m.store_hash was nil, because the store had not been read; c:await_converged waits for that");
+    }
+}
+
 static void get_member(lua_State *lua, const void *object, size_t field)
 {
     const struct member_object *member = object;
@@ -185,7 +196,7 @@ static void get_member(lua_State *lua, const void *object, size_t field)
     case FIELD_now: script_push_ns(lua, view.local_ns); break;
     case FIELD_wall: lua_pushnumber(lua, (double)view.wall_ns / 1e9); break;
     case FIELD_revision: lua_pushinteger(lua, view.revision); break;
-    case FIELD_store_hash: push_hex(lua, view.store_hash, true); break;
+    case FIELD_store_hash: push_store_hash(lua, run->world, view.store_hash); break;
     case FIELD_database: push_count(lua, view.database_bytes); break;
     case FIELD_disk_used: push_count(lua, view.disk_used_bytes); break;
     case FIELD_memory: push_count(lua, view.memory_bytes); break;

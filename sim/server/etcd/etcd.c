@@ -30,6 +30,7 @@ const struct server_driver etcd_driver = {
     .inspect = etcd_inspect,
     .command = etcd_command,
     .tool = etcd_tool,
+    .declare_tool = etcd_declare_tool,
     .started = started,
     .output = etcd_output,
     .traffic = etcd_traffic,

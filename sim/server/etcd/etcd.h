@@ -12,7 +12,10 @@ enum { ETCD_CLIENT_PORT = 2379, ETCD_PEER_PORT = 2380 };
 /* What the log of the current process has shown. */
 struct etcd_log {
     bool reports_roles;
-    bool reports_configuration;
+    uint64_t role_ns;          /* Of the last hint, */
+    uint64_t configuration_ns; /* and likewise. */
+    raft_term resigned_term;   /* The last one in which it stopped leading. */
+    bool is_poll_fatal;        /* The monitor's own request has made it panic. */
     bool is_removed;
     char fatal[224]; /* The first fatal error. */
 };
@@ -22,10 +25,13 @@ struct etcd_monitor {
     bool is_on;
     bool is_lost;
     bool is_stale; /* The status may have changed since the last poll was sent. */
+    bool is_asking_status;
+    bool wants_members;
     uint32_t pending_count;
     uint64_t timer;
     uint64_t changed_ns;
     uint64_t polled_ns;
+    int64_t refused_revision; /* At which the member refused to show its store. */
 };
 
 /* What the current process has been told by leaders. */
@@ -59,6 +65,9 @@ void etcd_add_options(const struct server_node *node, struct server_command *com
 /* command.c */
 void etcd_command(struct server_node *node, struct server_command *before, struct server_command *server);
 void etcd_tool(struct server_node *node, struct server_command *command);
+
+/* tool_effects.c */
+bool etcd_declare_tool(struct sim_world *world, const struct server_command *command);
 
 /* log.c */
 void etcd_output(struct server_node *node, const char *line);

@@ -1,5 +1,5 @@
-/* Takes a member's identity, role and cause of exit from its log. Unlike peer traffic, the log also
- * shows what an isolated or single member does. */
+/* Takes the cause of an exit from a member's log, and early hints about its identity, role and membership.
+ * The log may be silent or worded differently, so the monitor confirms each hint through etcd's API. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/etcd.h"
 
@@ -20,10 +20,14 @@ void etcd_output(struct server_node *node, const char *line)
         break;
     case ETCD_LINE_ROLE:
         log->reports_roles = true;
+        log->role_ns = node->world->now_ns;
+        log->resigned_term = raft->role == RAFT_LEADER ? raft->hard_state.term : log->resigned_term;
+        etcd_refresh(node);
         server_saw_role(node, seen.role, seen.term,
                         seen.role == RAFT_LEADER ? node->machine->as_member.member_id : RAFT_NONE);
         break;
     case ETCD_LINE_LEADER:
+        log->role_ns = node->world->now_ns;
         server_saw_role(node, raft->role, seen.term, seen.id);
         break;
     case ETCD_LINE_RECOVERED:
@@ -32,7 +36,8 @@ void etcd_output(struct server_node *node, const char *line)
         raft->last_term = seen.term;
         break;
     case ETCD_LINE_CONFIGURATION:
-        log->reports_configuration = true;
+        log->configuration_ns = node->world->now_ns;
+        member->monitor.wants_members = true;
         server_saw_configuration(node, &seen.configuration);
         etcd_refresh(node);
         break;
@@ -40,10 +45,9 @@ void etcd_output(struct server_node *node, const char *line)
         log->is_removed = true;
         break;
     case ETCD_LINE_FATAL:
-        if (member->monitor.pending_count > 0 && node->world->is_reconfigured &&
-            strstr(seen.text, "failed to find local ID")) {
-            log->is_removed = true; /* The monitor's poll raced with the removal; the scenario did nothing. */
-        } else if (log->fatal[0] == '\0') {
+        if (log->fatal[0] == '\0') {
+            log->is_poll_fatal =
+                member->monitor.is_asking_status && strstr(seen.text, "failed to find local ID");
             (void)snprintf(log->fatal, sizeof log->fatal, "%s", seen.text);
         }
         break;
@@ -88,10 +92,15 @@ void etcd_explain_exit(const struct server_node *node, char *out, size_t size)
             return;
         }
     }
-    if (log->fatal[0] != '\0') {
+    bool is_panic = server_crash_is_recent(&node->crash, node->world->now_ns);
+    if (log->is_poll_fatal) {
+        server_excuse_exit(node, "Faultline's own status request raced with its removal (etcd#21966)",
+                           log->fatal);
+    }
+    if (log->is_poll_fatal || (log->is_removed && !is_panic)) {
+        (void)snprintf(out, size, "removed");
+    } else if (log->fatal[0] != '\0') {
         bool is_named = strncmp(log->fatal, "panic: ", 7) == 0 || strncmp(log->fatal, "fatal ", 6) == 0;
         (void)snprintf(out, size, "%s%s", is_named ? "" : "fatal: ", log->fatal);
-    } else if (log->is_removed) {
-        (void)snprintf(out, size, "removed");
     }
 }

@@ -82,11 +82,24 @@ static void take_fatal(const char *line, const char *message, struct etcd_line *
     }
 }
 
-static void read_ids(const char *text, struct raft_id_set *out)
+/* They are decimal before etcd 3.7, and hexadecimal since. */
+static int base_of_ids(const char *text)
+{
+    bool is_in_list = false;
+    for (; *text != '\0'; text++) {
+        is_in_list = *text == '(' || (is_in_list && *text != ')');
+        if (is_in_list && *text >= 'a' && *text <= 'f') {
+            return 16;
+        }
+    }
+    return 10;
+}
+
+static void read_ids(const char *text, int base, struct raft_id_set *out)
 {
     while (text && out->count < RAFT_MEMBERS_MAX) {
         char *end = NULL;
-        raft_id id = strtoull(text, &end, 10);
+        raft_id id = strtoull(text, &end, base);
         if (id == RAFT_NONE) {
             return;
         }
@@ -111,8 +124,8 @@ static void take_raft(const char *rest, struct etcd_line *out)
     }
     if (starts(rest, " switched to configuration ")) {
         out->kind = ETCD_LINE_CONFIGURATION;
-        read_ids(after(rest, "voters=("), &out->configuration.voters);
-        read_ids(after(rest, "learners=("), &out->configuration.learners);
+        read_ids(after(rest, "voters=("), base_of_ids(rest), &out->configuration.voters);
+        read_ids(after(rest, "learners=("), base_of_ids(rest), &out->configuration.learners);
     }
 }
 

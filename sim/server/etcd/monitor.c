@@ -1,6 +1,7 @@
-/* Polls what neither the log nor peer traffic shows: readiness, applied index, revision, member
- * list and a hash of the store. It connects over loopback, so partitions do not affect it. It polls
- * when a burst of changes has ended and at intervals during one, and costs an idle member nothing. */
+/* Polls a member's API for its readiness, role, applied index, revision, member list and a hash of its store.
+ * The answers overrule older hints from the log and from peer traffic. It connects over loopback, so
+ * partitions do not affect it. It polls when a burst of changes has ended and at intervals during one, and
+ * costs an idle member with a known leader nothing. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/etcd.h"
 
@@ -9,8 +10,11 @@
 #define QUIET_NS (30 * SERVER_MS)
 #define INTERVAL_NS (500 * SERVER_MS)
 
-/* Larger stores are read only when a scenario asks for their hash. */
-enum { SMALL_DATABASE_BYTES = 128 << 10 };
+#define IDLE_NS (2 * SERVER_SECOND)
+
+/* A small store is read for its hash after each burst, a medium one when the member has been idle for IDLE_NS,
+ * and a larger one only when a scenario asks. */
+enum { SMALL_DATABASE_BYTES = 128 << 10, MEDIUM_DATABASE_BYTES = 8 << 20 };
 
 static struct etcd_monitor *monitor_of(const struct server_node *node)
 {
@@ -52,21 +56,51 @@ void etcd_replied(struct server_node *node, const struct wire_response *response
     see_header(node, response);
 }
 
-static void see_status(struct server_node *node, const struct wire_response *response)
+/* The API knows no candidates, reports the term of the last applied entry, and lags behind the log while the
+ * member waits for its disk. */
+static void see_role(struct server_node *node, const struct wire_response *response)
 {
     const struct etcd_member *member = node->driver_state;
+    enum raft_role role = node->status.raft.role;
+    if (member->log.role_ns >= member->monitor.polled_ns) {
+        return;
+    }
+    if (response->leader == response->member_id) {
+        if (response->term > member->log.resigned_term) {
+            server_saw_role(node, RAFT_LEADER, response->term, response->leader);
+        }
+    } else {
+        bool is_campaigning = response->leader == RAFT_NONE && role != RAFT_LEADER;
+        server_saw_role(node, is_campaigning ? role : RAFT_FOLLOWER, response->term, response->leader);
+    }
+}
+
+static void see_status(struct server_node *node, const struct wire_response *response)
+{
     node->status.applied = response->applied;
     node->status.database_bytes = response->hash;
     server_saw_commit(node, (raft_index)response->result.count);
-    if (!member->log.reports_roles) {
-        bool leads = response->leader == response->member_id;
-        server_saw_role(node, leads ? RAFT_LEADER : RAFT_FOLLOWER, response->term, response->leader);
+    see_role(node, response);
+}
+
+static bool is_in(const struct server_node *node, const struct raft_conf_state *configuration)
+{
+    raft_id id = node->status.member_id;
+    return id == RAFT_NONE || configuration->voters.count == 0 ||
+           raft_id_set_has(&configuration->voters, id) || raft_id_set_has(&configuration->learners, id);
+}
+
+static void see_configuration(struct server_node *node, const struct raft_conf_state *configuration)
+{
+    struct etcd_member *member = node->driver_state;
+    if (member->log.configuration_ns < member->monitor.polled_ns) {
+        member->monitor.is_stale |= is_in(node, configuration) && !is_in(node, &node->configuration);
+        server_saw_configuration(node, configuration);
     }
 }
 
 static void see_members(struct server_node *node, const struct wire_response *response)
 {
-    const struct etcd_member *member = node->driver_state;
     struct raft_conf_state configuration = {0};
     server_saw_members(node, response);
     for (uint32_t i = 0; i < response->member_count && i < RAFT_MEMBERS_MAX; i++) {
@@ -74,9 +108,24 @@ static void see_members(struct server_node *node, const struct wire_response *re
         (void)raft_id_set_add(listed->is_learner ? &configuration.learners : &configuration.voters,
                               listed->id);
     }
-    if (!member->log.reports_configuration) {
-        server_saw_configuration(node, &configuration);
+    see_configuration(node, &configuration);
+}
+
+/* A learner refuses to list the members, so it takes the list of a peer that has applied as much. */
+static void borrow_members(struct server_node *node)
+{
+    struct etcd_member *member = node->driver_state;
+    bool is_hint_usable = raft_id_set_has(&node->configuration.learners, node->status.member_id);
+    for (uint32_t number = 1; number <= node->world->member_count; number++) {
+        const struct server_node *peer = node->world->machines[number]->target_state;
+        if (peer && peer->member_list && peer->status.cluster_id == node->status.cluster_id &&
+            peer->status.applied == node->status.applied &&
+            raft_id_set_has(&peer->configuration.learners, node->status.member_id)) {
+            see_configuration(node, &peer->configuration);
+            return;
+        }
     }
+    member->monitor.wants_members |= !is_hint_usable;
 }
 
 /* HashKV would be cheaper, but it covers history that members compact at different times. */
@@ -116,13 +165,18 @@ static void deliver(void *context, const struct wire_message *message)
     if (!message) {
         monitor->is_lost = true;
     } else if (message->kind == WIRE_WELCOME) {
-        node->status.is_ready = true;
+        server_saw_ready(node);
         monitor->pending_count = 0;
         monitor->is_stale = true;
     } else {
         monitor->pending_count--;
+        monitor->is_asking_status &= message->response.id != WIRE_STATUS;
         if (message->response.status == BASE_OK) {
             see_response(node, &message->response);
+        } else if (message->response.status == BASE_NOT_SUPPORTED_FOR_LEARNER) {
+            borrow_members(node);
+        } else if (message->response.id == WIRE_KV) {
+            monitor->refused_revision = node->status.revision;
         }
     }
     schedule(node);
@@ -149,6 +203,7 @@ static void disconnect(struct etcd_monitor *monitor)
     }
     monitor->session = NULL;
     monitor->is_lost = false;
+    monitor->is_asking_status = false;
 }
 
 static void poll_status(struct server_node *node)
@@ -157,19 +212,16 @@ static void poll_status(struct server_node *node)
     const struct server_run *run = node->world->target_state;
     monitor->is_stale = false;
     monitor->polled_ns = node->world->now_ns;
-    ask(monitor, WIRE_STATUS);
-    if (!node->member_list || node->world->is_reconfigured || run->has_run_tool) {
+    bool wants_members = monitor->wants_members;
+    monitor->wants_members = false;
+    /* A status request makes a member panic once it has applied its own removal (etcd#21966). */
+    if (is_in(node, &node->configuration) && !server_is_removed(node)) {
+        monitor->is_asking_status = true;
+        ask(monitor, WIRE_STATUS);
+    }
+    if (wants_members || !node->member_list || node->world->is_reconfigured || run->has_run_tool) {
         ask(monitor, WIRE_MEMBER_LIST);
     }
-}
-
-/* A status request makes a member panic once it has applied its own removal (etcd#21966). */
-static bool is_removed(const struct server_node *node)
-{
-    const struct raft_conf_state *configuration = &node->configuration;
-    raft_id id = node->status.member_id;
-    return id != RAFT_NONE && configuration->voters.count > 0 &&
-           !raft_id_set_has(&configuration->voters, id) && !raft_id_set_has(&configuration->learners, id);
 }
 
 static void on_timer(void *context)
@@ -190,19 +242,26 @@ static void on_timer(void *context)
         monitor->session = etcd_session_open(&settings);
         return;
     }
-    if (monitor->pending_count > 0 || is_removed(node)) {
-        return; /* The reply, or the next configuration, sets the timer again. */
+    if (monitor->pending_count > 0) {
+        return; /* The reply sets the timer again. */
     }
+    bool is_member = is_in(node, &node->configuration) && !server_is_removed(node);
     bool is_quiet = now_ns - monitor->changed_ns >= QUIET_NS;
     bool is_due = now_ns - monitor->polled_ns >= INTERVAL_NS;
-    bool is_blind = !member->log.reports_roles || node->configuration.voters.count <= 1;
-    bool is_behind = monitor->is_stale || status->applied < status->raft.hard_state.commit;
-    bool is_small = status->database_bytes <= SMALL_DATABASE_BYTES;
+    bool is_blind = !member->log.reports_roles || node->configuration.voters.count <= 1 ||
+                    status->raft.leader == RAFT_NONE || monitor->wants_members;
+    bool is_behind = monitor->is_stale || (is_member && status->applied < status->raft.hard_state.commit);
+    bool lacks_hash =
+        is_member && node->hash_revision != status->revision && monitor->refused_revision != status->revision;
+    bool is_medium = status->database_bytes <= MEDIUM_DATABASE_BYTES;
+    bool is_hash_due = status->database_bytes <= SMALL_DATABASE_BYTES ||
+                       (is_medium && now_ns - monitor->changed_ns >= IDLE_NS);
+    is_blind &= is_member;
     if ((monitor->is_stale && is_quiet) || (is_due && (is_behind || is_blind))) {
         poll_status(node);
-    } else if (node->hash_revision != status->revision && (node->wants_hash || (is_small && !is_behind))) {
+    } else if (lacks_hash && (node->wants_hash || (is_hash_due && !is_behind))) {
         ask(monitor, WIRE_KV);
-    } else if (is_behind || is_blind) {
+    } else if (is_behind || is_blind || (lacks_hash && is_medium)) {
         schedule(node);
     }
 }

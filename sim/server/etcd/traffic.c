@@ -200,11 +200,12 @@ void etcd_traffic(struct server_node *node, const struct linux_tap *event)
                                  .peer = peer,
                                  .decoder = rafthttp_new()};
     }
-    /* TLS stays opaque, and the checkers of peer traffic then report that they were not exercised. */
     bool is_sent = event->kind == LINUX_TAP_SENT;
-    if (*at && node->pid != 0) {
-        (void)rafthttp_feed((*at)->decoder, is_sent == event->is_initiator, event->bytes,
-                            is_sent ? on_sent : on_delivered, *at);
+    if (*at && node->pid != 0 &&
+        !rafthttp_feed((*at)->decoder, is_sent == event->is_initiator, event->bytes,
+                       is_sent ? on_sent : on_delivered, *at)) {
+        check_blind(node->world->check, CHECK_BIT(ELECTION) | CHECK_BIT(VOTE) | CHECK_BIT(LOG_MATCHING),
+                    "peer traffic was encrypted or unreadable");
     }
 }
 

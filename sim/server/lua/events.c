@@ -171,13 +171,14 @@ static void end_member(struct server_node *node)
 static void explain_exit(const struct server_node *node, char *out, size_t size)
 {
     const struct driver_run *run = run_of(node);
-    if (node->exit_signal != 0) {
+    /* Servers log exceptions while they shut down, but a panic is a crash at any time. */
+    if (node->exit_signal != 0 || (node->machine->is_leaving && node->crash.is_final)) {
         return;
     }
     if (node->machine->is_leaving) {
         (void)snprintf(out, size, "stopped");
-    } else if (!run->was_ready && node->machine->life == 1 && !node->machine->is_harmed &&
-               !server_unsupported(node)) {
+    } else if (!run->was_ready && node->machine->life == 1 &&
+               sim_disk_damage(node->machine->disk)->error_count == 0 && !server_unsupported(node)) {
         sim_world_halt(node->world, SIM_HALT_USAGE,
                        "%s: start: %s exited with status %d before any member was ready%s. Last output: %s",
                        run->file->sources.items[0].path, node->machine->name, node->exit_status,

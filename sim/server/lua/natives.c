@@ -248,6 +248,9 @@ static int report_ready(lua_State *lua)
     const struct driver_scope *scope = scope_of(lua);
     scope->node->status.is_ready = lua_isnoneornil(lua, 1);
     scope->run->was_ready |= scope->node->status.is_ready;
+    if (scope->node->status.is_ready) {
+        server_saw_ready(scope->node);
+    }
     scope->run->world->has_changed = true;
     (void)snprintf(scope->run->not_ready, sizeof scope->run->not_ready, "%s", luaL_optstring(lua, 1, ""));
     return 0;

@@ -94,6 +94,10 @@ int driver_reply(lua_State *lua)
     const struct server_node *member = server_node_of(run->world->machines[response->member_id]);
     response->term = member->status.raft.hard_state.term;
     response->leader = member->status.raft.leader;
+    bool is_offline = lua_toboolean(lua, field(lua, "is_offline"));
+    if (response->status == BASE_OK && (strcmp(name, "get") == 0 || strcmp(name, "put") == 0)) {
+        server_saw_operation(run->world, is_offline);
+    }
     bool has_result = response->status == BASE_OK && lua_toboolean(lua, 3);
     if (strcmp(name, "get") == 0 && has_result) {
         record.key = driver_bytes(lua, field(lua, "key"));

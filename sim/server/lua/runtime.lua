@@ -192,6 +192,7 @@ local function attempt(task, request, id)
   task.has_sent = false
   if not connection then return failure end
   local ok, result, extra = call(task, request.name, request.deadline, connection.value, operands(request))
+  request.is_offline = ok and not task.has_sent
   if ok or result.kind == "reject" or result.kind == "redirect" then
     table.insert(task.scope.idle[id], connection)
     task.has_sent = false

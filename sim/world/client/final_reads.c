@@ -9,10 +9,11 @@
 
 static void on_reply(void *context, const struct wire_response *response, bool is_unknown)
 {
-    struct sim_world *world = context;
-    (void)response;
-    (void)is_unknown;
-    world->final_reads.in_flight--;
+    const struct sim_machine *member = context;
+    member->world->final_reads.in_flight--;
+    if (response->status != BASE_OK || is_unknown) {
+        member->world->final_reads.failed |= UINT64_C(1) << (member->number - 1);
+    }
 }
 
 static void create_client(struct sim_world *world)
@@ -37,7 +38,8 @@ static void send_read(void *context, uint32_t client, uint32_t member, const str
         create_client(world);
     }
     world->final_reads.in_flight++;
-    if (sim_client_call_at(world, world->final_reads.client, member, request, on_reply, world) == 0) {
+    if (sim_client_call_at(world, world->final_reads.client, member, request, on_reply,
+                           world->machines[member]) == 0) {
         world->final_reads.in_flight--;
     }
 }
@@ -52,6 +54,7 @@ bool sim_final_reads_done(struct sim_world *world, uint64_t members)
     }
     const struct check_final_reader reader = {
         .members = members & world->final_reads.members,
+        .failed = world->final_reads.failed,
         .limit_ns = world->options.limit_ns / 2 < LIMIT_NS ? world->options.limit_ns / 2 : LIMIT_NS,
         .context = world,
         .send = send_read,
@@ -59,6 +62,7 @@ bool sim_final_reads_done(struct sim_world *world, uint64_t members)
     bool may_send = world->now_ns >= world->final_reads.next_round_ns;
     if (may_send) {
         world->final_reads.next_round_ns = world->now_ns + ROUND_NS;
+        world->final_reads.failed = 0;
     }
     return !check_final_round(world->check, world->now_ns, &reader, may_send);
 }

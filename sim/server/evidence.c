@@ -1,0 +1,86 @@
+/* Withholds the verdict of a run whose checkers had nothing to check, and records what they missed. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/state.h"
+
+#define STORE_CHECKERS (CHECK_BIT(HISTORY) | CHECK_BIT(DURABILITY) | CHECK_BIT(STORE))
+
+void server_saw_operation(struct sim_world *world, bool is_offline)
+{
+    struct server_run *run = world->target_state;
+    run->has_offline_operation |= is_offline;
+    run->has_online_operation |= !is_offline;
+    if (is_offline) {
+        check_limit(world->check, CHECK_LIMIT_EVIDENCE, STORE_CHECKERS | CHECK_BIT(EXPECT),
+                    SERVER_OFFLINE_OPERATION);
+    }
+}
+
+static bool is_recognised(const struct server_node *node)
+{
+    return !node->machine->as_member.is_booting && node->configuration.voters.count > 0;
+}
+
+static void check_members(struct sim_world *world, bool has_data)
+{
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        const struct sim_machine *machine = world->machines[number];
+        const struct server_node *node = machine->target_state;
+        if (!node || !machine->has_started || server_is_removed(node) ||
+            !sim_member_is_current(world, number)) {
+            continue;
+        }
+        if (machine->is_alive && node->status.is_ready && !is_recognised(node)) {
+            sim_world_halt(
+                world, SIM_HALT_UNJUDGED,
+                "%s accepts connections, but the driver could not learn its identity and member list "
+                "from %s; replay with -v to see the logs",
+                machine->name, world->target->name);
+        }
+        bool was_read = world->final_reads.members >> (number - 1) & 1;
+        if (has_data && world->final_reads.client != 0 && !was_read && machine->end != MEMBER_END_REMOVED) {
+            check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(DURABILITY) | CHECK_BIT(STORE),
+                        "the final reads left out a member that was %s",
+                        machine->is_alive ? "not in a serving cluster" : "down");
+        }
+    }
+}
+
+void server_check_evidence(struct sim_world *world)
+{
+    const struct server_run *run = world->target_state;
+    if (!world->is_settled || check_first(world->check)) {
+        return;
+    }
+    uint64_t acknowledged = 0;
+    bool have_writes_failed = check_write_counts(world->check, &acknowledged) > 0 && acknowledged == 0;
+    /* A scenario that starts members itself may mean them to fail. If a quorum formed, it was sent a write. */
+    bool should_serve =
+        !world->options.tolerance_exceeded && (!world->options.cluster.start_none || world->has_asked_write);
+    if (should_serve && !run->was_ready) {
+        sim_world_halt(
+            world, SIM_HALT_UNJUDGED,
+            "no member of %s ever became ready, so nothing was checked; replay with -v to see the logs",
+            world->target->name);
+    } else if (should_serve && have_writes_failed) {
+        sim_world_halt(world, SIM_HALT_UNJUDGED,
+                       "no write succeeded, so nothing was checked; replay with -v to see the errors, or set "
+                       "tolerance = \"exceeded\" if the cluster is meant to stay down");
+    } else if (run->has_offline_operation && !run->has_online_operation &&
+               (check_plan_of(world->check).running & STORE_CHECKERS)) {
+        sim_world_halt(world, SIM_HALT_UNJUDGED,
+                       "no operation contacted the server: " SERVER_OFFLINE_OPERATION);
+    } else if (!run->was_ready || have_writes_failed) {
+        check_limit(world->check, CHECK_LIMIT_EVIDENCE, STORE_CHECKERS, "no write succeeded");
+    }
+    if (world->options.tolerance_exceeded) {
+        check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
+                    "the scenario's tolerance waives it");
+        return;
+    }
+    if (check_armed(world->check, CHECK_PROGRESS) == 0) {
+        check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
+                    "no quorum was alive after healing");
+    }
+    check_members(world, acknowledged > 0);
+    server_confirm_removals(world);
+}
