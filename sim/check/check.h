@@ -127,6 +127,8 @@ struct check *check_new(void);
 void check_free(struct check *check);
 /* A new run in the same memory. */
 void check_reset(struct check *check, const struct check_options *options);
+/* Names the run's scenario for known findings, after check_reset. Both texts are borrowed. */
+void check_set_scenario(struct check *check, const char *name, const char *file);
 /* The first violation, or NULL. */
 const struct check_violation *check_first(const struct check *check);
 /* The first known finding that the run continued past, or NULL. */

@@ -43,8 +43,6 @@ bool check_known_matches(const struct check_known *known, size_t slot,
 /* Whether any entry does both. `known` may be NULL. */
 bool check_known_accepts(const struct check_known *known, const struct check_violation *violation,
                          const char *scenario, const char *file);
-/* Names the run's scenario, after check_reset. Both texts are borrowed. */
-void check_set_scenario(struct check *check, const char *name, const char *file);
 /* The checkers that may fail merely because `checker` did. UINT64_MAX if any may. */
 uint64_t check_consequences(enum check_judge checker);
 

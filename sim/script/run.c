@@ -3,7 +3,6 @@
 
 #include "sim/script/needs.h"
 
-#include "sim/check/signature.h"
 #include "sim/script/file.h"
 #include "sim/script/intercept.h"
 #include "sim/script/object.h"

@@ -257,8 +257,10 @@ const char *server_crash_text(const struct server_crash *crash, const char *exit
         return out;
     }
     /* A driver may have found the same message, and may have kept more of it. */
-    bool is_same =
-        strncmp(exit, crash->message, strlen(crash->message)) == 0 && !after_prefix(exit, "signal ");
+    const char *text = after_prefix(crash->message, "panic: ");
+    const char *found = after_prefix(exit, "fatal: ");
+    bool is_same = (after_prefix(exit, crash->message) && !after_prefix(exit, "signal ")) ||
+                   (text && found && after_prefix(found, text));
     bool has_note = !is_same && strcmp(exit, crash->message) != 0;
     (void)snprintf(out, size, "%s%s%s%s%s%s", is_same ? exit : crash->message,
                    has_frame ? CHECK_CRASH_FRAME : "", crash->frame, has_frame ? "]" : "",

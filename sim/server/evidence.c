@@ -4,17 +4,6 @@
 
 #define STORE_CHECKERS (CHECK_BIT(HISTORY) | CHECK_BIT(DURABILITY) | CHECK_BIT(STORE))
 
-void server_saw_operation(struct sim_world *world, bool is_offline)
-{
-    struct server_run *run = world->target_state;
-    run->has_offline_operation |= is_offline;
-    run->has_online_operation |= !is_offline;
-    if (is_offline) {
-        check_limit(world->check, CHECK_LIMIT_EVIDENCE, STORE_CHECKERS | CHECK_BIT(EXPECT),
-                    SERVER_OFFLINE_OPERATION);
-    }
-}
-
 static bool is_recognised(const struct server_node *node)
 {
     return !node->machine->as_member.is_booting && node->configuration.voters.count > 0;
@@ -65,16 +54,13 @@ void server_check_evidence(struct sim_world *world)
         sim_world_halt(world, SIM_HALT_UNJUDGED,
                        "no write succeeded, so nothing was checked; replay with -v to see the errors, or set "
                        "tolerance = \"exceeded\" if the cluster is meant to stay down");
-    } else if (run->has_offline_operation && !run->has_online_operation &&
-               (check_plan_of(world->check).running & STORE_CHECKERS)) {
-        sim_world_halt(world, SIM_HALT_UNJUDGED,
-                       "no operation contacted the server: " SERVER_OFFLINE_OPERATION);
     } else if (!run->was_ready || have_writes_failed) {
         check_limit(world->check, CHECK_LIMIT_EVIDENCE, STORE_CHECKERS, "no write succeeded");
     }
     if (world->options.tolerance_exceeded) {
-        check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
-                    "the scenario's tolerance waives it");
+        check_limit(world->check, CHECK_LIMIT_EVIDENCE,
+                    CHECK_BIT(PROGRESS) | CHECK_BIT(DURABILITY) | CHECK_BIT(STORE),
+                    "the scenario's tolerance waives the final write and reads");
         return;
     }
     if (check_armed(world->check, CHECK_PROGRESS) == 0) {

@@ -42,8 +42,6 @@ struct server_run {
     bool may_have_removed; /* A tool may have removed any member. */
     bool has_forced;
     bool was_ready; /* Any member, ever. */
-    bool has_offline_operation;
-    bool has_online_operation;
     struct server_backup *backups;
     void *driver_state;
 };
@@ -152,8 +150,6 @@ void server_excuse_exit(const struct server_node *node, const char *cause, const
 void server_confirm_removals(struct sim_world *world);
 
 /* evidence.c */
-/* A driver's put or get has succeeded; `is_offline`: without network traffic or a program. */
-void server_saw_operation(struct sim_world *world, bool is_offline);
 void server_check_evidence(struct sim_world *world);
 
 /* points.c */

@@ -34,7 +34,7 @@ if grep -q rdrand /proc/cpuinfo; then
     impostor 3 'diverged' 'long r; __asm__ volatile("rdrand %0" : "=r"(r)); printf("%ld\n", r);'
 fi
 write_case 'sleep(1)'
-impostor 3 'ever came up' 'for (;;) sleep(1);'
+impostor 3 'ever became ready' 'for (;;) sleep(1);'
 
 write_case 'c[1]:crash() c[1]:restart { binary = "/bin/sh" }'
 on_etcd 2 'case.lua:1: binary: found "/bin/sh"' run case.lua

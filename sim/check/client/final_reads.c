@@ -31,31 +31,17 @@ static void read_member(struct check_clients *clients, const struct check_final_
 }
 
 /* Without the final reads, a lost write that no client happened to read would pass. */
-static void lack_final_reads(struct check_clients *clients, const char *reason)
+static void lack_final_reads(struct check_clients *clients)
 {
     struct check *check = clients->check;
-    if (check->plan.black_box & (CHECK_BIT(DURABILITY) | CHECK_BIT(STORE) | CHECK_BIT(CONFIGURATION))) {
-        check->inconclusive = reason;
-    } else {
-        check_clients_limit(clients, CHECK_STORE_CHECKERS, "the final reads were impossible");
-    }
-}
-
-void check_final_evidence(struct check_clients *clients)
-{
-    const struct check *check = clients->check;
-    if (check->is_violated || check->inconclusive || clients->final_members != 0 ||
-        clients->acknowledged_count == 0) {
+    if (check->options.is_lossy || !(check->plan.black_box & (CHECK_BIT(DURABILITY) | CHECK_BIT(STORE)))) {
+        check_clients_limit(clients, CHECK_STORE_CHECKERS, "no member could serve the final reads");
         return;
     }
-    if (check->options.is_exceeded || check->options.is_lossy) {
-        check_clients_limit(clients, CHECK_BIT(DURABILITY) | CHECK_BIT(STORE),
-                            "the scenario's tolerance waives the final reads");
-    } else {
-        lack_final_reads(clients,
-                         "no member could serve the final reads, so durability and agreement are "
-                         "unchecked; set tolerance = \"exceeded\" if the cluster is meant to stay down");
-    }
+    check_clients_end(check, clients->now);
+    check->inconclusive =
+        "no member could serve the final reads, so durability and agreement are unchecked; set "
+        "tolerance = \"exceeded\" if the cluster is meant to stay down";
 }
 
 bool check_final_round(struct check *check, uint64_t now, const struct check_final_reader *reader,
@@ -68,6 +54,10 @@ bool check_final_round(struct check *check, uint64_t now, const struct check_fin
     if (clients->final_stamp == UINT64_MAX) {
         clients->final_stamp = clients->stamp;
         clients->final_ns = now;
+    }
+    if (reader->members == 0 && clients->final_members == 0 && clients->acknowledged_count > 0) {
+        lack_final_reads(clients);
+        return false;
     }
     clients->final_members &= ~reader->failed;
     uint64_t unread = reader->members & ~clients->final_members;

@@ -301,10 +301,6 @@ struct check_clients *check_clients_enter(struct check *check, uint64_t now);
 void check_clients_end(struct check *check, uint64_t now);
 struct wire_message *check_message_copy(const struct wire_message *message);
 
-/* final_reads.c */
-/* Gives the run no verdict, or records a limit, if it lacks the evidence that its checkers need. */
-void check_final_evidence(struct check_clients *clients);
-
 /* unobserved.c */
 /* The stamp from which a gap may hold any change of this key; UINT64_MAX if never. */
 uint64_t check_unobserved_from(const struct check_clients *clients, const struct seen_key *key);

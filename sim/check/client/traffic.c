@@ -274,6 +274,5 @@ void check_clients_end(struct check *check, uint64_t now)
     if (clients) {
         check_rechecks_run(clients, true);
         check_registers_search(clients, true);
-        check_final_evidence(clients);
     }
 }

@@ -5,7 +5,6 @@
 #include "sim/script/text.h"
 #include "sim/world/client/load.h"
 #include "sim/script/needs.h"
-#include "sim/world/inside.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -144,6 +143,11 @@ int script_cluster_await_applied(lua_State *lua)
 
 /* --- await_converged --- */
 
+static bool can(const struct sim_world *world, enum sim_capability capability)
+{
+    return sim_target_can(sim_world_options(world)->target, capability);
+}
+
 static bool has_converged(struct script_run *run, struct script_wait *wait)
 {
     struct sim_world *world = run->world;
@@ -166,7 +170,7 @@ static bool has_converged(struct script_run *run, struct script_wait *wait)
         return false;
     }
     /* A server reports the hash 0 until its driver has read the store, which asking for it starts. */
-    bool needs_hash = sim_world_can(world, SIM_CAN_PROCESSES) && sim_world_can(world, SIM_CAN_REVISIONS);
+    bool needs_hash = can(world, SIM_CAN_PROCESSES) && can(world, SIM_CAN_REVISIONS);
     bool is_same = true;
     sim_member_view(world, leader, true, &first);
     for (sim_machine_number member = 1; member <= sim_member_count(world); member++) {
@@ -211,7 +215,7 @@ static int end_converged(lua_State *lua, int status, lua_KContext context)
     if (wait->is_late && !has_converged(run, wait)) {
         fail_diverged(lua, wait);
     }
-    if (sim_world_can(run->world, SIM_CAN_PROCESSES) && !sim_world_can(run->world, SIM_CAN_REVISIONS)) {
+    if (can(run->world, SIM_CAN_PROCESSES) && !can(run->world, SIM_CAN_REVISIONS)) {
         check_limit(sim_world_check(run->world), CHECK_LIMIT_EVIDENCE, CHECK_BIT(EXPECT),
                     "c:await_converged waited only for a leader, because a driver shows no indexes or hashes");
     }

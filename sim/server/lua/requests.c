@@ -95,8 +95,10 @@ int driver_reply(lua_State *lua)
     response->term = member->status.raft.hard_state.term;
     response->leader = member->status.raft.leader;
     bool is_offline = lua_toboolean(lua, field(lua, "is_offline"));
-    if (response->status == BASE_OK && (strcmp(name, "get") == 0 || strcmp(name, "put") == 0)) {
-        server_saw_operation(run->world, is_offline);
+    if (is_offline && (strcmp(name, "get") == 0 || strcmp(name, "put") == 0)) {
+        check_limit(run->world->check, CHECK_LIMIT_EVIDENCE,
+                    CHECK_BIT(HISTORY) | CHECK_BIT(DURABILITY) | CHECK_BIT(STORE) | CHECK_BIT(EXPECT),
+                    SERVER_OFFLINE_OPERATION);
     }
     bool has_result = response->status == BASE_OK && lua_toboolean(lua, 3);
     if (strcmp(name, "get") == 0 && has_result) {

@@ -7,20 +7,33 @@ local driver = {
 
 function driver.start() return { "echo" } end
 
-function driver.get(_, key)
+-- `faultline server` rejects operations without any I/O.
+local function contact(m) return m.address and tcp(m, 80):send(".") end
+
+local function read(key)
   if owners[key] and owners[key].expiry < now() then return nil end
   return values[key]
 end
 
-function driver.put(_, key, value, lease)
+local function write(key, value, lease)
   if lease and lease.expiry < now() then reject("lease not found") end
   values[key], owners[key] = value, lease
   return true
 end
 
-function driver.delete(m, key) return driver.put(m, key) end
+function driver.get(m, key)
+  contact(m)
+  return read(key)
+end
 
-function driver.cas(m, key, expected, value) return driver.get(m, key) == expected and driver.put(m, key, value) end
+function driver.put(m, key, value, lease)
+  contact(m)
+  return write(key, value, lease)
+end
+
+function driver.delete(_, key) return write(key) end
+
+function driver.cas(_, key, expected, value) return read(key) == expected and write(key, value) end
 
 function driver.grant(_, ttl) return { ttl = ttl, expiry = now() + ttl } end
 
