@@ -7,6 +7,7 @@
  *                  figures: [{scenario metric count min median p99 max}]}
  *   findings     a list: {signature checker known count}, and of the shortest run
  *                  {file scenario seed time_ns sentence replay}
+ *   unused_known a list: {line pattern}, of the known-findings file
  *   scenarios    a list, in the order they were run, each with
  *     file line name tags claims verdict
  *     seeds         runs held violated shown wrong not_judged not_deterministic
@@ -16,6 +17,9 @@
  *                     passed: {message: {"role > role": n}}}
  *     armed         by judge: how often its premise was true
  *     checkers      {ran black_box unsupported disabled}: lists of names; absent if not recorded
+ *     evidence      by checker that ran: {examined unit limits: [text]}
+ *     limits        [{kind checkers text count runs first_seed}]
+ *     excused_exits a count
  *     events simulated_ns cost digest lease_margin_ns (null: none measured)
  *     failed_seeds  the first of them
  *     failures      [{kind seed judge promise sentence drawn time_ns replay
@@ -30,6 +34,7 @@
 #include "reports/report.h"
 #include "reports/text.h"
 #include "sim/campaign/checkers.h"
+#include "sim/campaign/limits.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/print.h"
@@ -233,6 +238,50 @@ static json_t *seeds(const struct campaign_tally *tally)
     return all;
 }
 
+static json_t *limits(const struct campaign_tally *tally)
+{
+    json_t *all = json_array();
+    for (size_t i = 0; i < tally->limit_count; i++) {
+        const struct check_limit *limit = &tally->limits[i].limit;
+        json_array_append_new(all, json_pack("{s:s, s:o, s:o, s:o, s:o, s:o}", "kind", campaign_limit_kind(limit->kind),
+                                             "checkers", checker_names(limit->checkers), "text", text(limit->text),
+                                             "count", number(limit->count), "runs", number(tally->limits[i].runs),
+                                             "first_seed", number(tally->limits[i].first_seed)));
+    }
+    return all;
+}
+
+static json_t *evidence(const struct campaign_tally *tally)
+{
+    json_t *all = json_object();
+    for (enum check_judge checker = 0; checker < CHECK_COUNT; checker++) {
+        json_t *texts = json_array();
+        for (size_t i = 0; i < tally->limit_count; i++) {
+            if (tally->limits[i].limit.checkers >> checker & 1) {
+                json_array_append_new(texts, text(tally->limits[i].limit.text));
+            }
+        }
+        if ((tally->checkers.running >> checker & 1) || json_array_size(texts) > 0) {
+            json_object_set_new(all, check_info(checker)->name,
+                                json_pack("{s:o, s:s, s:O}", "examined", number(tally->armed[checker]), "unit",
+                                          check_evidence_name(checker), "limits", texts));
+        }
+        json_decref(texts);
+    }
+    return all;
+}
+
+static json_t *unused_known(const struct campaign *campaign)
+{
+    json_t *all = json_array();
+    size_t slot = 0;
+    unsigned line = 0;
+    for (const char *entry; (entry = campaign_unused_entry(campaign, &slot, &line));) {
+        json_array_append_new(all, json_pack("{s:o, s:o}", "line", number(line), "pattern", text(entry)));
+    }
+    return all;
+}
+
 static json_t *scenario(const struct campaign *campaign, const struct campaign_tally *tally)
 {
     const struct script_scenario *about = tally->scenario;
@@ -255,6 +304,9 @@ static json_t *scenario(const struct campaign *campaign, const struct campaign_t
     json_object_set_new(one, "armed", armed(tally));
     if (campaign_checkers_are_known(tally->checkers)) {
         json_object_set_new(one, "checkers", checkers(tally->checkers));
+        json_object_set_new(one, "evidence", evidence(tally));
+        json_object_set_new(one, "limits", limits(tally));
+        json_object_set_new(one, "excused_exits", number(campaign_excused_exits(tally)));
     }
     json_object_set_new(one, "coverage", coverage(tally));
     json_object_set_new(one, "events", number(tally->events));
@@ -398,6 +450,7 @@ void report_json(const struct campaign *campaign, FILE *out)
     json_object_set_new(document, "status", json_integer(campaign_exit_status(campaign)));
     json_object_set_new(document, "claims", claims_of(campaign));
     json_object_set_new(document, "findings", findings_of(campaign));
+    json_object_set_new(document, "unused_known", unused_known(campaign));
     json_object_set_new(document, "scenarios", all);
     if (report_text_unfinished_count(campaign) > 0) {
         json_object_set_new(document, "unfinished", unfinished(campaign));

@@ -4,6 +4,7 @@
 #include "reports/explanation.h"
 #include "reports/report.h"
 #include "reports/text.h"
+#include "sim/campaign/limits.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/ring.h"
 
@@ -19,6 +20,12 @@ static void put_what(const struct report_run *run, FILE *out)
     if (!run->failure) {
         campaign_text_time(run->outcome->time_ns, time);
         fprintf(out, "The run held: %s of simulated time.\n\n", time);
+        for (uint32_t i = 0; i < run->outcome->limit_count; i++) {
+            char text[SCRIPT_TEXT_MAX];
+            const struct campaign_limit limit = {run->outcome->limits[i], 1, run->seed};
+            report_text_markdown(out, campaign_limit_text(&limit, text));
+            fputs("\n\n", out);
+        }
         return;
     }
     char *sentence = report_run_sentence(run);

@@ -4,6 +4,8 @@
 #include "reports/ci/github.h"
 
 #include "reports/text.h"
+#include "sim/campaign/findings.h"
+#include "sim/campaign/limits.h"
 #include "sim/campaign/verdict.h"
 
 #include <inttypes.h>
@@ -132,6 +134,18 @@ static void put_summary(const struct campaign *campaign, FILE *out)
         fputc('\n', out);
         free(line);
     }
+    if (campaign_known_runs(campaign) > 0) {
+        fprintf(out, "\n- %" PRIu64 " runs had known findings\n", campaign_known_runs(campaign));
+    }
+    size_t limit_count = 0;
+    struct campaign_limit *limits = campaign_limits(campaign->tallies, campaign->tally_count, &limit_count);
+    for (size_t i = 0; i < limit_count; i++) {
+        char text[SCRIPT_TEXT_MAX];
+        fputs("\n- ", out);
+        report_text_markdown(out, campaign_limit_text(&limits[i], text));
+        fputc('\n', out);
+    }
+    free(limits);
     size_t shown = 0;
     for (size_t i = 0; i < campaign->tally_count && shown < ROWS_MAX; i++) {
         if (is_bad(&campaign->tallies[i])) {

@@ -4,6 +4,7 @@
 #include "reports/text.h"
 #include "reports/xml.h"
 #include "sim/campaign/checkers.h"
+#include "sim/campaign/limits.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/verdict.h"
 
@@ -93,6 +94,11 @@ static void write_figures(struct report_xml *writer, const struct campaign_tally
         report_xml_text(writer, "\n");
         report_xml_text(writer, campaign_finding_text(&tally->findings[i], finding));
     }
+    for (size_t i = 0; i < tally->limit_count; i++) {
+        char limit[SCRIPT_TEXT_MAX];
+        report_xml_text(writer, "\n");
+        report_xml_text(writer, campaign_limit_text(&tally->limits[i], limit));
+    }
     if (campaign_checkers_are_known(tally->checkers)) {
         char checkers[CAMPAIGN_CHECKERS_TEXT_MAX];
         report_xml_text(writer, "\ncheckers: ");
@@ -104,7 +110,8 @@ static void write_figures(struct report_xml *writer, const struct campaign_tally
 /* It has no failure so far, but its remaining seeds might have had one. */
 static bool is_cut_short(const struct campaign_tally *tally)
 {
-    return tally->is_incomplete && campaign_verdict_of(tally) == CAMPAIGN_VERDICT_HELD;
+    enum campaign_verdict verdict = campaign_verdict_of(tally);
+    return tally->is_incomplete && (verdict == CAMPAIGN_VERDICT_HELD || verdict == CAMPAIGN_VERDICT_KNOWN);
 }
 
 static void write_case(struct report_xml *writer, const struct campaign *campaign,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/report.h"
 #include "reports/text.h"
+#include "sim/campaign/limits.h"
 #include "sim/campaign/verdict.h"
 
 #include <inttypes.h>
@@ -79,17 +80,25 @@ void report_tap(const struct campaign *campaign, FILE *out)
         enum campaign_verdict verdict = campaign_verdict_of(tally);
         bool is_foreign = verdict == CAMPAIGN_VERDICT_NOT_FIT;
         bool is_skipped = (verdict == CAMPAIGN_VERDICT_NOT_RUN && !tally->is_incomplete) || is_foreign;
-        bool is_good = is_skipped || (verdict == CAMPAIGN_VERDICT_HELD && !tally->is_incomplete);
+        bool is_accepted = verdict == CAMPAIGN_VERDICT_HELD || verdict == CAMPAIGN_VERDICT_KNOWN;
+        bool is_good = is_skipped || (is_accepted && !tally->is_incomplete);
         has_failure = has_failure || !is_good;
         fprintf(out, "%s %zu - ", is_good ? "ok" : "not ok", i + 1);
         print_description(out, tally->scenario->file);
         fprintf(out, ": ");
         print_description(out, tally->scenario->name);
+        if (tally->known > 0) {
+            fprintf(out, " # %" PRIu64 " of %" PRIu64 " runs had known findings", tally->known, tally->runs);
+        }
         fprintf(out, "%s\n", is_foreign   ? " # SKIP does not apply to this core"
                               : is_skipped ? " # SKIP not run"
                                            : "");
         if (!is_good) {
             print_failure(out, campaign, tally);
+        }
+        for (size_t j = 0; j < tally->limit_count; j++) {
+            char limit[SCRIPT_TEXT_MAX];
+            fprintf(out, "# %s\n", campaign_limit_text(&tally->limits[j], limit));
         }
     }
     if (!has_failure && campaign->gap_count > 0) {

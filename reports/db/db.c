@@ -33,6 +33,7 @@ static const char *const statements[DB_STATEMENTS] = {
     [DB_PUT_EVENT] = "INSERT OR REPLACE INTO event VALUES(?,?,?,?,?,?,?,?)",
     [DB_PUT_DRAWN] = "INSERT OR REPLACE INTO drawn VALUES(?,?,?,?,?)",
     [DB_PUT_COVERAGE] = "INSERT OR REPLACE INTO coverage VALUES(?,?,?)",
+    [DB_PUT_LIMIT] = "INSERT OR REPLACE INTO limitation VALUES(?,?,?,?,?,?,?)",
     [DB_FIND_SCENARIO] = "SELECT id FROM scenario WHERE file = ? AND name = ?",
 };
 
@@ -348,6 +349,7 @@ void report_db_put_run(struct report_db *db, const struct script_scenario *scena
     bind_armed(run, 18, outcome->armed);
     report_db_step(db, run);
     report_db_put_checkers(db, id, outcome->checkers);
+    report_db_put_limits(db, id, seed, outcome);
     put_lists(db, id, seed, result);
     put_coverage(db, id, seed, outcome->coverage);
 }

@@ -2,6 +2,7 @@
 #include "reports/db/db_checkers.h"
 
 #include "reports/db/db_state.h"
+#include "sim/campaign/limits.h"
 
 #include <string.h>
 
@@ -48,4 +49,34 @@ struct check_plan report_db_read_checkers(sqlite3 *handle, sqlite3_int64 scenari
     }
     (void)sqlite3_finalize(row);
     return (struct check_plan){.running = sets[0], .black_box = sets[1], .unsupported = sets[2]};
+}
+
+void report_db_put_limits(struct report_db *db, sqlite3_int64 scenario, uint64_t seed,
+                          const struct script_outcome *outcome)
+{
+    sqlite3_stmt *row = db->statements[DB_PUT_LIMIT];
+    for (uint32_t i = 0; i < outcome->limit_count; i++) {
+        const struct check_limit *limit = &outcome->limits[i];
+        (void)sqlite3_bind_int64(row, 1, scenario);
+        report_db_bind_number(row, 2, seed);
+        report_db_bind_number(row, 3, i);
+        report_db_bind_text(row, 4, campaign_limit_kind(limit->kind));
+        report_db_bind_number(row, 5, limit->checkers);
+        report_db_bind_number(row, 6, limit->count);
+        report_db_bind_text(row, 7, limit->text);
+        report_db_step(db, row);
+    }
+}
+
+struct check_limit report_db_read_limit(sqlite3_stmt *row)
+{
+    struct check_limit limit = {.checkers = report_db_number(row, 2) & CHECK_ALL,
+                                .count = report_db_number(row, 3)};
+    char name[32];
+    report_db_copy(row, 1, name, sizeof name);
+    report_db_copy(row, 4, limit.text, sizeof limit.text);
+    for (enum check_limit_kind kind = 0; kind < CHECK_LIMIT_KIND_COUNT; kind++) {
+        limit.kind = strcmp(name, campaign_limit_kind(kind)) == 0 ? kind : limit.kind;
+    }
+    return limit;
 }

@@ -14,4 +14,10 @@ void report_db_put_checkers(struct report_db *db, sqlite3_int64 scenario, struct
 /* All zero if the file does not record them. */
 struct check_plan report_db_read_checkers(sqlite3 *handle, sqlite3_int64 scenario);
 
+struct script_outcome;
+void report_db_put_limits(struct report_db *db, sqlite3_int64 scenario, uint64_t seed,
+                          const struct script_outcome *outcome);
+/* From a row of seed, kind, checkers, count and text. */
+struct check_limit report_db_read_limit(sqlite3_stmt *row);
+
 #endif

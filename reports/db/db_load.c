@@ -18,7 +18,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-enum { WORD_CLAIMS, WORD_TAGS, WORD_SHOWS, WORD_MEASURES, WORD_NOTE, WORD_ARMS, WORD_EXPERIMENT, WORD_KINDS };
+enum { WORD_CLAIMS, WORD_TAGS, WORD_SHOWS, WORD_MEASURES, WORD_NOTE, WORD_ARMS, WORD_EXPERIMENT, WORD_SYSTEM,
+       WORD_KINDS };
 
 /* A scenario of a results file: what the tally's pointers point to. */
 struct loaded_scenario {
@@ -136,7 +137,8 @@ static const char *const *as_words(char **words)
 
 static void load_scenario(struct report_loaded *all, sqlite3_stmt *row)
 {
-    static const char *const kinds[WORD_KINDS] = {"claim", "tag", "shows", "measures", "note", "arms", "experiment"};
+    static const char *const kinds[WORD_KINDS] = {"claim", "tag", "shows", "measures", "note", "arms", "experiment",
+                                                  "system"};
     all->scenarios = campaign_grow(all->scenarios, all->count, sizeof all->scenarios[0]);
     struct loaded_scenario *loaded = &all->scenarios[all->count++];
     sqlite3_int64 id = sqlite3_column_int64(row, 0);
@@ -217,6 +219,7 @@ static void load_tally(struct report_loaded *all, struct report_db_reader *reade
     uint64_t seed;
     campaign_tally_init(tally, &(struct campaign_unit){.scenario = scenario});
     tally->accepted = &all->known;
+    tally->system = all->scenarios[slot].words[WORD_SYSTEM][0];
     tally->all = all->campaign.tallies;
     tally->all_count = all->count;
     report_db_reader_seek(reader, scenario->number, (uint64_t)INT64_MIN, INT64_MAX);

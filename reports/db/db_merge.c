@@ -31,6 +31,7 @@ static const char superseding[] =
                 "DELETE FROM main.event WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.drawn WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.coverage WHERE (scenario, seed) IN superseded;"
+                "DELETE FROM main.limitation WHERE (scenario, seed) IN superseded;"
                 "DROP TABLE superseded;";
 
 /* Scenarios are matched by file and name; what is there already is left alone: a seed
@@ -61,6 +62,8 @@ static const struct {
 } merging_more[] = {
     {"drawn", "INSERT OR IGNORE INTO drawn SELECT new, seed, place, name, value"
               " FROM other.drawn JOIN same ON scenario = old;"},
+    {"limitation", "INSERT OR IGNORE INTO limitation SELECT new, seed, place, kind, checkers, count, text"
+                   " FROM other.limitation JOIN same ON scenario = old;"},
     {"coverage",
      "INSERT OR IGNORE INTO coverage SELECT new, seed, counts FROM other.coverage"
      " JOIN same ON scenario = old"

@@ -66,6 +66,9 @@ void report_db_reader_init(struct report_db_reader *reader, sqlite3 *handle)
                          " AND seed <= ? ORDER BY seed, place",
         [DB_DRAWN] = "SELECT seed, name, value FROM drawn WHERE scenario = ? AND seed >= ? AND seed <= ?"
                      " ORDER BY seed, place",
+        [DB_LIMITS] =
+            "SELECT seed, kind, checkers, count, text FROM limitation WHERE scenario = ? AND seed >= ?"
+            " AND seed <= ? ORDER BY seed, place",
         [DB_COVERAGE] = "SELECT seed, counts FROM coverage WHERE scenario = ? AND seed >= ? AND seed <= ?"
                         " ORDER BY seed",
     };
@@ -201,6 +204,10 @@ static void read_lists(struct report_db_reader *reader, sqlite3_int64 seed, stru
         outcome->drawn = campaign_grow(outcome->drawn, outcome->drawn_count, sizeof outcome->drawn[0]);
         outcome->drawn[outcome->drawn_count++] =
             (struct script_param){.name = report_db_text(row, 1), .value = report_db_text(row, 2)};
+    }
+    while ((row = take(reader, DB_LIMITS, seed, &is_taken)) != NULL) {
+        outcome->limits = campaign_grow(outcome->limits, outcome->limit_count, sizeof outcome->limits[0]);
+        outcome->limits[outcome->limit_count++] = report_db_read_limit(row);
     }
     while ((row = take(reader, DB_COVERAGE, seed, &is_taken)) != NULL) {
         free(outcome->coverage);

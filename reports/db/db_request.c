@@ -8,6 +8,7 @@
 #include "reports/origin.h"
 #include "reports/report.h"
 #include "sim/campaign/memory.h"
+#include "sim/target/target.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -184,6 +185,16 @@ static void put_ranges(struct report_db *db, const struct campaign_plan *plan)
     }
 }
 
+static void put_system(struct report_db *db, const struct campaign_plan *plan)
+{
+    for (size_t i = 0; i < plan->unit_count; i++) {
+        char scenario[24];
+        (void)snprintf(scenario, sizeof scenario, "%lld", report_db_scenario(db, plan->units[i].scenario));
+        report_db_put(db, "INSERT OR IGNORE INTO word VALUES(?,'system',0,?)", scenario,
+                      script_file_target(plan->units[i].file)->name, NULL);
+    }
+}
+
 void report_db_put_plan(struct report_db *db, const struct campaign_plan *plan,
                         const struct report_words *words)
 {
@@ -203,11 +214,29 @@ void report_db_put_plan(struct report_db *db, const struct campaign_plan *plan,
                       words->items[i].option, words->items[i].value, NULL);
     }
     put_ranges(db, plan);
+    put_system(db, plan);
     report_db_put_settings(db, plan, words);
     report_db_put_origin(db, plan, words);
     report_db_put_views(db);
     report_db_commit(db);
     report_db_share(db);
+}
+
+/* A run that the host killed or stalled says nothing about its seed, so it is made again. The texts are those
+ * of worker.c, watchdog.c and linux_process_lost, which released versions stored too. */
+static void forget_killed_runs(struct report_db *db)
+{
+    static const char *const tables[] = {"metric", "sometimes", "drawn", "coverage", "limitation", "run"};
+    for (size_t i = 0; i < sizeof tables / sizeof tables[0]; i++) {
+        char text[512];
+        (void)snprintf(
+            text, sizeof text,
+            "DELETE FROM %s WHERE (scenario, seed) IN (SELECT scenario, seed FROM run WHERE verdict = %d"
+            " AND (instr(sentence, 'the worker was killed by signal') OR instr(sentence, 'the host ended')"
+            " OR instr(sentence, 'no simulation step in') OR instr(sentence, 'cannot start a process')))",
+            tables[i], SCRIPT_UNJUDGED);
+        report_db_put(db, text, NULL);
+    }
 }
 
 struct report_db *report_db_resume(const char *path, const struct campaign_plan *plan,
@@ -240,6 +269,7 @@ struct report_db *report_db_resume(const char *path, const struct campaign_plan 
     }
     /* Failure timelines are rebuilt when each scenario completes. */
     report_db_put(db, "DELETE FROM event", NULL);
+    forget_killed_runs(db);
     report_db_put_plan(db, plan, words);
     report_db_reader_init(&db->reader, db->handle);
     return db;

@@ -32,7 +32,8 @@ static const char report_db_tables[] =
 /* `origin` has what made the runs (origin.h), `script` the files they were made of. `comparison`
  * has what a row of `expectation` holds a metric against: another point, or the points of a curve. `point` has the
  * axes of an experiment's point, `drawn` is what a run that did not hold had drawn, `coverage` as
- * db_coverage.h has it. `setting` is described in db_settings.h.
+ * db_coverage.h has it. `setting` is described in db_settings.h. `limitation` has what weakened the
+ * checkers of a run; `checkers` is a bit for each, in the order of `armed`.
  * A campaign is all its shards; a part is one of them. Of a range of seeds the one in place
  * i (from 0) belongs to shard (start + i * stride) % shards + 1. */
 static const char report_db_more_tables[] =
@@ -57,6 +58,8 @@ static const char report_db_more_tables[] =
     "CREATE TABLE IF NOT EXISTS setting(scenario INTEGER, place INTEGER, option TEXT, value TEXT, sha256 "
     "TEXT,"
     " PRIMARY KEY(scenario, place)) WITHOUT ROWID;"
+    "CREATE TABLE IF NOT EXISTS limitation(scenario INTEGER, seed INTEGER, place INTEGER, kind TEXT,"
+    " checkers INTEGER, count INTEGER, text TEXT, PRIMARY KEY(scenario, seed, place)) WITHOUT ROWID;"
     "CREATE INDEX IF NOT EXISTS not_held ON run(verdict, scenario, seed) WHERE verdict <> 0;";
 
 #endif

@@ -20,6 +20,7 @@ enum report_db_statement {
     DB_PUT_DRAWN,
     DB_PUT_COVERAGE,
     DB_FIND_SCENARIO,
+    DB_PUT_LIMIT,
     DB_STATEMENTS
 };
 

@@ -5,6 +5,7 @@ faultline_sources(reports
         html.c
         html_claims.c
         html_failure.c
+        html_limits.c
         html_origin.c
         html_runs.c
         html_scenario.c

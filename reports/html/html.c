@@ -10,6 +10,7 @@
 #include "reports/report.h"
 #include "reports/text.h"
 #include "reports/trend.h"
+#include "sim/campaign/findings.h"
 #include "sim/campaign/text.h"
 #include "sim/trace/call_text.h"
 
@@ -21,7 +22,8 @@
 
 const char *report_html_class(enum campaign_verdict verdict)
 {
-    bool is_open = verdict == CAMPAIGN_VERDICT_NOT_RUN || verdict == CAMPAIGN_VERDICT_NOT_FIT;
+    bool is_open = verdict == CAMPAIGN_VERDICT_NOT_RUN || verdict == CAMPAIGN_VERDICT_NOT_FIT ||
+                   verdict == CAMPAIGN_VERDICT_KNOWN;
     return verdict == CAMPAIGN_VERDICT_HELD ? "good" : is_open ? "open" : "bad";
 }
 
@@ -117,6 +119,9 @@ static void write_verdict(const struct campaign *campaign, size_t held, size_t f
     fputs("<header>\n<p class=\"brand\">Faultline</p>\n", out);
     if (failed == 0 && campaign->gap_count > 0) {
         fputs("<h1><span class=\"open\">Incomplete campaign</span></h1>\n", out);
+    } else if (failed == 0 && campaign_known_runs(campaign) > 0) {
+        fprintf(out, "<h1><span class=\"open\">Known findings in %" PRIu64 " of %" PRIu64 " runs</span>, and no new one</h1>\n",
+                campaign_known_runs(campaign), campaign->tallied);
     } else if (failed == 0 && held == campaign->tally_count) {
         fprintf(out, "<h1><span class=\"good\">%s held</span>: %zu scenario%s</h1>\n",
                 held == 1 ? "It" : "All", held, held == 1 ? "" : "s");
@@ -155,6 +160,7 @@ void report_html_compared(const struct campaign *campaign, const struct report_t
     fputs("</style></head>\n<body>\n", out);
     write_verdict(campaign, held, failed, out);
     report_html_failures(campaign, out);
+    report_html_limits(campaign, out);
     if (trend) {
         report_trend_html(trend, out);
     }

@@ -31,6 +31,10 @@ void report_html_failure(const struct campaign *campaign, const struct campaign_
 
 /* --- html_claims.c --- */
 
+/* Known findings, unused entries of their file, excused exits and limits of the checkers. */
+void report_html_limits(const struct campaign *campaign, FILE *out);
+/* A table of what each checker examined, and what limited it. */
+void report_html_evidence(const struct campaign_tally *tally, FILE *out);
 void report_html_claims(const struct campaign *campaign, FILE *out);
 
 /* --- html_scenario.c --- */

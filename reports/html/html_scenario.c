@@ -89,6 +89,9 @@ static void write_tail(const struct campaign *campaign, const struct campaign_ta
         char text[CAMPAIGN_CHECKERS_TEXT_MAX];
         fprintf(out, "<p class=\"soft\">Checkers: %s.</p>\n", campaign_checkers_text(tally->checkers, text));
     }
+    if (tally->checkers.black_box != 0) {
+        report_html_evidence(tally, out);
+    }
     for (int i = 0; i < CHECK_COUNT; i++) {
         if (tally->armed[i] == 0 && !(campaign_checkers_absent(tally->checkers) >> i & 1)) {
             fprintf(out, "%s%s", has_any ? ", " : "<p class=\"soft\">Checkers not exercised: ",
@@ -128,8 +131,13 @@ static void write_scenario(const struct campaign *campaign, size_t slot, FILE *o
             campaign_verdict_word(verdict));
     report_text_escape(out, tally->scenario->name);
     fprintf(out, "</span><span class=\"soft\">%" PRIu64 " of %" PRIu64 " %s</span></summary>\n<div>\n",
-            tally->shown > 0 ? tally->shown : tally->held, tally->runs,
-            tally->shown > 0 ? "showed the hazard" : "held");
+            tally->shown > 0                    ? tally->shown
+            : verdict == CAMPAIGN_VERDICT_KNOWN ? tally->known
+                                                : tally->held,
+            tally->runs,
+            tally->shown > 0                    ? "showed the hazard"
+            : verdict == CAMPAIGN_VERDICT_KNOWN ? "had known findings"
+                                                : "held");
     if (tally->scenario->note) {
         fputs("<p class=\"note\">", out);
         report_text_escape(out, tally->scenario->note);

@@ -1,11 +1,18 @@
-/* Tells the watchdog that this process is idle only because a server process is computing. */
+/* Tells the watchdog about server processes: whether this process waits for one, and their CPU time. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_BASE_CHILD_WAIT_H
 #define SIM_BASE_CHILD_WAIT_H
 
 #include <signal.h>
+#include <stdint.h>
 
 /* The supervisor limits that process's CPU time itself, so the wait needs no limit in real time. */
 extern volatile sig_atomic_t sim_is_waiting_for_child;
+
+/* Counts a process's CPU time until it is removed. Its time is lost if it has been reaped by then. */
+void sim_children_add(int pid);
+void sim_children_remove(int pid);
+/* Of all that were ever added. Safe in a signal handler. */
+uint64_t sim_children_cpu_ns(void);
 
 #endif

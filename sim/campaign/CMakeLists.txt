@@ -11,6 +11,7 @@ faultline_sources(sim
         files.c
         findings.c
         known.c
+        limits.c
         look.c
         memory.c
         names.c

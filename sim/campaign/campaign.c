@@ -55,7 +55,11 @@ static void confirm_failure(const struct campaign_unit *unit, const struct scrip
     struct script_outcome again = {0};
     campaign_watch_begin();
     script_run(unit->file, unit->scenario->number, options, &worker_worlds, &again);
-    if (strcmp(outcome->digest, again.digest) != 0) {
+    if (again.verdict == SCRIPT_UNJUDGED && strcmp(outcome->digest, again.digest) != 0) {
+        outcome->verdict = SCRIPT_UNJUDGED;
+        (void)snprintf(outcome->error, sizeof outcome->error, "the replay of a failure was cut short: %.900s",
+                       again.error);
+    } else if (strcmp(outcome->digest, again.digest) != 0) {
         outcome->verdict = SCRIPT_UNJUDGED;
         (void)snprintf(outcome->error, sizeof outcome->error,
                        "the replay of a failure diverged, so the server is not deterministic here (--verify "
@@ -101,7 +105,7 @@ static void run_task(void *context, uint64_t number, struct base_buffer *result)
 
 static uint64_t seed_ns(const struct campaign_options *options)
 {
-    return options->seed_ns > 0 ? options->seed_ns : CAMPAIGN_SEED_NS;
+    return options->seed_ns > 0 ? options->seed_ns : campaign_seed_ns(options->plan.target);
 }
 
 /* All that is asked of a scenario's seeds can be judged now. */

@@ -108,12 +108,16 @@ void campaign_claims_init(struct campaign_claims *claims, const struct campaign 
         for (const char *const *id = tally->scenario->claims; id && *id; id++) {
             struct campaign_claim *row = row_of(claims, *id);
             enum campaign_verdict own = campaign_verdict_of(tally);
+            own = own == CAMPAIGN_VERDICT_HELD && tally->known > 0 ? CAMPAIGN_VERDICT_KNOWN : own;
+            bool is_milder = own == CAMPAIGN_VERDICT_KNOWN &&
+                             (row->verdict == CAMPAIGN_VERDICT_WRONG || row->verdict == CAMPAIGN_VERDICT_NOT_JUDGED);
             /* A violation outweighs whatever else was not as it should be. */
-            if (own != CAMPAIGN_VERDICT_HELD && row->verdict != CAMPAIGN_VERDICT_VIOLATED) {
+            if (own != CAMPAIGN_VERDICT_HELD && row->verdict != CAMPAIGN_VERDICT_VIOLATED && !is_milder) {
                 row->verdict = own;
             }
             row->scenario_count++;
             row->runs += tally->runs;
+            row->known_runs += tally->known;
         }
     }
 }

@@ -13,6 +13,7 @@ struct campaign_claim {
     enum campaign_verdict verdict; /* Over all that carry it. */
     size_t scenario_count;
     uint64_t runs;
+    uint64_t known_runs;
 };
 
 struct campaign_claims {

@@ -38,6 +38,11 @@ static struct campaign_finding *merge(struct campaign_finding **all, size_t *cou
     return group;
 }
 
+static struct check_subject subject_of(const struct campaign_tally *tally)
+{
+    return (struct check_subject){tally->scenario->name, tally->scenario->file, tally->system};
+}
+
 const struct campaign_finding *campaign_finding_add(struct campaign_tally *tally, uint64_t seed,
                                                     const struct check_violation *violation)
 {
@@ -46,8 +51,8 @@ const struct campaign_finding *campaign_finding_add(struct campaign_tally *tally
                                    .seed = seed,
                                    .violation = *violation};
     check_signature(violation->judge, violation->sentence, one.signature);
-    one.is_known =
-        check_known_accepts(tally->accepted, violation, tally->scenario->name, tally->scenario->file);
+    const struct check_subject subject = subject_of(tally);
+    one.is_known = check_known_accepts(tally->accepted, violation, &subject);
     if (slot_of(tally->findings, tally->finding_count, &one) >= SIGNATURES_MAX) {
         (void)snprintf(one.signature, sizeof one.signature, "%s: *", check_info(violation->judge)->name);
     }
@@ -90,6 +95,47 @@ const char *campaign_finding_text(const struct campaign_finding *finding, char o
     return out;
 }
 
+static bool is_used(const struct campaign_tally *tally, size_t slot)
+{
+    const struct check_subject subject = subject_of(tally);
+    bool has_match = false;
+    for (size_t i = 0; i < tally->finding_count; i++) {
+        has_match |= check_known_matches(tally->accepted, slot, &tally->findings[i].violation);
+    }
+    /* A run counts for its first finding, but may have continued past others. */
+    for (size_t i = 0; i < tally->limit_count; i++) {
+        const struct check_limit *limit = &tally->limits[i].limit;
+        has_match |= limit->kind == CHECK_LIMIT_KNOWN &&
+                     check_signature_matches(tally->accepted->patterns[slot], limit->text);
+    }
+    return has_match && check_known_covers(tally->accepted, slot, &subject);
+}
+
+const char *campaign_unused_entry(const struct campaign *campaign, size_t *slot, unsigned *line)
+{
+    const struct check_known *known = campaign->tally_count > 0 ? campaign->tallies[0].accepted : NULL;
+    for (; known && !known->is_shipped && *slot < known->count; ++*slot) {
+        size_t i = 0;
+        while (i < campaign->tally_count && !is_used(&campaign->tallies[i], *slot)) {
+            i++;
+        }
+        if (i == campaign->tally_count) {
+            *line = known->scopes ? known->scopes[*slot].line : 0;
+            return known->patterns[(*slot)++];
+        }
+    }
+    return NULL;
+}
+
+uint64_t campaign_known_runs(const struct campaign *campaign)
+{
+    uint64_t count = 0;
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        count += campaign->tallies[i].known;
+    }
+    return count;
+}
+
 void campaign_findings_print(FILE *out, const struct campaign *campaign)
 {
     size_t count = 0;
@@ -106,6 +152,12 @@ void campaign_findings_print(FILE *out, const struct campaign *campaign)
         fprintf(out, "  %s\n    %" PRIu64 " run%s; shortest: seed %" PRIu64 " of \"%s\", at %s\n",
                 finding->signature, finding->count, finding->count == 1 ? "" : "s", finding->seed,
                 finding->scenario->name, when);
+    }
+    const char *heading = "entries of the --known file that matched no finding\n";
+    size_t slot = 0;
+    unsigned line = 0;
+    for (const char *entry; (entry = campaign_unused_entry(campaign, &slot, &line)); heading = "") {
+        fprintf(out, "%s  line %u: %s\n", heading, line, entry);
     }
     free(all);
 }

@@ -25,6 +25,10 @@ const struct campaign_finding *campaign_finding_add(struct campaign_tally *tally
 struct campaign_finding *campaign_findings(const struct campaign *campaign, size_t *count);
 /* "known finding: SIGNATURE (3 runs; shortest: seed 7)". Returns `out`. */
 const char *campaign_finding_text(const struct campaign_finding *finding, char out[SCRIPT_TEXT_MAX]);
+/* Iterates over the patterns of the known-findings file that matched nothing; `*slot` starts at 0. */
+const char *campaign_unused_entry(const struct campaign *campaign, size_t *slot, unsigned *line);
+/* How many runs had a known finding and no other. */
+uint64_t campaign_known_runs(const struct campaign *campaign);
 void campaign_findings_print(FILE *out, const struct campaign *campaign);
 
 #endif

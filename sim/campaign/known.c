@@ -5,6 +5,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/check/utf8.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -59,6 +60,66 @@ static bool names_checker(const char *line)
     return line[0] == '*';
 }
 
+static void release_scope(struct check_scope *scope)
+{
+    free(scope->scenario);
+    free(scope->file);
+    free(scope->server);
+}
+
+/* Takes "[scenario: PATTERN]" and the like off the start of the line. Returns NULL, or what was expected. */
+static const char *read_scope(char **line, struct check_scope *scope)
+{
+    while (**line == '[') {
+        size_t name_size = strcspn(*line, ":]");
+        char *end = strchr(*line, ']');
+        char **field = strncmp(*line, "[scenario:", name_size + 1) == 0 ? &scope->scenario
+                       : strncmp(*line, "[file:", name_size + 1) == 0   ? &scope->file
+                       : strncmp(*line, "[server:", name_size + 1) == 0 ? &scope->server
+                                                                        : NULL;
+        if (!end || !field || *field) {
+            return "[scenario: NAME], [file: NAME] or [server: NAME VERSION], each at most once";
+        }
+        *end = '\0';
+        *field = campaign_text_copy(trim(*line + name_size + 1));
+        *line = trim(end + 1);
+        if (**field == '\0') {
+            return "a name after the colon of each scope";
+        }
+    }
+    return NULL;
+}
+
+static bool has_text(const char *pattern)
+{
+    while (*pattern != '\0' && !isalnum((unsigned char)*pattern) && (unsigned char)*pattern < 0x80) {
+        pattern++;
+    }
+    return *pattern != '\0';
+}
+
+/* Returns NULL, or what was expected. */
+static const char *add_entry(struct check_known *known, char *line, unsigned number)
+{
+    struct check_scope scope = {.line = number};
+    const char *expected = read_scope(&line, &scope);
+    if (!expected && !names_checker(line)) {
+        expected = "a signature such as \"lease: lease ended early\"";
+    } else if (!expected && !has_text(line) && !(scope.scenario && has_text(scope.scenario)) &&
+               !(scope.file && has_text(scope.file))) {
+        expected = "a pattern with some text, because this one would accept every finding";
+    }
+    if (expected) {
+        release_scope(&scope);
+        return expected;
+    }
+    known->patterns = campaign_grow(known->patterns, known->count, sizeof known->patterns[0]);
+    known->scopes = campaign_grow(known->scopes, known->count, sizeof scope);
+    known->scopes[known->count] = scope;
+    known->patterns[known->count++] = campaign_text_copy(line);
+    return NULL;
+}
+
 bool campaign_known_read(const char *path, struct check_known *out, char *error, size_t size)
 {
     char *text = NULL;
@@ -71,20 +132,16 @@ bool campaign_known_read(const char *path, struct check_known *out, char *error,
     char *next = text;
     for (unsigned number = 1; is_good && *next != '\0'; number++) {
         char *line = next;
+        char shown[80];
         next += strcspn(next, "\n");
         if (*next != '\0') {
             *next++ = '\0';
         }
         line = trim(line);
-        if (names_checker(line)) {
-            out->patterns = campaign_grow(out->patterns, out->count, sizeof out->patterns[0]);
-            out->patterns[out->count++] = campaign_text_copy(line);
-        } else if (line[0] != '\0' && line[0] != '#') {
-            char shown[80];
-            (void)check_utf8_print(shown, sizeof shown, (const unsigned char *)line, strlen(line));
-            (void)snprintf(error, size,
-                           "%s:%u: found \"%s\", expected a signature such as \"lease: lease ended early\"",
-                           path, number, shown);
+        (void)check_utf8_print(shown, sizeof shown, (const unsigned char *)line, strlen(line));
+        const char *expected = line[0] != '\0' && line[0] != '#' ? add_entry(out, line, number) : NULL;
+        if (expected) {
+            (void)snprintf(error, size, "%s:%u: found \"%s\", expected %s", path, number, shown, expected);
             campaign_known_release(out);
             is_good = false;
         }
@@ -97,7 +154,9 @@ void campaign_known_release(struct check_known *known)
 {
     for (size_t i = 0; i < known->count; i++) {
         free(known->patterns[i]);
+        release_scope(&known->scopes[i]);
     }
     free(known->patterns);
+    free(known->scopes);
     *known = (struct check_known){0};
 }

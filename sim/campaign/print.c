@@ -6,6 +6,7 @@
 #include "sim/campaign/claims.h"
 #include "sim/campaign/coverage.h"
 #include "sim/campaign/findings.h"
+#include "sim/campaign/limits.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/ring.h"
@@ -34,7 +35,9 @@ const char *campaign_verdict_text(const struct campaign_tally *tally)
 static void print_verdict(const struct campaign_printer *printer, enum campaign_verdict verdict)
 {
     const char *word = campaign_verdict_word(verdict);
-    const char *colour = verdict == CAMPAIGN_VERDICT_HELD ? "\033[32m" : "\033[31m";
+    const char *colour = verdict == CAMPAIGN_VERDICT_HELD ? "\033[32m"
+                         : verdict == CAMPAIGN_VERDICT_KNOWN ? "\033[33m"
+                                                             : "\033[31m";
     if (printer->has_colour) {
         fprintf(printer->out, "  %s%-10s\033[0m  ", colour, word);
     } else {
@@ -199,6 +202,13 @@ static void print_figures(const struct campaign_printer *printer, const struct c
         }
     }
     fprintf(out, "%s", has_any ? "\n" : "");
+    char text[2 * SCRIPT_TEXT_MAX];
+    if (tally->checkers.black_box != 0) {
+        fprintf(out, "              %s\n", campaign_examined_text(tally, text, sizeof text));
+    }
+    for (size_t i = 0; i < tally->limit_count; i++) {
+        fprintf(out, "              %s\n", campaign_limit_text(&tally->limits[i], text));
+    }
 }
 
 static void print_counts(FILE *out, const struct campaign_tally *tally)
@@ -225,7 +235,7 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
 {
     FILE *out = printer->out;
     enum campaign_verdict verdict = campaign_verdict_of(tally);
-    if (printer->volume == CAMPAIGN_QUIET && verdict == CAMPAIGN_VERDICT_HELD) {
+    if (printer->volume == CAMPAIGN_QUIET && (verdict == CAMPAIGN_VERDICT_HELD || verdict == CAMPAIGN_VERDICT_KNOWN)) {
         return;
     }
     if (!printer->file || strcmp(printer->file, tally->scenario->file) != 0) {
@@ -283,9 +293,13 @@ static void print_claim(const struct campaign_printer *printer, const struct cam
     FILE *out = printer->out;
     bool has_head = false;
     print_verdict(printer, claim->verdict);
-    fprintf(out, "%-24s %s%s(%zu scenario%s, %" PRIu64 " seed%s)\n", claim->id, claim->promise,
+    fprintf(out, "%-24s %s%s(%zu scenario%s, %" PRIu64 " seed%s", claim->id, claim->promise,
             claim->promise[0] != '\0' ? "  " : "", claim->scenario_count,
             claim->scenario_count == 1 ? "" : "s", claim->runs, claim->runs == 1 ? "" : "s");
+    if (claim->known_runs > 0) {
+        fprintf(out, ", %" PRIu64 " with known findings", claim->known_runs);
+    }
+    fputs(")\n", out);
     for (size_t i = 0; i < campaign->tally_count; i++) {
         if (campaign_claim_is_carried(campaign->tallies[i].scenario, claim->id)) {
             print_claim_figures(out, &campaign->tallies[i], claim->id, &has_head);
@@ -335,12 +349,14 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
     size_t good = 0;
     size_t idle = 0;
     size_t foreign = 0;
+    size_t known = 0;
     struct check_plan checkers = {0};
     for (size_t i = 0; i < campaign->tally_count; i++) {
         enum campaign_verdict verdict = campaign_verdict_of(&campaign->tallies[i]);
         campaign_checkers_add(&checkers, campaign->tallies[i].checkers);
         good += verdict == CAMPAIGN_VERDICT_HELD;
         idle += verdict == CAMPAIGN_VERDICT_NOT_RUN;
+        known += verdict == CAMPAIGN_VERDICT_KNOWN;
         foreign += verdict == CAMPAIGN_VERDICT_NOT_FIT;
     }
     if (printer->volume == CAMPAIGN_LOUD && campaign->tallied > 0) {
@@ -349,15 +365,23 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
     if (printer->volume != CAMPAIGN_QUIET) {
         campaign_checkers_print(out, checkers);
     }
+    campaign_limits_print(out, campaign->tallies, campaign->tally_count);
     campaign_findings_print(out, campaign);
     fprintf(out, "%zu scenario%s: %zu held, %zu did not", campaign->tally_count,
-            campaign->tally_count == 1 ? "" : "s", good, campaign->tally_count - good - idle - foreign);
+            campaign->tally_count == 1 ? "" : "s", good, campaign->tally_count - good - idle - foreign - known);
+    if (known > 0) {
+        fprintf(out, ", %zu known", known);
+    }
     if (idle > 0) {
         fprintf(out, ", %zu not run", idle);
     }
     if (foreign > 0) {
         fprintf(out, ", %zu that do not apply to this core", foreign);
     }
-    fprintf(out, " (%" PRIu64 " run%s)\n", campaign->tallied, campaign->tallied == 1 ? "" : "s");
+    fprintf(out, " (%" PRIu64 " run%s", campaign->tallied, campaign->tallied == 1 ? "" : "s");
+    if (campaign_known_runs(campaign) > 0) {
+        fprintf(out, ", %" PRIu64 " with known findings", campaign_known_runs(campaign));
+    }
+    fputs(")\n", out);
     (void)fflush(out);
 }

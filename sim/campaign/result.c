@@ -152,6 +152,13 @@ void campaign_result_put(struct base_buffer *buffer, const struct script_outcome
         put_text(buffer, outcome->drawn[i].value);
     }
     put_coverage(buffer, outcome->coverage);
+    base_put_u32(buffer, outcome->limit_count);
+    for (uint32_t i = 0; i < outcome->limit_count; i++) {
+        base_put_u8(buffer, (uint8_t)outcome->limits[i].kind);
+        base_put_u64(buffer, outcome->limits[i].checkers);
+        base_put_u64(buffer, outcome->limits[i].count);
+        put_text(buffer, outcome->limits[i].text);
+    }
 }
 
 static void get_lists(struct base_reader *reader, struct script_outcome *outcome)
@@ -175,6 +182,14 @@ static void get_lists(struct base_reader *reader, struct script_outcome *outcome
         outcome->drawn[i].value = get_text(reader);
     }
     get_coverage(reader, outcome);
+    outcome->limit_count = base_get_u32(reader);
+    outcome->limits = campaign_alloc(outcome->limit_count * sizeof outcome->limits[0]);
+    for (uint32_t i = 0; i < outcome->limit_count; i++) {
+        outcome->limits[i].kind = (enum check_limit_kind)base_get_u8(reader);
+        outcome->limits[i].checkers = base_get_u64(reader);
+        outcome->limits[i].count = base_get_u64(reader);
+        get_text_into(reader, outcome->limits[i].text, sizeof outcome->limits[i].text);
+    }
 }
 
 void campaign_result_get(struct campaign_result *result, struct base_bytes bytes)
@@ -211,5 +226,6 @@ void campaign_result_release(struct campaign_result *result)
     free(result->outcome.sometimes);
     free(result->outcome.drawn);
     free(result->outcome.coverage);
+    free(result->outcome.limits);
     *result = (struct campaign_result){0};
 }

@@ -17,6 +17,9 @@ enum campaign_verdict campaign_verdict_of(const struct campaign_tally *tally)
     if (tally->unjudged > 0 || tally->parted > 0) {
         return CAMPAIGN_VERDICT_NOT_JUDGED;
     }
+    if (tally->known > 0 && tally->held + tally->shown == 0) {
+        return CAMPAIGN_VERDICT_KNOWN;
+    }
     return tally->runs == 0 ? CAMPAIGN_VERDICT_NOT_RUN : CAMPAIGN_VERDICT_HELD;
 }
 
@@ -26,6 +29,7 @@ const char *campaign_verdict_word(enum campaign_verdict verdict)
         [CAMPAIGN_VERDICT_HELD] = "held",       [CAMPAIGN_VERDICT_VIOLATED] = "violated",
         [CAMPAIGN_VERDICT_WRONG] = "wrong",     [CAMPAIGN_VERDICT_NOT_JUDGED] = "not judged",
         [CAMPAIGN_VERDICT_NOT_RUN] = "not run", [CAMPAIGN_VERDICT_NOT_FIT] = "does not apply",
+        [CAMPAIGN_VERDICT_KNOWN] = "known",
     };
     return words[verdict];
 }

@@ -69,7 +69,7 @@ void check_reset(struct check *check, const struct check_options *options)
     check->limit_count = 0;
     check->blinded = 0;
     check->damage[0] = '\0';
-    check_set_scenario(check, NULL, NULL);
+    check->subject = (struct check_subject){0};
     check->frozen_ns = 0;
     check->has_disk = false;
     check->has_votes = false;
@@ -115,10 +115,9 @@ struct check_plan check_plan_of(const struct check *check)
     return plan;
 }
 
-void check_set_scenario(struct check *check, const char *name, const char *file)
+void check_set_subject(struct check *check, struct check_subject subject)
 {
-    check->scenario_name = name;
-    check->scenario_file = file;
+    check->subject = subject;
 }
 
 bool check_observes(const struct check *check, uint32_t observations)
@@ -172,7 +171,7 @@ static void continue_if_known(struct check *check)
     bool may_continue = consequences != UINT64_MAX && !(check->options.shown >> violation->judge & 1);
     check_signature(violation->judge, violation->sentence, signature);
     if (may_continue &&
-        check_known_accepts(check->options.known, violation, check->scenario_name, check->scenario_file)) {
+        check_known_accepts(check->options.known, violation, &check->subject)) {
         check_limit(check, CHECK_LIMIT_KNOWN, consequences, "%s", signature);
         check->known = check->muted != 0 ? check->known : *violation;
         check->muted |= consequences;

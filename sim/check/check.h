@@ -127,8 +127,14 @@ struct check *check_new(void);
 void check_free(struct check *check);
 /* A new run in the same memory. */
 void check_reset(struct check *check, const struct check_options *options);
-/* Names the run's scenario for known findings, after check_reset. Both texts are borrowed. */
-void check_set_scenario(struct check *check, const char *name, const char *file);
+/* What a run tests, which decides the known findings that apply. The texts are borrowed and may be NULL. */
+struct check_subject {
+    const char *scenario;
+    const char *file;
+    const char *server; /* The system under test, such as "etcd 3.5.30". */
+};
+/* Call it after check_reset. */
+void check_set_subject(struct check *check, struct check_subject subject);
 /* The first violation, or NULL. */
 const struct check_violation *check_first(const struct check *check);
 /* The first known finding that the run continued past, or NULL. */

@@ -188,14 +188,14 @@ static bool matches_server(const char *pattern, const char *server)
            (strncmp(pattern, server, size) == 0 && (server[size] == ' ' || server[size] == '.'));
 }
 
-bool check_known_covers(const struct check_known *known, size_t slot, const char *scenario, const char *file)
+bool check_known_covers(const struct check_known *known, size_t slot, const struct check_subject *subject)
 {
     const struct check_scope *scope = known->scopes ? &known->scopes[slot] : &(const struct check_scope){0};
-    scenario = known->scenario ? known->scenario : scenario;
-    file = known->file ? known->file : file;
+    const char *scenario = known->scenario ? known->scenario : subject->scenario;
+    const char *file = known->file ? known->file : subject->file;
     return (!scope->scenario || (scenario && check_signature_matches(scope->scenario, scenario))) &&
            (!scope->file || (file && matches_path(scope->file, file))) &&
-           (!scope->server || (known->server && matches_server(scope->server, known->server)));
+           (!scope->server || (subject->server && matches_server(scope->server, subject->server)));
 }
 
 bool check_known_matches(const struct check_known *known, size_t slot,
@@ -210,10 +210,10 @@ bool check_known_matches(const struct check_known *known, size_t slot,
 }
 
 bool check_known_accepts(const struct check_known *known, const struct check_violation *violation,
-                         const char *scenario, const char *file)
+                         const struct check_subject *subject)
 {
     for (size_t slot = 0; known && slot < known->count; slot++) {
-        if (check_known_covers(known, slot, scenario, file) && check_known_matches(known, slot, violation)) {
+        if (check_known_covers(known, slot, subject) && check_known_matches(known, slot, violation)) {
             return true;
         }
     }

@@ -28,21 +28,19 @@ struct check_known {
     char **patterns; /* Signatures, in which * matches any text. */
     size_t count;
     struct check_scope *scopes; /* One for each pattern, or NULL. */
-    const char *server;         /* The system under test, such as "etcd 3.5.30"; may be NULL. */
     const char *scenario;       /* These two replace those of each run, unless they are NULL. */
     const char *file;
     bool is_shipped; /* It came with a driver, so unused entries are no concern of the user's. */
 };
 
 bool check_signature_matches(const char *pattern, const char *signature);
-/* Whether the entry in `slot` covers this scenario of this file; both may be NULL. */
-bool check_known_covers(const struct check_known *known, size_t slot, const char *scenario, const char *file);
+bool check_known_covers(const struct check_known *known, size_t slot, const struct check_subject *subject);
 /* Whether its pattern matches the violation's signature, or the one that version 0.2.0 gave it. */
 bool check_known_matches(const struct check_known *known, size_t slot,
                          const struct check_violation *violation);
 /* Whether any entry does both. `known` may be NULL. */
 bool check_known_accepts(const struct check_known *known, const struct check_violation *violation,
-                         const char *scenario, const char *file);
+                         const struct check_subject *subject);
 /* The checkers that may fail merely because `checker` did. UINT64_MAX if any may. */
 uint64_t check_consequences(enum check_judge checker);
 

@@ -202,8 +202,7 @@ struct check {
     uint32_t limit_count;
     uint64_t blinded;
     char damage[160]; /* The latest, or "". */
-    const char *scenario_name; /* These two select known findings; they may be NULL. */
-    const char *scenario_file;
+    struct check_subject subject;
 };
 
 static inline const struct check_options *check_options_of(const struct check *check,

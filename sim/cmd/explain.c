@@ -259,6 +259,9 @@ static int explain_plan(struct command *command)
             return report_write_error("explain", outputs[i], errno);
         }
     }
+    if (command->options.seed_ns == 0) {
+        command->options.seed_ns = campaign_seed_ns(command->plan.options.target);
+    }
     if (!campaign_plan_init(&plan, &command->plan.options, error)) {
         fprintf(stderr, "faultline explain: %s\n", error);
         return CMD_WRONG;
@@ -282,7 +285,6 @@ int cmd_explain(int argc, char **argv)
     struct command command = {.plan.options.kind = CAMPAIGN_BOTH,
                               .options = {.plan = &command.plan.options,
                                           .jobs = campaign_cpu_count(),
-                                          .seed_ns = CAMPAIGN_SEED_NS,
                                           .progress = show_progress}};
     struct campaign_arguments arguments = {.command = "explain",
                                            .usage = "PATH --seed N [options]",

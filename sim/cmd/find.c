@@ -85,7 +85,8 @@ void cmd_find_words(struct campaign_arguments *arguments)
         size_t size = strlen(root);
         bool is_below = strncmp(word, root, size) == 0 && (word[size] == '/' || word[size] == '\0');
         const char *name = !is_below ? word : word[size] == '/' ? word + size + 1 : "";
-        const char *path = find(name);
+        /* A project whose own folder is missing must not test the installed scenarios instead. */
+        const char *path = name[strspn(name, "/")] != '\0' ? find(name) : NULL;
         arguments->words[i] = path ? path : word;
     }
 }

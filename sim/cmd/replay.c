@@ -7,6 +7,7 @@
 #include "reports/write_error.h"
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/checkers.h"
+#include "sim/campaign/limits.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/text.h"
@@ -33,7 +34,7 @@ struct replay {
     struct cmd_plan plan; /* First: shared setters take it. */
     uint64_t from_ns; /* Of a Perfetto trace. */
     uint64_t until_ns;
-    uint64_t seed_ns; /* 0: CAMPAIGN_SEED_NS. */
+    uint64_t seed_ns; /* 0: the default. */
     const char *trace; /* Files to write; NULL: not asked for. */
     const char *perfetto;
     const char *html;
@@ -207,7 +208,7 @@ static void run(struct replay *replay, const struct campaign_unit *unit, struct 
                                          .until_ns = replay->until_ns,
                                          .disks = replay->disks};
     /* A run that is written down takes longer than the one that a campaign judged. */
-    uint64_t seed_ns = (replay->seed_ns > 0 ? replay->seed_ns : CAMPAIGN_SEED_NS) * (sink ? 4 : 1);
+    uint64_t seed_ns = (replay->seed_ns > 0 ? replay->seed_ns : campaign_seed_ns(plan->target)) * (sink ? 4 : 1);
     campaign_watch_init(&(struct campaign_watch){.run_ns = seed_ns,
                                                  .interrupt = script_interrupt,
                                                  .may_wait = true,
@@ -475,7 +476,7 @@ static struct campaign_event *look(struct replay *replay, const struct campaign_
 }
 
 static void print_held(struct replay *replay, const struct campaign_unit *unit,
-                       const struct script_outcome *outcome)
+                       const struct script_outcome *outcome, const struct campaign_tally *tally)
 {
     FILE *out = replay->printer.out;
     if (!replay->is_loud) {
@@ -488,6 +489,7 @@ static void print_held(struct replay *replay, const struct campaign_unit *unit,
     char time[32];
     campaign_text_time(outcome->time_ns, time);
     campaign_checkers_print(out, outcome->checkers);
+    campaign_limits_print(out, tally, 1);
     fprintf(out, "held: %s of simulated time, %" PRIu64 " events, digest %s\n", time, outcome->events,
             outcome->digest);
 }
@@ -535,7 +537,7 @@ static int replay_unit(struct replay *replay, const struct campaign_unit *unit)
     } else if (tally.failure_count == 0 && replay->is_markdown) {
         print_markdown(replay, unit, &outcome, NULL);
     } else if (tally.failure_count == 0) {
-        print_held(replay, unit, &outcome);
+        print_held(replay, unit, &outcome, &tally);
     } else {
         struct campaign_failure *failure = &tally.failures[0];
         if (outcome.verdict == SCRIPT_VIOLATED) {

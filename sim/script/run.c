@@ -479,7 +479,8 @@ static int set_up(lua_State *lua)
     base_arena_reset(&worlds->arena);
     run->world = worlds->world;
     const struct script_scenario *scenario = script_get(reading->file, reading->wanted);
-    check_set_scenario(sim_world_check(run->world), scenario->name, scenario->file);
+    check_set_subject(sim_world_check(run->world),
+                      (struct check_subject){scenario->name, scenario->file, script_target(lua)->name});
     run->impairments = run->intercept ? sim_impairments_new(run->world) : NULL;
     sim_trap_watch(run->world);
     run->boots = base_arena_alloc(run->arena, (SIM_MEMBERS_MAX + 1) * sizeof *run->boots);

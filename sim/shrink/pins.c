@@ -4,6 +4,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/worker.h"
+#include "sim/check/signature.h"
 
 #include <stdlib.h>
 
@@ -132,7 +133,9 @@ static void try_row(struct search *search)
                                        .workers = search->options->jobs,
                                        .tasks = (uint64_t)search->drawn_count * CHOICES - search->start,
                                        .work = work,
-                                       .watch = {.run_ns = CAMPAIGN_SEED_NS, .interrupt = script_interrupt},
+                                       .watch = {.run_ns = campaign_seed_ns(
+                                                     script_file_target(search->options->file)),
+                                                 .interrupt = script_interrupt},
                                        .done = done,
                                        .lost = lost,
                                        .may_begin = may_begin};
@@ -195,6 +198,7 @@ void campaign_pins_init(struct campaign_pins *pins, const struct campaign_shrink
     *pins = (struct campaign_pins){.count = options->param_count};
     base_arena_init(&pins->texts, &campaign_memory);
     campaign_trial_demand(sentence, search.trials.demand);
+    check_signature(judge, sentence, search.trials.signature);
     char *found =
         strstr(search.trials.demand, " (found "); /* The observed values change with the parameters. */
     if (found) {

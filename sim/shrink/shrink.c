@@ -7,6 +7,8 @@
 #include "sim/shrink/shrink.h"
 
 #include "sim/campaign/memory.h"
+#include "sim/check/signature.h"
+#include "sim/target/target.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/shrink/reduce.h"
 #include "sim/shrink/setup.h"
@@ -599,6 +601,14 @@ void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_
                                        .slack_ns = UINT64_C(60000000000)}};
     search.trials.slack_ns += time_ns > end_ns ? 2 * (time_ns - end_ns) : 0;
     campaign_trial_demand(shrink->violation.sentence, search.trials.demand);
+    check_signature(shrink->violation.judge, shrink->violation.sentence, search.trials.signature);
+    /* Candidates have another name and file, but must pass the same known findings. */
+    struct sim_target target = *search.trials.target;
+    struct check_known known = target.checks.known ? *target.checks.known : (struct check_known){0};
+    known.scenario = options->scenario->name;
+    known.file = options->scenario->file;
+    target.checks.known = &known;
+    search.trials.target = known.count > 0 ? &target : search.trials.target;
     if (try_row(&search, 1, make_same) != 0) {
         shrink->end = CAMPAIGN_SHRINK_UNTOLD;
         shrink->lost_count = search.trials.lost_count;

@@ -1,5 +1,5 @@
 /* A failing run made small: its schedule is materialised, then made smaller step by
- * step for as long as the same judge speaks. */
+ * step for as long as the violation keeps its signature. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SHRINK_SHRINK_H
 #define SIM_SHRINK_SHRINK_H

@@ -4,6 +4,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/worker.h"
+#include "sim/check/signature.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -61,9 +62,14 @@ bool campaign_trial_breaks(const struct campaign_trials *trials, const struct sc
     if (outcome->verdict != SCRIPT_VIOLATED || outcome->violation.judge != trials->judge) {
         return false;
     }
+    if (trials->judge != CHECK_EXPECT) {
+        char signature[CHECK_SIGNATURE_MAX];
+        check_signature(trials->judge, outcome->violation.sentence, signature);
+        return trials->signature[0] == '\0' || strcmp(signature, trials->signature) == 0;
+    }
     campaign_trial_demand(outcome->violation.sentence, demand);
     size_t size = trials->is_begun ? strlen(trials->demand) : sizeof demand;
-    return trials->judge != CHECK_EXPECT || strncmp(demand, trials->demand, size) == 0;
+    return strncmp(demand, trials->demand, size) == 0;
 }
 
 /* --- in a worker --- */
@@ -169,7 +175,8 @@ static void run(struct round *round)
                                  .workers = round->trials->jobs,
                                  .tasks = round->count,
                                  .work = work,
-                                 .watch = {.run_ns = CAMPAIGN_SEED_NS, .interrupt = script_interrupt},
+                                 .watch = {.run_ns = campaign_seed_ns(round->trials->target),
+                                           .interrupt = script_interrupt},
                                  .done = done,
                                  .lost = lost,
                                  .may_begin = may_begin};

@@ -4,7 +4,9 @@
 #include "core/base/hash.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/findings.h"
+#include "sim/campaign/limits.h"
 #include "sim/campaign/memory.h"
+#include "sim/target/target.h"
 
 #include <assert.h>
 #include <math.h>
@@ -15,6 +17,7 @@ void campaign_tally_init(struct campaign_tally *tally, const struct campaign_uni
 {
     *tally =
         (struct campaign_tally){.scenario = unit->scenario, .file = unit->file, .lease_margin_ns = INT64_MAX};
+    tally->system = unit->file ? script_file_target(unit->file)->name : NULL;
 }
 
 static void release_failure(struct campaign_failure *failure)
@@ -47,6 +50,7 @@ void campaign_tally_release(struct campaign_tally *tally)
         release_failure(&tally->failures[i]);
     }
     free(tally->findings);
+    free(tally->limits);
     free(tally->needs);
     free(tally->metrics);
     free(tally->sometimes);
@@ -195,6 +199,7 @@ static void add_figures(struct campaign_tally *tally, uint64_t seed, const struc
         tally->armed[i] += outcome->armed[i];
     }
     campaign_checkers_add(&tally->checkers, outcome->checkers);
+    campaign_limits_add(tally, seed, outcome);
     if (outcome->lease_margin_ns < tally->lease_margin_ns) {
         tally->lease_margin_ns = outcome->lease_margin_ns;
     }

@@ -101,6 +101,13 @@ struct campaign_sum {
     double squares;
 };
 
+/* A limit on checkers, over all runs that had it. */
+struct campaign_limit {
+    struct check_limit limit;
+    uint64_t runs;
+    uint64_t first_seed;
+};
+
 struct campaign_tally {
     const struct campaign_tally *all; /* The campaign's: a row of `expect` may be about two points. */
     size_t all_count;
@@ -142,6 +149,9 @@ struct campaign_tally {
     uint64_t known;                     /* Runs with an accepted finding: neither held nor violated. */
     struct campaign_finding *findings;
     size_t finding_count;
+    struct campaign_limit *limits;
+    size_t limit_count;
+    const char *system; /* The name of the system under test; borrowed, NULL if unknown. */
 };
 
 void campaign_tally_init(struct campaign_tally *tally, const struct campaign_unit *unit);

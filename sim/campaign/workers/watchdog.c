@@ -8,6 +8,7 @@
 #include "sim/base/child_wait.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/script/text.h"
+#include "sim/target/target.h"
 #include "sim/world/world.h"
 
 #include <errno.h>
@@ -30,7 +31,9 @@ static struct {
     char run_text[80];
     uint64_t tick_ns;
     uint64_t spent_ns;
-    uint64_t known_ns; /* The kernel's CPU time at the last tick. */
+    uint64_t known_ns;          /* The kernel's CPU time at the last tick. */
+    uint64_t children_ns;       /* The servers' CPU time in this run, */
+    uint64_t children_known_ns; /* and in all at the last tick. */
     uint64_t steps;
     uint64_t step_began_ns;
     uint64_t run_began_ns;
@@ -39,6 +42,11 @@ static struct {
     uint64_t second_left_ns; /* Real time. */
     unsigned blocked_seconds;
 } watch;
+
+uint64_t campaign_seed_ns(const struct sim_target *target)
+{
+    return CAMPAIGN_SEED_NS * (target && sim_target_can(target, SIM_CAN_PROCESSES) ? 10 : 1);
+}
 
 static uint64_t step_limit(const struct campaign_watch *limits)
 {
@@ -106,6 +114,15 @@ static uint64_t spent(void)
     return watch.spent_ns;
 }
 
+static uint64_t children_spent(void)
+{
+    uint64_t now_ns = sim_children_cpu_ns();
+    uint64_t since_ns = now_ns > watch.children_known_ns ? now_ns - watch.children_known_ns : 0;
+    watch.children_known_ns = now_ns;
+    watch.children_ns += since_ns < 2 * watch.tick_ns ? since_ns : 2 * watch.tick_ns;
+    return watch.children_ns;
+}
+
 static void on_tick(int signal)
 {
     int error = errno;
@@ -116,7 +133,7 @@ static void on_tick(int signal)
         watch.step_began_ns = now_ns;
         watch.blocked_seconds = 0;
     }
-    if (watch.limits.run_ns > 0 && now_ns - watch.run_began_ns >= watch.limits.run_ns) {
+    if (watch.limits.run_ns > 0 && now_ns - watch.run_began_ns + children_spent() >= watch.limits.run_ns) {
         overdue(now_ns, watch.run_text, EXIT_RUN);
     } else if (now_ns - watch.step_began_ns >= step_limit(&watch.limits)) {
         overdue(now_ns, watch.step_text, EXIT_STEP);
@@ -143,6 +160,8 @@ void campaign_watch_begin(void)
     watch.steps = campaign_worker_steps;
     watch.step_began_ns = now_ns;
     watch.run_began_ns = now_ns;
+    watch.children_known_ns = sim_children_cpu_ns();
+    watch.children_ns = 0;
     watch.interrupted_ns = 0;
     watch.second_began_ns = now_ns;
     watch.second_left_ns = SECOND_NS;

@@ -10,9 +10,13 @@
 #define CAMPAIGN_STEP_NS UINT64_C(10000000000)
 #define CAMPAIGN_SEED_NS UINT64_C(60000000000)
 
+struct sim_target;
+/* The default limit of a run. That of a server is ten times CAMPAIGN_SEED_NS, as it covers its processes. */
+uint64_t campaign_seed_ns(const struct sim_target *target);
+
 struct campaign_watch {
     uint64_t step_ns; /* Longest step; 0: CAMPAIGN_STEP_NS. */
-    uint64_t run_ns;  /* Longest run; 0: no limit. */
+    uint64_t run_ns;  /* Longest run, with the servers' processes; 0: no limit. */
     /* Optional. Called from a signal handler when a limit is exceeded. If the run has not ended two
      * CPU-seconds later, it is called again and the process exits. */
     void (*interrupt)(const char *why);

@@ -28,6 +28,7 @@ int linux_control_wait(struct linux_tracee *tracee)
     sim_is_waiting_for_child = false;
     tracee->arena->stop_count++;
     if (found < 0 || !WIFSTOPPED(tracee->status)) {
+        sim_children_remove(tracee->pid);
         tracee->pid = 0;
     }
     tracee->event = tracee->pid == 0 ? LINUX_EVENT_LOST : tracee->status >> 8;
@@ -103,6 +104,7 @@ int64_t linux_tracee_open(struct linux_tracee *tracee, const char *host_path)
 
 void linux_control_start_ticks(struct linux_tracee *tracee)
 {
+    sim_children_add(tracee->pid);
     struct itimerval timer = {{0, LINUX_TICK_US}, {0, LINUX_TICK_US}};
     memcpy(tracee->arena->page->argument, &timer, sizeof timer);
     uint64_t address = LINUX_PAGE_ADDRESS + offsetof(struct linux_page, argument);
@@ -133,6 +135,7 @@ void linux_tracee_free(struct linux_tracee *tracee)
 {
     tracee->arena->recorder = NULL;
     tracee->arena->ended_cpu_ns += linux_tracee_cpu_ns(tracee);
+    sim_children_remove(tracee->pid);
     while (tracee->pid > 0) {
         (void)kill(tracee->pid, SIGKILL);
         (void)linux_control_wait(tracee);

@@ -1,0 +1,76 @@
+/* The parts of the campaign page that qualify a verdict. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/html/html.h"
+#include "reports/text.h"
+#include "sim/campaign/findings.h"
+#include "sim/campaign/limits.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+/* Writes `*heading` before the first note of a section. */
+static void write_note(const char **heading, const char *text, FILE *out)
+{
+    fprintf(out, "%s<p class=\"note\">", *heading);
+    report_text_escape(out, text);
+    fputs("</p>\n", out);
+    *heading = "";
+}
+
+static void write_known(const struct campaign *campaign, FILE *out)
+{
+    const char *heading = "<h2 id=\"known\">Known findings</h2>\n";
+    char text[SCRIPT_TEXT_MAX];
+    size_t count = 0;
+    struct campaign_finding *findings = campaign_findings(campaign, &count);
+    for (size_t i = 0; i < count; i++) {
+        if (findings[i].is_known) {
+            write_note(&heading, campaign_finding_text(&findings[i], text), out);
+        }
+    }
+    free(findings);
+    size_t slot = 0;
+    unsigned line = 0;
+    for (const char *entry; (entry = campaign_unused_entry(campaign, &slot, &line));) {
+        (void)snprintf(text, sizeof text, "line %u of the --known file matched no finding: %.900s", line,
+                       entry);
+        write_note(&heading, text, out);
+    }
+}
+
+void report_html_limits(const struct campaign *campaign, FILE *out)
+{
+    const char *heading = "<h2 id=\"limits\">Limits of the checks</h2>\n";
+    size_t count = 0;
+    struct campaign_limit *limits = campaign_limits(campaign->tallies, campaign->tally_count, &count);
+    write_known(campaign, out);
+    for (size_t i = 0; i < count; i++) {
+        char text[SCRIPT_TEXT_MAX];
+        write_note(&heading, campaign_limit_text(&limits[i], text), out);
+    }
+    free(limits);
+}
+
+void report_html_evidence(const struct campaign_tally *tally, FILE *out)
+{
+    fputs("<div class=\"scroll\" tabindex=\"0\"><table><tr><th>checker</th><th>examined</th><th>limited "
+          "by</th></tr>\n",
+          out);
+    for (enum check_judge checker = 0; checker < CHECK_COUNT; checker++) {
+        const char *separator = "";
+        if (!(tally->checkers.running >> checker & 1)) {
+            continue;
+        }
+        fprintf(out, "<tr><td>%s</td><td>%" PRIu64 " %s</td><td>", check_info(checker)->name,
+                tally->armed[checker], check_evidence_name(checker));
+        for (size_t i = 0; i < tally->limit_count; i++) {
+            if (tally->limits[i].limit.checkers >> checker & 1) {
+                fputs(separator, out);
+                report_text_escape(out, tally->limits[i].limit.text);
+                separator = "<br/>";
+            }
+        }
+        fputs("</td></tr>\n", out);
+    }
+    fputs("</table></div>\n", out);
+}

@@ -1,0 +1,129 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/campaign/limits.h"
+
+#include "sim/campaign/checkers.h"
+#include "sim/campaign/memory.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* Texts that differ in every run must neither exhaust memory nor flood the console. */
+enum { LIMITS_MAX = 64, PRINTED_MAX = 12 };
+
+static size_t slot_of(const struct campaign_limit *all, size_t count, const struct check_limit *limit)
+{
+    size_t slot = 0;
+    while (slot < count &&
+           (all[slot].limit.kind != limit->kind || strcmp(all[slot].limit.text, limit->text) != 0)) {
+        slot++;
+    }
+    return slot;
+}
+
+static void merge(struct campaign_limit **all, size_t *count, struct campaign_limit one)
+{
+    if (slot_of(*all, *count, &one.limit) >= LIMITS_MAX) {
+        (void)snprintf(one.limit.text, sizeof one.limit.text, "other causes");
+    }
+    size_t slot = slot_of(*all, *count, &one.limit);
+    if (slot == *count) {
+        *all = campaign_grow(*all, (*count)++, sizeof one);
+        (*all)[slot] = one;
+        return;
+    }
+    (*all)[slot].limit.checkers |= one.limit.checkers;
+    (*all)[slot].limit.count += one.limit.count;
+    (*all)[slot].runs += one.runs;
+}
+
+void campaign_limits_add(struct campaign_tally *tally, uint64_t seed, const struct script_outcome *outcome)
+{
+    for (uint32_t i = 0; i < outcome->limit_count; i++) {
+        merge(&tally->limits, &tally->limit_count, (struct campaign_limit){outcome->limits[i], 1, seed});
+    }
+}
+
+struct campaign_limit *campaign_limits(const struct campaign_tally *tallies, size_t tally_count,
+                                       size_t *count)
+{
+    static const enum check_limit_kind order[] = {CHECK_LIMIT_EXIT, CHECK_LIMIT_EVIDENCE, CHECK_LIMIT_KNOWN};
+    struct campaign_limit *all = NULL;
+    *count = 0;
+    for (size_t kind = 0; kind < sizeof order / sizeof order[0]; kind++) {
+        for (const struct campaign_tally *tally = tallies; tally < tallies + tally_count; tally++) {
+            for (size_t i = 0; i < tally->limit_count; i++) {
+                if (tally->limits[i].limit.kind == order[kind]) {
+                    merge(&all, count, tally->limits[i]);
+                }
+            }
+        }
+    }
+    return all;
+}
+
+uint64_t campaign_excused_exits(const struct campaign_tally *tally)
+{
+    uint64_t count = 0;
+    for (size_t i = 0; i < tally->limit_count; i++) {
+        count += tally->limits[i].limit.kind == CHECK_LIMIT_EXIT ? tally->limits[i].limit.count : 0;
+    }
+    return count;
+}
+
+const char *campaign_limit_kind(enum check_limit_kind kind)
+{
+    static const char *const names[CHECK_LIMIT_KIND_COUNT] = {[CHECK_LIMIT_EVIDENCE] = "evidence",
+                                                              [CHECK_LIMIT_EXIT] = "excused exit",
+                                                              [CHECK_LIMIT_KNOWN] = "known finding"};
+    assert(kind < CHECK_LIMIT_KIND_COUNT);
+    return names[kind];
+}
+
+const char *campaign_limit_text(const struct campaign_limit *limit, char out[SCRIPT_TEXT_MAX])
+{
+    char lead[CAMPAIGN_CHECKERS_TEXT_MAX + 48];
+    char names[CAMPAIGN_CHECKERS_TEXT_MAX];
+    uint64_t count = limit->limit.count;
+    if (limit->limit.kind == CHECK_LIMIT_EXIT) {
+        (void)snprintf(lead, sizeof lead, "%" PRIu64 " excused exit%s", count, count == 1 ? "" : "s");
+    } else {
+        (void)snprintf(lead, sizeof lead, "%s %s", campaign_checkers_names(limit->limit.checkers, names),
+                       limit->limit.kind == CHECK_LIMIT_KNOWN ? "disabled after a known finding" : "limited");
+    }
+    (void)snprintf(out, SCRIPT_TEXT_MAX, "%.500s: %s (%" PRIu64 " run%s; first: seed %" PRIu64 ")", lead,
+                   limit->limit.text, limit->runs, limit->runs == 1 ? "" : "s", limit->first_seed);
+    return out;
+}
+
+void campaign_limits_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count)
+{
+    size_t count = 0;
+    struct campaign_limit *all = campaign_limits(tallies, tally_count, &count);
+    fputs(count > 0 ? "limits of the checks\n" : "", out);
+    for (size_t i = 0; i < count && i < PRINTED_MAX; i++) {
+        char text[SCRIPT_TEXT_MAX];
+        fprintf(out, "  %s\n", campaign_limit_text(&all[i], text));
+    }
+    if (count > PRINTED_MAX) {
+        fprintf(out, "  and %zu more, which the HTML and JSON reports list\n", count - PRINTED_MAX);
+    }
+    free(all);
+}
+
+const char *campaign_examined_text(const struct campaign_tally *tally, char *out, size_t size)
+{
+    const char *separator = ": ";
+    (void)snprintf(out, size, "examined");
+    for (int checker = 0; checker < CHECK_COUNT; checker++) {
+        size_t used = strlen(out);
+        if (tally->checkers.running >> checker & 1) {
+            (void)snprintf(out + used, size - used, "%s%s %" PRIu64 " %s", separator,
+                           check_info((enum check_judge)checker)->name, tally->armed[checker],
+                           check_evidence_name((enum check_judge)checker));
+            separator = "; ";
+        }
+    }
+    return out;
+}
