@@ -9,7 +9,7 @@
 ---@alias faultline.delay faultline.duration|faultline.duration[]|faultline.distribution
 ---@class faultline.image
 ---@alias faultline.any_member faultline.member|integer|string a member, its number or its name
----@alias faultline.any_machine faultline.any_member|faultline.client
+---@alias faultline.any_machine faultline.any_member|faultline.client|faultline.application
 
 ---@class faultline.error
 ---@field code string the error name, as in etcd
@@ -174,7 +174,8 @@
 ---@field endpoints? faultline.any_member|faultline.any_member[] `endpoints = nil`: members to use; nil: all
 
 ---@class faultline.nemesis_options
----@field kinds? string[] `kinds = nil`: nil: crash power_off pause partition isolate cut stall disk slow clock; also available: hold, move, member (add, remove or promote)
+---@field kinds? string[] `kinds = nil`: nil: crash power_off pause partition isolate cut stall disk slow clock; also available: stop, hold, move, member (add, remove or promote)
+---@field on? faultline.cluster|faultline.any_machine|table `on = c`: the members and applications to hit; lists may nest, and c stands for all members
 ---@field every? faultline.delay `every = uniform(1, 10)`: interval between faults
 ---@field during? faultline.duration `during =`: total duration; required
 ---@field heal_after? faultline.delay `heal_after = uniform(0.1, 5)`: duration of each fault
@@ -309,9 +310,28 @@
 ---@field keys? boolean `keys = false`: also return the attached keys
 
 ---@class faultline.exec_options
----@field on? faultline.any_machine `on = nil`: the member or client whose machine runs it; nil: the operator's machine
+---@field on? faultline.any_machine `on = nil`: the member, client or application whose machine runs it; nil: the operator's machine
 ---@field input? string `input = nil`: its standard input
 ---@field within? faultline.duration `within = 30*E`: it is killed after this time, with status 137
+
+---@class faultline.app_options
+---@field env? table<string, string|number|false> `env = {}`: environment variables; false removes a preset one
+---@field files? table<string, string> `files = {}`: files to create, by absolute path, before the first start and after a wipe
+---@field cwd? string `cwd = "/"`: working directory
+---@field keys? string|string[] `keys = nil`: prefixes of the keys that it writes; the checkers stay strict elsewhere. nil: any key
+---@field may_exit? boolean `may_exit = false`: an exit is not a finding
+---@field optional_calls? string|string[] `optional_calls = {}`: unsupported system calls that it copes without, as Faultline names them
+---@field fuzz? boolean `fuzz = true`: false spares it from --faults, as for a workload or an observer
+
+---@class faultline.application_await_options
+---@field within? faultline.duration `within = 30*E`: the run fails if no line matches in this time
+
+---@class faultline.http_options
+---@field body? string `body = nil`: request body
+---@field json? table|string|number|boolean `json = nil`: a value to send as JSON, instead of body
+---@field headers? table<string, string> `headers = {}`: request headers
+---@field timeout? faultline.duration `timeout = 5*s`: deadline for the whole request
+---@field on? faultline.any_machine `on = nil`: the machine that sends it; nil: the operator's machine
 
 ---@class faultline.member_restart_options
 ---@field heartbeat? faultline.duration `heartbeat = nil`: replaces cluster.heartbeat
@@ -433,7 +453,7 @@ function cluster:await_converged(options) end
 ---`c:partition({a, b}, {c, d, e})`: drop all traffic between the groups
 function cluster:partition(options, options) end
 
----`c:isolate(m)`: disconnect a member, or each of a list, from all other members
+---`c:isolate(m)`: disconnect a machine, or each of a list, from all other members; an application also from the other applications
 function cluster:isolate(m) end
 
 ---`c:cut(a, b)`: drop traffic from a to b; both may be lists
@@ -514,11 +534,25 @@ function cluster:force_new_cluster(m) end
 ---@return { status: integer, stdout: string, stderr: string }
 function cluster:exec(options, options) end
 
+---`c:app{program, …, env=, files=, cwd=, keys=, may_exit=, optional_calls=, fuzz=}`: with --server: start a program on a machine of its own; return the application
+---@param options? faultline.app_options
+---@return faultline.application
+function cluster:app(options) end
+
+---`c:endpoints(members)`: with --server: return the client URLs of these members, or of all, separated by commas; for a driver, their host names
+---@return string
+function cluster:endpoints(members) end
+
+---`c:http(method, url, {body=, json=, headers=, timeout=, on=})`: with --server: make an HTTP request; return {status=, headers=, body=, json=}, or false, err
+---@param options? faultline.http_options
+---@return { status: integer, headers: table<string, string>, body: string, json: any }|false, faultline.error?
+function cluster:http(method, url, options) end
+
 ---`c:lost()`: count the acknowledged revisions lost by restoring or forcing a cluster
 ---@return integer
 function cluster:lost() end
 
----`c:nemesis{kinds={…}, every=dist, during=, heal_after=dist}`: inject random faults in the background, using the scenario's random stream
+---`c:nemesis{kinds={…}, on={…}, every=dist, during=, heal_after=dist}`: inject random faults in the background, using the scenario's random stream
 ---@param options? faultline.nemesis_options
 function cluster:nemesis(options) end
 
@@ -828,6 +862,63 @@ function discovery:resume() end
 
 ---`discovery:registered(token)`: count the members registered under a token
 function discovery:registered(token) end
+
+---@class faultline.application
+---@field name string? host name: "a1", "a2" … in the order of creation
+---@field address string? IP address
+---@field alive boolean true if the program is running or paused
+---@field paused boolean true if suspended by a:pause()
+---@field exit string? exit reason, or nil
+---@field status integer exit status, or 128 plus a signal's number; nil while it runs
+---@field now faultline.duration monotonic clock
+local application = {}
+
+---`a:on(pattern, fn)`: from now on, spawn fn(a, captures…) for each output line that matches the Lua pattern
+function application:on(pattern, fn) end
+
+---`a:await(pattern, {within=})`: wait for the next line that matches, and return its captures
+---@param options? faultline.application_await_options
+---@return string
+function application:await(pattern, options) end
+
+---`a:crash()`: kill all its processes; the page cache survives
+function application:crash() end
+
+---`a:power_off()`: cut the power; unsynced data in /data may be lost
+function application:power_off() end
+
+---`a:stop()`: send SIGTERM; a.alive becomes false when it has exited
+function application:stop() end
+
+---`a:restart{program, …, image=, env=, …}`: start it again; a command line or option of c:app replaces the old one
+function application:restart(options) end
+
+---`a:signal(name)`: send "HUP" "INT" "QUIT" "KILL" "USR1" "USR2" or "TERM" to its first process
+function application:signal(name) end
+
+---`a:pause()`: suspend all its processes
+function application:pause() end
+
+---`a:resume()`: resume its processes
+function application:resume() end
+
+---`a:wipe()`: delete a stopped application's /data
+function application:wipe() end
+
+---`a:image()`: copy /data, for a stale restart
+---@return faultline.image
+function application:image() end
+
+---`a:slow(factor)`: slow the CPU
+function application:slow(factor) end
+
+---`a:disk{latency=, sync=, stall=, full=, error={…}, rot=, misdirect=, lie=}`: inject disk faults under /data
+---@param options? faultline.member_disk_options
+function application:disk(options) end
+
+---`a:clock{drift=, freeze=, skew=, jump=}`: inject clock faults
+---@param options? faultline.member_clock_options
+function application:clock(options) end
 
 ---`scenario "name" { run = function(c) … end, … }`: declare a scenario
 ---@return fun(options: faultline.scenario_options)

@@ -4,7 +4,7 @@
 
 # What is written in Lua, as arrays of bytes.
 set(script_prelude ${CMAKE_CURRENT_BINARY_DIR}/prelude_text.c)
-foreach(name prelude tape)
+foreach(name prelude tape fuzz)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS script/${name}.lua)
     file(READ script/${name}.lua hex HEX)
     string(REGEX REPLACE "(..)" "0x\\1," ${name}_bytes "${hex}")
@@ -15,6 +15,8 @@ const unsigned char script_prelude[] = {@prelude_bytes@};
 const size_t script_prelude_size = sizeof script_prelude;
 const unsigned char script_tape_text[] = {@tape_bytes@};
 const size_t script_tape_text_size = sizeof script_tape_text;
+const unsigned char script_fuzz_text[] = {@fuzz_bytes@};
+const size_t script_fuzz_text_size = sizeof script_fuzz_text;
 ]=])
 
 pkg_check_modules(FAULTLINE_SECCOMP REQUIRED IMPORTED_TARGET GLOBAL libseccomp)

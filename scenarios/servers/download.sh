@@ -11,7 +11,13 @@ die() {
     exit 2
 }
 
-# One case per server. Its missing dependencies are unpacked too, unless it is self-contained.
+# The packages have the major version in their names.
+postgresql_packages() {
+    major=$(apt-cache depends postgresql 2>/dev/null | sed -n 's/.*Depends: postgresql-\([0-9]*\)$/\1/p')
+    echo "postgresql${major:+-$major} postgresql-client${major:+-$major}"
+}
+
+# One case per server, or application of scenarios/applications. Its missing dependencies are unpacked too, unless it is self-contained.
 is_self_contained=
 case $name in
 etcd) packages="etcd-server etcd-client" is_self_contained=yes ;;
@@ -21,9 +27,11 @@ zookeeper)
     packages="libzookeeper-java libslf4j-java libcommons-cli-java libcommons-io-java"
     [ -x /usr/bin/java ] || packages="$packages default-jre-headless"
     ;;
-etcd@*) ;;
+patroni) packages="patroni python3-etcd python3-psycopg2 $(postgresql_packages)" ;;
+python-etcd3) packages="python3-etcd3 python3-grpcio python3-protobuf" ;;
+etcd@* | kube-apiserver) ;;
 *@*) die "found '$name', but only etcd can be chosen by version" ;;
-*) die "found '$name', expected etcd, etcd@VERSION, nats, redis or zookeeper" ;;
+*) die "found '$name', expected etcd, etcd@VERSION, nats, redis, zookeeper, patroni, python-etcd3 or kube-apiserver" ;;
 esac
 
 # download URL FILE. An https URL is never redirected to plain http.
@@ -90,9 +98,25 @@ unpack_packages() {
         mkdir -p tree/usr/bin
         ln -sf ../lib/jvm/default-java/bin/java tree/usr/bin/java
     fi
+    for version in tree/usr/lib/postgresql/[0-9]*; do
+        [ ! -d "$version" ] || ln -sfn "${version##*/}" tree/usr/lib/postgresql/current
+    done
+    # Otherwise every simulated start compiles the modules again.
+    if [ -d tree/usr/lib/python3 ] && [ -x /usr/bin/python3 ]; then
+        /usr/bin/python3 -m compileall -qq --invalidation-mode unchecked-hash -s tree -p / tree/usr/lib/python3 || true
+    fi
     for part in etc lib; do
         if [ -d "tree/$part" ]; then cp -a "tree/$part" "$folder/"; fi
     done
+}
+
+unpack_kubernetes() {
+    command -v micromamba >/dev/null 2>&1 || die "found no micromamba; install it, or pass --program PATH"
+    echo "downloading conda-forge's kubernetes-server into $folder" >&2
+    micromamba create --quiet --yes --prefix "$work/conda" --channel conda-forge kubernetes-server >&2 ||
+        die "micromamba failed"
+    mkdir -p tree/usr/bin
+    cp conda/bin/kube-apiserver tree/usr/bin/
 }
 
 case $name in *@*)
@@ -108,6 +132,6 @@ work=$(mktemp -d "$folder/download.XXXXXX") || die "cannot write to $folder"
 trap 'rm -rf "$work"; rmdir "$folder" 2>/dev/null || true' EXIT
 trap 'exit 2' HUP INT TERM
 cd "$work"
-case $name in *@*) unpack_release ;; *) unpack_packages ;; esac
+case $name in *@*) unpack_release ;; kube-apiserver) unpack_kubernetes ;; *) unpack_packages ;; esac
 # In one step, so that an interrupted download is repeated. A concurrent one may have finished first.
 mv -T tree/usr "$folder/usr" 2>/dev/null || [ -d "$folder/usr" ] || die "cannot write to $folder"

@@ -55,6 +55,9 @@ struct campaign_plan_options {
     const char *branch; /* The arguments of replay's --branch and --without, for replay lines. */
     const char *without;
     const char *known; /* The argument of --known, or NULL. It takes effect through `target`. */
+    const char *programs[32]; /* --program, --mount and --faults, for applications. */
+    const char *mounts[16];
+    const char *faults;
 };
 
 /* One scenario and its seeds, both ends included. */

@@ -14,6 +14,9 @@ const struct campaign_run_option campaign_run_options[] = {
     {"--server-binary", CAMPAIGN_OPTION_PROGRAM, FIELD(server_binaries), 8},
     {"--server-args", CAMPAIGN_OPTION_TEXT, FIELD(server_args), 1},
     {"--server-build", CAMPAIGN_OPTION_TEXT, FIELD(server_build), 1},
+    {"--program", CAMPAIGN_OPTION_TRUSTED, FIELD(programs), 32},
+    {"--mount", CAMPAIGN_OPTION_TRUSTED, FIELD(mounts), 16},
+    {"--faults", CAMPAIGN_OPTION_TEXT, FIELD(faults), 1},
     {"--known", CAMPAIGN_OPTION_TEXT, FIELD(known), 1},
     {.name = NULL},
 };

@@ -6,6 +6,7 @@
 
 #include "reports/db/db_costs.h"
 #include "sim/campaign/plan.h"
+#include "sim/script/fuzz.h"
 #include "sim/target/target.h"
 
 enum { CMD_PARAMS_MAX = 64, CMD_FOLDER_MAX = 1024 };
@@ -32,7 +33,13 @@ void cmd_plan_doubt(const struct cmd_plan *own, const struct campaign_plan *plan
      cmd_plan_set_server_binary, "a path or NAME=PATH, at most 8 times"}, \
     {"--server-args", "TEXT", "extra command-line arguments for every member", cmd_plan_set_server_args, "text"}, \
     {"--server-build", "ID", "warn unless the binary has this version and hash; replay lines set it", \
-     cmd_plan_set_server_build, "VERSION+HASH"}
+     cmd_plan_set_server_build, "VERSION+HASH"}, \
+    {"--program", "[NAME=]PROGRAM", "a program that applications may run, by name or path; repeatable", \
+     cmd_plan_set_program, "a name, a path or NAME=PATH, at most 32 times"}, \
+    {"--mount", "/PATH=FOLDER|NAME", "show applications a folder, or a download of server --get; repeatable", \
+     cmd_plan_set_mount, "/PATH=FOLDER, at most 16 times"}, \
+    {"--faults", "LIST", "add random faults to scenarios with applications: all (fuzz's default), none or kinds", \
+     cmd_plan_set_faults, "all, none or a comma-separated list of the kinds " SCRIPT_FUZZ_KINDS}
 /* clang-format on */
 
 #define CMD_KNOWN_HELP "accepted findings, one signature per line; they do not fail a campaign"
@@ -74,8 +81,13 @@ bool cmd_plan_set_core(void *target, const char *value);
 bool cmd_plan_set_core_options(void *target, const char *value);
 bool cmd_plan_set_server(void *target, const char *value);
 bool cmd_plan_set_server_binary(void *target, const char *value);
+bool cmd_plan_set_program(void *target, const char *value);
+bool cmd_plan_set_mount(void *target, const char *value);
+bool cmd_plan_set_faults(void *target, const char *value);
 bool cmd_plan_set_server_args(void *target, const char *value);
 bool cmd_plan_set_server_build(void *target, const char *value);
+/* Turns --faults on, unless it was given, if a scenario under these paths has applications. */
+void cmd_plan_default_faults(struct cmd_plan *plan, const char *const *paths, uint32_t count);
 /* Resolves --server to "etcd" or a driver file. Returns NULL for an unknown name. */
 const char *cmd_find_driver(const char *server);
 /* Members run on the core that was named, if one was. false: it cannot, and standard error says

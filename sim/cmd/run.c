@@ -45,6 +45,7 @@ struct command {
     enum campaign_plan_kind kind;
     const char *folder; /* Of scenarios/, when no path is given; NULL: one has to be. */
     bool says_speed;
+    bool adds_faults;
 };
 
 struct run {
@@ -751,6 +752,9 @@ static int campaign_command(int argc, char **argv, const struct command *command
     int status = CMD_WRONG;
     bool is_read = campaign_arguments_read(&arguments, argc - 1, argv + 1, stderr);
     cmd_find_words(&arguments);
+    if (is_read && command->adds_faults) {
+        cmd_plan_default_faults(&run->plan, arguments.words, arguments.word_count);
+    }
     bool is_planned =
         is_read && !arguments.wants_help && cmd_plan_find_shard(&run->plan, command->name) &&
         (!run->resumes || (take_asked(run, &arguments) && cmd_plan_find_shard(&run->plan, command->name)));
@@ -800,7 +804,8 @@ int cmd_fuzz(int argc, char **argv)
                                         .known_count = sizeof known / sizeof known[0],
                                         .kind = CAMPAIGN_SCENARIOS,
                                         .folder = "swarm",
-                                        .says_speed = true};
+                                        .says_speed = true,
+                                        .adds_faults = true};
     return campaign_command(argc, argv, &fuzz);
 }
 

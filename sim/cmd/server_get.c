@@ -39,6 +39,9 @@ bool cmd_server_get(const char *name)
     if (waitpid(child, &status, 0) != child || status != 0) {
         return false;
     }
-    printf("%s is in %s; select it with --server %s\n", name, folder, name);
+    bool is_application = strcmp(name, "patroni") == 0 || strcmp(name, "python-etcd3") == 0 ||
+                          strcmp(name, "kube-apiserver") == 0;
+    printf("%s is in %s; select it with %s %s\n", name, folder, is_application ? "--mount" : "--server",
+           name);
     return true;
 }

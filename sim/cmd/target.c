@@ -10,6 +10,7 @@
 #include "sim/server/cache.h"
 #include "sim/server/server.h"
 
+#include <glob.h>
 #include <stdio.h>
 #include <unistd.h>
 
@@ -24,6 +25,52 @@ bool cmd_plan_set_server_binary(void *target, const char *value)
     struct cmd_plan *plan = target;
     return value[0] != '\0' &&
            campaign_run_option_add(campaign_run_option_named("--server-binary"), &plan->options, value);
+}
+
+bool cmd_plan_set_program(void *target, const char *value)
+{
+    struct cmd_plan *plan = target;
+    return value[0] != '\0' &&
+           campaign_run_option_add(campaign_run_option_named("--program"), &plan->options, value);
+}
+
+bool cmd_plan_set_mount(void *target, const char *value)
+{
+    struct cmd_plan *plan = target;
+    return value[0] != '\0' &&
+           campaign_run_option_add(campaign_run_option_named("--mount"), &plan->options, value);
+}
+
+bool cmd_plan_set_faults(void *target, const char *value)
+{
+    ((struct cmd_plan *)target)->options.faults = value;
+    return script_fuzz_is_list(value);
+}
+
+void cmd_plan_default_faults(struct cmd_plan *plan, const char *const *paths, uint32_t count)
+{
+    bool has_apps = false;
+    for (uint32_t i = 0; plan->options.server && !plan->options.faults && i < count; i++) {
+        char pattern[CMD_FOLDER_MAX];
+        glob_t found = {0};
+        (void)snprintf(pattern, sizeof pattern, "%s/*.lua", paths[i]);
+        (void)glob(pattern, 0, NULL, &found);
+        has_apps |= script_file_has_apps(paths[i]);
+        for (size_t j = 0; j < found.gl_pathc; j++) {
+            has_apps |= script_file_has_apps(found.gl_pathv[j]);
+        }
+        globfree(&found);
+    }
+    plan->options.faults = has_apps ? "all" : plan->options.faults;
+}
+
+static uint32_t count_values(const struct campaign_plan_options *options, const char *name)
+{
+    uint32_t count = 0;
+    while (campaign_run_option_value(campaign_run_option_named(name), options, count)) {
+        count++;
+    }
+    return count;
 }
 
 bool cmd_plan_set_server_args(void *target, const char *value)
@@ -70,7 +117,11 @@ static const struct sim_target *open_server(struct campaign_plan_options *option
     char why[SERVER_ERROR_MAX];
     struct server_options server = {.name = cmd_find_driver(options->server),
                                     .binaries = options->server_binaries,
-                                    .arguments = options->server_args};
+                                    .arguments = options->server_args,
+                                    .programs = options->programs,
+                                    .program_count = count_values(options, "--program"),
+                                    .mounts = options->mounts,
+                                    .mount_count = count_values(options, "--mount")};
     if (!server.name) {
         fprintf(
             stderr,
@@ -82,14 +133,16 @@ static const struct sim_target *open_server(struct campaign_plan_options *option
     while (server.binary_count < SERVER_BINARIES_MAX && server.binaries[server.binary_count]) {
         server.binary_count++;
     }
-    const struct sim_target *target = server_open(&server, why);
+    struct sim_target *target = server_open(&server, why);
     if (!target) {
-        fprintf(stderr, "faultline %s: --server: %s\n", command, why);
+        fprintf(stderr, "faultline %s: %s%s\n", command, strncmp(why, "--", 2) == 0 ? "" : "--server: ", why);
         return NULL;
     }
+    target->faults = options->faults;
     if (options->server_build && strcmp(options->server_build, server_build(target)) != 0) {
         fprintf(stderr,
-                "faultline %s: warning: the result was recorded with another binary or driver (%s; this one "
+                "faultline %s: warning: the result was recorded with another binary, driver or application "
+                "(%s; this one "
                 "is %s), so "
                 "a seed gives a different run\n",
                 command, options->server_build, server_build(target));
@@ -108,6 +161,12 @@ static bool open_target(struct cmd_plan *plan, const char *command)
     }
     if (!options->server && (options->server_binaries[0] || options->server_args || options->server_build)) {
         fprintf(stderr, "faultline %s: found a --server-… option without --server; add --server etcd\n",
+                command);
+        return false;
+    }
+    if (!options->server && (options->programs[0] || options->mounts[0] || options->faults)) {
+        fprintf(stderr,
+                "faultline %s: found --program, --mount or --faults without --server; add --server etcd\n",
                 command);
         return false;
     }

@@ -47,6 +47,11 @@ static void add_user_value(struct report_command *command, const struct campaign
         value = cmd_find_driver(value) ? cmd_find_driver(value) : value;
         is_program = true;
     }
+    if (strcmp(option->name, "--mount") == 0) {
+        name_size = strchr(value, '=') ? strcspn(value, "=") + 1 : 0;
+        is_program = true;
+    }
+    is_program |= strcmp(option->name, "--program") == 0 && strchr(value, '/');
     if (is_program && strncmp(value, "exec:", 5) == 0) {
         fputs("exec:sh -c 'cd \"$0\" && eval \"exec $1\"' ", out);
         campaign_print_quoted(out, folder);

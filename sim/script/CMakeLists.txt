@@ -2,6 +2,9 @@
 faultline_sources(sim
     SOURCES
         api.c
+        bindings/application.c
+        bindings/application_options.c
+        bindings/application_output.c
         bindings/await.c
         bindings/boot.c
         bindings/client.c
@@ -10,6 +13,7 @@ faultline_sources(sim
         bindings/discovery.c
         bindings/exec.c
         bindings/fault.c
+        bindings/http.c
         bindings/lease.c
         bindings/load.c
         bindings/lock.c
@@ -32,6 +36,7 @@ faultline_sources(sim
         experiment/figure.c
         experiment/grid.c
         file.c
+        fuzz.c
         globals.c
         handle.c
         intercept.c
@@ -52,6 +57,7 @@ faultline_sources(sim
         scenario.c
         state.c
         tape.c
+        tape_function.c
         text.c
         value.c
     HEADERS

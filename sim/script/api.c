@@ -31,6 +31,8 @@ static const struct script_api_line api_lines[] = {
 #define BACKUP_FIELD(name, text) {"a backup", #name, "backup." #name, text, NULL},
 #define DISCOVERY(name, written, text) {"the discovery service", #name, written, text, NULL},
 #define DISCOVERY_FIELD(name, text) {"the discovery service", #name, "discovery." #name, text, NULL},
+#define APP(name, written, text) {"an application a", #name, written, text, NULL},
+#define APP_FIELD(name, text) {"an application a", #name, "a." #name, text, NULL},
 #include "sim/script/api.def"
 };
 
@@ -97,5 +99,6 @@ void script_api_open(lua_State *lua)
     script_handle_open(lua);
     script_backup_open(lua);
     script_discovery_open(lua);
+    script_app_open(lua);
     script_prelude_open(lua);
 }

@@ -24,6 +24,7 @@ void script_load_open(lua_State *lua);
 void script_handle_open(lua_State *lua);
 void script_backup_open(lua_State *lua);
 void script_discovery_open(lua_State *lua);
+void script_app_open(lua_State *lua);
 void script_prelude_open(lua_State *lua);
 
 /* Functions defined elsewhere than in the file that lists them. */

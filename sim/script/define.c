@@ -62,7 +62,7 @@ static void print_type(const char *type, bool gives, FILE *out)
 static const char *field_type(const char *name)
 {
     static const char *const texts[] = {"name", "member_id",  "cluster_id", "role",
-                                        "exit", "store_hash", "hash",       NULL};
+                                        "exit", "store_hash", "hash", "address", NULL};
     static const char *const flags[] = {"alive", "paused", "done", NULL};
     static const char *const times[] = {"now", "wall", NULL};
     static const char *const members[] = {"leader", "vote", NULL};
@@ -116,6 +116,11 @@ static const struct {
     {"cluster", "restore", "member[]|false, error?"},
     {"cluster", "force_new_cluster", "boolean, error?"},
     {"cluster", "exec", "{ status: integer, stdout: string, stderr: string }"},
+    {"cluster", "app", "application"},
+    {"cluster", "endpoints", "string"},
+    {"cluster", "http", "{ status: integer, headers: table<string, string>, body: string, json: any }|false, error?"},
+    {"application", "await", "string"},
+    {"application", "image", "image"},
     {"cluster", "lost", "integer"},
     {"cluster", "lease_margin", "duration?"},
     {"cluster", "cost", "table<string, number>"},
@@ -257,6 +262,8 @@ static void print_options_type(const struct script_api_line *line, const char *c
     char of[2 * NAME_MAX_BYTES];
     const char *local = strchr(class, '.');
     bool is_machine = strcmp(class, "faultline.client") == 0; /* Its clock is as a member's. */
+    bool is_app = strcmp(class, "faultline.application") == 0;
+    is_machine |= is_app && (strcmp(line->name, "clock") == 0 || strcmp(line->name, "disk") == 0);
     snprintf(of, sizeof of, "%s_%s", local && !is_machine ? local + 1 : "member", line->name);
     const char *found = has_options(of) ? of : has_options(line->name) ? line->name : NULL;
     const char *open = strpbrk(line->written, "({\"");
@@ -352,7 +359,7 @@ static const char basic_types[] =
     "---@alias faultline.delay faultline.duration|faultline.duration[]|faultline.distribution\n"
     "---@class faultline.image\n"
     "---@alias faultline.any_member faultline.member|integer|string a member, its number or its name\n"
-    "---@alias faultline.any_machine faultline.any_member|faultline.client\n"
+    "---@alias faultline.any_machine faultline.any_member|faultline.client|faultline.application\n"
     "\n---@class faultline.error\n"
     "---@field code string the error name, as in etcd\n"
     "---@field unknown boolean the request may have taken effect\n"

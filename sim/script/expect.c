@@ -4,6 +4,7 @@
 #include "sim/script/api.h"
 #include "sim/script/diagnostics/expect_values.h"
 #include "sim/script/diagnostics/operand.h"
+#include "sim/script/fuzz.h"
 #include "sim/script/run.h"
 #include "sim/script/text.h"
 #include "sim/script/value.h"
@@ -157,6 +158,9 @@ static int begin_poll(lua_State *lua, bool is_always)
             script_error(lua, "%s: the option during is required", call);
         }
         options.limit_ns = sim_default_wait_ns(run->world);
+    }
+    if (is_always && run->current) {
+        script_fuzz_idle(lua, options.limit_ns);
     }
     run->expects++;
     struct poll *poll = lua_newuserdatauv(lua, sizeof *poll, 0);

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/api.h"
 #include "sim/script/dist.h"
+#include "sim/script/fuzz.h"
 #include "sim/script/needs.h"
 #include "sim/script/object.h"
 #include "sim/script/run.h"
@@ -56,6 +57,7 @@ static int call_sleep(lua_State *lua)
 {
     uint64_t duration_ns = script_check_ns(lua, 1, "sleep(duration)");
     struct script_wait *wait = script_wait_begin(lua, "sleep");
+    script_fuzz_idle(lua, duration_ns);
     return script_wait(lua, wait, sim_world_now(script_state_of(lua)->run->world) + duration_ns,
                        nothing_more);
 }

@@ -47,6 +47,17 @@ static const struct method methods[] = {
     {&script_client_class, "disconnect", "disconnect of 1", NULL},
     {&script_client_class, "resume", NULL, NULL},
     {&script_client_class, "clock", NULL, NULL},
+    {&script_app_class, "crash", "crash of 1", NULL},
+    {&script_app_class, "power_off", "power-off of 1", NULL},
+    {&script_app_class, "stop", "graceful stop of 1", NULL},
+    {&script_app_class, "signal", "signal 2 to 1", NULL},
+    {&script_app_class, "pause", "pause of 1", NULL},
+    {&script_app_class, "wipe", "disk wipe of 1", NULL},
+    {&script_app_class, "restart", "stale disk image on 1", "image"},
+    {&script_app_class, "disk", "disk rot on 1", "rot"},
+    {&script_app_class, "resume", NULL, NULL},
+    {&script_app_class, "slow", NULL, NULL},
+    {&script_app_class, "clock", NULL, NULL},
     {&script_discovery_class, "crash", "crash of the discovery service", NULL},
     {&script_discovery_class, "pause", "pause of the discovery service", NULL},
     {&script_discovery_class, "restart", NULL, NULL},
@@ -74,9 +85,11 @@ static void append_machine(lua_State *lua, int index, char out[TEXT_MAX])
 {
     const struct script_numbered *member = script_object_at(lua, index, &script_member_class);
     const struct script_numbered *client = script_object_at(lua, index, &script_client_class);
+    const struct script_numbered *other = client ? client : script_object_at(lua, index, &script_app_class);
     char name[32] = "";
-    if (client) {
-        (void)snprintf(name, sizeof name, "c%u", (unsigned)sim_client_number((uint32_t)client->number));
+    if (other) {
+        (void)snprintf(name, sizeof name, "%c%u", sim_machine_letter(other->number),
+                       (unsigned)sim_client_number((uint32_t)other->number));
     } else if (member || lua_type(lua, index) == LUA_TNUMBER) {
         (void)snprintf(name, sizeof name, "m%u",
                        member ? (unsigned)member->number : (unsigned)lua_tointeger(lua, index));
@@ -301,6 +314,9 @@ struct script_intercept *script_intercept_new(struct script_state *state,
         bool is_method = strncmp(expectations[i], "await_", 6) == 0;
         wrap(state->lua, intercept, is_method ? &script_cluster_class : NULL, expectations[i],
              call_expectation, i == 0);
+    }
+    if (intercept->variation.faults) {
+        wrap(state->lua, intercept, &script_app_class, "await", call_expectation, 0);
     }
     return intercept;
 }

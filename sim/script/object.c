@@ -75,12 +75,14 @@ _Noreturn void script_class_refuse(lua_State *lua, const struct script_class *cl
     const char *own = translate(name);
     const char *nearest = is_among(own, names, count) ? own : NULL;
     const char *elsewhere = nearest ? NULL : written_elsewhere(own);
+    const char *article = class == &script_app_class ? "an" : "a";
     if (elsewhere) {
-        script_error(lua, "unknown field \"%.60s\" of a %s, did you mean %s?", name, class->name, elsewhere);
+        script_error(lua, "unknown field \"%.60s\" of %s %s, did you mean %s?", name, article, class->name,
+                     elsewhere);
     }
     nearest = nearest ? nearest : sim_nearest(name, names, count);
     if (nearest) {
-        script_error(lua, "unknown field \"%.60s\" of a %s, did you mean \"%s\"?", name, class->name,
+        script_error(lua, "unknown field \"%.60s\" of %s %s, did you mean \"%s\"?", name, article, class->name,
                      nearest);
     }
     char known[700];
@@ -93,7 +95,8 @@ _Noreturn void script_class_refuse(lua_State *lua, const struct script_class *cl
         memcpy(known + used, names[i], size + 1);
         used += size;
     }
-    script_error(lua, "unknown field \"%.60s\" of a %s, expected one of: %s", name, class->name, known);
+    script_error(lua, "unknown field \"%.60s\" of %s %s, expected one of: %s", name, article, class->name,
+                 known);
 }
 
 static const struct script_class *class_of(lua_State *lua)
@@ -229,8 +232,8 @@ void *script_object_self(lua_State *lua, const struct script_class *class, const
 bool script_object_order(lua_State *lua, int index, int *rank, uint64_t *number)
 {
     static const struct script_class *const classes[] = {&script_member_class, &script_client_class,
-                                                         &script_lease_class};
-    for (int i = 0; i < 3; i++) {
+                                                         &script_lease_class, &script_app_class};
+    for (int i = 0; i < 4; i++) {
         const struct script_numbered *object = script_object_at(lua, index, classes[i]);
         if (object) {
             *rank = i;

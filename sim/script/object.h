@@ -46,5 +46,6 @@ extern const struct script_class script_load_class;
 extern const struct script_class script_handle_class;
 extern const struct script_class script_backup_class;
 extern const struct script_class script_discovery_class;
+extern const struct script_class script_app_class;
 
 #endif

@@ -3,9 +3,11 @@
 #include "sim/script/prelude.h"
 
 #include "sim/script/api.h"
+#include "sim/script/bindings/application.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/dist.h"
+#include "sim/script/fuzz.h"
 #include "sim/script/bindings/lock.h"
 #include "sim/script/bindings/reconfigure.h"
 
@@ -107,6 +109,7 @@ static int check_nemesis(lua_State *lua)
 {
 #define NEMESIS(key, kind, member, low) {key, kind, offsetof(struct nemesis_reading, member), low, 0, NULL}
     static const struct script_key keys[] = {{"kinds", SCRIPT_TABLE, 0, 0, 0, NULL},
+                                             {"on", SCRIPT_ANY, 0, 0, 0, NULL},
                                              NEMESIS("every", SCRIPT_DIST, every, 0),
                                              NEMESIS("heal_after", SCRIPT_DIST, heal_after, 0),
                                              NEMESIS("during", SCRIPT_NS, during_ns, 1)};
@@ -115,7 +118,7 @@ static int check_nemesis(lua_State *lua)
                                         "stall", "disk",      "slow",  "clock",     NULL};
     static const char *const all_names[] = {"crash",  "power_off", "pause", "partition", "isolate",
                                             "cut",    "stall",     "disk",  "slow",      "clock",
-                                            "member", "hold",      "move",  NULL};
+                                            "member", "hold",      "move", "stop", NULL};
     static const struct script_key kind_key = {.name = "kind", .type = SCRIPT_CHOICE, .choices = all_names};
     const struct script_path path = {.call = "c:nemesis"};
     struct script_path inner = script_path_in(&path, "kinds");
@@ -124,7 +127,7 @@ static int check_nemesis(lua_State *lua)
     if (!lua_istable(lua, 1)) {
         script_argument_error(lua, 1, "c:nemesis{kinds=, every=, during=, heal_after=}", "a table");
     }
-    script_read_table(lua, 1, &path, keys, 4, &reading);
+    script_read_table(lua, 1, &path, keys, 5, &reading);
     if (reading.during_ns == 0) {
         script_error(lua, "c:nemesis: the option during is required");
     }
@@ -149,6 +152,24 @@ static int check_nemesis(lua_State *lua)
         (void)lua_pushstring(lua, names[i]);
         lua_rawseti(lua, -2, i + 1);
     }
+    return 1;
+}
+
+/* native.machines(on): the members and applications that it stands for now. */
+static int list_machines(lua_State *lua)
+{
+    lua_newtable(lua);
+    script_add_machines(lua, 1, "c:nemesis: on");
+    if (lua_rawlen(lua, -1) == 0) {
+        script_error(lua, "c:nemesis: on: found an empty list");
+    }
+    return 1;
+}
+
+/* native.is_member(value) */
+static int is_member(lua_State *lua)
+{
+    lua_pushboolean(lua, script_object_at(lua, 1, &script_member_class) != NULL);
     return 1;
 }
 
@@ -191,6 +212,8 @@ void script_prelude_open(lua_State *lua)
                                       {"check_elect", check_elect},
                                       {"check_nemesis", check_nemesis},
                                       {"draw", draw},
+                                      {"machines", list_machines},
+                                      {"is_member", is_member},
                                       {"check_add", script_reconfigure_check_add},
                                       {"check_replace", script_reconfigure_check_replace},
                                       {"check_many", script_reconfigure_check_many},
@@ -217,7 +240,8 @@ void script_prelude_open(lua_State *lua)
     load_prelude(lua);
     lua_newtable(lua);
     luaL_setfuncs(lua, native, 0);
-    lua_call(lua, 1, 2);
+    lua_call(lua, 1, 3);
+    script_fuzz_open(lua);
     add_methods(lua, top + 1, &script_client_class, client_names);
     add_methods(lua, top + 2, &script_cluster_class, cluster_names);
     lua_settop(lua, top);

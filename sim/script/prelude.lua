@@ -247,42 +247,55 @@ function cluster.replace_member(c, member, options)
   return c:add_member {}
 end
 
+-- Each takes the cluster, the duration and a function that lists the candidates, and may return the repair.
 local faults = {}
 
-local function victim(c)
+local function victim(pool)
   local live = {}
-  for _, m in ipairs(c:members()) do
+  for _, m in ipairs(pool()) do
     if m.alive and not m.paused then live[#live + 1] = m end
   end
   return #live > 0 and choose(live) or nil
 end
 
-function faults.crash(c)
-  local m = victim(c)
+function faults.crash(_, _, pool)
+  local m = victim(pool)
   if m then
     m:crash()
     return function() if not m.alive then m:restart() end end
   end
 end
 
-function faults.power_off(c)
-  local m = victim(c)
+function faults.power_off(_, _, pool)
+  local m = victim(pool)
   if m then
     m:power_off()
     return function() if not m.alive then m:restart() end end
   end
 end
 
-function faults.pause(c)
-  local m = victim(c)
+-- Like a service manager, it kills a process that is slow to shut down.
+function faults.stop(_, _, pool)
+  local m = victim(pool)
+  if m then
+    m:stop()
+    return function()
+      if m.alive then m:crash() end
+      m:restart()
+    end
+  end
+end
+
+function faults.pause(_, _, pool)
+  local m = victim(pool)
   if m then
     m:pause()
     return function() if m.paused then m:resume() end end
   end
 end
 
-function faults.partition(c)
-  local order = shuffle(c:members())
+function faults.partition(c, _, pool)
+  local order = shuffle(pool())
   local size = random(1, max(1, #order - 1))
   local left, right = {}, {}
   for i, m in ipairs(order) do
@@ -293,8 +306,8 @@ function faults.partition(c)
   return function() c:heal() end
 end
 
-function faults.hold(c)
-  local order = shuffle(c:members())
+function faults.hold(c, _, pool)
+  local order = shuffle(pool())
   if order[2] then
     local from, to = order[1], order[2]
     c:hold(from, to)
@@ -306,9 +319,9 @@ end
 -- where it lives by now.
 local is_moving = false
 
-function faults.move(c)
-  local m = victim(c)
-  if m and #c:members() > 1 and not is_moving then
+function faults.move(c, _, pool)
+  local m = victim(pool)
+  if native.is_member(m) and #c:members() > 1 and not is_moving then
     is_moving = true
     m:move()
     spawn(function()
@@ -322,39 +335,39 @@ function faults.move(c)
   end
 end
 
-function faults.isolate(c)
-  c:isolate(choose(c:members()))
+function faults.isolate(c, _, pool)
+  c:isolate(choose(pool()))
   return function() c:heal() end
 end
 
-function faults.cut(c)
-  local order = shuffle(c:members())
+function faults.cut(c, _, pool)
+  local order = shuffle(pool())
   if order[2] then
     c:cut(order[1], order[2])
     return function() c:heal() end
   end
 end
 
-function faults.stall(c, length)
-  local m = victim(c)
+function faults.stall(_, length, pool)
+  local m = victim(pool)
   if m and offers "internals" then m:stall { timer = length } end
 end
 
-function faults.disk(c, length)
-  local m = victim(c)
+function faults.disk(_, length, pool)
+  local m = victim(pool)
   if m then m:disk { stall = length } end
 end
 
-function faults.slow(c)
-  local m = victim(c)
+function faults.slow(_, _, pool)
+  local m = victim(pool)
   if m then
     m:slow(random(2, 100))
     return function() if m.alive then m:slow(1) end end
   end
 end
 
-function faults.clock(c)
-  local m = choose(c:members())
+function faults.clock(_, _, pool)
+  local m = choose(pool())
   m:clock { jump = random(-10.0, 10.0) }
 end
 
@@ -379,12 +392,14 @@ end
 function cluster.nemesis(c, options)
   local kinds = native.check_nemesis(options, faults)
   local stop = now() + options.during
+  local function pool() return native.machines(options.on or c) end
+  pool() -- Reports a wrong `on` at the caller's line.
   spawn(function()
     while true do
       sleep(native.draw(options.every or uniform(1, 10)))
       if now() >= stop then return end
       local length = native.draw(options.heal_after or uniform(0.1, 5))
-      local heal = faults[choose(kinds)](c, length)
+      local heal = faults[choose(kinds)](c, length, pool)
       if heal then
         spawn(function()
           sleep(length)
@@ -395,4 +410,4 @@ function cluster.nemesis(c, options)
   end)
 end
 
-return client, cluster
+return client, cluster, faults

@@ -163,11 +163,16 @@ void script_state_begin_step(struct script_state *state)
     state->has_waited = false;
 }
 
+void script_state_collect(struct script_state *state)
+{
+    (void)maybe_collect(state, state->lua);
+}
+
 int script_state_resume(struct script_state *state, lua_State *thread, int arguments)
 {
     int results = 0;
     script_state_begin_step(state);
-    (void)maybe_collect(state, state->lua);
+    script_state_collect(state);
     running = thread;
     int status = lua_resume(thread, state->lua, arguments, &results);
     running = NULL;

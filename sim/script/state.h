@@ -77,6 +77,8 @@ void script_state_free(struct script_state *state);
 struct script_state *script_state_of(lua_State *lua);
 /* A step begins: it has its whole budget. */
 void script_state_begin_step(struct script_state *state);
+/* Collects garbage if enough has accumulated. Call it between steps. */
+void script_state_collect(struct script_state *state);
 /* Let a coroutine take a step; lua_resume's answer. */
 int script_state_resume(struct script_state *state, lua_State *thread, int arguments);
 /* What script_interrupt was told since the run began; NULL: nothing. */

@@ -5,6 +5,8 @@
 #include "sim/script/dist.h"
 #include "sim/script/prelude.h"
 #include "sim/script/diagnostics/source.h"
+#include "sim/script/needs.h"
+#include "sim/script/tape_function.h"
 #include "sim/script/taping.h"
 
 #include <assert.h>
@@ -106,8 +108,9 @@ static int take_act(lua_State *lua)
     struct script_act *act = add_act(tape);
     act->time_ns = time_ns;
     act->text = copy_text(luaL_checkstring(lua, 1));
-    act->waits = strcmp(mode, "act") != 0;
-    act->is_demand = strcmp(mode, "demand") == 0;
+    bool is_invariant = strcmp(mode, "invariant") == 0;
+    act->waits = strcmp(mode, "act") != 0 && !is_invariant;
+    act->is_demand = strcmp(mode, "demand") == 0 || is_invariant;
     act->task = run->current ? run->current->number : 0;
     act->is_polled = lua_toboolean(lua, 4) != 0;
     memcpy(act->why, tape->why, sizeof act->why);
@@ -193,7 +196,8 @@ static int kind_of(lua_State *lua)
                  {&script_lease_class, "lease"},
                  {&script_watch_class, "watch"},
                  {&script_load_class, "load"},
-                 {&script_backup_class, "backup"}};
+                 {&script_backup_class, "backup"},
+                 {&script_app_class, "app"}};
     for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
         if (script_object_at(lua, 1, kinds[i].class)) {
             (void)lua_pushstring(lua, kinds[i].kind);
@@ -293,7 +297,7 @@ static int open_tape(lua_State *lua)
     static const luaL_Reg native[] = {{"act", take_act},       {"mark", take_mark}, {"name", take_name},
                                       {"void", take_void},     {"fail", take_fail}, {"option", take_option},
                                       {"kind", kind_of},       {"quote", quote},    {"written", written},
-                                      {"members", members_of}, {NULL, NULL}};
+                                      {"members", members_of}, {"source", script_tape_function}, {NULL, NULL}};
     if (luaL_loadbufferx(lua, (const char *)script_tape_text, script_tape_text_size, "=tape", "t") !=
         LUA_OK) {
         return lua_error(lua);
@@ -309,7 +313,10 @@ static int open_tape(lua_State *lua)
     add_class(lua, "load", &script_load_class);
     add_class(lua, "backup", &script_backup_class);
     add_class(lua, "discovery", &script_discovery_class);
+    add_class(lua, "app", &script_app_class);
     lua_setfield(lua, -2, "classes");
+    lua_pushboolean(lua, script_target(lua)->faults != NULL);
+    lua_setfield(lua, -2, "is_fuzzing");
     lua_pushglobaltable(lua);
     lua_setfield(lua, -2, "globals");
     lua_call(lua, 1, 1);

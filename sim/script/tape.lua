@@ -12,6 +12,7 @@ local names = {} -- What calls have returned and later ones may be about: its na
 local counts = {} -- How many of each kind have a name.
 local doing = {} -- Coroutines in the middle of a call that is taken down.
 local polling = {} -- Coroutines in a poll: eventually, always.
+local watching = {} -- Coroutines that run a callback of a:on.
 local point -- Of the callback of `at` under way: how that is written.
 
 local keywords = {}
@@ -33,7 +34,10 @@ local function write_number(x)
   end
 end
 
+local endpoints -- What c:endpoints() returned last; the call follows the shrinker as it drops members.
+
 local function write_string(x)
+  if x == endpoints then return "c:endpoints()" end
   return (format("%q", x):gsub("\\\n", "\\n"))
 end
 
@@ -63,6 +67,31 @@ local function write_table(x, depth)
   return #parts == 0 and "{}" or "{ " .. concat(parts, ", ") .. " }"
 end
 
+local shared, is_taken = {}, { c = true, till = true, try = true, is_over = true }
+
+-- An upvalue becomes a global, so that callbacks still share it. If its name is taken, each gets a copy.
+local function write_function(x, depth)
+  local text, upvalues = native.source(x)
+  if not text or depth > 20 then
+    native.fail "found a function that cannot be serialized"
+    return "nil"
+  end
+  local copies, values = {}, {}
+  for i = 1, #upvalues do
+    local name, value, id = upvalues[i].name, upvalues[i].value, upvalues[i].id
+    local is_known = name == "_ENV" or name == "operand__" or shared[id] or (value and globals[name] == value)
+    if not is_known then
+      local is_global = not is_taken[name] and globals[name] == nil
+      shared[id], is_taken[name] = is_global, true
+      local written = write(value, depth + 1)
+      if is_global and written ~= "nil" then native.act(name .. " = " .. written, "invariant") end
+      if not is_global and written ~= name then copies[#copies + 1], values[#values + 1] = name, written end
+    end
+  end
+  if #copies == 0 then return text end
+  return format("(function(%s) return %s end)(%s)", concat(copies, ", "), text, concat(values, ", "))
+end
+
 function write(x, depth)
   local kind = type(x)
   if x == nil then return "nil" end
@@ -71,6 +100,7 @@ function write(x, depth)
   if kind == "boolean" then return tostring(x) end
   if names[x] then return names[x] end
   if kind == "table" then return write_table(x, depth or 0) end
+  if kind == "function" and depth then return write_function(x, depth) end
   local text = kind == "userdata" and native.written(x)
   if not text then native.fail("found a " .. kind .. " that cannot be serialized") end
   return text or "nil"
@@ -113,6 +143,8 @@ local function take_down(methods, method, mode)
     local task = running()
     if doing[task] then return original(self, ...) end
     local text = write_call(self, method, ...)
+    -- The faults of --faults are recorded, so the shrunk scenario must not get them a second time.
+    if method == "app" and native.is_fuzzing then text = text:gsub(" }$", ", fuzz = false }") end
     if point and point[3] then text = format("if m.id == %d then %s end", point[3], text) end
     local act = native.act(text, mode, point, polling[task])
     doing[task] = true
@@ -123,9 +155,9 @@ end
 -- What is not among these only asks, or is made of those that are.
 local modes = {
   cluster = {
-    act = "bootstrap start partition isolate cut hold release link heal network client load",
+    act = "bootstrap start partition isolate cut hold release link heal network client load app",
     call = [[await_healthy await_converged add_member promote remove_member change_members update_member
-      move_leader backup restore force_new_cluster exec]],
+      move_leader backup restore force_new_cluster exec http]],
     demand = "await_leader await_applied",
   },
   member = { act = "crash power_off restart move stop pause resume wipe image stall slow disk clock", call = "defrag" },
@@ -134,6 +166,7 @@ local modes = {
     call = [[put get range delete txn watch compact grant lock unlock elect proclaim resign elected sync members
       status leases alarms disarm]],
   },
+  app = { act = "crash power_off stop restart signal pause resume wipe image slow disk clock", demand = "await" },
   lease = { act = "auto", call = "ttl keepalive revoke" },
   watch = { act = "progress cancel" },
   load = { act = "stop" },
@@ -144,6 +177,30 @@ for class, kinds in pairs(modes) do
   for mode, methods in pairs(kinds) do
     for method in methods:gmatch "[%a_]+" do take_down(native.classes[class], method, mode) end
   end
+end
+
+-- --- applications ---
+
+local cluster, app = native.classes.cluster, native.classes.app
+local original_endpoints, original_on = cluster.endpoints, app.on
+
+function cluster.endpoints(c, members)
+  local text = original_endpoints(c, members)
+  if members == nil then endpoints = text end
+  return text
+end
+
+-- An invariant keeps its own state, so the whole callback is recorded and not the expectation that fails.
+function app.on(a, pattern, fn)
+  if type(fn) ~= "function" then return original_on(a, pattern, fn) end
+  original_on(a, pattern, function(...)
+    local task = running()
+    watching[task] = true
+    fn(...)
+    watching[task] = nil
+  end)
+  if watching[running()] then return end
+  native.act(format("%s:on(%s, %s)", write(a), write(pattern), write(fn, 0)), "invariant")
 end
 
 -- --- points ---
@@ -192,7 +249,7 @@ end
 local original_expect = globals.expect
 
 function globals.expect(cond, ...)
-  if not cond then native.act(quote("expect", ...), "demand") end
+  if not cond and not watching[running()] then native.act(quote("expect", ...), "demand") end
   return original_expect(cond, ...)
 end
 
@@ -204,7 +261,7 @@ end
 
 local function take_down_poll(call, original)
   return function(fn, ...)
-    if type(fn) ~= "function" then return original(fn, ...) end
+    if type(fn) ~= "function" or watching[running()] then return original(fn, ...) end
     local act, task = native.act(quote(call, ...), "demand"), running()
     local outer = polling[task]
     polling[task] = true

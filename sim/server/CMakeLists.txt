@@ -29,6 +29,11 @@ const struct driver_module driver_modules[] = {
 add_library(faultline_server STATIC
     ${generated}
     ${modules}
+    apps/antithesis.c
+    apps/http.c
+    apps/http_response.c
+    apps/process.c
+    apps/programs.c
     arguments.c
     binaries.c
     buffer.c

@@ -76,6 +76,8 @@ struct server_driver {
     enum base_status (*read_backup)(struct base_bytes file, struct member_backup_info *out);
 
     void (*conclude)(struct sim_world *world);
+    /* Where client libraries reach a member; without it, its host name. */
+    void (*endpoint)(struct sim_world *world, uint32_t member, char out[64]);
     void (*end_run)(struct sim_world *world); /* After every machine has been freed. */
     void (*free)(struct server *server);
 };

@@ -3,6 +3,7 @@
 #include "sim/server/state.h"
 
 #include "sim/base/memory.h"
+#include "sim/server/apps/apps.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -19,8 +20,17 @@ uint32_t server_address(uint32_t machine, uint32_t move_count)
 uint32_t server_machine_at(const struct sim_world *world, uint32_t address)
 {
     uint32_t number = address & 0xffff;
-    const struct sim_machine *machine = number <= world->machine_count ? world->machines[number] : NULL;
+    const struct sim_machine *machine = sim_machine_find(world, number);
     return machine && server_address(number, machine->address) == address ? number : 0;
+}
+
+struct sim_machine *server_operator_or(struct sim_world *world, sim_machine_number number)
+{
+    struct server_run *run = world->target_state;
+    if (number == 0 && run->operator_machine == 0) {
+        run->operator_machine = sim_machine_new(world, SIM_ROLE_CLIENT)->number;
+    }
+    return sim_machine_at(world, number != 0 ? number : run->operator_machine);
 }
 
 static uint64_t now(void *context)
@@ -92,7 +102,12 @@ static void output(void *context, int pid, int stream, struct base_bytes line)
     char text[SERVER_LINE_MAX];
     server_node_log(node, line, text);
     char *last_line = node->has_exited ? NULL : last_line_of(node, pid);
-    if (!server_tool_output(node, pid, stream, line) && last_line && line.size > 0) {
+    if (server_tool_output(node, pid, stream, line)) {
+        return;
+    }
+    if (node->machine->role == SIM_ROLE_APPLICATION) {
+        server_app_output(node, pid, stream, line, text);
+    } else if (last_line && line.size > 0) {
         (void)snprintf(last_line, sizeof node->last_line, "%.255s", text);
         server_crash_see(&node->crash, text, node->world->now_ns);
         if (node->server->driver->output) {
@@ -139,8 +154,8 @@ static void abandon(void *context, const char *reason)
     sim_world_halt(node->world, SIM_HALT_UNJUDGED, "%s: %s", node->machine->name, reason);
 }
 
-/* Lists each member's next address too, because resolvers cache this file. */
-static void write_hosts(const struct server_node *node)
+/* Lists each member's next address and the applications still to come, because resolvers cache this file. */
+void server_node_write_hosts(const struct server_node *node)
 {
     struct base_buffer text = {.allocator = &server_memory};
     server_buffer_add(&text, base_bytes_of("127.0.0.1 localhost\n"));
@@ -154,6 +169,13 @@ static void write_hosts(const struct server_node *node)
                            NETWORK, move, number, number, move);
             server_buffer_add(&text, base_bytes_of(line));
         }
+    }
+    for (uint32_t i = 1; node->world->apps.count > 0 && i <= SIM_APPS_MAX; i++) {
+        char line[80];
+        uint32_t number = SIM_MACHINES_MAX + i;
+        (void)snprintf(line, sizeof line, "%d.0.%" PRIu32 ".%" PRIu32 " a%" PRIu32 "\n", NETWORK, number >> 8,
+                       number & 255, i);
+        server_buffer_add(&text, base_bytes_of(line));
     }
     (void)linux_kernel_write_file(node->kernel, "/etc/hosts", base_buffer_view(&text));
     base_buffer_release(&text);
@@ -198,6 +220,9 @@ const char *server_unsupported(const struct server_node *node)
     const char *first = NULL;
     const char *request;
     for (uint32_t slot = 0; (request = linux_kernel_unsupported(node->kernel, slot)) != NULL; slot++) {
+        if (node->machine->role == SIM_ROLE_APPLICATION && server_app_is_optional(node, request)) {
+            continue;
+        }
         uint32_t i = 0;
         while (i < optional->count && strcmp(optional->items[i], request) != 0) {
             i++;
@@ -249,10 +274,12 @@ void server_node_boot(struct server_node *node)
     const struct server_run *run = node->world->target_state;
     if (node->address != server_address(machine->number, machine->address)) {
         server_tools_end(node, true);
+        server_http_end(node, true);
+        node->has_programs = false;
         free_kernel(node);
         create_kernel(node);
         for (uint32_t number = 1; number <= node->world->member_count; number++) {
-            write_hosts(server_node_of(node->world->machines[number]));
+            server_node_write_hosts(server_node_of(node->world->machines[number]));
         }
     }
     uint64_t delay_ns = machine->options.thread_delay_ns;
@@ -265,6 +292,7 @@ void server_node_boot(struct server_node *node)
 void server_node_free(struct server_node *node)
 {
     server_tools_end(node, false);
+    server_http_end(node, false);
     server_command_release(&node->next);
     free_kernel(node);
     node->machine->target_state = NULL;
@@ -302,13 +330,18 @@ int server_node_spawn(struct server_node *node, struct server_command *command, 
     }
     output(node, -1, 0, base_buffer_view(&line));
     base_buffer_release(&line);
-    write_hosts(node);
+    server_node_write_hosts(node);
     /* Mounted only now, so that a binary that the run does not use cannot affect it. */
-    if (node->server->binaries.mounts.count == 0) {
+    bool is_named = command->binary->host_path[0] != '\0';
+    if (node->server->binaries.mounts.count == 0 && is_named) {
         linux_kernel_mount(node->kernel, start.program, command->binary->host_path, true);
     }
     int pid = linux_kernel_spawn(node->kernel, &start, &error);
-    if (pid == 0) {
+    if (pid == 0 && (!is_named || node->machine->role == SIM_ROLE_APPLICATION)) {
+        sim_world_halt(node->world, SIM_HALT_USAGE,
+                       "%s: %s. A program, and a script's interpreter, must come from --program or --mount",
+                       node->machine->name, error.text);
+    } else if (pid == 0) {
         abandon(node, error.text);
     }
     server_command_release(command);
@@ -378,7 +411,9 @@ static void leave(struct server_node *node)
         }
     }
     sim_machine_execute(node->machine);
-    if (node->has_exited) {
+    if (node->has_exited && node->machine->role == SIM_ROLE_APPLICATION) {
+        server_app_exited(node);
+    } else if (node->has_exited) {
         server_exited(node);
     }
 }

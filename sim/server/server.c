@@ -3,15 +3,16 @@
 
 #include "sim/base/affinity.h"
 #include "sim/base/memory.h"
+#include "sim/server/apps/apps.h"
 #include "sim/server/cache.h"
-#include "sim/server/state.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 static struct server_node *node_at(const struct sim_world *world, uint32_t number)
 {
-    return world->machines[number] ? world->machines[number]->target_state : NULL;
+    const struct sim_machine *machine = sim_machine_find(world, number);
+    return machine ? machine->target_state : NULL;
 }
 
 static const struct server_driver *driver_of(const struct sim_world *world)
@@ -28,16 +29,19 @@ static void begin_run(struct sim_world *world)
  * to pass every check did not depend on the call. */
 static void conclude(struct sim_world *world)
 {
-    for (uint32_t number = 1; number <= world->machine_count; number++) {
-        struct server_node *node = node_at(world, number);
+    for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
+        struct server_node *node = machine->target_state;
         const char *call = node ? server_unsupported(node) : NULL;
         if (node && node->pid != 0) {
             server_node_record_digest(node);
         }
         if (call && (check_first(world->check) || (sim_is_member(node->machine) && !node->status.is_ready))) {
             sim_world_halt(world, SIM_HALT_UNJUDGED,
-                           "%s made an unsupported system call (%s), so its failure may be the emulation's",
-                           node->machine->name, call);
+                           "%s made an unsupported system call (%s), so its failure may be the emulation's%s",
+                           machine->name, call,
+                           machine->role == SIM_ROLE_APPLICATION
+                               ? ". If it copes without, list the call in the optional_calls of c:app"
+                               : "");
         }
     }
     if (driver_of(world)->conclude) {
@@ -51,7 +55,7 @@ static void end_run(struct sim_world *world)
     struct server_run *run = world->target_state;
     world->reach = NULL; /* The script and the sinks may be gone. */
     world->recorder.sinks = NULL;
-    for (uint32_t number = world->machine_count; number > 0; number--) {
+    for (uint32_t number = SIM_NUMBER_MAX; number > 0; number--) {
         struct server_node *node = node_at(world, number);
         if (node) {
             server_clients_close(node);
@@ -80,6 +84,7 @@ static void close_target(struct sim_target *target)
     if (server->driver->free) {
         server->driver->free(server);
     }
+    server_programs_close(server);
     server_arguments_release(&server->optional_calls);
     server_binaries_release(&server->binaries);
     free(server);
@@ -140,10 +145,12 @@ struct sim_target *server_open(const struct server_options *options, char error[
         .client_send = server_client_send,
         .read_backup = server_read_backup,
         .enable_point = server_enable_point,
+        .apps = &server_app_host,
     };
     server_status_bind(&server->target);
     bool is_etcd = strcmp(options->name, etcd_driver.name) == 0 || server_is_release(options->name);
-    if (!(is_etcd ? open_etcd(server, error) : server_open_lua_driver(server, error))) {
+    if (!(is_etcd ? open_etcd(server, error) : server_open_lua_driver(server, error)) ||
+        !server_programs_open(server, error)) {
         close_target(&server->target);
         return NULL;
     }

@@ -15,7 +15,11 @@ struct server_options {
     const char *name;            /* "etcd", "etcd@VERSION", or the path of a driver. */
     const char *const *binaries; /* "PATH" or "NAME=PATH". */
     uint32_t binary_count;
-    const char *arguments; /* Appended to every member's command line; may be NULL. */
+    const char *arguments;       /* Appended to every member's command line; may be NULL. */
+    const char *const *programs; /* For applications: "NAME", "PATH" or "NAME=PATH". */
+    uint32_t program_count;
+    const char *const *mounts; /* For applications: "/PATH=FOLDER". */
+    uint32_t mount_count;
 };
 
 /* Returns NULL with a cause and a remedy in `error`. Release with sim_target_close. */

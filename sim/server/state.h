@@ -26,6 +26,7 @@ struct server {
     char name[96];
     const struct server_driver *driver;
     struct server_binaries binaries;
+    struct server_programs *programs; /* Of applications. */
     void *driver_state;
     struct server_options options;
     struct server_arguments optional_calls; /* Unsupported requests that the server copes without. */
@@ -74,8 +75,10 @@ struct server_node {
     uint32_t deferred; /* Bits of enum sim_change that arrived while in the kernel. */
     struct server_connection *connections;
     struct server_tool *tools;
+    struct server_exchange *exchanges; /* The scenario's HTTP requests. */
+    bool has_programs;                 /* Those of applications are mounted. */
 
-    /* A member's process. */
+    /* The process of a member or of an application. */
     int pid;
     struct server_sidecar sidecars[SERVER_SIDECARS_MAX];
     uint32_t sidecar_count;
@@ -114,11 +117,14 @@ bool server_open_lua_driver(struct server *server, char error[SERVER_ERROR_MAX])
 
 /* node.c: a machine's kernel, attached to the world's clock, network and disk. */
 uint32_t server_address(uint32_t machine, uint32_t move_count);
+/* Machine `number`; for 0 the operator's, which is created on first use. */
+struct sim_machine *server_operator_or(struct sim_world *world, sim_machine_number number);
 /* The machine that has this address now, or 0. */
 uint32_t server_machine_at(const struct sim_world *world, uint32_t address);
 struct server_node *server_node_of(struct sim_machine *machine);
 /* Prepares the kernel for a new incarnation of the member. */
 void server_node_boot(struct server_node *node);
+void server_node_write_hosts(const struct server_node *node);
 void server_node_free(struct server_node *node);
 void server_node_record_digest(struct server_node *node);
 /* Records a log line, and leaves its printable form in `text`. */

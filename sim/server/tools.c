@@ -1,7 +1,7 @@
 /* Runs a product's own command-line tools as simulated processes. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
-#include "sim/server/state.h"
+#include "sim/server/apps/apps.h"
 
 #include "sim/base/memory.h"
 
@@ -69,15 +69,6 @@ static void on_deadline(void *context)
     (void)linux_kernel_signal(tool->node->kernel, tool->pid, SIGKILL);
 }
 
-static struct sim_machine *machine_for(struct sim_world *world, sim_machine_number number)
-{
-    struct server_run *run = world->target_state;
-    if (number == 0 && run->operator_machine == 0) {
-        run->operator_machine = sim_machine_new(world, SIM_ROLE_CLIENT)->number;
-    }
-    return sim_machine_at(world, number != 0 ? number : run->operator_machine);
-}
-
 int server_tool_start(struct server_node *node, struct server_command *start,
                       const struct sim_command *command)
 {
@@ -104,23 +95,26 @@ const char *server_execute(struct sim_world *world, const struct sim_command *co
 {
     const struct server *server = world->target->context;
     struct server_run *run = world->target_state;
+    struct server_binary other;
     struct server_command start = {.binary = server_binary_named(&server->binaries, command->arguments[0])};
-    if (!start.binary) {
-        char names[120];
-        server_binaries_list(&server->binaries, names, sizeof names);
-        return sim_refuse(world,
-                          "found \"%.40s\", expected one of: %s. Add one with --server-binary NAME=PATH",
-                          command->arguments[0], names);
+    const char *refusal = start.binary ? NULL : server_programs_find(world, command->arguments[0], &other);
+    if (refusal) {
+        return refusal;
     }
     if (run->tool_count == SERVER_PROCESSES_MAX) {
         return sim_refuse(world, "found more than %d programs at once, which is the limit",
                           SERVER_PROCESSES_MAX);
     }
-    struct sim_machine *machine = machine_for(world, command->machine);
+    struct sim_machine *machine = server_operator_or(world, command->machine);
     if (!machine->is_powered) {
         return sim_refuse(world, "%s is powered off", machine->name);
     }
     struct server_node *node = server_node_of(machine);
+    if (!start.binary) {
+        start.binary = &other;
+        server_programs_mount(node);
+        server_programs_add_path(server, &start.environment);
+    }
     for (const char *const *argument = command->arguments; *argument; argument++) {
         server_arguments_add(&start.arguments, "%s", *argument);
     }

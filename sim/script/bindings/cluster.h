@@ -17,6 +17,8 @@ sim_machine_number script_cluster_admin(lua_State *lua, struct script_run *run);
 uint64_t script_cluster_live(struct sim_world *world);
 /* "m1 leader in term 2, m2 down (crashed)": for messages. */
 void script_cluster_print(struct sim_world *world, char out[320]);
+/* Ends a wait with copies of these texts, which become the `keys` of script_wait_response. */
+void script_wait_answer(struct script_wait *wait, const struct base_bytes *texts, uint32_t count);
 /* What is left of `within` unless said: 30 election timeouts. */
 uint64_t script_cluster_within(const struct script_run *run);
 

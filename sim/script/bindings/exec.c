@@ -8,15 +8,20 @@ enum { ARGUMENTS_MAX = 256 };
 static const char call[] = "c:exec({program, …}, {on=, input=, within=})";
 
 /* A wait owns one flattened message, so the result travels as a response. */
-static void on_exit_status(void *context, int status, struct base_bytes output, struct base_bytes errors)
+void script_wait_answer(struct script_wait *wait, const struct base_bytes *texts, uint32_t count)
 {
-    struct script_wait *wait = context;
-    const struct base_bytes streams[] = {output, errors};
-    const struct wire_message result = {.kind = WIRE_RESPONSE, .response = {.keys = streams, .key_count = 2}};
-    wait->number = (uint64_t)status;
+    const struct wire_message result = {.kind = WIRE_RESPONSE,
+                                        .response = {.keys = texts, .key_count = count}};
     wait->answer_bytes = wire_flat_size(&result);
     wait->answer = wire_flatten(&result, base_alloc(&script_memory, wait->answer_bytes));
     script_wait_wake(script_state_of(wait->task->thread)->run, wait);
+}
+
+static void on_exit_status(void *context, int status, struct base_bytes output, struct base_bytes errors)
+{
+    struct script_wait *wait = context;
+    wait->number = (uint64_t)status;
+    script_wait_answer(wait, (const struct base_bytes[]){output, errors}, 2);
 }
 
 static int push_result(lua_State *lua, int status, lua_KContext context)

@@ -9,6 +9,7 @@
 #include "sim/script/needs.h"
 #include "sim/script/object.h"
 #include "sim/script/text.h"
+#include "sim/world/application.h"
 #include "sim/world/stage.h"
 
 #include <assert.h>
@@ -118,19 +119,35 @@ uint64_t script_check_members(lua_State *lua, int index, const char *call)
     return members;
 }
 
+static sim_machine_number app_named(const struct sim_world *world, const char *name)
+{
+    struct sim_app_view view;
+    for (uint32_t i = 1; i <= sim_app_count(world); i++) {
+        sim_app_view(world, SIM_MACHINES_MAX + i, &view);
+        if (strcmp(view.name, name) == 0) {
+            return SIM_MACHINES_MAX + i;
+        }
+    }
+    return 0;
+}
+
 sim_machine_number script_check_machine(lua_State *lua, int index, const char *call)
 {
     const struct script_numbered *client = script_object_at(lua, index, &script_client_class);
-    if (client) {
-        return (sim_machine_number)client->number;
+    const struct script_numbered *object = client ? client : script_object_at(lua, index, &script_app_class);
+    if (object) {
+        return (sim_machine_number)object->number;
     }
     sim_machine_number member = member_at(lua, index, call);
     bool is_text = lua_type(lua, index) == LUA_TSTRING;
     if (member == 0 && is_text && strcmp(lua_tostring(lua, index), "discovery") == 0) {
         member = sim_registry(script_run_check(lua, call)->world);
+    } else if (member == 0 && is_text) {
+        member = app_named(script_run_check(lua, call)->world, lua_tostring(lua, index));
     }
     if (member == 0) {
-        script_argument_error(lua, index, call, "a member (or its number or name), a client or \"discovery\"");
+        script_argument_error(lua, index, call,
+                              "a member (or its number or name), a client, an application or \"discovery\"");
     }
     return member;
 }
@@ -311,6 +328,15 @@ static int call_stall(lua_State *lua)
     return 0;
 }
 
+uint32_t script_check_slowdown(lua_State *lua, const char *call)
+{
+    double factor = lua_type(lua, 2) == LUA_TNUMBER ? lua_tonumber(lua, 2) : -1;
+    if (!(factor >= 0 && factor <= 1e6)) {
+        script_argument_error(lua, 2, call, "a factor from 0 to 1000000");
+    }
+    return (uint32_t)(factor * 1000 + 0.5);
+}
+
 static int call_slow(lua_State *lua)
 {
     static const struct script_key key = {.name = "stage", .type = SCRIPT_CHOICE, .choices = sim_stage_texts};
@@ -318,15 +344,12 @@ static int call_slow(lua_State *lua)
     struct sim_world *world = NULL;
     uint32_t stage = HOST_STAGE_COUNT;
     sim_machine_number member = self(lua, "slow", &world);
-    double factor = lua_type(lua, 2) == LUA_TNUMBER ? lua_tonumber(lua, 2) : -1;
-    if (!(factor >= 0 && factor <= 1e6)) {
-        script_argument_error(lua, 2, path.call, "a factor from 0 to 1000000");
-    }
+    uint32_t thousandths = script_check_slowdown(lua, path.call);
     if (!lua_isnoneornil(lua, 3)) {
         script_read_value(lua, 3, &path, &key, &stage);
         script_need(lua, SIM_CAN_INTERNALS);
     }
-    script_check_done(lua, path.call, sim_member_slow(world, member, (uint32_t)(factor * 1000 + 0.5), stage));
+    script_check_done(lua, path.call, sim_member_slow(world, member, thousandths, stage));
     return 0;
 }
 

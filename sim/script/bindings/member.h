@@ -12,7 +12,7 @@ void script_push_member(lua_State *lua, sim_machine_number member);
 sim_machine_number script_check_member(lua_State *lua, int index, const char *call);
 /* Members of the list, or the one member, at `index`, as bits by number. */
 uint64_t script_check_members(lua_State *lua, int index, const char *call);
-/* A member, or a client, of which one can be cut off. */
+/* A member, a client or an application, of which one can be cut off. */
 sim_machine_number script_check_machine(lua_State *lua, int index, const char *call);
 /* Push a list of the members whose bits are set. */
 void script_push_members(lua_State *lua, uint64_t members);
@@ -24,6 +24,8 @@ static inline uint64_t script_member_bit(sim_machine_number member)
 void script_check_done(lua_State *lua, const char *call, const char *refusal);
 /* `x:clock{drift=, freeze=, skew=, jump=}`, the table at 2. */
 void script_clock(lua_State *lua, sim_machine_number machine, const char *call);
+/* The factor of `x:slow(factor)`, at 2, in thousandths. */
+uint32_t script_check_slowdown(lua_State *lua, const char *call);
 /* `m:disk{…}`, the table at 2. */
 void script_disk(lua_State *lua, sim_machine_number member);
 /* `m:image()`, and a restart from the image at `index`. */

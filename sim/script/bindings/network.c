@@ -18,7 +18,8 @@ static void add_group(lua_State *lua, int index, uint32_t group, uint32_t *group
         sim_machine_number machine = script_check_machine(lua, -1, call);
         lua_pop(lua, 1);
         if (groups[machine] != 0 && groups[machine] != group) {
-            script_error(lua, "%s: found machine %u in two groups", call, (unsigned)machine);
+            script_error(lua, "%s: found machine %s%u in two groups", call, sim_is_app_number(machine) ? "a" : "",
+                         (unsigned)(sim_is_app_number(machine) ? sim_client_number(machine) : machine));
         }
         groups[machine] = group;
         *count = machine + 1 > *count ? machine + 1 : *count;
@@ -30,8 +31,8 @@ int script_cluster_partition(lua_State *lua)
     struct script_run *run = script_cluster_self(lua, "partition");
     int last = lua_gettop(lua);
     uint32_t count = 0;
-    uint32_t *groups = lua_newuserdatauv(lua, SIM_MACHINES_MAX * sizeof *groups, 0);
-    memset(groups, 0, SIM_MACHINES_MAX * sizeof *groups);
+    uint32_t *groups = lua_newuserdatauv(lua, (SIM_NUMBER_MAX + 1) * sizeof *groups, 0);
+    memset(groups, 0, (SIM_NUMBER_MAX + 1) * sizeof *groups);
     if (last < 3) {
         script_error(lua, "c:partition({a, b}, {c, d, e}): found fewer than 2 groups");
     }
@@ -123,6 +124,9 @@ int script_cluster_link(lua_State *lua)
     sim_machine_number to = script_check_machine(lua, 3, call);
     if (from == to || !lua_istable(lua, 4)) {
         script_argument_error(lua, from == to ? 3 : 4, call, from == to ? "another machine" : "a table");
+    }
+    if (!sim_has_link(run->world, from, to)) {
+        script_error(lua, "%s: found two clients, but clients have no link to each other", call);
     }
     sim_link_options(run->world, from, to, &options);
     script_link_read(lua, 4, &path, &options);

@@ -101,6 +101,11 @@ void etcd_command(struct server_node *node, struct server_command *before, struc
     use_go_resolver(server);
 }
 
+void etcd_endpoint(struct sim_world *world, uint32_t member, char out[64])
+{
+    client_url(world, member, out);
+}
+
 void etcd_tool(struct server_node *node, struct server_command *command)
 {
     char endpoints[SIM_MEMBERS_MAX * 40] = "";
@@ -113,7 +118,7 @@ void etcd_tool(struct server_node *node, struct server_command *command)
      * together with the flag. */
     bool has_endpoints = sim_is_member(node->machine);
     for (uint32_t i = 0; i < command->arguments.count; i++) {
-        has_endpoints |= strncmp(command->arguments.items[i], "--endpoints", strlen("--endpoints")) == 0;
+        has_endpoints |= strstr(command->arguments.items[i], "--endpoints") != NULL;
     }
     uint64_t members = has_endpoints ? 0 : sim_members_open(node->world);
     for (uint32_t number = 1; number <= node->world->member_count; number++) {

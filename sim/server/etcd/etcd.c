@@ -31,6 +31,7 @@ const struct server_driver etcd_driver = {
     .command = etcd_command,
     .tool = etcd_tool,
     .declare_tool = etcd_declare_tool,
+    .endpoint = etcd_endpoint,
     .started = started,
     .output = etcd_output,
     .traffic = etcd_traffic,

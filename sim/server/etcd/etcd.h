@@ -64,6 +64,7 @@ void etcd_add_options(const struct server_node *node, struct server_command *com
 
 /* command.c */
 void etcd_command(struct server_node *node, struct server_command *before, struct server_command *server);
+void etcd_endpoint(struct sim_world *world, uint32_t member, char out[64]);
 void etcd_tool(struct server_node *node, struct server_command *command);
 
 /* tool_effects.c */

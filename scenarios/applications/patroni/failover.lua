@@ -1,0 +1,82 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- One fault on Patroni's primary, for longer than its leader key lasts.
+local common = require "common"
+
+local OUTAGE = common.TTL + 12*s
+
+-- The shell outlives Patroni, as systemd's KillMode=process leaves PostgreSQL running.
+local UNSUPERVISED = { "sh", "-c", "patroni /etc/patroni.yml & trap 'kill -KILL $!' USR1; while :; do sleep 60 & "
+  .. "wait; done" }
+
+---@param name string
+---@param mode "synchronous"|"asynchronous"
+---@param options { breaks: boolean?, command: string[]? } breaks: it violates one of Patroni's assumptions
+---@param inject fun(c: faultline.cluster, primary: faultline.application, standby: faultline.application)
+local function failover(name, mode, options, inject)
+  scenario(mode .. ": " .. name) {
+    seeds = 1, needs = { "processes", "revisions" }, shows = options.breaks and { "expect" } or nil,
+    run = function(c)
+      local cluster = common.start(c, mode, options.command)
+      local primary, struck = cluster.primary, nil
+      local standby = cluster.nodes[1] == primary and cluster.nodes[2] or cluster.nodes[1]
+      cluster.writer:on("^committed %d+ on " .. standby.name, function()
+        if struck then record("failover_time", now() - struck) end
+        struck = nil
+      end)
+      sleep(random(1.0, 3.0))
+      struck = now()
+      inject(c, primary, standby)
+      local lost = common.count_lost(c, cluster)
+      record("lost_commits", lost)
+      expect(lost == 0 or mode == "asynchronous", "no acknowledged commit is lost")
+    end,
+  }
+end
+
+---@param _ faultline.cluster
+---@param primary faultline.application
+local function pause(_, primary)
+  primary:pause()
+  sleep(OUTAGE)
+  primary:resume()
+  sleep(5*s)
+end
+
+---@param c faultline.cluster
+---@param primary faultline.application
+local function isolate(c, primary)
+  c:isolate(primary)
+  sleep(OUTAGE)
+  c:heal()
+end
+
+for _, fault in ipairs { "crash", "power_off" } do
+  failover(fault:gsub("_off", " loss"), "synchronous", {}, function(_, primary)
+    primary[fault](primary)
+    sleep(OUTAGE)
+    primary:restart()
+    sleep(10*s)
+  end)
+end
+
+failover("partition", "synchronous", {}, isolate)
+failover("partition", "asynchronous", {}, isolate)
+failover("pause", "synchronous", {}, pause)
+failover("pause", "asynchronous", { breaks = true }, pause)
+
+failover("partition with a slow clock", "asynchronous", { breaks = true }, function(c, primary)
+  primary:clock { drift = -0.8 }
+  isolate(c, primary)
+end)
+
+failover("Patroni is killed", "asynchronous", { breaks = true, command = UNSUPERVISED }, function(_, primary)
+  primary:signal("USR1")
+  sleep(OUTAGE)
+end)
+
+failover("power loss with a disk that ignores fsync", "synchronous", { breaks = true }, function(_, primary)
+  primary:disk { lie = true }
+  sleep(3*s)
+  primary:power_off()
+  primary:restart()
+end)

@@ -1,0 +1,192 @@
+/* a:on and a:await: invariants over the lines that applications print.
+ *
+ * The world delivers one line per step. The line's callbacks start first, in the order of their
+ * registration, and then the tasks that waited for it go on. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/bindings/application.h"
+
+#include "sim/script/api.h"
+#include "sim/script/text.h"
+#include "sim/world/member_options.h"
+
+#include <stdio.h>
+
+/* One a:on. Its user values are the pattern and the callback. */
+struct rule {
+    struct script_place place;
+};
+
+struct delivery {
+    struct script_run *run;
+    const struct sim_app_report *report;
+    struct script_place place; /* Of the pattern that is being matched, for its errors. */
+};
+
+/* Registry keys of the functions as they were before a scenario could replace them. */
+static const char match_key;
+static const char sometimes_key;
+
+static const char await_call[] = "a:await";
+
+void script_app_output_open(lua_State *lua)
+{
+    (void)lua_getglobal(lua, "string");
+    (void)lua_getfield(lua, -1, "match");
+    lua_rawsetp(lua, LUA_REGISTRYINDEX, &match_key);
+    (void)lua_getglobal(lua, "sometimes");
+    lua_rawsetp(lua, LUA_REGISTRYINDEX, &sometimes_key);
+    lua_pop(lua, 1);
+}
+
+/* Pushes the captures and returns their number; 0 if the line does not match. */
+static int push_captures(lua_State *lua, struct base_bytes line, struct base_bytes pattern)
+{
+    int top = lua_gettop(lua);
+    (void)lua_rawgetp(lua, LUA_REGISTRYINDEX, &match_key);
+    (void)lua_pushlstring(lua, (const char *)line.data, line.size);
+    (void)lua_pushlstring(lua, (const char *)pattern.data, pattern.size);
+    lua_call(lua, 2, LUA_MULTRET);
+    luaL_checkstack(lua, LUA_MINSTACK, "captures");
+    if (lua_isnil(lua, -1)) {
+        lua_pop(lua, 1);
+    }
+    return lua_gettop(lua) - top;
+}
+
+static bool start_callbacks(lua_State *lua, struct delivery *delivery)
+{
+    const struct sim_app_report *report = delivery->report;
+    bool has_matched = false;
+    script_push_app(lua, report->app);
+    (void)lua_getiuservalue(lua, -1, 1);
+    int rules = lua_gettop(lua);
+    for (lua_Integer i = 1; lua_rawgeti(lua, rules, i) != LUA_TNIL; i++) {
+        delivery->place = ((const struct rule *)lua_touserdata(lua, -1))->place;
+        (void)lua_getiuservalue(lua, rules + 1, 1);
+        (void)lua_getiuservalue(lua, rules + 1, 2);
+        lua_pushvalue(lua, rules - 1);
+        int count = push_captures(lua, report->text, script_check_bytes(lua, rules + 2, "a:on"));
+        if (count > 0) {
+            script_run_spawn(lua, delivery->run, 1 + count)->place = delivery->place;
+            has_matched = true;
+        }
+        lua_settop(lua, rules);
+    }
+    return has_matched;
+}
+
+static bool wake_waiting(lua_State *lua, struct delivery *delivery)
+{
+    const struct sim_app_report *report = delivery->report;
+    bool has_matched = false;
+    int top = lua_gettop(lua);
+    for (struct script_task *task = delivery->run->tasks; task; task = task->next) {
+        struct script_wait *wait = &task->wait;
+        if (!wait->is_waiting || wait->what != await_call || wait->number != report->app) {
+            continue;
+        }
+        (void)script_where(task->thread, &delivery->place, NULL);
+        if (push_captures(lua, report->text, *(const struct base_bytes *)wait->object) > 0) {
+            script_wait_answer(wait, &report->text, 1);
+            has_matched = true;
+        }
+        lua_settop(lua, top);
+    }
+    return has_matched;
+}
+
+static int deliver(lua_State *lua)
+{
+    struct delivery *delivery = lua_touserdata(lua, 1);
+    const struct sim_app_report *report = delivery->report;
+    if (report->kind == SIM_APP_REQUIRED) {
+        delivery->run->expects++;
+    } else if (report->kind == SIM_APP_SOMETIMES) {
+        (void)lua_rawgetp(lua, LUA_REGISTRYINDEX, &sometimes_key);
+        (void)lua_pushlstring(lua, (const char *)report->text.data, report->text.size);
+        lua_pushboolean(lua, report->is_true);
+        lua_call(lua, 2, 0);
+    } else {
+        bool has_callback = start_callbacks(lua, delivery);
+        if (wake_waiting(lua, delivery) || has_callback) {
+            sim_app_note(delivery->run->world, report->app, report->text);
+        }
+    }
+    return 0;
+}
+
+static void on_report(void *context, const struct sim_app_report *report)
+{
+    struct script_run *run = context;
+    struct delivery delivery = {.run = run, .report = report, .place = run->start};
+    lua_State *lua = run->state->lua;
+    script_state_begin_step(run->state);
+    lua_pushcfunction(lua, deliver);
+    lua_pushlightuserdata(lua, &delivery);
+    if (lua_pcall(lua, 1, 0, 0) != LUA_OK) {
+        script_error_text(lua, &delivery.place, run->failure);
+        run->has_failed = true;
+        lua_pop(lua, 1);
+    }
+    /* Lines that nothing waits for resume no task, which is where garbage is otherwise collected. */
+    script_state_collect(run->state);
+}
+
+void script_app_listen(struct script_run *run)
+{
+    sim_app_listen(run->world, on_report, run);
+}
+
+int script_app_on(lua_State *lua)
+{
+    static const char call[] = "a:on(pattern, fn)";
+    (void)script_app_self(lua, "on");
+    (void)script_check_text(lua, 2, call);
+    script_check_function(lua, 3, call);
+    (void)lua_getiuservalue(lua, 1, 1);
+    struct rule *rule = lua_newuserdatauv(lua, sizeof *rule, 2);
+    rule->place = script_run_check(lua, call)->start;
+    (void)script_where(lua, &rule->place, NULL);
+    for (int i = 1; i <= 2; i++) {
+        lua_pushvalue(lua, 1 + i);
+        (void)lua_setiuservalue(lua, -2, i);
+    }
+    lua_rawseti(lua, -2, (lua_Integer)lua_rawlen(lua, -2) + 1);
+    return 0;
+}
+
+static int end_await(lua_State *lua, int status, lua_KContext context)
+{
+    const struct script_wait *wait = (const struct script_wait *)context;
+    (void)status;
+    if (wait->is_late) {
+        struct sim_app_view view;
+        char limit[32];
+        sim_app_view(script_state_of(lua)->run->world, (sim_machine_number)wait->number, &view);
+        script_text_duration(wait->within_ns, limit);
+        const char *state = view.is_paused ? "; it is paused" : view.is_alive ? "" : "; it is down: ";
+        script_fail(lua, "a:await: %s printed no line that matches \"%.100s\" within %s%s%s", view.name,
+                    lua_tostring(lua, 2), limit, state, view.exit);
+    }
+    return push_captures(lua, script_wait_response(wait)->keys[0], *(const struct base_bytes *)wait->object);
+}
+
+int script_app_await(lua_State *lua)
+{
+    static const struct script_key keys[] = {{"within", SCRIPT_NS, 0, 0, 0, NULL}};
+    const struct script_path path = {.call = await_call};
+    sim_machine_number app = script_app_self(lua, "await");
+    struct script_run *run = script_run_check(lua, await_call);
+    uint64_t within_ns = sim_default_wait_ns(run->world);
+    (void)script_check_text(lua, 2, "a:await(pattern, {within=})");
+    lua_settop(lua, 3);
+    script_read_table(lua, 3, &path, keys, 1, &within_ns);
+    struct base_bytes *pattern = lua_newuserdatauv(lua, sizeof *pattern, 0);
+    *pattern = script_check_bytes(lua, 2, await_call);
+    struct script_wait *wait = script_wait_begin(lua, await_call);
+    wait->object = pattern;
+    wait->number = app;
+    wait->within_ns = within_ns;
+    run->expects++;
+    return script_wait(lua, wait, sim_world_now(run->world) + within_ns, end_await);
+}

@@ -1,0 +1,24 @@
+/* --faults: random faults for a scenario with applications that has no fuzzer of its own. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SCRIPT_FUZZ_H
+#define SIM_SCRIPT_FUZZ_H
+
+#include "sim/world/world.h"
+
+#define SCRIPT_FUZZ_KINDS "crash,power_off,pause,isolate,partition,cut,disk,slow,clock"
+
+struct lua_State;
+
+/* Is this a valid argument of --faults? */
+bool script_fuzz_is_list(const char *list);
+/* Does the file, or one that it requires, call c:app? */
+bool script_file_has_apps(const char *path);
+
+/* Takes the prelude's table of faults from the top of the stack. */
+void script_fuzz_open(struct lua_State *lua);
+/* The cluster is at index 1. */
+void script_fuzz_add(struct lua_State *lua, sim_machine_number app);
+/* The current task is about to let this much time pass. */
+void script_fuzz_idle(struct lua_State *lua, uint64_t duration_ns);
+
+#endif

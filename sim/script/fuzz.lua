@@ -1,0 +1,70 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- Injects faults while the scenario's run function sleeps, and heals them before it wakes. Its set-up, its own
+-- faults and its final checks were written for a healthy system, and would otherwise raise false alarms.
+local faults, list, native = ...
+local choose, ipairs, now, offers, random, sleep, spawn = choose, ipairs, now, offers, random, sleep, spawn
+local min, move = math.min, table.move
+
+local SHORTEST_IDLE, ADDED_IDLE, SHORTEST_FAULT, LONGEST_FAULT = 2, 30, 0.05, 60
+local FAULTY_SHARE = 0.8 -- The rest of an idle period is for recovery.
+local NETWORK = { isolate = true, partition = true, cut = true }
+local GUARANTEES = { power_off = "power_loss", clock = "clock_jumps" }
+
+local kinds = {}
+for kind in list:gmatch("[^,]+") do kinds[#kinds + 1] = kind end
+
+local fuzzer, apps, has_idled = {}, {}, false
+local c
+
+---@return faultline.application[]
+local function applications() return move(apps, 1, #apps, 1, {}) end
+
+---@return faultline.member[]
+local function members() return c:members() end
+
+---@return (faultline.member|faultline.application)[]
+local function machines() return move(apps, 1, #apps, #c + 1, c:members()) end
+
+---One fault at a time, so that the members keep a quorum outside partitions.
+---@param pool fun(): table[]
+---@param duration number
+---@param may_cut boolean
+local function inject(pool, duration, may_cut)
+  local stop, longest = now() + FAULTY_SHARE * duration, min(duration / 2, LONGEST_FAULT)
+  while true do
+    local pause, kind, share = random() * longest / 4, choose(kinds), random()
+    if now() + pause + SHORTEST_FAULT >= stop then return end
+    sleep(pause)
+    local length = min(SHORTEST_FAULT + share * share * longest, stop - now())
+    local is_claimed = pool ~= members or not GUARANTEES[kind] or offers(GUARANTEES[kind])
+    if is_claimed and (may_cut or not NETWORK[kind]) then
+      local heal = faults[kind](c, length, (kind == "partition" or kind == "cut") and machines or pool)
+      if heal or kind == "disk" then sleep(length) end
+      if heal then heal() end
+    end
+  end
+end
+
+---@param duration number
+function fuzzer.idle(duration)
+  if duration < SHORTEST_IDLE or #apps == 0 then return end
+  has_idled = true
+  local may_cut = native.is_network_whole() -- c:heal would end the scenario's own partition too.
+  for _, pool in ipairs { applications, members } do spawn(inject, pool, duration, may_cut) end
+end
+
+local function extend_if_never_idle()
+  while native.is_running() and not has_idled do sleep(0.1) end
+  if has_idled then return end
+  fuzzer.idle(ADDED_IDLE)
+  sleep(ADDED_IDLE)
+end
+
+---@param cluster faultline.cluster
+---@param app faultline.application
+function fuzzer.add(cluster, app)
+  c, apps[#apps + 1] = cluster, app
+  if #apps == 1 then spawn(extend_if_never_idle) end
+end
+
+return fuzzer

@@ -1,0 +1,227 @@
+/* A scenario's HTTP requests, each on a connection of its own over the simulated network. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "sim/server/apps/apps.h"
+
+#include "sim/base/memory.h"
+#include "sim/server/apps/http_response.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <strings.h>
+
+enum { RESPONSE_MIB_MAX = 16 };
+
+struct server_exchange {
+    struct server_exchange *next;
+    struct server_node *node;
+    struct linux_connection *connection; /* NULL once the kernel has freed it. */
+    void (*done)(void *context, const struct sim_http_response *response);
+    void *context;
+    uint64_t timer;
+    bool is_head;
+    bool is_connected;
+    struct base_buffer received;
+    struct server_http_response response;
+};
+
+struct location {
+    struct base_bytes authority;
+    uint32_t address;
+    uint16_t port;
+    const char *target;
+};
+
+static void finish(struct server_exchange *exchange, const char *error)
+{
+    struct server_exchange **at = &exchange->node->exchanges;
+    while (*at != exchange) {
+        at = &(*at)->next;
+    }
+    *at = exchange->next;
+    sim_world_cancel(exchange->node->world, exchange->timer);
+    if (exchange->connection) {
+        linux_connection_close(exchange->connection);
+    }
+    if (exchange->done) {
+        exchange->done(exchange->context,
+                       &(struct sim_http_response){.error = error,
+                                                   .was_sent = exchange->is_connected,
+                                                   .status = exchange->response.status,
+                                                   .headers = base_buffer_view(&exchange->response.headers),
+                                                   .body = base_buffer_view(&exchange->response.body)});
+    }
+    base_buffer_release(&exchange->received);
+    base_buffer_release(&exchange->response.headers);
+    base_buffer_release(&exchange->response.body);
+    free(exchange);
+}
+
+static void parse(struct server_exchange *exchange, bool has_ended)
+{
+    enum server_http_state state = server_http_parse(base_buffer_view(&exchange->received), has_ended,
+                                                     exchange->is_head, &exchange->response);
+    if (state != SERVER_HTTP_INCOMPLETE) {
+        finish(exchange, state == SERVER_HTTP_COMPLETE ? NULL : "malformed response");
+    } else if (has_ended) {
+        finish(exchange, "connection closed");
+    }
+}
+
+static void on_connected(void *context)
+{
+    ((struct server_exchange *)context)->is_connected = true;
+}
+
+static void on_data(void *context, struct base_bytes bytes)
+{
+    struct server_exchange *exchange = context;
+    server_buffer_add(&exchange->received, bytes);
+    if (exchange->received.size > (size_t)RESPONSE_MIB_MAX << 20) {
+        sim_world_halt(exchange->node->world, SIM_HALT_USAGE,
+                       "c:http: found a response of more than %d MiB, which is the limit", RESPONSE_MIB_MAX);
+    }
+    parse(exchange, false);
+}
+
+static void on_closed(void *context, int error)
+{
+    struct server_exchange *exchange = context;
+    exchange->connection = NULL;
+    if (error == 0) {
+        parse(exchange, true);
+    } else {
+        finish(exchange, error == ECONNREFUSED ? "connection refused"
+                         : error == ETIMEDOUT  ? "timeout"
+                                               : "connection reset");
+    }
+}
+
+static void on_deadline(void *context)
+{
+    struct server_exchange *exchange = context;
+    exchange->timer = 0;
+    finish(exchange, "timeout");
+}
+
+/* Returns 0 for an unknown host. */
+static uint32_t resolve(const struct sim_world *world, const char *host)
+{
+    struct in_addr literal;
+    if (inet_pton(AF_INET, strcmp(host, "localhost") == 0 ? "127.0.0.1" : host, &literal) == 1) {
+        return ntohl(literal.s_addr);
+    }
+    for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
+        if (strcmp(machine->name, host) == 0) {
+            return server_address(machine->number, machine->address);
+        }
+    }
+    return 0;
+}
+
+static bool locate(const struct sim_world *world, const char *url, struct location *out)
+{
+    char host[64];
+    if (strncmp(url, "http://", strlen("http://")) != 0 || url[strcspn(url, " \t\r\n")] != '\0') {
+        return false;
+    }
+    url += strlen("http://");
+    size_t length = strcspn(url, ":/?");
+    char *end = NULL;
+    unsigned long port = url[length] == ':' ? strtoul(url + length + 1, &end, 10) : 80;
+    (void)snprintf(host, sizeof host, "%.*s", (int)length, url);
+    out->target = end ? end : url + length;
+    out->authority = (struct base_bytes){(const uint8_t *)url, (size_t)(out->target - url)};
+    out->address = resolve(world, host);
+    out->port = (uint16_t)port;
+    return out->address != 0 && port >= 1 && port <= UINT16_MAX && strchr("/?", *out->target);
+}
+
+static bool has_header(struct base_bytes headers, const char *name)
+{
+    size_t length = strlen(name);
+    for (size_t i = 0; i + length <= headers.size; i++) {
+        if ((i == 0 || headers.data[i - 1] == '\n') &&
+            strncasecmp((const char *)headers.data + i, name, length) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void send_request(struct linux_connection *connection, const struct sim_http_request *request,
+                         const struct location *location)
+{
+    struct base_buffer text = {.allocator = &server_memory};
+    char length[64];
+    (void)snprintf(length, sizeof length, "Content-Length: %zu\r\n", request->body.size);
+    server_buffer_add(&text, base_bytes_of(request->method));
+    server_buffer_add(&text, base_bytes_of(location->target[0] == '/' ? " " : " /"));
+    server_buffer_add(&text, base_bytes_of(location->target));
+    server_buffer_add(&text, base_bytes_of(" HTTP/1.1\r\nConnection: close\r\n"));
+    if (!has_header(request->headers, "host:")) {
+        server_buffer_add(&text, base_bytes_of("Host: "));
+        server_buffer_add(&text, location->authority);
+        server_buffer_add(&text, base_bytes_of("\r\n"));
+    }
+    if (!has_header(request->headers, "content-length:")) {
+        server_buffer_add(&text, base_bytes_of(length));
+    }
+    server_buffer_add(&text, request->headers);
+    server_buffer_add(&text, base_bytes_of("\r\n"));
+    server_buffer_add(&text, request->body);
+    linux_connection_send(connection, base_buffer_view(&text));
+    base_buffer_release(&text);
+}
+
+const char *server_http_request(struct sim_world *world, const struct sim_http_request *request)
+{
+    struct location location;
+    if (!locate(world, request->url, &location)) {
+        return sim_refuse(world,
+                          "found \"%.100s\", expected an http URL of a simulated machine, without spaces, "
+                          "such as \"http://a1:8080/health\"",
+                          request->url);
+    }
+    struct sim_machine *machine = server_operator_or(world, request->machine);
+    if (!machine->is_powered) {
+        return sim_refuse(world, "%s is powered off", machine->name);
+    }
+    struct server_node *node = server_node_of(machine);
+    struct server_exchange *exchange = sim_allocate(sizeof *exchange);
+    const struct base_buffer empty = {.allocator = &server_memory};
+    *exchange = (struct server_exchange){.next = node->exchanges,
+                                         .node = node,
+                                         .done = request->done,
+                                         .context = request->context,
+                                         .is_head = strcmp(request->method, "HEAD") == 0,
+                                         .received = empty,
+                                         .response = {.headers = empty, .body = empty}};
+    node->exchanges = exchange;
+    /* A member's HTTP API can write as well, and the checkers do not see that. */
+    if (strcmp(request->method, "GET") != 0 && !exchange->is_head &&
+        !sim_is_app_number(server_machine_at(world, location.address)) &&
+        !(location.address == SERVER_LOOPBACK && machine->role == SIM_ROLE_APPLICATION)) {
+        check_unobserved_client(world->check, world->now_ns, true);
+    }
+    const struct linux_connection_events events = {.context = exchange,
+                                                   .connected = on_connected,
+                                                   .data = on_data,
+                                                   .closed = on_closed};
+    exchange->connection = linux_connect(node->kernel, location.address, location.port, &events);
+    exchange->timer = sim_world_at(world, world->now_ns + request->timeout_ns, on_deadline, exchange);
+    send_request(exchange->connection, request, &location);
+    return NULL;
+}
+
+void server_http_end(struct server_node *node, bool tells)
+{
+    struct server_exchange *next = NULL;
+    for (struct server_exchange *exchange = node->exchanges; exchange; exchange = next) {
+        next = exchange->next;
+        exchange->done = tells ? exchange->done : NULL;
+        finish(exchange, "connection reset");
+    }
+}

@@ -1,0 +1,271 @@
+/* Starts and ends an application's processes, and decides whether an exit is a finding. As in a
+ * container, the end of the first process ends all others. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "sim/server/apps/apps.h"
+
+#include "sim/check/signature.h"
+#include "sim/server/lua/lua_driver.h"
+
+#include <assert.h>
+#include <signal.h>
+#include <stdio.h>
+
+static const struct sim_app_options *options_of(const struct server_node *node)
+{
+    assert(node->machine->role == SIM_ROLE_APPLICATION);
+    return node->machine->as_app.options;
+}
+
+static const char *check(struct sim_world *world, const struct sim_app_options *options)
+{
+    struct server_binary binary;
+    return server_programs_find(world, options->arguments[0], &binary);
+}
+
+static bool has_variable(const char *const *settings, const char *setting)
+{
+    size_t length = strcspn(setting, "=");
+    for (; settings && *settings; settings++) {
+        if (strcspn(*settings, "=") == length && strncmp(*settings, setting, length) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The scenario's variables override the presets, and those override the driver's. */
+static void add_environment(struct server_node *node, struct server_command *command)
+{
+    const char *const *own = options_of(node)->environment;
+    struct server_command presets = {.binary = command->binary, .arguments = command->arguments};
+    server_programs_add_path(node->server, &presets.environment);
+    server_arguments_add(&presets.environment, "HOME=/tmp");
+    server_arguments_add(&presets.environment, "HOSTNAME=%s", node->machine->name);
+    server_arguments_add(&presets.environment, "PYTHONUNBUFFERED=1"); /* Or lines would arrive late. */
+    server_arguments_add(&presets.environment, "ANTITHESIS_SDK_LOCAL_OUTPUT=%s", LINUX_REPORT_PATH);
+    node->server->driver->tool(node, &presets);
+    command->arguments = presets.arguments;
+    for (uint32_t i = 0; i < presets.environment.count; i++) {
+        const char *setting = presets.environment.items[i];
+        if (!has_variable(own, setting) &&
+            !has_variable((const char *const *)command->environment.items, setting)) {
+            server_arguments_add(&command->environment, "%s", setting);
+        }
+    }
+    for (; *own; own++) {
+        if (strchr(*own, '=')) {
+            server_arguments_add(&command->environment, "%s", *own);
+        }
+    }
+    server_arguments_release(&presets.environment);
+}
+
+static void write_files(const struct server_node *node)
+{
+    const struct sim_app_options *options = options_of(node);
+    for (uint32_t i = 0; node->machine->as_app.needs_files && i < options->file_count; i++) {
+        const struct sim_app_file *file = &options->files[i];
+        int error = linux_kernel_write_file(node->kernel, file->path, file->bytes);
+        if (error != 0) {
+            sim_world_halt(node->world, SIM_HALT_USAGE, "files: cannot write %.200s on %s: %s", file->path,
+                           node->machine->name, strerror(error));
+        }
+    }
+    node->machine->as_app.needs_files = false;
+}
+
+/* The checkers do not see an application's requests, so they must allow for its writes. */
+static void declare_writes(const struct server_node *node)
+{
+    struct sim_world *world = node->world;
+    struct server_run *run = world->target_state;
+    const char *const *keys = options_of(node)->keys;
+    run->has_run_tool = true;
+    if (!keys) {
+        check_unobserved_client(world->check, world->now_ns, true);
+        run->may_have_removed |= sim_world_can(world, SIM_CAN_CHANGE);
+    }
+    for (; keys && *keys; keys++) {
+        check_unobserved_prefix(world->check, world->now_ns, base_bytes_of(*keys));
+    }
+}
+
+static void introduce(struct server_node *node)
+{
+    linux_kernel_add_report_file(node->kernel);
+    server_programs_mount(node);
+    for (struct sim_machine *other = NULL;
+         node->world->apps.count == 1 && (other = sim_machine_next(node->world, other));) {
+        if (other->target_state) {
+            server_node_write_hosts(other->target_state);
+        }
+    }
+}
+
+static void start(struct sim_machine *machine)
+{
+    struct server_node *node = server_node_of(machine);
+    const struct sim_app_options *options = options_of(node);
+    struct server_binary binary;
+    struct server_command command = {.binary = &binary, .directory = options->directory};
+    const char *refusal = server_programs_find(node->world, options->arguments[0], &binary);
+    if (refusal) { /* It has been deleted from the host since the check. */
+        sim_world_halt(node->world, SIM_HALT_UNJUDGED, "%s", refusal);
+        return;
+    }
+    server_node_boot(node);
+    if (machine->life == 1) {
+        introduce(node);
+    }
+    write_files(node);
+    declare_writes(node);
+    for (const char *const *argument = options->arguments; *argument; argument++) {
+        server_arguments_add(&command.arguments, "%s", *argument);
+    }
+    add_environment(node, &command);
+    node->last_line[0] = '\0';
+    node->crash = (struct server_crash){0};
+    node->error_count_at_start = sim_disk_damage(machine->disk)->error_count;
+    node->pid = server_node_spawn(node, &command, (struct base_bytes){0});
+}
+
+static void send_signal(struct sim_machine *machine, int signal)
+{
+    const struct server_node *node = server_node_of(machine);
+    (void)linux_kernel_signal(node->kernel, node->pid, signal);
+}
+
+static void kill_all(struct sim_machine *machine)
+{
+    struct server_node *node = server_node_of(machine);
+    struct sim_world *world = node->world;
+    if (node->pid != 0 && !options_of(node)->keys) {
+        check_unobserved_client(world->check, world->now_ns, false);
+    }
+    node->pid = 0;
+    node->has_exited = false;
+    linux_kernel_kill_all(node->kernel);
+    server_tools_end(node, true);
+    server_node_record_digest(node);
+    for (uint32_t number = 1; node->server->driver->refresh && number <= world->member_count; number++) {
+        node->server->driver->refresh(server_node_of(world->machines[number]));
+    }
+}
+
+void server_app_output(struct server_node *node, int pid, int stream, struct base_bytes line,
+                       const char *text)
+{
+    if (node->pid == 0) {
+        return;
+    }
+    if (stream == LINUX_REPORT_STREAM) {
+        server_antithesis_line(node, line);
+    } else if (pid == node->pid) {
+        line.size -= line.size > 0 && line.data[line.size - 1] == '\r';
+        if (line.size > 0) {
+            (void)snprintf(node->last_line, sizeof node->last_line, "%.255s", text);
+            server_crash_see(&node->crash, text, node->world->now_ns);
+        }
+        sim_app_tell(node->world, &(struct sim_app_report){.kind = SIM_APP_LINE,
+                                                           .app = node->machine->number,
+                                                           .text = line});
+    }
+}
+
+/* Runtimes such as the JVM, and shells, turn a fatal signal into the status 128 + its number. */
+static bool was_asked_for(const struct sim_machine *machine)
+{
+    const uint64_t stops = UINT64_C(1) << SIGTERM | UINT64_C(1) << SIGINT;
+    int signal = machine->as_app.status - 128;
+    if (machine->as_app.status == 0) {
+        return (machine->as_app.signals & stops) != 0;
+    }
+    return signal > 0 && signal < 64 && (machine->as_app.signals >> signal & 1) != 0;
+}
+
+/* Failing fast is correct once its own disk has let it down, but an error explains no bad pointer. */
+static const char *find_excuse(const struct server_node *node)
+{
+    const struct sim_disk_damage *damage = sim_disk_damage(node->machine->disk);
+    bool is_bad_access =
+        server_crash_is_recent(&node->crash, node->world->now_ns) && node->crash.is_bad_access;
+    if (damage->has_bad_data) {
+        return "an application's disk lost or corrupted synced data";
+    }
+    bool has_error = damage->error_count > node->error_count_at_start;
+    return has_error && !is_bad_access ? "an application's disk returned an error" : NULL;
+}
+
+static void report_exit(struct server_node *node)
+{
+    const struct sim_machine *machine = node->machine;
+    struct sim_world *world = node->world;
+    char text[512];
+    if (node->exit_signal != 0) {
+        server_crash_signal(&node->crash, node->exit_signal, "", world->now_ns);
+    }
+    (void)server_crash_text(&node->crash, machine->exit, world->now_ns, text, sizeof text);
+    const char *excuse = find_excuse(node);
+    if (excuse) {
+        server_excuse_exit(node, excuse, text);
+    } else {
+        check_violate(world->check, CHECK_ASSERTION, world->now_ns, machine->number,
+                      "%s" CHECK_CRASH_MESSAGE "%s", machine->name, text);
+    }
+}
+
+void server_app_exited(struct server_node *node)
+{
+    struct sim_machine *machine = node->machine;
+    struct sim_world *world = node->world;
+    machine->as_app.status = node->exit_signal != 0 ? 128 + node->exit_signal : node->exit_status;
+    bool is_asked = was_asked_for(machine);
+    if (is_asked) {
+        (void)snprintf(machine->exit, sizeof machine->exit, "stopped");
+    } else {
+        (void)snprintf(machine->exit, sizeof machine->exit, "%s %d%s%.200s",
+                       node->exit_signal != 0 ? "signal" : "exit status",
+                       node->exit_signal != 0 ? node->exit_signal : node->exit_status,
+                       node->last_line[0] ? " after: " : "", node->last_line);
+    }
+    sim_emit_text(world, SIM_EVENT_STOPPED, machine->number, NULL, base_bytes_of(machine->exit));
+    if (!is_asked && !options_of(node)->may_exit) {
+        report_exit(node);
+    }
+    sim_machine_end(machine, SIM_DOOM_NONE, false);
+}
+
+bool server_app_is_optional(const struct server_node *node, const char *request)
+{
+    const char *const *call = options_of(node)->optional_calls;
+    while (*call && strcmp(*call, request) != 0) {
+        call++;
+    }
+    return *call != NULL;
+}
+
+static uint32_t address_of(const struct sim_machine *machine)
+{
+    return server_address(machine->number, machine->address);
+}
+
+static void endpoint(struct sim_world *world, sim_machine_number member, char out[64])
+{
+    const struct server *server = world->target->context;
+    if (server->driver->endpoint) {
+        server->driver->endpoint(world, member, out);
+    } else {
+        (void)snprintf(out, 64, "%s", sim_machine_at(world, member)->name);
+    }
+}
+
+const struct sim_app_host server_app_host = {.check = check,
+                                             .start = start,
+                                             .signal = send_signal,
+                                             .kill = kill_all,
+                                             .address = address_of,
+                                             .endpoint = endpoint,
+                                             .request = server_http_request,
+                                             .encode_json = driver_json_encode,
+                                             .decode_json = driver_json_decode};
