@@ -26,6 +26,7 @@ set(sources
     files/attributes.c
     files/directory.c
     files/handle.c
+    files/image.c
     files/inotify.c
     files/lock.c
     files/mirror.c

@@ -32,6 +32,8 @@ struct linux_error {
 /* Can this host supervise programs? Starts one short-lived process. Create no kernel if
  * it cannot. */
 bool linux_check_host(struct linux_error *error);
+/* Differs between hosts on which programs may see different processors. */
+uint64_t linux_processor_hash(void);
 /* Is this host file an executable x86-64 ELF program? */
 bool linux_check_program(const char *host_path, struct linux_error *error);
 
@@ -146,6 +148,21 @@ bool linux_is_call_name(const char *name);
  * mount can be started. The host's library directories are always mounted, not executable. */
 void linux_kernel_mount(struct linux_kernel *kernel, const char *path, const char *host_path,
                         bool is_executable);
+
+/* Everything is borrowed for the life of the kernel. */
+struct linux_image {
+    const char *root;               /* A folder of the host. */
+    const char *const *environment; /* Defaults for spawned programs, ended by NULL, */
+    const char *directory;          /* as is this, which is created if necessary. May be NULL. */
+};
+
+/* Replaces all mounts, the host's libraries too, with an executable one at "/". Call it before the
+ * first spawn. */
+void linux_kernel_use_image(struct linux_kernel *kernel, const struct linux_image *image);
+/* `watch` is called whenever the machine opens, reads or executes a regular file of the host. */
+typedef void (*linux_file_watcher)(void *context, const char *path, const char *host_path);
+void linux_kernel_watch_files(struct linux_kernel *kernel, linux_file_watcher watch, void *context);
+
 /* These four bypass disk faults and latency, are durable at once, and work while the power is off.
  * They return 0 or an errno value. Missing parent directories are created. Use write_file for
  * /etc/hosts, which initially names only localhost and this machine. */
@@ -164,7 +181,7 @@ struct linux_command {
     const char *program;            /* Path on the simulated machine: an ELF file or a #! script. */
     const char *const *arguments;   /* From argv[0] on, ended by NULL. */
     const char *const *environment; /* Ended by NULL; may be NULL. */
-    const char *directory;          /* NULL means "/". */
+    const char *directory;          /* NULL means the image's, or "/". */
     struct base_bytes input;        /* Standard input. */
 };
 

@@ -41,6 +41,7 @@ void linux_kernel_free(struct linux_kernel *kernel)
 
 UNREACHABLE(struct linux_kernel *linux_kernel_new(const struct linux_host *host,
                                                   const struct linux_options *options))
+UNREACHABLE(uint64_t linux_processor_hash(void))
 UNREACHABLE(bool linux_kernel_run(struct linux_kernel *kernel))
 UNREACHABLE(void linux_kernel_receive(struct linux_kernel *kernel, struct base_bytes packet))
 UNREACHABLE(void linux_kernel_disk_done(struct linux_kernel *kernel, uint64_t token, enum disk_status status))
@@ -55,6 +56,9 @@ UNREACHABLE(void linux_kernel_set_thread_delays(struct linux_kernel *kernel, uin
 UNREACHABLE(void linux_kernel_hook_calls(struct linux_kernel *kernel, bool is_on))
 UNREACHABLE(void linux_kernel_mount(struct linux_kernel *kernel, const char *path, const char *host_path,
                                     bool is_executable))
+UNREACHABLE(void linux_kernel_use_image(struct linux_kernel *kernel, const struct linux_image *image))
+UNREACHABLE(void linux_kernel_watch_files(struct linux_kernel *kernel, linux_file_watcher watch,
+                                          void *context))
 UNREACHABLE(int linux_kernel_write_file(struct linux_kernel *kernel, const char *path,
                                         struct base_bytes bytes))
 UNREACHABLE(int linux_kernel_make_directory(struct linux_kernel *kernel, const char *path))
@@ -77,4 +81,5 @@ UNREACHABLE(bool linux_kernel_is_listening(const struct linux_kernel *kernel, ui
 UNREACHABLE(struct linux_usage linux_kernel_usage(const struct linux_kernel *kernel))
 UNREACHABLE(void linux_kernel_hook_call(struct linux_kernel *kernel, const char *name))
 UNREACHABLE(uint32_t linux_packet_flow(struct base_bytes packet))
+UNREACHABLE(void linux_kernel_add_report_file(struct linux_kernel *kernel))
 /* NOLINTEND(misc-unused-parameters) */

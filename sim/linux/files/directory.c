@@ -24,7 +24,10 @@ static void add_entry(void *visitor, const char *name)
 static void add_mounted(struct linux_handle *handle, const struct linux_mount *mount, const char *path)
 {
     char host_path[PATH_MAX];
-    DIR *directory = linux_mount_translate(mount, path, host_path) ? opendir(host_path) : NULL;
+    struct stat status;
+    bool is_there = linux_mount_translate(mount, path, host_path) &&
+                    (!mount->is_image || (lstat(host_path, &status) == 0 && S_ISDIR(status.st_mode)));
+    DIR *directory = is_there ? opendir(host_path) : NULL;
     if (directory) {
         for (const struct dirent *entry; (entry = readdir(directory));) {
             add_entry(handle, entry->d_name);

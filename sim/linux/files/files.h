@@ -32,6 +32,7 @@ struct linux_mount {
     char *path;               /* Without a final slash. */
     char *host_path;
     bool is_executable;
+    bool is_image;
 };
 
 struct linux_files {
@@ -40,6 +41,9 @@ struct linux_files {
     struct sim_disk_host root_host;
     struct sim_random root_random;
     struct linux_mount *mounts;
+    struct linux_image image; /* Zeroed if the machine has none. */
+    linux_file_watcher watch;
+    void *watch_context;
     struct linux_lock *locks;
     struct linux_watch *watches;
     uint32_t last_cookie;
@@ -104,6 +108,7 @@ enum { LINUX_FOLLOW = 1, LINUX_MAY_BE_NEW = 2 };
 /* --- volume.c --- */
 
 struct linux_files *linux_files_of(struct linux_kernel *kernel);
+void linux_mounts_free(struct linux_files *files);
 void linux_files_free(struct linux_kernel *kernel);
 void linux_files_power_off(struct linux_kernel *kernel);
 void linux_files_run(struct linux_kernel *kernel);
@@ -130,6 +135,8 @@ const char *linux_node_name(const struct linux_node *node);
 uint64_t linux_node_number(const struct linux_node *node);
 int linux_node_target(const struct linux_node *node, const struct linux_process *process,
                       char target[PATH_MAX]);
+/* Tells the watcher, if the node is a regular file of the host. */
+void linux_node_note_use(const struct linux_node *node);
 /* Without faults. These return a count or -errno. */
 int64_t linux_node_read(const struct linux_node *node, uint64_t offset, void *bytes, size_t size);
 int64_t linux_host_read(const char *host_path, uint64_t offset, void *bytes, size_t size);

@@ -192,6 +192,7 @@ struct linux_handle *linux_handle_open(struct linux_kernel *kernel, const struct
         handle->path = linux_copy_text(node->path);
         handle->host_path = linux_copy_text(node->host_path);
         handle->host_size = node->size;
+        linux_node_note_use(node);
     }
     return handle;
 }

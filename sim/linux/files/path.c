@@ -9,10 +9,25 @@
 
 enum { LINK_COUNT_MAX = 40 };
 
+/* A folder of the machine may hide a link of the image, which the host would then follow. */
+static bool has_only_folders(char *host_path, size_t root_length)
+{
+    bool is_folder = true;
+    for (char *at = host_path + root_length; is_folder && (at = strchr(at + 1, '/'));) {
+        struct stat status;
+        *at = '\0';
+        is_folder = lstat(host_path, &status) == 0 && S_ISDIR(status.st_mode);
+        *at = '/';
+    }
+    return is_folder;
+}
+
 bool linux_mount_translate(const struct linux_mount *mount, const char *path, char host_path[PATH_MAX])
 {
     const char *rest = linux_path_after(path, mount->path);
-    return rest && snprintf(host_path, PATH_MAX, "%s%s", mount->host_path, rest) < PATH_MAX;
+    return rest && snprintf(host_path, PATH_MAX, "%s%s", mount->host_path, rest) < PATH_MAX &&
+           (!mount->is_image ||
+            (!linux_proc_covers(path) && has_only_folders(host_path, strlen(mount->host_path))));
 }
 
 const char *linux_node_name(const struct linux_node *node)
@@ -94,9 +109,25 @@ int64_t linux_host_read(const char *host_path, uint64_t offset, void *bytes, siz
     return count;
 }
 
+void linux_kernel_watch_files(struct linux_kernel *kernel, linux_file_watcher watch, void *context)
+{
+    struct linux_files *files = linux_files_of(kernel);
+    files->watch = watch;
+    files->watch_context = context;
+}
+
+void linux_node_note_use(const struct linux_node *node)
+{
+    const struct linux_files *files = node->volume->kernel->files;
+    if (files->watch && S_ISREG(node->mode) && node->host_path[0] != '\0') {
+        files->watch(files->watch_context, node->path, node->host_path);
+    }
+}
+
 int64_t linux_node_read(const struct linux_node *node, uint64_t offset, void *bytes, size_t size)
 {
     if (node->file == 0) {
+        linux_node_note_use(node);
         return linux_host_read(node->host_path, offset, bytes, size);
     }
     size = linux_min(size, node->size - offset);

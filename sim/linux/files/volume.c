@@ -97,6 +97,17 @@ void linux_files_power_off(struct linux_kernel *kernel)
     }
 }
 
+void linux_mounts_free(struct linux_files *files)
+{
+    while (files->mounts) {
+        struct linux_mount *mount = files->mounts;
+        files->mounts = mount->next;
+        free(mount->path);
+        free(mount->host_path);
+        free(mount);
+    }
+}
+
 void linux_files_free(struct linux_kernel *kernel)
 {
     struct linux_files *files = kernel->files;
@@ -107,13 +118,7 @@ void linux_files_free(struct linux_kernel *kernel)
     assert(!files->data.inodes);
     assert(!files->locks);
     assert(!files->watches);
-    while (files->mounts) {
-        struct linux_mount *mount = files->mounts;
-        files->mounts = mount->next;
-        free(mount->path);
-        free(mount->host_path);
-        free(mount);
-    }
+    linux_mounts_free(files);
     sim_disk_free(files->root.disk);
     free(files);
 }
@@ -327,6 +332,6 @@ void linux_kernel_mount(struct linux_kernel *kernel, const char *path, const cha
     }
     struct linux_mount *mount = sim_allocate(sizeof *mount);
     *mount = (struct linux_mount){files->mounts, linux_copy_text(node.path[1] == '\0' ? "" : node.path),
-                                  linux_copy_text(host_path), is_executable};
+                                  linux_copy_text(host_path), is_executable, false};
     files->mounts = mount;
 }

@@ -6,14 +6,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/host/control.h"
 
+#include "core/base/hash.h"
 #include "sim/linux/host/processor.h"
 
 #include <asm/prctl.h>
 #include <assert.h>
+#include <cpuid.h>
 #include <sys/syscall.h>
 #include <unistd.h>
-
-enum { CPUID_OPCODE = 0xa20f };
 
 static uint32_t tracee_count; /* With the trap. */
 static volatile sig_atomic_t is_supervisor_trapped;
@@ -36,6 +36,19 @@ static void on_fault(int signal, siginfo_t *info, void *context)
     if (info->si_code <= 0) {
         (void)raise(signal); /* It was sent, so it would not recur. */
     }
+}
+
+uint64_t linux_processor_hash(void)
+{
+    trap_supervisor(false);
+    struct linux_cpuid basic = linux_processor_identify(1, 0);
+    struct linux_cpuid structured = linux_processor_identify(7, 0);
+    if (syscall(SYS_arch_prctl, ARCH_SET_CPUID, 1) != 0) {
+        (void)__get_cpuid(1, &basic.eax, &basic.ebx, &basic.ecx, &basic.edx);
+        (void)__get_cpuid_count(7, 0, &structured.eax, &structured.ebx, &structured.ecx, &structured.edx);
+    }
+    const uint32_t words[] = {basic.eax, basic.ecx, structured.ebx, structured.ecx};
+    return base_hash_bytes(0, (struct base_bytes){(const uint8_t *)words, sizeof words});
 }
 
 void linux_cpuid_trap(struct linux_tracee *tracee)
@@ -62,7 +75,8 @@ bool linux_cpuid_maybe_answer(struct linux_tracee *tracee)
         return false;
     }
     linux_control_get_registers(tracee, &registers);
-    if (linux_tracee_read(tracee, registers.rip, &code, sizeof code) != sizeof code || code != CPUID_OPCODE) {
+    if (linux_tracee_read(tracee, registers.rip, &code, sizeof code) != sizeof code ||
+        (code != LINUX_CPUID_OPCODE && code != LINUX_CPUID_SUBSTITUTE)) {
         return false;
     }
     struct linux_cpuid value = linux_processor_identify((uint32_t)registers.rax, (uint32_t)registers.rcx);

@@ -43,7 +43,6 @@ static const struct {
     {EXTENDED, ANY, {EXTENDED + 8, 0, 0, 0}},
     {EXTENDED + 1, ANY, {0, 0, bit_LAHF_LM | bit_LZCNT, 1 << 11 | 1 << 20 | 1 << 27 | bit_LM}},
     {EXTENDED + 6, ANY, {0, 0, 256 << 16 | 6 << 12 | LINUX_PROCESSOR_LINE_BYTES, 0}},
-    {EXTENDED + 7, ANY, {0, 0, 0, 1 << 8}}, /* The timestamp counter is invariant. */
     {EXTENDED + 8, ANY, {LINUX_PROCESSOR_VIRTUAL_BITS << 8 | LINUX_PROCESSOR_PHYSICAL_BITS, 0, 0, 0}},
 };
 

@@ -1,5 +1,6 @@
 /* The processor that programs see: x86-64-v3 with AES, and without instructions that return random
- * numbers. The emulated /proc/cpuinfo and the auxiliary vector must agree with it. */
+ * numbers. It claims no constant timestamp counter, so programs read the vDSO instead of trapping on
+ * rdtsc. The emulated /proc/cpuinfo and the auxiliary vector must agree with it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_LINUX_HOST_PROCESSOR_H
 #define SIM_LINUX_HOST_PROCESSOR_H
@@ -11,7 +12,7 @@
 /* As /proc/cpuinfo lists them. */
 #define LINUX_PROCESSOR_FLAGS                                                                                \
     "fpu vme de pse tsc msr pae mce cx8 apic sep mtrr pge mca cmov pat pse36 clflush mmx fxsr sse sse2 "     \
-    "syscall nx rdtscp lm constant_tsc nonstop_tsc pni pclmulqdq ssse3 fma cx16 sse4_1 sse4_2 movbe popcnt " \
+    "syscall nx rdtscp lm pni pclmulqdq ssse3 fma cx16 sse4_1 sse4_2 movbe popcnt "                          \
     "aes xsave avx f16c hypervisor lahf_lm abm bmi1 avx2 bmi2"
 
 enum {
@@ -26,6 +27,9 @@ enum {
     LINUX_PROCESSOR_VIRTUAL_BITS = 48,
     LINUX_PROCESSOR_HWCAP = 0x078bfbff /* edx of leaf 1: "fpu" to "sse2". */
 };
+
+/* The substitute is rdmsr, which no program may execute. It is answered like cpuid. */
+enum { LINUX_CPUID_OPCODE = 0xa20f, LINUX_CPUID_SUBSTITUTE = 0x320f };
 
 struct linux_cpuid {
     uint32_t eax, ebx, ecx, edx;

@@ -14,7 +14,7 @@ static enum linux_stop run_until_stop(struct linux_tracee *tracee)
     linux_cpuid_prepare(tracee);
     for (uint32_t ticks = 0; ticks < LINUX_COMPUTE_SECONDS_MAX * (1000000 / LINUX_TICK_US);) {
         int event = linux_control_resume(tracee, PTRACE_SYSEMU);
-        if (event == LINUX_EVENT_CALL) {
+        if (event == LINUX_EVENT_CALL || event == LINUX_EVENT_ENTRY) { /* No call may pass to the host. */
             return LINUX_STOP_CALL;
         }
         if (event == LINUX_EVENT_LOST) {

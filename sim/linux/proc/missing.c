@@ -41,6 +41,7 @@ static const char *const optional[] = {
     "/sys/dev/block/*",
     "/sys/devices/system/cpu/cpu[0-9]*/cache",
     "/sys/devices/system/cpu/cpu[0-9]*/cpu*",
+    "/sys/devices/system/cpu/cpu[0-9]*/microcode",
     "/sys/devices/system/cpu/cpu[0-9]*/online",
     "/sys/devices/system/cpu/cpu[0-9]*/tsc_freq_khz",
     "/sys/devices/system/cpu/cpu[1-9]*",

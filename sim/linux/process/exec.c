@@ -193,12 +193,31 @@ static void add_words(struct words *words, const char *const *list)
     }
 }
 
+static void add_defaults(struct words *environment, const char *const *defaults)
+{
+    for (; defaults && *defaults; defaults++) {
+        size_t length = strcspn(*defaults, "=") + 1;
+        uint32_t slot = 0;
+        while (slot < environment->count && strncmp(environment->list[slot], *defaults, length) != 0) {
+            slot++;
+        }
+        if (slot == environment->count) {
+            insert_word(environment, slot, *defaults);
+        }
+    }
+}
+
 static bool start(struct linux_thread *thread, const struct linux_command *command, struct linux_error *error)
 {
     struct linux_process *process = thread->process;
     struct program program = {0};
     struct linux_node node;
+    const struct linux_image *image = &linux_files_of(thread->kernel)->image;
     const char *directory = command->directory ? command->directory : "/";
+    if (!command->directory && image->directory) {
+        directory = image->directory;
+        (void)linux_kernel_make_directory(thread->kernel, directory);
+    }
     if (linux_resolve(thread->kernel, NULL, "/", directory, LINUX_FOLLOW, &node) < 0 || !S_ISDIR(node.mode)) {
         return linux_fail(error, "%s: no such directory on the simulated machine", directory);
     }
@@ -208,6 +227,7 @@ static bool start(struct linux_thread *thread, const struct linux_command *comma
     (void)linux_descriptor_add(process, linux_output_open(thread->kernel, process->pid, 2), 0);
     add_words(&program.arguments, command->arguments);
     add_words(&program.environment, command->environment);
+    add_defaults(&program.environment, image->environment);
     uint32_t count = program.arguments.count;
     int result = execute(thread, command->program, &program);
     *error = program.error;

@@ -32,6 +32,7 @@ int linux_executable_read(struct linux_kernel *kernel, struct linux_executable *
                          program->node.path, program->elf.interpreter);
         return -ENOENT;
     }
+    linux_node_note_use(&interpreter->node);
     return linux_elf_read(&interpreter->elf, interpreter->node.host_path, interpreter->node.path, error)
                ? 0
                : -ELIBBAD;

@@ -244,7 +244,7 @@ void linux_deschedule(struct linux_thread *thread, uint64_t duration_ns);
 /* --- instructions.c --- */
 
 /* Call when a host file has been mapped as code. */
-void linux_instructions_hide(struct linux_thread *thread, const char *path, struct linux_span code);
+void linux_instructions_hide(struct linux_thread *thread, const char *path, struct linux_span span);
 /* Returns false if the fault is the program's own. */
 bool linux_instructions_emulate(struct linux_thread *thread, const siginfo_t *fault);
 
