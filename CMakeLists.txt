@@ -132,6 +132,7 @@ endfunction()
 
 add_subdirectory(core)
 add_subdirectory(sim)
+add_subdirectory(sim/image)
 add_subdirectory(sim/server)
 add_subdirectory(reports)
 include(sim/compat/compat.cmake)
