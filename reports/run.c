@@ -3,6 +3,7 @@
 #include "reports/run.h"
 
 #include "reports/text.h"
+#include "sim/campaign/command_line.h"
 #include "sim/campaign/print.h"
 
 #include <stdlib.h>
@@ -37,6 +38,7 @@ char *report_run_replay(const struct report_run *run)
         abort();
     }
     campaign_print_replay(out, run->plan, run->scenario, run->seed);
+    campaign_print_recorded(out, run->failure);
     (void)fclose(out);
     char *clean = report_text_clean(text);
     free(text);

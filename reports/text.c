@@ -2,6 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "reports/text.h"
 
+#include "sim/campaign/command_line.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/check/utf8.h"
@@ -106,6 +107,20 @@ char *report_text_unfinished(const struct campaign *campaign, size_t slot)
     return report_text_clean(line);
 }
 
+static const struct campaign_failure *failure_of(const struct campaign *campaign,
+                                                 const struct script_scenario *scenario, uint64_t seed)
+{
+    for (size_t slot = 0; slot < campaign->tally_count; slot++) {
+        const struct campaign_tally *tally = &campaign->tallies[slot];
+        for (size_t i = 0; tally->scenario == scenario && i < tally->failure_count; i++) {
+            if (tally->failures[i].seed == seed) {
+                return &tally->failures[i];
+            }
+        }
+    }
+    return NULL;
+}
+
 char *report_text_replay(const struct campaign *campaign, const struct script_scenario *scenario,
                          uint64_t seed)
 {
@@ -116,6 +131,7 @@ char *report_text_replay(const struct campaign *campaign, const struct script_sc
         abort();
     }
     campaign_print_replay(out, &campaign->options->plan, scenario, seed);
+    campaign_print_recorded(out, failure_of(campaign, scenario, seed));
     (void)fclose(out);
     char *clean = report_text_clean(text);
     free(text);

@@ -69,6 +69,8 @@ void report_db_reader_init(struct report_db_reader *reader, sqlite3 *handle)
         [DB_LIMITS] =
             "SELECT seed, kind, checkers, count, text FROM limitation WHERE scenario = ? AND seed >= ?"
             " AND seed <= ? ORDER BY seed, place",
+        [DB_INPUTS] = "SELECT seed, word FROM inputs WHERE scenario = ? AND seed >= ? AND seed <= ?"
+                      " ORDER BY seed",
         [DB_COVERAGE] = "SELECT seed, counts FROM coverage WHERE scenario = ? AND seed >= ? AND seed <= ?"
                         " ORDER BY seed",
     };
@@ -184,6 +186,12 @@ static sqlite3_stmt *take(struct report_db_reader *reader, enum report_db_list l
     return *is_taken ? row : NULL;
 }
 
+/* Frees a string that is exposed as const. */
+static void free_text(const char *text)
+{
+    free((void *)(uintptr_t)text);
+}
+
 static void read_lists(struct report_db_reader *reader, sqlite3_int64 seed, struct script_outcome *outcome)
 {
     sqlite3_stmt *row;
@@ -209,6 +217,10 @@ static void read_lists(struct report_db_reader *reader, sqlite3_int64 seed, stru
         outcome->limits = campaign_grow(outcome->limits, outcome->limit_count, sizeof outcome->limits[0]);
         outcome->limits[outcome->limit_count++] = report_db_read_limit(row);
     }
+    while ((row = take(reader, DB_INPUTS, seed, &is_taken)) != NULL) {
+        free_text(outcome->inputs);
+        outcome->inputs = report_db_text(row, 1);
+    }
     while ((row = take(reader, DB_COVERAGE, seed, &is_taken)) != NULL) {
         free(outcome->coverage);
         outcome->coverage =
@@ -229,12 +241,6 @@ bool report_db_reader_next(struct report_db_reader *reader, uint64_t *seed, stru
     return true;
 }
 
-/* Frees a string that is exposed as const. */
-static void free_text(const char *text)
-{
-    free((void *)(uintptr_t)text);
-}
-
 void report_db_result_release(struct campaign_result *result)
 {
     const struct script_outcome *outcome = &result->outcome;
@@ -248,5 +254,6 @@ void report_db_result_release(struct campaign_result *result)
         free_text(outcome->drawn[i].name);
         free_text(outcome->drawn[i].value);
     }
+    free_text(outcome->inputs);
     campaign_result_release(result);
 }

@@ -162,3 +162,13 @@ void campaign_print_replay(FILE *out, const struct campaign_plan_options *plan,
         fprintf(out, " --branch %s", plan->branch);
     }
 }
+
+void campaign_print_recorded(FILE *out, const struct campaign_failure *failure)
+{
+    if (failure && failure->inputs) {
+        fputs(" --digest ", out);
+        campaign_print_quoted(out, failure->digest);
+        fputs(" --inputs ", out);
+        campaign_print_quoted(out, failure->inputs);
+    }
+}

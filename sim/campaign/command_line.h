@@ -5,6 +5,8 @@
 
 #include <stdio.h>
 
+struct campaign_failure;
+
 /* Records how this program was started. `name` is argv[0], and is borrowed. */
 void campaign_program_started_as(const char *name);
 /* On standard output or error, the word that starts this program. Files get "faultline", because
@@ -12,6 +14,8 @@ void campaign_program_started_as(const char *name);
 void campaign_print_program(FILE *out);
 /* Quotes a path so that it cannot be mistaken for an option. */
 void campaign_print_path(FILE *out, const char *path);
+/* Completes a replay line with what the run must give, if it failed on a real server. `failure` may be NULL. */
+void campaign_print_recorded(FILE *out, const struct campaign_failure *failure);
 /* Returns the path of the executable that PATH gives for `name`, for free(), or NULL. */
 char *campaign_program_find(const char *name);
 

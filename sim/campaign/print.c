@@ -4,6 +4,7 @@
 
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
+#include "sim/campaign/command_line.h"
 #include "sim/campaign/coverage.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
@@ -92,6 +93,7 @@ void campaign_print_failure(const struct campaign_printer *printer, const struct
     }
     fprintf(out, "replay it with\n  ");
     campaign_print_replay(out, plan, tally->scenario, failure->seed);
+    campaign_print_recorded(out, failure);
     fprintf(out, "\n");
 }
 

@@ -122,6 +122,7 @@ void campaign_result_put(struct base_buffer *buffer, const struct script_outcome
     base_put_u8(buffer, (uint8_t)outcome->verdict);
     if (outcome->verdict == SCRIPT_VIOLATED) {
         put_violation(buffer, &outcome->violation);
+        put_text(buffer, outcome->inputs ? outcome->inputs : "");
     }
     put_text(buffer, outcome->error);
     put_text(buffer, outcome->digest);
@@ -201,6 +202,8 @@ void campaign_result_get(struct campaign_result *result, struct base_bytes bytes
     outcome->verdict = (enum script_verdict)base_get_u8(&reader);
     if (outcome->verdict == SCRIPT_VIOLATED) {
         get_violation(&reader, &outcome->violation);
+        const char *inputs = get_text(&reader);
+        outcome->inputs = inputs[0] != '\0' ? inputs : NULL;
     }
     get_text_into(&reader, outcome->error, sizeof outcome->error);
     get_text_into(&reader, outcome->digest, sizeof outcome->digest);

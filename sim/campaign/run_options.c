@@ -11,6 +11,7 @@ const struct campaign_run_option campaign_run_options[] = {
     {"--core-options", CAMPAIGN_OPTION_TEXT, FIELD(core_options), 1},
     {"--checks", CAMPAIGN_OPTION_TEXT, FIELD(checks), 1},
     {"--server", CAMPAIGN_OPTION_TRUSTED, FIELD(server), 1},
+    {"--image", CAMPAIGN_OPTION_TRUSTED, FIELD(image), 1},
     {"--server-binary", CAMPAIGN_OPTION_PROGRAM, FIELD(server_binaries), 8},
     {"--server-args", CAMPAIGN_OPTION_TEXT, FIELD(server_args), 1},
     {"--server-build", CAMPAIGN_OPTION_TEXT, FIELD(server_build), 1},

@@ -22,6 +22,7 @@ target_sources(faultline PRIVATE
     manual.c
     pack.c
     plan.c
+    recorded.c
     replay.c
     report.c
     request.c

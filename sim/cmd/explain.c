@@ -17,6 +17,7 @@
 #include "sim/cmd/file.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/plan.h"
+#include "sim/cmd/recorded.h"
 #include "sim/explain/experiments.h"
 
 #include <errno.h>
@@ -91,6 +92,7 @@ static const struct campaign_argument known[] = {
      "a scenario name"},
     {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
     CMD_PLAN_CORE,
+    CMD_RECORDED(CMD_RECORDED_UNUSED, CMD_RECORDED_UNUSED),
     {"--runs", "N", "continuations per estimate (default: by the cost of a run)", set_runs,
      "a number from 1 to 100000"},
     {"--jobs", "N", "number of worker processes (default: available CPUs)", set_jobs,

@@ -18,6 +18,8 @@ struct cmd_plan {
     char names[CMD_PARAMS_MAX][64]; /* The names cut out of name=value. */
     const char *shard_auto;         /* The environment says which shard it is; NULL: it need not. */
     const char *costs_path;         /* Shards are dealt by what runs cost there; NULL: as they come. */
+    const char *recorded_digest;    /* --digest and --inputs, or NULL. */
+    const char *recorded_inputs;
     struct report_costs costs;
     struct sim_target checked_target; /* A copy of the target that carries the choice of --checks. */
 };
@@ -26,9 +28,13 @@ struct cmd_plan {
 void cmd_plan_doubt(const struct cmd_plan *own, const struct campaign_plan *plan);
 
 /* clang-format off */
+#define CMD_PLAN_IMAGE \
+    {"--image", "PATH[:TAG]", "run the server from a Docker archive, OCI layout or root folder", \
+     cmd_plan_set_image, "one file or folder"}
 #define CMD_PLAN_SERVER \
     {"--server", "NAME|DRIVER.lua", "run an unmodified server: etcd, nats, redis, zookeeper or your driver's", \
      cmd_plan_set_server, "a server's name or a driver"}, \
+    CMD_PLAN_IMAGE, \
     {"--server-binary", "[NAME=]PATH", "the server's binary; repeat with names for upgrades and tools", \
      cmd_plan_set_server_binary, "a path or NAME=PATH, at most 8 times"}, \
     {"--server-args", "TEXT", "extra command-line arguments for every member", cmd_plan_set_server_args, "text"}, \
@@ -80,6 +86,7 @@ bool cmd_plan_set_known(void *target, const char *value);
 bool cmd_plan_set_core(void *target, const char *value);
 bool cmd_plan_set_core_options(void *target, const char *value);
 bool cmd_plan_set_server(void *target, const char *value);
+bool cmd_plan_set_image(void *target, const char *value);
 bool cmd_plan_set_server_binary(void *target, const char *value);
 bool cmd_plan_set_program(void *target, const char *value);
 bool cmd_plan_set_mount(void *target, const char *value);

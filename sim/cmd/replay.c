@@ -20,6 +20,7 @@
 #include "sim/cmd/file.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/plan.h"
+#include "sim/cmd/recorded.h"
 #include "sim/trace/format.h"
 #include "sim/trace/trace.h"
 
@@ -159,6 +160,8 @@ static const struct campaign_argument known[] = {
      "a scenario name"},
     {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
     CMD_PLAN_CORE,
+    CMD_RECORDED("the run must have this digest; replay lines set it",
+                 "hashes of the recorded run's host files, to name what differs; replay lines set it"),
     {"--branch", "TIME:SEED", "continue from this simulated time with other random choices", set_branch,
      "one TIME:SEED, such as 3.5s:7"},
     {"--without", "LIST", "skip these faults, numbered as by faultline explain", set_without,
@@ -521,6 +524,13 @@ static void print_markdown(struct replay *replay, const struct campaign_unit *un
     report_sequence_free(sequence);
 }
 
+/* Returns false after saying what differs. */
+static bool is_as_recorded(const struct replay *replay, const struct script_outcome *outcome)
+{
+    bool is_varied = replay->until_ns > 0 || replay->plan.options.branch || replay->plan.options.without;
+    return is_varied || cmd_recorded_compare(&replay->plan, outcome, replay->is_markdown ? stderr : stdout);
+}
+
 static int replay_unit(struct replay *replay, const struct campaign_unit *unit)
 {
     struct script_outcome outcome;
@@ -532,7 +542,13 @@ static int replay_unit(struct replay *replay, const struct campaign_unit *unit)
     run(replay, unit, NULL, &outcome);
     (void)campaign_tally_add(&tally, replay->plan.options.seed_first,
                              &(struct campaign_result){.outcome = outcome});
-    if (outcome.verdict == SCRIPT_INAPPLICABLE) {
+    bool is_same = is_as_recorded(replay, &outcome);
+    if (!is_same && tally.failure_count == 0 && outcome.verdict != SCRIPT_INAPPLICABLE) {
+        fputs("not judged: the replay differs from the recorded run, and shows no failure. To check this run "
+              "on its own, remove --digest\n",
+              replay->printer.out);
+        outcome.verdict = SCRIPT_UNJUDGED;
+    } else if (outcome.verdict == SCRIPT_INAPPLICABLE) {
         fprintf(replay->printer.out, "does not apply: %s\n", outcome.error);
     } else if (tally.failure_count == 0 && replay->is_markdown) {
         print_markdown(replay, unit, &outcome, NULL);

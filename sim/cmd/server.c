@@ -43,6 +43,7 @@ static const struct campaign_argument known[] = {
     {"--new", NULL, "write a working driver and its example server (default: ./driver.lua)", set_new, NULL},
     {"--seeds", "N", "run each check on seeds 1 to N, or A..B (default: 1)", cmd_plan_set_seeds,
      "a positive number, or A..B with A <= B"},
+    CMD_PLAN_IMAGE,
     {"--server-binary", "[NAME=]PATH", "replace the server's program, or the driver's program NAME",
      cmd_plan_set_server_binary, "a path or NAME=PATH, at most 8 times"},
     {"--server-args", "TEXT", "extra command-line arguments for every member", cmd_plan_set_server_args,

@@ -13,6 +13,7 @@
 #include "sim/cmd/file.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/plan.h"
+#include "sim/cmd/recorded.h"
 #include "sim/shrink/pins.h"
 
 #include <errno.h>
@@ -59,6 +60,7 @@ static const struct campaign_argument known[] = {
      "a scenario name"},
     {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
     CMD_PLAN_CORE,
+    CMD_RECORDED(CMD_RECORDED_UNUSED, CMD_RECORDED_UNUSED),
     {"--time", "DURATION", "stop shrinking after this much real time (default: 60s)", set_time,
      "a duration such as 60s"},
     {"--jobs", "N", "number of worker processes (default: available CPUs)", set_jobs,

@@ -2,9 +2,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/plan.h"
 
+#include "reports/report.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/known.h"
 #include "sim/campaign/run_options.h"
+#include "sim/cmd/commit.h"
 #include "sim/cmd/find.h"
 #include "sim/guest/load.h"
 #include "sim/server/cache.h"
@@ -18,6 +20,13 @@ bool cmd_plan_set_server(void *target, const char *value)
 {
     ((struct cmd_plan *)target)->options.server = value;
     return value[0] != '\0';
+}
+
+bool cmd_plan_set_image(void *target, const char *value)
+{
+    struct cmd_plan *plan = target;
+    return value[0] != '\0' &&
+           campaign_run_option_add(campaign_run_option_named("--image"), &plan->options, value);
 }
 
 bool cmd_plan_set_server_binary(void *target, const char *value)
@@ -111,11 +120,40 @@ const char *cmd_find_driver(const char *server)
     return access(shipped, F_OK) == 0 ? shipped : NULL;
 }
 
+/* Is the part of `build` that starts with `label` missing from `other`? */
+static bool lacks_part(const char *other, const char *build, const char *label)
+{
+    char part[64];
+    const char *start = strstr(build, label);
+    (void)snprintf(part, sizeof part, "%.*s", start ? (int)strcspn(start + 1, ",") + 1 : 0,
+                   start ? start : "");
+    return !strstr(other, part);
+}
+
+static void warn_about_build(const char *recorded, const char *build, const char *command)
+{
+    const char *cause = "another binary, driver or application";
+    size_t length = strcspn(build, ",");
+    if (strncmp(recorded, build, length) == 0 && lacks_part(recorded, build, ",image+")) {
+        cause = "another image";
+    } else if (strncmp(recorded, build, length) == 0 && lacks_part(recorded, build, ",libraries+")) {
+        cause = strstr(recorded, ",libraries+") ? "other libraries" : "an image or an earlier Faultline";
+    }
+    fprintf(stderr,
+            "faultline %s: warning: the result was recorded with %s (%s; this is %s), so a seed may give a "
+            "different run\n",
+            command, cause, recorded, build);
+}
+
 /* Sets --server-build, which carries the binaries' identity into results and replay lines. */
 static const struct sim_target *open_server(struct campaign_plan_options *options, const char *command)
 {
     char why[SERVER_ERROR_MAX];
+    static char build[REPORT_COMMIT_SIZE + 32];
+    (void)snprintf(build, sizeof build, "%.30s %s", report_version(), cmd_commit);
     struct server_options server = {.name = cmd_find_driver(options->server),
+                                    .image = options->image,
+                                    .faultline = build,
                                     .binaries = options->server_binaries,
                                     .arguments = options->server_args,
                                     .programs = options->programs,
@@ -140,12 +178,7 @@ static const struct sim_target *open_server(struct campaign_plan_options *option
     }
     target->faults = options->faults;
     if (options->server_build && strcmp(options->server_build, server_build(target)) != 0) {
-        fprintf(stderr,
-                "faultline %s: warning: the result was recorded with another binary, driver or application "
-                "(%s; this one "
-                "is %s), so "
-                "a seed gives a different run\n",
-                command, options->server_build, server_build(target));
+        warn_about_build(options->server_build, server_build(target), command);
     }
     options->server_build = server_build(target);
     return target;
@@ -167,6 +200,11 @@ static bool open_target(struct cmd_plan *plan, const char *command)
     if (!options->server && (options->programs[0] || options->mounts[0] || options->faults)) {
         fprintf(stderr,
                 "faultline %s: found --program, --mount or --faults without --server; add --server etcd\n",
+                command);
+        return false;
+    }
+    if (!options->server && options->image) {
+        fprintf(stderr, "faultline %s: found --image without --server; add --server etcd or a driver\n",
                 command);
         return false;
     }

@@ -652,6 +652,19 @@ static void drop_answers(struct script_run *run)
     }
 }
 
+/* A replay line describes a whole, unchanged run. */
+static void note_inputs(const struct script_file *file, const struct script_run_options *options,
+                        struct script_outcome *out)
+{
+    const struct sim_target *target = script_file_target(file);
+    char *inputs = target->inputs ? target->inputs(target, script_digest(file)) : NULL;
+    if (out->verdict == SCRIPT_VIOLATED && !options->variation && options->until_ns == 0) {
+        out->inputs = inputs;
+    } else {
+        free(inputs);
+    }
+}
+
 void script_run(const struct script_file *file, uint32_t number, const struct script_run_options *options,
                 struct script_worlds **worlds, struct script_outcome *out)
 {
@@ -684,6 +697,7 @@ void script_run(const struct script_file *file, uint32_t number, const struct sc
     out->metric_count = run.metric_count;
     out->sometimes = run.sometimes;
     out->sometimes_count = run.sometimes_count;
+    note_inputs(file, options, out);
     out->drawn = run.state->drawn;
     out->drawn_count = run.state->drawn_count;
     run.state->drawn = NULL; /* The outcome's from here on. */
@@ -725,6 +739,8 @@ void script_outcome_release(struct script_outcome *outcome)
     free(outcome->limits);
     outcome->limits = NULL;
     outcome->limit_count = 0;
+    free((void *)(uintptr_t)outcome->inputs);
+    outcome->inputs = NULL;
     free(outcome->coverage);
     outcome->coverage = NULL;
     free(outcome->metrics);

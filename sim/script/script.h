@@ -217,6 +217,7 @@ struct script_outcome {
     struct sim_impairments *impairments; /* NULL unless the run had a sink or a variation. */
     struct check_limit *limits;
     uint32_t limit_count;
+    const char *inputs; /* Of a violation on a real server: see sim_target.inputs. Otherwise NULL. */
 };
 
 struct script_tape;

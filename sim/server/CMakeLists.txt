@@ -58,6 +58,8 @@ add_library(faultline_server STATIC
     evidence.c
     exits.c
     grpc.c
+    images.c
+    inputs.c
     lifecycle.c
     lua/events.c
     lua/host_files.c
@@ -73,5 +75,5 @@ add_library(faultline_server STATIC
     status.c
     tools.c)
 target_include_directories(faultline_server SYSTEM PUBLIC ${CMAKE_CURRENT_BINARY_DIR})
-target_link_libraries(faultline_server PUBLIC faultline::sim
+target_link_libraries(faultline_server PUBLIC faultline_image faultline::sim
     PRIVATE faultline_strict PkgConfig::FAULTLINE_GRPC PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_LUA)

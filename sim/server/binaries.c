@@ -2,8 +2,11 @@
 #define _XOPEN_SOURCE 700
 #include "sim/server/binaries.h"
 
+#include "core/base/hash.h"
 #include "sim/server/cache.h"
 #include "sim/server/driver.h"
+#include "sim/server/images.h"
+#include "sim/server/inputs.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -11,6 +14,8 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+enum { NAMED_FILES_MAX = 4 };
 
 const struct server_binary *server_binary_named(const struct server_binaries *binaries, const char *name)
 {
@@ -52,12 +57,11 @@ void server_read_head(const char *path, char out[SERVER_HEAD_MAX])
     }
 }
 
-/* Only a Lua driver mounts the interpreter of a script. */
 static bool check_program(const struct server_binaries *binaries, const char *path, struct linux_error *cause)
 {
     char head[SERVER_HEAD_MAX];
     server_read_head(path, head);
-    if (binaries->mounts.count == 0 || strncmp(head, "#!", 2) != 0) {
+    if (!binaries->runs_scripts || strncmp(head, "#!", 2) != 0) {
         return linux_check_program(path, cause);
     }
     (void)snprintf(cause->text, sizeof cause->text, "%.400s: the script is not executable; use chmod +x",
@@ -65,10 +69,31 @@ static bool check_program(const struct server_binaries *binaries, const char *pa
     return access(path, X_OK) == 0;
 }
 
+static bool locate_on_host(const struct server_binaries *binaries, const struct server_driver *driver,
+                           const char *path, struct server_binary *binary, char error[SERVER_ERROR_MAX])
+{
+    struct linux_error cause;
+    if (binaries->image && access(path, F_OK) != 0) {
+        (void)snprintf(error, SERVER_ERROR_MAX, "found %.400s neither in the image nor on the host", path);
+        return false;
+    }
+    if (!check_program(binaries, path, &cause)) {
+        (void)snprintf(error, SERVER_ERROR_MAX,
+                       "%s\nName an x86-64 Linux program with --server-binary PATH, or download one with: "
+                       "faultline server --get %s",
+                       cause.text, driver->name);
+        return false;
+    }
+    if (!realpath(path, binary->host_path)) {
+        (void)snprintf(error, SERVER_ERROR_MAX, "%.800s: %s", path, strerror(errno));
+        return false;
+    }
+    return true;
+}
+
 bool server_binaries_add(struct server_binaries *binaries, const struct server_driver *driver,
                          const char *name, const char *path, char error[SERVER_ERROR_MAX])
 {
-    struct linux_error cause;
     char release[SERVER_PATH_MAX];
     if (server_is_release(path) && access(path, F_OK) != 0) {
         if (!server_find_release(path, release, error)) {
@@ -85,20 +110,14 @@ bool server_binaries_add(struct server_binaries *binaries, const struct server_d
         (void)snprintf(error, SERVER_ERROR_MAX, "found more than %d programs", SERVER_PROGRAMS_MAX);
         return false;
     }
-    if (!check_program(binaries, path, &cause)) {
-        (void)snprintf(error, SERVER_ERROR_MAX,
-                       "%s\nName an x86-64 Linux program with --server-binary PATH, or download one with: "
-                       "faultline server --get %s",
-                       cause.text, driver->name);
-        return false;
-    }
     struct server_binary *binary = &binaries->items[binaries->count];
-    if (!realpath(path, binary->host_path)) {
-        (void)snprintf(error, SERVER_ERROR_MAX, "%.800s: %s", path, strerror(errno));
-        return false;
-    }
+    *binary = (struct server_binary){.owner = binaries};
     (void)snprintf(binary->name, sizeof binary->name, "%s", name);
     (void)snprintf(binary->path, sizeof binary->path, "/opt/bin/%s", name);
+    if (!(binaries->image && server_image_find(binaries->image, path, binary)) &&
+        !locate_on_host(binaries, driver, path, binary, error)) {
+        return false;
+    }
     binary->is_tool = is_tool(driver, name);
     binaries->count++;
     return true;
@@ -158,9 +177,31 @@ bool server_find_on_path(const char *name, char out[SERVER_PATH_MAX])
     return false;
 }
 
-static bool find(const struct server_driver *driver, const char *name, char out[SERVER_PATH_MAX])
+/* Sets `out` to a path inside the image, which server_binaries_add finds again. */
+static bool find_in_image(const struct image *image, const char *word, char out[SERVER_PATH_MAX])
+{
+    struct server_binary found;
+    return server_image_find(image, word, &found) && snprintf(out, SERVER_PATH_MAX, "%s", found.path) > 0;
+}
+
+static bool find_tool_of(const struct server_binary *server, const char *tool, char out[SERVER_PATH_MAX])
+{
+    char path[2 * sizeof server->path];
+    if (!server->is_in_image) {
+        return find_beside(server->host_path, tool, out);
+    }
+    int length = (int)(strrchr(server->path, '/') - server->path);
+    (void)snprintf(path, sizeof path, "%.*s/%.63s", length, server->path, tool);
+    return find_in_image(server->owner->image, path, out);
+}
+
+static bool find(const struct server_binaries *binaries, const struct server_driver *driver, const char *name,
+                 char out[SERVER_PATH_MAX])
 {
     char path[80];
+    if (binaries->image) {
+        return find_in_image(binaries->image, name, out);
+    }
     (void)snprintf(path, sizeof path, "usr/bin/%s", name);
     return server_find_unpacked(driver->name, path, out) || server_find_on_path(name, out);
 }
@@ -178,13 +219,18 @@ static bool choose_initial(struct server_binaries *binaries, const struct server
         }
     }
     if (server_count < 2 && !server_binary_named(binaries, driver->program) &&
-        find(driver, driver->program, path) &&
+        find(binaries, driver, driver->program, path) &&
         !server_binaries_add(binaries, driver, driver->program, path, error)) {
         return false;
     }
     const struct server_binary *unnamed = server_binary_named(binaries, driver->program);
     binaries->initial = unnamed ? unnamed : binaries->initial;
-    if (!binaries->initial) {
+    if (!binaries->initial && binaries->image) {
+        (void)
+            snprintf(error, SERVER_ERROR_MAX,
+                     "found no %s on the image's PATH. Give its path in the image with --server-binary PATH",
+                     driver->program);
+    } else if (!binaries->initial) {
         (void)snprintf(error, SERVER_ERROR_MAX,
                        "found no %s binary under build/servers, in the cache or on PATH.\nName one with "
                        "--server-binary PATH, install it, or download it with: faultline server --get %s",
@@ -203,7 +249,7 @@ static void add_versions_of(struct server_binaries *binaries, const struct serve
         const struct server_binary *server = &binaries->items[i];
         char name[sizeof server->name];
         (void)snprintf(name, sizeof name, "%.31s@%.31s", tool, server->name);
-        if (server->help && server != binaries->initial && find_beside(server->host_path, tool, path) &&
+        if (server->help && server != binaries->initial && find_tool_of(server, tool, path) &&
             server_binaries_add(binaries, driver, name, path, ignored)) {
             binaries->items[binaries->count - 1].is_tool = true;
         }
@@ -216,18 +262,27 @@ static void add_tools(struct server_binaries *binaries, const struct server_driv
 {
     char path[SERVER_PATH_MAX];
     char ignored[SERVER_ERROR_MAX];
-    const char *server = binaries->initial->host_path;
+    const struct server_binary *server = binaries->initial;
     bool is_beside = false;
     for (const char *const *tool = driver->tools; *tool; tool++) {
-        is_beside |= find_beside(server, *tool, path);
+        is_beside |= find_tool_of(server, *tool, path);
     }
     for (const char *const *tool = driver->tools; *tool; tool++) {
         if (!server_binary_named(binaries, *tool)) {
             add_versions_of(binaries, driver, *tool);
         }
-        if (is_beside ? find_beside(server, *tool, path) : find(driver, *tool, path)) {
+        if (is_beside ? find_tool_of(server, *tool, path) : find(binaries, driver, *tool, path)) {
             (void)server_binaries_add(binaries, driver, *tool, path, ignored);
         }
+    }
+}
+
+static void end_hash(struct base_sha256 *sha, char out[2 * BASE_SHA256_SIZE + 1])
+{
+    uint8_t digest[BASE_SHA256_SIZE];
+    base_sha256_end(sha, digest);
+    for (size_t i = 0; i < sizeof digest; i++) {
+        (void)snprintf(out + 2 * i, 3, "%02x", digest[i]);
     }
 }
 
@@ -245,10 +300,7 @@ bool server_hash_file(const char *path, char out[2 * BASE_SHA256_SIZE + 1])
     }
     bool is_read = !ferror(file);
     (void)fclose(file);
-    base_sha256_end(&sha, bytes);
-    for (size_t i = 0; i < BASE_SHA256_SIZE; i++) {
-        (void)snprintf(out + 2 * i, 3, "%02x", bytes[i]);
-    }
+    end_hash(&sha, out);
     return is_read;
 }
 
@@ -257,6 +309,9 @@ static bool identify(struct server_binaries *binaries, const struct server_drive
 {
     char hash[2 * BASE_SHA256_SIZE + 1];
     char line[160];
+    if (!server_probe_check(binary, error)) {
+        return false;
+    }
     if (!server_hash_file(binary->host_path, hash)) {
         (void)snprintf(error, SERVER_ERROR_MAX, "%.800s: %s", binary->host_path, strerror(errno));
         return false;
@@ -295,17 +350,74 @@ bool server_binaries_init(struct server_binaries *binaries, const struct server_
     return true;
 }
 
+static void add_identity(struct server_binaries *binaries, const char *description, const char *label,
+                         const char *hash)
+{
+    size_t used = strlen(binaries->identity);
+    (void)snprintf(binaries->identity + used, sizeof binaries->identity - used, ", %s sha256:%s", description,
+                   hash);
+    used = strlen(binaries->build);
+    (void)snprintf(binaries->build + used, sizeof binaries->build - used, ",%s+%.12s", label, hash);
+}
+
+static bool is_program(const struct server_binaries *binaries, const char *host_path)
+{
+    uint32_t i = 0;
+    while (i < binaries->count && strcmp(binaries->items[i].host_path, host_path) != 0) {
+        i++;
+    }
+    return i < binaries->count;
+}
+
+void server_binaries_identify_root(struct server_binaries *binaries)
+{
+    if (binaries->image && binaries->image->digest[0] != '\0') {
+        add_identity(binaries, "image", "image", binaries->image->digest);
+        server_inputs_set_fact(binaries->inputs, "the image",
+                               base_hash_bytes(0, base_bytes_of(binaries->image->digest)));
+        return;
+    }
+    char names[200] = "host files";
+    uint32_t count = 0;
+    char hash[2 * BASE_SHA256_SIZE + 1];
+    struct base_sha256 sha;
+    base_sha256_init(&sha);
+    for (uint32_t place = 1; place <= binaries->inputs->used_count; place++) {
+        const struct server_input *input = server_input_at(binaries->inputs, place);
+        size_t used = strlen(names);
+        if (input->host_path && !is_program(binaries, input->host_path)) {
+            const char *name = strrchr(input->name, '/') + 1;
+            base_sha256_put(&sha, (struct base_bytes){(const uint8_t *)&input->hash, sizeof input->hash});
+            if (count++ < NAMED_FILES_MAX) {
+                (void)snprintf(names + used, sizeof names - used, " %.40s", name);
+            }
+        }
+    }
+    if (count > NAMED_FILES_MAX) {
+        (void)sprintf(names + strlen(names), " and %u more", count - NAMED_FILES_MAX);
+    }
+    if (count > 0) {
+        end_hash(&sha, hash);
+        add_identity(binaries, names, "libraries", hash);
+    }
+}
+
 void server_binaries_release(struct server_binaries *binaries)
 {
     for (uint32_t i = 0; i < binaries->count; i++) {
         free(binaries->items[i].help);
     }
     server_arguments_release(&binaries->mounts);
+    image_free(binaries->image);
 }
 
 void server_binaries_mount(const struct server_binaries *binaries, struct linux_kernel *kernel)
 {
     char *const *paths = binaries->mounts.items;
+    linux_kernel_watch_files(kernel, server_inputs_note_file, binaries->inputs);
+    if (binaries->image) {
+        server_image_mount(binaries->image, kernel);
+    }
     for (uint32_t i = 0; i < binaries->mounts.count; i += 2) {
         linux_kernel_mount(kernel, paths[i], paths[i + 1], i >= binaries->first_executable_mount);
     }

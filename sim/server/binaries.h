@@ -6,9 +6,11 @@
 #include "sim/server/arguments.h"
 #include "sim/server/server.h"
 
+struct image;
 struct linux_kernel;
 struct server_command;
 struct server_driver;
+struct server_inputs;
 
 enum { SERVER_PROGRAMS_MAX = 64, SERVER_HEAD_MAX = 256, SERVER_PATH_MAX = 4096 };
 
@@ -16,6 +18,8 @@ struct server_binary {
     char name[64];
     char path[256]; /* On simulated machines, so that the host's path does not affect a run. */
     char host_path[SERVER_PATH_MAX];
+    const struct server_binaries *owner;
+    bool is_in_image;
     bool is_tool;
     char version[48];
     char *help; /* Owned: its usage text, or NULL. */
@@ -28,8 +32,11 @@ struct server_binaries {
     /* For a Lua driver: pairs of a path on the machines and one on the host. They include the programs. */
     struct server_arguments mounts;
     uint32_t first_executable_mount;
-    char identity[160 * (SERVER_BINARIES_MAX + 1)];
-    char build[64 * (SERVER_BINARIES_MAX + 1)];
+    bool runs_scripts;            /* Only a Lua driver provides their interpreters. */
+    struct image *image;          /* Owned. Machines see it instead of the host's files. May be NULL. */
+    struct server_inputs *inputs; /* Borrowed. Learns which host files machines read. */
+    char identity[160 * (SERVER_BINARIES_MAX + 5)];
+    char build[64 * (SERVER_BINARIES_MAX + 2)];
 };
 
 /* `binaries` is zeroed. Release it after a failure too. */
@@ -40,6 +47,9 @@ const struct server_binary *server_binary_named(const struct server_binaries *bi
 /* The names, separated by commas, for an error message. */
 void server_binaries_list(const struct server_binaries *binaries, char *out, size_t size);
 void server_binaries_mount(const struct server_binaries *binaries, struct linux_kernel *kernel);
+
+/* Completes the identity with the image, and with the host files that the programs needed to start. */
+void server_binaries_identify_root(struct server_binaries *binaries);
 
 /* The steps of server_binaries_init, for a driver that finds its programs itself. */
 bool server_binaries_add(struct server_binaries *binaries, const struct server_driver *driver,
@@ -56,6 +66,8 @@ void server_read_head(const char *path, char out[SERVER_HEAD_MAX]);
 /* probe.c: runs the program with one argument on a simulated machine without a network. Returns
  * its output, for free(). */
 char *server_probe(const struct server_binary *binary, const char *argument);
-char *server_probe_command(const struct server_binaries *binaries, const struct server_command *command);
+/* Can machines load the program? */
+bool server_probe_check(const struct server_binary *binary, char error[SERVER_ERROR_MAX]);
+char *server_probe_command(const struct server_command *command);
 
 #endif

@@ -6,14 +6,24 @@
 #include <string.h>
 
 /* The XDG Base Directory Specification says to ignore a relative path. */
-bool server_cache_folder(const char *name, char out[SERVER_PATH_MAX])
+static bool cache_folder(const char *part, const char *name, char out[SERVER_PATH_MAX])
 {
     const char *cache = getenv("XDG_CACHE_HOME");
     bool is_set = cache && cache[0] == '/';
     const char *base = is_set ? cache : getenv("HOME");
     return base && base[0] != '\0' &&
-           snprintf(out, SERVER_PATH_MAX, "%s%s/faultline/servers/%s", base, is_set ? "" : "/.cache", name) <
+           snprintf(out, SERVER_PATH_MAX, "%s%s/faultline/%s%s", base, is_set ? "" : "/.cache", part, name) <
                SERVER_PATH_MAX;
+}
+
+bool server_cache_folder(const char *name, char out[SERVER_PATH_MAX])
+{
+    return cache_folder("servers/", name, out);
+}
+
+bool server_cache_images(char out[SERVER_PATH_MAX])
+{
+    return cache_folder("images", "", out);
 }
 
 bool server_is_release(const char *word)

@@ -7,6 +7,8 @@
 
 /* The folder for "redis" or "etcd@3.7.1", which need not exist. Returns false without a home folder. */
 bool server_cache_folder(const char *name, char out[SERVER_PATH_MAX]);
+/* Likewise, the folder of unpacked images. */
+bool server_cache_images(char out[SERVER_PATH_MAX]);
 /* Does the word have the form "etcd@VERSION"? */
 bool server_is_release(const char *word);
 /* Finds the server binary of such a release, or explains how to get it. */

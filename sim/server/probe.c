@@ -4,6 +4,8 @@
 #include "sim/server/binaries.h"
 #include "sim/server/state.h"
 
+#include <stdio.h>
+
 enum { OUTPUT_BYTES_MAX = 1 << 20, RUNS_MAX = 2000 };
 
 struct probe {
@@ -51,11 +53,11 @@ static void output(void *context, int pid, int stream, struct base_bytes line)
     probe->is_over |= probe->output.size > OUTPUT_BYTES_MAX;
 }
 
-static char *run(const struct server_binaries *binaries, const struct server_binary *binary,
-                 const struct linux_command *command)
+static struct linux_kernel *boot(struct probe *probe, const struct server_binary *binary)
 {
-    struct probe probe = {.now_ns = SERVER_SECOND, .due_ns = UINT64_MAX, .output.allocator = &server_memory};
-    const struct linux_host host = {.context = &probe,
+    *probe =
+        (struct probe){.now_ns = SERVER_SECOND, .due_ns = UINT64_MAX, .output.allocator = &server_memory};
+    const struct linux_host host = {.context = probe,
                                     .now = now,
                                     .monotonic = now,
                                     .wall = wall,
@@ -64,12 +66,28 @@ static char *run(const struct server_binaries *binaries, const struct server_bin
                                     .transmit = discard,
                                     .output = output};
     const struct linux_options options = {.machine = 1, .address = server_address(1, 0), .host_name = "m1"};
-    struct linux_error error;
     struct linux_kernel *kernel = linux_kernel_new(&host, &options);
-    if (binaries) {
-        server_binaries_mount(binaries, kernel);
-    }
+    server_binaries_mount(binary->owner, kernel);
     linux_kernel_mount(kernel, binary->path, binary->host_path, true);
+    return kernel;
+}
+
+bool server_probe_check(const struct server_binary *binary, char error[SERVER_ERROR_MAX])
+{
+    struct probe probe;
+    struct linux_error cause = {""};
+    struct linux_kernel *kernel = boot(&probe, binary);
+    bool is_usable = linux_kernel_check_program(kernel, binary->path, &cause);
+    linux_kernel_free(kernel);
+    (void)snprintf(error, SERVER_ERROR_MAX, "%s", cause.text);
+    return is_usable;
+}
+
+static char *run(const struct server_binary *binary, const struct linux_command *command)
+{
+    struct probe probe;
+    struct linux_error error;
+    struct linux_kernel *kernel = boot(&probe, binary);
     probe.is_over = linux_kernel_spawn(kernel, command, &error) == 0;
     for (int i = 0; i < RUNS_MAX && !probe.is_over && probe.due_ns != UINT64_MAX; i++) {
         probe.now_ns = probe.due_ns;
@@ -85,11 +103,11 @@ char *server_probe(const struct server_binary *binary, const char *argument)
 {
     const struct linux_command command = {.program = binary->path,
                                           .arguments = (const char *[]){binary->name, argument, NULL}};
-    return run(NULL, binary, &command);
+    return run(binary, &command);
 }
 
-char *server_probe_command(const struct server_binaries *binaries, const struct server_command *command)
+char *server_probe_command(const struct server_command *command)
 {
     const struct linux_command start = server_kernel_command(command);
-    return run(binaries, command->binary, &start);
+    return run(command->binary, &start);
 }

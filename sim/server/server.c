@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/server.h"
 
+#include "core/base/hash.h"
 #include "sim/base/affinity.h"
 #include "sim/base/memory.h"
 #include "sim/server/apps/apps.h"
 #include "sim/server/cache.h"
+#include "sim/server/images.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,6 +25,7 @@ static const struct server_driver *driver_of(const struct sim_world *world)
 static void begin_run(struct sim_world *world)
 {
     world->target_state = sim_allocate(sizeof(struct server_run));
+    server_inputs_reset(&((struct server *)world->target->context)->inputs);
 }
 
 /* A failure after an unsupported system call may be the emulation's fault. A server that went on
@@ -78,15 +81,23 @@ static void disk_done(struct sim_machine *machine, uint64_t token, enum disk_sta
     linux_kernel_disk_done(server_node_of(machine)->kernel, token, status);
 }
 
+static char *describe_inputs(const struct sim_target *target, uint64_t scenario_hash)
+{
+    struct server_inputs *inputs = &((struct server *)target->context)->inputs;
+    server_inputs_set_fact(inputs, "the scenario", scenario_hash);
+    return server_inputs_word(inputs);
+}
+
 static void close_target(struct sim_target *target)
 {
     struct server *server = target->context;
-    if (server->driver->free) {
+    if (server->driver && server->driver->free) {
         server->driver->free(server);
     }
     server_programs_close(server);
     server_arguments_release(&server->optional_calls);
     server_binaries_release(&server->binaries);
+    server_inputs_release(&server->inputs);
     free(server);
 }
 
@@ -104,6 +115,22 @@ static bool check_options(const struct server_options *options, char error[SERVE
         return true;
     }
     return false;
+}
+
+static bool prepare_host(struct server *server, char error[SERVER_ERROR_MAX])
+{
+    const struct server_options *options = &server->options;
+    server->binaries.inputs = &server->inputs;
+    server_inputs_set_fact(&server->inputs, "Faultline's version or commit",
+                           base_hash_bytes(0, base_bytes_of(options->faultline ? options->faultline : "")));
+    server_inputs_set_fact(&server->inputs, "the processor, which matters where a host cannot trap cpuid",
+                           linux_processor_hash());
+    char cause[SERVER_ERROR_MAX];
+    if (options->image && !(server->binaries.image = server_image_open(options->image, cause))) {
+        (void)snprintf(error, SERVER_ERROR_MAX, "--image: %.1000s", cause);
+        return false;
+    }
+    return true;
 }
 
 static bool open_etcd(struct server *server, char error[SERVER_ERROR_MAX])
@@ -134,6 +161,7 @@ struct sim_target *server_open(const struct server_options *options, char error[
         .conclude = conclude,
         .end_run = end_run,
         .close = close_target,
+        .inputs = describe_inputs,
         .start = server_start,
         .stop = server_stop,
         .kill = server_kill,
@@ -149,11 +177,13 @@ struct sim_target *server_open(const struct server_options *options, char error[
     };
     server_status_bind(&server->target);
     bool is_etcd = strcmp(options->name, etcd_driver.name) == 0 || server_is_release(options->name);
-    if (!(is_etcd ? open_etcd(server, error) : server_open_lua_driver(server, error)) ||
+    if (!prepare_host(server, error) ||
+        !(is_etcd ? open_etcd(server, error) : server_open_lua_driver(server, error)) ||
         !server_programs_open(server, error)) {
         close_target(&server->target);
         return NULL;
     }
+    server_binaries_identify_root(&server->binaries);
     server->target.capabilities = server->driver->capabilities | SIM_CAN(PROCESSES);
     server->target.observations = server->driver->observations;
     server->target.guarantees = server->driver->guarantees;
@@ -165,6 +195,11 @@ struct sim_target *server_open(const struct server_options *options, char error[
 const char *server_build(const struct sim_target *target)
 {
     return ((const struct server *)target->context)->binaries.build;
+}
+
+const struct server_inputs *server_inputs_of(const struct sim_target *target)
+{
+    return &((const struct server *)target->context)->inputs;
 }
 
 uint64_t server_cpu_ns(const struct sim_target *target)

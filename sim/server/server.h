@@ -5,6 +5,8 @@
 
 #include "sim/target/target.h"
 
+struct server_inputs;
+
 enum { SERVER_BINARIES_MAX = 8, SERVER_ERROR_MAX = 1024 };
 
 /* Strings are borrowed for the life of the target. */
@@ -20,12 +22,16 @@ struct server_options {
     uint32_t program_count;
     const char *const *mounts; /* For applications: "/PATH=FOLDER". */
     uint32_t mount_count;
+    const char *image;     /* What machines see instead of the host's files; may be NULL. */
+    const char *faultline; /* Identifies this build; may be NULL. */
 };
 
 /* Returns NULL with a cause and a remedy in `error`. Release with sim_target_close. */
 struct sim_target *server_open(const struct server_options *options, char error[SERVER_ERROR_MAX]);
 /* A short form of sim_target.identity, one word in a shell: "3.5.16+1f2e3d4c5b6a". */
 const char *server_build(const struct sim_target *target);
+/* What the last run took from its host. */
+const struct server_inputs *server_inputs_of(const struct sim_target *target);
 /* The host CPU time that server processes have used in all finished runs. */
 uint64_t server_cpu_ns(const struct sim_target *target);
 

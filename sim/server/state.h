@@ -7,6 +7,7 @@
 #include "sim/server/buffer.h"
 #include "sim/server/crash.h"
 #include "sim/server/driver.h"
+#include "sim/server/inputs.h"
 #include "sim/world/inside.h"
 
 #define SERVER_MS UINT64_C(1000000)
@@ -31,6 +32,7 @@ struct server {
     struct server_options options;
     struct server_arguments optional_calls; /* Unsupported requests that the server copes without. */
     const struct server_observer *observer; /* May be NULL. */
+    struct server_inputs inputs;
     uint64_t cpu_ns;
 };
 

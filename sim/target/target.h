@@ -62,6 +62,8 @@ struct sim_target {
     /* Says whether the next run repeats the previous seed, to test determinism. */
     void (*repeat)(const struct sim_target *target, bool is_repeat);
     void (*close)(struct sim_target *target);
+    /* What the run took from its host, and the scenario's text, as a word for a replay line. For free(). */
+    char *(*inputs)(const struct sim_target *target, uint64_t scenario_hash);
 
     /* Lifecycle of a member. */
     void (*start)(struct sim_machine *machine);

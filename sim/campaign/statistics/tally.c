@@ -28,6 +28,7 @@ static void release_failure(struct campaign_failure *failure)
     free(failure->events);
     free(failure->sentence);
     free(failure->drawn);
+    free(failure->inputs);
 }
 
 void campaign_tally_release(struct campaign_tally *tally)
@@ -233,6 +234,7 @@ static void add_failure(struct campaign_tally *tally, enum campaign_failure_kind
         .sentence = campaign_text_copy(sentence),
         .drawn = drawn_text(outcome),
         .is_first = is_first,
+        .inputs = violation && outcome->inputs ? campaign_text_copy(outcome->inputs) : NULL,
     };
     memcpy(failure->digest, outcome->digest, sizeof failure->digest);
 }

@@ -86,6 +86,7 @@ struct campaign_failure {
     struct campaign_event *events; /* Oldest first; NULL until looked for. */
     size_t event_count;
     bool is_first; /* No earlier failure of the scenario has its signature. */
+    char *inputs;  /* As in struct script_outcome; may be NULL. */
 };
 
 /* How much happened in a run. */

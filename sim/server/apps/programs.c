@@ -5,6 +5,7 @@
 #include "sim/server/apps/apps.h"
 
 #include "sim/base/memory.h"
+#include "sim/server/images.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -17,6 +18,7 @@
 #define HASHED_BYTES_MAX (UINT64_C(512) << 20) /* Further files count with their name and size. */
 
 struct server_programs {
+    const struct image *image; /* The server's, which replaces the system's folders; may be NULL. */
     struct server_binaries files;
     struct server_arguments folders; /* For PATH. */
     struct base_sha256 sha;
@@ -245,7 +247,10 @@ static bool add_program(struct server_programs *programs, const char *name, cons
     struct server_binary binary = {0};
     struct linux_error cause = {""};
     char head[SERVER_HEAD_MAX];
-    if (!locate(files, word, binary.host_path)) {
+    bool is_mounted = word[0] == '/' ? find_mounted(files, 0, word, binary.host_path)
+                                     : find_in_folders(files, 0, word, &binary);
+    if (!(programs->image && !is_mounted && server_image_find(programs->image, word, &binary)) &&
+        !locate(files, word, binary.host_path)) {
         (void)snprintf(error, SERVER_ERROR_MAX,
                        "--program: cannot find \"%.300s\". Install it, or give its path, such as ./NAME",
                        word);
@@ -272,8 +277,10 @@ static bool add_program(struct server_programs *programs, const char *name, cons
         return false;
     }
     (void)snprintf(binary.name, sizeof binary.name, "%s", name);
-    (void)snprintf(binary.path, sizeof binary.path, "/opt/bin/%s", name);
-    place(programs, &binary);
+    if (!binary.is_in_image) {
+        (void)snprintf(binary.path, sizeof binary.path, "/opt/bin/%s", name);
+        place(programs, &binary);
+    }
     files->items[files->count++] = binary;
     base_sha256_put(&programs->sha, base_bytes_of(name));
     programs->hashed_bytes = 0;
@@ -300,7 +307,8 @@ bool server_programs_open(struct server *server, char error[SERVER_ERROR_MAX])
     struct server_programs *programs = server->programs = sim_allocate(sizeof *programs);
     bool is_good = true;
     base_sha256_init(&programs->sha);
-    for (size_t i = 0; i < sizeof system / sizeof system[0]; i++) {
+    programs->image = server->binaries.image;
+    for (size_t i = 0; !programs->image && i < sizeof system / sizeof system[0]; i++) {
         glob_t found = {0};
         (void)glob(system[i], 0, NULL, &found);
         for (size_t j = 0; j < found.gl_pathc; j++) {
@@ -349,6 +357,7 @@ const char *server_programs_find(struct sim_world *world, const char *word, stru
     } else if (word[0] != '\0' && !strchr(word, '/')) {
         is_found = find_in_folders(files, files->first_executable_mount, word, out);
     }
+    is_found = is_found || (server->binaries.image && server_image_find(server->binaries.image, word, out));
     out->host_path[0] = '\0'; /* The kernel decides whether the mount is executable. */
     if (is_found) {
         return NULL;
@@ -391,6 +400,11 @@ void server_programs_add_path(const struct server *server, struct server_argumen
     for (uint32_t i = 0; i < folders->count; i++) {
         base_put_u8(&path, ':');
         server_buffer_add(&path, base_bytes_of(folders->items[i]));
+    }
+    const char *of_image = server->binaries.image ? image_variable(server->binaries.image, "PATH") : NULL;
+    if (of_image) {
+        base_put_u8(&path, ':');
+        server_buffer_add(&path, base_bytes_of(of_image));
     }
     for (const char *const *folder = standard_folders; *folder; folder++) {
         base_put_u8(&path, ':');

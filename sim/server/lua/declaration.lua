@@ -5,7 +5,7 @@ local native, check, driver = shared.native, shared.check, shared.driver
 
 local FIELDS = {
   name = "string", programs = "table", mounts = "table", version = "table", guarantees = "table", tolerates = "table",
-  cluster = "table", poll = "number", optional_calls = "table", setup = "string",
+  cluster = "table", poll = "number", optional_calls = "table", setup = "string", image = "string",
   start = "function", ready = "function or number", leader = "function", connect = "function",
   get = "function", put = "function", delete = "function", cas = "function",
   grant = "function", renew = "function", revoke = "function",
@@ -112,10 +112,11 @@ local members = check.count(at("cluster") .. ".members", cluster.members or 3, M
 local election = check.duration(at("cluster") .. ".election", cluster.election or 1)
 check.that(election >= 0.2, at("cluster") .. ".election", election, "at least 200 ms")
 if members > 1 then native.declare("replication") end
-local from_user = native.begin(driver.name, driver.programs[1]:match("[^/]*$"))
+local from_user = native.begin(driver.name, driver.programs[1]:match("[^/]*$"), driver.image, at("image"))
 add_mounts()
 for _, path in ipairs(driver.programs) do add_program(path) end
 for _, name in ipairs(from_user) do add_program(name) end
-native.place_programs()
+local unusable = native.place_programs()
+if unusable then error(at("programs") .. ": " .. unusable, 0) end
 local output = driver.version and native.probe(check.command(at("version"), driver.version)) or ""
 native.finish(output:match("%d+%.[%d.]*%d") or "", members, election)

@@ -3,6 +3,8 @@
 #define _XOPEN_SOURCE 700
 #include "sim/server/lua/lua_driver.h"
 
+#include "sim/server/images.h"
+
 #include <dirent.h>
 #include <glob.h>
 #include <stdlib.h>
@@ -58,13 +60,25 @@ static bool find_mounted(const struct driver_file *file, uint32_t first, const c
 }
 
 /* A relative path starts at the driver's folder. */
-static bool find_path(const struct driver_file *file, const char *path, char out[SERVER_PATH_MAX])
+static bool join_path(const struct driver_file *file, const char *path, char out[SERVER_PATH_MAX])
 {
     const char *driver = file->sources.items[0].path;
     const char *slash = strrchr(driver, '/');
     int length = slash && path[0] != '/' ? (int)(slash - driver) + 1 : 0;
-    return snprintf(out, SERVER_PATH_MAX, "%.*s%s", length, driver, path) < SERVER_PATH_MAX &&
-           access(out, F_OK) == 0;
+    return snprintf(out, SERVER_PATH_MAX, "%.*s%s", length, driver, path) < SERVER_PATH_MAX;
+}
+
+static bool find_path(const struct driver_file *file, const char *path, char out[SERVER_PATH_MAX])
+{
+    return join_path(file, path, out) && access(out, F_OK) == 0;
+}
+
+bool driver_open_image(struct driver_file *file, const char *name, char error[SERVER_ERROR_MAX])
+{
+    char path[SERVER_PATH_MAX];
+    (void)join_path(file, name, path);
+    file->server->binaries.image = server_image_open(path, error);
+    return file->server->binaries.image != NULL;
 }
 
 static bool find_in_folders(const struct driver_file *file, uint32_t first, const char *name,
@@ -81,9 +95,27 @@ static bool find_in_folders(const struct driver_file *file, uint32_t first, cons
     return false;
 }
 
+/* Beside the image there are only the driver's own files and its mounts. */
+static bool find_with_image(const struct driver_file *file, const char *word, char out[SERVER_PATH_MAX])
+{
+    struct server_binary found;
+    if (word[0] == '/' ? find_mounted(file, 0, word, out)
+                       : !strchr(word, '/') && find_in_folders(file, 0, word, out)) {
+        return true;
+    }
+    if (server_image_find(file->server->binaries.image, word, &found)) {
+        memcpy(out, found.path, sizeof found.path);
+        return true;
+    }
+    return word[0] != '/' && strchr(word, '/') && find_path(file, word, out);
+}
+
 /* PATH comes last, because it often starts with the shims of a version manager. */
 static bool find_program(const struct driver_file *file, const char *word, char out[SERVER_PATH_MAX])
 {
+    if (file->server->binaries.image) {
+        return find_with_image(file, word, out);
+    }
     if (strchr(word, '/')) {
         return (word[0] == '/' && find_mounted(file, 0, word, out)) || find_path(file, word, out);
     }
@@ -148,6 +180,11 @@ int driver_add_mount(lua_State *lua)
     const char *word = luaL_checkstring(lua, 2);
     char path[SERVER_PATH_MAX];
     char real[SERVER_PATH_MAX];
+    const struct image *image = file->server->binaries.image;
+    if (image && strcmp(luaL_checkstring(lua, 1), word) == 0) { /* It names a file of the system. */
+        lua_pushboolean(lua, image_find(image, word, path));
+        return 1;
+    }
     bool is_packaged = word[0] == '/' && find_mounted(file, 0, word, path);
     bool is_found = (is_packaged && !is_folder(path)) || find_path(file, word, path) ||
                     (is_packaged && find_mounted(file, 0, word, path));
@@ -181,7 +218,8 @@ int driver_add_program(lua_State *lua)
         }
     }
     const struct server_binary *binary = server_binary_named(binaries, name);
-    if (word[0] == '/' && !find_mounted(file, 0, word, path)) {
+    if (word[0] == '/' && !find_mounted(file, 0, word, path) &&
+        !(binaries->image && image_find(binaries->image, word, path))) {
         mount(file, word, binary->host_path);
     }
     char head[SERVER_HEAD_MAX];
@@ -218,7 +256,9 @@ void driver_place_programs(struct driver_file *file)
     struct server_binaries *binaries = &file->server->binaries;
     uint32_t mount_count = binaries->mounts.count;
     for (uint32_t i = 0; i < binaries->count; i++) {
-        place_program(file, &binaries->items[i], mount_count);
+        if (!binaries->items[i].is_in_image) {
+            place_program(file, &binaries->items[i], mount_count);
+        }
         hash_tree(file, binaries->items[i].host_path, NULL);
     }
 }
@@ -241,9 +281,13 @@ void driver_add_environment(const struct driver_file *file, struct server_comman
         server_buffer_add(&path, base_bytes_of(file->search_path.items[i]));
         base_put_u8(&path, ':');
     }
-    server_buffer_add(&path, base_bytes_of("/usr/bin:/usr/sbin"));
+    const struct image *image = file->server->binaries.image;
+    const char *folders = image ? image_variable(image, "PATH") : "/usr/bin:/usr/sbin";
+    server_buffer_add(&path, base_bytes_of(folders ? folders : IMAGE_DEFAULT_PATH));
     base_put_u8(&path, '\0');
     add_default(&command->environment, (const char *)path.data);
-    add_default(&command->environment, "HOME=/tmp");
+    if (!image || !image_variable(image, "HOME")) {
+        add_default(&command->environment, "HOME=/tmp");
+    }
     base_buffer_release(&path);
 }

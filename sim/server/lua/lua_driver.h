@@ -71,6 +71,7 @@ int driver_json_encode(lua_State *lua);
 int driver_json_decode(lua_State *lua);
 
 /* host_files.c: natives that run once, when the driver is opened. */
+bool driver_open_image(struct driver_file *file, const char *name, char error[SERVER_ERROR_MAX]);
 void driver_mount_system(struct driver_file *file);
 int driver_add_mount(lua_State *lua);
 int driver_add_program(lua_State *lua);

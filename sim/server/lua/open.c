@@ -2,12 +2,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/lua/lua_driver.h"
 
+#include "core/base/hash.h"
 #include "sim/base/memory.h"
 #include "sim/script/needs.h"
+#include "sim/server/inputs.h"
 
 #include <stdlib.h>
 
-/* native.begin(name, the server's program) returns the names from --server-binary. */
+/* native.begin(name, the server's program, image or nil, where that is declared) returns the names from --server-binary. */
 static int begin(lua_State *lua)
 {
     struct driver_file *file = driver_context(lua);
@@ -15,7 +17,15 @@ static int begin(lua_State *lua)
     char error[SERVER_ERROR_MAX];
     (void)snprintf(file->name, sizeof file->name, "%s", luaL_checkstring(lua, 1));
     (void)snprintf(file->program, sizeof file->program, "%s", luaL_checkstring(lua, 2));
-    driver_mount_system(file);
+    server->binaries.runs_scripts = true;
+    if (!server->binaries.image && lua_isstring(lua, 3) &&
+        !driver_open_image(file, lua_tostring(lua, 3), error)) {
+        (void)lua_pushfstring(lua, "%s: %s", luaL_checkstring(lua, 4), error);
+        return lua_error(lua);
+    }
+    if (!server->binaries.image) {
+        driver_mount_system(file);
+    }
     lua_newtable(lua);
     for (uint32_t i = 0; i < server->options.binary_count; i++) {
         if (!server_binaries_add_option(&server->binaries, &file->table, server->options.binaries[i],
@@ -49,9 +59,18 @@ static int add_optional_call(lua_State *lua)
     return 0;
 }
 
+/* native.place_programs() returns why one of them cannot be loaded, or nothing. */
 static int place_programs(lua_State *lua)
 {
-    driver_place_programs(driver_context(lua));
+    struct driver_file *file = driver_context(lua);
+    char error[SERVER_ERROR_MAX];
+    driver_place_programs(file);
+    for (uint32_t i = 0; i < file->server->binaries.count; i++) {
+        if (!server_probe_check(&file->server->binaries.items[i], error)) {
+            (void)lua_pushstring(lua, error);
+            return 1;
+        }
+    }
     return 0;
 }
 
@@ -62,7 +81,7 @@ static int probe(lua_State *lua)
     struct server_command command = {0};
     driver_read_command(lua, 1, file, &command);
     driver_add_environment(file, &command);
-    char *text = server_probe_command(&file->server->binaries, &command);
+    char *text = server_probe_command(&command);
     server_command_release(&command);
     (void)lua_pushstring(lua, text);
     free(text);
@@ -81,9 +100,12 @@ static int finish(lua_State *lua)
     char hashes[2][2 * BASE_SHA256_SIZE + 1] = {"", ""};
     server->target.default_members = (uint32_t)luaL_checkinteger(lua, 2);
     server->target.default_election_ns = (uint64_t)(luaL_checknumber(lua, 3) * 1e9 + 0.5);
+    uint64_t source_hash = 0;
     for (uint32_t i = 0; i < file->sources.count; i++) {
+        source_hash = base_hash_bytes(source_hash, base_buffer_view(&file->sources.items[i].text));
         base_sha256_put(&file->sha, base_buffer_view(&file->sources.items[i].text));
     }
+    server_inputs_set_fact(binaries->inputs, "the driver", source_hash);
     base_sha256_end(&file->sha, digest);
     for (size_t i = 0; i < sizeof digest; i++) {
         (void)snprintf(hashes[1] + 2 * i, 3, "%02x", digest[i]);
