@@ -87,6 +87,6 @@ void cmd_server_explain_divergence(const struct script_file *file, uint32_t numb
         is_named |= print_instructions(server_program(target, i));
     }
     printf("       %s sources of nondeterminism: rdrand or rdseed in a library, the processor number from\n"
-           "       cpuid, or a mounted host file that changes\n",
+           "       cpuid on a host that cannot trap it, or a mounted host file that changes\n",
            is_named ? "other" : "possible");
 }
