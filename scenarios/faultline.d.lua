@@ -134,6 +134,9 @@
 ---@field binary? string `binary = ""`: with --server: a NAME from --server-binary NAME=PATH; empty for the default binary
 ---@field args? string|string[] `args = ""`: with --server: extra command-line arguments, as one string or a list
 ---@field thread_delay? faultline.duration `thread_delay = nil`: with --server: 2 % of thread wake-ups are delayed by up to this long
+---@field tcp_split? number `tcp_split = 0.02`: with --server: the share of TCP writes that are split, or joined with the next
+---@field socket_buffer? faultline.size `socket_buffer = 1*MiB`: with --server: the initial size of a TCP socket's buffers
+---@field ordered_names? boolean `ordered_names = false`: with --server: a sync also commits earlier creations, renames and removals of other files
 ---@field compaction_batch? integer `compaction_batch = nil`: with --server etcd: revisions deleted in one step of a compaction; nil: 1000
 ---@field start? "bootstrap"|"none" `start = "bootstrap"`: "none" leaves all members stopped
 ---@field member? table<integer, faultline.cluster_options> `member = {}`: per-member overrides: { [3] = {…} }

@@ -10,6 +10,7 @@ faultline_sources(sim
         memory.c
         nearest.c
         pcg.cpp
+        preemption.c
         random.c
     HEADERS
         affinity.h
@@ -18,5 +19,6 @@ faultline_sources(sim
         memory.h
         nearest.h
         pcg.h
+        preemption.h
         random.h
 )

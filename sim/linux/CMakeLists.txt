@@ -38,11 +38,13 @@ set(sources
     host/cpuid_trap.c
     host/elf_file.c
     host/launch.c
+    host/loop.c
     host/patch.c
     host/preflight.c
     host/processor.c
     host/run.c
     host/spin.c
+    host/symbols.c
     host/tracee.c
     host/vectors.c
     io/descriptor.c
@@ -77,6 +79,8 @@ set(sources
     proc/missing.c
     proc/process.c
     proc/tree.c
+    process/backtrace.c
+    process/busy.c
     process/clock.c
     process/copy.c
     process/environment.c

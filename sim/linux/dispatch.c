@@ -111,9 +111,38 @@ bool linux_call_enter(struct linux_thread *thread)
     return call_hook(thread, path, false, 0);
 }
 
+/* signal(7), "Interruption of system calls and library functions by stop signals". */
+static bool fails_after_stop(const struct linux_thread *thread)
+{
+    switch (thread->call) {
+    case SYS_epoll_wait:
+    case SYS_epoll_pwait:
+    case SYS_epoll_pwait2:
+    case SYS_semop:
+    case SYS_semtimedop:
+    case SYS_rt_sigtimedwait:
+    case SYS_io_getevents:
+        return true;
+    default:
+        return thread->file && linux_socket_of(thread->file) && thread->wait.deadline_ns != LINUX_NEVER &&
+               thread->wait.progress == 0;
+    }
+}
+
+void linux_call_stop(struct linux_thread *thread)
+{
+    if (thread->state >= LINUX_WAITS && thread->state <= LINUX_WAITS_ANY && fails_after_stop(thread)) {
+        thread->wait.was_stopped = true;
+        linux_wake(thread);
+    }
+}
+
 static int64_t handle(struct linux_thread *thread)
 {
     const struct entry *entry = entry_of(thread);
+    if (thread->wait.was_stopped) {
+        return -EINTR;
+    }
     if (!entry->name) {
         char *name = thread->call <= INT_MAX
                          ? seccomp_syscall_resolve_num_arch(SCMP_ARCH_X86_64, (int)thread->call)

@@ -6,6 +6,12 @@
 
 #include <stdarg.h>
 
+/* Some runtimes take a monotonic time of 0 for "never". */
+#define FIRST_UPTIME_NS (1000 * LINUX_SECOND)
+/* How long after a power loss a machine has been up when its programs start. */
+#define BOOT_MIN_NS (2 * LINUX_SECOND)
+#define BOOT_MAX_NS (30 * LINUX_SECOND)
+
 uint64_t linux_now(const struct linux_kernel *kernel)
 {
     return kernel->host.now(kernel->host.context);
@@ -97,6 +103,7 @@ struct linux_kernel *linux_kernel_new(const struct linux_host *host, const struc
                    options->host_name ? options->host_name : "client");
     kernel->options.host_name = kernel->host_name;
     kernel->last_id = 99;
+    kernel->clock_shift_ns = FIRST_UPTIME_NS;
     if (options->disk) {
         sim_disk_use_journal(options->disk);
     }
@@ -174,7 +181,12 @@ void linux_kernel_power_on(struct linux_kernel *kernel, uint32_t incarnation)
     sim_random_init(&kernel->entropy, options->seed, options->machine, incarnation, SIM_FOR_RAFT);
     uint64_t seed = sim_random_u64(&kernel->entropy); /* The world has its own SIM_FOR_SCHEDULE stream. */
     sim_random_init(&kernel->scheduler.random, seed, options->machine, incarnation, SIM_FOR_SCHEDULE);
+    sim_random_init(&kernel->network.random, seed, options->machine, incarnation, SIM_FOR_NETWORK);
     kernel->options.incarnation = incarnation;
+    if (kernel->is_off) {
+        uint64_t uptime_ns = sim_random_between(&kernel->entropy, BOOT_MIN_NS, BOOT_MAX_NS);
+        kernel->clock_shift_ns = uptime_ns - kernel->host.monotonic(kernel->host.context);
+    }
     if (!kernel->scheduler.threads) {
         kernel->clock_ns = 0; /* The host's monotonic clock may start again. */
     }
@@ -184,8 +196,21 @@ void linux_kernel_power_on(struct linux_kernel *kernel, uint32_t incarnation)
     linux_settle(kernel);
 }
 
+void linux_kernel_behave(struct linux_kernel *kernel, const struct linux_behaviour *behaviour)
+{
+    assert(behaviour->buffer_bytes <= LINUX_STREAM_BYTES);
+    kernel->behaviour = *behaviour;
+    if (kernel->options.disk) {
+        sim_disk_set_ordered(kernel->options.disk, behaviour->has_ordered_names);
+    }
+}
+
 void linux_kernel_pause(struct linux_kernel *kernel, bool is_paused)
 {
+    for (struct linux_thread *thread = kernel->scheduler.threads; is_paused && thread;
+         thread = thread->next) {
+        linux_call_stop(thread);
+    }
     kernel->is_paused = is_paused;
     linux_settle(kernel);
 }
@@ -197,7 +222,11 @@ uint64_t linux_kernel_digest(const struct linux_kernel *kernel)
 
 const char *linux_kernel_unsupported(const struct linux_kernel *kernel, uint32_t slot)
 {
-    return slot < LINUX_UNSUPPORTED_MAX ? kernel->unsupported[slot] : NULL;
+    uint32_t count = 0;
+    while (count < LINUX_UNSUPPORTED_MAX && kernel->unsupported[count]) {
+        count++;
+    }
+    return slot < count ? kernel->unsupported[slot] : slot == count ? linux_busy_report(kernel) : NULL;
 }
 
 struct linux_usage linux_kernel_usage(const struct linux_kernel *kernel)

@@ -27,6 +27,7 @@ enum { LINUX_USER_ID = 1000, LINUX_UNSUPPORTED_MAX = 64 };
 struct linux_kernel {
     struct linux_host host;
     struct linux_options options;
+    struct linux_behaviour behaviour;
     char host_name[65];
     bool is_off;
     bool is_paused;
@@ -35,7 +36,8 @@ struct linux_kernel {
     struct linux_call_set hooked;
     uint64_t armed_ns;
 
-    uint64_t clock_ns; /* CLOCK_MONOTONIC; ahead of the host's by up to one burst. */
+    uint64_t clock_ns;       /* CLOCK_MONOTONIC; ahead of the host's by up to one burst. */
+    uint64_t clock_shift_ns; /* From the host's monotonic clock to this one, modulo 2^64. */
     int64_t wall_offset_ns;
     struct sim_random entropy; /* What programs read as random bytes. */
 

@@ -10,6 +10,7 @@
 #ifndef SIM_LINUX_LINUX_H
 #define SIM_LINUX_LINUX_H
 
+#include "sim/base/preemption.h"
 #include "sim/disk/disk.h"
 
 /* Where programs see the machine's sim_disk: "/data/a/b" is the disk's "a/b". Every other path is
@@ -64,6 +65,12 @@ struct linux_tap {
     struct base_bytes bytes;
 };
 
+enum linux_route {
+    LINUX_ROUTE_OPEN,
+    LINUX_ROUTE_CUT,   /* Packets are dropped: by a filter that lets ARP pass, or by a broken link. */
+    LINUX_ROUTE_ABSENT /* No machine with power has the address. */
+};
+
 /* Callbacks must not call the kernel, except where noted. Those from `output` on may be NULL. */
 struct linux_host {
     void *context;
@@ -88,6 +95,8 @@ struct linux_host {
     void (*tap)(void *context, const struct linux_tap *tap); /* TCP streams. */
     /* The run cannot be judged. Called once; no thread of this machine runs afterwards. */
     void (*abandon)(void *context, const char *reason);
+    /* Would an ARP request for the address be answered now? */
+    enum linux_route (*route)(void *context, uint32_t address);
 };
 
 struct linux_options {
@@ -99,6 +108,9 @@ struct linux_options {
     /* Borrowed, or NULL. It must be empty or hold a kernel's files, and the kernel must be freed
      * before it is reset. The kernel calls sim_disk_settle; see linux_kernel_disk_done. */
     struct sim_disk *disk;
+    /* Borrowed, and shared by all machines of a run; or NULL. If a kernel that abandons the run has set
+     * `must_repeat`, the run gets further when it is repeated. */
+    struct sim_preemption *preemption;
     uint32_t cpu_count;  /* What programs are told, at most 64; 0 means 1. */
     bool is_ptrace_only; /* Use no fast path. Results and digests are the same. */
 };
@@ -128,12 +140,19 @@ void linux_kernel_kill_all(struct linux_kernel *kernel);
 void linux_kernel_power_off(struct linux_kernel *kernel);
 /* Also allowed while on: it then only starts the random streams of `incarnation`. */
 void linux_kernel_power_on(struct linux_kernel *kernel, uint32_t incarnation);
-/* While paused no thread runs; TCP and the disk continue. */
+/* While paused no thread runs; TCP and the disk continue. As after SIGSTOP, some calls then fail with EINTR. */
 void linux_kernel_pause(struct linux_kernel *kernel, bool is_paused);
 /* Simulated processor time per system call; 0 restores the default of 1 us. */
 void linux_kernel_set_call_cost(struct linux_kernel *kernel, uint64_t cost_ns);
 /* With this probability a thread that is due to run first waits for up to `max_ns`. */
 void linux_kernel_set_thread_delays(struct linux_kernel *kernel, uint32_t ppm, uint64_t max_ns);
+/* Choices among what Linux may do. They start as zeros. */
+struct linux_behaviour {
+    uint32_t split_ppm;     /* How often the end of a TCP write to another machine is held back briefly. */
+    uint32_t buffer_bytes;  /* Of a new TCP socket, in each direction; 0 means 1 MiB, which is the most. */
+    bool has_ordered_names; /* See sim_disk_set_ordered. */
+};
+void linux_kernel_behave(struct linux_kernel *kernel, const struct linux_behaviour *behaviour);
 /* Switching the hook changes neither the schedule nor the digest. */
 void linux_kernel_hook_calls(struct linux_kernel *kernel, bool is_on);
 /* Switches it on for one more call. Hooked calls are slower, so this beats hooking them all. */
@@ -217,7 +236,8 @@ void linux_connection_close(struct linux_connection *connection);
 /* Covers every system call so far: time, thread, place, result and data. */
 uint64_t linux_kernel_digest(const struct linux_kernel *kernel);
 /* The distinct unsupported requests so far, such as "shmget" or "fcntl 1024"; NULL after the
- * last. Probes that every runtime falls back from (rseq, clone3, IPv6) are not listed. */
+ * last. Probes that every runtime falls back from (rseq, clone3, IPv6) are not listed. A thread that has
+ * been looping for seconds comes last. */
 const char *linux_kernel_unsupported(const struct linux_kernel *kernel, uint32_t slot);
 bool linux_kernel_is_listening(const struct linux_kernel *kernel, uint16_t port);
 

@@ -53,6 +53,7 @@ UNREACHABLE(void linux_kernel_power_on(struct linux_kernel *kernel, uint32_t inc
 UNREACHABLE(void linux_kernel_pause(struct linux_kernel *kernel, bool is_paused))
 UNREACHABLE(void linux_kernel_set_call_cost(struct linux_kernel *kernel, uint64_t cost_ns))
 UNREACHABLE(void linux_kernel_set_thread_delays(struct linux_kernel *kernel, uint32_t ppm, uint64_t max_ns))
+UNREACHABLE(void linux_kernel_behave(struct linux_kernel *kernel, const struct linux_behaviour *behaviour))
 UNREACHABLE(void linux_kernel_hook_calls(struct linux_kernel *kernel, bool is_on))
 UNREACHABLE(void linux_kernel_mount(struct linux_kernel *kernel, const char *path, const char *host_path,
                                     bool is_executable))

@@ -47,6 +47,7 @@ faultline_sources(sim
         random.c
         record.c
         reference.c
+        relay.c
         run.c
         sandbox/coroutine.c
         sandbox/pairs.c

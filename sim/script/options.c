@@ -17,6 +17,7 @@
 #define LIMITS_BOOL(least, most) .choices = NULL
 #define LIMITS_EITHER(least, most) .choices = (const char *const[]){least, most, NULL}
 #define LIMITS_U32(least, most) .min = least, .max = most
+#define LIMITS_PPM(least, most) .choices = NULL
 #define LIMITS_U64(least, most) .min = least, .max = most
 #define LIMITS_NS(least, most) .min = least, .max = most
 #define LIMITS_BYTES(least, most) .min = least, .max = most

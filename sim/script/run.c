@@ -8,6 +8,7 @@
 #include "sim/script/object.h"
 #include "sim/script/taping.h"
 #include "sim/script/text.h"
+#include "sim/script/relay.h"
 #include "sim/world/export.h"
 #include "sim/world/client/load.h"
 #include "sim/world/impairments.h"
@@ -665,8 +666,8 @@ static void note_inputs(const struct script_file *file, const struct script_run_
     }
 }
 
-void script_run(const struct script_file *file, uint32_t number, const struct script_run_options *options,
-                struct script_worlds **worlds, struct script_outcome *out)
+static void attempt(const struct script_file *file, uint32_t number, const struct script_run_options *options,
+                    struct script_worlds **worlds, struct script_outcome *out)
 {
     void *before = script_locale_enter();
     *worlds = *worlds ? *worlds : worlds_new();
@@ -706,6 +707,36 @@ void script_run(const struct script_file *file, uint32_t number, const struct sc
     script_state_free(run.state);
     script_intercept_free(run.intercept);
     script_locale_leave(before);
+}
+
+/* A run that finds a busy loop starts again with a mark for it: see sim/base/preemption.h. */
+void script_run(const struct script_file *file, uint32_t number, const struct script_run_options *options,
+                struct script_worlds **worlds, struct script_outcome *out)
+{
+    struct sim_preemption *preemption = sim_target_or_default(script_file_target(file))->preemption;
+    if (!preemption) {
+        attempt(file, number, options, worlds, out);
+        return;
+    }
+    struct script_relay relay;
+    struct script_run_options relayed = *options;
+    script_relay_init(&relay, options->sink, &preemption->must_repeat);
+    relayed.sink = options->sink ? &relay.sink : NULL;
+    preemption->current = preemption->given;
+    for (;;) {
+        preemption->must_repeat = false;
+        relay.seen_count = 0;
+        attempt(file, number, &relayed, worlds, out);
+        if (!preemption->must_repeat) {
+            break;
+        }
+        script_outcome_release(out);
+        if (options->tape) {
+            script_tape_release(options->tape);
+            script_tape_init(options->tape);
+        }
+    }
+    sim_marks_print(&preemption->current, out->marks);
 }
 
 void script_worlds_free(struct script_worlds *worlds)

@@ -4,6 +4,7 @@
 #ifndef SIM_SCRIPT_SCRIPT_H
 #define SIM_SCRIPT_SCRIPT_H
 
+#include "sim/base/preemption.h"
 #include "sim/check/check.h"
 #include "sim/trace/record.h"
 #include "sim/world/world.h"
@@ -201,6 +202,7 @@ struct script_outcome {
     struct check_violation violation; /* When violated. */
     char error[SCRIPT_TEXT_MAX];      /* When wrong or unjudged: file, line, what. */
     char digest[33];
+    char marks[SIM_MARKS_TEXT_BYTES]; /* For replay's --preempt; "" if no thread needed preempting. */
     uint64_t events;
     uint64_t time_ns; /* Simulated. */
     struct sim_cost cost;

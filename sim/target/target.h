@@ -6,6 +6,7 @@
 
 #include "core/member/backup.h"
 #include "core/member/member.h"
+#include "sim/base/preemption.h"
 #include "sim/check/selection.h"
 
 struct guest_core;
@@ -53,6 +54,7 @@ struct sim_target {
     uint32_t default_members;       /* These replace the defaults of cluster options, unless they are 0. */
     uint64_t default_election_ns;
     const struct script_sources *driver_sources; /* Stored with the scenarios' own; may be NULL. */
+    struct sim_preemption *preemption;           /* NULL unless it runs processes. */
 
     /* Runs; all optional. */
     void (*begin_run)(struct sim_world *world);

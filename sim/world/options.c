@@ -11,6 +11,7 @@
 #define VALUE_BOOL(value, most) value
 #define VALUE_EITHER(value, most) strcmp(value, most) == 0
 #define VALUE_U32(value, most) value
+#define VALUE_PPM(value, most) (uint32_t)((value) * 1e6 + 0.5)
 #define VALUE_U64(value, most) value
 #define VALUE_NS(value, most) value
 #define VALUE_BYTES(value, most) value

@@ -40,6 +40,7 @@ static inline uint32_t sim_client_number(uint32_t machine)
 #define SIM_OPTION_BOOL(field, most) bool field;
 #define SIM_OPTION_EITHER(field, most) bool field; /* It is the second word. */
 #define SIM_OPTION_U32(field, most) uint32_t field;
+#define SIM_OPTION_PPM(field, most) uint32_t field;
 #define SIM_OPTION_U64(field, most) uint64_t field;
 #define SIM_OPTION_NS(field, most) uint64_t field;
 #define SIM_OPTION_BYTES(field, most) uint64_t field;

@@ -123,6 +123,14 @@ static void abandon(void *context, const char *reason)
     snprintf(rig->abandoned, sizeof rig->abandoned, "%s", reason);
 }
 
+static enum linux_route route(void *context, uint32_t address)
+{
+    const struct rig *rig = ((struct rig_machine *)context)->rig;
+    return address - FIRST_ADDRESS < RIG_MACHINE_COUNT && rig->machines[address - FIRST_ADDRESS].is_absent
+               ? LINUX_ROUTE_ABSENT
+               : LINUX_ROUTE_OPEN;
+}
+
 struct rig *rig_new(struct linux_options options)
 {
     struct rig *rig = sim_allocate(sizeof *rig);
@@ -142,8 +150,8 @@ struct rig *rig_new(struct linux_options options)
                             &(struct sim_disk_behaviour){
                                 .sync = {.kind = SIM_DIST_UNIFORM, .a_ns = 500000, .b = 1500000}});
         }
-        struct linux_host host = {machine,  now,    now,    wall, true_time, arm_kernel,
-                                  transmit, output, exited, hook, tap,       abandon};
+        struct linux_host host = {machine, now,    now,  wall, true_time, arm_kernel, transmit,
+                                  output,  exited, hook, tap,  abandon,   route};
         options.machine = i;
         options.address = machine->address;
         options.host_name = (char[]){'m', (char)('0' + i), '\0'};

@@ -27,6 +27,7 @@ struct rig_machine {
     uint64_t disk_ns;
     int64_t wall_jump_ns;
     bool is_cut;
+    bool is_absent; /* ARP requests for it fail too. */
     struct rig_text output;
     bool has_exited;
     int status;         /* As a shell reports it: 128 + signal. */
@@ -56,7 +57,7 @@ struct rig_client {
     int error;
 };
 
-/* Of `options`, the seed, cpu_count and is_ptrace_only count. */
+/* Of `options`, the seed, preemption, cpu_count and is_ptrace_only count. */
 struct rig *rig_new(struct linux_options options);
 void rig_free(struct rig *rig);
 /* Runs until `*flag` (which may be NULL) is set, the time is up, or the run is abandoned. */

@@ -13,7 +13,7 @@ static const char *const cases[] = {"contents",      "names",       "attributes"
                                     "aio",           "timers",      "shared_memory", "hot_calls",
                                     "segments",      "semaphores",  "named_pipes",   "orphans",
                                     "proc",          "settings",    "times",         "inotify",
-                                    "holes",         "oddities",    "address_space"};
+                                    "holes",         "oddities",    "socket_limits", "address_space"};
 
 enum { CASE_COUNT = sizeof cases / sizeof cases[0] };
 

@@ -109,6 +109,70 @@ Test(linux_storage, faults_become_errno)
     }
 }
 
+Test(linux_storage, freed_space_is_usable_and_a_synced_reservation_survives)
+{
+    for (uint64_t seed = 1; seed <= 5; seed++) {
+        struct rig_machine *machine = support_start(seed, "guest reuse_space");
+        sim_disk_behave(machine->disk, &(struct sim_disk_behaviour){.full_bytes = 1 << 20});
+        support_finish(machine);
+        rig_power_cycle(machine);
+        rig_spawn(machine, GUEST, "guest use_reservation");
+        support_finish(machine);
+        rig_free(machine->rig);
+    }
+}
+
+Test(linux_storage, a_failed_sync_leaves_pages_clean_but_unwritten)
+{
+    for (int rewrites = 0; rewrites < 2; rewrites++) {
+        struct rig_machine *machine =
+            support_start(1, rewrites ? "guest retry_sync rewrite" : "guest retry_sync");
+        for (int phase = 1; phase >= 0; phase--) {
+            rig_run(machine->rig, NULL, 900 * RIG_MS);
+            sim_disk_behave(machine->disk, &(struct sim_disk_behaviour){.sync_error_ppm = 1000000 * phase});
+        }
+        support_finish(machine);
+        cr_assert(strstr(machine->output.data, "syncs: -1 0 -1 0\n"), "%s", machine->output.data);
+        rig_run(machine->rig, NULL, 70 * RIG_SECOND);
+        cr_assert_eq(count_in(machine, "/data/kept", 'n'), 4096);
+        rig_power_cycle(machine);
+        cr_assert_eq(count_in(machine, "/data/kept", rewrites ? 'n' : 'o'), 4096);
+        rig_free(machine->rig);
+    }
+}
+
+static int count_lost_renames(const char *line, bool is_ordered)
+{
+    int count = 0;
+    for (uint64_t seed = 1; seed <= 10; seed++) {
+        struct rig_machine *machine = support_start(seed, line);
+        linux_kernel_behave(machine->kernel, &(struct linux_behaviour){.has_ordered_names = is_ordered});
+        support_finish(machine);
+        rig_power_cycle(machine);
+        cr_assert_eq(count_in(machine, "/data/b/other", 'n'), 1);
+        cr_assert_eq(count_in(machine, "/data/a/old", 'n'), -count_in(machine, "/data/a/new", 'n'));
+        count += count_in(machine, "/data/a/old", 'n') == 1;
+        rig_free(machine->rig);
+    }
+    return count;
+}
+
+Test(linux_storage, only_its_directory_makes_a_rename_durable)
+{
+    cr_assert_gt(count_lost_renames("guest rename_then_sync b", false), 0);
+    cr_assert_eq(count_lost_renames("guest rename_then_sync a", false), 0);
+    cr_assert_eq(count_lost_renames("guest rename_then_sync b", true), 0);
+}
+
+/* The host may have a file system that accepts anything. */
+Test(linux_storage, direct_writes_must_be_aligned)
+{
+    struct rig_machine *machine = support_start(1, "guest direct");
+    support_finish(machine);
+    cr_assert_str_eq(machine->output.data, "512 -1 -1 -1\n");
+    rig_free(machine->rig);
+}
+
 Test(linux_storage, truncation_reserves_no_space)
 {
     struct rig_machine *machine = support_start(1, "guest extend");

@@ -152,6 +152,34 @@ Test(linux_supervisor, a_wall_clock_jump_moves_absolute_deadlines)
     rig_free(machine->rig);
 }
 
+Test(linux_supervisor, a_clock_step_and_a_pause_interrupt_the_calls_that_linux_does)
+{
+    struct rig_machine *machine = support_start(1, "guest wait_across_step");
+    rig_run(machine->rig, NULL, RIG_SECOND);
+    machine->wall_jump_ns = -(int64_t)RIG_SECOND;
+    linux_kernel_clock_changed(machine->kernel);
+    for (int i = 0; i < 4; i++) {
+        rig_run(machine->rig, NULL, 100 * RIG_MS);
+        linux_kernel_pause(machine->kernel, i % 2 == 0);
+    }
+    support_finish(machine);
+    cr_assert_str_eq(machine->output.data, "read = -1 ECANCELED\nepoll_wait = -1 EINTR\npoll = 0 \n");
+    rig_free(machine->rig);
+}
+
+Test(linux_supervisor, the_monotonic_clock_restarts_at_boot)
+{
+    struct rig_machine *machine = completed(1, "guest uptime");
+    cr_assert_eq(atoi(machine->output.data), 1000);
+    rig_run(machine->rig, NULL, 100 * RIG_SECOND);
+    rig_power_cycle(machine);
+    rig_spawn(machine, GUEST, "guest uptime");
+    support_finish(machine);
+    cr_assert(atoi(machine->output.data) >= 2 && atoi(machine->output.data) <= 30, "%s",
+              machine->output.data);
+    rig_free(machine->rig);
+}
+
 Test(linux_supervisor, a_slow_processor_takes_its_cost_per_call)
 {
     struct rig_machine *machine = support_start(1, "guest identity");

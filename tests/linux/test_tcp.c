@@ -11,6 +11,11 @@ static void start_with(uint64_t seed, uint32_t loss_ppm)
     server = support_start(seed, "guest echo");
     rig = server->rig;
     rig->loss_ppm = loss_ppm;
+    for (int i = 0; i < 2 && seed > 1; i++) {
+        linux_kernel_behave(rig->machines[i].kernel,
+                            &(struct linux_behaviour){.split_ppm = 300000,
+                                                      .buffer_bytes = seed % 8 == 4 ? 4096 : 0});
+    }
     rig_run(rig, NULL, RIG_SECOND);
     cr_assert(linux_kernel_is_listening(server->kernel, 7));
     rig_connect(&client, server, 7);
@@ -157,4 +162,33 @@ Test(linux_tcp, connecting_is_refused_or_times_out, .init = start, .fini = stop)
         cr_assert_eq(client.error, is_off ? ETIMEDOUT : ECONNREFUSED);
         linux_kernel_power_off(server->kernel);
     }
+}
+
+Test(linux_tcp, a_held_write_is_split_or_joined_with_the_next, .init = start, .fini = stop)
+{
+    int split_count = 0;
+    int joined_count = 0;
+    linux_kernel_behave(rig->machines[0].kernel, &(struct linux_behaviour){.split_ppm = 500000});
+    for (uint64_t total = 20; total <= 1000; total += 20) {
+        bool is_first_seen = false;
+        send_text("0123456789");
+        send_text("0123456789");
+        for (int step = 0; step < 100; step++) {
+            rig_run(rig, NULL, RIG_MS / 20);
+            split_count += server->tapped[LINUX_TAP_DELIVERED] % 10 != 0;
+            is_first_seen |= step == 6 && server->tapped[LINUX_TAP_DELIVERED] > total - 20;
+        }
+        joined_count += !is_first_seen;
+        cr_assert_eq(client.received.size, total);
+    }
+    cr_assert(split_count > 0 && joined_count > 0);
+}
+
+Test(linux_tcp, an_absent_host_is_unreachable_after_three_seconds, .init = start, .fini = stop)
+{
+    server->is_cut = server->is_absent = true;
+    rig_disconnect(&client);
+    rig_connect(&client, server, 7);
+    cr_assert_eq(ms_until(&client.is_closed), 3000);
+    cr_assert_eq(client.error, EHOSTUNREACH);
 }

@@ -43,6 +43,12 @@ struct linux_tracee {
     uint32_t record_slot; /* The next to hand out. After the last comes */
     enum linux_stop stop; /* the real stop. */
     uint64_t stop_clock_ns;
+    struct linux_loops marked; /* What the debug registers hold. */
+    struct linux_loops known;
+    uint32_t
+        pass_count; /* Through marked loops, since the stretch with this number of predicted calls began. */
+    uint32_t pass_stretch;
+    uint64_t loop_address;
     siginfo_t fault;
     uint32_t trampoline_bytes[LINUX_TRAMPOLINE_AREA_COUNT];
     uint8_t site_hits[1021]; /* By address, modulo its size. */
@@ -80,5 +86,14 @@ void linux_patch_site(struct linux_tracee *tracee, const struct user_regs_struct
 /* Single-steps in search of a spin loop of at most `length_max` instructions. If there is one,
  * stops at a state of it that does not depend on where the search began, and returns true. */
 bool linux_spin_park(struct linux_tracee *tracee, uint32_t length_max);
+/* Executes the instruction at the current `registers`, and updates them. Returns false if it cannot. */
+bool linux_spin_step(struct linux_tracee *tracee, struct user_regs_struct *registers);
+
+bool linux_loop_is_marked(const struct linux_tracee *tracee, uint64_t address);
+/* Call at each stop in a marked loop. Returns true if the thread's turn is over. */
+bool linux_loop_count_pass(struct linux_tracee *tracee);
+/* Both single-step and set `loop_address`; the first only if it meets a known loop. */
+bool linux_loop_recognize(struct linux_tracee *tracee);
+void linux_loop_identify(struct linux_tracee *tracee);
 
 #endif

@@ -6,12 +6,13 @@
 
 #include <assert.h>
 
-enum { SPIN_LENGTH_MAX = 4096 };
+enum { SPIN_LENGTH_MAX = 4096, RECOGNITION_TICKS = 25 };
 
 /* PTRACE_SYSEMU stops before any seccomp filter. A container's filter would otherwise answer some calls. */
 static enum linux_stop run_until_stop(struct linux_tracee *tracee)
 {
     linux_cpuid_prepare(tracee);
+    tracee->pass_count = 0;
     for (uint32_t ticks = 0; ticks < LINUX_COMPUTE_SECONDS_MAX * (1000000 / LINUX_TICK_US);) {
         int event = linux_control_resume(tracee, PTRACE_SYSEMU);
         if (event == LINUX_EVENT_CALL || event == LINUX_EVENT_ENTRY) { /* No call may pass to the host. */
@@ -20,7 +21,12 @@ static enum linux_stop run_until_stop(struct linux_tracee *tracee)
         if (event == LINUX_EVENT_LOST) {
             return LINUX_STOP_LOST;
         }
-        if (linux_control_is_fault(tracee, &tracee->fault) && !linux_cpuid_maybe_answer(tracee)) {
+        bool is_fault = linux_control_is_fault(tracee, &tracee->fault);
+        if (is_fault && event == SIGTRAP && tracee->fault.si_code == TRAP_HWBKPT) {
+            if (linux_loop_count_pass(tracee)) {
+                return LINUX_STOP_MARK;
+            }
+        } else if (is_fault && !linux_cpuid_maybe_answer(tracee)) {
             return tracee->arena->page->is_in_stub ? LINUX_STOP_CALL : LINUX_STOP_FAULT;
         }
         if (event != LINUX_TICK_SIGNAL) {
@@ -32,7 +38,12 @@ static enum linux_stop run_until_stop(struct linux_tracee *tracee)
         if (ticks > 1 && (ticks & (ticks - 1)) == 0 && linux_spin_park(tracee, length)) {
             return LINUX_STOP_SPIN;
         }
+        if (ticks % RECOGNITION_TICKS == 0 && __builtin_popcount(ticks / RECOGNITION_TICKS) == 1 &&
+            linux_loop_recognize(tracee)) {
+            return LINUX_STOP_ENDLESS;
+        }
     }
+    linux_loop_identify(tracee);
     return LINUX_STOP_ENDLESS;
 }
 

@@ -15,8 +15,9 @@
 
 enum { HOST_PAGE_BYTES = 4096, PUSHF_OPCODE = 0x9c, POPF_OPCODE = 0x9d, INT3_OPCODE = 0xcc, BATCH = 512 };
 
-/* Refuses instructions that would show the trap flag to the program. A fault recurs by itself. */
-static bool step(struct linux_tracee *tracee, struct user_regs_struct *registers)
+/* Refuses instructions that would show the trap flag to the program, and marked ones, whose passes must
+ * all be counted. A fault recurs by itself. */
+bool linux_spin_step(struct linux_tracee *tracee, struct user_regs_struct *registers)
 {
     int event;
     do {
@@ -24,7 +25,7 @@ static bool step(struct linux_tracee *tracee, struct user_regs_struct *registers
         (void)linux_tracee_read(tracee, registers->rip, &code, sizeof code);
         uint8_t first = (uint8_t)code;
         if (code == LINUX_SYSCALL_OPCODE || first == PUSHF_OPCODE || first == POPF_OPCODE ||
-            first == INT3_OPCODE) {
+            first == INT3_OPCODE || linux_loop_is_marked(tracee, registers->rip)) {
             return false;
         }
         event = linux_control_resume(tracee, PTRACE_SINGLESTEP);
@@ -88,7 +89,7 @@ static bool step_to(struct linux_tracee *tracee, struct user_regs_struct target,
     struct user_regs_struct registers = {0};
     linux_control_get_registers(tracee, &registers);
     *least = registers;
-    for (uint32_t i = 0; i < length_max && step(tracee, &registers); i++) {
+    for (uint32_t i = 0; i < length_max && linux_spin_step(tracee, &registers); i++) {
         if (memcmp(&registers, least, sizeof registers) < 0) {
             *least = registers;
         }
@@ -107,7 +108,7 @@ bool linux_spin_park(struct linux_tracee *tracee, uint32_t length_max)
     uint64_t after = 0;
     linux_control_get_registers(tracee, &first);
     /* The first turn is cheap, and rules out most computations. */
-    return step(tracee, &first) && step_to(tracee, first, &least, length_max) &&
+    return linux_spin_step(tracee, &first) && step_to(tracee, first, &least, length_max) &&
            hash_state(tracee, &before) && step_to(tracee, first, &least, length_max) &&
            hash_state(tracee, &after) && before == after && step_to(tracee, least, &first, length_max);
 }

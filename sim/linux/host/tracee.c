@@ -124,6 +124,7 @@ struct linux_tracee *linux_tracee_fork(struct linux_tracee *tracee)
     *copy = *tracee;
     copy->pid = (pid_t)pid;
     copy->loaded = NULL;
+    copy->marked.count = 0; /* Debug registers are not inherited. */
     copy->memory_fd = -1;
     (void)linux_control_wait(copy);
     linux_cpuid_trap(copy);

@@ -238,7 +238,7 @@ int64_t linux_sys_ioctl(struct linux_thread *thread)
     case FICLONE:
         return -EOPNOTSUPP;
     default:
-        if (_IOC_TYPE(request) == _IOC_TYPE(TCGETS)) {
+        if (_IOC_TYPE(request) == _IOC_TYPE(TCGETS) && !(request == TIOCOUTQ && linux_socket_of(file))) {
             return -ENOTTY;
         }
         return linux_socket_of(file) ? linux_interface_control(thread)

@@ -32,9 +32,22 @@ static int find_socket_file(struct linux_thread *thread, struct linux_address *a
     return error;
 }
 
+/* unix(7): binding to no name chooses an abstract one of five hexadecimal digits. */
+static void autobind(const struct linux_file *file, struct linux_address *address)
+{
+    address->path_size =
+        1 + (uint32_t)snprintf(address->path + 1, sizeof address->path - 1, "%05x", file->number & 0xfffff);
+    address->key =
+        base_hash_bytes(0, (struct base_bytes){(const uint8_t *)address->path, address->path_size});
+}
+
 static int decode_unix(struct linux_thread *thread, const struct sockaddr_un *raw, size_t size,
                        struct linux_address *address)
 {
+    if (raw->sun_family == AF_UNIX && size == PATH_OFFSET && thread->call == SYS_bind) {
+        autobind(thread->file, address);
+        return 0;
+    }
     if (raw->sun_family != AF_UNIX || size <= PATH_OFFSET || size > sizeof *raw) {
         return -EINVAL;
     }

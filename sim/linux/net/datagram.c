@@ -30,7 +30,7 @@ void linux_udp_receive(struct linux_kernel *kernel, const struct linux_packet *p
                                .ip = packet->destination,
                                .port = packet->destination_port};
     struct linux_address from = {.family = AF_INET, .ip = packet->source, .port = packet->source_port};
-    struct linux_socket *socket = linux_network_find(kernel, SOCK_DGRAM, &to);
+    struct linux_socket *socket = linux_network_choose(kernel, SOCK_DGRAM, &to, &from);
     if (!socket || (socket->is_connected && (socket->peer.ip != from.ip || socket->peer.port != from.port))) {
         linux_network_refuse(kernel, packet);
     } else if ((packet->flags & LINUX_RST) && socket->is_connected) {

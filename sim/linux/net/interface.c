@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
+#include <linux/sockios.h>
 #include <net/if.h>
 #include <net/if_arp.h>
 #include <sys/ioctl.h>
@@ -78,10 +79,23 @@ static int list_interfaces(struct linux_thread *thread, uint64_t address)
     return error < 0 ? error : linux_copy_out(thread, address, &(int){(int)size}, sizeof(int));
 }
 
+static size_t queued_bytes(const struct linux_socket *socket, bool only_unsent)
+{
+    if (socket->protocol == &linux_tcp) {
+        return linux_tcp_queued(socket, only_unsent);
+    }
+    return socket->partner ? socket->partner->received.size : 0;
+}
+
 int64_t linux_interface_control(struct linux_thread *thread)
 {
     uint32_t request = thread->arg[1].u32;
     uint64_t address = thread->arg[2].u64;
+    if (request == SIOCOUTQ || request == SIOCOUTQNSD || request == SIOCATMARK) {
+        size_t size =
+            request == SIOCATMARK ? 0 : queued_bytes(linux_socket_of(thread->file), request == SIOCOUTQNSD);
+        return linux_copy_out(thread, address, &(int){(int)size}, sizeof(int));
+    }
     if (request == SIOCGIFCONF) {
         return list_interfaces(thread, address);
     }

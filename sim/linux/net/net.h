@@ -10,7 +10,13 @@
 #include <netinet/in.h>
 #include <sys/queue.h>
 
-enum { LINUX_SEGMENT_BYTES = 1 << 16, LINUX_SOCKET_PATH_BYTES = 108, LINUX_INTERFACE_COUNT = 2 };
+enum {
+    LINUX_SEGMENT_BYTES = 1 << 16,
+    LINUX_MSS_BYTES = 1448,
+    LINUX_UNIX_BUFFER_BYTES = 212992,
+    LINUX_SOCKET_PATH_BYTES = 108,
+    LINUX_INTERFACE_COUNT = 2
+};
 
 struct ifreq;
 
@@ -59,6 +65,8 @@ enum linux_option {
     LINUX_KEEP_INTERVAL,
     LINUX_KEEP_COUNT,
     LINUX_USER_TIMEOUT,
+    LINUX_SEND_BUFFER,
+    LINUX_RECEIVE_BUFFER,
     LINUX_NO_DELAY,
     LINUX_OPTION_COUNT = 32
 };
@@ -86,6 +94,8 @@ struct linux_socket {
     bool is_read_shut;
     bool is_write_shut;
     int error; /* Reported once. */
+    int pid;   /* Of the process that created it, or that listened. */
+    int peer_pid;
     struct linux_queue received;
     struct linux_socket *partner; /* The other end of a Unix connection or pair. */
 
@@ -104,6 +114,7 @@ struct linux_network {
     LIST_HEAD(, linux_socket) bound;
     struct base_map streams; /* TCP connections, by identifier. */
     uint64_t timer_ns;       /* No TCP timer is due before this true time. */
+    struct sim_random random;
     uint64_t id_count;
     uint32_t port_count;
     struct linux_queue loopback; /* Encoded packets, each after its size. */
@@ -135,6 +146,10 @@ uint16_t linux_network_free_port(struct linux_kernel *kernel);
 /* The listener or datagram socket at an address. */
 struct linux_socket *linux_network_find(const struct linux_kernel *kernel, int type,
                                         const struct linux_address *address);
+/* The same for a packet. Among sockets with SO_REUSEPORT, its source decides. */
+struct linux_socket *linux_network_choose(const struct linux_kernel *kernel, int type,
+                                          const struct linux_address *address,
+                                          const struct linux_address *source);
 /* Returns 0 or -errno. */
 int linux_network_bind(struct linux_socket *socket, const struct linux_address *address);
 
@@ -183,6 +198,8 @@ void linux_tcp_fire_timers(struct linux_kernel *kernel);
 /* Ends every TCP connection without a packet. */
 void linux_network_abort(struct linux_kernel *kernel);
 void linux_tcp_update(struct linux_socket *socket);
+/* How many written bytes the peer has not acknowledged, or not been sent. */
+size_t linux_tcp_queued(const struct linux_socket *socket, bool only_unsent);
 void linux_udp_receive(struct linux_kernel *kernel, const struct linux_packet *packet);
 void linux_datagram_enqueue(struct linux_socket *socket, const struct linux_address *source,
                             struct base_bytes bytes);

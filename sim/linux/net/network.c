@@ -2,6 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
+#include "core/base/hash.h"
+
 enum { PORT_FIRST = 32768, PORT_COUNT = 28232 };
 
 static void *resize(void *context, void *block, size_t size_old, size_t size_new)
@@ -172,6 +174,27 @@ struct linux_socket *linux_network_find(const struct linux_kernel *kernel, int t
         socket = LIST_NEXT(socket, in_bound);
     }
     return socket;
+}
+
+struct linux_socket *linux_network_choose(const struct linux_kernel *kernel, int type,
+                                          const struct linux_address *address,
+                                          const struct linux_address *source)
+{
+    struct linux_socket *chosen = linux_network_find(kernel, type, address);
+    if (!chosen || !chosen->options[LINUX_REUSE_PORT] || chosen->is_connected) {
+        return chosen;
+    }
+    uint64_t flow = base_hash_u64(kernel->options.seed, (uint64_t)source->ip << 16 | source->port);
+    uint64_t best = 0;
+    for (struct linux_socket *socket = chosen; socket; socket = LIST_NEXT(socket, in_bound)) {
+        uint64_t score = base_hash_u64(flow, socket->file.number);
+        if (covers(socket, type, address) &&
+            (type == SOCK_DGRAM ? !socket->is_connected : socket->is_listening) && score >= best) {
+            chosen = socket;
+            best = score;
+        }
+    }
+    return chosen;
 }
 
 bool linux_kernel_is_listening(const struct linux_kernel *kernel, uint16_t port)

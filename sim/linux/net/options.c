@@ -4,7 +4,9 @@
 
 #include <netinet/tcp.h>
 
-enum kind { FLAG, NUMBER, POSITIVE, DOUBLED };
+enum kind { FLAG, NUMBER, POSITIVE, BUFFER };
+
+enum { SEND_BUFFER_MIN = 4608, RECEIVE_BUFFER_MIN = 2304 };
 
 static const struct {
     int level;
@@ -19,6 +21,8 @@ static const struct {
     [LINUX_KEEP_INTERVAL] = {SOL_TCP, TCP_KEEPINTVL, POSITIVE, 75},
     [LINUX_KEEP_COUNT] = {SOL_TCP, TCP_KEEPCNT, POSITIVE, 9},
     [LINUX_USER_TIMEOUT] = {SOL_TCP, TCP_USER_TIMEOUT, NUMBER, 0},
+    [LINUX_SEND_BUFFER] = {SOL_SOCKET, SO_SNDBUF, BUFFER, LINUX_UNIX_BUFFER_BYTES},
+    [LINUX_RECEIVE_BUFFER] = {SOL_SOCKET, SO_RCVBUF, BUFFER, LINUX_UNIX_BUFFER_BYTES},
     [LINUX_NO_DELAY] = {SOL_TCP, TCP_NODELAY, FLAG, 0},
     {SOL_TCP, TCP_CORK, FLAG, 0},
     {SOL_TCP, TCP_QUICKACK, FLAG, 1},
@@ -26,8 +30,7 @@ static const struct {
     {SOL_TCP, TCP_FASTOPEN, NUMBER, 0},
     {SOL_TCP, TCP_MAXSEG, NUMBER, 1460},
     {SOL_TCP, TCP_NOTSENT_LOWAT, NUMBER, 0},
-    {SOL_SOCKET, SO_SNDBUF, DOUBLED, LINUX_STREAM_BYTES},
-    {SOL_SOCKET, SO_RCVBUF, DOUBLED, LINUX_STREAM_BYTES},
+
     {SOL_SOCKET, SO_BROADCAST, FLAG, 0},
     {SOL_SOCKET, SO_OOBINLINE, FLAG, 0},
     {SOL_SOCKET, SO_PRIORITY, NUMBER, 0},
@@ -44,10 +47,20 @@ enum { KNOWN_COUNT = sizeof known / sizeof known[0] };
 
 static_assert((int)KNOWN_COUNT <= (int)LINUX_OPTION_COUNT, "a socket stores every option");
 
+static int buffer_size(int slot, uint64_t wanted)
+{
+    return (int)linux_max(linux_min(wanted, LINUX_STREAM_BYTES),
+                          slot == LINUX_SEND_BUFFER ? SEND_BUFFER_MIN : RECEIVE_BUFFER_MIN);
+}
+
 void linux_options_init(struct linux_socket *socket)
 {
     for (int i = 0; i < KNOWN_COUNT; i++) {
         socket->options[i] = known[i].initial;
+    }
+    uint32_t bytes = socket->file.kernel->behaviour.buffer_bytes;
+    for (int i = LINUX_SEND_BUFFER; socket->protocol == &linux_tcp && i <= LINUX_RECEIVE_BUFFER; i++) {
+        socket->options[i] = buffer_size(i, bytes == 0 ? LINUX_STREAM_BYTES : bytes);
     }
 }
 
@@ -59,7 +72,9 @@ static int find_option(struct linux_thread *thread, const struct linux_socket *s
     if (level != SOL_SOCKET && socket->local.family == AF_UNIX) {
         return -EOPNOTSUPP;
     }
-    if (level == SOL_IPV6 || (level == SOL_TCP && socket->type != SOCK_STREAM)) {
+    /* gRPC probes for TCP_INQ and SO_ZEROCOPY, which older kernels lack too. */
+    if (level == SOL_IPV6 || (level == SOL_TCP && (socket->type != SOCK_STREAM || name == TCP_INQ)) ||
+        (level == SOL_SOCKET && name == SO_ZEROCOPY)) {
         return -ENOPROTOOPT;
     }
     for (int i = 0; i < KNOWN_COUNT; i++) {
@@ -98,9 +113,9 @@ int64_t linux_sys_setsockopt(struct linux_thread *thread)
     if ((kind == POSITIVE && (value < 1 || value > INT16_MAX)) || (kind == NUMBER && value < 0)) {
         return -EINVAL;
     }
-    socket->options[slot] = kind == FLAG      ? value != 0
-                            : kind == DOUBLED ? 2 * (int)linux_min((uint32_t)value, INT_MAX / 2)
-                                              : value;
+    socket->options[slot] = kind == FLAG     ? value != 0
+                            : kind == BUFFER ? buffer_size(slot, 2 * (uint64_t)(uint32_t)value)
+                                             : value;
     if (socket->protocol == &linux_tcp) {
         linux_tcp_update(socket);
     }
@@ -141,8 +156,9 @@ int64_t linux_sys_getsockopt(struct linux_thread *thread)
         return write_number(thread, socket->is_listening);
     case SO_LINGER:
         return write_value(thread, &socket->linger, sizeof socket->linger);
-    case SO_PEERCRED: /* The pid is 0, as for a peer in another namespace. */
-        return write_value(thread, &(struct ucred){0, LINUX_USER_ID, LINUX_USER_ID}, sizeof(struct ucred));
+    case SO_PEERCRED:
+        return write_value(thread, &(struct ucred){socket->peer_pid, LINUX_USER_ID, LINUX_USER_ID},
+                           sizeof(struct ucred));
     case SO_RCVTIMEO:
     case SO_SNDTIMEO:
         return write_value(thread, (uint64_t[]){us / 1000000, us % 1000000}, sizeof(struct timeval));

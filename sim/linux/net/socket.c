@@ -47,6 +47,9 @@ static struct linux_socket *dequeue(struct linux_socket *listener)
     if (socket) {
         STAILQ_REMOVE_HEAD(&listener->backlog, in_backlog);
         listener->backlog_count--;
+        if (listener->local.family == AF_UNIX) {
+            linux_wake_waiters(listener->file.kernel, NULL); /* A connect may wait for room. */
+        }
     }
     return socket;
 }
@@ -136,8 +139,10 @@ static int check_kind(struct linux_thread *thread)
 
 static struct linux_socket *new_of_kind(struct linux_thread *thread)
 {
-    return linux_socket_new(thread->kernel, thread->arg[0].i32, thread->arg[1].i32 & TYPE_MASK,
-                            thread->arg[1].i32);
+    struct linux_socket *socket = linux_socket_new(thread->kernel, thread->arg[0].i32,
+                                                   thread->arg[1].i32 & TYPE_MASK, thread->arg[1].i32);
+    socket->pid = thread->process->pid;
+    return socket;
 }
 
 int64_t linux_sys_socket(struct linux_thread *thread)
@@ -190,6 +195,7 @@ int64_t linux_sys_listen(struct linux_thread *thread)
         return -EADDRINUSE;
     }
     socket->is_listening = true;
+    socket->pid = thread->process->pid;
     socket->backlog_max = (uint32_t)linux_min(thread->arg[1].u32, BACKLOG_MAX) + 1;
     return 0;
 }
@@ -224,6 +230,9 @@ int64_t linux_sys_connect(struct linux_thread *thread)
         return linux_unsupported(thread->kernel, EAFNOSUPPORT, "disconnecting a stream with AF_UNSPEC");
     }
     error = error < 0 ? error : socket->protocol->connect(socket, &address);
+    if (error == -EAGAIN) {
+        return linux_await_file(thread, true, error);
+    }
     return error == -EINPROGRESS || error == -EALREADY
                ? linux_await_file(thread, true, thread->is_retry ? -EINPROGRESS : error)
                : error;

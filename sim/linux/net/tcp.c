@@ -4,6 +4,8 @@
 
 #include "sim/linux/kernel.h"
 
+enum { HOLD_MIN_NS = 100000, HOLD_MAX_NS = 2000000 };
+
 static struct base_bytes make_key(uint8_t key[8], uint64_t initiator_id, bool is_initiator)
 {
     base_store_u64(key, initiator_id * 2 + is_initiator);
@@ -25,6 +27,7 @@ void linux_tcp_open(struct linux_stream *stream, enum linux_tcp_state state)
     stream->is_initiator = state == LINUX_TCP_SYN_SENT;
     *(stream->is_initiator ? &stream->initiator_id : &stream->acceptor_id) = id;
     stream->timed_ns = linux_now(kernel);
+    stream->sees_cuts = sim_random_below(&kernel->network.random, 2) == 0;
     base_map_insert(&kernel->network.streams,
                     make_key(stream->key, stream->initiator_id, stream->is_initiator), stream);
     linux_tcp_signal(stream, LINUX_SYN);
@@ -144,9 +147,33 @@ static int64_t tcp_read(struct linux_file *file, struct linux_io *io)
     return count;
 }
 
+/* A stream has no message boundaries. What is held back arrives apart from the bytes before it, and
+ * together with those of later writes, as after Nagle's algorithm or a full congestion window. */
+static void maybe_hold(struct linux_stream *stream, size_t size)
+{
+    struct linux_kernel *kernel = stream->socket.file.kernel;
+    struct sim_random *random = &kernel->network.random;
+    bool holds = sim_random_ppm(random, kernel->behaviour.split_ppm);
+    bool is_whole = sim_random_below(random, 3) == 0;
+    uint64_t place = sim_random_below(random, size);
+    uint64_t duration_ns = sim_random_between(random, HOLD_MIN_NS, HOLD_MAX_NS);
+    if (holds && stream->release_ns == 0 && !linux_network_is_local(kernel, stream->socket.peer.ip)) {
+        stream->held_from = stream->written + (is_whole ? 0 : place);
+        stream->release_ns = linux_now(kernel) + duration_ns;
+    }
+}
+
+size_t linux_tcp_queued(const struct linux_socket *socket, bool only_unsent)
+{
+    const struct linux_stream *stream = (const struct linux_stream *)socket;
+    return only_unsent ? stream->written - linux_min(stream->sent_max, stream->written)
+                       : stream->outgoing.size;
+}
+
 void linux_tcp_queue(struct linux_stream *stream, struct base_bytes bytes)
 {
     if (bytes.size > 0) {
+        maybe_hold(stream, bytes.size);
         linux_queue_push(&stream->outgoing, bytes.data, bytes.size);
         stream->written += bytes.size;
         linux_tcp_tap(stream, LINUX_TAP_SENT, bytes);
@@ -160,11 +187,12 @@ static int64_t tcp_write(struct linux_file *file, struct linux_io *io)
     if (stream->state == LINUX_TCP_FRESH || stream->socket.is_write_shut) {
         return linux_socket_take_error(&stream->socket, -EPIPE);
     }
-    size_t size = stream->state == LINUX_TCP_ESTABLISHED
-                      ? linux_min(io->size, LINUX_STREAM_BYTES - stream->outgoing.size)
-                      : 0;
+    size_t capacity = (size_t)stream->socket.options[LINUX_SEND_BUFFER];
+    size_t room =
+        stream->state == LINUX_TCP_ESTABLISHED ? capacity - linux_min(capacity, stream->outgoing.size) : 0;
+    size_t size = linux_min(io->size, room);
     linux_tcp_queue(stream, (struct base_bytes){io->bytes, size});
-    stream->was_full = stream->outgoing.size > LINUX_STREAM_BYTES / 2;
+    stream->was_full = stream->outgoing.size > capacity / 2;
     return size == 0 && io->size > 0 ? -EAGAIN : (int64_t)size;
 }
 
@@ -205,8 +233,8 @@ static void tcp_describe(struct linux_file *file, struct linux_hint *hint)
     if (stream->state != LINUX_TCP_ESTABLISHED || socket->is_read_shut || socket->is_write_shut) {
         return;
     }
-    static_assert(LINUX_PREDICTION_COUNT_MAX * LINUX_RECORD_BYTES < LINUX_STREAM_BYTES / 2, "all fit");
-    hint->has_room = !stream->was_full;
+    size_t most = stream->outgoing.size + (size_t)LINUX_PREDICTION_COUNT_MAX * LINUX_RECORD_BYTES;
+    hint->has_room = most <= (size_t)socket->options[LINUX_SEND_BUFFER];
     hint->is_loopback = linux_network_is_local(file->kernel, socket->peer.ip);
     hint->knows_unread = (file->flags & O_NONBLOCK) && socket->received.size <= sizeof hint->unread;
     hint->unread_size = (uint32_t)linux_queue_peek(&socket->received, hint->unread, sizeof hint->unread);

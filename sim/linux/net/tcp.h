@@ -44,6 +44,9 @@ struct linux_stream {
     uint64_t sent;
     uint64_t sent_max;
     uint64_t peer_window_end;
+    uint64_t held_from; /* Until `release_ns`, nothing is sent from here on. */
+    uint64_t release_ns;
+    bool sees_cuts; /* A cut link stops its ARP requests too. */
     bool was_full;
     bool has_filled_gap;
 

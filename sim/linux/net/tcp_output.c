@@ -5,15 +5,37 @@
 #include "sim/linux/kernel.h"
 
 /* Linux's defaults. A connect fails after 127 s, and a transfer after about 925 s. */
-enum { SYN_RETRIES = 6, SYNACK_RETRIES = 5, DATA_RETRIES = 15, ORPHAN_RETRIES = 8 };
+enum { SYN_RETRIES = 6, SYNACK_RETRIES = 5, DATA_RETRIES = 15, ORPHAN_RETRIES = 8, ARP_RETRIES = 1 };
 #define TIMEOUT_MIN_NS (200 * LINUX_MS)
 #define TIMEOUT_MAX_NS (120 * LINUX_SECOND)
 #define FIN_TIMEOUT_NS (60 * LINUX_SECOND)
 #define ACK_DELAY_NS (40 * LINUX_MS)
 
+static uint64_t receive_buffer(const struct linux_stream *stream)
+{
+    return (uint64_t)stream->socket.options[LINUX_RECEIVE_BUFFER];
+}
+
+/* A window that has been offered never shrinks. */
 static uint64_t window_end(const struct linux_stream *stream)
 {
-    return stream->delivered - stream->socket.received.size + LINUX_STREAM_BYTES;
+    return linux_max(stream->delivered - stream->socket.received.size + receive_buffer(stream),
+                     stream->window_end_told);
+}
+
+/* What exceeds one frame crosses the network in several, which a receiver merges in any grouping. */
+static uint64_t segment_end(struct linux_stream *stream, uint64_t from)
+{
+    struct linux_kernel *kernel = stream->socket.file.kernel;
+    uint64_t end =
+        linux_min(stream->release_ns != 0 ? stream->held_from : stream->written, stream->peer_window_end);
+    end = linux_min(end, from + LINUX_SEGMENT_BYTES);
+    if (end <= from + LINUX_MSS_BYTES || from < stream->sent_max ||
+        linux_network_is_local(kernel, stream->socket.peer.ip)) {
+        return end;
+    }
+    return from + LINUX_MSS_BYTES *
+                      sim_random_between(&kernel->network.random, 1, (end - from - 1) / LINUX_MSS_BYTES);
 }
 
 static void send_packet(struct linux_stream *stream, uint32_t flags, uint64_t sequence,
@@ -47,7 +69,9 @@ void linux_tcp_signal(struct linux_stream *stream, uint32_t flags)
 
 uint64_t linux_tcp_send_segment(struct linux_stream *stream, uint64_t from)
 {
-    uint64_t end = linux_min(linux_min(stream->written, stream->peer_window_end), from + LINUX_SEGMENT_BYTES);
+    assert(stream->acknowledged <= from);
+    assert(stream->sent_max <= stream->written + 1);
+    uint64_t end = segment_end(stream, from);
     bool has_fin = stream->socket.is_write_shut && end == stream->written;
     if (end + has_fin <= from) {
         return from;
@@ -100,10 +124,27 @@ static uint64_t idle_deadline(const struct linux_stream *stream)
     return options[LINUX_KEEPALIVE] ? stream->heard_ns + seconds * LINUX_SECOND : LINUX_NEVER;
 }
 
+static uint64_t expiry(const struct linux_stream *stream)
+{
+    return stream->retransmit_ns != 0 ? stream->retransmit_ns : idle_deadline(stream);
+}
+
 static uint64_t next_deadline(const struct linux_stream *stream)
 {
-    return linux_min(stream->retransmit_ns != 0 ? stream->retransmit_ns : idle_deadline(stream),
-                     stream->acknowledge_ns != 0 ? stream->acknowledge_ns : LINUX_NEVER);
+    uint64_t deadline =
+        linux_min(expiry(stream), stream->acknowledge_ns != 0 ? stream->acknowledge_ns : LINUX_NEVER);
+    return linux_min(deadline, stream->release_ns != 0 ? stream->release_ns : LINUX_NEVER);
+}
+
+/* Linux gives up on ARP after 3 s. That ends a connect at once, and otherwise replaces ETIMEDOUT. */
+static bool is_unreachable(const struct linux_stream *stream)
+{
+    const struct linux_kernel *kernel = stream->socket.file.kernel;
+    if (!kernel->host.route || linux_network_is_local(kernel, stream->socket.peer.ip)) {
+        return false;
+    }
+    enum linux_route route = kernel->host.route(kernel->host.context, stream->socket.peer.ip);
+    return route == LINUX_ROUTE_ABSENT || (route == LINUX_ROUTE_CUT && stream->sees_cuts);
 }
 
 static void send_due(struct linux_stream *stream, uint64_t now)
@@ -113,8 +154,8 @@ static void send_due(struct linux_stream *stream, uint64_t now)
          stream->backoff == 0 && (end = linux_tcp_send_segment(stream, stream->sent)) > stream->sent;) {
         stream->sent = end;
     }
-    if (stream->delivered >= stream->delivered_told + LINUX_SEGMENT_BYTES ||
-        window_end(stream) >= stream->window_end_told + LINUX_STREAM_BYTES / 4) {
+    if (stream->delivered > stream->delivered_told + LINUX_MSS_BYTES ||
+        window_end(stream) >= stream->window_end_told + receive_buffer(stream) / 4) {
         linux_tcp_signal(stream, 0);
     } else if (stream->delivered > stream->delivered_told && stream->acknowledge_ns == 0) {
         stream->acknowledge_ns = now + ACK_DELAY_NS;
@@ -151,6 +192,9 @@ static bool retransmit(struct linux_stream *stream, uint64_t now)
     if (user_timeout(stream) > 0 ? now >= stream->progress_ns + user_timeout(stream) : count >= retries) {
         return false;
     }
+    if (stream->state == LINUX_TCP_SYN_SENT && stream->backoff >= ARP_RETRIES && is_unreachable(stream)) {
+        return false;
+    }
     stream->backoff++;
     stream->unanswered_count++;
     stream->sent = is_established ? linux_tcp_send_segment(stream, stream->acknowledged) : 0;
@@ -185,17 +229,21 @@ void linux_tcp_fire_timers(struct linux_kernel *kernel)
     network->timer_ns = LINUX_NEVER;
     struct base_map_cursor cursor = base_map_seek(&network->streams, (struct base_bytes){0});
     for (struct linux_stream *stream; (stream = base_map_next(&cursor));) {
+        if (stream->release_ns != 0 && stream->release_ns <= now) {
+            stream->release_ns = 0;
+            linux_tcp_flush(stream);
+        }
         if (stream->acknowledge_ns != 0 && stream->acknowledge_ns <= now) {
             linux_tcp_signal(stream, 0);
         }
-        if (next_deadline(stream) > now ||
+        if (expiry(stream) > now ||
             (stream->retransmit_ns != 0 ? retransmit(stream, now) : keep_alive(stream, now))) {
             network->timer_ns = linux_min(network->timer_ns, next_deadline(stream));
             continue;
         }
         uint8_t key[sizeof stream->key];
         memcpy(key, stream->key, sizeof key);
-        linux_tcp_end(stream, ETIMEDOUT);
+        linux_tcp_end(stream, is_unreachable(stream) ? EHOSTUNREACH : ETIMEDOUT);
         cursor = base_map_seek(&network->streams, (struct base_bytes){key, sizeof key});
     }
 }

@@ -2,14 +2,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
-enum { BUFFER_BYTES = 212992 };
-
 void linux_unix_pair(struct linux_socket *a, struct linux_socket *b)
 {
     a->partner = b;
     b->partner = a;
     a->peer = b->local;
     b->peer = a->local;
+    a->peer_pid = b->pid;
+    b->peer_pid = a->pid;
     a->is_connected = true;
     b->is_connected = true;
 }
@@ -20,7 +20,11 @@ static int unix_connect(struct linux_socket *socket, const struct linux_address 
     if (!listener || socket->is_connected || socket->is_listening) {
         return !listener ? -ECONNREFUSED : socket->is_connected ? -EISCONN : -EINVAL;
     }
+    if (listener->backlog_count >= listener->backlog_max) {
+        return -EAGAIN;
+    }
     struct linux_socket *accepted = linux_socket_new(socket->file.kernel, AF_UNIX, SOCK_STREAM, 0);
+    accepted->pid = listener->pid;
     accepted->local = listener->local;
     linux_unix_pair(socket, accepted);
     linux_socket_enqueue(listener, accepted);
@@ -44,7 +48,8 @@ static int64_t unix_write(struct linux_file *file, struct linux_io *io)
     if (!socket->partner || socket->is_write_shut) {
         return socket->is_connected ? -EPIPE : -ENOTCONN;
     }
-    size_t size = linux_min(io->size, BUFFER_BYTES - socket->partner->received.size);
+    size_t capacity = (size_t)socket->options[LINUX_SEND_BUFFER];
+    size_t size = linux_min(io->size, capacity - linux_min(capacity, socket->partner->received.size));
     if (size == 0) {
         return io->size == 0 ? 0 : -EAGAIN;
     }
@@ -57,7 +62,8 @@ static int64_t unix_write(struct linux_file *file, struct linux_io *io)
 static uint32_t unix_poll(struct linux_file *file)
 {
     const struct linux_socket *socket = (struct linux_socket *)file;
-    return linux_socket_poll(socket, !socket->partner || socket->partner->received.size <= BUFFER_BYTES / 4);
+    return linux_socket_poll(socket, !socket->partner || socket->partner->received.size <=
+                                                             (size_t)socket->options[LINUX_SEND_BUFFER] / 4);
 }
 
 void linux_unix_shutdown(struct linux_socket *socket)

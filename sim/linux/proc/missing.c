@@ -5,23 +5,27 @@
 
 #include <fnmatch.h>
 
-/* Patterns of fnmatch(3), each of which also covers what is below it. */
+/* The names directly in these directories that every Linux has. */
+static const struct {
+    const char *directory;
+    const char *names;
+} standard[] = {
+    {"/proc/PID",
+     " clear_refs fd fdinfo map_files mem mountstats net ns oom_adj pagemap personality smaps_rollup stack "
+     "syscall task timerslack_ns wchan "},
+    {"/proc",
+     " buddyinfo bus consoles crypto devices driver fs interrupts iomem ioports irq kallsyms kcore keys kmsg "
+     "kpagecount kpageflags locks misc net pagetypeinfo partitions slabinfo softirqs sys sysvipc timer_list "
+     "tty "
+     "vmallocinfo zoneinfo "},
+    {"/sys", " block bus class dev devices kernel "},
+};
+
+/* What may be missing below those: patterns of fnmatch(3), each of which also covers what is below it. */
 static const char *const optional[] = {
-    "/proc/PID/attr",
-    "/proc/PID/autogroup",
-    "/proc/PID/cpuset",
     "/proc/PID/fd/*",
-    "/proc/PID/[gu]id_map",
-    "/proc/PID/loginuid",
     "/proc/PID/net/*6",
-    "/proc/PID/numa_maps",
-    "/proc/PID/sched*",
-    "/proc/PID/setgroups",
-    "/proc/config.gz",
-    "/proc/device-tree",
-    "/proc/modules",
     "/proc/net/*6",
-    "/proc/pressure",
     "/proc/sys/crypto",
     "/proc/sys/fs/binfmt_misc",
     "/proc/sys/kernel/numa_balancing",
@@ -31,8 +35,7 @@ static const char *const optional[] = {
     "/proc/sys/net/netfilter",
     "/proc/sys/vm/*huge*",
     "/proc/sys/vm/zone_reclaim_mode",
-    "/proc/vz",
-    "/proc/xen",
+
     "/sys/block/*",
     "/sys/class/dmi",
     "/sys/class/hwmon",
@@ -48,13 +51,11 @@ static const char *const optional[] = {
     "/sys/devices/system/cpu/cpufreq",
     "/sys/devices/system/node",
     "/sys/devices/virtual/dmi",
-    "/sys/firmware",
-    "/sys/fs",
-    "/sys/hypervisor",
+
     "/sys/kernel/debug",
     "/sys/kernel/mm",
     "/sys/kernel/security",
-    "/sys/module",
+
 };
 
 /* Writes "/proc/PID/rest" for the files of any process or thread, so that a driver can name them.
@@ -77,6 +78,14 @@ static bool is_optional(const char *name)
     for (size_t i = 0; i < sizeof optional / sizeof optional[0]; i++) {
         if (fnmatch(optional[i], name, FNM_PATHNAME | FNM_LEADING_DIR) == 0) {
             return true;
+        }
+    }
+    for (size_t i = 0; i < sizeof standard / sizeof standard[0]; i++) {
+        const char *rest = linux_path_after(name, standard[i].directory);
+        if (rest && *rest == '/') {
+            char word[NAME_MAX + 3];
+            (void)snprintf(word, sizeof word, " %.*s ", (int)strcspn(rest + 1, "/"), rest + 1);
+            return !strstr(standard[i].names, word);
         }
     }
     return false;

@@ -4,8 +4,6 @@
 
 #include <time.h>
 
-/* Added to the host's monotonic clock: some runtimes take 0 for "never". */
-#define UPTIME_NS (1000 * LINUX_SECOND)
 /* Longer times are clamped, so that sums cannot overflow. */
 #define SECONDS_MAX UINT64_C(8000000000)
 
@@ -18,7 +16,7 @@ static uint64_t shifted(uint64_t deadline_ns, int64_t jump_ns)
 
 void linux_clock_update(struct linux_kernel *kernel)
 {
-    uint64_t monotonic = kernel->host.monotonic(kernel->host.context) + UPTIME_NS;
+    uint64_t monotonic = kernel->host.monotonic(kernel->host.context) + kernel->clock_shift_ns;
     int64_t wall = kernel->host.wall(kernel->host.context);
     int64_t jump = (wall < 0 ? 0 : wall) - (int64_t)monotonic - kernel->wall_offset_ns;
     kernel->clock_ns = linux_max(kernel->clock_ns, monotonic);
@@ -35,6 +33,10 @@ void linux_clock_update(struct linux_kernel *kernel)
         if (timer->is_wall) {
             timer->deadline_ns = shifted(timer->deadline_ns, jump);
         }
+        if (timer->is_cancelable) {
+            timer->is_canceled = true;
+            linux_file_notify(timer->file, POLLIN);
+        }
     }
 }
 
@@ -44,8 +46,9 @@ uint64_t linux_clock_true_time(struct linux_kernel *kernel, uint64_t deadline_ns
     if (deadline_ns == LINUX_NEVER) {
         return LINUX_NEVER;
     }
-    bool is_due = deadline_ns <= linux_max(kernel->clock_ns, host->monotonic(host->context) + UPTIME_NS);
-    return is_due ? 0 : host->true_time(host->context, deadline_ns - UPTIME_NS);
+    bool is_due =
+        deadline_ns <= linux_max(kernel->clock_ns, host->monotonic(host->context) + kernel->clock_shift_ns);
+    return is_due ? 0 : host->true_time(host->context, deadline_ns - kernel->clock_shift_ns);
 }
 
 int64_t linux_clock_wall(const struct linux_kernel *kernel)

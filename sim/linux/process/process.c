@@ -106,6 +106,7 @@ static void end_thread(struct linux_thread *thread)
         linux_tracee_unload(linux_tracee_of(thread), &thread->context);
     }
     thread->state = LINUX_ENDED;
+    linux_busy_reset(thread);
     thread->wait = (struct linux_wait){0};
     linux_file_drop(thread->file);
     thread->file = NULL;

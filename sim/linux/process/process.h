@@ -44,6 +44,7 @@ struct linux_wait {
     uint64_t idle_slack_ns; /* How much later it may end while nothing else happens on the machine. */
     bool is_wall;           /* The deadline moves when the wall clock jumps. */
     bool is_done;           /* The futex was woken, or the sync completed. */
+    bool was_stopped;
     int error;
     uint64_t ticket; /* Orders futex waiters; identifies a sync. */
     uint64_t futex;
@@ -72,6 +73,14 @@ struct linux_action {
     uint64_t mask;
 };
 
+/* A thread's loops since its last system call. */
+struct linux_busy {
+    uint64_t paused_ns;
+    uint64_t state; /* A hash of its registers in the last spin loop. */
+    bool is_unrestrained;
+    char *report; /* Set once it has looped for seconds. */
+};
+
 struct linux_thread {
     struct linux_kernel *kernel;
     struct linux_process *process;
@@ -87,8 +96,7 @@ struct linux_thread {
     union linux_argument arg[6];
     struct linux_file *file; /* Of the first argument; referenced during the call. */
 
-    uint32_t spin_count;   /* Spin loops left since its last progress. */
-    uint64_t spin_state;   /* A hash of its registers in the last one. */
+    struct linux_busy busy;
     uint32_t repeat_count; /* How often in a row it has made this call before. */
     bool was_delayed;
     bool has_polled; /* It has taken three short sleeps in a row. */
@@ -131,6 +139,8 @@ struct linux_timer {
     uint64_t interval_ns;
     uint64_t expired_count;
     bool is_wall;
+    bool is_cancelable; /* TFD_TIMER_CANCEL_ON_SET */
+    bool is_canceled;
     struct linux_file *file;       /* To notify, or else */
     struct linux_process *process; /* to send this signal to, or to one of its threads. */
     int signal;
@@ -225,6 +235,8 @@ static inline struct linux_tracee *linux_tracee_of(const struct linux_thread *th
 
 bool linux_call_enter(struct linux_thread *thread);
 bool linux_call_continue(struct linux_thread *thread);
+/* The machine pauses: a blocked call that a stop signal would interrupt is to fail with EINTR. */
+void linux_call_stop(struct linux_thread *thread);
 
 /* --- scheduler.c --- */
 
@@ -240,6 +252,21 @@ void linux_wake(struct linux_thread *thread);
 /* Wakes the threads that wait for `file`, which may be NULL, or for anything. */
 void linux_wake_waiters(struct linux_kernel *kernel, const struct linux_file *file);
 void linux_deschedule(struct linux_thread *thread, uint64_t duration_ns);
+
+/* --- busy.c, backtrace.c --- */
+
+/* Call before a thread runs. Returns false after abandoning the run. */
+bool linux_busy_prepare(struct linux_thread *thread);
+/* It has made a system call, or ended. */
+void linux_busy_reset(struct linux_thread *thread);
+/* For LINUX_STOP_SPIN, LINUX_STOP_MARK and LINUX_STOP_ENDLESS. */
+void linux_busy_spins(struct linux_thread *thread);
+void linux_busy_passes(struct linux_thread *thread);
+void linux_busy_is_endless(struct linux_thread *thread);
+/* Describes a thread that has been looping for seconds; NULL if there is none. */
+const char *linux_busy_report(const struct linux_kernel *kernel);
+/* "inner < outer < …" */
+void linux_backtrace(const struct linux_thread *thread, char *text, size_t capacity);
 
 /* --- instructions.c --- */
 

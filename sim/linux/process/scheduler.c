@@ -3,16 +3,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
-#include "core/base/hash.h"
-
 enum {
     BURST_NS = 50000,
     SLICE_CALLS_MAX = 20,
     /* After each so many calls without a wait, calls cost twice as much, up to a limit. Otherwise a
      * second of busy polling would take a million calls. */
     BUSY_CALLS = 1 << 15,
-    BUSY_DOUBLINGS_MAX = 7,
-    SPIN_COUNT_MAX = 12 /* Pauses of 1 ms, 2 ms and so on: 4 s in all. */
+    BUSY_DOUBLINGS_MAX = 7
 };
 
 static_assert(SLICE_CALLS_MAX - 1 <= LINUX_PREDICTION_COUNT_MAX, "the page holds a slice's records");
@@ -120,29 +117,18 @@ static struct linux_thread *choose(struct linux_kernel *kernel)
 
 /* --- running --- */
 
-static void leave_spin(struct linux_thread *thread)
-{
-    struct linux_kernel *kernel = thread->kernel;
-    kernel->usage.spin_count++;
-    linux_digest(kernel, &thread->context.registers.rip, sizeof thread->context.registers.rip);
-    /* Other registers mean that the previous loop ended. */
-    uint64_t state = base_hash_bytes(0, (struct base_bytes){(const uint8_t *)&thread->context.registers,
-                                                            sizeof thread->context.registers});
-    thread->spin_count = state == thread->spin_state ? thread->spin_count : 0;
-    thread->spin_state = state;
-    if (thread->spin_count == SPIN_COUNT_MAX) {
-        linux_abandon(kernel, "a thread of %s spins endlessly without a system call, at address %#llx",
-                      thread->process->program, thread->context.registers.rip);
-    }
-    linux_deschedule(thread, LINUX_MS << thread->spin_count++);
-}
-
 /* Runs the program's own code. Returns true if the thread has reached a system call. */
 static bool execute(struct linux_thread *thread)
 {
     struct linux_kernel *kernel = thread->kernel;
     struct linux_scheduler *scheduler = &kernel->scheduler;
     struct linux_page *page = kernel->arena.page;
+    assert(thread->state == LINUX_RUNNABLE);
+    assert(scheduler->current == thread);
+    assert(scheduler->slice_calls > 0);
+    if (!linux_tracee_is_ahead(linux_tracee_of(thread)) && !linux_busy_prepare(thread)) {
+        return false;
+    }
     page->clock_ns = kernel->clock_ns;
     page->wall_offset_ns = kernel->wall_offset_ns;
     page->burst_end_ns = scheduler->burst_start_ns + BURST_NS;
@@ -163,7 +149,7 @@ static bool execute(struct linux_thread *thread)
     scheduler->slice_calls--;
     switch (stop) {
     case LINUX_STOP_CALL:
-        thread->spin_count = 0;
+        linux_busy_reset(thread);
         return true;
     case LINUX_STOP_FAULT:
         if (!linux_instructions_emulate(thread, &fault)) {
@@ -171,12 +157,13 @@ static bool execute(struct linux_thread *thread)
         }
         break;
     case LINUX_STOP_SPIN:
-        leave_spin(thread);
+        linux_busy_spins(thread);
+        break;
+    case LINUX_STOP_MARK:
+        linux_busy_passes(thread);
         break;
     case LINUX_STOP_ENDLESS:
-        linux_abandon(kernel,
-                      "a thread of %s spins or computes for more than %d CPU-seconds without a system call",
-                      thread->process->program, LINUX_COMPUTE_SECONDS_MAX);
+        linux_busy_is_endless(thread);
         break;
     case LINUX_STOP_LOST:
         linux_process_lost(thread->process);

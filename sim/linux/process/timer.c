@@ -157,6 +157,11 @@ static int64_t timer_read(struct linux_file *file, struct linux_io *io)
 {
     struct linux_timer *timer = &((struct timer_file *)file)->timer;
     linux_timers_fire(file->kernel);
+    if (io->size >= 8 && timer->is_canceled) {
+        timer->is_canceled = false;
+        timer->expired_count = 0;
+        return -ECANCELED;
+    }
     if (io->size < 8 || timer->expired_count == 0) {
         return io->size < 8 ? -EINVAL : -EAGAIN;
     }
@@ -167,7 +172,8 @@ static int64_t timer_read(struct linux_file *file, struct linux_io *io)
 
 static uint32_t timer_poll(struct linux_file *file)
 {
-    return ((struct timer_file *)file)->timer.expired_count > 0 ? POLLIN : 0;
+    const struct linux_timer *timer = &((struct timer_file *)file)->timer;
+    return timer->expired_count > 0 || timer->is_canceled ? POLLIN : 0;
 }
 
 static void timer_close(struct linux_file *file)
@@ -199,8 +205,18 @@ int64_t linux_sys_timerfd_settime(struct linux_thread *thread)
     if (thread->file->type != &timer_type) {
         return -EINVAL;
     }
-    return exchange(thread, &((struct timer_file *)thread->file)->timer, thread->arg[2].u64,
-                    thread->arg[3].u64, thread->arg[1].i32 & TFD_TIMER_ABSTIME);
+    struct linux_timer *timer = &((struct timer_file *)thread->file)->timer;
+    int flags = thread->arg[1].i32;
+    int error =
+        flags & ~(TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET)
+            ? -EINVAL
+            : exchange(thread, timer, thread->arg[2].u64, thread->arg[3].u64, flags & TFD_TIMER_ABSTIME);
+    if (error == 0) {
+        timer->is_cancelable = timer->is_wall && (flags & TFD_TIMER_CANCEL_ON_SET);
+        error = timer->is_cancelable && timer->is_canceled ? -ECANCELED : 0;
+        timer->is_canceled = false;
+    }
+    return error;
 }
 
 int64_t linux_sys_timerfd_gettime(struct linux_thread *thread)

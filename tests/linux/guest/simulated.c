@@ -3,7 +3,9 @@
 #include "tests/linux/guest/guest.h"
 
 #include <sys/auxv.h>
+#include <sys/epoll.h>
 #include <sys/random.h>
+#include <sys/timerfd.h>
 
 static void *say(void *name)
 {
@@ -157,4 +159,78 @@ CASE(await_rot)
     while (*mapped == 'n') {
         sleep(1);
     }
+}
+
+CASE(wait_across_step)
+{
+    int fd = timerfd_create(CLOCK_REALTIME, 0);
+    timerfd_settime(fd, TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET,
+                    &(struct itimerspec){.it_value = {time(NULL) + 60, 0}}, NULL);
+    guest_show("read", read(fd, guest_text, 8));
+    guest_show("epoll_wait", epoll_wait(epoll_create1(0), (struct epoll_event *)guest_text, 1, 3000));
+    guest_show("poll", poll(NULL, 0, 3000));
+}
+
+CASE(uptime)
+{
+    printf("%ld\n", (long)guest_now_ms() / 1000);
+}
+
+CASE(direct)
+{
+    char *bytes = aligned_alloc(4096, 8192);
+    int fd = open("direct", O_CREAT | O_WRONLY | O_DIRECT, 0600);
+    printf("%d %d %d %d\n", (int)pwrite(fd, bytes, 512, 512), (int)pwrite(fd, bytes, 511, 0),
+           (int)pwrite(fd, bytes, 512, 1), (int)pwrite(fd, bytes + 1, 512, 0));
+}
+
+/* On a disk of 1 MiB, each step needs the space that the one before it has freed. */
+CASE(reuse_space)
+{
+    enum { MOST = 600000 };
+    char *bytes = calloc(1, MOST);
+    int fd = creat("removed", 0600);
+    int failed = (write(fd, bytes, MOST) != MOST) | fsync(fd) | close(fd) | unlink("removed");
+    failed |= fallocate(fd = creat("truncated", 0600), 0, 0, MOST);
+    failed |= ftruncate(fd, 0);
+    failed |= write(fd = creat("punched", 0600), bytes, MOST) != MOST;
+    failed |= fallocate(fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, MOST);
+    failed |= fallocate(fd = creat("reserved", 0600), FALLOC_FL_KEEP_SIZE, 0, MOST);
+    exit(failed | fallocate(fd, 0, 0, 10) | fsync(fd));
+}
+
+CASE(use_reservation)
+{
+    for (int fd = creat("filler", 0600); write(fd, guest_text, 4096) > 0;) {
+    }
+    exit(pwrite(open("reserved", O_WRONLY), guest_text, 4096, 500000) != 4096);
+}
+
+CASE(retry_sync)
+{
+    create_with("kept", O_SYNC, 'o', 4096);
+    int fd = open("kept", O_WRONLY);
+    int other = open("kept", O_RDONLY);
+    pwrite(fd, memset(guest_text, 'n', 4096), 4096, 0);
+    sleep(1); /* Syncs fail for the next second. */
+    int results[4] = {fsync(fd)};
+    sleep(2);
+    results[1] = fsync(fd);
+    results[2] = fsync(other);
+    results[3] = fsync(other);
+    printf("syncs: %d %d %d %d\n", results[0], results[1], results[2], results[3]);
+    if (strcmp(guest_argument, "rewrite") == 0) {
+        pwrite(fd, "n", 1, 0);
+        fsync(fd);
+    }
+}
+
+CASE(rename_then_sync)
+{
+    mkdir("a", 0700);
+    mkdir("b", 0700);
+    create_with("a/old", O_SYNC, 'n', 1);
+    rename("a/old", "a/new");
+    create_with("b/other", O_SYNC, 'n', 1);
+    fsync(open(guest_argument, O_RDONLY));
 }

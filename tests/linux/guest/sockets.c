@@ -338,3 +338,54 @@ CASE(echo)
         SHOW(size);
     }
 }
+
+static int tcp_listener(struct sockaddr_in *address, int option, int value)
+{
+    int fd = socket(AF_INET, SOCK_STREAM, 0);
+    setsockopt(fd, SOL_SOCKET, option, &value, sizeof value);
+    SHOW(bind(fd, (struct sockaddr *)address, sizeof *address));
+    getsockname(fd, (struct sockaddr *)address, &(socklen_t){sizeof *address});
+    listen(fd, 64);
+    return fd;
+}
+
+CASE(socket_limits)
+{
+    struct sockaddr_in address = {AF_INET, 0, {htonl(INADDR_LOOPBACK)}, {0}};
+    int value = 0;
+    int listener = tcp_listener(&address, SO_RCVBUF, 4096);
+    int fd = socket(AF_INET, SOCK_STREAM, 0);
+    SHOW(setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &(int){1}, sizeof(int)));
+    SHOW(getsockopt(fd, SOL_SOCKET, SO_SNDBUF, &value, &(socklen_t){sizeof value}));
+    SHOW(value);
+    SHOW(connect(fd, (struct sockaddr *)&address, sizeof address));
+    long sent = 0;
+    for (long size; (size = send(fd, guest_text, sizeof guest_text, MSG_DONTWAIT)) > 0;) {
+        sent += size;
+    }
+    SHOW(sent < (long)sizeof guest_text);
+    SHOW(ioctl(fd, TIOCOUTQ, &value));
+    SHOW(value > 0);
+    SHOW(recv(accept(listener, NULL, NULL), guest_text, sent, MSG_WAITALL) == sent);
+
+    address.sin_port = 0;
+    int first = tcp_listener(&address, SO_REUSEPORT, 1);
+    int second = tcp_listener(&address, SO_REUSEPORT, 1);
+    for (int i = 0; i < 40; i++) {
+        (void)connect(socket(AF_INET, SOCK_STREAM, 0), (struct sockaddr *)&address, sizeof address);
+    }
+    SHOW(guest_events(first, POLLIN) & guest_events(second, POLLIN));
+
+    struct sockaddr_un name = {.sun_family = AF_UNIX};
+    socklen_t size = sizeof name;
+    struct ucred peer;
+    listener = socket(AF_UNIX, SOCK_STREAM, 0);
+    SHOW(bind(listener, (struct sockaddr *)&name, sizeof name.sun_family));
+    SHOW(getsockname(listener, (struct sockaddr *)&name, &size) + listen(listener, 1));
+    SHOW(size);
+    for (int i = 0; i < 3; i++) {
+        SHOW(connect(socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0), (struct sockaddr *)&name, size));
+    }
+    SHOW(getsockopt(accept(listener, NULL, NULL), SOL_SOCKET, SO_PEERCRED, &peer, &(socklen_t){sizeof peer}));
+    SHOW(peer.pid == getpid());
+}

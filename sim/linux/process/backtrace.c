@@ -1,0 +1,83 @@
+/* Describes a thread's stack without debug information. It follows frame pointers where they are
+ * plausible, and otherwise takes the words that look like return addresses, some of which may be stale. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/kernel.h"
+
+#include "sim/linux/host/symbols.h"
+
+#include <inttypes.h>
+#include <sys/mman.h>
+
+enum { FRAME_COUNT_MAX = 8, STACK_WORDS = 4096 };
+
+static bool follows_call(const struct linux_memory *memory, uint64_t address)
+{
+    const struct linux_region *region = linux_layout_find(&memory->layout, address);
+    uint8_t code[7];
+    if (!region || !(region->protection & PROT_EXEC) ||
+        linux_tracee_read(memory->tracee, address - sizeof code, code, sizeof code) != sizeof code) {
+        return false;
+    }
+    for (size_t i = 0; i + 1 < sizeof code; i++) {
+        if (code[i] == 0xff && (code[i + 1] >> 3 & 7) == 2) { /* An indirect call. */
+            return true;
+        }
+    }
+    return code[2] == 0xe8;
+}
+
+static size_t find_frames(const struct linux_thread *thread, uint64_t frames[FRAME_COUNT_MAX])
+{
+    const struct linux_memory *memory = thread->process->memory;
+    const struct user_regs_struct *registers = &thread->context.registers;
+    uint64_t words[STACK_WORDS];
+    size_t word_count = 0;
+    while (word_count < STACK_WORDS &&
+           linux_tracee_read(memory->tracee, registers->rsp + 8 * word_count, words + word_count, 8) == 8) {
+        word_count++;
+    }
+    size_t count = 0;
+    frames[count++] = registers->rip;
+    uint64_t frame = (registers->rbp - registers->rsp) / 8;
+    for (uint64_t slot = 0; slot < word_count && count < FRAME_COUNT_MAX; slot++) {
+        if (follows_call(memory, words[slot])) {
+            frames[count++] = words[slot] - 1;
+        }
+        if (slot == frame + 1) {
+            frame = (words[frame] - registers->rsp) / 8;
+            slot = frame > slot && frame < word_count - 1 && follows_call(memory, words[frame + 1]) ? frame
+                                                                                                    : slot;
+        }
+    }
+    return count;
+}
+
+static void name_address(const struct linux_thread *thread, uint64_t address, char *text, size_t capacity)
+{
+    const struct linux_origin *origin = linux_origin_from(thread->process->memory->origins, address);
+    struct linux_node node;
+    if (!origin || origin->start > address ||
+        linux_resolve(thread->kernel, NULL, "/", origin->path, LINUX_FOLLOW, &node) < 0) {
+        (void)snprintf(text, capacity, "%#" PRIx64, address);
+        return;
+    }
+    struct linux_symbol symbol = linux_symbol_at(node.host_path, origin->offset + (address - origin->start));
+    if (symbol.name[0] != '\0') {
+        (void)snprintf(text, capacity, "%s", symbol.name);
+    } else {
+        (void)snprintf(text, capacity, "%.40s+%#" PRIx64, basename(origin->path), symbol.address);
+    }
+}
+
+void linux_backtrace(const struct linux_thread *thread, char *text, size_t capacity)
+{
+    uint64_t frames[FRAME_COUNT_MAX];
+    size_t count = find_frames(thread, frames);
+    text[0] = '\0';
+    for (size_t i = 0; i < count; i++) {
+        char name[LINUX_SYMBOL_BYTES];
+        size_t size = strlen(text);
+        name_address(thread, frames[i], name, sizeof name);
+        (void)snprintf(text + size, capacity - size, "%s%s", i == 0 ? "" : " < ", name);
+    }
+}

@@ -1,0 +1,148 @@
+/* Threads that loop without a system call. Each turn of such a loop is followed by a pause, in which the
+ * other threads run. The pauses grow, so that simulated time passes at a bearable cost.
+ *
+ *   running --its state repeats (host/spin.c)------------------> paused --> running
+ *           --it passes a marked loop often (host/loop.c)------> paused --> running
+ *           --5 CPU-seconds go by--> the loop is marked, and the run starts again (sim/base/preemption.h)
+ *   paused  --the pauses add up to the limit--> unrestrained --5 CPU-seconds go by--> reported */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/kernel.h"
+
+#include "core/base/hash.h"
+
+/* How long a thread may loop if nothing else can happen on its machine, and otherwise. */
+#define ALONE_NS (4 * LINUX_SECOND)
+#define WAITING_NS (60 * LINUX_SECOND)
+
+static void select_loops(const struct sim_marks *marks, const char *program, uint64_t time_ns,
+                         struct linux_loops *loops)
+{
+    struct sim_mark own = marks->count > 0 ? sim_mark_of(program, 0, 0) : (struct sim_mark){0};
+    for (uint32_t i = 0; i < marks->count && loops->count < LINUX_LOOP_COUNT_MAX; i++) {
+        if (marks->items[i].time_ns <= time_ns && strcmp(marks->items[i].program, own.program) == 0) {
+            loops->addresses[loops->count++] = marks->items[i].address;
+        }
+    }
+}
+
+bool linux_busy_prepare(struct linux_thread *thread)
+{
+    struct linux_kernel *kernel = thread->kernel;
+    const struct sim_preemption *preemption = kernel->options.preemption;
+    struct linux_loops marked = {0};
+    struct linux_loops known = {0};
+    if (!preemption || preemption->current.count + preemption->known.count == 0) {
+        return true;
+    }
+    if (!thread->busy.is_unrestrained) {
+        select_loops(&preemption->current, thread->process->program, linux_now(kernel), &marked);
+        select_loops(&preemption->known, thread->process->program, LINUX_NEVER, &known);
+    }
+    if (!linux_tracee_watch(linux_tracee_of(thread), &marked, &known)) {
+        linux_abandon(kernel, "cannot preempt a busy thread of %s: this host refuses a hardware breakpoint",
+                      thread->process->program);
+    }
+    return !kernel->is_abandoned;
+}
+
+void linux_busy_reset(struct linux_thread *thread)
+{
+    if (thread->busy.is_unrestrained && thread->state != LINUX_ENDED) {
+        (void)linux_unsupported(thread->kernel, 0, "a long computation, which preemption delayed");
+    }
+    free(thread->busy.report);
+    thread->busy = (struct linux_busy){0};
+}
+
+static void write_report(struct linux_thread *thread)
+{
+    char stack[512];
+    char text[sizeof stack + 256];
+    linux_backtrace(thread, stack, sizeof stack);
+    (void)snprintf(text, sizeof text,
+                   "thread \"%.15s\" (%d) of %.100s spins or computes without a system call, in %s",
+                   thread->name, thread->tid, thread->process->program, stack);
+    free(thread->busy.report);
+    thread->busy.report = linux_copy_text(text);
+}
+
+/* Might something still end the loop? */
+static bool has_company(const struct linux_thread *busy)
+{
+    const struct linux_kernel *kernel = busy->kernel;
+    for (const struct linux_thread *thread = kernel->scheduler.threads; thread; thread = thread->next) {
+        bool is_asleep =
+            (thread->state == LINUX_WAITS ||
+             (thread->state != LINUX_RUNNABLE && thread->is_in_call && thread->process != busy->process)) &&
+            thread->wait.deadline_ns > kernel->clock_ns + WAITING_NS;
+        if (thread->state != LINUX_ENDED && !thread->busy.report && !is_asleep) {
+            return true;
+        }
+    }
+    return kernel->timers != NULL;
+}
+
+/* Returns false if the thread has used up its time. */
+static bool pause_for(struct linux_thread *thread, uint64_t duration_ns)
+{
+    struct linux_busy *busy = &thread->busy;
+    thread->kernel->usage.spin_count++;
+    linux_digest(thread->kernel, &thread->context.registers.rip, sizeof thread->context.registers.rip);
+    if (busy->paused_ns >= ALONE_NS && !busy->report) {
+        write_report(thread);
+    }
+    if (busy->paused_ns >= WAITING_NS || (busy->paused_ns >= ALONE_NS && !has_company(thread))) {
+        return false;
+    }
+    duration_ns = linux_max(duration_ns, LINUX_MS);
+    busy->paused_ns += duration_ns;
+    linux_deschedule(thread, duration_ns);
+    return true;
+}
+
+void linux_busy_spins(struct linux_thread *thread)
+{
+    const struct user_regs_struct *registers = &thread->context.registers;
+    uint64_t state = base_hash_bytes(0, (struct base_bytes){(const uint8_t *)registers, sizeof *registers});
+    if (state != thread->busy.state) { /* The previous loop has ended. */
+        linux_busy_reset(thread);
+        thread->busy.state = state;
+    }
+    if (!pause_for(thread, linux_min(thread->busy.paused_ns, LINUX_SECOND))) {
+        linux_abandon(thread->kernel, "%s", thread->busy.report);
+    }
+}
+
+void linux_busy_passes(struct linux_thread *thread)
+{
+    thread->busy.is_unrestrained = !pause_for(thread, thread->busy.paused_ns / 16);
+}
+
+void linux_busy_is_endless(struct linux_thread *thread)
+{
+    struct linux_kernel *kernel = thread->kernel;
+    struct sim_preemption *preemption = kernel->options.preemption;
+    if (preemption && !thread->busy.is_unrestrained) {
+        const char *program = thread->process->program;
+        struct sim_mark mark =
+            sim_mark_of(program, linux_tracee_loop_address(linux_tracee_of(thread)), linux_now(kernel));
+        struct linux_loops loops = {0};
+        select_loops(&preemption->current, program, LINUX_NEVER, &loops);
+        preemption->must_repeat |=
+            loops.count < LINUX_LOOP_COUNT_MAX && sim_marks_add(&preemption->current, mark);
+        (void)sim_marks_add(&preemption->known, mark);
+    }
+    if (!thread->busy.report) {
+        write_report(thread);
+    }
+    linux_abandon(kernel, "%s", thread->busy.report);
+}
+
+const char *linux_busy_report(const struct linux_kernel *kernel)
+{
+    const struct linux_thread *thread = kernel->scheduler.threads;
+    while (thread && !thread->busy.report) {
+        thread = thread->next;
+    }
+    return thread ? thread->busy.report : NULL;
+}

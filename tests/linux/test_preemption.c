@@ -1,0 +1,95 @@
+/* Threads that loop without a system call. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tests/linux/support.h"
+
+static struct rig_machine *start(const char *line, struct sim_preemption *preemption, bool is_ptrace_only)
+{
+    struct rig *rig = rig_new(
+        (struct linux_options){.seed = 1, .preemption = preemption, .is_ptrace_only = is_ptrace_only});
+    preemption->must_repeat = false;
+    cr_assert(rig_spawn(&rig->machines[1], GUEST, line));
+    return &rig->machines[1];
+}
+
+static void find_mark(struct sim_preemption *preemption)
+{
+    preemption->current.count = 0;
+    struct rig_machine *machine = start("guest busy 0", preemption, false);
+    cr_assert_not(rig_run(machine->rig, &machine->has_exited, RIG_SECOND));
+    cr_assert(preemption->must_repeat, "%s", machine->rig->abandoned);
+    cr_assert_eq(preemption->current.count, 1);
+    cr_assert(strstr(machine->rig->abandoned, "thread \"poller\"") &&
+                  strstr(machine->rig->abandoned, "poll_and_count < work"),
+              "%s", machine->rig->abandoned);
+    rig_free(machine->rig);
+}
+
+static uint64_t digest_of(const char *line, struct sim_preemption *preemption, bool is_ptrace_only)
+{
+    struct rig_machine *machine = start(line, preemption, is_ptrace_only);
+    support_finish(machine);
+    cr_assert_null(linux_kernel_unsupported(machine->kernel, 0));
+    uint64_t digest = rig_digest(machine->rig);
+    rig_free(machine->rig);
+    return digest;
+}
+
+/* One test, because the first search takes five CPU-seconds. */
+Test(linux_preemption, one_mark_ends_every_wait_in_a_loop_repeatably)
+{
+    struct sim_preemption preemption = {0};
+    find_mark(&preemption);
+    struct sim_mark first = preemption.current.items[0];
+    uint64_t digest = digest_of("guest busy 0", &preemption, false);
+    cr_assert_eq(digest_of("guest busy 0", &preemption, false), digest);
+    cr_assert_eq(digest_of("guest busy 0", &preemption, true), digest);
+
+    preemption.known.count = support_is_deep() ? 0 : 1;
+    find_mark(&preemption);
+    cr_assert_eq(preemption.current.items[0].address, first.address);
+    cr_assert_eq(preemption.current.items[0].time_ns, first.time_ns);
+
+    struct rig_machine *machine = start("guest busy 6000", &preemption, false);
+    rig_run(machine->rig, NULL, 5 * RIG_SECOND);
+    cr_assert(strstr(linux_kernel_unsupported(machine->kernel, 0), "poll_and_count"),
+              "a failure now would name it");
+    rig_run(machine->rig, NULL, 2 * RIG_SECOND);
+    cr_assert_null(linux_kernel_unsupported(machine->kernel, 0));
+    cr_assert_str_empty(machine->rig->abandoned);
+    rig_free(machine->rig);
+
+    if (support_is_deep()) {
+        machine = start("guest busy forever", &preemption, false);
+        cr_assert_not(rig_run(machine->rig, &machine->has_exited, 5 * RIG_SECOND));
+        cr_assert(!preemption.must_repeat && strstr(machine->rig->abandoned, "poll_and_count < work"));
+        rig_free(machine->rig);
+    }
+}
+
+Test(linux_preemption, marks_survive_printing_and_damaged_text_is_refused_or_valid)
+{
+    struct sim_marks marks = {0};
+    struct sim_marks read;
+    struct sim_random random;
+    char text[SIM_MARKS_TEXT_BYTES];
+    char again[SIM_MARKS_TEXT_BYTES];
+    for (uint64_t i = 0; i < SIM_MARK_COUNT_MAX; i++) {
+        cr_assert(sim_marks_add(&marks, sim_mark_of("/opt/a server's very long name, with commas",
+                                                    0x6effffffffff - i, INT64_MAX)));
+    }
+    cr_assert_not(sim_marks_add(&marks, sim_mark_of("one_more", 1, 1)));
+    sim_marks_print(&marks, text);
+    cr_assert(sim_marks_parse(&read, text));
+    cr_assert_eq(read.count, marks.count);
+    cr_assert_arr_eq(read.items, marks.items, sizeof marks.items);
+    sim_random_init(&random, 1, 0, 0, SIM_FOR_WORLD);
+    int refused_count = 0;
+    for (int i = 0; i < 2000; i++) {
+        memcpy(again, text, sizeof text);
+        size_t at = sim_random_below(&random, strlen(text));
+        again[at] = (char)sim_random_below(&random, 128);
+        refused_count += !sim_marks_parse(&read, again);
+        cr_assert_leq(read.count, SIM_MARK_COUNT_MAX);
+    }
+    cr_assert(refused_count > 500 && refused_count < 2000);
+}
