@@ -6,6 +6,7 @@ faultline_sources(sim
         checkers.c
         claims.c
         command_line.c
+        confirm.c
         coverage.c
         demand.c
         files.c
@@ -45,6 +46,7 @@ faultline_sources(sim
     HEADERS
         arguments.h
         campaign.h
+        confirm.h
         demand.h
         files.h
         look.h

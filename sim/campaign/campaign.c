@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/campaign.h"
 
+#include "sim/campaign/confirm.h"
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/workers/load_watchdog.h"
@@ -48,27 +49,6 @@ static uint64_t task_of(const struct campaign *campaign, uint64_t number)
     return number + low;
 }
 
-/* Emulation can miss a source of nondeterminism, so a failure counts only if it repeats. */
-static void confirm_failure(const struct campaign_unit *unit, const struct script_run_options *options,
-                            struct script_outcome *outcome)
-{
-    struct script_outcome again = {0};
-    campaign_watch_begin();
-    script_run(unit->file, unit->scenario->number, options, &worker_worlds, &again);
-    if (again.verdict == SCRIPT_UNJUDGED && strcmp(outcome->digest, again.digest) != 0) {
-        outcome->verdict = SCRIPT_UNJUDGED;
-        (void)snprintf(outcome->error, sizeof outcome->error, "the replay of a failure was cut short: %.900s",
-                       again.error);
-    } else if (strcmp(outcome->digest, again.digest) != 0) {
-        outcome->verdict = SCRIPT_UNJUDGED;
-        (void)snprintf(outcome->error, sizeof outcome->error,
-                       "the replay of a failure diverged, so the server is not deterministic here (--verify "
-                       "shows where). The failure was: %s",
-                       outcome->violation.sentence);
-    }
-    script_outcome_release(&again);
-}
-
 static void run_task(void *context, uint64_t number, struct base_buffer *result)
 {
     const struct campaign *campaign = context;
@@ -93,7 +73,7 @@ static void run_task(void *context, uint64_t number, struct base_buffer *result)
         script_run(at->file, at->scenario->number, &options, &worker_worlds, &again);
     } else if (outcome.verdict == SCRIPT_VIOLATED &&
                !sim_target_can(script_file_target(at->file), SIM_CAN_EXACT_REPLAY)) {
-        confirm_failure(at, &options, &outcome);
+        campaign_confirm_failure(at, &options, &worker_worlds, &outcome);
     }
     campaign_result_put(result, &outcome, again.digest);
     script_outcome_release(&outcome);
