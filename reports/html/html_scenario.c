@@ -79,7 +79,7 @@ static void write_tail(const struct campaign *campaign, const struct campaign_ta
     campaign_text_time(tally->time_ns, time);
     fprintf(out,
             "<details class=\"more\"><summary>run statistics</summary>\n"
-            "<p class=\"soft\">%s simulated · %" PRIu64 " events",
+            "<p class=\"soft\">%s simulated · %" PRIu64 " steps",
             time, tally->events);
     if (tally->lease_margin_ns != INT64_MAX) {
         fprintf(out, " · smallest lease margin %.6g s", (double)tally->lease_margin_ns / 1e9);
@@ -109,7 +109,7 @@ static void write_tail(const struct campaign *campaign, const struct campaign_ta
     }
     for (size_t i = 0; i < CAMPAIGN_LONGEST && tally->longest[i].events > 0; i++) {
         char *replay = report_text_replay(campaign, tally->scenario, tally->longest[i].seed);
-        fprintf(out, "%s%" PRIu64 " events  ",
+        fprintf(out, "%s%" PRIu64 " steps  ",
                 i == 0 ? "<p class=\"soft\">Longest runs:</p><pre tabindex=\"0\">" : "\n",
                 tally->longest[i].events);
         report_text_escape(out, replay);

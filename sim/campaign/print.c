@@ -188,7 +188,7 @@ static void print_figures(const struct campaign_printer *printer, const struct c
     char time[32];
     campaign_text_time(tally->time_ns, time);
     fprintf(out,
-            "              simulated %s, %" PRIu64 " events, %" PRIu64 " messages, digest %016" PRIx64 "\n",
+            "              simulated %s, %" PRIu64 " steps, %" PRIu64 " messages, digest %016" PRIx64 "\n",
             time, tally->events, tally->cost.messages, tally->digest);
     if (tally->lease_margin_ns != INT64_MAX) {
         fprintf(out, "              smallest lease margin %.6g s\n", (double)tally->lease_margin_ns / 1e9);

@@ -99,7 +99,7 @@ static const struct campaign_argument known[] = {
      "a number from 1 to 1024"},
     {"--time", "DURATION", "stop experimenting after this much real time", set_time,
      "a duration such as 60s"},
-    {"--seed-time", "DURATION", "CPU time limit per run (default: 60s)", set_seed_time,
+    {"--seed-time", "DURATION", "CPU time limit per run (default: 60s; servers: 10min)", set_seed_time,
      "a duration such as 90s"},
     {"--json", "FILE", "write the explanation as JSON", set_json, "a file name"},
     {"--html", "FILE", "write the run diagram, with the probability of the violation", set_html,

@@ -57,6 +57,14 @@ struct loud {
     struct sim_sink sink;
     struct campaign_names names;
     FILE *out;
+    uint64_t count;
+};
+
+/* What is shown of a run that held. */
+struct overview {
+    struct campaign_event *events; /* The last ones; none if all were printed. */
+    size_t count;
+    uint64_t total; /* As many as its trace has. */
 };
 
 static bool set_from(void *target, const char *value)
@@ -167,7 +175,7 @@ static const struct campaign_argument known[] = {
     {"--without", "LIST", "skip these faults, numbered as by faultline explain", set_without,
      "one list, such as 2,5"},
     {"--until", "TIME", "stop at this simulated time", set_until, "a duration such as 12.5s"},
-    {"--seed-time", "DURATION", "CPU time limit for the run (default: 60s)", set_seed_time,
+    {"--seed-time", "DURATION", "CPU time limit for the run (default: 60s; servers: 10min)", set_seed_time,
      "a duration such as 90s"},
     {"--disks", "FOLDER", "save the members' data directories here, for faultline wal", set_disks,
      "a folder"},
@@ -192,6 +200,7 @@ static void print_event(void *context, const struct sim_event *event)
     struct loud *loud = context;
     char member[CAMPAIGN_NAME_MAX];
     char text[TEXT_MAX];
+    loud->count++;
     campaign_names_learn(&loud->names, event);
     campaign_names_machine(event->machine, member);
     campaign_names_text(&loud->names, loud->sink.recorder, event, text, sizeof text);
@@ -211,7 +220,7 @@ static void run(struct replay *replay, const struct campaign_unit *unit, struct 
                                          .until_ns = replay->until_ns,
                                          .disks = replay->disks};
     /* A run that is written down takes longer than the one that a campaign judged. */
-    uint64_t seed_ns = (replay->seed_ns > 0 ? replay->seed_ns : campaign_seed_ns(plan->target)) * (sink ? 4 : 1);
+    uint64_t seed_ns = (replay->seed_ns > 0 ? replay->seed_ns : campaign_seed_ns(plan->target)) * (sink && !plan->server ? 4 : 1);
     campaign_watch_init(&(struct campaign_watch){.run_ns = seed_ns,
                                                  .interrupt = script_interrupt,
                                                  .may_wait = true,
@@ -230,16 +239,16 @@ static void print_head(const struct replay *replay, const struct campaign_unit *
             replay->plan.options.seed_first);
 }
 
-static void print_all_events(struct replay *replay, const struct campaign_unit *unit)
+static struct overview run_printing_events(struct replay *replay, const struct campaign_unit *unit,
+                                           struct script_outcome *outcome)
 {
     struct loud loud = {.out = replay->printer.out};
     loud.sink = (struct sim_sink){.context = &loud, .event = print_event};
-    struct script_outcome outcome;
     print_head(replay, unit);
     fprintf(loud.out, "  %16s  %-7s  %-14s  %s\n", "time", "member", "kind", "what");
-    run(replay, unit, &loud.sink, &outcome);
-    script_outcome_release(&outcome);
+    run(replay, unit, &loud.sink, outcome);
     campaign_names_release(&loud.names);
+    return (struct overview){.total = loud.count};
 }
 
 /* "name=value" lines of what was given, for free(). */
@@ -464,42 +473,39 @@ static int write_files(struct replay *replay, const struct campaign_plan *plan)
     return failed ? CMD_WRONG : CMD_HELD;
 }
 
-/* The run once more, with the last events of some groups kept. */
-static struct campaign_event *look(struct replay *replay, const struct campaign_unit *unit, uint32_t groups,
-                                   uint64_t until_ns, size_t *count)
+static struct overview run_keeping_last_events(struct replay *replay, const struct campaign_unit *unit,
+                                               struct script_outcome *outcome)
 {
     struct campaign_ring ring;
-    struct script_outcome outcome;
-    campaign_ring_init(&ring, ROWS, groups, until_ns);
-    run(replay, unit, &ring.sink, &outcome);
-    struct campaign_event *events = campaign_ring_take_events(&ring, count);
-    script_outcome_release(&outcome);
+    campaign_ring_init(&ring, ROWS, campaign_overview(), UINT64_MAX);
+    run(replay, unit, &ring.sink, outcome);
+    struct overview overview = {.total = ring.offered};
+    overview.events = campaign_ring_take_events(&ring, &overview.count);
     campaign_ring_release(&ring);
-    return events;
+    return overview;
 }
 
 static void print_held(struct replay *replay, const struct campaign_unit *unit,
-                       const struct script_outcome *outcome, const struct campaign_tally *tally)
+                       const struct script_outcome *outcome, const struct campaign_tally *tally,
+ const struct overview *overview)
 {
     FILE *out = replay->printer.out;
     if (!replay->is_loud) {
-        size_t count = 0;
-        struct campaign_event *events = look(replay, unit, campaign_overview(), UINT64_MAX, &count);
         print_head(replay, unit);
-        campaign_events_print(events, count, ROWS, out);
-        campaign_events_free(events, count);
+        campaign_events_print(overview->events, overview->count, ROWS, out);
     }
     char time[32];
     campaign_text_time(outcome->time_ns, time);
     campaign_checkers_print(out, outcome->checkers);
     campaign_limits_print(out, tally, 1);
-    fprintf(out, "held: %s of simulated time, %" PRIu64 " events, digest %s\n", time, outcome->events,
+    fprintf(out, "held: %s of simulated time, %" PRIu64 " events, digest %s\n", time, overview->total,
             outcome->digest);
 }
 
 /* The run as a bug report; what led to a failure is known by now. */
 static void print_markdown(struct replay *replay, const struct campaign_unit *unit,
-                           const struct script_outcome *outcome, const struct campaign_failure *failure)
+                           const struct script_outcome *outcome, const struct campaign_failure *failure,
+ const struct overview *overview)
 {
     struct report_run about = {.plan = &replay->plan.options,
                                .scenario = unit->scenario,
@@ -516,10 +522,7 @@ static void print_markdown(struct replay *replay, const struct campaign_unit *un
     if (failure) {
         report_markdown(&about, failure->events, failure->event_count, sequence, replay->printer.out);
     } else {
-        size_t count = 0;
-        struct campaign_event *events = look(replay, unit, groups, UINT64_MAX, &count);
-        report_markdown(&about, events, count, sequence, replay->printer.out);
-        campaign_events_free(events, count);
+        report_markdown(&about, overview->events, overview->count, sequence, replay->printer.out);
     }
     report_sequence_free(sequence);
 }
@@ -531,15 +534,33 @@ static bool is_as_recorded(const struct replay *replay, const struct script_outc
     return is_varied || cmd_recorded_compare(&replay->plan, outcome, replay->is_markdown ? stderr : stdout);
 }
 
+/* Showing events slows the built-in core, whose verdict therefore comes from a plain run, as in a campaign.
+ * On a server, that would only double the time. */
+static struct overview run_for_verdict(struct replay *replay, const struct campaign_unit *unit,
+                                       struct script_outcome *outcome)
+{
+    struct overview overview = {0};
+    if (replay->plan.options.server) {
+        return (replay->is_loud ? run_printing_events : run_keeping_last_events)(replay, unit, outcome);
+    }
+    struct script_outcome shown = {0};
+    if (replay->is_loud) {
+        overview = run_printing_events(replay, unit, &shown);
+    }
+    run(replay, unit, NULL, outcome);
+    if (!replay->is_loud && outcome->verdict == SCRIPT_HELD) {
+        overview = run_keeping_last_events(replay, unit, &shown);
+    }
+    script_outcome_release(&shown);
+    return overview;
+}
+
 static int replay_unit(struct replay *replay, const struct campaign_unit *unit)
 {
     struct script_outcome outcome;
     struct campaign_tally tally;
     campaign_tally_init(&tally, unit);
-    if (replay->is_loud) {
-        print_all_events(replay, unit);
-    }
-    run(replay, unit, NULL, &outcome);
+    struct overview overview = run_for_verdict(replay, unit, &outcome);
     (void)campaign_tally_add(&tally, replay->plan.options.seed_first,
                              &(struct campaign_result){.outcome = outcome});
     bool is_same = is_as_recorded(replay, &outcome);
@@ -551,20 +572,21 @@ static int replay_unit(struct replay *replay, const struct campaign_unit *unit)
     } else if (outcome.verdict == SCRIPT_INAPPLICABLE) {
         fprintf(replay->printer.out, "does not apply: %s\n", outcome.error);
     } else if (tally.failure_count == 0 && replay->is_markdown) {
-        print_markdown(replay, unit, &outcome, NULL);
+        print_markdown(replay, unit, &outcome, NULL, &overview);
     } else if (tally.failure_count == 0) {
-        print_held(replay, unit, &outcome, &tally);
+        print_held(replay, unit, &outcome, &tally, &overview);
     } else {
         struct campaign_failure *failure = &tally.failures[0];
         if (outcome.verdict == SCRIPT_VIOLATED) {
             look_at_failure(replay, unit, failure);
         }
         if (replay->is_markdown) {
-            print_markdown(replay, unit, &outcome, failure);
+            print_markdown(replay, unit, &outcome, failure, &overview);
         } else {
             campaign_print_failure(&replay->printer, &replay->plan.options, &tally, failure);
         }
     }
+    campaign_events_free(overview.events, overview.count);
     bool is_shown = tally.shown > 0;
     enum script_verdict verdict = outcome.verdict;
     script_outcome_release(&outcome);

@@ -39,6 +39,7 @@ static bool join_last(struct campaign_ring *ring, const struct sim_event *event)
 static void keep(void *context, const struct sim_event *event)
 {
     struct campaign_ring *ring = context;
+    ring->offered++;
     campaign_names_learn(&ring->names, event);
     if (event->time_ns > ring->until_ns || (campaign_group_of(event->kind) & ring->groups) == 0) {
         return;
