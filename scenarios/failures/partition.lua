@@ -161,7 +161,8 @@ for _, n in ipairs { 3, 5, 7 } do
       local term = c:leader().term
       c:heal()
       local healed = now()
-      eventually(function() return old.leader == c:leader() end, { within = 1*s })
+      -- Real peers wait for TCP's next retransmission, or reconnect after their read timeout of 5 s.
+      eventually(function() return old.leader == c:leader() end, { within = offers("processes") and 7*s or 1*s })
       record("adopted_after", now() - healed)
       sleep(1*s)
       expect(c:leader().term == term, "healing causes no election")

@@ -73,9 +73,11 @@ end
 function kinds.stop(swarm, m)
   local round, is_over = swarm.round, false
   local latest = now() + 6*s + 2 * swarm.world.cluster.election -- It may take as long as a request.
+  local is_stopping = offers("processes") -- A real server's shutdown has no deadline.
+  if is_stopping then when(function(other) return other == m and not m.alive end, function() is_stopping = false end) end
   m:stop()
   spawn(function()
-    while m.alive and now() < latest do sleep(100*ms) end
+    while m.alive and (now() < latest or is_stopping) do sleep(100*ms) end
     if is_over or swarm.round ~= round then restart(m)() end
   end)
   return function()
@@ -457,8 +459,7 @@ end
 -- Whoever was let in meanwhile and found nobody to ask may be needed for a quorum: its operator starts it again.
 local function ask_again(c)
   for _, m in ipairs(c:members()) do
-    local has_stopped_late = m.exit == "stopped" and offers("processes") -- Real etcd's shutdown has no deadline.
-    if not m.alive and (asks_again(m) or has_stopped_late) then m:restart() end
+    if not m.alive and asks_again(m) then m:restart() end
   end
 end
 
