@@ -100,7 +100,7 @@ function fillCauses(list) {
     row.role = "option";
     row.dataset.slot = Math.min(slotAt(fault.time_ns), data.count - 1);
     row.title = `${fault.file}:${fault.line}`;
-    child(row, "span", (fault.time_ns / 1e9).toFixed(3), "when");
+    child(row, "span", secondsText(fault.time_ns, 3), "when");
     child(row, "span", fault.verdict, fault.needed ? "fault" : "soft");
     child(row, "span", `${fault.text}, line ${fault.line}: ${fault.failed} of ${fault.runs} fail without it, ` +
       `${fault.control.failed} of ${fault.control.runs} with it`, fault.needed ? "" : "soft");

@@ -99,9 +99,15 @@ function machineName(machine) {
   return machine > about.members_max ? `c${machine - about.members_max}` : `m${machine}`;
 }
 
+/* Seconds with so many decimals, truncated as on the console. */
+function secondsText(ns, digits) {
+  const unit = 10 ** (9 - digits);
+  return (Math.floor(ns / unit) * unit / 1e9).toFixed(digits);
+}
+
 /* "1.234567891 s", without zeros at its end. */
 function timeText(ns, digits = 9) {
-  const text = (ns / 1e9).toFixed(digits);
+  const text = secondsText(ns, digits);
   return (digits > 0 ? text.replace(/\.?0+$/, "") : text) + " s";
 }
 

@@ -195,7 +195,7 @@ function addRow(list, slot) {
   row.role = "option";
   row.dataset.slot = slot;
   row.setAttribute("aria-selected", String(slot === focus.selected));
-  child(row, "span", (data.time[slot] / 1e9).toFixed(6), "when");
+  child(row, "span", secondsText(data.time[slot], 6), "when");
   child(row, "span", machineName(data.machine[slot]));
   const more = linksAt(slot) - 1;
   child(row, "span", more > 0 && (joins(slot + 1)) ? `${eventText(slot)}, and ${more} more` : eventText(slot), classOf(slot));
@@ -207,7 +207,7 @@ function fillOther(list) {
   list.replaceChildren();
   for (const [time, member, text] of about.parted.rows) {
     const row = child(list, "li", "");
-    child(row, "span", (time / 1e9).toFixed(6), "when");
+    child(row, "span", secondsText(time, 6), "when");
     child(row, "span", member);
     child(row, "span", text);
   }
@@ -223,7 +223,7 @@ function fillStory(list) {
     if (slot >= 0 && !text.startsWith("now ")) {
       row.dataset.slot = slot;
     }
-    child(row, "span", (time / 1e9).toFixed(3), "when");
+    child(row, "span", secondsText(time, 3), "when");
     child(row, "span", member);
     child(row, "span", text, slot >= 0 ? classOf(slot) : "");
   }
@@ -271,7 +271,7 @@ function fillList() {
   }
   if (listed === "matters" && about.failure && about.failure.time !== undefined) {
     const row = child(list, "li", "", about.failure.is_hazard ? "verdict-row open" : "verdict-row bad");
-    child(row, "span", (about.failure.time / 1e9).toFixed(6), "when");
+    child(row, "span", secondsText(about.failure.time, 6), "when");
     child(row, "span", about.failure.machine > 0 ? machineName(about.failure.machine) : "");
     child(row, "span", `${about.failure.lead}: ${about.failure.sentence}`);
     list.scrollTop = list.scrollHeight;

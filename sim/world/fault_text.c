@@ -12,12 +12,16 @@
 struct list {
     char *out;
     size_t used;
+    const char *lead; /* Before the first; NULL for "disk ". */
 };
 
 __attribute__((format(printf, 2, 3))) static void add(struct list *list, const char *format, ...)
 {
     size_t left = SIM_FAULT_WORDS - list->used;
-    int before = snprintf(list->out + list->used, left, "%s", list->used > 0 ? ", " : "disk ");
+    int before = snprintf(list->out + list->used, left, "%s",
+                          list->used > 0 ? ", "
+                          : list->lead   ? list->lead
+                                         : "disk ");
     if ((size_t)before + 1 >= left) {
         return;
     }
@@ -118,4 +122,33 @@ void sim_shift_words(const char *what, int64_t shift_ns, char out[SIM_FAULT_WORD
     char span[SIM_SPAN_TEXT];
     sim_span_text(shift_ns < 0 ? (uint64_t)0 - (uint64_t)shift_ns : (uint64_t)shift_ns, span);
     (void)snprintf(out, SIM_FAULT_WORDS, "%s %s%s", what, shift_ns < 0 ? "-" : "", span);
+}
+
+static void add_rate(struct list *list, const char *what, uint32_t before_ppm, uint32_t after_ppm)
+{
+    if (before_ppm != after_ppm) {
+        add(list, "%s %g %%", what, after_ppm / 1e4);
+    }
+}
+
+void sim_link_words(const struct sim_link_options *before, const struct sim_link_options *after,
+                    char out[SIM_FAULT_WORDS])
+{
+    static const uint64_t median = UINT64_MAX / 2;
+    struct list list = {.out = out, .lead = ""};
+    out[0] = '\0';
+    if (sim_dist_at(&before->latency, median) != sim_dist_at(&after->latency, median)) {
+        char span[SIM_SPAN_TEXT];
+        sim_span_text(sim_dist_at(&after->latency, median), span);
+        add(&list, "delay %s", span);
+    }
+    add_rate(&list, "loss", before->loss_ppm, after->loss_ppm);
+    add_rate(&list, "duplication", before->duplicate_ppm, after->duplicate_ppm);
+    add_rate(&list, "reordering", before->reorder_ppm, after->reorder_ppm);
+    add_rate(&list, "corruption", before->corrupt_ppm, after->corrupt_ppm);
+    if (before->bandwidth_bytes != after->bandwidth_bytes && after->bandwidth_bytes == 0) {
+        add(&list, "no bandwidth limit");
+    } else if (before->bandwidth_bytes != after->bandwidth_bytes) {
+        add(&list, "%" PRIu64 " bytes/s", after->bandwidth_bytes);
+    }
 }

@@ -25,6 +25,7 @@
  * options: switching a fault off moves nothing else. Corruption has a stream of its
  * own and draws while it is on. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/world/fault_text.h"
 #include "sim/world/flow_control.h"
 
 #include <assert.h>
@@ -528,6 +529,8 @@ void sim_link(struct sim_world *world, sim_machine_number a, sim_machine_number 
               const struct sim_link_options *options)
 {
     struct sim_link *link = sim_link_of(world, a, b);
+    char words[SIM_FAULT_WORDS];
+    sim_link_words(sim_options_of(world, link), options, words);
     if (link->options == 0) {
         if (world->link_count == sizeof world->links / sizeof world->links[0]) {
             return; /* More single links than a world of this size has. */
@@ -537,15 +540,17 @@ void sim_link(struct sim_world *world, sim_machine_number a, sim_machine_number 
     world->links[link->options - 1] = *options;
     sim_disturb(sim_machine_at(world, a), world->now_ns);
     sim_disturb(sim_machine_at(world, b), world->now_ns);
-    sim_emit(world, SIM_EVENT_LINK, 0, (uint64_t[]){a, b});
+    sim_emit_words(world, SIM_EVENT_LINK, 0, (uint64_t[]){a, b}, "", words);
 }
 
 void sim_network(struct sim_world *world, const struct sim_link_options *options)
 {
+    char words[SIM_FAULT_WORDS];
+    sim_link_words(&world->options.network, options, words);
     world->options.network = *options;
     world->disturbed_ns = world->now_ns;
     check_disturbed(world->check);
-    sim_emit(world, SIM_EVENT_LINK, 0, (uint64_t[]){0, 0});
+    sim_emit_words(world, SIM_EVENT_LINK, 0, (uint64_t[]){0, 0}, "", words);
 }
 
 void sim_link_options(struct sim_world *world, sim_machine_number a, sim_machine_number b,

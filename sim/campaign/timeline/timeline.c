@@ -23,6 +23,12 @@ static bool is_of_links(enum sim_event_kind kind)
            kind == SIM_EVENT_HOLD || kind == SIM_EVENT_RELEASE;
 }
 
+/* The end of "link m1 to m2: delay 2.5 s", from the colon on; "" if the row has none. */
+static const char *change_in(const char *text)
+{
+    return text + strcspn(text, ":");
+}
+
 /* Merges simultaneous link changes, such as a partition, into one row of limited length. */
 static void join(struct campaign_kept *row, const struct sim_event *event)
 {
@@ -35,7 +41,9 @@ static void join(struct campaign_kept *row, const struct sim_event *event)
     }
     campaign_names_machine((uint32_t)event->fields[0], from);
     campaign_names_machine((uint32_t)event->fields[1], to);
-    (void)snprintf(text, sizeof text, "%s, %s to %s", row->text, from, to);
+    const char *change = change_in(row->text);
+    (void)snprintf(text, sizeof text, "%.*s, %s to %s%s", (int)(change - row->text), row->text, from, to,
+                   change);
     free(row->text);
     row->text = campaign_text_copy(text);
 }
@@ -62,20 +70,20 @@ static void keep(struct campaign_story *timeline, enum campaign_reason reason, c
     struct campaign_kept *last = timeline->kept_count > 0 ? &timeline->kept[timeline->kept_count - 1] : NULL;
     char own[TEXT_MAX];
     bool is_same = last && last->event.kind == event->kind && last->event.time_ns == event->time_ns;
-    if (is_same && is_of_links(event->kind)) {
-        join(last, event);
-        return;
-    }
     if (is_same && event->kind == SIM_EVENT_DISK_LOST && last->event.machine == event->machine) {
         last->more++;
         return;
     }
-    if (timeline->kept_count == KEPT_MAX) {
-        forget_older_half(timeline);
-    }
     if (!text) {
         campaign_names_text(&timeline->names, timeline->sink.recorder, event, own, sizeof own);
         text = own;
+    }
+    if (is_same && is_of_links(event->kind) && strcmp(change_in(last->text), change_in(text)) == 0) {
+        join(last, event);
+        return;
+    }
+    if (timeline->kept_count == KEPT_MAX) {
+        forget_older_half(timeline);
     }
     assert(timeline->kept);
     struct campaign_kept *row = &timeline->kept[timeline->kept_count++];

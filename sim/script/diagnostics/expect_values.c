@@ -395,6 +395,7 @@ struct side {
     const char *type; /* NULL if the value is unknown or nil. */
     char text[160];   /* Empty for a literal. */
     bool is_shown;
+    struct base_bytes string; /* If it is one; the operand or variable keeps it alive. */
 };
 
 static void look_at_literal(struct side *side)
@@ -421,6 +422,9 @@ static void look_at_value(lua_State *lua, int index, int behind, struct side *si
     if (luaL_getmetafield(lua, index, "__name") == LUA_TSTRING) {
         side->type = lua_tostring(lua, -1); /* Class names outlive the call. */
         lua_pop(lua, 1);
+    }
+    if (type == LUA_TSTRING) {
+        side->string.data = (const uint8_t *)lua_tolstring(lua, index, &side->string.size);
     }
     print_value(lua, index, side->text);
     if (behind > 0 && type == LUA_TBOOLEAN && script_found_error(lua, behind, "\"", error)) {
@@ -455,9 +459,31 @@ static void look_at(const struct values *values, struct base_bytes text, const s
     lua_settop(lua, top);
 }
 
+/* Two long strings may look the same as far as they are shown. */
+static void add_difference(struct side *side, const struct side *other)
+{
+    struct base_bytes own = side->string;
+    size_t offset = 0;
+    while (offset < own.size && offset < other->string.size &&
+           own.data[offset] == other->string.data[offset]) {
+        offset++;
+    }
+    size_t used = strlen(side->text);
+    size_t left = own.size - offset;
+    if (offset >= 60 && left > 0) {
+        (void)snprintf(side->text + used, sizeof side->text - used, " with \"%.*s\" at byte %zu",
+                       (int)(left < 8 ? left : 8), (const char *)own.data + offset, offset);
+    } else if (offset >= 60 && own.size < other->string.size) {
+        (void)snprintf(side->text + used, sizeof side->text - used, " of %zu bytes", own.size);
+    }
+}
+
 static void add_side(struct values *values, struct side *side, const struct side *other)
 {
     bool differs = other && side->type && other->type && strcmp(side->type, other->type) != 0;
+    if (other) {
+        add_difference(side, other);
+    }
     if (differs) {
         size_t used = strlen(side->text);
         bool has_vowel = strchr("aeiou", side->type[0]) != NULL;
