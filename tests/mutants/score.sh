@@ -17,6 +17,8 @@ score_one() {
     cpu=$(awk "BEGIN { printf \"%.1f\", $after - $before }")
     seed=$(sed -n 's/^scenario .*, seed \([0-9]*\)$/\1/p' "$work/run.log" | head -n 1)
     checker=$(sed -n '/^scenario .*, seed /{n;s/^\([a-z-]*\): .*/\1/p;}' "$work/run.log" | head -n 1)
+    # With checkers disabled, a mutant's wrong reply can break the scenario. That is no detection.
+    [ "$status" != 2 ] || [ -z "$extra" ] || ! grep -q '^script error: ' "$work/run.log" || status=0
     case $status in
     1) result=found ;;
     0 | 3) result=missed seed=$seeds checker= ;;
