@@ -18,7 +18,7 @@ unused_args = false
 files["**/*driver.lua"] = {
   read_globals = {
     "tcp", "http", "exec", "json", "base64", "url_encode", "read_file", "write_file", "make_directory", "fail", "reject",
-    "redirect", "try",
+    "redirect", "try", "sha256", "hmac_sha256", "hex",
   },
 }
 files["sim/server/lua"] = { std = "lua54" }

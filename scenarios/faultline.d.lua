@@ -138,6 +138,12 @@
 ---@field socket_buffer? faultline.size `socket_buffer = 1*MiB`: with --server: the initial size of a TCP socket's buffers
 ---@field ordered_names? boolean `ordered_names = false`: with --server: a sync also commits earlier creations, renames and removals of other files
 ---@field compaction_batch? integer `compaction_batch = nil`: with --server etcd: revisions deleted in one step of a compaction; nil: 1000
+---@field tls? boolean `tls = false`: with --server: mutual TLS for clients and peers
+---@field client_tls? boolean `client_tls = false`: with --server: mutual TLS for clients
+---@field peer_tls? boolean `peer_tls = false`: with --server: mutual TLS between members
+---@field auth? boolean `auth = false`: with --server etcd: enable authentication; clients log in as root unless they name a user
+---@field auth_token? "simple"|"jwt" `auth_token = "simple"`: with auth: the kind of token
+---@field auth_ttl? faultline.duration `auth_ttl = 5*min`: with auth: a token's lifetime; each use extends that of a simple token
 ---@field start? "bootstrap"|"none" `start = "bootstrap"`: "none" leaves all members stopped
 ---@field member? table<integer, faultline.cluster_options> `member = {}`: per-member overrides: { [3] = {…} }
 
@@ -253,11 +259,13 @@
 ---@field within? faultline.duration `within = 30*E`: deadline for electing a leader
 
 ---@class faultline.client_options
----@field endpoints? faultline.any_member|faultline.any_member[] `endpoints = nil`: members to use, round-robin; nil: all
+---@field endpoints? faultline.any_member|faultline.any_member[] `endpoints = nil`: members to use, round-robin; nil: all. With --server etcd, "m1:23790" is a proxy on m1's machine
 ---@field timeout? faultline.duration `timeout = 2*(5*s + 2*E)`: request deadline
 ---@field keepalive? faultline.keepalive_options `keepalive = nil`: {every=, timeout=, idle=, least=}: pings that detect dead connections; nil: off
 ---@field reconnect? faultline.duration `reconnect = 120*s`: maximum reconnect backoff; it starts at 1 s and grows by 1.6
 ---@field renew? "stream"|"turn" `renew = "stream"`: renew all leases over one connection, like etcd; "turn" rotates endpoints and tolerates a hung member
+---@field user? string `user = nil`: with cluster.auth: log in as this user; nil: root
+---@field password? string `password = nil`: that user's password
 
 ---@class faultline.keepalive_options
 ---@field every? faultline.duration `every = 10*s`: ping interval
@@ -388,12 +396,22 @@
 ---@field stall? faultline.duration `stall = nil`: complete no I/O for this long
 ---@field only? "data"|"log" `only = nil`: with log_apart, the disk to stall: "data" or "log"; nil: both
 ---@field rot? integer `rot = nil`: number of bits to flip now
----@field file? "any"|"snapshot"|"snapshots" `file = "any"`: target of rot: "any" file, the latest "snapshot", or all "snapshots"
+---@field file? string `file = "any"`: for rot: "any" file, the latest "snapshot" or all "snapshots"; for rot, truncate and remove: part of a path, with a slash, such as "/wal/"
+---@field truncate? integer `truncate = nil`: cut the files of a stopped member to this many bytes; if negative, cut that many off their data
+---@field remove? boolean `remove = false`: delete the files of a stopped member
 
 ---@class faultline.disk_error_options
 ---@field sync? faultline.fraction `sync = 0`: fraction of syncs that fail, possibly losing their data
 ---@field write? faultline.fraction `write = 0`: fraction of writes that fail
 ---@field read? faultline.fraction `read = 0`: fraction of reads that fail
+
+---@class faultline.member_move_options
+---@field keep_name? boolean `keep_name = false`: with --server: only the IP address changes, and the host name resolves to the new one
+
+---@class faultline.member_certificate_options
+---@field starts? faultline.duration `starts = nil`: it is valid from this long after now; nil: always
+---@field expires? faultline.duration `expires = nil`: it expires this long after now, which may be negative; nil: never
+---@field trusted? boolean `trusted = true`: false: an unknown authority signs it
 
 ---@class faultline.member_clock_options
 ---@field drift? faultline.fraction `drift = 0`: rate error, positive for fast: 0.1, -200*ppm
@@ -471,6 +489,9 @@ function cluster:release(a, b) end
 ---`c:link(a, b, {latency=, loss=, …})`: change one direction of one link
 function cluster:link(a, b, options) end
 
+---`c:dns(m, resolves)`: with --server: false stops the member's host name from resolving, and true restores it
+function cluster:dns(m, resolves) end
+
 ---`c:heal()`: end cuts and partitions, and release buffered traffic
 function cluster:heal() end
 
@@ -478,7 +499,7 @@ function cluster:heal() end
 ---@param options? faultline.network_options
 function cluster:network(options) end
 
----`c:client{endpoints=, timeout=, keepalive=, reconnect=, renew=}`: create a client on its own machine
+---`c:client{endpoints=, timeout=, keepalive=, reconnect=, renew=, user=, password=}`: create a client on its own machine
 ---@param options? faultline.client_options
 ---@return faultline.client
 function cluster:client(options) end
@@ -608,9 +629,14 @@ function member:power_off() end
 ---@param options? faultline.member_restart_options
 function member:restart(options) end
 
----`m:move()`: restart at a new address, killing the process if needed; return the URL
+---`m:move{keep_name=}`: restart at a new address, killing the process if needed; return the URL
+---@param options? faultline.member_move_options
 ---@return string
-function member:move() end
+function member:move(options) end
+
+---`m:certificate{starts=, expires=, trusted=}`: with TLS: replace the key and certificate; open connections continue
+---@param options? faultline.member_certificate_options
+function member:certificate(options) end
 
 ---`m:stop()`: shut down gracefully
 function member:stop() end
@@ -635,7 +661,7 @@ function member:stall(options) end
 ---`m:slow(factor, stage)`: slow the CPU, or one stage: raft storage apply lessor reads
 function member:slow(factor, stage) end
 
----`m:disk{latency=, sync=, stall=, only=, full=, error={…}, rot=, misdirect=, lie=}`: inject disk faults
+---`m:disk{latency=, sync=, stall=, only=, full=, error={…}, rot=, file=, truncate=, remove=, misdirect=, lie=}`: inject disk faults
 ---@param options? faultline.member_disk_options
 function member:disk(options) end
 
@@ -756,6 +782,46 @@ function client:alarms() end
 ---`cli:disarm()`: clear all alarms; return true
 ---@return boolean, faultline.error?
 function client:disarm() end
+
+---`cli:certificate{starts=, expires=, trusted=}`: with TLS: replace the key and certificate; open connections continue
+---@param options? faultline.member_certificate_options
+function client:certificate(options) end
+
+---`cli:add_user(user, password)`: with cluster.auth, like the next eight: create a user
+---@return boolean, faultline.error?
+function client:add_user(user, password) end
+
+---`cli:remove_user(user)`: delete a user
+---@return boolean, faultline.error?
+function client:remove_user(user) end
+
+---`cli:set_password(user, password)`: change a user's password
+---@return boolean, faultline.error?
+function client:set_password(user, password) end
+
+---`cli:add_role(role)`: create a role
+---@return boolean, faultline.error?
+function client:add_role(role) end
+
+---`cli:remove_role(role)`: delete a role
+---@return boolean, faultline.error?
+function client:remove_role(role) end
+
+---`cli:grant_role(user, role)`: give a user a role
+---@return boolean, faultline.error?
+function client:grant_role(user, role) end
+
+---`cli:revoke_role(user, role)`: take a role from a user
+---@return boolean, faultline.error?
+function client:revoke_role(user, role) end
+
+---`cli:grant_permission(role, access, key, end)`: let a role "read", "write" or "readwrite" a key, or the range up to end
+---@return boolean, faultline.error?
+function client:grant_permission(role, access, key, end_) end
+
+---`cli:revoke_permission(role, key, end)`: withdraw the permission for exactly this key or range
+---@return boolean, faultline.error?
+function client:revoke_permission(role, key, end_) end
 
 ---`cli:async(name, …)`: start a request without blocking; return a handle
 ---@return faultline.handle
@@ -995,7 +1061,7 @@ function sometimes(name, cond) end
 ---`record(name, number)`: record a metric
 function record(name, number) end
 
----`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "backup", "discovery", "internals" (timer stalls, stages), "server" (the built-in model), "processes" (--server), "revisions" (etcd's data model), a driver's "delete", "cas", "leases", "replication", "failover", "power_loss" and "clock_jumps", "etcd" (etcd's timing and Raft extensions)
+---`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "backup", "discovery", "internals" (timer stalls, stages), "server" (the built-in model), "processes" (--server), "tls", "auth", "revisions" (etcd's data model), a driver's "delete", "cas", "leases", "replication", "failover", "power_loss" and "clock_jumps", "etcd" (etcd's timing and Raft extensions)
 function offers(name) end
 
 ---`checker_runs(name)`: test whether the target supports this checker and --checks leaves it enabled

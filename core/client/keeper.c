@@ -96,6 +96,7 @@ void client_keeper_due(struct client *client, struct client_keeper *keeper)
         memset(&message, 0, sizeof message);
         message.kind = WIRE_REQUEST;
         message.request.kind = WIRE_LEASE_KEEPALIVE;
+        message.request.is_streamed = !client->config.renews_in_turn;
         message.request.lease = keeper->lease;
         message.request.id = client_item_request(client, &keeper->item);
         /* A stream is begun only where there is a leader, and then waits for one a while. */

@@ -65,8 +65,27 @@ enum wire_request_kind {
     WIRE_MEMBER_CHANGE, /* changes: several at once, through a joint configuration */
     WIRE_BACKUP,        /* watch: 0 begins one, else the number of one begun; revision: its next byte */
     WIRE_DEFRAGMENT,    /* the member writes its database anew, and does nothing else meanwhile */
+    WIRE_AUTH,          /* changes a user or role, as enum wire_auth says; the built-in core has none */
     WIRE_REQUEST_KIND_COUNT
 };
+
+/* What a request of kind WIRE_AUTH does, in its field `alarm`. The user is member.name, the role is
+ * member.peer_url, and the password is op.value. A permission is op.key, op.range_end and, in `watch`,
+ * enum wire_access. */
+enum wire_auth {
+    WIRE_AUTH_ADD_USER,
+    WIRE_AUTH_REMOVE_USER,
+    WIRE_AUTH_SET_PASSWORD,
+    WIRE_AUTH_ADD_ROLE,
+    WIRE_AUTH_REMOVE_ROLE,
+    WIRE_AUTH_GRANT_ROLE,
+    WIRE_AUTH_REVOKE_ROLE,
+    WIRE_AUTH_GRANT_PERMISSION,
+    WIRE_AUTH_REVOKE_PERMISSION,
+    WIRE_AUTH_COUNT
+};
+
+enum wire_access { WIRE_ACCESS_READ = 1, WIRE_ACCESS_WRITE = 2, WIRE_ACCESS_BOTH = 3 };
 
 /* What a request of kind WIRE_ALARM asks for: the list, to raise one, or to clear them. */
 enum wire_alarm { WIRE_ALARM_LIST, WIRE_ALARM_NO_SPACE, WIRE_ALARM_CORRUPT, WIRE_ALARM_CLEAR };
@@ -101,6 +120,7 @@ struct wire_request {
     bool require_leader; /* Refuse with NO_LEADER rather than wait for one. */
     bool keys;           /* LEASE_TIME_TO_LIVE: with keys. */
     bool physical;       /* COMPACT: answer when it is done. */
+    bool is_streamed;    /* LEASE_KEEPALIVE: on the stream that all of a client's leases share; not sent. */
     struct kv_op op;     /* WIRE_KV; MEMBER_LIST: flags; WATCH_CREATE: key, range_end, flags of core/kv/watch.h. */
     int64_t lease;
     int64_t ttl_s;

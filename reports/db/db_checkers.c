@@ -48,6 +48,8 @@ struct check_plan report_db_read_checkers(sqlite3 *handle, sqlite3_int64 scenari
         }
     }
     (void)sqlite3_finalize(row);
+    /* Files of 0.2.0 predate this checker, which must not seem to have been disabled. */
+    sets[2] |= sets[0] != 0 ? CHECK_BIT(PERMISSION) & ~sets[0] : 0;
     return (struct check_plan){.running = sets[0], .black_box = sets[1], .unsupported = sets[2]};
 }
 

@@ -7,6 +7,7 @@ faultline_sources(sim
         client/leases.c
         client/members.c
         client/order.c
+        client/permissions.c
         client/recheck.c
         client/registers.c
         client/replies.c

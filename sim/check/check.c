@@ -167,7 +167,8 @@ static void continue_if_known(struct check *check)
 {
     struct check_violation *violation = &check->violation;
     char signature[CHECK_SIGNATURE_MAX];
-    uint64_t consequences = check_consequences(violation->judge);
+    bool is_harmless = strncmp(violation->sentence, CHECK_OMITTED_LEASE, strlen(CHECK_OMITTED_LEASE)) == 0;
+    uint64_t consequences = is_harmless ? CHECK_BIT(EXPECT) : check_consequences(violation->judge);
     bool may_continue = consequences != UINT64_MAX && !(check->options.shown >> violation->judge & 1);
     check_signature(violation->judge, violation->sentence, signature);
     if (may_continue &&

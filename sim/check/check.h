@@ -45,6 +45,7 @@ enum check_observation {
     CHECK_SEES_MEMBERSHIP = 1 << 9,   /* When each membership change takes effect. */
     CHECK_SEES_TIMING = 1 << 10,      /* The built-in model's timers and costs. */
     CHECK_SEES_CONTRACT = 1 << 11,    /* Calls across faultline/core.h. */
+    CHECK_SEES_USERS = 1 << 12,       /* As whom clients log in, and their changes to users and roles. */
 
     CHECK_SEES_BLACK_BOX = CHECK_SEES_CLIENTS | CHECK_SEES_PROCESS,
     CHECK_SEES_INTERNALS = CHECK_SEES_RAFT_STATE | CHECK_SEES_DISK | CHECK_SEES_APPLY | CHECK_SEES_REQUESTS,
@@ -280,6 +281,10 @@ void check_unobserved_keys(struct check *check, uint64_t now, struct base_bytes 
 void check_unobserved_prefix(struct check *check, uint64_t now, struct base_bytes prefix);
 /* An invisible client may grant, renew or revoke this lease; 0 stands for a new one. */
 void check_unobserved_lease(struct check *check, uint64_t now, int64_t lease);
+/* An invisible client may change users and roles. */
+void check_unobserved_permissions(struct check *check, uint64_t now);
+/* The client logs in as this user; "" stands for root. */
+void check_client_user(struct check *check, uint64_t now, uint32_t client, const char *user);
 /* An invisible client may change the membership. */
 void check_unobserved_membership(struct check *check, uint64_t now);
 /* `member` has answered a request for its member list, from outside the checked clients. */

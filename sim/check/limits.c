@@ -79,6 +79,7 @@ const char *check_evidence_name(enum check_judge checker)
         [CHECK_EXPECT] = "expectations",
         [CHECK_CONFIGURATION] = "member lists or changes",
         [CHECK_SURVIVAL] = "exits",
+        [CHECK_PERMISSION] = "decisions on access",
     };
     assert(checker < CHECK_COUNT);
     return names[checker] ? names[checker] : "events";

@@ -2,6 +2,7 @@
 faultline_sources(sim
     SOURCES
         bytes.c
+        chosen_files.c
         damage.c
         disk.c
         export.c

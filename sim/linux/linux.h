@@ -93,6 +93,7 @@ struct linux_host {
      * the run at once, before the thread proceeds. */
     bool (*call)(void *context, const struct linux_call *call);
     void (*tap)(void *context, const struct linux_tap *tap); /* TCP streams. */
+    void (*random)(void *context, struct base_bytes bytes);  /* What getrandom returns. */
     /* The run cannot be judged. Called once; no thread of this machine runs afterwards. */
     void (*abandon)(void *context, const char *reason);
     /* Would an ARP request for the address be answered now? */
@@ -228,6 +229,8 @@ struct linux_connection *linux_connect(struct linux_kernel *kernel, uint32_t add
                                        const struct linux_connection_events *events);
 /* Queues any amount, also before `connected`. */
 void linux_connection_send(struct linux_connection *connection, struct base_bytes bytes);
+/* TCP_USER_TIMEOUT: the connection ends when data stays unacknowledged for this long. */
+void linux_connection_set_timeout(struct linux_connection *connection, uint64_t timeout_ns);
 /* No callback follows. An established connection still delivers what is queued. */
 void linux_connection_close(struct linux_connection *connection);
 

@@ -75,6 +75,7 @@ UNREACHABLE(struct linux_connection *linux_connect(struct linux_kernel *kernel, 
                                                    uint16_t port,
                                                    const struct linux_connection_events *events))
 UNREACHABLE(void linux_connection_send(struct linux_connection *connection, struct base_bytes bytes))
+UNREACHABLE(void linux_connection_set_timeout(struct linux_connection *connection, uint64_t timeout_ns))
 UNREACHABLE(void linux_connection_close(struct linux_connection *connection))
 UNREACHABLE(uint64_t linux_kernel_digest(const struct linux_kernel *kernel))
 UNREACHABLE(const char *linux_kernel_unsupported(const struct linux_kernel *kernel, uint32_t slot))

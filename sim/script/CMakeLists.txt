@@ -5,10 +5,12 @@ faultline_sources(sim
         bindings/application.c
         bindings/application_options.c
         bindings/application_output.c
+        bindings/auth.c
         bindings/await.c
         bindings/boot.c
         bindings/client.c
         bindings/cluster.c
+        bindings/deployment.c
         bindings/disaster.c
         bindings/discovery.c
         bindings/exec.c

@@ -26,6 +26,7 @@ static const struct method methods[] = {
     {&script_cluster_class, "isolate", "partition that isolates 2", NULL},
     {&script_cluster_class, "cut", "cut from 2 to 3", NULL},
     {&script_cluster_class, "hold", "held traffic from 2 to 3", NULL},
+    {&script_cluster_class, "dns", "change of the DNS record of 2", NULL},
     {&script_cluster_class, "link", NULL, NULL},
     {&script_cluster_class, "network", NULL, NULL},
     {&script_cluster_class, "release", NULL, NULL},
@@ -39,12 +40,14 @@ static const struct method methods[] = {
     {&script_member_class, "move", "address move of 1", NULL},
     {&script_member_class, "restart", "stale disk image on 1", "image"},
     {&script_member_class, "disk", "disk rot on 1", "rot"},
+    {&script_member_class, "certificate", "new certificate on 1", NULL},
     {&script_member_class, "resume", NULL, NULL},
     {&script_member_class, "stall", NULL, NULL},
     {&script_member_class, "slow", NULL, NULL},
     {&script_member_class, "clock", NULL, NULL},
     {&script_client_class, "pause", "pause of 1", NULL},
     {&script_client_class, "disconnect", "disconnect of 1", NULL},
+    {&script_client_class, "certificate", "new certificate on 1", NULL},
     {&script_client_class, "resume", NULL, NULL},
     {&script_client_class, "clock", NULL, NULL},
     {&script_app_class, "crash", "crash of 1", NULL},
@@ -123,8 +126,9 @@ static bool has_option(lua_State *lua, const char *name)
 static void describe(lua_State *lua, const struct method *method, char out[TEXT_MAX])
 {
     bool applies = method->text && (!method->option || has_option(lua, method->option));
+    bool cuts_files = method->option && (has_option(lua, "truncate") || has_option(lua, "remove"));
     out[0] = '\0';
-    for (const char *at = applies ? method->text : ""; *at != '\0'; at++) {
+    for (const char *at = cuts_files ? "file damage on 1" : applies ? method->text : ""; *at != '\0'; at++) {
         if (*at == '*') {
             append_arguments(lua, 2, lua_gettop(lua), out);
         } else if (*at >= '1' && *at <= '3') {

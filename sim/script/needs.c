@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/needs.h"
 
+#include "sim/world/deployment.h"
+
 #include <string.h>
 
 const char *const script_offers[] = {
@@ -92,6 +94,12 @@ void script_need_world(lua_State *lua, const struct sim_options *options, const 
         if (options->has_member[member]) {
             script_need_options(lua, &options->member[member]);
         }
+    }
+    if (sim_has_client_tls(&options->cluster) || sim_has_peer_tls(&options->cluster)) {
+        script_need(lua, SIM_CAN_TLS);
+    }
+    if (options->cluster.auth) {
+        script_need(lua, SIM_CAN_AUTH);
     }
     if (options->cluster.members > 1) {
         script_need(lua, SIM_CAN_REPLICATION);

@@ -155,16 +155,20 @@ end
 -- What is not among these only asks, or is made of those that are.
 local modes = {
   cluster = {
-    act = "bootstrap start partition isolate cut hold release link heal network client load app",
+    act = "bootstrap start partition isolate cut hold release link heal dns network client load app",
     call = [[await_healthy await_converged add_member promote remove_member change_members update_member
       move_leader backup restore force_new_cluster exec http]],
     demand = "await_leader await_applied",
   },
-  member = { act = "crash power_off restart move stop pause resume wipe image stall slow disk clock", call = "defrag" },
+  member = {
+    act = "crash power_off restart move stop pause resume wipe image stall slow disk clock certificate",
+    call = "defrag",
+  },
   client = {
-    act = "pause resume disconnect clock lease",
+    act = "pause resume disconnect clock lease certificate",
     call = [[put get range delete txn watch compact grant lock unlock elect proclaim resign elected sync members
-      status leases alarms disarm]],
+      status leases alarms disarm add_user remove_user set_password add_role remove_role grant_role revoke_role
+      grant_permission revoke_permission]],
   },
   app = { act = "crash power_off stop restart signal pause resume wipe image slow disk clock", demand = "await" },
   lease = { act = "auto", call = "ttl keepalive revoke" },

@@ -405,7 +405,10 @@ int64_t script_check_whole(lua_State *lua, int index, const char *call, int64_t 
         char expected[96];
         (void)snprintf(expected, sizeof expected, "an integer from %lld to %lld", (long long)min,
                        (long long)max);
-        script_argument_error(lua, index, call, max == INT64_MAX ? "an integer" : expected);
+        if (max == INT64_MAX && lua_isinteger(lua, index)) {
+            (void)snprintf(expected, sizeof expected, "an integer of at least %lld", (long long)min);
+        }
+        script_argument_error(lua, index, call, max == INT64_MAX && !lua_isinteger(lua, index) ? "an integer" : expected);
     }
     return value;
 }

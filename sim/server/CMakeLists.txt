@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Only the program and its tests link this library, so the installed ones gain no dependency.
-pkg_check_modules(FAULTLINE_GRPC REQUIRED IMPORTED_TARGET GLOBAL libnghttp2 libprotobuf-c)
+pkg_check_modules(FAULTLINE_GRPC REQUIRED IMPORTED_TARGET GLOBAL libnghttp2 libprotobuf-c openssl>=3.0)
 find_program(PROTOC_C protoc-c REQUIRED)
 
 # Generated at configure time, because linters need the header without a build.
@@ -46,11 +46,14 @@ add_library(faultline_server STATIC
     etcd/flags.c
     etcd/log.c
     etcd/log_line.c
+    etcd/login.c
     etcd/monitor.c
     etcd/protobuf.c
     etcd/rafthttp.c
+    etcd/renewals.c
     etcd/reply.c
     etcd/request.c
+    etcd/security.c
     etcd/session.c
     etcd/tool_effects.c
     etcd/traffic.c
@@ -73,6 +76,10 @@ add_library(faultline_server STATIC
     probe.c
     server.c
     status.c
+    tls/certificates.c
+    tls/entropy.c
+    tls/stream.c
+    tls/tap.c
     tools.c)
 target_include_directories(faultline_server SYSTEM PUBLIC ${CMAKE_CURRENT_BINARY_DIR})
 target_link_libraries(faultline_server PUBLIC faultline_image faultline::sim

@@ -56,7 +56,8 @@ static void observe_response(const struct server_connection *connection, const s
             (struct server_backup){run->backups, checksum(response->data), member->as_member.cluster_id};
         run->backups = backup;
     }
-    if (is_accepted(connection) && connection->client->server->driver->replied) {
+    bool is_direct = connection->session->port == 0; /* A proxy passes on any member's reply. */
+    if (is_direct && is_accepted(connection) && connection->client->server->driver->replied) {
         connection->client->server->driver->replied(server_node_of(member), response);
     }
 }
@@ -92,7 +93,9 @@ static void free_lost(struct server_node *node)
         struct server_connection *connection = *at;
         if (connection->is_lost) {
             *at = connection->next;
-            node->server->driver->close(connection->session);
+            if (connection->session) {
+                node->server->driver->close(connection->session);
+            }
             free(connection);
         } else {
             at = &connection->next;
@@ -105,7 +108,8 @@ static void open_connection(struct server_node *node, struct sim_machine *member
     struct server_connection *connection = sim_allocate(sizeof *connection);
     const struct server_session settings = {.node = node,
                                             .kernel = node->kernel,
-                                            .address = server_address(member->number, member->address),
+                                            .address = server_address_of(member),
+                                            .port = node->machine->as_client.ports[member->number - 1],
                                             .timeout_ns = node->machine->as_client.timeout_ns,
                                             .context = connection,
                                             .deliver = deliver};
@@ -114,7 +118,11 @@ static void open_connection(struct server_node *node, struct sim_machine *member
                                              .member = member,
                                              .number = number};
     node->connections = connection;
-    connection->session = node->server->driver->open(&settings);
+    if (member->is_unresolvable) {
+        deliver(connection, NULL);
+    } else {
+        connection->session = node->server->driver->open(&settings);
+    }
 }
 
 void server_client_send(struct sim_machine *client, uint32_t member, uint64_t number,

@@ -16,6 +16,7 @@ struct server_session {
     struct server_node *node; /* The client's. */
     struct linux_kernel *kernel;
     uint32_t address;
+    uint16_t port;       /* 0: the server's own. */
     uint64_t timeout_ns; /* Of each request. */
     void *context;
     /* Takes WIRE_WELCOME, WIRE_PONG, WIRE_RESPONSE and WIRE_WATCH. NULL means that the connection
@@ -31,7 +32,7 @@ struct server_command {
     const char *directory; /* Borrowed; NULL means "/". */
 };
 
-/* `output`, `traffic`, `replied`, `refresh`, `pause` and those from `conclude` on may be NULL. */
+/* `output`, `traffic`, `random`, `replied`, `refresh`, `pause` and those from `conclude` on may be NULL. */
 struct server_driver {
     const char *name;
     const char *program;      /* The server binary's file name. */
@@ -57,6 +58,7 @@ struct server_driver {
     void (*started)(struct server_node *node);
     void (*output)(struct server_node *node, const char *line);
     void (*traffic)(struct server_node *node, const struct linux_tap *tap);
+    void (*random)(struct server_node *node, struct base_bytes bytes); /* A member's program drew them. */
     /* A client has received this reply from the member. */
     void (*replied)(struct server_node *node, const struct wire_response *response);
     /* The member's status may have changed. */

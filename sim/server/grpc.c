@@ -33,7 +33,8 @@ struct grpc_stream {
 
 struct grpc_channel {
     struct grpc_events events;
-    struct linux_connection *connection; /* NULL once lost. */
+    struct tls_stream *connection; /* NULL once lost. */
+    const char *scheme;
     nghttp2_session *session;
     struct grpc_stream *streams;
     struct base_buffer outgoing;
@@ -154,19 +155,18 @@ static int on_stream_close(nghttp2_session *session, int32_t id, uint32_t error,
     return 0;
 }
 
-static void on_closed(void *context, int error)
+static void on_closed(void *context, const char *cause)
 {
     struct grpc_channel *channel = context;
-    (void)error;
     channel->connection = NULL;
-    channel->events.lost(channel->events.context);
+    channel->events.lost(channel->events.context, cause);
 }
 
 static void disconnect(struct grpc_channel *channel)
 {
     if (channel->connection) {
-        linux_connection_close(channel->connection);
-        on_closed(channel, 0);
+        tls_close(channel->connection);
+        on_closed(channel, "");
     }
 }
 
@@ -181,7 +181,7 @@ void grpc_channel_flush(struct grpc_channel *channel)
         server_buffer_add(&channel->outgoing, (struct base_bytes){data, (size_t)size});
     }
     if (channel->outgoing.size > 0) {
-        linux_connection_send(channel->connection, base_buffer_view(&channel->outgoing));
+        tls_send(channel->connection, base_buffer_view(&channel->outgoing));
         base_buffer_reset(&channel->outgoing);
     }
     if (size < 0 || (channel->is_draining && channel->unary_count == 0) ||
@@ -207,12 +207,12 @@ static void on_connected(void *context)
     grpc_channel_flush(context);
 }
 
-struct grpc_channel *grpc_channel_new(struct linux_kernel *kernel, uint32_t address, uint16_t port,
-                                      const struct grpc_events *events)
+struct grpc_channel *grpc_channel_new(struct server_node *node, uint32_t address, uint16_t port,
+                                      const struct tls_options *security, const struct grpc_events *events)
 {
     static const nghttp2_settings_entry window = {NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, STREAM_WINDOW_BYTES};
     struct grpc_channel *channel = sim_allocate(sizeof *channel);
-    const struct linux_connection_events tcp = {channel, on_connected, on_data, on_closed};
+    const struct tls_events tcp = {channel, on_connected, on_data, on_closed};
     nghttp2_session_callbacks *callbacks = NULL;
     channel->events = *events;
     base_buffer_init(&channel->outgoing, &server_memory);
@@ -231,14 +231,15 @@ struct grpc_channel *grpc_channel_new(struct linux_kernel *kernel, uint32_t addr
     (void)nghttp2_submit_settings(channel->session, NGHTTP2_FLAG_NONE, &window, 1);
     (void)nghttp2_session_set_local_window_size(channel->session, NGHTTP2_FLAG_NONE, 0,
                                                 CONNECTION_WINDOW_BYTES);
-    channel->connection = linux_connect(kernel, address, port, &tcp);
+    channel->connection = tls_connect(node, address, port, security, &tcp);
+    channel->scheme = security->is_on ? "https" : "http";
     return channel;
 }
 
 void grpc_channel_free(struct grpc_channel *channel)
 {
     if (channel->connection) {
-        linux_connection_close(channel->connection);
+        tls_close(channel->connection);
     }
     nghttp2_session_del(channel->session);
     while (channel->streams) {
@@ -268,6 +269,11 @@ void grpc_channel_ping(struct grpc_channel *channel)
     (void)nghttp2_submit_settings(channel->session, NGHTTP2_FLAG_NONE, NULL, 0);
 }
 
+void grpc_channel_set_timeout(const struct grpc_channel *channel, uint64_t timeout_ns)
+{
+    tls_set_timeout(channel->connection, timeout_ns);
+}
+
 static nghttp2_nv header(const char *name, const char *value)
 {
     return (nghttp2_nv){(uint8_t *)(uintptr_t)name, (uint8_t *)(uintptr_t)value, strlen(name), strlen(value),
@@ -276,8 +282,8 @@ static nghttp2_nv header(const char *name, const char *value)
 
 struct grpc_stream *grpc_stream_open(struct grpc_channel *channel, const struct grpc_request *request)
 {
-    nghttp2_nv headers[8] = {header(":method", "POST"),
-                             header(":scheme", "http"),
+    nghttp2_nv headers[9] = {header(":method", "POST"),
+                             header(":scheme", channel->scheme),
                              header(":path", request->path),
                              header(":authority", "localhost"),
                              header("content-type", "application/grpc"),
@@ -291,6 +297,9 @@ struct grpc_stream *grpc_stream_open(struct grpc_channel *channel, const struct 
     if (request->timeout_ns > 0 && timeout_ms <= TIMEOUT_MS_MAX) {
         (void)snprintf(timeout, sizeof timeout, "%" PRIu64 "m", timeout_ms);
         headers[count++] = header("grpc-timeout", timeout);
+    }
+    if (request->token) {
+        headers[count++] = header("token", request->token);
     }
     if (request->flag) {
         headers[count++] = header(request->flag, "true");

@@ -3,7 +3,7 @@
 #ifndef SIM_SERVER_GRPC_H
 #define SIM_SERVER_GRPC_H
 
-#include "sim/linux/linux.h"
+#include "sim/server/tls/stream.h"
 
 struct grpc_channel;
 struct grpc_stream;
@@ -25,26 +25,29 @@ struct grpc_events {
     void (*message)(void *call, struct base_bytes bytes);
     /* The stream is freed afterwards. */
     void (*finished)(void *call, int code, const char *text);
-    /* The last callback: open streams do not finish. */
-    void (*lost)(void *context);
+    /* The last callback: open streams do not finish. `cause` is as in tls_events. */
+    void (*lost)(void *context, const char *cause);
 };
 
 struct grpc_request {
     const char *path;
     const char *flag;    /* A metadata key that is sent with the value "true", or NULL. */
+    const char *token;   /* Sent under the key "token", or NULL. */
     uint64_t timeout_ns; /* 0: none. */
     bool is_streaming;   /* More messages may follow the first. */
     struct base_bytes message;
     void *call; /* Passed to the callbacks. */
 };
 
-struct grpc_channel *grpc_channel_new(struct linux_kernel *kernel, uint32_t address, uint16_t port,
-                                      const struct grpc_events *events);
+struct grpc_channel *grpc_channel_new(struct server_node *node, uint32_t address, uint16_t port,
+                                      const struct tls_options *security, const struct grpc_events *events);
 void grpc_channel_free(struct grpc_channel *channel);
 /* Sends what the functions below have queued. Not needed in a callback. */
 void grpc_channel_flush(struct grpc_channel *channel);
 void grpc_channel_pause(struct grpc_channel *channel, bool is_paused);
 void grpc_channel_ping(struct grpc_channel *channel);
+/* As linux_connection_set_timeout. Only for a channel that is not lost. */
+void grpc_channel_set_timeout(const struct grpc_channel *channel, uint64_t timeout_ns);
 
 /* Returns NULL if the connection takes no more streams. */
 struct grpc_stream *grpc_stream_open(struct grpc_channel *channel, const struct grpc_request *request);

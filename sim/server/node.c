@@ -4,6 +4,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/server/apps/apps.h"
+#include "sim/server/tls/certificates.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -17,11 +18,22 @@ uint32_t server_address(uint32_t machine, uint32_t move_count)
     return (uint32_t)NETWORK << 24 | move_count << 16 | machine;
 }
 
+uint32_t server_address_of(const struct sim_machine *machine)
+{
+    return server_address(machine->number, machine->address + machine->readdress_count);
+}
+
+void server_host_name(const struct sim_machine *machine, char out[SERVER_HOST_MAX])
+{
+    (void)snprintf(out, SERVER_HOST_MAX, machine->address == 0 ? "%s" : "%s-%" PRIu32, machine->name,
+                   machine->address);
+}
+
 uint32_t server_machine_at(const struct sim_world *world, uint32_t address)
 {
     uint32_t number = address & 0xffff;
     const struct sim_machine *machine = sim_machine_find(world, number);
-    return machine && server_address(number, machine->address) == address ? number : 0;
+    return machine && server_address_of(machine) == address ? number : 0;
 }
 
 struct sim_machine *server_operator_or(struct sim_world *world, sim_machine_number number)
@@ -43,10 +55,14 @@ static uint64_t monotonic(void *context)
     return sim_machine_now(((const struct server_node *)context)->machine);
 }
 
+int64_t server_wall_ns(const struct server_node *node)
+{
+    return node->wall_base_ns + sim_clock_wall(&node->machine->clock, node->world->now_ns);
+}
+
 static int64_t wall(void *context)
 {
-    const struct server_node *node = context;
-    return node->wall_base_ns + sim_clock_wall(&node->machine->clock, node->world->now_ns);
+    return server_wall_ns(context);
 }
 
 static uint64_t true_time(void *context, uint64_t monotonic_ns)
@@ -148,6 +164,14 @@ static void tap(void *context, const struct linux_tap *event)
     node->server->driver->traffic(node, event);
 }
 
+static void drew(void *context, struct base_bytes bytes)
+{
+    struct server_node *node = context;
+    if (sim_is_member(node->machine) && node->server->driver->random) {
+        node->server->driver->random(node, bytes);
+    }
+}
+
 static void abandon(void *context, const char *reason)
 {
     const struct server_node *node = context;
@@ -161,13 +185,14 @@ void server_node_write_hosts(const struct server_node *node)
     server_buffer_add(&text, base_bytes_of("127.0.0.1 localhost\n"));
     for (uint32_t number = 1; number <= SIM_MEMBERS_MAX; number++) {
         const struct sim_machine *member = node->world->machines[number];
-        char line[80];
-        (void)snprintf(line, sizeof line, "%d.0.0.%" PRIu32 " m%" PRIu32 "\n", NETWORK, number, number);
-        server_buffer_add(&text, base_bytes_of(line));
-        for (uint32_t move = 1; member && move <= member->address + 1; move++) {
-            (void)snprintf(line, sizeof line, "%d.%" PRIu32 ".0.%" PRIu32 " m%" PRIu32 "-%" PRIu32 "\n",
-                           NETWORK, move, number, number, move);
-            server_buffer_add(&text, base_bytes_of(line));
+        for (uint32_t move = 0; move <= (member ? member->address + 1 : 0); move++) {
+            char line[80];
+            bool is_in_use = member && move >= member->address; /* Earlier names keep a dead address. */
+            (void)snprintf(line, sizeof line,
+                           move == 0 ? "%d.%" PRIu32 ".0.%" PRIu32 " m%" PRIu32 "\n"
+                                     : "%d.%" PRIu32 ".0.%" PRIu32 " m%" PRIu32 "-%" PRIu32 "\n",
+                           NETWORK, move + (is_in_use ? member->readdress_count : 0), number, number, move);
+            server_buffer_add(&text, base_bytes_of(member && member->is_unresolvable ? "" : line));
         }
     }
     for (uint32_t i = 1; node->world->apps.count > 0 && i <= SIM_APPS_MAX; i++) {
@@ -181,6 +206,27 @@ void server_node_write_hosts(const struct server_node *node)
     base_buffer_release(&text);
 }
 
+static void update_all_hosts(const struct sim_world *world)
+{
+    for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
+        if (machine->target_state) {
+            server_node_write_hosts(machine->target_state);
+        }
+    }
+}
+
+/* A Lua driver may use TLS whatever the scenario says, and etcd's monitor needs it for authentication. */
+static void install_certificate(struct server_node *node)
+{
+    const struct sim_cluster_options *cluster = &node->world->options.cluster;
+    bool is_wanted = sim_has_client_tls(cluster) || sim_has_peer_tls(cluster) || cluster->auth ||
+                     (node->server->driver->start && sim_world_can(node->world, SIM_CAN_TLS));
+    if (is_wanted && !node->has_certificate) {
+        tls_install(node);
+        node->has_certificate = true;
+    }
+}
+
 static bool observes_calls(const struct server_node *node)
 {
     return node->server->observer && node->server->observer->call;
@@ -189,7 +235,7 @@ static bool observes_calls(const struct server_node *node)
 static void create_kernel(struct server_node *node)
 {
     const struct sim_machine *machine = node->machine;
-    node->address = server_address(machine->number, machine->address);
+    node->address = server_address_of(machine);
     const struct linux_host host = {.context = node,
                                     .now = now,
                                     .monotonic = monotonic,
@@ -202,6 +248,7 @@ static void create_kernel(struct server_node *node)
                                     .call = call,
                                     .tap =
                                         sim_is_member(machine) && node->server->driver->traffic ? tap : NULL,
+                                    .random = drew,
                                     .abandon = abandon};
     const struct linux_options options = {.seed = node->world->seed,
                                           .machine = machine->number,
@@ -272,16 +319,16 @@ void server_node_boot(struct server_node *node)
 {
     struct sim_machine *machine = node->machine;
     const struct server_run *run = node->world->target_state;
-    if (node->address != server_address(machine->number, machine->address)) {
+    if (node->address != server_address_of(machine)) {
         server_tools_end(node, true);
         server_http_end(node, true);
         node->has_programs = false;
+        node->has_certificate = false;
         free_kernel(node);
         create_kernel(node);
-        for (uint32_t number = 1; number <= node->world->member_count; number++) {
-            server_node_write_hosts(server_node_of(node->world->machines[number]));
-        }
+        update_all_hosts(node->world);
     }
+    install_certificate(node);
     uint64_t delay_ns = machine->options.thread_delay_ns;
     linux_kernel_power_on(node->kernel, machine->life);
     linux_kernel_hook_calls(node->kernel, run->hooks_calls || observes_calls(node));
@@ -331,6 +378,7 @@ int server_node_spawn(struct server_node *node, struct server_command *command, 
     output(node, -1, 0, base_buffer_view(&line));
     base_buffer_release(&line);
     server_node_write_hosts(node);
+    install_certificate(node);
     /* Mounted only now, so that a binary that the run does not use cannot affect it. */
     bool is_named = command->binary->host_path[0] != '\0';
     if (node->server->binaries.mounts.count == 0 && is_named) {
@@ -383,6 +431,13 @@ void server_changed(struct sim_machine *machine, enum sim_change change)
         node->term_count = 0;
         node->has_lost_directory = machine->has_started;
         server_forget_cluster(node);
+        break;
+    case SIM_CHANGE_NAME:
+        update_all_hosts(node->world);
+        break;
+    case SIM_CHANGE_CERTIFICATE:
+        node->has_certificate = false;
+        install_certificate(node);
         break;
     case SIM_CHANGE_POWER_OFF:
         linux_kernel_power_off(node->kernel);

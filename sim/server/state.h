@@ -18,6 +18,7 @@ enum {
     SERVER_PROCESSES_MAX = 16, /* Members that run at once, and likewise tools: within 1 GiB. */
     SERVER_SIDECARS_MAX = 7,
     SERVER_LINE_MAX = 2048, /* Longer log lines are cut. */
+    SERVER_HOST_MAX = 24,
     SERVER_LOOPBACK = 0x7f000001
 };
 
@@ -41,6 +42,7 @@ struct server_run {
     bool hooks_calls;
     uint32_t operator_machine; /* Runs tools; 0 until it is needed. */
     uint32_t tool_count;
+    uint64_t handshake_step_count;
     bool has_run_tool;
     bool may_have_removed; /* A tool may have removed any member. */
     bool has_forced;
@@ -70,8 +72,9 @@ struct server_node {
     struct linux_kernel *kernel;
     uint32_t address;
     int64_t wall_base_ns;
-    uint64_t due_ns;   /* When the kernel wants to run. */
-    uint64_t event_ns; /* The earliest queued wake-up. */
+    bool has_certificate; /* Its current one is in its files. */
+    uint64_t due_ns;      /* When the kernel wants to run. */
+    uint64_t event_ns;    /* The earliest queued wake-up. */
     uint64_t digest_ns;
     bool is_in_kernel;
     uint32_t deferred; /* Bits of enum sim_change that arrived while in the kernel. */
@@ -119,6 +122,9 @@ bool server_open_lua_driver(struct server *server, char error[SERVER_ERROR_MAX])
 
 /* node.c: a machine's kernel, attached to the world's clock, network and disk. */
 uint32_t server_address(uint32_t machine, uint32_t move_count);
+uint32_t server_address_of(const struct sim_machine *machine);
+void server_host_name(const struct sim_machine *machine, char out[SERVER_HOST_MAX]);
+int64_t server_wall_ns(const struct server_node *node);
 /* Machine `number`; for 0 the operator's, which is created on first use. */
 struct sim_machine *server_operator_or(struct sim_world *world, sim_machine_number number);
 /* The machine that has this address now, or 0. */

@@ -98,7 +98,7 @@ static bool enable_point(struct sim_world *world, const struct sim_point_match *
 
 const struct sim_target sim_target_builtin = {
     .name = "the built-in core",
-    .capabilities = ~SIM_CAN(PROCESSES),
+    .capabilities = ~(SIM_CAN(PROCESSES) | SIM_CAN(TLS) | SIM_CAN(AUTH)),
     .observations = CHECK_SEES_BUILT_IN,
     .snapshot_directory = "snap",
     .start = start,

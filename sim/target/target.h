@@ -36,6 +36,8 @@ enum sim_change {
     SIM_CHANGE_SPEED,
     SIM_CHANGE_FILES,
     SIM_CHANGE_WIPE,
+    SIM_CHANGE_NAME,
+    SIM_CHANGE_CERTIFICATE,
     SIM_CHANGE_POWER_OFF /* Reported before the process is killed and before the disk loses data. */
 };
 

@@ -11,6 +11,7 @@ faultline_sources(sim
         clock.c
         coverage.c
         delivery.c
+        deployment.c
         disaster.c
         export.c
         fault_text.c
@@ -46,6 +47,7 @@ faultline_sources(sim
         client/session.h
         clock.h
         coverage.h
+        deployment.h
         export.h
         fault_text.h
         inside.h

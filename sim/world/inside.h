@@ -10,6 +10,7 @@
 #include "sim/guest/guest.h"
 #include "sim/target/target.h"
 #include "sim/world/clock.h"
+#include "sim/world/deployment.h"
 #include "sim/world/memory/heap.h"
 #include "sim/world/client/hold.h"
 #include "sim/world/client/load.h"
@@ -229,6 +230,9 @@ struct sim_machine {
     uint32_t address;     /* How often it has moved. */
     struct sim_link *out; /* To each member, by number; on an application, to each machine. */
     struct sim_link *in;  /* From the same machines; NULL on a member. */
+    uint32_t readdress_count; /* How often its address has changed and its name has not. */
+    bool is_unresolvable;
+    struct sim_certificate certificate;
     struct sim_random random_network;
     struct sim_random random_corrupt;
 
@@ -508,6 +512,8 @@ void sim_platter_done(struct sim_machine *machine, uint64_t token);
 /* operate.c */
 /* Where the machine was to be found before it moved for the first time. */
 void sim_member_first_url(uint32_t number, char out[32]);
+/* Kills the member if it runs, before its address changes. Returns NULL, or why it cannot move. */
+const char *sim_member_leave_address(struct sim_machine *machine);
 /* Does the machine know where that peer lives? */
 bool sim_host_knows(const struct sim_machine *machine, const struct sim_machine *peer);
 /* A core on trial can answer whoever writes to it, though its log does not say yet that there is

@@ -73,6 +73,7 @@ void sim_world_heal_all(struct sim_world *world)
         if (!machine) {
             continue;
         }
+        sim_deployment_heal(world, number);
         if (!sim_is_member(machine)) {
             if (machine->role == SIM_ROLE_DISCOVERY && !machine->is_alive) {
                 (void)sim_registry_restart(world);

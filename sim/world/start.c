@@ -198,17 +198,23 @@ const char *sim_member_restart(struct sim_world *world, sim_machine_number membe
     return sim_member_start(world, member, NULL);
 }
 
-const char *sim_member_move(struct sim_world *world, sim_machine_number member)
+const char *sim_member_leave_address(struct sim_machine *machine)
 {
-    struct sim_machine *machine = sim_machine_at(world, member);
+    struct sim_world *world = machine->world;
     if (machine->is_in_step) {
         return sim_refuse(world, "%s cannot move at its own injection point; use spawn", machine->name);
     }
-    if (machine->address == SIM_ADDRESSES_MAX) {
+    if (machine->address + machine->readdress_count == SIM_ADDRESSES_MAX) {
         return sim_refuse(world, "%s has moved %d times, which is the limit", machine->name,
                           SIM_ADDRESSES_MAX);
     }
-    const char *refusal = machine->is_alive ? sim_member_crash(world, member) : NULL;
+    return machine->is_alive ? sim_member_crash(world, machine->number) : NULL;
+}
+
+const char *sim_member_move(struct sim_world *world, sim_machine_number member)
+{
+    struct sim_machine *machine = sim_machine_at(world, member);
+    const char *refusal = sim_member_leave_address(machine);
     if (!refusal) {
         machine->address++;
         refusal = sim_member_start(world, member, NULL);

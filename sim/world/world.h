@@ -292,6 +292,10 @@ bool sim_is_cut(const struct sim_world *world, sim_machine_number a, sim_machine
 
 /* --- clients --- */
 
+#define SIM_ROOT_USER "root"
+#define SIM_ROOT_PASSWORD "root"
+enum { SIM_CREDENTIAL_MAX = 63 };
+
 struct sim_client_options {
     uint32_t endpoint_count; /* 0: sim_members_open. */
     sim_machine_number endpoints[SIM_MEMBERS_MAX];
@@ -302,6 +306,10 @@ struct sim_client_options {
     bool keepalive_idle;
     uint64_t reconnect_ns; /* The longest pause between attempts to connect; 0: 120 s. */
     bool renews_in_turn;   /* Leases over all endpoints in turn, not over one stream. */
+    /* For servers: */
+    uint16_t ports[SIM_MEMBERS_MAX];   /* By member, from m1; 0 is the server's own. */
+    char user[SIM_CREDENTIAL_MAX + 1]; /* Empty: root. */
+    char password[SIM_CREDENTIAL_MAX + 1];
 };
 
 /* Whom a client may ask: all there are now, but for those of a cluster that another has

@@ -10,7 +10,7 @@ struct client_rig box;
 void box_open_with(struct check_options options)
 {
     box = (struct client_rig){.check = box.check ? box.check : check_new(), .now = SECOND, .cluster_id = 7};
-    options.observations = CHECK_SEES_SERVER | CHECK_SEES_PEER_TRAFFIC;
+    options.observations = CHECK_SEES_SERVER | CHECK_SEES_PEER_TRAFFIC | CHECK_SEES_USERS;
     options.election_ns = SECOND;
     check_reset(box.check, &options);
     for (uint32_t member = 1; member <= 3; member++) {

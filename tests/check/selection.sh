@@ -32,8 +32,8 @@ scenario "put" {
   end,
 }
 END
-expect 0 'unsupported by the target: adapter; 1 disabled: watch$' run put.lua
-expect 0 'unsupported by the target: adapter$' run put.lua --checks +watch
+expect 0 'unsupported by the target: adapter, permission; 1 disabled: watch$' run put.lua
+expect 0 'unsupported by the target: adapter, permission$' run put.lua --checks +watch
 expect 0 'disabled: watch, steady, prompt, sticky, restraint, thrift$' run put.lua --checks -timing
 expect 0 'ran: history, assertion, progress, expect, catch-up;' run put.lua --checks liveness,history,-reply
 expect 0 'ran black-box: history;' replay put.lua --seed 1 --checks client:history

@@ -109,6 +109,8 @@ member_restart|c[1]:restart { zzz = 1 }
 member_stall|c[1]:stall { zzz = 1 }
 member_disk|c[1]:disk { zzz = 1 }
 disk_error|c[1]:disk { error = { zzz = 1 } }
+member_move|c[1]:move { zzz = 1 }
+member_certificate|c[1]:certificate { zzz = 1 }
 member_clock|c[1]:clock { zzz = 1 }
 CALLS
 check nemesis 'run = function(c) c:nemesis { zzz = 1, during = 1 } end'

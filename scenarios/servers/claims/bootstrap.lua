@@ -13,7 +13,7 @@ scenario "a cluster serves once a quorum has started" {
   claims = { "bootstrap.all" },
   note = "a quorum of the initial members is enough to serve; the documentation asks for all of them",
   seeds = common.SEEDS,
-  cluster = { start = "none" },
+  cluster = common.cluster { start = "none" },
   run = function(c)
     local m = shuffle(c:members())
     c:bootstrap { only = { m[1] } }
@@ -29,7 +29,7 @@ scenario "a cluster serves once a quorum has started" {
 scenario "a bootstrap with a wrong token and peer list is started again" {
   claims = { "bootstrap.anew" },
   seeds = common.SEEDS,
-  cluster = { start = "none" },
+  cluster = common.cluster { start = "none" },
   run = function(c)
     c:bootstrap { member = { [2] = { token = "other" }, [3] = { peers = { 1, 3 } } } }
     expect(not c:client { timeout = 5*s }:put("k", "v"), "members that disagree form no cluster")
@@ -50,6 +50,7 @@ scenario "the old token after a partial wipe loses data silently" {
   -- Two clusters share one id, so the invariants of a single cluster cannot hold.
   checks = { election = false, vote = false, ["log-matching"] = false, completeness = false, commit = false,
              ["state-machine"] = false, store = false, history = false, durability = false },
+  cluster = common.cluster(),
   run = function(c)
     local leader = common.settle(c)
     local id, wiped = leader.cluster_id, c:followers()
@@ -72,7 +73,7 @@ scenario "repairing a failed bootstrap takes longer than starting again" {
   claims = { "bootstrap.costlier" },
   tolerance = "lossy",
   seeds = common.SEEDS,
-  cluster = { start = "none" },
+  cluster = common.cluster { start = "none" },
   run = function(c)
     c:bootstrap { member = { [3] = { token = "other" } } }
     common.time_to_write(c, { c[1] })

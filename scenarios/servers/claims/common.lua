@@ -6,6 +6,15 @@ local common = {}
 ---@type integer
 common.SEEDS = 8
 
+---Adds TLS and authentication to a scenario's cluster options, if the parameters ask for them.
+---@param options? table
+---@return table
+function common.cluster(options)
+  options = options or {}
+  options.tls, options.auth = param("tls", false), param("auth", false)
+  return options
+end
+
 ---Waits until every member serves, then for a random part of a second.
 ---@param c faultline.cluster
 ---@return faultline.member leader

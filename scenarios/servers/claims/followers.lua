@@ -6,6 +6,7 @@ scenario "a follower fails and the others keep serving" {
   measures = { ["minority.progress"] = { "served_share", "median_latency" },
                ["minority.disconnect"] = { "disconnected_after" } },
   seeds = common.SEEDS,
+  cluster = common.cluster(),
   run = function(c)
     local leader = common.settle(c)
     local term, victim, survivor = leader.term, table.unpack(shuffle(c:followers()))
@@ -30,6 +31,7 @@ scenario "reads move to the surviving members" {
   claims = { "minority.reads-hidden", "minority.load-shift" },
   measures = { ["minority.reads-hidden"] = { "slowest_read" }, ["minority.load-shift"] = { "load_ratio" } },
   seeds = common.SEEDS,
+  cluster = common.cluster(),
   run = function(c)
     local leader = common.settle(c)
     local client, slowest = c:client(), 0
@@ -58,6 +60,7 @@ scenario "reads move to the surviving members" {
 scenario "a follower's disk stalls" {
   claims = { "disk.slow-follower" },
   seeds = common.SEEDS,
+  cluster = common.cluster(),
   run = function(c)
     local leader = common.settle(c)
     local term = leader.term

@@ -6,6 +6,7 @@ scenario "a failed leader is replaced" {
   measures = { ["leader.elected"] = { "terms_used" }, ["leader.election-time"] = { "election_time" },
                ["leader.no-writes"] = { "write_gap" } },
   seeds = 3 * common.SEEDS,
+  cluster = common.cluster(),
   run = function(c)
     local old = common.settle(c)
     local term, survivors, gap = old.term, c:followers(), nil
@@ -28,6 +29,7 @@ scenario "a write during the election waits for the new leader" {
   claims = { "leader.queued" },
   note = "only a member that knows of no leader queues a write; one forwarded to the dead leader times out",
   seeds = common.SEEDS,
+  cluster = common.cluster(),
   run = function(c)
     local old = common.settle(c)
     local member, other = table.unpack(shuffle(c:followers()))
@@ -51,6 +53,7 @@ scenario "a write during the election waits for the new leader" {
 scenario "uncommitted writes are lost, committed ones are kept" {
   claims = { "leader.uncommitted" },
   seeds = common.SEEDS,
+  cluster = common.cluster(),
   run = function(c)
     local old = common.settle(c)
     local client = common.client_of(c, old, 100*ms)
@@ -76,6 +79,7 @@ scenario "a new leader extends a lease" {
   measures = { ["leader.lease-extended"] = { "life_after_election" }, ["leader.lease-kept"] = { "lease_life" } },
   arms = { "lease" },
   seeds = common.SEEDS,
+  cluster = common.cluster(),
   run = function(c)
     local old = common.settle(c)
     local client, granted = c:client { endpoints = c:followers() }, now()
@@ -94,6 +98,7 @@ scenario "a new leader extends a lease" {
 scenario "the leader's disk stalls" {
   claims = { "disk.slow-leader" },
   seeds = common.SEEDS,
+  cluster = common.cluster(),
   run = function(c)
     local old = common.settle(c)
     local client = common.client_of(c, old)

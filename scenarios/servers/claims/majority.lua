@@ -6,6 +6,7 @@ scenario "a failed majority stops writes until it returns" {
   measures = { ["majority.no-writes"] = { "write_fails_after" }, ["majority.recovers"] = { "recovery_time" },
                ["majority.lease-kept"] = { "life_after_recovery" } },
   seeds = common.SEEDS,
+  cluster = common.cluster(),
   run = function(c)
     local leader = common.settle(c)
     local client, failed = common.client_of(c, leader), c:followers()
@@ -29,6 +30,7 @@ scenario "the survivor of a lost majority is forced into a new cluster" {
     .. "log, and members added later never get them",
   tolerance = "lossy",
   seeds = common.SEEDS,
+  cluster = common.cluster(),
   run = function(c)
     local survivor = common.settle(c)
     expect(c:client():put("k", "v"))
@@ -55,6 +57,7 @@ scenario "a backup taken under load restores" {
   measures = { ["backup.always"] = { "revisions_lost" }, ["majority.disaster"] = { "restore_time" } },
   tolerance = "lossy",
   seeds = common.SEEDS,
+  cluster = common.cluster(),
   run = function(c)
     common.settle(c)
     local client = c:client()
@@ -83,6 +86,7 @@ scenario "all members lose power under load" {
   claims = { "several.at-once" },
   arms = { "durability" },
   seeds = common.SEEDS,
+  cluster = common.cluster(),
   run = function(c)
     local leader = common.settle(c)
     local load = c:load { rate = 40, clients = 2, mix = { put = 1 }, timeout = 1*s }

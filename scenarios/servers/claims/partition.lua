@@ -5,6 +5,7 @@ scenario "the leader is on the majority side" {
   claims = { "partition.majority-side", "partition.heal" },
   measures = { ["partition.majority-side"] = { "median_latency" }, ["partition.heal"] = { "catch_up_time" } },
   seeds = common.SEEDS,
+  cluster = common.cluster(),
   run = function(c)
     local leader = common.settle(c)
     local term, isolated = leader.term, choose(c:followers())
@@ -27,6 +28,7 @@ scenario "the leader is on the minority side" {
   claims = { "partition.minority-side", "partition.heal" },
   measures = { ["partition.minority-side"] = { "step_down_time" }, ["partition.heal"] = { "rejoin_time" } },
   seeds = common.SEEDS,
+  cluster = common.cluster(),
   run = function(c)
     local old = common.settle(c)
     local client = common.client_of(c, old, 1*s)
@@ -49,7 +51,7 @@ scenario "no partition gives two sides that accept writes" {
   claims = { "partition.shapes" },
   arms = { "election", "history" },
   seeds = common.SEEDS,
-  cluster = { members = 4 },
+  cluster = common.cluster { members = 4 },
   run = function(c)
     common.settle(c)
     local m, clients = shuffle(c:members()), {}

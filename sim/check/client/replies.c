@@ -2,6 +2,7 @@
  * order and guards against the known versions. Checking a reply twice is harmless. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/state.h"
+#include "sim/check/signature.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -125,6 +126,21 @@ static bool precedes_limit(const struct reply *reply, const struct kv_op *op, st
     return is_comparable && sort_order(op, &record, last) < 0;
 }
 
+/* etcd 3.7 leaves leases out of keys-only reads (etcd#22209). Taken for a fact, that would contradict later
+ * replies under other signatures. Final reads use keys_only merely to save bytes, so they do not report it. */
+static void check_omitted_lease(const struct reply *reply, const struct kv_op *op, struct seen_key *key,
+                                const struct kv_record *record)
+{
+    struct seen_version known = visible_state(reply, op, key).version;
+    if (known.lease != 0 && known.revision == record->mod_revision && !key->is_ambiguous &&
+        reply->request->stamp < reply->clients->final_stamp) {
+        check_clients_report(reply->clients, CHECK_HISTORY, 0, reply->request->member,
+                             CHECK_OMITTED_LEASE ": %s returned key %s without its lease %" PRIx64,
+                             check_text_request(reply->clients, reply->request),
+                             check_text_key(reply->clients, key->name), (uint64_t)known.lease);
+    }
+}
+
 /* The records exist, and the keys that the reply should otherwise have listed do not. */
 static void learn_records(struct reply *reply, const struct kv_op *op, const struct kv_result *result,
                           bool is_complete)
@@ -150,6 +166,10 @@ static void learn_records(struct reply *reply, const struct kv_op *op, const str
             check_version_of(record, visible_revision(reply, op, key), witness(reply, SEEN_IN_READ));
         version.value = check_value_keep(clients, record->value);
         version.value.is_known = !(op->flags & KV_KEYS_ONLY);
+        if (op->flags & KV_KEYS_ONLY && record->lease == 0) {
+            check_omitted_lease(reply, op, key, record);
+            version.has_lease = false;
+        }
         learn(reply, key, version);
         if (op->revision <= 0 && !(op->flags & KV_SERIALIZABLE)) {
             check_leases_alive(clients, reply->cluster, reply->request, record->lease);

@@ -222,6 +222,7 @@ struct seen_recheck {
 enum { SEEN_TEXTS = 12, SEEN_TEXT_BYTES = 200 };
 
 struct check_clients {
+    struct check_permissions *permissions; /* NULL until it is needed. */
     struct check *check;
     uint64_t now;
     uint64_t stamp;

@@ -1,7 +1,7 @@
 /* Pairs each request that a client sends with its reply, and passes both to the client-side checkers. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/base/hash.h"
-#include "sim/check/client/state.h"
+#include "sim/check/client/permissions.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -34,6 +34,7 @@ void check_clients_free(struct check_clients *clients)
     }
     check_rechecks_release(clients);
     check_members_release(clients);
+    check_permissions_free(clients->permissions);
     check_values_free(clients);
     free(clients->scopes.at);
     check_seen_keys_release(clients);
@@ -131,6 +132,7 @@ void check_client_sent(struct check *check, uint64_t now, uint32_t client, uint3
     }
     clients->write_count += request->write != NULL;
     check_members_sent(clients, request);
+    check_permissions_sent(clients, request);
     check_leases_sent(clients, request);
     check_watches_sent(clients, request);
 }
@@ -213,6 +215,7 @@ static void on_reply(struct check_clients *clients, struct seen_request *request
     }
     clients->acknowledged_count += request->write && response->status == BASE_OK;
     check_members_replied(clients, is_intact ? cluster : NULL, request, response);
+    check_permissions_replied(clients, request, response->status);
     if (!is_intact) {
         if (cluster) {
             check_clients_limit(

@@ -129,6 +129,7 @@ void check_unobserved_client(struct check *check, uint64_t now, bool is_running)
         clients->unobserved_from = clients->stamp;
     }
     if (is_running) {
+        check_unobserved_permissions(check, now);
         check_clients_limit(clients, CHECK_STORE_CHECKERS | CHECK_BIT(CONFIGURATION),
                             "an unobserved client may have changed any key, lease or member");
     }

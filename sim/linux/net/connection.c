@@ -39,6 +39,14 @@ void linux_connection_send(struct linux_connection *connection, struct base_byte
     }
 }
 
+void linux_connection_set_timeout(struct linux_connection *connection, uint64_t timeout_ns)
+{
+    if (connection->stream) {
+        connection->stream->socket.options[LINUX_USER_TIMEOUT] =
+            (int)linux_min(timeout_ns / LINUX_MS, INT32_MAX);
+    }
+}
+
 void linux_connection_close(struct linux_connection *connection)
 {
     if (connection->stream) {

@@ -112,6 +112,9 @@ int64_t linux_sys_getrandom(struct linux_thread *thread)
     size_t size = linux_min(thread->arg[1].u64, 1 << 25);
     void *bytes = linux_buffer(thread->kernel, size);
     linux_random_bytes(thread->kernel, bytes, size);
+    if (thread->kernel->host.random) {
+        thread->kernel->host.random(thread->kernel->host.context, (struct base_bytes){bytes, size});
+    }
     return linux_return_bytes(thread, thread->arg[0].u64, bytes, size);
 }
 

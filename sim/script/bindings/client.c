@@ -5,10 +5,12 @@
 #include "sim/script/api.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/diagnostics/run_warnings.h"
+#include "sim/script/needs.h"
 #include "sim/world/client/capacity.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #define GRPC_KEEPALIVE_MIN_NS UINT64_C(10000000000)
 
@@ -55,9 +57,52 @@ int script_client_done(lua_State *lua, int status, lua_KContext context)
 
 /* --- the machine --- */
 
+/* Replaces "m1:23790" on top of the stack by "m1", and notes the port. */
+static void take_port(lua_State *lua, const char *call, struct sim_client_options *out)
+{
+    const char *text = lua_type(lua, -1) == LUA_TSTRING ? lua_tostring(lua, -1) : "";
+    const char *colon = strchr(text, ':');
+    char *end = NULL;
+    if (!colon) {
+        return;
+    }
+    long port = strtol(colon + 1, &end, 10);
+    if (port < 1 || port > UINT16_MAX || *end != '\0') {
+        script_error(lua, "%s: found \"%.60s\", expected a member and a port, such as \"m1:23790\"", call, text);
+    }
+    script_need(lua, SIM_CAN_PROCESSES);
+    script_need(lua, SIM_CAN_ETCD);
+    (void)lua_pushlstring(lua, text, (size_t)(colon - text));
+    lua_replace(lua, -2);
+    uint16_t *own = &out->ports[script_check_member(lua, lua_gettop(lua), call) - 1];
+    if (*own != 0 && *own != port) {
+        script_error(lua, "%s: found two ports of %s, expected one per member", call, lua_tostring(lua, -1));
+    }
+    *own = (uint16_t)port;
+}
+
+/* Pushes a copy of the endpoint or the list at `index`, without ports. */
+static void push_without_ports(lua_State *lua, int index, const char *call, struct sim_client_options *out)
+{
+    lua_Integer count = lua_istable(lua, index) ? (lua_Integer)lua_rawlen(lua, index) : 0;
+    if (count == 0) {
+        lua_pushvalue(lua, index);
+        take_port(lua, call, out);
+        return;
+    }
+    lua_newtable(lua);
+    for (lua_Integer i = 1; i <= count; i++) {
+        (void)lua_rawgeti(lua, index, i);
+        take_port(lua, call, out);
+        lua_rawseti(lua, -2, i);
+    }
+}
+
 void script_client_endpoints(lua_State *lua, int index, const char *call, struct sim_client_options *out)
 {
-    uint64_t members = script_check_members(lua, index, call);
+    push_without_ports(lua, lua_absindex(lua, index), call, out);
+    uint64_t members = script_check_members(lua, lua_gettop(lua), call);
+    lua_pop(lua, 1);
     out->endpoint_count = 0;
     for (sim_machine_number member = 1; member <= SIM_MEMBERS_MAX; member++) {
         if (members & script_member_bit(member)) {
@@ -85,6 +130,8 @@ int script_cluster_client(lua_State *lua)
         {"keepalive", SCRIPT_TABLE, 0, 0, 0, NULL},
         {"reconnect", SCRIPT_NS, offsetof(struct sim_client_options, reconnect_ns), 1, 0, NULL},
         {"renew", SCRIPT_CHOICE, offsetof(struct client_reading, renew), 0, 0, renew_choices},
+        {"user", SCRIPT_NAME, offsetof(struct sim_client_options, user), 1, SIM_CREDENTIAL_MAX, NULL},
+        {"password", SCRIPT_NAME, offsetof(struct sim_client_options, password), 1, SIM_CREDENTIAL_MAX, NULL},
     };
     static const struct script_key keepalive_keys[] = {
         {"every", SCRIPT_NS, offsetof(struct sim_client_options, keepalive_every_ns), 1, 0, NULL},
@@ -101,6 +148,12 @@ int script_cluster_client(lua_State *lua)
     script_read_table(lua, 2, &path, keys, sizeof keys / sizeof keys[0], &reading);
     options = reading.options;
     options.renews_in_turn = reading.renew == 1;
+    if ((options.user[0] != '\0') != (options.password[0] != '\0')) {
+        script_error(lua, "c:client: found only one of user and password, expected both");
+    }
+    if (options.user[0] != '\0' && !sim_world_options(run->world)->cluster.auth) {
+        script_error(lua, "c:client: found a user without authentication, expected cluster = { auth = true }");
+    }
     if (lua_istable(lua, 2)) {
         if (lua_getfield(lua, 2, "endpoints") != LUA_TNIL) {
             script_client_endpoints(lua, -1, "c:client{endpoints=}", &options);

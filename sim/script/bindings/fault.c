@@ -2,6 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/bindings/member.h"
 
+#include "sim/world/deployment.h"
+
 static const char image_name[] = "image of a directory";
 
 /* What is asked for beside the disk's behaviour. */
@@ -11,6 +13,8 @@ struct disk_reading {
     uint32_t only; /* Of enum sim_disk_part, or the count of them. */
     uint32_t rot;
     uint32_t file; /* Where that is: of file_choices, as enum sim_rot. */
+    const char *path; /* Or part of the files' paths. */
+    bool removes;
 };
 
 static const char *const part_choices[] = {[SIM_DISK_DATA] = "data", [SIM_DISK_LOG] = "log", NULL};
@@ -36,6 +40,46 @@ static void read_errors(lua_State *lua, const struct script_path *path, struct d
     lua_pop(lua, 1);
 }
 
+static void read_file(lua_State *lua, const struct script_path *path, struct disk_reading *out)
+{
+    struct script_path inner = script_path_in(path, "file");
+    if (!out->path || strchr(out->path, '/')) {
+        return;
+    }
+    while (file_choices[out->file] && strcmp(file_choices[out->file], out->path) != 0) {
+        out->file++;
+    }
+    if (!file_choices[out->file]) {
+        script_path_error(lua, &inner,
+                          "found \"%.60s\", expected \"any\", \"snapshot\", \"snapshots\", or part of a "
+                          "path with a slash, such as \"/wal/\"",
+                          out->path);
+    }
+    out->path = NULL;
+}
+
+static void damage_files(lua_State *lua, sim_machine_number member, const struct disk_reading *reading)
+{
+    static const char call[] = "m:disk";
+    struct sim_world *world = script_run_check(lua, call)->world;
+    bool truncates = lua_getfield(lua, 2, "truncate") != LUA_TNIL;
+    int64_t size = truncates ? script_check_whole(lua, lua_gettop(lua), "m:disk{truncate=}", -INT64_MAX, INT64_MAX) : 0;
+    if ((truncates || reading->removes) && !reading->path) {
+        script_error(lua, "m:disk: truncate and remove need part of a path, such as file = \"/wal/\"");
+    }
+    if (reading->rot > 0 && !reading->path) {
+        (void)sim_member_rot(world, member, reading->rot, (enum sim_rot)reading->file);
+    } else if (reading->rot > 0) {
+        script_check_done(lua, call, sim_member_damage(world, member, reading->path, SIM_DAMAGE_ROT, reading->rot));
+    }
+    if (truncates) {
+        script_check_done(lua, call, sim_member_damage(world, member, reading->path, SIM_DAMAGE_TRUNCATE, size));
+    }
+    if (reading->removes) {
+        script_check_done(lua, call, sim_member_damage(world, member, reading->path, SIM_DAMAGE_REMOVE, 0));
+    }
+}
+
 void script_disk(lua_State *lua, sim_machine_number member)
 {
     static const char call[] = "m:disk";
@@ -49,7 +93,9 @@ void script_disk(lua_State *lua, sim_machine_number member)
         {"stall", SCRIPT_NS, offsetof(struct disk_reading, stall_ns), 1, 0, NULL},
         {"only", SCRIPT_CHOICE, offsetof(struct disk_reading, only), 0, 0, part_choices},
         {"rot", SCRIPT_U32, offsetof(struct disk_reading, rot), 0, 1000000, NULL},
-        {"file", SCRIPT_CHOICE, offsetof(struct disk_reading, file), 0, 0, file_choices},
+        {"file", SCRIPT_TEXT, offsetof(struct disk_reading, path), 0, 0, NULL},
+        {"truncate", SCRIPT_ANY, 0, 0, 0, NULL},
+        {"remove", SCRIPT_BOOL, offsetof(struct disk_reading, removes), 0, 0, NULL},
     };
     struct sim_world *world = script_run_check(lua, call)->world;
     const struct script_path path = {.call = call};
@@ -59,10 +105,9 @@ void script_disk(lua_State *lua, sim_machine_number member)
     }
     script_read_table(lua, 2, &path, keys, sizeof keys / sizeof keys[0], &reading);
     read_errors(lua, &path, &reading);
+    read_file(lua, &path, &reading);
     sim_member_set_disk(world, member, &reading.behaviour);
-    if (reading.rot > 0) {
-        (void)sim_member_rot(world, member, reading.rot, (enum sim_rot)reading.file);
-    }
+    damage_files(lua, member, &reading);
     if (reading.stall_ns > 0) {
         script_check_done(lua, call, sim_member_stall_disk(world, member, reading.only, reading.stall_ns));
     }

@@ -10,6 +10,7 @@
 #include "sim/script/object.h"
 #include "sim/script/text.h"
 #include "sim/world/application.h"
+#include "sim/world/deployment.h"
 #include "sim/world/stage.h"
 
 #include <assert.h>
@@ -301,11 +302,25 @@ static int call_move(lua_State *lua)
     char url[32];
     struct sim_world *world = NULL;
     sim_machine_number member = self(lua, "move", &world);
-    script_check_done(lua, "m:move()", sim_member_move(world, member));
+    static const struct script_key keys[] = {{"keep_name", SCRIPT_BOOL, 0, 0, 0, NULL}};
+    bool keeps_name = false;
+    lua_settop(lua, 2);
+    script_read_table(lua, 2, &(struct script_path){.call = "m:move"}, keys, 1, &keeps_name);
+    if (keeps_name) {
+        script_need(lua, SIM_CAN_PROCESSES);
+    }
+    script_check_done(lua, "m:move()", (keeps_name ? sim_member_readdress : sim_member_move)(world, member));
     script_run_check(lua, "m:move()")->admin_members = 0; /* Its operator looks for it anew. */
     sim_member_url(world, member, url);
     (void)lua_pushstring(lua, url);
     return 1;
+}
+
+static int call_certificate(lua_State *lua)
+{
+    struct sim_world *world = NULL;
+    script_certificate(lua, self(lua, "certificate", &world), "m:certificate");
+    return 0;
 }
 
 struct stall_options {

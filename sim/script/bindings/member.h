@@ -26,6 +26,8 @@ void script_check_done(lua_State *lua, const char *call, const char *refusal);
 void script_clock(lua_State *lua, sim_machine_number machine, const char *call);
 /* The factor of `x:slow(factor)`, at 2, in thousandths. */
 uint32_t script_check_slowdown(lua_State *lua, const char *call);
+/* m:certificate and cli:certificate, with the options at 2. */
+void script_certificate(lua_State *lua, sim_machine_number machine, const char *call);
 /* `m:disk{…}`, the table at 2. */
 void script_disk(lua_State *lua, sim_machine_number member);
 /* `m:image()`, and a restart from the image at `index`. */

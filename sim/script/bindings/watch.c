@@ -2,6 +2,7 @@
 #include "core/kv/watch.h"
 
 #include "sim/script/api.h"
+#include "sim/script/needs.h"
 #include "sim/script/bindings/client.h"
 
 #include <stdio.h>
@@ -113,7 +114,9 @@ int script_client_watch(lua_State *lua)
             request.op.range_end = script_check_bytes(lua, -1, "cli:watch: end");
         }
         if (lua_getfield(lua, 3, "rev") != LUA_TNIL) {
-            request.revision = script_check_whole(lua, -1, "cli:watch: rev", 0, INT64_MAX);
+            /* A negative one is for the server to refuse; the model would not. */
+            bool is_server = sim_target_can(script_target(lua), SIM_CAN_PROCESSES);
+            request.revision = script_check_whole(lua, -1, "cli:watch: rev", is_server ? INT64_MIN : 0, INT64_MAX);
         }
         if (lua_getfield(lua, 3, "filter") != LUA_TNIL) {
             script_read_value(lua, -1, &inner, &filter_key, &filter);

@@ -115,7 +115,7 @@ static uint32_t resolve(const struct sim_world *world, const char *host)
     }
     for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
         if (strcmp(machine->name, host) == 0) {
-            return server_address(machine->number, machine->address);
+            return server_address_of(machine);
         }
     }
     return 0;

@@ -247,7 +247,7 @@ bool server_app_is_optional(const struct server_node *node, const char *request)
 
 static uint32_t address_of(const struct sim_machine *machine)
 {
-    return server_address(machine->number, machine->address);
+    return server_address_of(machine);
 }
 
 static void endpoint(struct sim_world *world, sim_machine_number member, char out[64])

@@ -10,8 +10,10 @@
 #define BACKUP_PATH "/tmp/restore.db"
 
 /* The flags that the server and `snapshot restore` share. */
-static void add_identity(struct server_arguments *out, const struct member_config *config)
+static void add_identity(const struct sim_world *world, struct server_arguments *out,
+                         const struct member_config *config)
 {
+    struct base_arena arena;
     struct base_buffer peers = {.allocator = &server_memory};
     for (uint32_t i = 0; i < config->peer_count; i++) {
         for (const char *url = config->peers[i].url; *url != '\0'; url += strspn(url, ",")) {
@@ -23,19 +25,25 @@ static void add_identity(struct server_arguments *out, const struct member_confi
             url += length;
         }
     }
+    base_arena_init(&arena, &server_memory);
+    struct base_bytes own = etcd_peer_urls(world, base_bytes_of(config->url), true, &arena);
     base_put_u8(&peers, '\0');
+    struct base_bytes all = etcd_peer_urls(world, base_buffer_view(&peers), true, &arena);
     server_arguments_add(out, "--name=%s", config->name);
     server_arguments_add(out, "--data-dir=" ETCD_DATA_DIRECTORY);
-    server_arguments_add(out, "--initial-advertise-peer-urls=%s", config->url);
-    server_arguments_add(out, "--initial-cluster=%s", (const char *)peers.data);
+    server_arguments_add(out, "--initial-advertise-peer-urls=%.*s", (int)own.size, (const char *)own.data);
+    server_arguments_add(out, "--initial-cluster=%s", (const char *)all.data);
     server_arguments_add(out, "--initial-cluster-token=%s", config->token);
     base_buffer_release(&peers);
+    base_arena_release(&arena);
 }
 
-/* Go's own resolver reads only the simulated /etc/hosts, whatever the host's C library is. */
-static void use_go_resolver(struct server_command *command)
+/* Go's own resolver reads only the simulated /etc/hosts, whatever the host's C library is. The tap can
+ * follow only a key exchange without a post-quantum part. */
+static void configure_go(const struct server_node *node, struct server_command *command)
 {
-    server_arguments_add(&command->environment, "GODEBUG=netdns=go");
+    server_arguments_add(&command->environment, "GODEBUG=netdns=go%s",
+                         sim_has_peer_tls(&node->world->options.cluster) ? ",tlsmlkem=0,tlskyber=0" : "");
 }
 
 static void restore_command(struct server_node *node, const struct member_config *config,
@@ -56,7 +64,7 @@ static void restore_command(struct server_node *node, const struct member_config
     (void)linux_kernel_write_file(node->kernel, BACKUP_PATH, config->backup);
     server_arguments_add(&command->arguments, "%s", command->binary->name);
     (void)server_arguments_split(&command->arguments, "snapshot restore " BACKUP_PATH);
-    add_identity(&command->arguments, config);
+    add_identity(node->world, &command->arguments, config);
     if (config->bump_revision > 0) {
         server_arguments_add(&command->arguments, "--bump-revision=%" PRIu64, config->bump_revision);
     }
@@ -68,9 +76,10 @@ static void restore_command(struct server_node *node, const struct member_config
 
 static void client_url(const struct sim_world *world, uint32_t member, char out[40])
 {
-    char peer[32];
-    sim_member_url(world, member, peer);
-    (void)snprintf(out, 40, "%.*s:%d", (int)(strrchr(peer, ':') - peer), peer, ETCD_CLIENT_PORT);
+    char host[SERVER_HOST_MAX];
+    server_host_name(world->machines[member], host);
+    (void)snprintf(out, 40, "http%s://%s:%d", sim_has_client_tls(&world->options.cluster) ? "s" : "", host,
+                   ETCD_CLIENT_PORT);
 }
 
 void etcd_command(struct server_node *node, struct server_command *before, struct server_command *server)
@@ -88,17 +97,16 @@ void etcd_command(struct server_node *node, struct server_command *before, struc
         restore_command(node, &told.config, before);
     }
     server_arguments_add(arguments, "etcd");
-    add_identity(arguments, &told.config);
+    add_identity(node->world, arguments, &told.config);
     server_arguments_add(arguments, "--initial-cluster-state=%s",
                          told.config.state ? told.config.state : "new");
-    server_arguments_add(arguments, "--listen-peer-urls=http://0.0.0.0:%d", ETCD_PEER_PORT);
-    server_arguments_add(arguments, "--listen-client-urls=http://0.0.0.0:%d", ETCD_CLIENT_PORT);
+    etcd_add_security(node, server);
     server_arguments_add(arguments, "--advertise-client-urls=%s", url);
     if (told.config.force_new_cluster) {
         server_arguments_add(arguments, "--force-new-cluster");
     }
     etcd_add_options(node, server);
-    use_go_resolver(server);
+    configure_go(node, server);
 }
 
 void etcd_endpoint(struct sim_world *world, uint32_t member, char out[64])
@@ -110,10 +118,11 @@ void etcd_tool(struct server_node *node, struct server_command *command)
 {
     char endpoints[SIM_MEMBERS_MAX * 40] = "";
     size_t used = 0;
-    use_go_resolver(command);
+    configure_go(node, command);
     if (command->binary->is_tool) {
         command->binary = etcd_tool_named(node, command->binary->name);
     }
+    etcd_add_tool_security(node, command);
     /* On a member's machine etcdctl's default, the local member, applies. It rejects the variable
      * together with the flag. */
     bool has_endpoints = sim_is_member(node->machine);

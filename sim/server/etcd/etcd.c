@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/etcd.h"
 
+#include <stdio.h>
+
 static void started(struct server_node *node)
 {
     struct etcd_member *member = node->driver_state;
@@ -15,6 +17,38 @@ static void release(struct server_node *node)
     etcd_taps_free(node);
 }
 
+/* Neither the user nor etcd is to blame if a newer version rejects what the driver passes. */
+static void explain_exit(const struct server_node *node, char *out, size_t size)
+{
+    etcd_explain_exit(node, out, size);
+    bool has_own_flags =
+        node->server->options.arguments[0] != '\0' || node->machine->options.arguments[0] != '\0';
+    enum member_end end = member_end_of(base_bytes_of(out));
+    bool never_served = end == MEMBER_END_OTHER && node->served_hash == 0 && !node->machine->is_leaving;
+    if ((end == MEMBER_END_OPTIONS && !has_own_flags) || never_served) {
+        char reason[400];
+        (void)snprintf(reason, sizeof reason, "%s did not start: %.300s", node->machine->name,
+                       out[0] != '\0' ? out : node->last_line);
+        (void)etcd_halt_if_newer(node, reason);
+    }
+}
+
+/* A member that the monitor cannot read looks like one that makes no progress. */
+static void conclude(struct sim_world *world)
+{
+    const struct check_violation *violation = check_first(world->check);
+    bool is_late = violation && (violation->judge == CHECK_PROGRESS || violation->judge == CHECK_EXPECT);
+    bool was_read = false;
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        const struct server_node *node = world->machines[number]->target_state;
+        was_read |= node && node->member_list;
+    }
+    if (is_late && !was_read && world->machines[1]->target_state) {
+        (void)etcd_halt_if_newer(world->machines[1]->target_state,
+                                 "no member answered a request for its status");
+    }
+}
+
 static const char *const tools[] = {"etcdctl", "etcdutl", NULL};
 
 const struct server_driver etcd_driver = {
@@ -24,8 +58,8 @@ const struct server_driver etcd_driver = {
     .snapshot_directory = "etcd/member/snap",
     .capabilities = SIM_ETCD_SERVICE | SIM_CAN(CHANGE) | SIM_CAN(TRANSFER) | SIM_CAN(BOOTSTRAP) |
                     SIM_CAN(BACKUP) | SIM_CAN(RAFT_MESSAGES) | SIM_CAN(CONFIGURATION) | SIM_CAN(ROLE) |
-                    SIM_CAN(ETCD),
-    .observations = CHECK_SEES_SERVER | CHECK_SEES_PEER_TRAFFIC,
+                    SIM_CAN(ETCD) | SIM_CAN(TLS) | SIM_CAN(AUTH),
+    .observations = CHECK_SEES_SERVER | CHECK_SEES_PEER_TRAFFIC | CHECK_SEES_USERS,
     .member_size = sizeof(struct etcd_member),
     .inspect = etcd_inspect,
     .command = etcd_command,
@@ -35,9 +69,11 @@ const struct server_driver etcd_driver = {
     .started = started,
     .output = etcd_output,
     .traffic = etcd_traffic,
+    .random = etcd_random,
     .replied = etcd_replied,
     .refresh = etcd_refresh,
-    .explain_exit = etcd_explain_exit,
+    .explain_exit = explain_exit,
+    .conclude = conclude,
     .ended = etcd_monitor_stop,
     .release = release,
     .open = etcd_session_open,

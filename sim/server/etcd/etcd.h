@@ -4,6 +4,7 @@
 #define SIM_SERVER_ETCD_ETCD_H
 
 #include "sim/server/state.h"
+#include "sim/server/tls/tap.h"
 
 #define ETCD_DATA_DIRECTORY LINUX_DISK_PATH "/etcd"
 
@@ -46,6 +47,8 @@ struct etcd_member {
     struct etcd_monitor monitor;
     struct etcd_heard heard;
     struct etcd_tap *taps;
+    struct tls_draws draws;
+    bool awaits_auth; /* It started without data, and has not yet been seen to demand a login. */
 };
 
 /* version.c */
@@ -61,6 +64,15 @@ bool etcd_halt_if_newer(const struct server_node *node, const char *reason);
 
 /* flags.c: halts the run if this version cannot express an option. */
 void etcd_add_options(const struct server_node *node, struct server_command *command);
+
+/* security.c */
+/* Adds the listeners too. */
+void etcd_add_security(struct server_node *node, struct server_command *command);
+void etcd_add_tool_security(const struct server_node *node, struct server_command *command);
+bool etcd_has_flag(const struct server_command *command, const char *flag);
+/* Scenarios write peer URLs with "http", so that they run unchanged under TLS. Translates either way. */
+struct base_bytes etcd_peer_urls(const struct sim_world *world, struct base_bytes urls, bool is_for_etcd,
+                                 struct base_arena *arena);
 
 /* command.c */
 void etcd_command(struct server_node *node, struct server_command *before, struct server_command *server);
@@ -82,6 +94,7 @@ void etcd_replied(struct server_node *node, const struct wire_response *response
 
 /* traffic.c */
 void etcd_traffic(struct server_node *node, const struct linux_tap *event);
+void etcd_random(struct server_node *node, struct base_bytes bytes);
 void etcd_taps_free(struct server_node *node);
 
 /* session.c */

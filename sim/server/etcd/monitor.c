@@ -233,7 +233,8 @@ static void on_timer(void *context)
     uint64_t now_ns = node->world->now_ns;
     monitor->timer = 0;
     if (!monitor->session || monitor->is_lost) {
-        const struct server_session settings = {.kernel = node->kernel,
+        const struct server_session settings = {.node = node,
+                                                .kernel = node->kernel,
                                                 .address = SERVER_LOOPBACK,
                                                 .context = node,
                                                 .deliver = deliver};

@@ -48,6 +48,15 @@ static const struct {
     {"not supported for learner", BASE_NOT_SUPPORTED_FOR_LEARNER},
     {"bad leader transferee", BASE_BAD_LEADER_TRANSFEREE},
     {"raft proposal dropped", BASE_PROPOSAL_DROPPED},
+    {"permission denied", BASE_PERMISSION_DENIED},
+    {"authentication failed", BASE_AUTH_FAILED},
+    {"invalid auth token", BASE_AUTH_TOKEN},
+    {"user name is empty", BASE_AUTH_TOKEN},
+    {"revision of auth store is old", BASE_AUTH_TOKEN},
+    {"revision in header is old", BASE_AUTH_TOKEN},
+    {"name already exists", BASE_AUTH_EXISTS},
+    {"name not found", BASE_AUTH_NOT_FOUND},
+    {"is not granted to the", BASE_AUTH_NOT_FOUND},
 };
 
 enum base_status etcd_status(int grpc_code, const char *text)

@@ -154,6 +154,33 @@ static ProtobufCBinaryData encode_member(const struct wire_request *request, str
     return etcd_pack(arena, request->kind == WIRE_MEMBER_ADD ? &add.base : &update.base);
 }
 
+static ProtobufCBinaryData encode_permission(const struct wire_request *request, struct base_arena *arena)
+{
+    Pb__Permission permission = PB__PERMISSION__INIT;
+    Pb__RoleGrant grant = PB__ROLE_GRANT__INIT;
+    Pb__RoleRevoke revoke = PB__ROLE_REVOKE__INIT;
+    grant.role = revoke.role = etcd_binary(request->member.peer_url);
+    permission.key = revoke.key = etcd_binary(request->op.key);
+    permission.range_end = revoke.range_end = etcd_binary(request->op.range_end);
+    permission.access = (uint32_t)(request->watch - WIRE_ACCESS_READ);
+    grant.permission = &permission;
+    return etcd_pack(arena, request->alarm == WIRE_AUTH_GRANT_PERMISSION ? &grant.base : &revoke.base);
+}
+
+/* The names that are set follow each other: user, then role or password. */
+static ProtobufCBinaryData encode_auth(const struct wire_request *request, struct base_arena *arena)
+{
+    const struct wire_member *names = &request->member;
+    Pb__Names message = PB__NAMES__INIT;
+    if (request->alarm >= WIRE_AUTH_GRANT_PERMISSION) {
+        return encode_permission(request, arena);
+    }
+    message.first = etcd_binary(names->name.size > 0 ? names->name : names->peer_url);
+    message.second =
+        etcd_binary(names->name.size > 0 && names->peer_url.size > 0 ? names->peer_url : request->op.value);
+    return etcd_pack(arena, &message.base);
+}
+
 static ProtobufCBinaryData encode(const struct wire_request *request, struct base_arena *arena)
 {
     switch (request->kind) {
@@ -185,6 +212,8 @@ static ProtobufCBinaryData encode(const struct wire_request *request, struct bas
             return encode_scalars(ALARM_ACTIVATE, request->member.id, request->alarm, arena);
         }
         return encode_scalars(ALARM_GET, 0, 0, arena);
+    case WIRE_AUTH:
+        return encode_auth(request, arena);
     case WIRE_LEASE_LEASES:
     case WIRE_STATUS:
     case WIRE_BACKUP:
@@ -220,9 +249,24 @@ static const char *const paths[WIRE_REQUEST_KIND_COUNT] = {
     [WIRE_DEFRAGMENT] = METHOD("Maintenance/Defragment"),
 };
 
+static const char *const auth_paths[WIRE_AUTH_COUNT] = {
+    [WIRE_AUTH_ADD_USER] = METHOD("Auth/UserAdd"),
+    [WIRE_AUTH_REMOVE_USER] = METHOD("Auth/UserDelete"),
+    [WIRE_AUTH_SET_PASSWORD] = METHOD("Auth/UserChangePassword"),
+    [WIRE_AUTH_ADD_ROLE] = METHOD("Auth/RoleAdd"),
+    [WIRE_AUTH_REMOVE_ROLE] = METHOD("Auth/RoleDelete"),
+    [WIRE_AUTH_GRANT_ROLE] = METHOD("Auth/UserGrantRole"),
+    [WIRE_AUTH_REVOKE_ROLE] = METHOD("Auth/UserRevokeRole"),
+    [WIRE_AUTH_GRANT_PERMISSION] = METHOD("Auth/RoleGrantPermission"),
+    [WIRE_AUTH_REVOKE_PERMISSION] = METHOD("Auth/RoleRevokePermission"),
+};
+
 const char *etcd_encode(const struct wire_request *request, struct base_arena *arena, struct base_bytes *out)
 {
     const char *path = request->kind == WIRE_KV ? operations[request->op.kind].path : paths[request->kind];
+    if (request->kind == WIRE_AUTH && request->alarm < WIRE_AUTH_COUNT) {
+        path = auth_paths[request->alarm];
+    }
     *out = etcd_bytes(encode(request, arena));
     return path;
 }

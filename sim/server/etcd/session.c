@@ -1,17 +1,25 @@
-/* A client connection to etcd. Every request, watch and lease renewal is one gRPC stream. */
+/* A client connection to etcd. Every request and watch is one gRPC stream. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/server/etcd/etcd.h"
+#include "sim/server/etcd/session.h"
 
 #include "sim/base/memory.h"
 #include "sim/server/etcd/codec.h"
-#include "sim/server/grpc.h"
+#include "sim/server/etcd/protobuf.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
-struct call {
-    struct call *next, **previous;
-    struct session *session;
-    struct grpc_stream *stream;
+enum { TOKENS_MAX = 3 }; /* Tried for one request. */
+
+struct etcd_call {
+    struct etcd_receiver receiver;
+    struct etcd_call *next, **previous;
+    struct grpc_stream *stream; /* NULL while it waits for a login. */
+    const char *path;
+    struct base_buffer message;
+    bool needs_leader;
+    uint32_t token_number;
+    uint32_t token_count;
     uint64_t id;
     enum wire_request_kind kind;
     enum kv_op_kind operation;
@@ -21,93 +29,148 @@ struct call {
     struct base_buffer reply; /* The message, or a backup's bytes so far. */
 };
 
-struct session {
-    struct server_session base;
-    struct grpc_channel *channel;
-    struct call *calls;
-    struct base_arena arena;
-};
-
-static void deliver(const struct session *session, const struct wire_message *message)
+void etcd_session_deliver(const struct etcd_session *session, const struct wire_message *message)
 {
     session->base.deliver(session->base.context, message);
 }
 
-static void free_call(struct call *call)
-{
-    *call->previous = call->next;
-    if (call->next) {
-        call->next->previous = call->previous;
-    }
-    base_buffer_release(&call->reply);
-    free(call);
-}
-
-static void finish(struct call *call, const struct wire_response *response)
+void etcd_session_reply(const struct etcd_session *session, uint64_t id, const struct wire_response *response)
 {
     struct wire_message message = {.kind = WIRE_RESPONSE,
                                    .cluster_id = response->cluster_id,
                                    .from = response->member_id,
                                    .response = *response};
-    message.response.id = call->id;
-    deliver(call->session, &message);
+    message.response.id = id;
+    etcd_session_deliver(session, &message);
+}
+
+static void free_call(struct etcd_call *call)
+{
+    *call->previous = call->next;
+    if (call->next) {
+        call->next->previous = call->previous;
+    }
+    base_buffer_release(&call->message);
+    base_buffer_release(&call->reply);
+    free(call);
+}
+
+static void finish(struct etcd_call *call, const struct wire_response *response)
+{
+    etcd_session_reply(call->receiver.session, call->id, response);
     free_call(call);
 }
 
-static void fail(struct call *call, enum base_status status)
+static void fail(struct etcd_call *call, enum base_status status)
 {
     finish(call, &(struct wire_response){.status = status});
 }
 
-static void open_stream(struct call *call, const char *path, struct base_bytes message, bool needs_leader)
+static void transmit(struct etcd_call *call)
 {
+    struct etcd_session *session = call->receiver.session;
     bool is_watch = call->kind == WIRE_WATCH_CREATE;
-    const struct grpc_request request = {.path = path,
-                                         .flag = needs_leader ? "hasleader" : NULL,
-                                         .timeout_ns = is_watch ? 0 : call->session->base.timeout_ns,
-                                         .is_streaming = is_watch,
-                                         .message = message,
-                                         .call = call};
+    struct grpc_request request = {.path = call->path,
+                                   .flag = call->needs_leader ? "hasleader" : NULL,
+                                   .timeout_ns = is_watch ? 0 : session->base.timeout_ns,
+                                   .is_streaming = is_watch,
+                                   .message = base_buffer_view(&call->message),
+                                   .call = call};
+    call->stream = NULL;
     call->has_reply = false;
     base_buffer_reset(&call->reply);
-    call->stream = path ? grpc_stream_open(call->session->channel, &request) : NULL;
-    if (!call->stream) {
-        fail(call, path ? BASE_UNAVAILABLE : BASE_INVALID);
+    if (!call->path) {
+        fail(call, BASE_INVALID);
+    } else if (etcd_login_authorize(session, &request, &call->token_number)) {
+        call->stream = grpc_stream_open(session->channel, &request);
+        if (!call->stream) {
+            fail(call, BASE_UNAVAILABLE);
+        }
     }
 }
 
-static void invoke(struct call *call, const struct wire_request *request)
+static void open_stream(struct etcd_call *call, const char *path, struct base_bytes message,
+                        bool needs_leader)
 {
+    call->path = path;
+    call->needs_leader = needs_leader;
+    base_buffer_reset(&call->message);
+    server_buffer_add(&call->message, message);
+    transmit(call);
+}
+
+static void invoke(struct etcd_call *call, const struct wire_request *request)
+{
+    struct etcd_session *session = call->receiver.session;
+    struct wire_request own = *request;
     struct base_bytes message;
-    const char *path = etcd_encode(request, &call->session->arena, &message);
+    if (own.kind != WIRE_AUTH) {
+        own.member.peer_url =
+            etcd_peer_urls(session->member->world, own.member.peer_url, true, &session->arena);
+    }
+    const char *path = etcd_encode(&own, &session->arena, &message);
     open_stream(call, path, message, request->require_leader);
 }
 
-static void on_watch_message(struct call *call, struct base_bytes bytes)
+void etcd_session_resume(struct etcd_session *session, enum base_status status)
+{
+    struct etcd_call *call = session->calls;
+    while (call && call->next) {
+        call = call->next;
+    }
+    while (call) { /* Oldest first. */
+        struct etcd_call *newer = session->calls;
+        while (newer && newer->next != call) {
+            newer = newer->next;
+        }
+        if (!call->stream && status == BASE_OK) {
+            transmit(call);
+        } else if (!call->stream) {
+            fail(call, status);
+        }
+        call = newer;
+    }
+    etcd_renewals_resume(session, status);
+}
+
+/* A refused token means that the request had no effect. Older versions deny a watch in that case. */
+static bool needs_new_token(struct etcd_call *call, enum base_status status)
+{
+    bool may_be_token =
+        call->kind == WIRE_WATCH_CREATE && status == BASE_PERMISSION_DENIED && call->token_count == 0;
+    return (status == BASE_AUTH_TOKEN || may_be_token) &&
+           etcd_login_refused(call->receiver.session, call->token_number) && ++call->token_count < TOKENS_MAX;
+}
+
+static void on_watch_message(struct etcd_call *call, struct base_bytes bytes)
 {
     struct wire_message message;
-    if (!etcd_decode_watch(bytes, &call->session->arena, &message)) {
+    if (!etcd_decode_watch(bytes, &call->receiver.session->arena, &message)) {
         message = (struct wire_message){.kind = WIRE_RESPONSE, .response.status = BASE_UNAVAILABLE};
     }
     bool is_batch = message.kind == WIRE_WATCH;
+    if (!is_batch && needs_new_token(call, message.response.status)) {
+        grpc_stream_cancel(call->stream);
+        transmit(call);
+        return;
+    }
     if (is_batch) {
         message.watch.watch = call->watch;
     } else {
         message.response.id = call->id;
     }
-    deliver(call->session, &message);
+    etcd_session_deliver(call->receiver.session, &message);
     if (is_batch ? message.watch.compact_revision != 0 : message.response.status != BASE_OK) {
         grpc_stream_cancel(call->stream);
         free_call(call);
     }
 }
 
-static void on_message(void *context, struct base_bytes bytes)
+static void on_call_message(struct etcd_receiver *receiver, struct base_bytes bytes)
 {
-    struct call *call = context;
-    struct base_arena *arena = &call->session->arena;
+    struct etcd_call *call = (struct etcd_call *)receiver;
+    struct base_arena *arena = &call->receiver.session->arena;
     struct wire_response piece;
-    base_arena_reset(arena);
     call->has_reply = true;
     if (call->kind == WIRE_WATCH_CREATE) {
         on_watch_message(call, bytes);
@@ -119,14 +182,15 @@ static void on_message(void *context, struct base_bytes bytes)
 }
 
 /* Alternates between listing the alarms and clearing the first, until none is left. */
-static void continue_disarm(struct call *call, const struct wire_response *response)
+static void continue_disarm(struct etcd_call *call, const struct wire_response *response)
 {
     if (call->disarm == DISARM_CLEARING) {
         call->disarm = DISARM_LISTING;
         invoke(call, &(struct wire_request){.kind = WIRE_ALARM});
     } else if (response->member_count > 0) {
         struct base_bytes message;
-        const char *path = etcd_encode_disarm(&response->members[0], &call->session->arena, &message);
+        const char *path =
+            etcd_encode_disarm(&response->members[0], &call->receiver.session->arena, &message);
         call->disarm = DISARM_CLEARING;
         open_stream(call, path, message, false);
     } else {
@@ -134,77 +198,140 @@ static void continue_disarm(struct call *call, const struct wire_response *respo
     }
 }
 
-static void on_finished(void *context, int code, const char *text)
+static void list_plain_urls(struct etcd_session *session, struct wire_response *response)
 {
-    struct call *call = context;
+    struct wire_member *members = etcd_array(&session->arena, response->member_count, sizeof *members);
+    for (uint32_t i = 0; i < response->member_count; i++) {
+        members[i] = response->members[i];
+        members[i].peer_url =
+            etcd_peer_urls(session->member->world, members[i].peer_url, false, &session->arena);
+    }
+    response->members = members;
+}
+
+static void halt_if_newer(const struct etcd_call *call, const char *what)
+{
+    char reason[160];
+    (void)snprintf(reason, sizeof reason, "%s %s", what, call->path);
+    (void)etcd_halt_if_newer(call->receiver.session->member, reason);
+}
+
+static void on_call_finished(struct etcd_receiver *receiver, int code, const char *text)
+{
+    struct etcd_call *call = (struct etcd_call *)receiver;
     struct base_bytes bytes = base_buffer_view(&call->reply);
     struct wire_response response = {.data = bytes};
-    if (code != GRPC_OK || !call->has_reply || call->kind == WIRE_WATCH_CREATE) {
+    if (code == GRPC_UNIMPLEMENTED) {
+        halt_if_newer(call, "it does not implement");
+    }
+    if (needs_new_token(call, etcd_status(code, text))) {
+        transmit(call);
+    } else if (code != GRPC_OK || !call->has_reply || call->kind == WIRE_WATCH_CREATE) {
         fail(call, etcd_status(code, text));
     } else if (call->kind != WIRE_BACKUP &&
-               !etcd_decode(call->kind, call->operation, bytes, &call->session->arena, &response)) {
+               !etcd_decode(call->kind, call->operation, bytes, &receiver->session->arena, &response)) {
+        halt_if_newer(call, "the driver cannot decode the reply to");
         fail(call, BASE_UNAVAILABLE);
     } else if (call->disarm != DISARM_NONE) {
         continue_disarm(call, &response);
     } else {
+        list_plain_urls(receiver->session, &response);
         finish(call, &response);
     }
 }
 
+static void on_message(void *context, struct base_bytes bytes)
+{
+    struct etcd_receiver *receiver = context;
+    base_arena_reset(&receiver->session->arena);
+    receiver->message(receiver, bytes);
+}
+
+static void on_finished(void *context, int code, const char *text)
+{
+    struct etcd_receiver *receiver = context;
+    receiver->finished(receiver, code, text);
+}
+
 static void on_ready(void *context)
 {
-    deliver(context, &(struct wire_message){.kind = WIRE_WELCOME});
+    struct etcd_session *session = context;
+    uint64_t ping_timeout_ns = session->base.node->machine->as_client.ping_timeout_ns;
+    /* With keepalive, gRPC applies the timeout of a ping to all unacknowledged data. */
+    if (!etcd_is_monitor(session) && ping_timeout_ns != UINT64_MAX) {
+        grpc_channel_set_timeout(session->channel, ping_timeout_ns);
+    }
+    etcd_login_connected(session);
 }
 
 static void on_pong(void *context)
 {
-    deliver(context, &(struct wire_message){.kind = WIRE_PONG});
+    etcd_session_deliver(context, &(struct wire_message){.kind = WIRE_PONG});
 }
 
-static void on_lost(void *context)
+static void on_lost(void *context, const char *cause)
 {
-    deliver(context, NULL);
+    struct etcd_session *session = context;
+    char line[SERVER_LINE_MAX];
+    char text[SERVER_LINE_MAX];
+    if (strncmp(cause, "TLS: ", strlen("TLS: ")) == 0) {
+        (void)snprintf(line, sizeof line, "connection to %s: %s", session->member->machine->name, cause);
+        server_node_log(session->base.node, base_bytes_of(line), text);
+        etcd_check_foreign_tls(session, cause);
+    }
+    sim_world_cancel(session->member->world, session->login.timer);
+    session->login.timer = 0;
+    etcd_session_deliver(session, NULL);
 }
 
 struct server_session *etcd_session_open(const struct server_session *settings)
 {
-    struct session *session = sim_allocate(sizeof *session);
+    struct etcd_session *session = sim_allocate(sizeof *session);
     const struct grpc_events events = {session, on_ready, on_pong, on_message, on_finished, on_lost};
     session->base = *settings;
     base_arena_init(&session->arena, &server_memory);
-    session->channel = grpc_channel_new(settings->kernel, settings->address, ETCD_CLIENT_PORT, &events);
+    struct sim_world *world = settings->node->world;
+    session->member = etcd_is_monitor(session)
+                          ? settings->node
+                          : server_node_of(world->machines[server_machine_at(world, settings->address)]);
+    uint16_t port = 0;
+    const struct tls_options security = etcd_session_security(session, &port);
+    session->channel = grpc_channel_new(settings->node, settings->address, port, &security, &events);
     return &session->base;
 }
 
-static void control_watch(struct session *session, const struct wire_request *request)
+static void control_watch(struct etcd_session *session, const struct wire_request *request)
 {
-    struct call *call = session->calls;
+    struct etcd_call *call = session->calls;
     while (call && !(call->kind == WIRE_WATCH_CREATE && call->watch == request->watch)) {
         call = call->next;
     }
     if (call && request->kind == WIRE_WATCH_CANCEL) {
-        grpc_stream_cancel(call->stream);
+        if (call->stream) {
+            grpc_stream_cancel(call->stream);
+        }
         free_call(call);
-    } else if (call) {
+    } else if (call && call->stream) {
         struct base_bytes message;
         (void)etcd_encode(request, &session->arena, &message);
         grpc_stream_write(call->stream, message);
     }
 }
 
-static void begin_call(struct session *session, const struct wire_request *request)
+static void begin_call(struct etcd_session *session, const struct wire_request *request)
 {
-    struct call *call = sim_allocate(sizeof *call);
+    struct etcd_call *call = sim_allocate(sizeof *call);
     bool disarms = request->kind == WIRE_ALARM && request->alarm == WIRE_ALARM_CLEAR;
-    *call = (struct call){.next = session->calls,
-                          .previous = &session->calls,
-                          .session = session,
-                          .id = request->id,
-                          .kind = request->kind,
-                          .operation = request->op.kind,
-                          .watch = request->watch,
-                          .disarm = disarms ? DISARM_LISTING : DISARM_NONE,
-                          .reply.allocator = &server_memory};
+    *call = (struct etcd_call){.next = session->calls,
+                               .previous = &session->calls,
+                               .receiver = {on_call_message, on_call_finished, session},
+                               .id = request->id,
+                               .kind = request->kind,
+                               .operation = request->op.kind,
+                               .watch = request->watch,
+                               .disarm = disarms ? DISARM_LISTING : DISARM_NONE,
+                               .message.allocator = &server_memory,
+                               .reply.allocator = &server_memory};
     if (call->next) {
         call->next->previous = &call->next;
     }
@@ -214,13 +341,15 @@ static void begin_call(struct session *session, const struct wire_request *reque
 
 void etcd_session_send(struct server_session *base, const struct wire_message *message)
 {
-    struct session *session = (struct session *)base;
+    struct etcd_session *session = (struct etcd_session *)base;
     const struct wire_request *request = &message->request;
     base_arena_reset(&session->arena);
     if (message->kind == WIRE_PING) {
         grpc_channel_ping(session->channel);
     } else if (request->kind == WIRE_WATCH_CANCEL || request->kind == WIRE_WATCH_PROGRESS) {
         control_watch(session, request);
+    } else if (request->is_streamed) {
+        etcd_renewals_send(session, request);
     } else {
         begin_call(session, request);
     }
@@ -229,14 +358,16 @@ void etcd_session_send(struct server_session *base, const struct wire_message *m
 
 void etcd_session_pause(struct server_session *base, bool is_paused)
 {
-    grpc_channel_pause(((struct session *)base)->channel, is_paused);
+    grpc_channel_pause(((struct etcd_session *)base)->channel, is_paused);
 }
 
 void etcd_session_close(struct server_session *base)
 {
-    struct session *session = (struct session *)base;
+    struct etcd_session *session = (struct etcd_session *)base;
+    sim_world_cancel(session->base.node->world, session->login.timer);
     grpc_channel_free(session->channel);
-    for (struct call *call = session->calls, *next = NULL; call; call = next) {
+    free(session->renewals.pending);
+    for (struct etcd_call *call = session->calls, *next = NULL; call; call = next) {
         next = call->next;
         free_call(call);
     }

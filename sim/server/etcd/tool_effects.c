@@ -109,6 +109,10 @@ bool etcd_declare_tool(struct sim_world *world, const struct server_command *com
 {
     const char *tool = command->arguments.items[0];
     struct command_line line;
+    if (!command->binary->is_tool && command->binary->help && command->arguments.count > 1) {
+        /* The proxy only forwards what other clients ask for. */
+        return is_one_of(command->arguments.items[1], "grpc-proxy gateway --version");
+    }
     if (!is_among(tool, strcspn(tool, "@"), "etcdctl etcdutl") || !parse(&command->arguments, &line)) {
         return false;
     }
@@ -127,6 +131,8 @@ bool etcd_declare_tool(struct sim_world *world, const struct server_command *com
     } else if (strcmp(verb, "member") == 0 && strcmp(line.words[1], "list") != 0) {
         check_unobserved_membership(world->check, world->now_ns);
         ((struct server_run *)world->target_state)->may_have_removed |= strcmp(line.words[1], "remove") == 0;
+    } else if (is_one_of(verb, "user role auth") && !is_one_of(line.words[1], "get list status")) {
+        check_unobserved_permissions(world->check, world->now_ns);
     } else if (strcmp(verb, "snapshot") == 0) {
         return is_one_of(line.words[1], "save status");
     } else if (strcmp(verb, "watch") == 0) {

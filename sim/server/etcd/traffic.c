@@ -15,6 +15,7 @@ struct etcd_tap {
     uint64_t connection;
     uint32_t peer;
     struct rafthttp *decoder;
+    struct tls_tap *decrypter; /* NULL without cluster.peer_tls. */
 };
 
 static bool is_from_leader(const struct raft_message *message)
@@ -174,7 +175,29 @@ static void free_tap(struct etcd_tap **at)
     struct etcd_tap *tap = *at;
     *at = tap->next;
     rafthttp_free(tap->decoder);
+    tls_tap_free(tap->decrypter);
     free(tap);
+}
+
+static void decode(struct etcd_tap *tap, const struct linux_tap *event)
+{
+    struct base_buffer plain = {.allocator = &server_memory};
+    bool is_sent = event->kind == LINUX_TAP_SENT;
+    bool is_request = is_sent == event->is_initiator;
+    bool is_decrypted = tap->decrypter && tls_tap_feed(tap->decrypter, is_request, event->bytes, &plain);
+    if ((tap->decrypter && !is_decrypted) ||
+        !rafthttp_feed(tap->decoder, is_request, is_decrypted ? base_buffer_view(&plain) : event->bytes,
+                       is_sent ? on_sent : on_delivered, tap)) {
+        check_blind(tap->node->world->check, CHECK_BIT(ELECTION) | CHECK_BIT(VOTE) | CHECK_BIT(LOG_MATCHING),
+                    "peer traffic was encrypted or unreadable");
+        /* No commit index will announce a change, so any traffic prompts a poll now and then. */
+        const struct etcd_member *member = tap->node->driver_state;
+        if (tap->node->world->now_ns - member->monitor.polled_ns >= SERVER_SECOND / 2 &&
+            !member->monitor.is_stale) {
+            etcd_refresh(tap->node);
+        }
+    }
+    base_buffer_release(&plain);
 }
 
 void etcd_traffic(struct server_node *node, const struct linux_tap *event)
@@ -199,14 +222,19 @@ void etcd_traffic(struct server_node *node, const struct linux_tap *event)
                                  .connection = event->connection,
                                  .peer = peer,
                                  .decoder = rafthttp_new()};
+        if (sim_has_peer_tls(&node->world->options.cluster)) {
+            (*at)->decrypter =
+                tls_tap_new(&((struct etcd_member *)node->driver_state)->draws, event->is_initiator);
+        }
     }
-    bool is_sent = event->kind == LINUX_TAP_SENT;
-    if (*at && node->pid != 0 &&
-        !rafthttp_feed((*at)->decoder, is_sent == event->is_initiator, event->bytes,
-                       is_sent ? on_sent : on_delivered, *at)) {
-        check_blind(node->world->check, CHECK_BIT(ELECTION) | CHECK_BIT(VOTE) | CHECK_BIT(LOG_MATCHING),
-                    "peer traffic was encrypted or unreadable");
+    if (*at && node->pid != 0) {
+        decode(*at, event);
     }
+}
+
+void etcd_random(struct server_node *node, struct base_bytes bytes)
+{
+    tls_draws_add(&((struct etcd_member *)node->driver_state)->draws, bytes);
 }
 
 void etcd_taps_free(struct server_node *node)

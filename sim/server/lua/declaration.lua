@@ -5,7 +5,8 @@ local native, check, driver = shared.native, shared.check, shared.driver
 
 local FIELDS = {
   name = "string", programs = "table", mounts = "table", version = "table", guarantees = "table", tolerates = "table",
-  cluster = "table", poll = "number", optional_calls = "table", setup = "string", image = "string",
+  cluster = "table", poll = "number", optional_calls = "table", setup = "string",
+  tls = "boolean", image = "string",
   start = "function", ready = "function or number", leader = "function", connect = "function",
   get = "function", put = "function", delete = "function", cas = "function",
   grant = "function", renew = "function", revoke = "function",
@@ -72,7 +73,9 @@ local function declare()
     check.that(type(tolerates[name] or false) == "boolean", at("tolerates"), tolerates[name], "true or false")
     if tolerates[name] ~= false then native.declare(name) end
   end
-  for name in pairs { delete = driver.delete, cas = driver.cas, leases = driver.grant } do native.declare(name) end
+  for name in pairs { delete = driver.delete, cas = driver.cas, leases = driver.grant, tls = driver.tls or nil } do
+    native.declare(name)
+  end
   for _, name in ipairs(list("optional_calls")) do native.add_optional_call(name) end
 end
 

@@ -139,7 +139,7 @@ static void start_member(struct server_node *node)
 {
     struct driver_member *member = node->driver_state;
     struct raft_conf_state configuration = {0};
-    if (node->machine->address != 0) {
+    if (node->machine->address + node->machine->readdress_count != 0) {
         sim_world_halt(node->world, SIM_HALT_INAPPLICABLE, "needs m:move, which drivers do not offer");
     }
     for (raft_id id = 1; id <= node->world->member_count; id++) {

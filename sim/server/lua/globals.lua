@@ -40,6 +40,27 @@ function api.url_encode(text)
   return (check.text("url_encode", text):gsub("[^%w_-]", function(byte) return ("%%%02X"):format(byte:byte()) end))
 end
 
+---@param bytes string
+---@return string digest of 32 bytes
+function api.sha256(bytes) return native.sha256(check.text("sha256", bytes)) end
+
+---RFC 2104
+---@param key string
+---@param bytes string
+---@return string digest of 32 bytes
+function api.hmac_sha256(key, bytes)
+  key, bytes = check.text("hmac_sha256: key", key), check.text("hmac_sha256", bytes)
+  key = ("c64"):pack(#key > 64 and native.sha256(key) or key)
+  local function padded(mask) return (key:gsub(".", function(byte) return string.char(byte:byte() ~ mask) end)) end
+  return native.sha256(padded(0x5c) .. native.sha256(padded(0x36) .. bytes))
+end
+
+---@param bytes string
+---@return string
+function api.hex(bytes)
+  return (check.text("hex", bytes):gsub(".", function(byte) return ("%02x"):format(byte:byte()) end))
+end
+
 ---@param command table
 ---@param options? { input: string?, timeout: number? }
 ---@return { status: integer, stdout: string, stderr: string }

@@ -4,6 +4,7 @@
 #include "sim/server/lua/lua_driver.h"
 
 #include "sim/base/memory.h"
+#include "sim/server/tls/stream.h"
 
 #include <stdlib.h>
 
@@ -12,7 +13,7 @@ struct driver_handle {
     struct driver_handle *next;
     struct driver_scope *scope;
     lua_Integer id;
-    struct linux_connection *connection;
+    struct tls_stream *connection;
     uint64_t timer;
     int pid;
 };
@@ -56,7 +57,7 @@ static void cancel(struct driver_handle **at)
 {
     struct driver_handle *handle = *at;
     if (handle->connection) {
-        linux_connection_close(handle->connection);
+        tls_close(handle->connection);
     } else if (handle->timer != 0) {
         sim_world_cancel(handle->scope->run->world, handle->timer);
     } else {
@@ -93,30 +94,52 @@ static void on_connected(void *context)
     on_data(context, (struct base_bytes){0});
 }
 
-static void on_closed(void *context, int error)
+static void on_closed(void *context, const char *cause)
 {
-    finish(context, error != 0 ? strerror(error) : "");
+    finish(context, cause);
 }
 
-/* native.connect(member or 0 for loopback, port) */
+/* nil is plain text. Otherwise it is the name that the server must prove, or "" for any. */
+static struct tls_options read_tls(lua_State *lua, int index)
+{
+    struct tls_options options = {.is_on = !lua_isnoneornil(lua, index)};
+    (void)snprintf(options.host, sizeof options.host, "%s", luaL_optstring(lua, index, ""));
+    return options;
+}
+
+/* native.connect(member or 0 for loopback, port, TLS) */
 static int connect_to(lua_State *lua)
 {
     uint32_t member = (uint32_t)luaL_checkinteger(lua, 1);
     uint16_t port = (uint16_t)luaL_checkinteger(lua, 2);
+    const struct tls_options options = read_tls(lua, 3);
     struct driver_handle *handle = new_handle(lua);
-    if (handle) {
-        const struct linux_connection_events events = {handle, on_connected, on_data, on_closed};
+    if (handle && member != 0 && handle->scope->run->world->machines[member]->is_unresolvable) {
+        finish(handle, "no such host");
+    } else if (handle) {
+        const struct tls_events events = {handle, on_connected, on_data, on_closed};
         uint32_t address = member != 0 ? server_address(member, 0) : SERVER_LOOPBACK;
-        handle->connection = linux_connect(handle->scope->node->kernel, address, port, &events);
+        handle->connection = tls_connect(handle->scope->node, address, port, &options, &events);
     }
     return 1;
+}
+
+/* native.start_tls(socket, TLS) */
+static int start_tls(lua_State *lua)
+{
+    const struct driver_handle *handle = *find(scope_of(lua), luaL_checkinteger(lua, 1));
+    const struct tls_options options = read_tls(lua, 2);
+    if (handle) {
+        tls_start(handle->connection, &options);
+    }
+    return 0;
 }
 
 static int send_bytes(lua_State *lua)
 {
     const struct driver_handle *handle = *find(scope_of(lua), luaL_checkinteger(lua, 1));
     if (handle) {
-        linux_connection_send(handle->connection, driver_bytes(lua, 2));
+        tls_send(handle->connection, driver_bytes(lua, 2));
     }
     return 0;
 }
@@ -239,7 +262,9 @@ static int member_options(lua_State *lua)
     lua_pushnumber(lua, (double)machine->options.election_ns / 1e9);
     lua_pushnumber(lua, (double)machine->options.heartbeat_ns / 1e9);
     lua_pushinteger(lua, (lua_Integer)machine->options.snapshot_entries);
-    return 4;
+    lua_pushboolean(lua, sim_has_client_tls(&run->world->options.cluster));
+    lua_pushboolean(lua, sim_has_peer_tls(&run->world->options.cluster));
+    return 6;
 }
 
 /* native.report_ready(why the member is not ready, or nil) */
@@ -286,6 +311,7 @@ static int skip(lua_State *lua)
 const luaL_Reg driver_natives[] = {{"close", close_handle},
                                    {"connect", connect_to},
                                    {"send", send_bytes},
+                                   {"start_tls", start_tls},
                                    {"is_listening", is_listening},
                                    {"timer", start_timer},
                                    {"now", now},

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- TCP and HTTP/1.1 clients on the simulated network.
+-- TCP, TLS and HTTP/1.1 clients on the simulated network.
 local shared = ...
 local native, check, tasks = shared.native, shared.check, shared.tasks
 local network = {}
@@ -21,6 +21,8 @@ end
 ---@class driver.socket
 ---@field handle driver.handle
 ---@field name string
+---@field host string
+---@field is_secure boolean
 ---@field buffer string
 ---@field timeout? number
 local Socket = {}
@@ -97,20 +99,49 @@ end
 
 function Socket:close() tasks.close { handle_of(self, "socket:close") } end
 
+---@param what string
+---@param tls? boolean|{ verify: boolean? }
+---@param host string
+---@return string? name that the server must prove; "" for any, and nil for plain text
+local function name_to_verify(what, tls, host)
+  if not tls then return nil end
+  local verify = check.options(what, tls ~= true and tls or nil, { "verify" }).verify
+  check.that(type(verify or false) == "boolean", what, verify, "true or false")
+  return verify == false and "" or host
+end
+
+---For protocols that negotiate TLS in plain text first.
+---@param options? { verify: boolean? }
+---@return driver.socket
+function Socket:start_tls(options)
+  local handle = handle_of(self, "socket:start_tls")
+  if self.is_secure then error("socket:start_tls: the socket already uses TLS", 0) end
+  if self.buffer ~= "" or #handle.pieces > 0 then tasks.raise("fail", self.name .. ": unread data before TLS") end
+  self.is_secure = true
+  native.start_tls(handle.id, name_to_verify("socket:start_tls", options or true, self.host))
+  if not fill(self) then fail_closed(self) end
+  return self
+end
+
 ---@param host any
 ---@param port integer
----@param options? { timeout: number? }
+---@param options? { timeout: number?, tls: boolean|table? }
 ---@return driver.socket
 function network.tcp(host, port, options)
-  local task, timeout = tasks.current("tcp"), check.options("tcp", options, { "timeout" }).timeout
+  options = check.options("tcp", options, { "timeout", "tls" })
+  local task, timeout = tasks.current("tcp"), options.timeout
   local is_local = host == "localhost" or host == "127.0.0.1"
   check.that(not (is_local and task.scope.is_session), "tcp", host, "a member: clients have their own machines")
   local id = is_local and 0 or network.member_id("tcp", host)
   port = check.count("tcp: port", port, 65535)
+  local own_name = is_local and "localhost" or "m" .. id
+  local tls = name_to_verify("tcp: tls", options.tls, own_name)
   local socket = setmetatable({
+    host = own_name,
+    is_secure = tls ~= nil,
     timeout = timeout and check.duration("tcp: timeout", timeout),
     name = (is_local and host or "m" .. id) .. ":" .. port,
-    handle = tasks.handle(native.connect(id, port)),
+    handle = tasks.handle(native.connect(id, port, tls)),
     buffer = "",
   }, Socket)
   table.insert(task.owned, socket.handle)
@@ -152,12 +183,12 @@ end
 
 ---@param method string
 ---@param url string
----@param options? { body: string?, json: any, headers: table<string, string>?, timeout: number? }
+---@param options? { body: string?, json: any, headers: table<string, string>?, timeout: number?, tls: table? }
 ---@return { status: integer, headers: table<string, string>, body: string }
 function network.http(method, url, options)
   check.that(type(method) == "string" and method:find("^%u+$"), "http", method, 'a method such as "GET"')
-  options = check.options("http", options, { "body", "json", "headers", "timeout" })
-  local host, port, path = check.text("http: url", url):match("^http://([^:/]+):?(%d*)/?(%g*)$")
+  options = check.options("http", options, { "body", "json", "headers", "timeout", "tls" })
+  local secure, host, port, path = check.text("http: url", url):match("^http(s?)://([^:/]+):?(%d*)/?(%g*)$")
   check.that(host, "http", url, 'a URL such as "http://m1:8080/path"; url_encode escapes its parts')
   local body = options.json ~= nil and native.json_encode(options.json) or check.text("http: body", options.body or "")
   local headers = { Host = url:match("//([^/]*)"), Connection = "close", ["Content-Length"] = #body }
@@ -168,7 +199,9 @@ function network.http(method, url, options)
   end
   local lines = { ("%s /%s HTTP/1.1"):format(method, path) }
   for name, value in pairs(headers) do lines[#lines + 1] = name .. ": " .. check.text("http: headers", value) end
-  local socket = network.tcp(host, tonumber(port) or 80, { timeout = options.timeout })
+  check.that(secure == "s" or not options.tls, "http", url, "an https URL, since `tls` is set")
+  local tls = secure == "s" and (options.tls or true)
+  local socket = network.tcp(host, tonumber(port) or tls and 443 or 80, { timeout = options.timeout, tls = tls })
   local response = read_head(socket:send(table.concat(lines, "\r\n"), "\r\n\r\n", body))
   if method ~= "HEAD" and response.status ~= 204 and response.status ~= 304 then
     response.body = read_body(socket, response.headers)

@@ -265,7 +265,9 @@ function events.start(scope, id)
     local number = #members + 1
     members[number] = { id = number, name = "m" .. number, address = "10.0.0." .. number, members = members }
   end
-  for _, m in ipairs(members) do m.incarnation, m.election, m.heartbeat, m.snapshot_entries = native.options(m.id) end
+  for _, m in ipairs(members) do
+    m.incarnation, m.election, m.heartbeat, m.snapshot_entries, m.client_tls, m.peer_tls = native.options(m.id)
+  end
   scope.member, scope.leader, scope.term, running[id] = id, 0, 0, scope
   tasks.spawn(scope, run_member)
 end

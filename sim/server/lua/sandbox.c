@@ -106,6 +106,17 @@ static void run_module(lua_State *lua, int shared, const char *name)
     lua_setfield(lua, shared, name);
 }
 
+static int sha256(lua_State *lua)
+{
+    struct base_sha256 sha;
+    uint8_t digest[BASE_SHA256_SIZE];
+    base_sha256_init(&sha);
+    base_sha256_put(&sha, driver_bytes(lua, 1));
+    base_sha256_end(&sha, digest);
+    driver_push_bytes(lua, (struct base_bytes){digest, sizeof digest});
+    return 1;
+}
+
 static int load(lua_State *lua)
 {
     static const luaL_Reg common[] = {{"locate_error", locate_error},
@@ -113,6 +124,7 @@ static int load(lua_State *lua)
                                       {"describe", describe},
                                       {"nearest", nearest},
                                       {"json_encode", driver_json_encode},
+                                      {"sha256", sha256},
                                       {"json_decode", driver_json_decode},
                                       {NULL, NULL}};
     static const char *const libraries[] = {"check", "tasks", "network", "globals"};

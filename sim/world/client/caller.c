@@ -318,6 +318,12 @@ sim_machine_number sim_client_new(struct sim_world *world, const struct sim_clie
         .redial_max_ns = options->reconnect_ns,
         .renews_in_turn = options->renews_in_turn,
     };
+    memcpy(machine->as_client.ports, options->ports, sizeof options->ports);
+    memcpy(machine->as_client.user, options->user, sizeof options->user);
+    memcpy(machine->as_client.password, options->password, sizeof options->password);
+    if (options->user[0] != '\0') {
+        check_client_user(world->check, world->now_ns, machine->number, options->user);
+    }
     machine->as_client.timeout_ns = config.timeout_ns;
     machine->as_client.made_ns = world->now_ns;
     machine->as_client.ping_timeout_ns =

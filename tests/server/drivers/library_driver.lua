@@ -25,6 +25,10 @@ function tests.encodings()
   assert(url_encode("a/b c") == "a%2Fb%20c")
   assert(json.encode { b = { 1, true }, a = "\n" } == '{"a":"\\n","b":[1,true]}')
   assert(json.decode('{"id":18446744073709551615,"s":"\\u00e9"}').s == "é")
+  assert(hex(sha256("abc")):find("^ba7816bf8f01cfea")) -- FIPS 180-2
+  assert(hex(hmac_sha256("Jefe", "what do ya want for nothing?")):find("^5bdcc146bf60754e")) -- RFC 4231
+  local long = "Test Using Larger Than Block-Size Key - Hash Key First"
+  assert(hex(hmac_sha256(("\xaa"):rep(131), long)):find("^60e431591ee0b67f"))
   local cycle = {}
   cycle[1] = cycle
   for _, bad in ipairs { cycle, { 1, a = 2 }, "\255", print } do assert(not pcall(json.encode, bad)) end

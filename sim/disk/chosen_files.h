@@ -1,0 +1,20 @@
+/* Damage to the files whose path, as programs see it under /data, contains `part`. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_DISK_CHOSEN_FILES_H
+#define SIM_DISK_CHOSEN_FILES_H
+
+#include "sim/disk/disk.h"
+
+/* In ascending order; NULL after the last. */
+const char *sim_disk_name_at(const struct sim_disk *disk, uint32_t slot);
+/* Only regular files match. */
+bool sim_disk_file_matches(const struct sim_disk *disk, uint32_t slot, const char *part);
+
+/* Flips this many durable bits in all. Preallocated space is spared. */
+void sim_disk_rot_files(struct sim_disk *disk, struct sim_random *random, uint32_t bit_count,
+                        const char *part);
+/* No process may run during these two. A negative size counts from the end of the written data. */
+void sim_disk_truncate_files(struct sim_disk *disk, const char *part, int64_t size);
+void sim_disk_remove_files(struct sim_disk *disk, const char *part);
+
+#endif

@@ -1,0 +1,199 @@
+/* Authentication as clientv3 does it: a client has one token for all its connections, and logs in again
+ * when a member refuses it. The monitors enable authentication in a new cluster. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/etcd/session.h"
+
+#include "sim/base/memory.h"
+#include "sim/server/etcd/codec.h"
+#include "sim/server/etcd/protobuf.h"
+
+#include <assert.h>
+#include <stdio.h>
+
+#define RETRY_NS (20 * SERVER_MS)
+
+enum { TOKEN_MAX = 2048 };
+
+/* In a client's server_node.driver_state. */
+struct token {
+    bool is_current;
+    uint32_t number;
+    char text[TOKEN_MAX]; /* Empty while the cluster demands none. */
+};
+
+/* No user has the probe's name, so its login only shows whether authentication is on. */
+static const struct {
+    const char *path;
+    const char *first, *second;
+} steps[] = {
+    {"/etcdserverpb.Auth/Authenticate", "faultline probe", "-"},
+    {"/etcdserverpb.Auth/UserAdd", SIM_ROOT_USER, SIM_ROOT_PASSWORD},
+    {"/etcdserverpb.Auth/UserGrantRole", SIM_ROOT_USER, "root"},
+    {"/etcdserverpb.Auth/AuthEnable", "", ""},
+};
+
+static bool uses_auth(const struct etcd_session *session)
+{
+    return session->member->world->options.cluster.auth;
+}
+
+static struct etcd_member *member_of(const struct etcd_session *session)
+{
+    return session->member->driver_state;
+}
+
+static struct token *token_of(const struct etcd_session *session)
+{
+    struct server_node *client = session->base.node;
+    if (!client->driver_state) {
+        client->driver_state = sim_allocate(sizeof(struct token));
+    }
+    assert(client->driver_state);
+    return client->driver_state;
+}
+
+static void call(struct etcd_session *session, const char *path, const char *first, const char *second,
+                 uint64_t timeout_ns)
+{
+    Pb__Names names = PB__NAMES__INIT;
+    names.first = etcd_binary(base_bytes_of(first));
+    names.second = etcd_binary(base_bytes_of(second));
+    const struct grpc_request request = {.path = path,
+                                         .timeout_ns = timeout_ns,
+                                         .message = etcd_bytes(etcd_pack(&session->arena, &names.base)),
+                                         .call = &session->login.receiver};
+    session->login.is_in_flight = true;
+    if (!grpc_stream_open(session->channel, &request)) {
+        session->login.receiver.finished(&session->login.receiver, GRPC_UNAVAILABLE, "");
+    }
+}
+
+static void send_next(struct etcd_session *session)
+{
+    const struct sim_client_state *client = &session->base.node->machine->as_client;
+    uint32_t step = session->login.step;
+    if (etcd_is_monitor(session)) {
+        call(session, steps[step].path, steps[step].first, steps[step].second, SERVER_SECOND);
+    } else if (client->user[0] != '\0') {
+        call(session, steps[0].path, client->user, client->password, session->base.timeout_ns);
+    } else {
+        call(session, steps[0].path, SIM_ROOT_USER, SIM_ROOT_PASSWORD, session->base.timeout_ns);
+    }
+}
+
+static void on_timer(void *context)
+{
+    struct etcd_session *session = context;
+    session->login.timer = 0;
+    send_next(session);
+    grpc_channel_flush(session->channel);
+}
+
+static void retry_later(struct etcd_session *session)
+{
+    struct sim_world *world = session->member->world;
+    session->login.timer = sim_world_at(world, world->now_ns + RETRY_NS, on_timer, session);
+}
+
+static void welcome(const struct etcd_session *session)
+{
+    etcd_session_deliver(session, &(struct wire_message){.kind = WIRE_WELCOME});
+}
+
+/* Every member's monitor may be doing the same, so each step tolerates having been done. */
+static void on_step_finished(struct etcd_receiver *receiver, int code, const char *text)
+{
+    struct etcd_session *session = receiver->session;
+    uint32_t *step = &session->login.step;
+    enum base_status status = code == GRPC_OK ? BASE_OK : etcd_status(code, text);
+    bool is_on = status == BASE_AUTH_FAILED || status == BASE_NOT_SUPPORTED_FOR_LEARNER;
+    if (*step == 0 && is_on) {
+        member_of(session)->awaits_auth = false;
+        welcome(session);
+    } else if (status == BASE_OK || status == BASE_AUTH_EXISTS || strstr(text, "not enabled")) {
+        *step = (*step + 1) % (sizeof steps / sizeof steps[0]);
+        send_next(session);
+    } else {
+        *step = 0;
+        retry_later(session);
+    }
+}
+
+static void on_token(struct etcd_receiver *receiver, struct base_bytes bytes)
+{
+    struct etcd_session *session = receiver->session;
+    const Pb__Names *reply = etcd_unpack(&session->arena, &pb__names__descriptor, bytes);
+    if (reply && !etcd_is_monitor(session)) {
+        struct token *token = token_of(session);
+        (void)snprintf(token->text, sizeof token->text, "%.*s", (int)reply->second.len,
+                       reply->second.len > 0 ? (const char *)reply->second.data : "");
+        token->number++;
+    }
+}
+
+static void on_login_finished(struct etcd_receiver *receiver, int code, const char *text)
+{
+    struct etcd_session *session = receiver->session;
+    struct token *token = token_of(session);
+    bool is_off = strstr(text, "not enabled") != NULL;
+    if (is_off && member_of(session)->awaits_auth) {
+        retry_later(session);
+        return;
+    }
+    if (is_off) {
+        token->text[0] = '\0';
+    }
+    token->is_current |= is_off || code == GRPC_OK;
+    session->login.is_in_flight = false;
+    etcd_session_resume(session, token->is_current ? BASE_OK : etcd_status(code, text));
+}
+
+void etcd_login_connected(struct etcd_session *session)
+{
+    bool is_monitor = etcd_is_monitor(session);
+    session->login.receiver =
+        (struct etcd_receiver){on_token, is_monitor ? on_step_finished : on_login_finished, session};
+    if (is_monitor && member_of(session)->awaits_auth) {
+        send_next(session);
+        return;
+    }
+    welcome(session);
+    /* A login needs a quorum, so a client that has a token early can still read from a minority. */
+    if (uses_auth(session) && !is_monitor && token_of(session)->number == 0) {
+        send_next(session);
+    }
+}
+
+bool etcd_login_authorize(struct etcd_session *session, struct grpc_request *request, uint32_t *token_number)
+{
+    if (!uses_auth(session) || etcd_is_monitor(session)) {
+        return true; /* A monitor's certificate names root. */
+    }
+    const struct token *token = token_of(session);
+    if (token->is_current) {
+        request->token = token->text[0] != '\0' ? token->text : NULL;
+        *token_number = token->number;
+        return true;
+    }
+    if (!session->login.is_in_flight) {
+        send_next(session);
+    }
+    return false;
+}
+
+bool etcd_login_refused(struct etcd_session *session, uint32_t token_number)
+{
+    struct sim_world *world = session->member->world;
+    if (etcd_is_monitor(session)) {
+        return false;
+    }
+    if (uses_auth(session)) {
+        token_of(session)->is_current &= token_of(session)->number != token_number;
+    } else if (world->is_healed) {
+        sim_world_halt(
+            world, SIM_HALT_UNJUDGED,
+            "etcd demands authentication, and the final checks cannot log in; set cluster = { auth "
+            "= true } instead of enabling it with a tool");
+    }
+    return uses_auth(session);
+}

@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/world/deployment.h"
+
+#include "sim/disk/chosen_files.h"
+#include "sim/world/inside.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+static void announce(struct sim_machine *machine, const char *text)
+{
+    sim_emit_text(machine->world, SIM_EVENT_FAULT, machine->number, NULL, base_bytes_of(text));
+    sim_disturb(machine, machine->world->now_ns);
+}
+
+void sim_member_resolve(struct sim_world *world, sim_machine_number member, bool resolves)
+{
+    struct sim_machine *machine = sim_machine_at(world, member);
+    if (machine->is_unresolvable == resolves) {
+        machine->is_unresolvable = !resolves;
+        announce(machine, resolves ? "name resolves again" : "name stops resolving");
+        sim_machine_changed(machine, SIM_CHANGE_NAME);
+    }
+}
+
+const char *sim_member_readdress(struct sim_world *world, sim_machine_number member)
+{
+    struct sim_machine *machine = sim_machine_at(world, member);
+    const char *refusal = sim_member_leave_address(machine);
+    if (refusal) {
+        return refusal;
+    }
+    machine->readdress_count++;
+    announce(machine, "new address under the same name");
+    return sim_member_start(world, member, NULL);
+}
+
+void sim_machine_certify(struct sim_world *world, sim_machine_number number,
+                         const struct sim_certificate *certificate)
+{
+    struct sim_machine *machine = sim_machine_at(world, number);
+    uint32_t rotation_count = machine->certificate.rotation_count + 1;
+    char start[48] = "";
+    char expiry[48] = "";
+    char text[160];
+    machine->certificate = *certificate;
+    machine->certificate.rotation_count = rotation_count;
+    if (certificate->has_start) {
+        (void)snprintf(start, sizeof start, ", valid from %" PRId64 " s", certificate->start_ns / 1000000000);
+    }
+    if (certificate->has_expiry) {
+        (void)snprintf(expiry, sizeof expiry, ", expires at %" PRId64 " s",
+                       certificate->expiry_ns / 1000000000);
+    }
+    (void)snprintf(text, sizeof text, "new certificate%s%s%s",
+                   certificate->is_untrusted ? " from an unknown authority" : "", start, expiry);
+    announce(machine, text);
+    sim_machine_changed(machine, SIM_CHANGE_CERTIFICATE);
+}
+
+/* A fault that hits nothing would let a scenario hold without testing anything. */
+static const char *refuse_unless_found(struct sim_machine *machine, const char *part)
+{
+    char names[160] = "";
+    size_t used = 0;
+    const char *name = NULL;
+    for (uint32_t slot = 0; (name = sim_disk_name_at(machine->disk, slot)) != NULL; slot++) {
+        if (sim_disk_file_matches(machine->disk, slot, part)) {
+            return NULL;
+        }
+        if (used < sizeof names && sim_disk_file_matches(machine->disk, slot, "")) {
+            used += (size_t)snprintf(names + used, sizeof names - used, "%s/%s", used > 0 ? ", " : "", name);
+        }
+    }
+    return sim_refuse(machine->world, "found no path with \"%.40s\" on %s, which has: %s", part,
+                      machine->name, used > 0 ? names : "no files");
+}
+
+const char *sim_member_damage(struct sim_world *world, sim_machine_number member, const char *part,
+                              enum sim_damage damage, int64_t amount)
+{
+    static const char *const verbs[] = {"bits rot in", "truncation of", "loss of"};
+    struct sim_machine *machine = sim_machine_at(world, member);
+    char text[160];
+    if (damage != SIM_DAMAGE_ROT && machine->is_alive) {
+        return sim_refuse(world, "%s is running: stop it before its files are truncated or removed",
+                          machine->name);
+    }
+    const char *refusal = refuse_unless_found(machine, part);
+    if (refusal) {
+        return refusal;
+    }
+    (void)snprintf(text, sizeof text, "%s files \"%.100s\"", verbs[damage], part);
+    announce(machine, text);
+    (void)snprintf(text, sizeof text, "%s files \"%.100s\" on %s", verbs[damage], part, machine->name);
+    check_damaged(world->check, text);
+    sim_cover(machine, SIM_FAULT_ROT);
+    machine->is_harmed = true;
+    if (damage == SIM_DAMAGE_ROT) {
+        sim_disk_rot_files(machine->disk, &machine->random_power, (uint32_t)amount, part);
+        sim_machine_changed(machine, SIM_CHANGE_FILES);
+        return NULL;
+    }
+    /* Like an old image, this can make a member forget its vote and entries. */
+    sim_machine_changed(machine, SIM_CHANGE_WIPE);
+    if (damage == SIM_DAMAGE_TRUNCATE) {
+        sim_disk_truncate_files(machine->disk, part, amount);
+    } else {
+        sim_disk_remove_files(machine->disk, part);
+    }
+    machine->has_forgotten = true;
+    machine->as_member.survivor_count = 0;
+    check_wipe(world->check, world->now_ns, member);
+    return NULL;
+}
+
+void sim_deployment_heal(struct sim_world *world, sim_machine_number number)
+{
+    const struct sim_certificate *certificate = &sim_machine_at(world, number)->certificate;
+    sim_member_resolve(world, number, true);
+    if (certificate->has_start || certificate->has_expiry || certificate->is_untrusted) {
+        sim_machine_certify(world, number, &(struct sim_certificate){0});
+    }
+}
