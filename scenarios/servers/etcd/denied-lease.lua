@@ -1,5 +1,6 @@
 -- A leader answers a renewal from its local state, without a quorum. Until it notices that it has been
 -- deposed, it tells clients that leases granted by its successor have expired.
+-- See reports/leadership-shortcut.md.
 scenario "a deposed leader is asked to renew a new lease" {
   seeds = 10,
   run = function(c)

@@ -1,6 +1,7 @@
 """Runs an experiment on three etcd processes on loopback, without the simulator."""
 # SPDX-License-Identifier: Apache-2.0
 import argparse
+import contextlib
 import http.client
 import json
 import resource
@@ -8,6 +9,7 @@ import signal
 import socket
 import subprocess
 import tempfile
+import threading
 import time
 from typing import Any
 
@@ -22,13 +24,51 @@ def free_ports(count: int) -> list[int]:
     return ports
 
 
+class Relay:
+    """Forwards connections to one member's peer port, unless it is blocked."""
+
+    def __init__(self, target: int) -> None:
+        self.listener = socket.create_server(("127.0.0.1", 0))
+        self.url = f"http://127.0.0.1:{self.listener.getsockname()[1]}"
+        self.target, self.is_blocked = target, False
+        self.sockets: list[socket.socket] = []
+        threading.Thread(target=self.accept, daemon=True).start()
+
+    def accept(self) -> None:
+        while True:
+            near, far = self.listener.accept()[0], socket.socket()
+            if self.is_blocked or far.connect_ex(("127.0.0.1", self.target)) != 0:
+                near.close()
+                far.close()
+                continue
+            self.sockets += [near, far]
+            for pair in ((near, far), (far, near)):
+                threading.Thread(target=self.copy, args=pair, daemon=True).start()
+
+    @staticmethod
+    def copy(source: socket.socket, sink: socket.socket) -> None:
+        with contextlib.suppress(OSError):
+            while data := source.recv(65536):
+                sink.sendall(data)
+        with contextlib.suppress(OSError):
+            sink.shutdown(socket.SHUT_RDWR)
+
+    def reset(self, is_blocked: bool) -> None:
+        self.is_blocked = is_blocked
+        while self.sockets:
+            with contextlib.suppress(OSError):
+                self.sockets.pop().shutdown(socket.SHUT_RDWR)
+
+
 class Cluster:
     """Members 0 to 2 form the cluster; member 3 is spare."""
 
-    def __init__(self, binary: str, folder: str) -> None:
+    def __init__(self, binary: str, folder: str, has_relays: bool) -> None:
         ports = free_ports(8)
         self.binary, self.folder, self.client_ports = binary, folder, ports[:4]
-        self.peer_urls = [f"http://127.0.0.1:{port}" for port in ports[4:]]
+        self.listen_urls = [f"http://127.0.0.1:{port}" for port in ports[4:]]
+        self.relays = [Relay(port) for port in ports[4:] if has_relays]
+        self.peer_urls = [relay.url for relay in self.relays] or self.listen_urls
         self.processes: dict[int, subprocess.Popen[bytes]] = {}
 
     def start(self, member: int, *flags: str, peers: tuple[int, ...] = (0, 1, 2)) -> None:
@@ -36,7 +76,7 @@ class Cluster:
         self.processes[member] = subprocess.Popen(
             [self.binary, f"--name=m{member}", f"--data-dir={self.folder}/{member}", "--pre-vote",
              f"--listen-client-urls={client}", f"--advertise-client-urls={client}",
-             f"--listen-peer-urls={peer}", f"--initial-advertise-peer-urls={peer}",
+             f"--listen-peer-urls={self.listen_urls[member]}", f"--initial-advertise-peer-urls={peer}",
              "--initial-cluster=" + ",".join(f"m{i}={self.peer_urls[i]}" for i in peers), *flags],
             stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, env={"LC_ALL": "C"})
 
@@ -46,20 +86,26 @@ class Cluster:
         for member in members:
             self.processes.pop(member).wait()
 
+    def ask(self, member: int, path: str, timeout: float = 1, **request: Any) -> Any:
+        """One attempt. A failure is a reply with the key "error"."""
+        connection = http.client.HTTPConnection("127.0.0.1", self.client_ports[member], timeout=timeout)
+        try:
+            connection.request("POST", "/v3/" + path, json.dumps(request))
+            response = connection.getresponse()
+            reply = json.loads(response.readline())
+            return reply.get("result", reply) if response.status == 200 else {"error": reply.get("message", reply)}
+        except (OSError, http.client.HTTPException) as error:
+            return {"error": str(error)}
+        finally:
+            connection.close()
+
     def call(self, member: int, path: str, timeout: float = 1, **request: Any) -> Any:
         """Retries for up to 30 s."""
         deadline = time.monotonic() + 30
         while time.monotonic() < deadline:
-            connection = http.client.HTTPConnection("127.0.0.1", self.client_ports[member], timeout=timeout)
-            try:
-                connection.request("POST", "/v3/" + path, json.dumps(request))
-                reply = json.loads(connection.getresponse().readline())
-                if "error" not in reply:
-                    return reply.get("result", reply)
-            except (OSError, http.client.HTTPException):
-                pass
-            finally:
-                connection.close()
+            reply = self.ask(member, path, timeout, **request)
+            if "error" not in reply:
+                return reply
             time.sleep(0.02)
         raise TimeoutError(f"member {member} did not answer {path}")
 
@@ -106,6 +152,65 @@ def queued_revocations(cluster: Cluster) -> str:
             f"{time.monotonic() - began:.1f} s after a renewal for 10 s")
 
 
+def depose(cluster: Cluster, old: int, other: int) -> None:
+    """Pauses the leader, and keeps the election of its successor from it."""
+    cluster.processes[old].send_signal(signal.SIGSTOP)
+    for member, relay in enumerate(cluster.relays):
+        relay.reset(is_blocked=member == old)
+    cluster.call(other, "kv/put", timeout=0.3, key=KEY)
+
+
+def renew_on_deposed(cluster: Cluster, old: int, lease: str) -> Any:
+    """Resumes the old leader, and heals the partition after one renewal."""
+    for relay in cluster.relays:
+        relay.reset(is_blocked=True)
+    cluster.processes[old].send_signal(signal.SIGCONT)
+    time.sleep(0.15)
+    reply = cluster.ask(old, "lease/keepalive", timeout=0.3, ID=lease)
+    for relay in cluster.relays:
+        relay.reset(is_blocked=False)
+    return reply
+
+
+def denied_lease(cluster: Cluster) -> str:
+    old, other, _ = cluster.leader_first()
+    depose(cluster, old, other)
+    lease = cluster.call(other, "lease/grant", TTL=60)["ID"]
+    reply = renew_on_deposed(cluster, old, lease)
+    if "error" in reply:
+        return "the old leader did not answer the renewal"
+    left = cluster.call(other, "lease/timetolive", ID=lease)["TTL"]
+    return f"the old leader reported a TTL of {reply.get('TTL', 0)} s for a lease that has {left} s left"
+
+
+def renewal_by_deposed_leader(cluster: Cluster) -> str:
+    old, other, _ = cluster.leader_first()
+    lease = cluster.call(other, "lease/grant", TTL=10)["ID"]
+    depose(cluster, old, other)
+    time.sleep(5)
+    began = time.monotonic()
+    reply = renew_on_deposed(cluster, old, lease)
+    if "TTL" not in reply:
+        return "the old leader did not renew the lease"
+    while cluster.call(other, "lease/leases").get("leases"):
+        time.sleep(0.1)
+    return f"the lease ended {time.monotonic() - began:.1f} s after a renewal for {reply['TTL']} s"
+
+
+def rejected_update(cluster: Cluster) -> str:
+    def listed(member: int) -> Any:
+        members = cluster.call(member, "cluster/member/list", linearizable=True)["members"]
+        return next(entry for entry in members if entry["name"] == "m1")
+    reply = cluster.ask(0, "cluster/member/update", timeout=5, ID=listed(0)["ID"], peerURLs=[cluster.peer_urls[2]])
+    cluster.call(0, "kv/put", key=KEY)
+    time.sleep(1)
+    cluster.kill(0)
+    cluster.start(0)
+    cluster.call(0, "kv/put", key=KEY)
+    owner = cluster.peer_urls.index(listed(0)["peerURLs"][0])
+    return f"the update got {reply.get('error', 'no error')!r}; after its restart, m0 lists m1 under the URL of m{owner}"
+
+
 def forced_cluster(cluster: Cluster) -> str:
     cluster.call(0, "kv/put", key=KEY)
     time.sleep(1)
@@ -118,14 +223,16 @@ def forced_cluster(cluster: Cluster) -> str:
 
 
 def main() -> None:
-    experiments = {run.__name__.replace("_", "-"): run for run in (leader_failure, queued_revocations, forced_cluster)}
+    with_relays = (denied_lease, renewal_by_deposed_leader)
+    experiments = {run.__name__.replace("_", "-"): run
+                   for run in (leader_failure, queued_revocations, forced_cluster, rejected_update, *with_relays)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("etcd", help="path of the server binary")
     parser.add_argument("experiment", choices=experiments)
     arguments = parser.parse_args()
     began = time.monotonic()
     with tempfile.TemporaryDirectory() as folder:
-        cluster = Cluster(arguments.etcd, folder)
+        cluster = Cluster(arguments.etcd, folder, experiments[arguments.experiment] in with_relays)
         try:
             for member in range(3):
                 cluster.start(member)

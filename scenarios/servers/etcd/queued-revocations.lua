@@ -1,5 +1,6 @@
 -- A leader revokes at most 16 expired leases at a time, and checks its role once for the whole batch. If it
 -- is deposed meanwhile, it forwards the remaining revocations to its successor, which has renewed the leases.
+-- See reports/queued-revocations.md.
 scenario "more than 16 leases expire on an isolated leader" {
   seeds = 10,
   run = function(c)

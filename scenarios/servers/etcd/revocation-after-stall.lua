@@ -1,5 +1,6 @@
 -- The fix for #15247 trusts a leader whose Raft loop has ticked recently. After a stall the loop can tick
 -- before it learns of the new leader, and an expiry scan that the same stall has blocked runs just then.
+-- See reports/leadership-shortcut.md.
 scenario "the old leader's disk stalls during a revocation" {
   seeds = 10,
   run = function(c)
