@@ -48,7 +48,7 @@ expect 0 '^steady .*\[timing; observes ' list --checks
 expect 0 held run put.lua --checks client --db a.db --json a.json --junit a.xml --html a.html
 expect 0 '' report a.db -o b.xml
 for report in a.xml b.xml a.html; do
-    has $report 'ran black-box: monotone, store, history, durability, lease, lock, configuration; 1 unsupported'
+    has $report 'ran black-box: monotone, store, history, durability, lease, lock, configuration; 2 unsupported'
 done
 has a.json '"black_box"'
 expect 0 held run put.lua --db b.db

@@ -106,9 +106,11 @@ static bool has_foreign_tls(const struct server_node *member)
     bool is_secure = false;
     (void)server_arguments_split(&words, member->server->options.arguments);
     (void)server_arguments_split(&words, member->machine->options.arguments);
+    bool is_next = false;
     for (uint32_t i = 0; i < words.count; i++) {
-        const char *urls = strstr(words.items[i], "-listen-client-urls");
-        urls = urls && !strchr(urls, '=') && i + 1 < words.count ? words.items[i + 1] : urls;
+        const char *flag = strstr(words.items[i], "-listen-client-urls");
+        const char *urls = is_next ? words.items[i] : flag;
+        is_next = flag && !strchr(flag, '=');
         if (urls) {
             is_secure = false;
         }
