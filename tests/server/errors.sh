@@ -36,6 +36,11 @@ fi
 write_case 'sleep(1)'
 impostor 3 'ever became ready' 'for (;;) sleep(1);'
 
+# A version that the driver does not know.
+printf '#include <stdio.h>\nint main(int argc, char **argv) { puts(argc > 2 ? "flag provided but not defined: -name"
+    : "etcd Version: 3.9.0"); return 2; }\n' | "$cc" -x c -o newer -
+gives 3 'etcd 3.9.0 is newer than the driver.*not defined: -name' run case.lua --server etcd --server-binary ./newer
+
 write_case 'c[1]:crash() c[1]:restart { binary = "/bin/sh" }'
 on_etcd 2 'case.lua:1: binary: found "/bin/sh"' run case.lua
 write_case 'at("syscall fdatasink", print)'

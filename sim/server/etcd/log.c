@@ -79,6 +79,7 @@ static const struct {
     {"error validating peerURLs", "bootstrap"},
     {"incompatible with current running cluster", "bootstrap"},
     {"downgrade", "bootstrap"},
+    {".0\\\" is not supported", "bootstrap"}, /* The version of its data is newer. */
     {"no space left on device", "disk"},
     {"input/output error", "disk"},
 };
