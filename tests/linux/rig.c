@@ -150,8 +150,19 @@ struct rig *rig_new(struct linux_options options)
                             &(struct sim_disk_behaviour){
                                 .sync = {.kind = SIM_DIST_UNIFORM, .a_ns = 500000, .b = 1500000}});
         }
-        struct linux_host host = {machine, now,    now,  wall, true_time, arm_kernel, transmit,
-                                  output,  exited, hook, tap,  abandon,   route};
+        struct linux_host host = {.context = machine,
+                                  .now = now,
+                                  .monotonic = now,
+                                  .wall = wall,
+                                  .true_time = true_time,
+                                  .arm = arm_kernel,
+                                  .transmit = transmit,
+                                  .output = output,
+                                  .exited = exited,
+                                  .call = hook,
+                                  .tap = tap,
+                                  .abandon = abandon,
+                                  .route = route};
         options.machine = i;
         options.address = machine->address;
         options.host_name = (char[]){'m', (char)('0' + i), '\0'};
