@@ -5,7 +5,7 @@
 # The exit status is the run's: 0 all held, 1 violated, 2 wrong, 3 not judged.
 # --all, as the first argument, runs every seed instead of a sample.
 # --server etcd downloads etcd and tests the same claims on it, beside the model.
-# --server nats, redis or zookeeper downloads that server and runs scenarios/servers/failures.
+# --server with the name of a shipped driver downloads that server and runs scenarios/servers/failures.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
 # Whoever looks for a report after this run was stopped shall not find the one before.

@@ -23,6 +23,9 @@ case $name in
 etcd) packages="etcd-server etcd-client" is_self_contained=yes ;;
 nats) packages="nats-server" is_self_contained=yes ;;
 redis) packages="redis-server redis-tools" ;;
+valkey) packages="valkey-server valkey-tools" ;;
+dqlite) packages="go-dqlite" ;;
+postgres) packages=$(postgresql_packages) ;;
 zookeeper)
     packages="libzookeeper-java libslf4j-java libcommons-cli-java libcommons-io-java"
     [ -x /usr/bin/java ] || packages="$packages default-jre-headless"
@@ -31,7 +34,7 @@ patroni) packages="patroni python3-etcd python3-psycopg2 $(postgresql_packages)"
 python-etcd3) packages="python3-etcd3 python3-grpcio python3-protobuf" ;;
 etcd@* | kube-apiserver) ;;
 *@*) die "found '$name', but only etcd can be chosen by version" ;;
-*) die "found '$name', expected etcd, etcd@VERSION, nats, redis, zookeeper, patroni, python-etcd3 or kube-apiserver" ;;
+*) die "found '$name', expected etcd, etcd@VERSION, dqlite, nats, postgres, redis, valkey, zookeeper, patroni, python-etcd3 or kube-apiserver" ;;
 esac
 
 # download URL FILE. An https URL is never redirected to plain http.
@@ -101,6 +104,12 @@ unpack_packages() {
     for version in tree/usr/lib/postgresql/[0-9]*; do
         [ ! -d "$version" ] || ln -sfn "${version##*/}" tree/usr/lib/postgresql/current
     done
+    if [ "$name" = postgres ]; then
+        mkdir -p tree/usr/bin
+        for program in postgres initdb pg_basebackup psql; do
+            ln -sf "../lib/postgresql/current/bin/$program" tree/usr/bin/
+        done
+    fi
     # Otherwise every simulated start compiles the modules again.
     if [ -d tree/usr/lib/python3 ] && [ -x /usr/bin/python3 ]; then
         /usr/bin/python3 -m compileall -qq --invalidation-mode unchecked-hash -s tree -p / tree/usr/lib/python3 || true

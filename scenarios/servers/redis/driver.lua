@@ -66,7 +66,8 @@ function driver.start(m)
       "sentinel failover-timeout main " .. 2 * election,
     }, "\n"))
   end
-  return { "redis-server", "/data/redis.conf" }, { "redis-server", "/data/sentinel.conf", "--sentinel" }
+  local server = driver.programs[1]
+  return { server, "/data/redis.conf" }, { server, "/data/sentinel.conf", "--sentinel" }
 end
 
 ---A Sentinel can fail over only after it has discovered the other members.

@@ -1,0 +1,9 @@
+-- Valkey with Sentinel: the Redis driver, with Valkey's programs.
+local driver = require "redis_driver"
+
+driver.name = "valkey"
+driver.setup = "faultline server --get valkey"
+driver.programs = { "valkey-server", "valkey-cli" }
+driver.version = { "valkey-server", "--version" }
+
+return driver
