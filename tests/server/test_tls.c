@@ -26,7 +26,7 @@ static SSL *new_end(bool is_client, const char *suite)
     cr_assert(X509_set_pubkey(certificate, key) && X509_gmtime_adj(X509_getm_notBefore(certificate), 0) &&
               X509_gmtime_adj(X509_getm_notAfter(certificate), 0) && X509_sign(certificate, key, NULL) &&
               SSL_use_certificate(ssl, certificate) && SSL_use_PrivateKey(ssl, key) &&
-              SSL_set1_groups_list(ssl, "X25519") && SSL_set_ciphersuites(ssl, suite));
+              SSL_set1_groups_list(ssl, (char[]){"X25519"}) && SSL_set_ciphersuites(ssl, suite));
     SSL_set_bio(ssl, BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
     (is_client ? SSL_set_connect_state : SSL_set_accept_state)(ssl);
     X509_free(certificate);

@@ -25,6 +25,9 @@ struct tls_stream {
 /* The offer is spelled out, so that it depends as little as possible on the library's version. */
 static SSL_CTX *shared_context(void)
 {
+    static char groups[] = "X25519:P-256:P-384"; /* OpenSSL's macros cast const away. */
+    static char signatures[] =
+        "ed25519:ECDSA+SHA256:ECDSA+SHA384:ECDSA+SHA512:rsa_pss_rsae_sha256:RSA+SHA256";
     static SSL_CTX *context;
     if (!context) {
         tls_init();
@@ -32,9 +35,7 @@ static SSL_CTX *shared_context(void)
         tls_must(context && SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION) &&
                  SSL_CTX_set_ciphersuites(context, "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384") &&
                  SSL_CTX_set_cipher_list(context, "ECDHE+AESGCM") &&
-                 SSL_CTX_set1_groups_list(context, "X25519:P-256:P-384") &&
-                 SSL_CTX_set1_sigalgs_list(context, "ed25519:ECDSA+SHA256:ECDSA+SHA384:ECDSA+SHA512:"
-                                                    "rsa_pss_rsae_sha256:RSA+SHA256"));
+                 SSL_CTX_set1_groups_list(context, groups) && SSL_CTX_set1_sigalgs_list(context, signatures));
         (void)SSL_CTX_set_options(context, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION);
         (void)SSL_CTX_set_mode(context, SSL_MODE_NO_AUTO_CHAIN);
     }
