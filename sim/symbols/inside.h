@@ -1,0 +1,39 @@
+/* What the readers of this library share. They list sites, which symbols.c groups into functions. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SYMBOLS_INSIDE_H
+#define SIM_SYMBOLS_INSIDE_H
+
+#include "core/base/bytes.h"
+#include "sim/symbols/symbols.h"
+
+#include <gelf.h>
+
+/* A site, with the description of its function. Its strings come from symbols_keep. */
+struct symbols_entry {
+    struct symbols_function function;
+    struct symbols_site site;
+};
+
+struct symbols_reading {
+    Elf *elf;
+    struct base_bytes file;
+    struct symbols *symbols;
+    struct symbols_entry *entries;
+    uint32_t count;
+    uint32_t capacity;
+};
+
+/* A copy of the first `size` bytes, which lives as long as the symbols. */
+const char *symbols_keep(struct symbols_reading *reading, const char *text, size_t size);
+/* Ignores a site outside the program's code. */
+void symbols_add(struct symbols_reading *reading, struct symbols_entry entry);
+/* The file's bytes from an address to the end of its segment, if that has all of `flags`; else empty. */
+struct base_bytes symbols_bytes_at(const struct symbols_reading *reading, uint64_t address, uint32_t flags);
+
+/* These return what they found, or SYMBOLS_NONE. */
+enum symbols_source symbols_read_go(struct symbols_reading *reading);
+enum symbols_source symbols_read_native(struct symbols_reading *reading);
+/* The readable form of a C++ name, for free(), or NULL. */
+char *symbols_demangle(const char *name);
+
+#endif
