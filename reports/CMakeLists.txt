@@ -44,6 +44,8 @@ faultline_sources(reports
         explanation.c
         explanation_json.c
         flight.c
+        functions.c
+        functions_write.c
         json.c
         json_values.c
         markdown.c

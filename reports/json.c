@@ -30,6 +30,7 @@
  *
  * Times are simulated. Nothing in it depends on how long the campaign took. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/functions.h"
 #include "reports/json_values.h"
 #include "reports/report.h"
 #include "reports/text.h"
@@ -452,6 +453,9 @@ void report_json(const struct campaign *campaign, FILE *out)
     json_object_set_new(document, "findings", findings_of(campaign));
     json_object_set_new(document, "unused_known", unused_known(campaign));
     json_object_set_new(document, "scenarios", all);
+    if (campaign->options->functions) {
+        json_object_set_new(document, "functions", report_functions_json(campaign->options->functions));
+    }
     if (report_text_unfinished_count(campaign) > 0) {
         json_object_set_new(document, "unfinished", unfinished(campaign));
     }

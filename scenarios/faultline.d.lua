@@ -194,6 +194,7 @@
 ---@field peer? faultline.any_machine `peer = nil`: the other end of a send or receive; nil: any
 ---@field nth? integer `nth = nil`: fire only on each member's nth match
 ---@field every? integer `every = 1`: fire on every nth match of each member
+---@field hold? faultline.duration `hold = 0`: with before:func on a Go server: how long the entering goroutine waits
 
 ---@class faultline.eventually_options
 ---@field within? faultline.duration `within = 30*E`: deadline
@@ -1089,7 +1090,7 @@ function shuffle(list) end
 ---@return any
 function param(name, default) end
 
----`at(point, {member=, peer=, nth=, every=}, fn)`: call fn(member, event) at an injection point
+---`at(point, {member=, peer=, nth=, every=, hold=}, fn)`: call fn(member, event) at an injection point
 ---@param options? faultline.at_options
 function at(point, options, fn) end
 

@@ -3,6 +3,7 @@
 #include "reports/db/db.h"
 
 #include "reports/db/db_coverage.h"
+#include "reports/db/db_functions.h"
 #include "reports/db/db_read.h"
 #include "reports/db/db_request.h"
 #include "reports/db/db_settings.h"
@@ -38,6 +39,7 @@ struct report_loaded {
     struct report_scripts scripts;
     struct check_known known;
     sqlite3 *handle;
+    struct report_functions functions;
 };
 
 static char *column_text_or_null(sqlite3_stmt *statement, int place)
@@ -299,6 +301,8 @@ struct report_loaded *report_db_load_known(const char *path, const char *known, 
     }
     report_db_reader_release(&reader);
     report_db_load_settings(all->handle, &all->campaign, &all->options.plan);
+    report_db_read_functions(all->handle, &all->functions);
+    all->options.functions = all->functions.count > 0 ? &all->functions : NULL;
     report_db_find_gaps(all->handle, &all->campaign);
     (void)sqlite3_close(all->handle);
     all->handle = NULL;
@@ -357,6 +361,7 @@ void report_loaded_free(struct report_loaded *loaded)
     free(loaded->params);
     campaign_known_release(&loaded->known);
     free(loaded->made);
+    report_functions_release(&loaded->functions);
     report_db_release_settings(&loaded->options.plan);
     free(loaded->scenarios);
     campaign_release(&loaded->campaign);

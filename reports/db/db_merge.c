@@ -3,6 +3,7 @@
 #include "reports/db/db.h"
 
 #include "reports/db/db_conflicts.h"
+#include "reports/db/db_functions.h"
 #include "reports/db/db_state.h"
 #include "reports/write_error.h"
 #include "sim/campaign/look.h"
@@ -71,6 +72,8 @@ static const struct {
      " JOIN same ON scenario = old"
      " WHERE EXISTS (SELECT 1 FROM other.about AS theirs JOIN main.about AS ours USING(name, value)"
      " WHERE name = 'coverage');"},
+    {"function",
+     REPORT_DB_FUNCTION_TABLE "INSERT INTO main.function SELECT * FROM other.function WHERE 1" REPORT_DB_FUNCTION_CONFLICT},
     {"part", "INSERT OR IGNORE INTO part SELECT * FROM other.part;"
              "UPDATE part SET state = 'done' WHERE id IN (SELECT id FROM other.part WHERE state = 'done');"
              "INSERT OR IGNORE INTO asked SELECT * FROM other.asked;"

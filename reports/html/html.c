@@ -4,6 +4,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/html/html.h"
 
+#include "reports/functions.h"
 #include "reports/html/html_runs.h"
 #include "reports/html/page_text.h"
 #include "reports/html/svg.h"
@@ -167,6 +168,9 @@ void report_html_compared(const struct campaign *campaign, const struct report_t
     report_html_claims(campaign, out);
     report_html_scenarios(campaign, out);
     report_html_coverage(campaign, out);
+    if (campaign->options->functions) {
+        report_functions_html(campaign->options->functions, out);
+    }
     report_html_origin(campaign, out);
     fputs("</main>\n", out);
     report_html_runs(campaign, out);

@@ -10,6 +10,8 @@
 
 struct campaign;
 
+struct report_functions;
+
 struct campaign_options {
     struct campaign_plan_options plan;
     uint32_t jobs;    /* Worker processes. */
@@ -41,6 +43,7 @@ struct campaign_options {
     void (*progress)(void *context, const struct campaign *campaign);
     /* Polled while runs are in flight; true ends the campaign as incomplete. May be NULL. */
     bool (*must_stop)(void *context);
+    const struct report_functions *functions; /* Coverage, for the reports; may be NULL. */
 };
 
 /* A run that had begun when the campaign was ended from outside. */

@@ -11,6 +11,7 @@ target_sources(faultline PRIVATE
     completion.c
     core.c
     core_checks.c
+    coverage.c
     explain.c
     file.c
     find.c

@@ -6,6 +6,7 @@
 #include "sim/campaign/workers/watchdog.h"
 #include "sim/check/plan.h"
 #include "sim/cmd/cmd.h"
+#include "sim/cmd/coverage.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/plan.h"
 #include "sim/world/point.h"
@@ -57,7 +58,7 @@ static const struct campaign_argument known[] = {
      "a string"},
     {"--checks", NULL, "the checkers: property, class and required observations", set_checks, NULL},
     {"--claims", NULL, "list the documented guarantees and the mechanism each depends on", set_claims, NULL},
-    {"--points", NULL, "list the injection points", set_points, NULL},
+    {"--points", NULL, "list the injection points; with --server, the functions whose names contain the given words", set_points, NULL},
 };
 
 static void print_observations(const char *lead, uint32_t observations)
@@ -95,13 +96,26 @@ static void print_claims(void)
     }
 }
 
-static void print_points(void)
+static int print_points(struct list *list, const char *const *words, uint32_t count)
 {
     char text[512];
     const char *line;
-    for (uint32_t i = 0; (line = sim_point_line(i, text, sizeof text)) != NULL; i++) {
+    const char *server = list->plan.options.server;
+    if (list->plan.options.filter && count == 0) {
+        words = &list->plan.options.filter;
+        count = 1;
+    }
+    if (server && !cmd_plan_use_core(&list->plan, "list")) {
+        return CMD_WRONG;
+    }
+    for (uint32_t i = 0; !(server && count > 0) && (line = sim_point_line(i, text, sizeof text)) != NULL; i++) {
         printf("%s\n", line);
     }
+    if (server && cmd_coverage_search(list->plan.options.target, words, count) == 0 && count > 0) {
+        fprintf(stderr, "faultline list: no function's name contains \"%s\"%s\n", words[0],
+                count > 1 ? " and the other words" : "");
+    }
+    return CMD_HELD;
 }
 
 static void print_words(const char *what, const char *const *words)
@@ -208,8 +222,7 @@ int cmd_list(int argc, char **argv)
         print_claims();
         status = CMD_HELD;
     } else if (list->wants_points) {
-        print_points();
-        status = CMD_HELD;
+        status = print_points(list, arguments.words, arguments.word_count);
     } else {
         cmd_find_words(&arguments);
         if (arguments.word_count == 0) {

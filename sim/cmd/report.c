@@ -11,6 +11,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/cmd/cmd.h"
+#include "sim/cmd/coverage.h"
 #include "sim/cmd/plan.h"
 
 #include <errno.h>
@@ -22,6 +23,7 @@
 struct target {
     const char *output; /* The argument of -o. */
     const char *known;
+    const char *coverage;
     struct report_files files;
     struct report_trend_paths against;
     struct report_trend trend;
@@ -44,6 +46,12 @@ static bool set_db(void *target, const char *value)
 static bool set_known(void *target, const char *value)
 {
     ((struct target *)target)->known = value;
+    return value[0] != '\0';
+}
+
+static bool set_coverage(void *target, const char *value)
+{
+    ((struct target *)target)->coverage = value;
     return value[0] != '\0';
 }
 
@@ -83,6 +91,7 @@ static const struct campaign_argument known_to_merge[] = {
     {"--html", "FILE", "write an HTML report", set_html, "a file name"},
     {"--junit", "FILE", "write a JUnit XML report", set_junit, "a file name"},
     {"--json", "FILE", "write a JSON report", set_json, "a file name"},
+    {"--coverage", "FILE", CMD_COVERAGE_HELP, set_coverage, "a file name"},
     {"--known", "FILE", CMD_KNOWN_HELP, set_known, "a file name"},
     {"--against", "DB", REPORT_TREND_HELP, set_against, REPORT_TREND_EXPECTED},
 };
@@ -90,6 +99,7 @@ static const struct campaign_argument known_to_merge[] = {
 static const struct campaign_argument known_to_report[] = {
     {"-o", "FILE", "write a report: JUnit (.xml), JSON (.json) or otherwise HTML; repeatable", set_output,
      "a file name"},
+    {"--coverage", "FILE", CMD_COVERAGE_HELP, set_coverage, "a file name"},
     {"--known", "FILE", CMD_KNOWN_HELP, set_known, "a file name"},
     {"--against", "DB", REPORT_TREND_HELP, set_against, REPORT_TREND_EXPECTED},
 };
@@ -148,6 +158,17 @@ static bool prepare(const char *command, struct target *target)
     return true;
 }
 
+/* Returns the exit status. */
+static int write_coverage(const char *command, const struct campaign *campaign, const char *path)
+{
+    if (!campaign->options->functions) {
+        fprintf(stderr, "faultline %s: --coverage: the results have none; run the campaign with --coverage\n", command);
+        return CMD_WRONG;
+    }
+    report_functions_print(campaign->options->functions, true, stdout);
+    return report_functions_write(campaign->options->functions, path) ? CMD_HELD : report_write_error(command, path, errno);
+}
+
 /* Loads a results file, prints its verdict and trend, and writes the reports. */
 static int write_reports(const char *command, const char *db, struct target *target, bool is_merged)
 {
@@ -176,6 +197,8 @@ static int write_reports(const char *command, const char *db, struct target *tar
         (void)report_write_error(command, failed[i], errno);
         status = status == CMD_HELD ? CMD_UNJUDGED : status;
     }
+    int coverage_status = target->coverage ? write_coverage(command, campaign, target->coverage) : CMD_HELD;
+    status = status == CMD_HELD ? coverage_status : status;
     report_loaded_free(loaded);
     return status == CMD_HELD && target->is_outdated ? CMD_UNJUDGED : status;
 }
@@ -234,7 +257,7 @@ static int run(struct campaign_arguments *arguments, int argc, char **argv, uint
         campaign_arguments_help(arguments, stdout);
         status = CMD_HELD;
     } else if (arguments->word_count == 0 || arguments->word_count > words_max ||
-               (!target.output && (words_max > 1 || target.against.count == 0))) {
+               (!target.output && (words_max > 1 || (target.against.count == 0 && !target.coverage)))) {
         bool is_output = target.output != NULL;
         fprintf(stderr, "faultline %s: found %" PRIu32 " file%s and %s, expected %s\n", arguments->command,
                 arguments->word_count, arguments->word_count == 1 ? "" : "s", is_output ? "-o" : "no -o",

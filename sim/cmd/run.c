@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "reports/ci/github.h"
+#include "reports/db/db_functions.h"
 #include "reports/db/db_lock.h"
 #include "reports/db/db_request.h"
 #include "reports/origin.h"
@@ -21,6 +22,7 @@
 #include "sim/campaign/workers/stop.h"
 #include "sim/cmd/claims_table.h"
 #include "sim/cmd/cmd.h"
+#include "sim/cmd/coverage.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/folder.h"
 #include "sim/cmd/plan.h"
@@ -56,6 +58,8 @@ struct run {
     struct report_files files;
     struct report_trend_paths against;
     struct report_trend trend; /* Since those. */
+    const char *coverage_path;
+    struct report_functions functions;
     const char *db_path;
     struct report_db *db;      /* NULL: not asked for, or not yet open. */
     bool resumes;              /* The campaign of that file. */
@@ -228,6 +232,12 @@ static bool set_trials(void *target, const char *value)
     return campaign_text_u64(value, &plan->seed_last) && plan->seed_last > 0;
 }
 
+static bool set_coverage(void *target, const char *value)
+{
+    ((struct run *)target)->coverage_path = value;
+    return value[0] != '\0';
+}
+
 static const struct campaign_argument known[] = {
     {"--seeds", "N|A..B", "run each scenario on seeds 1 to N, or A to B", cmd_plan_set_seeds,
      "a positive number, or A..B with A <= B"},
@@ -258,6 +268,7 @@ static const struct campaign_argument known[] = {
     {"--html", "FILE", "write an HTML report", set_html, "a file name"},
     {"--against", "DB", REPORT_TREND_HELP, set_against, REPORT_TREND_EXPECTED},
     {"--junit", "FILE", "write a JUnit XML report", set_junit, "a file name"},
+    {"--coverage", "FILE", CMD_COVERAGE_HELP, set_coverage, "a file name"},
     {"--tap", NULL, "print TAP instead of the normal output", set_tap, NULL},
     {"-q", NULL, "print only failures", set_quiet, NULL},
     {"-v", NULL, "print all statistics and all distinct failures", set_loud, NULL},
@@ -519,6 +530,10 @@ static bool write_reports(struct run *run, const struct campaign *campaign)
     for (uint32_t i = 0; i < count; i++) {
         (void)report_write_error(run->command->name, failed[i], errno);
     }
+    if (run->coverage_path && !report_functions_write(&run->functions, run->coverage_path)) {
+        (void)report_write_error(run->command->name, run->coverage_path, errno);
+        count++;
+    }
     if (run->db) {
         bool is_whole = campaign->tallied == campaign->plan.task_count;
         report_db_put_end(run->db, campaign->gap_count > 0 ? REPORT_DB_STOPPED
@@ -541,10 +556,25 @@ static bool write_reports(struct run *run, const struct campaign *campaign)
     return count == 0;
 }
 
+static void take_coverage(struct run *run)
+{
+    cmd_coverage_collect(run->plan.options.target, &run->functions);
+    if (run->db) {
+        report_db_join_functions(run->db, &run->functions);
+    }
+    run->campaign.functions = &run->functions;
+    if (!run->files.tap && run->printer.volume != CAMPAIGN_QUIET) {
+        report_functions_print(&run->functions, run->printer.volume == CAMPAIGN_LOUD, stdout);
+    }
+}
+
 static int finish(struct run *run, const struct campaign *campaign)
 {
     campaign_progress_clear(&run->progress);
     int status = campaign_exit_status(campaign);
+    if (run->coverage_path) {
+        take_coverage(run);
+    }
     if (campaign->stopped != 0) {
         explain_stop(run, campaign);
     }
@@ -658,6 +688,9 @@ static int run_campaign(struct run *run)
     const char *unwritable = report_check(&run->files);
     if (unwritable) {
         return report_write_error(run->command->name, unwritable, errno);
+    }
+    if (run->coverage_path && !cmd_coverage_begin(&run->plan.options, run->coverage_path, run->command->name)) {
+        return CMD_WRONG;
     }
     char why[REPORT_TEXT_MAX];
     if (run->against.count > 0 && !report_trend_init(&run->trend, &run->against, why)) {
@@ -778,6 +811,7 @@ static int campaign_command(int argc, char **argv, const struct command *command
     report_db_lock_release(&run->folder_lock);
     report_words_release(&run->words);
     report_costs_release(&run->plan.costs);
+    report_functions_release(&run->functions);
     free(run->known);
     free(run->made);
     free(run->sure.trials);

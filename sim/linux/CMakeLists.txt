@@ -35,6 +35,7 @@ set(sources
     files/times.c
     files/volume.c
     host/access.c
+    host/breakpoint.c
     host/cpuid_trap.c
     host/elf_file.c
     host/launch.c
@@ -85,6 +86,7 @@ set(sources
     process/copy.c
     process/environment.c
     process/exec.c
+    process/functions.c
     process/futex.c
     process/hints.c
     process/identity.c

@@ -234,6 +234,41 @@ void linux_connection_set_timeout(struct linux_connection *connection, uint64_t 
 /* No callback follows. An established connection still delivers what is queued. */
 void linux_connection_close(struct linux_connection *connection);
 
+/* --- functions; addresses are those in the program's file --- */
+
+enum { LINUX_BREAKPOINT_COUNT_MAX = 64 };
+
+struct linux_site {
+    uint64_t address;
+    uint32_t function;
+    uint8_t original; /* Set by the kernel. */
+};
+
+struct linux_coverage {
+    const struct linux_coverage *next; /* Of another program. */
+    const char *host_path;
+    struct linux_site *sites; /* Ascending. */
+    uint32_t count;
+    uint8_t *reached; /* By function; set when a process executes one of its sites. */
+};
+
+/* Applies to processes that start later, and changes neither schedule nor digest. The list is borrowed. */
+void linux_kernel_cover(struct linux_kernel *kernel, const struct linux_coverage *coverage);
+
+/* Its strings are borrowed. */
+struct linux_function {
+    const char *host_path;
+    const char *name;
+    uint64_t address;
+    bool is_stack_check; /* `address` is that branch of a Go function. Only then does `hold_ns` count. */
+    void *context;
+    /* Returning true ends the run at once. May call linux_kernel_watch_function. */
+    bool (*entered)(void *context, const char *name, uint64_t *hold_ns);
+};
+
+/* Applies to running processes too. Each entry takes as long as a system call. */
+void linux_kernel_watch_function(struct linux_kernel *kernel, const struct linux_function *function);
+
 /* --- observation --- */
 
 /* Covers every system call so far: time, thread, place, result and data. */

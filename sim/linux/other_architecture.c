@@ -42,6 +42,9 @@ void linux_kernel_free(struct linux_kernel *kernel)
 UNREACHABLE(struct linux_kernel *linux_kernel_new(const struct linux_host *host,
                                                   const struct linux_options *options))
 UNREACHABLE(uint64_t linux_processor_hash(void))
+UNREACHABLE(void linux_kernel_cover(struct linux_kernel *kernel, const struct linux_coverage *coverage))
+UNREACHABLE(void linux_kernel_watch_function(struct linux_kernel *kernel,
+                                             const struct linux_function *function))
 UNREACHABLE(bool linux_kernel_run(struct linux_kernel *kernel))
 UNREACHABLE(void linux_kernel_receive(struct linux_kernel *kernel, struct base_bytes packet))
 UNREACHABLE(void linux_kernel_disk_done(struct linux_kernel *kernel, uint64_t token, enum disk_status status))

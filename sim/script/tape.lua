@@ -225,6 +225,10 @@ function globals.at(what, options, fn)
     local is_late = m.id > native.members() -- There was nobody of this name when `at` was called.
     local member = is_late and "" or "member = " .. write(m) .. ", "
     point = { place, format("at(%q, { %snth = %d%s }", what, member, nth, peer), is_late and m.id }
+    if options and options.hold then -- An act of its own, which the shrinker can drop.
+      native.act('note("hold")', "act",
+        { place, format("at(%q, { %snth = %d, hold = %s }", what, member, nth, write(options.hold)) })
+    end
     fn(m, event)
     point = before
   end)

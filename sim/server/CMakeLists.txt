@@ -60,6 +60,7 @@ add_library(faultline_server STATIC
     etcd/version.c
     evidence.c
     exits.c
+    functions.c
     grpc.c
     images.c
     inputs.c
@@ -82,5 +83,5 @@ add_library(faultline_server STATIC
     tls/tap.c
     tools.c)
 target_include_directories(faultline_server SYSTEM PUBLIC ${CMAKE_CURRENT_BINARY_DIR})
-target_link_libraries(faultline_server PUBLIC faultline_image faultline::sim
+target_link_libraries(faultline_server PUBLIC faultline_image faultline_symbols faultline::sim
     PRIVATE faultline_strict PkgConfig::FAULTLINE_GRPC PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_LUA)

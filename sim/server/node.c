@@ -4,6 +4,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/server/apps/apps.h"
+#include "sim/server/functions.h"
 #include "sim/server/tls/certificates.h"
 
 #include <inttypes.h>
@@ -259,6 +260,7 @@ static void create_kernel(struct server_node *node)
     node->kernel = linux_kernel_new(&host, &options);
     server_binaries_mount(&node->server->binaries, node->kernel);
     linux_kernel_hook_calls(node->kernel, observes_calls(node));
+    server_functions_attach(node);
 }
 
 const char *server_unsupported(const struct server_node *node)

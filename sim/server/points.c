@@ -3,6 +3,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 
+#include "sim/server/functions.h"
+
 static const struct {
     const char *call;
     enum sim_point_verb verb;
@@ -57,6 +59,10 @@ static void hook_calls(struct linux_kernel *kernel, const struct sim_point_match
 bool server_enable_point(struct sim_world *world, const struct sim_point_match *match)
 {
     struct server_run *run = world->target_state;
+    if (match->verb == SIM_VERB_FUNCTION) {
+        server_functions_watch(world, match);
+        return true;
+    }
     if (match->call[0] != '\0' && !linux_is_call_name(match->call)) {
         sim_world_halt(world, SIM_HALT_USAGE,
                        "at: found '%s', expected the name of an emulated system call, such as fdatasync",

@@ -6,6 +6,7 @@
 #include "sim/base/memory.h"
 #include "sim/server/apps/apps.h"
 #include "sim/server/cache.h"
+#include "sim/server/functions.h"
 #include "sim/server/images.h"
 
 #include <stdio.h>
@@ -25,6 +26,7 @@ static const struct server_driver *driver_of(const struct sim_world *world)
 static void begin_run(struct sim_world *world)
 {
     world->target_state = sim_allocate(sizeof(struct server_run));
+    server_functions_begin_run(world->target->context);
     server_inputs_reset(&((struct server *)world->target->context)->inputs);
 }
 
@@ -95,6 +97,7 @@ static void close_target(struct sim_target *target)
         server->driver->free(server);
     }
     server_programs_close(server);
+    server_functions_free(server);
     server_arguments_release(&server->optional_calls);
     server_binaries_release(&server->binaries);
     server_inputs_release(&server->inputs);

@@ -34,6 +34,7 @@ struct server {
     struct server_arguments optional_calls; /* Unsupported requests that the server copes without. */
     const struct server_observer *observer; /* May be NULL. */
     struct server_inputs inputs;
+    struct server_functions *functions; /* NULL until needed. */
     uint64_t cpu_ns;
 };
 

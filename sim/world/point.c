@@ -104,6 +104,7 @@ static const struct verb_info verbs[SIM_VERB_COUNT] = {
     [SIM_VERB_SNAPSHOT] = {"snapshot", true, no_kinds},
     [SIM_VERB_BOOTSTRAP] = {"bootstrap", true, step_kinds},
     [SIM_VERB_SYSCALL] = {"syscall", false, no_kinds},
+    [SIM_VERB_FUNCTION] = {"func", false, no_kinds},
 };
 
 uint64_t sim_point_record(uint32_t disk_record, const char *file_name)
@@ -191,7 +192,7 @@ static void refuse_verb(const char *text, const char *word, size_t length, char 
 {
     static const char grammar[] =
         "[before:|after:] append write read sync rename remove syncdir send receive "
-        "apply syscall, or role:… promote demote commit snapshot bootstrap:…";
+        "apply syscall func, or role:… promote demote commit snapshot bootstrap:…";
     const char *names[SIM_VERB_COUNT + 2] = {"before", "after"};
     char found[64];
     for (uint32_t i = 0; i < SIM_VERB_COUNT; i++) {
@@ -253,6 +254,17 @@ static bool syscall_parse(const char *text, struct sim_point_match *out, char *e
     return true;
 }
 
+static bool function_parse(const char *name, struct sim_point_match *out, char *error, size_t size)
+{
+    if (out->when == SIM_POINT_AFTER || name[0] == '\0' || strlen(name) >= sizeof out->function) {
+        snprintf(error, size, "found %s, expected before:func NAME with a name of 1 to %zu bytes",
+                 out->when == SIM_POINT_AFTER ? "after:func" : "no usable name", sizeof out->function - 1);
+        return false;
+    }
+    memcpy(out->function, name, strlen(name));
+    return true;
+}
+
 bool sim_point_parse(const char *text, struct sim_point_match *out, char *error, size_t size)
 {
     *out = (struct sim_point_match){.when = SIM_POINT_BEFORE};
@@ -282,6 +294,9 @@ bool sim_point_parse(const char *text, struct sim_point_match *out, char *error,
         return notice_parse(verb, at, out, error, size);
     }
     at += strspn(at, " ");
+    if (out->verb == SIM_VERB_FUNCTION) {
+        return function_parse(at, out, error, size);
+    }
     if (out->verb == SIM_VERB_SYSCALL) {
         return syscall_parse(at, out, error, size);
     }
@@ -292,8 +307,17 @@ bool sim_point_parse(const char *text, struct sim_point_match *out, char *error,
     return true;
 }
 
+static bool is_named(const char *function, const char *name)
+{
+    const char *end = strlen(function) >= strlen(name) ? function + strlen(function) - strlen(name) : NULL;
+    return end && strcmp(end, name) == 0 && (end == function || strchr("/.: ", end[-1]));
+}
+
 bool sim_point_matches(const struct sim_point_match *match, const struct sim_point *point)
 {
+    if (point->verb == SIM_VERB_FUNCTION && !is_named(point->function, match->function)) {
+        return false;
+    }
     if (point->verb == SIM_VERB_SYSCALL &&
         ((match->call[0] && strcmp(match->call, point->word) != 0) || !strstr(point->path, match->path))) {
         return false;
@@ -313,7 +337,9 @@ const char *sim_point_line(uint32_t number, char *text, size_t size)
     if (number == SIM_VERB_SYSCALL) {
         snprintf(kinds, sizeof kinds, "[NAME [PART OF A PATH]], with --server");
     }
-    if (!verb->is_bare) {
+    if (number == SIM_VERB_FUNCTION) {
+        snprintf(text, size, "%-26s %s", "[before:]func", "NAME, with --server");
+    } else if (!verb->is_bare) {
         snprintf(text, size, "[before:|after:]%-10s %s", verb->name, kinds);
     } else if (number == SIM_VERB_BOOTSTRAP) {
         snprintf(text, size, "%-26s %s", "bootstrap:STEP", kinds);

@@ -13,3 +13,4 @@ endforeach()
 faultline_test_script(server_calibration "server;unsanitized" server/calibration.sh $<TARGET_FILE:calibrate>)
 faultline_test_script(server_installed "server;unsanitized" server/installed.sh $<TARGET_FILE:faultline>
     ${CMAKE_BINARY_DIR})
+faultline_test_script(server_functions "server" server/functions.sh $<TARGET_FILE:faultline> ${CMAKE_CXX_COMPILER})

@@ -3,7 +3,7 @@
 #ifndef SIM_LINUX_HOST_CONTROL_H
 #define SIM_LINUX_HOST_CONTROL_H
 
-#include "sim/linux/host/tracee.h"
+#include "sim/linux/host/breakpoint.h"
 
 #include <sys/ptrace.h>
 
@@ -52,6 +52,7 @@ struct linux_tracee {
     siginfo_t fault;
     uint32_t trampoline_bytes[LINUX_TRAMPOLINE_AREA_COUNT];
     uint8_t site_hits[1021]; /* By address, modulo its size. */
+    struct linux_breakpoints breakpoints;
     size_t xsave_size;
     uint8_t xsave[LINUX_XSAVE_BYTES_MAX]; /* ptrace accepts only the processor's whole area. */
 };

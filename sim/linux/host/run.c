@@ -26,7 +26,7 @@ static enum linux_stop run_until_stop(struct linux_tracee *tracee)
             if (linux_loop_count_pass(tracee)) {
                 return LINUX_STOP_MARK;
             }
-        } else if (is_fault && !linux_cpuid_maybe_answer(tracee)) {
+        } else if (is_fault && !linux_cpuid_maybe_answer(tracee) && !linux_breakpoint_maybe_cover(tracee)) {
             return tracee->arena->page->is_in_stub ? LINUX_STOP_CALL : LINUX_STOP_FAULT;
         }
         if (event != LINUX_TICK_SIGNAL) {

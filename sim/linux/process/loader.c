@@ -275,6 +275,7 @@ bool linux_executable_load(struct linux_kernel *kernel, struct linux_executable 
         (first != program && !map_object(memory, first, 0, error))) {
         return false;
     }
+    linux_functions_arm(kernel, memory->tracee, program->node.host_path, program->bias);
     memory->layout.heap_start = program->bias + program->elf.end;
     memory->layout.heap_end = memory->layout.heap_start;
     registers->rip = first->bias + first->elf.header.e_entry;

@@ -218,6 +218,7 @@ struct linux_scheduler {
     uint32_t delay_ppm;
     uint64_t delay_max_ns;
     uint64_t last_ticket;
+    bool is_interrupted; /* A watched function's callback has asked to end the burst. */
 };
 
 struct linux_hints {
@@ -285,6 +286,15 @@ void linux_origin_remove(struct linux_origin **link, uint64_t start, uint64_t en
 void linux_origin_copy(struct linux_origin **link, const struct linux_origin *from);
 /* The lowest that ends above the address, or NULL. */
 const struct linux_origin *linux_origin_from(const struct linux_origin *list, uint64_t address);
+
+/* --- functions.c --- */
+
+/* Call when a program has been loaded. */
+void linux_functions_arm(struct linux_kernel *kernel, struct linux_tracee *tracee, const char *host_path,
+                         uint64_t bias);
+/* Returns false unless the thread has entered a watched function. */
+bool linux_functions_take_fault(struct linux_thread *thread, const siginfo_t *fault);
+void linux_functions_free(struct linux_kernel *kernel);
 
 /* --- environment.c --- */
 

@@ -152,7 +152,7 @@ static bool execute(struct linux_thread *thread)
         linux_busy_reset(thread);
         return true;
     case LINUX_STOP_FAULT:
-        if (!linux_instructions_emulate(thread, &fault)) {
+        if (!linux_functions_take_fault(thread, &fault) && !linux_instructions_emulate(thread, &fault)) {
             linux_signal_fault(thread, &fault);
         }
         break;
@@ -210,7 +210,8 @@ bool linux_scheduler_run(struct linux_kernel *kernel)
         if (!thread) {
             break;
         }
-        is_stopped = step(thread);
+        is_stopped = step(thread) || scheduler->is_interrupted;
+        scheduler->is_interrupted = false;
         linux_network_loop_back(kernel);
     }
     scheduler->busy_until_ns = burst_now(kernel);

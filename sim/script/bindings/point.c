@@ -15,6 +15,7 @@ struct script_trigger {
     int function;            /* A reference in the registry. */
     uint64_t nth;
     uint64_t every;
+    uint64_t hold_ns;
     uint64_t counts[SIM_MEMBERS_MAX + 1]; /* Matches, by member. */
 };
 
@@ -61,6 +62,10 @@ static int call_at_point(lua_State *lua)
     if (point->word) {
         (void)lua_pushstring(lua, point->word);
         lua_setfield(lua, -2, point->path ? "call" : "step");
+    }
+    if (point->function) {
+        (void)lua_pushstring(lua, point->function);
+        lua_setfield(lua, -2, "func");
     }
     if (point->path) {
         (void)lua_pushstring(lua, point->path);
@@ -123,6 +128,9 @@ static void on_point(void *context, const struct sim_point *point)
         uint64_t count = ++trigger->counts[point->machine];
         bool is_due = trigger->nth > 0 ? count == trigger->nth : count % trigger->every == 0;
         if (is_due) {
+            if (point->hold_ns && trigger->hold_ns > *point->hold_ns) {
+                *point->hold_ns = trigger->hold_ns;
+            }
             struct occasion occasion = {.trigger = trigger, .member = point->machine, .point = point};
             run_callback(run, call_at_point, &occasion);
         }
@@ -132,17 +140,19 @@ static void on_point(void *context, const struct sim_point *point)
 struct at_options {
     uint64_t nth;
     uint64_t every;
+    uint64_t hold_ns;
 };
 
 int script_call_at(lua_State *lua)
 {
-    static const char call[] = "at(point, {member=, peer=, nth=, every=}, fn)";
+    static const char call[] = "at(point, {member=, peer=, nth=, every=, hold=}, fn)";
     static const struct script_key keys[] = {{"member", SCRIPT_ANY, 0, 0, 0, NULL},
                                              {"peer", SCRIPT_ANY, 0, 0, 0, NULL},
                                              {"nth", SCRIPT_U64, offsetof(struct at_options, nth), 1, 0,
                                               NULL},
                                              {"every", SCRIPT_U64, offsetof(struct at_options, every), 1, 0,
-                                              NULL}};
+                                              NULL},
+                                             {"hold", SCRIPT_NS, offsetof(struct at_options, hold_ns), 0, 0, NULL}};
     const struct script_path path = {.call = "at"};
     struct script_run *run = script_run_check(lua, call);
     struct at_options options = {.every = 1};
@@ -155,9 +165,13 @@ int script_call_at(lua_State *lua)
     }
     lua_settop(lua, 3);
     script_check_function(lua, 3, call);
-    script_read_table(lua, 2, &path, keys, 4, &options);
+    script_read_table(lua, 2, &path, keys, 5, &options);
     if (!sim_point_parse(point, &match, error, sizeof error)) {
         script_error(lua, "at: %s", error);
+    }
+    match.may_hold = options.hold_ns > 0;
+    if (match.may_hold && match.verb != SIM_VERB_FUNCTION) {
+        script_error(lua, "at: found hold with '%.100s', expected it only with before:func NAME", point);
     }
     if (!script_target(lua)->enable_point(run->world, &match)) {
         script_doom(lua, SCRIPT_INAPPLICABLE, "needs the injection point \"%.100s\", which %s does not offer",
@@ -167,7 +181,8 @@ int script_call_at(lua_State *lua)
     *trigger = (struct script_trigger){.match = match,
                                        .function = refer_to(lua, 3),
                                        .nth = options.nth,
-                                       .every = options.every};
+                                       .every = options.every,
+                                       .hold_ns = options.hold_ns};
     if (lua_istable(lua, 2)) {
         if (lua_getfield(lua, 2, "member") != LUA_TNIL) {
             trigger->members = script_check_members(lua, -1, "at: member");

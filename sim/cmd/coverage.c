@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _GNU_SOURCE
+#include "sim/cmd/coverage.h"
+
+#include "reports/write_error.h"
+#include "sim/server/functions.h"
+
+#include <errno.h>
+#include <string.h>
+
+/* Returns whether the binary has functions to cover. */
+static bool check_symbols(const struct server_code *code, const char *command)
+{
+    uint32_t own_count = 0;
+    for (uint32_t i = 0; i < code->symbols->count; i++) {
+        own_count += code->symbols->functions[i].is_own;
+    }
+    const char *warning = NULL;
+    if (own_count == 0) {
+        warning = "has no symbols; use a build that is not stripped, or one of Go 1.18 or later";
+    } else if (code->symbols->source == SYMBOLS_EXPORTED) {
+        warning = "has no symbols but those that it exports, so its other functions are left out";
+    } else if (code->symbols->source == SYMBOLS_TABLE) {
+        warning = "has no debug information, so files and inlined functions are unknown";
+    }
+    if (warning) {
+        fprintf(stderr, "faultline %s: %s %s\n", command, code->name, warning);
+    }
+    return own_count > 0;
+}
+
+bool cmd_coverage_begin(const struct campaign_plan_options *plan, const char *path, const char *command)
+{
+    struct server_code code;
+    bool has_functions = false;
+    if (!plan->server) {
+        fprintf(stderr, "faultline %s: found --coverage without --server; it measures a server's binary\n",
+                command);
+        return false;
+    }
+    for (uint32_t slot = 0; server_code_at(plan->target, slot, &code); slot++) {
+        has_functions |= check_symbols(&code, command);
+    }
+    if (!has_functions) {
+        return false;
+    }
+    FILE *file = fopen(path, "ab");
+    if (!file || fclose(file) != 0) {
+        (void)report_write_error(command, path, errno);
+        return false;
+    }
+    server_cover(plan->target);
+    return true;
+}
+
+void cmd_coverage_collect(const struct sim_target *target, struct report_functions *functions)
+{
+    struct server_code code;
+    for (uint32_t slot = 0; server_code_at(target, slot, &code); slot++) {
+        for (uint32_t i = 0; i < code.symbols->count; i++) {
+            const struct symbols_function *function = &code.symbols->functions[i];
+            if (function->is_own) {
+                report_functions_add(
+                    functions, (struct report_function){function->package[0] ? function->package : code.name,
+                                                        function->file[0] ? function->file : code.name,
+                                                        function->name, function->line, code.reached[i]});
+            }
+        }
+    }
+    report_functions_settle(functions);
+}
+
+uint32_t cmd_coverage_search(const struct sim_target *target, const char *const *words, uint32_t count)
+{
+    struct server_code code;
+    uint32_t found_count = 0;
+    for (uint32_t slot = 0; server_code_at(target, slot, &code); slot++) {
+        (void)check_symbols(&code, "list");
+        for (uint32_t i = 0; i < code.symbols->count; i++) {
+            const struct symbols_function *function = &code.symbols->functions[i];
+            const char *host = symbols_first_host(function);
+            bool is_wanted = function->is_own || count > 0;
+            for (uint32_t j = 0; j < count; j++) {
+                is_wanted = is_wanted && strcasestr(function->name, words[j]);
+            }
+            if (is_wanted && host) {
+                printf("(inlined)   %s, into %s\n", function->name, host);
+            } else if (is_wanted) {
+                printf("before:func %s\n", function->name);
+            }
+            found_count += is_wanted;
+        }
+    }
+    return found_count;
+}
