@@ -32,7 +32,7 @@ static uint64_t digest_of(const char *program, const char *line)
 static void forbid(int call, int option)
 {
     scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ALLOW);
-    seccomp_rule_add(filter, SCMP_ACT_ERRNO(EPERM), call, option != 0, SCMP_A0(SCMP_CMP_EQ, option));
+    seccomp_rule_add(filter, SCMP_ACT_ERRNO(EPERM), call, option != 0, SCMP_A0(SCMP_CMP_EQ, option, 0));
     cr_assert_eq(seccomp_load(filter), 0);
     seccomp_release(filter);
 }
