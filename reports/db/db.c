@@ -33,6 +33,7 @@ static const char *const statements[DB_STATEMENTS] = {
     [DB_PUT_EVENT] = "INSERT OR REPLACE INTO event VALUES(?,?,?,?,?,?,?,?)",
     [DB_PUT_DRAWN] = "INSERT OR REPLACE INTO drawn VALUES(?,?,?,?,?)",
     [DB_PUT_INPUTS] = "INSERT OR REPLACE INTO inputs VALUES(?,?,?)",
+    [DB_PUT_MARKS] = "INSERT OR REPLACE INTO marks VALUES(?,?,?)",
     [DB_PUT_COVERAGE] = "INSERT OR REPLACE INTO coverage VALUES(?,?,?)",
     [DB_PUT_LIMIT] = "INSERT OR REPLACE INTO limitation VALUES(?,?,?,?,?,?,?)",
     [DB_FIND_SCENARIO] = "SELECT id FROM scenario WHERE file = ? AND name = ?",
@@ -293,9 +294,10 @@ static void put_lists(struct report_db *db, sqlite3_int64 id, uint64_t seed,
     }
 }
 
-static void put_inputs(struct report_db *db, sqlite3_int64 id, uint64_t seed, const char *word)
+static void put_word(struct report_db *db, enum report_db_statement kind, sqlite3_int64 id, uint64_t seed,
+                     const char *word)
 {
-    sqlite3_stmt *statement = db->statements[DB_PUT_INPUTS];
+    sqlite3_stmt *statement = db->statements[kind];
     if (word) {
         (void)sqlite3_bind_int64(statement, 1, id);
         report_db_bind_number(statement, 2, seed);
@@ -363,7 +365,8 @@ void report_db_put_run(struct report_db *db, const struct script_scenario *scena
     report_db_put_checkers(db, id, outcome->checkers);
     report_db_put_limits(db, id, seed, outcome);
     put_lists(db, id, seed, result);
-    put_inputs(db, id, seed, outcome->inputs);
+    put_word(db, DB_PUT_INPUTS, id, seed, outcome->inputs);
+    put_word(db, DB_PUT_MARKS, id, seed, outcome->marks[0] != '\0' ? outcome->marks : NULL);
     put_coverage(db, id, seed, outcome->coverage);
 }
 

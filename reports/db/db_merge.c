@@ -32,6 +32,7 @@ static const char superseding[] =
                 "DELETE FROM main.event WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.drawn WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.inputs WHERE (scenario, seed) IN superseded;"
+                "DELETE FROM main.marks WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.coverage WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.limitation WHERE (scenario, seed) IN superseded;"
                 "DROP TABLE superseded;";
@@ -66,6 +67,7 @@ static const struct {
               " FROM other.drawn JOIN same ON scenario = old;"},
     {"limitation", "INSERT OR IGNORE INTO limitation SELECT new, seed, place, kind, checkers, count, text"
                    " FROM other.limitation JOIN same ON scenario = old;"},
+    {"marks", "INSERT OR IGNORE INTO marks SELECT new, seed, word FROM other.marks JOIN same ON scenario = old;"},
     {"inputs", "INSERT OR IGNORE INTO inputs SELECT new, seed, word FROM other.inputs JOIN same ON scenario = old;"},
     {"coverage",
      "INSERT OR IGNORE INTO coverage SELECT new, seed, counts FROM other.coverage"

@@ -69,6 +69,8 @@ void report_db_reader_init(struct report_db_reader *reader, sqlite3 *handle)
         [DB_LIMITS] =
             "SELECT seed, kind, checkers, count, text FROM limitation WHERE scenario = ? AND seed >= ?"
             " AND seed <= ? ORDER BY seed, place",
+        [DB_MARKS] =
+            "SELECT seed, word FROM marks WHERE scenario = ? AND seed >= ? AND seed <= ? ORDER BY seed",
         [DB_INPUTS] = "SELECT seed, word FROM inputs WHERE scenario = ? AND seed >= ? AND seed <= ?"
                       " ORDER BY seed",
         [DB_COVERAGE] = "SELECT seed, counts FROM coverage WHERE scenario = ? AND seed >= ? AND seed <= ?"
@@ -220,6 +222,11 @@ static void read_lists(struct report_db_reader *reader, sqlite3_int64 seed, stru
     while ((row = take(reader, DB_INPUTS, seed, &is_taken)) != NULL) {
         free_text(outcome->inputs);
         outcome->inputs = report_db_text(row, 1);
+    }
+    while ((row = take(reader, DB_MARKS, seed, &is_taken)) != NULL) {
+        char *marks = report_db_text(row, 1);
+        (void)snprintf(outcome->marks, sizeof outcome->marks, "%s", marks ? marks : "");
+        free(marks);
     }
     while ((row = take(reader, DB_COVERAGE, seed, &is_taken)) != NULL) {
         free(outcome->coverage);

@@ -21,7 +21,16 @@ bool report_db_next(sqlite3_stmt *row);
 bool report_db_has_row(sqlite3 *handle, const char *query);
 
 /* Tables with several rows per run. They are read in step with the runs. */
-enum report_db_list { DB_METRICS, DB_SOMETIMES, DB_DRAWN, DB_COVERAGE, DB_LIMITS, DB_INPUTS, DB_LISTS };
+enum report_db_list {
+    DB_METRICS,
+    DB_SOMETIMES,
+    DB_DRAWN,
+    DB_COVERAGE,
+    DB_LIMITS,
+    DB_INPUTS,
+    DB_MARKS,
+    DB_LISTS
+};
 
 struct report_db_reader {
     sqlite3_stmt *runs; /* One scenario's runs, by seed. */

@@ -41,6 +41,8 @@ static const char report_db_more_tables[] =
     " PRIMARY KEY(scenario, seed, place)) WITHOUT ROWID;"
     "CREATE TABLE IF NOT EXISTS coverage(scenario INTEGER, seed INTEGER, counts BLOB,"
     " PRIMARY KEY(scenario, seed)) WITHOUT ROWID;"
+    "CREATE TABLE IF NOT EXISTS marks(scenario INTEGER, seed INTEGER, word TEXT,"
+    " PRIMARY KEY(scenario, seed)) WITHOUT ROWID;"
     "CREATE TABLE IF NOT EXISTS inputs(scenario INTEGER, seed INTEGER, word TEXT,"
     " PRIMARY KEY(scenario, seed)) WITHOUT ROWID;"
     "CREATE TABLE IF NOT EXISTS part(id TEXT PRIMARY KEY, campaign TEXT, shard INTEGER, shards INTEGER,"

@@ -19,6 +19,7 @@ enum report_db_statement {
     DB_PUT_EVENT,
     DB_PUT_DRAWN,
     DB_PUT_INPUTS,
+    DB_PUT_MARKS,
     DB_PUT_COVERAGE,
     DB_FIND_SCENARIO,
     DB_PUT_LIMIT,

@@ -60,11 +60,14 @@ local world = {
     members = members > 0 and members or nil,
     snapshot_entries = param("snapshot_entries", choose { 20, 10000 }),
     thread_delay = param("thread_delay", choose { 0, 1*ms, 10*ms }),
+    tcp_split = param("tcp_split", choose { 0, 0.02, 0.3 }),
+    socket_buffer = param("socket_buffer", choose { 4*KiB, 64*KiB, 1*MiB }),
+    ordered_names = param("ordered_names", random(4) == 1),
   },
   network = { latency = { 0.1*ms, param("latency", choose { 1*ms, 10*ms }) }, loss = 0, reorder = 0 },
   kinds = subset("faults", offered({ "crash", "stop", "pause", "disk_stall", "slow", "storm", "client" }, {
-    power_off = "power_loss", blackout = "power_loss", skew = "clock_jumps", partition = "replication",
-    isolate = "replication", cut = "replication", hold = "replication", late = "replication",
+    power_off = "power_loss", blackout = "power_loss", sync_error = "power_loss", skew = "clock_jumps",
+    partition = "replication", isolate = "replication", cut = "replication", hold = "replication", late = "replication",
   }), 7),
   ambushes = param("triggered", random(2) == 1),
   points = {
@@ -84,6 +87,28 @@ function faults.kinds.blackout(swarm)
   return function()
     for _, restart in ipairs(restarts) do restart() end
   end
+end
+
+local is_failing = {} -- By member name.
+
+-- Only a power loss shows what a failed sync did not write. A server that exits on the error is right, and
+-- is rebooted at once, because a mere restart would read the unwritten pages from the cache.
+---@param m faultline.member?
+---@param length number
+function faults.kinds.sync_error(_, m, length)
+  if not (m and m.alive) or is_failing[m.name] then return end
+  is_failing[m.name] = true
+  m:disk { error = { sync = 0.3 } }
+  spawn(function()
+    local stop = now() + E / 2
+    while m.alive and now() < stop do sleep(1*ms) end
+    m:disk { error = { sync = 0 } }
+    sleep(m.alive and random() * 10*ms or 0)
+    if m.alive or m.exit ~= "powered off" then m:power_off() end
+    is_failing[m.name] = false
+    sleep(length)
+    if not m.alive then m:restart() end
+  end)
 end
 
 -- A server may delay or refuse a shutdown, so SIGKILL follows SIGTERM, as under a service manager.

@@ -165,6 +165,10 @@ void campaign_print_replay(FILE *out, const struct campaign_plan_options *plan,
 
 void campaign_print_recorded(FILE *out, const struct campaign_failure *failure)
 {
+    if (failure && failure->marks) {
+        fputs(" --preempt ", out);
+        campaign_print_quoted(out, failure->marks);
+    }
     if (failure && failure->inputs) {
         fputs(" --digest ", out);
         campaign_print_quoted(out, failure->digest);

@@ -123,6 +123,7 @@ void campaign_result_put(struct base_buffer *buffer, const struct script_outcome
     if (outcome->verdict == SCRIPT_VIOLATED) {
         put_violation(buffer, &outcome->violation);
         put_text(buffer, outcome->inputs ? outcome->inputs : "");
+        put_text(buffer, outcome->marks);
     }
     put_text(buffer, outcome->error);
     put_text(buffer, outcome->digest);
@@ -204,6 +205,7 @@ void campaign_result_get(struct campaign_result *result, struct base_bytes bytes
         get_violation(&reader, &outcome->violation);
         const char *inputs = get_text(&reader);
         outcome->inputs = inputs[0] != '\0' ? inputs : NULL;
+        get_text_into(&reader, outcome->marks, sizeof outcome->marks);
     }
     get_text_into(&reader, outcome->error, sizeof outcome->error);
     get_text_into(&reader, outcome->digest, sizeof outcome->digest);

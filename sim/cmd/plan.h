@@ -20,6 +20,7 @@ struct cmd_plan {
     const char *costs_path;         /* Shards are dealt by what runs cost there; NULL: as they come. */
     const char *recorded_digest;    /* --digest and --inputs, or NULL. */
     const char *recorded_inputs;
+    struct sim_marks marks; /* --preempt */
     struct report_costs costs;
     struct sim_target checked_target; /* A copy of the target that carries the choice of --checks. */
 };
@@ -32,7 +33,7 @@ void cmd_plan_doubt(const struct cmd_plan *own, const struct campaign_plan *plan
     {"--image", "PATH[:TAG]", "run the server from a Docker archive, OCI layout or root folder", \
      cmd_plan_set_image, "one file or folder"}
 #define CMD_PLAN_SERVER \
-    {"--server", "NAME|DRIVER.lua", "run an unmodified server: etcd, nats, redis, zookeeper or your driver's", \
+    {"--server", "NAME|DRIVER.lua", "run an unmodified server: etcd, a shipped driver's name, or a file", \
      cmd_plan_set_server, "a server's name or a driver"}, \
     CMD_PLAN_IMAGE, \
     {"--server-binary", "[NAME=]PATH", "the server's binary; repeat with names for upgrades and tools", \

@@ -15,6 +15,11 @@ bool cmd_recorded_set_digest(void *target, const char *value)
     return strlen(value) == DIGEST_LENGTH && strspn(value, "0123456789abcdef") == DIGEST_LENGTH;
 }
 
+bool cmd_recorded_set_marks(void *target, const char *value)
+{
+    return sim_marks_parse(&((struct cmd_plan *)target)->marks, value);
+}
+
 bool cmd_recorded_set_inputs(void *target, const char *value)
 {
     ((struct cmd_plan *)target)->recorded_inputs = value;

@@ -9,6 +9,8 @@
 
 /* clang-format off */
 #define CMD_RECORDED(digest_help, inputs_help) \
+    {"--preempt", "MARKS", "busy loops in which to preempt a server's threads; replay lines set it", \
+     cmd_recorded_set_marks, "marks from a replay line, such as server:0x401000@1500000"}, \
     {"--digest", "HEX", digest_help, cmd_recorded_set_digest, "32 hexadecimal digits"}, \
     {"--inputs", "WORD", inputs_help, cmd_recorded_set_inputs, "the word from a replay line"}
 /* clang-format on */
@@ -17,6 +19,7 @@
 /* The target is a struct cmd_plan. */
 bool cmd_recorded_set_digest(void *target, const char *value);
 bool cmd_recorded_set_inputs(void *target, const char *value);
+bool cmd_recorded_set_marks(void *target, const char *value);
 /* Call right after the run. Prints what differs, and returns false if the digest does. */
 bool cmd_recorded_compare(const struct cmd_plan *plan, const struct script_outcome *outcome, FILE *out);
 

@@ -161,11 +161,11 @@ static const struct sim_target *open_server(struct campaign_plan_options *option
                                     .mounts = options->mounts,
                                     .mount_count = count_values(options, "--mount")};
     if (!server.name) {
-        fprintf(
-            stderr,
-            "faultline %s: --server: found \"%s\", expected etcd, nats, redis, zookeeper or the path of a "
-            "driver, such as ./driver.lua\n",
-            command, options->server);
+        fprintf(stderr,
+                "faultline %s: --server: found \"%s\", expected etcd, dqlite, nats, postgres, redis, valkey, "
+                "zookeeper or the path of a "
+                "driver, such as ./driver.lua\n",
+                command, options->server);
         return NULL;
     }
     while (server.binary_count < SERVER_BINARIES_MAX && server.binaries[server.binary_count]) {
@@ -267,6 +267,13 @@ static bool accept_known(struct cmd_plan *plan, const char *command)
 
 bool cmd_plan_use_core(struct cmd_plan *plan, const char *command)
 {
-    return open_target(plan, command) && (!plan->options.checks || select_checks(plan, command)) &&
+    if (!open_target(plan, command)) {
+        return false;
+    }
+    struct sim_preemption *preemption = sim_target_or_default(plan->options.target)->preemption;
+    if (preemption) {
+        preemption->given = plan->marks;
+    }
+    return (!plan->options.checks || select_checks(plan, command)) &&
            (!plan->options.known || accept_known(plan, command));
 }

@@ -39,6 +39,7 @@ add_library(faultline_server STATIC
     buffer.c
     cache.c
     clients.c
+    emulation.c
     crash.c
     etcd/backup.c
     etcd/command.c

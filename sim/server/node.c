@@ -250,38 +250,20 @@ static void create_kernel(struct server_node *node)
                                     .tap =
                                         sim_is_member(machine) && node->server->driver->traffic ? tap : NULL,
                                     .random = drew,
-                                    .abandon = abandon};
+                                    .abandon = abandon,
+                                    .route = server_route};
     const struct linux_options options = {.seed = node->world->seed,
                                           .machine = machine->number,
                                           .incarnation = machine->life,
                                           .address = node->address,
                                           .host_name = machine->name,
+                                          .preemption = &node->server->preemption,
                                           .disk = machine->disk};
     node->kernel = linux_kernel_new(&host, &options);
+    server_node_behave(node);
     server_binaries_mount(&node->server->binaries, node->kernel);
     linux_kernel_hook_calls(node->kernel, observes_calls(node));
     server_functions_attach(node);
-}
-
-const char *server_unsupported(const struct server_node *node)
-{
-    const struct server_arguments *optional = &node->server->optional_calls;
-    const char *first = NULL;
-    const char *request;
-    for (uint32_t slot = 0; (request = linux_kernel_unsupported(node->kernel, slot)) != NULL; slot++) {
-        if (node->machine->role == SIM_ROLE_APPLICATION && server_app_is_optional(node, request)) {
-            continue;
-        }
-        uint32_t i = 0;
-        while (i < optional->count && strcmp(optional->items[i], request) != 0) {
-            i++;
-        }
-        if (i == optional->count && node->server->observer) {
-            node->server->observer->unsupported(node->server->observer->context, request);
-        }
-        first = first || i < optional->count ? first : request;
-    }
-    return first;
 }
 
 static void free_kernel(struct server_node *node)

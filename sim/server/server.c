@@ -30,25 +30,16 @@ static void begin_run(struct sim_world *world)
     server_inputs_reset(&((struct server *)world->target->context)->inputs);
 }
 
-/* A failure after an unsupported system call may be the emulation's fault. A server that went on
- * to pass every check did not depend on the call. */
 static void conclude(struct sim_world *world)
 {
     for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
         struct server_node *node = machine->target_state;
-        const char *call = node ? server_unsupported(node) : NULL;
+
         if (node && node->pid != 0) {
             server_node_record_digest(node);
         }
-        if (call && (check_first(world->check) || (sim_is_member(node->machine) && !node->status.is_ready))) {
-            sim_world_halt(world, SIM_HALT_UNJUDGED,
-                           "%s made an unsupported system call (%s), so its failure may be the emulation's%s",
-                           machine->name, call,
-                           machine->role == SIM_ROLE_APPLICATION
-                               ? ". If it copes without, list the call in the optional_calls of c:app"
-                               : "");
-        }
     }
+    server_check_unsupported(world);
     if (driver_of(world)->conclude) {
         driver_of(world)->conclude(world);
     }
@@ -161,6 +152,7 @@ struct sim_target *server_open(const struct server_options *options, char error[
         .identity = server->binaries.identity,
         .context = server,
         .begin_run = begin_run,
+        .preemption = &server->preemption,
         .conclude = conclude,
         .end_run = end_run,
         .close = close_target,

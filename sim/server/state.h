@@ -35,6 +35,7 @@ struct server {
     const struct server_observer *observer; /* May be NULL. */
     struct server_inputs inputs;
     struct server_functions *functions; /* NULL until needed. */
+    struct sim_preemption preemption;
     uint64_t cpu_ns;
 };
 
@@ -138,8 +139,7 @@ void server_node_free(struct server_node *node);
 void server_node_record_digest(struct server_node *node);
 /* Records a log line, and leaves its printable form in `text`. */
 void server_node_log(const struct server_node *node, struct base_bytes line, char text[SERVER_LINE_MAX]);
-/* The first unsupported request that may have mattered, or NULL. */
-const char *server_unsupported(const struct server_node *node);
+
 /* Starts and releases the command. Returns its pid, or 0 after halting the run. */
 int server_node_spawn(struct server_node *node, struct server_command *command, struct base_bytes input);
 struct linux_command server_kernel_command(const struct server_command *command);
@@ -147,6 +147,15 @@ void server_command_release(struct server_command *command);
 void server_wake(struct sim_machine *machine);
 void server_packet(struct sim_machine *machine, struct base_bytes bytes);
 void server_changed(struct sim_machine *machine, enum sim_change change);
+
+/* emulation.c */
+enum linux_route server_route(void *context, uint32_t address);
+/* Passes the scenario's options on to a new kernel. */
+void server_node_behave(const struct server_node *node);
+/* Has the machine made an unsupported request that may have mattered? */
+bool server_has_unsupported(const struct server_node *node);
+/* Halts a failed run whose machines have made any. */
+void server_check_unsupported(struct sim_world *world);
 
 /* lifecycle.c */
 void server_start(struct sim_machine *machine);

@@ -297,7 +297,7 @@ struct sim_world {
     const struct sim_target *target;
     void *target_state; /* Owned by the target. */
     enum sim_halt halt;
-    char halt_reason[512];
+    char halt_reason[960];
     uint64_t seed;
     uint64_t now_ns;
     struct sim_queue *queue;

@@ -13,9 +13,14 @@ target_compile_options(linux_guest PRIVATE -Wall -Wextra -U_FORTIFY_SOURCE)
 target_link_libraries(linux_guest PRIVATE m)
 add_executable(linux_guest_random_device linux/guest/random_device.cpp)
 
-faultline_test(linux . SECONDS 120 SOURCES rig.c support.c test_calls.c test_preemption.c test_host.c test_storage.c test_supervisor.c test_tcp.c
+faultline_test(linux . SECONDS 120 SOURCES rig.c support.c test_calls.c test_journal.c test_preemption.c test_host.c test_storage.c test_supervisor.c test_tcp.c
     NEEDS PkgConfig::FAULTLINE_SECCOMP)
 target_compile_definitions(test_linux PRIVATE _GNU_SOURCE GUEST="$<TARGET_FILE:linux_guest>")
 add_dependencies(test_linux linux_guest linux_guest_random_device)
-set_tests_properties(linux_calls linux_preemption linux_host linux_storage linux_supervisor linux_tcp PROPERTIES SKIP_RETURN_CODE 77)
+set_tests_properties(linux_calls linux_journal linux_preemption linux_host linux_storage linux_supervisor linux_tcp PROPERTIES SKIP_RETURN_CODE 77)
 faultline_test_script(linux_call_table "linux" linux/call_table.sh)
+faultline_test_script(linux_mistakes "linux;unsanitized" linux/mistakes.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(linux_marks "linux;unsanitized" linux/preemption.sh $<TARGET_FILE:faultline> $<TARGET_FILE:linux_guest>)
+# It takes minutes.
+add_test(NAME linux_cpython COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/linux/cpython.sh $<TARGET_FILE:faultline>)
+set_tests_properties(linux_cpython PROPERTIES LABELS "linux;unsanitized" TIMEOUT 3600)

@@ -23,6 +23,12 @@ fi
 
 if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
     gives 0 'nondeterminism: none' server redis
+    for name in dqlite postgres; do
+        download $name
+        gives 0 'nondeterminism: none' server $name
+    done
+    # Debian 12 has no Valkey.
+    if download valkey 2>/dev/null; then gives 0 'nondeterminism: none' server valkey; fi
     download zookeeper
     gives 0 '^ok *leases' server zookeeper
     set -- 0 '1 held'

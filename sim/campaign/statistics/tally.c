@@ -29,6 +29,7 @@ static void release_failure(struct campaign_failure *failure)
     free(failure->sentence);
     free(failure->drawn);
     free(failure->inputs);
+    free(failure->marks);
 }
 
 void campaign_tally_release(struct campaign_tally *tally)
@@ -235,6 +236,7 @@ static void add_failure(struct campaign_tally *tally, enum campaign_failure_kind
         .drawn = drawn_text(outcome),
         .is_first = is_first,
         .inputs = violation && outcome->inputs ? campaign_text_copy(outcome->inputs) : NULL,
+        .marks = violation && outcome->marks[0] != '\0' ? campaign_text_copy(outcome->marks) : NULL,
     };
     memcpy(failure->digest, outcome->digest, sizeof failure->digest);
 }

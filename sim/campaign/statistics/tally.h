@@ -87,6 +87,7 @@ struct campaign_failure {
     size_t event_count;
     bool is_first; /* No earlier failure of the scenario has its signature. */
     char *inputs;  /* As in struct script_outcome; may be NULL. */
+    char *marks;   /* Likewise. */
 };
 
 /* How much happened in a run. */

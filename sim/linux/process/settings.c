@@ -174,7 +174,7 @@ int64_t linux_sys_sched_get_priority_max(struct linux_thread *thread)
 int64_t linux_sys_sched_getscheduler(struct linux_thread *thread)
 {
     const struct linux_process *process = named(thread, 0);
-    return process ? process->settings.policy : not_found(thread);
+    return process ? process->settings.policy : thread->arg[0].i32 == 1 ? SCHED_OTHER : not_found(thread);
 }
 
 /* Also sched_setparam. */

@@ -245,7 +245,7 @@ int64_t linux_sys_kill(struct linux_thread *thread)
 {
     struct linux_process *caller = thread->process;
     int selector = thread->arg[0].i32;
-    int result = -ESRCH;
+    int result = selector == 1 ? -EPERM : -ESRCH; /* Process 1 belongs to root. */
     if (thread->arg[1].u32 > LINUX_SIGNAL_COUNT) {
         return -EINVAL;
     }

@@ -178,7 +178,7 @@ static void explain_exit(const struct server_node *node, char *out, size_t size)
     if (node->machine->is_leaving) {
         (void)snprintf(out, size, "stopped");
     } else if (!run->was_ready && node->machine->life == 1 &&
-               sim_disk_damage(node->machine->disk)->error_count == 0 && !server_unsupported(node)) {
+               sim_disk_damage(node->machine->disk)->error_count == 0 && !server_has_unsupported(node)) {
         sim_world_halt(node->world, SIM_HALT_USAGE,
                        "%s: start: %s exited with status %d before any member was ready%s. Last output: %s",
                        run->file->sources.items[0].path, node->machine->name, node->exit_status,

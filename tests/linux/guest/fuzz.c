@@ -22,7 +22,7 @@ static const long excluded[] = {SYS_clone,          SYS_fork,          SYS_vfork
                                 SYS_rt_sigprocmask, SYS_rt_sigsuspend, SYS_alarm,        SYS_setitimer,
                                 SYS_timer_create,   SYS_brk,           SYS_mmap,         SYS_munmap,
                                 SYS_mremap,         SYS_mprotect,      SYS_madvise,      SYS_setrlimit,
-                                SYS_prlimit64,      SYS_getrandom};
+                                SYS_prlimit64,      SYS_getrandom,     SYS_shmat};
 
 enum { FD_COUNT = 12, SCRATCH_BYTES = 4096 };
 

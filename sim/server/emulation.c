@@ -1,0 +1,115 @@
+/* What the world decides about a kernel's behaviour, and what a run's verdict owes to its gaps. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/apps/apps.h"
+
+#include <stdio.h>
+
+enum { LIST_BYTES = 760 };
+
+enum linux_route server_route(void *context, uint32_t address)
+{
+    const struct server_node *node = context;
+    const struct sim_world *world = node->world;
+    uint32_t from = node->machine->number;
+    uint32_t to = server_machine_at(world, address);
+    if (to == 0 || !sim_machine_at(world, to)->is_powered) {
+        return LINUX_ROUTE_ABSENT;
+    }
+    bool is_cut = !sim_has_link(world, from, to) || sim_link_of(world, from, to)->is_cut ||
+                  sim_link_of(world, to, from)->is_cut;
+    return is_cut ? LINUX_ROUTE_CUT : LINUX_ROUTE_OPEN;
+}
+
+void server_node_behave(const struct server_node *node)
+{
+    const struct sim_cluster_options *options = &node->world->options.cluster;
+    linux_kernel_behave(node->kernel,
+                        &(struct linux_behaviour){.split_ppm = options->tcp_split_ppm,
+                                                  .buffer_bytes = (uint32_t)options->socket_buffer_bytes,
+                                                  .has_ordered_names = options->has_ordered_names});
+}
+
+static bool is_optional(const struct server_node *node, const char *request)
+{
+    const struct server_arguments *optional = &node->server->optional_calls;
+    for (uint32_t i = 0; i < optional->count; i++) {
+        if (strcmp(optional->items[i], request) == 0) {
+            return true;
+        }
+    }
+    return node->machine->role == SIM_ROLE_APPLICATION && server_app_is_optional(node, request);
+}
+
+/* Adds the node's requests to those that are not yet listed. Returns whether it has any. */
+static bool gather(const struct server_node *node, struct server_arguments *requests)
+{
+    const struct server_observer *observer = node->server->observer;
+    bool has_any = false;
+    const char *request;
+    for (uint32_t slot = 0; (request = linux_kernel_unsupported(node->kernel, slot)) != NULL; slot++) {
+        if (is_optional(node, request)) {
+            continue;
+        }
+        has_any = true;
+        uint32_t i = 0;
+        while (i < requests->count && strcmp(requests->items[i], request) != 0) {
+            i++;
+        }
+        if (i == requests->count) {
+            server_arguments_add(requests, "%s", request);
+        }
+        if (observer) {
+            observer->unsupported(observer->context, request);
+        }
+    }
+    return has_any;
+}
+
+bool server_has_unsupported(const struct server_node *node)
+{
+    struct server_arguments requests = {0};
+    bool has_any = gather(node, &requests);
+    server_arguments_release(&requests);
+    return has_any;
+}
+
+static void join(const struct server_arguments *requests, char text[LIST_BYTES])
+{
+    text[0] = '\0';
+    for (uint32_t i = 0; i < requests->count; i++) {
+        size_t size = strlen(text);
+        if (i > 0 && size + strlen(requests->items[i]) + sizeof ", and 1000 more" >= LIST_BYTES) {
+            (void)snprintf(text + size, LIST_BYTES - size, ", and %u more", requests->count - i);
+            return;
+        }
+        (void)snprintf(text + size, LIST_BYTES - size, "%s%s", i == 0 ? "" : ", ", requests->items[i]);
+    }
+}
+
+/* A server that went on to pass every check did not depend on the request. */
+void server_check_unsupported(struct sim_world *world)
+{
+    struct server_arguments requests = {0};
+    const struct sim_machine *suspect = NULL;
+    uint32_t machine_count = 0;
+    for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
+        const struct server_node *node = machine->target_state;
+        if (node && gather(node, &requests)) {
+            bool has_failed = check_first(world->check) || (sim_is_member(machine) && !node->status.is_ready);
+            suspect = !suspect && has_failed ? machine : suspect;
+            machine_count++;
+        }
+    }
+    if (suspect) {
+        char text[LIST_BYTES];
+        join(&requests, text);
+        sim_world_halt(world, SIM_HALT_UNJUDGED, "%s%s made %s (%s), so %s failure may be the emulation's%s",
+                       suspect->name, machine_count > 1 ? " and others" : "",
+                       requests.count > 1 ? "unsupported system calls" : "an unsupported system call", text,
+                       machine_count > 1 ? "the" : "its",
+                       suspect->role == SIM_ROLE_APPLICATION
+                           ? ". If it copes without, list the call in the optional_calls of c:app"
+                           : "");
+    }
+    server_arguments_release(&requests);
+}
