@@ -150,7 +150,7 @@ static const struct sim_target *open_server(struct campaign_plan_options *option
 {
     char why[SERVER_ERROR_MAX];
     static char build[REPORT_COMMIT_SIZE + 32];
-    (void)snprintf(build, sizeof build, "%.30s %s", report_version(), cmd_commit);
+    (void)snprintf(build, sizeof build, "%.30s %.*s", report_version(), REPORT_COMMIT_SIZE, cmd_commit);
     struct server_options server = {.name = cmd_find_driver(options->server),
                                     .image = options->image,
                                     .faultline = build,
