@@ -54,7 +54,15 @@ gives 2 'only etcd' server --get redis@7.0.0
 gives 2 'expected etcd' server --get nonsense
 [ "$(ls "$cache")" = etcd@1.0.0 ] || fail "a failed download left files behind"
 
-# Without a version, the cache is searched before PATH.
-mv "$cache/etcd@1.0.0" "$cache/etcd"
-PATH=/usr/bin:/bin gives 0 ' 1 held' run case.lua --server etcd
+# Without a version it gets the distribution's packages, here from a stand-in for apt-get.
+mkdir -p bin package/DEBIAN package/usr/bin
+chmod 755 package/DEBIAN
+cp "$etcd" package/usr/bin/etcd
+printf 'Package: etcd\nVersion: 1\nArchitecture: all\nMaintainer: none\nDescription: none\n' >package/DEBIAN/control
+printf '#!/bin/sh\necho "$*" >"%s/asked"\nexec dpkg-deb -Znone -b "%s/package" etcd.deb\n' "$work" "$work" >bin/apt-get
+chmod +x bin/apt-get
+PATH=$work/bin:/usr/bin:/bin
+gives 0 'select it with --server etcd$' server --get etcd
+has 'download etcd-server etcd-client' asked
+gives 0 ' 1 held' run case.lua --server etcd
 finish
