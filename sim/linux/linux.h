@@ -275,7 +275,7 @@ void linux_kernel_watch_function(struct linux_kernel *kernel, const struct linux
 uint64_t linux_kernel_digest(const struct linux_kernel *kernel);
 /* The distinct unsupported requests so far, such as "shmget" or "fcntl 1024"; NULL after the
  * last. Probes that every runtime falls back from (rseq, clone3, IPv6) are not listed. A thread that has
- * been looping for seconds comes last. */
+ * been looping for long comes last. */
 const char *linux_kernel_unsupported(const struct linux_kernel *kernel, uint32_t slot);
 bool linux_kernel_is_listening(const struct linux_kernel *kernel, uint16_t port);
 

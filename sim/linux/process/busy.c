@@ -13,6 +13,8 @@
 /* How long a thread may loop if nothing else can happen on its machine, and otherwise. */
 #define ALONE_NS (4 * LINUX_SECOND)
 #define WAITING_NS (60 * LINUX_SECOND)
+/* From here on, the pauses of a marked loop may be what makes a run fail. */
+#define SUSPECT_NS (250 * LINUX_MS)
 
 static void select_loops(const struct sim_marks *marks, const char *program, uint64_t time_ns,
                          struct linux_loops *loops)
@@ -115,7 +117,10 @@ void linux_busy_spins(struct linux_thread *thread)
 
 void linux_busy_passes(struct linux_thread *thread)
 {
-    thread->busy.is_unrestrained = !pause_for(thread, thread->busy.paused_ns / 16);
+    if (thread->busy.paused_ns >= SUSPECT_NS && !thread->busy.report) {
+write_report(thread);
+}
+thread->busy.is_unrestrained = !pause_for(thread, thread->busy.paused_ns / 16);
 }
 
 void linux_busy_is_endless(struct linux_thread *thread)
