@@ -8,6 +8,7 @@
  *   findings     a list: {signature checker known count}, and of the shortest run
  *                  {file scenario seed time_ns sentence replay}
  *   unused_known a list: {line pattern}, of the known-findings file
+ *   functions    with --coverage, a list: {package functions reached never_reached}
  *   scenarios    a list, in the order they were run, each with
  *     file line name tags claims verdict
  *     seeds         runs held violated shown wrong not_judged not_deterministic
