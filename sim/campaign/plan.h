@@ -58,6 +58,7 @@ struct campaign_plan_options {
     const char *programs[32]; /* --program, --mount and --faults, for applications. */
     const char *mounts[16];
     const char *faults;
+    const char *app_image;
     const char *image; /* The argument of --image, or NULL. */
 };
 

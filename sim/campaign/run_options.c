@@ -17,6 +17,7 @@ const struct campaign_run_option campaign_run_options[] = {
     {"--server-build", CAMPAIGN_OPTION_TEXT, FIELD(server_build), 1},
     {"--program", CAMPAIGN_OPTION_TRUSTED, FIELD(programs), 32},
     {"--mount", CAMPAIGN_OPTION_TRUSTED, FIELD(mounts), 16},
+    {"--app-image", CAMPAIGN_OPTION_TRUSTED, FIELD(app_image), 1},
     {"--faults", CAMPAIGN_OPTION_TEXT, FIELD(faults), 1},
     {"--known", CAMPAIGN_OPTION_TEXT, FIELD(known), 1},
     {.name = NULL},

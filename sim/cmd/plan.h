@@ -32,6 +32,9 @@ void cmd_plan_doubt(const struct cmd_plan *own, const struct campaign_plan *plan
 #define CMD_PLAN_IMAGE \
     {"--image", "PATH[:TAG]", "run the server from a Docker archive, OCI layout or root folder", \
      cmd_plan_set_image, "one file or folder"}
+#define CMD_PLAN_APP_IMAGE \
+    {"--app-image", "PATH[:TAG]", "run applications from an image of their own", cmd_plan_set_app_image, \
+     "one file or folder"}
 #define CMD_PLAN_SERVER \
     {"--server", "NAME|DRIVER.lua", "run an unmodified server: etcd, a shipped driver's name, or a file", \
      cmd_plan_set_server, "a server's name or a driver"}, \
@@ -45,6 +48,7 @@ void cmd_plan_doubt(const struct cmd_plan *own, const struct campaign_plan *plan
      cmd_plan_set_program, "a name, a path or NAME=PATH, at most 32 times"}, \
     {"--mount", "/PATH=FOLDER|NAME", "show applications a folder, or a download of server --get; repeatable", \
      cmd_plan_set_mount, "/PATH=FOLDER, at most 16 times"}, \
+    CMD_PLAN_APP_IMAGE, \
     {"--faults", "LIST", "add random faults to scenarios with applications: all (fuzz's default), none or kinds", \
      cmd_plan_set_faults, "all, none or a comma-separated list of the kinds " SCRIPT_FUZZ_KINDS}
 /* clang-format on */
@@ -91,6 +95,7 @@ bool cmd_plan_set_image(void *target, const char *value);
 bool cmd_plan_set_server_binary(void *target, const char *value);
 bool cmd_plan_set_program(void *target, const char *value);
 bool cmd_plan_set_mount(void *target, const char *value);
+bool cmd_plan_set_app_image(void *target, const char *value);
 bool cmd_plan_set_faults(void *target, const char *value);
 bool cmd_plan_set_server_args(void *target, const char *value);
 bool cmd_plan_set_server_build(void *target, const char *value);

@@ -50,6 +50,13 @@ bool cmd_plan_set_mount(void *target, const char *value)
            campaign_run_option_add(campaign_run_option_named("--mount"), &plan->options, value);
 }
 
+bool cmd_plan_set_app_image(void *target, const char *value)
+{
+    struct cmd_plan *plan = target;
+    return value[0] != '\0' &&
+           campaign_run_option_add(campaign_run_option_named("--app-image"), &plan->options, value);
+}
+
 bool cmd_plan_set_faults(void *target, const char *value)
 {
     ((struct cmd_plan *)target)->options.faults = value;
@@ -156,6 +163,7 @@ static const struct sim_target *open_server(struct campaign_plan_options *option
                                     .faultline = build,
                                     .binaries = options->server_binaries,
                                     .arguments = options->server_args,
+                                    .app_image = options->app_image,
                                     .programs = options->programs,
                                     .program_count = count_values(options, "--program"),
                                     .mounts = options->mounts,
@@ -197,9 +205,10 @@ static bool open_target(struct cmd_plan *plan, const char *command)
                 command);
         return false;
     }
-    if (!options->server && (options->programs[0] || options->mounts[0] || options->faults)) {
+    if (!options->server &&
+        (options->programs[0] || options->mounts[0] || options->faults || options->app_image)) {
         fprintf(stderr,
-                "faultline %s: found --program, --mount or --faults without --server; add --server etcd\n",
+                "faultline %s: found an option for applications without --server; add --server etcd\n",
                 command);
         return false;
     }

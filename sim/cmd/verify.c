@@ -56,6 +56,7 @@ static const struct campaign_argument known[] = {
      "a path or NAME=PATH"},
     {"--program", "[NAME=]PROGRAM", "a program of the bundle's applications", cmd_plan_set_program,
      "a name, a path or NAME=PATH"},
+    CMD_PLAN_APP_IMAGE,
     {"--mount", "/PATH=FOLDER", "a folder of the bundle's applications", cmd_plan_set_mount, "/PATH=FOLDER"},
     {"--core", "FILE|exec:COMMAND", "the external core to run; required if the bundle was made with --core",
      cmd_plan_set_core, "a shared object or exec:COMMAND"},

@@ -52,7 +52,7 @@ static void add_user_value(struct report_command *command, const struct campaign
         is_program = true;
     }
     is_program |= strcmp(option->name, "--program") == 0 && strchr(value, '/');
-    is_program |= strcmp(option->name, "--image") == 0;
+    is_program |= strcmp(option->name, "--image") == 0 || strcmp(option->name, "--app-image") == 0;
     if (is_program && strncmp(value, "exec:", 5) == 0) {
         fputs("exec:sh -c 'cd \"$0\" && eval \"exec $1\"' ", out);
         campaign_print_quoted(out, folder);

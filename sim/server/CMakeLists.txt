@@ -73,6 +73,7 @@ add_library(faultline_server STATIC
     lua/open.c
     lua/requests.c
     lua/sandbox.c
+    mounts.c
     node.c
     points.c
     probe.c

@@ -228,7 +228,8 @@ static bool choose_initial(struct server_binaries *binaries, const struct server
     if (!binaries->initial && binaries->image) {
         (void)
             snprintf(error, SERVER_ERROR_MAX,
-                     "found no %s on the image's PATH. Give its path in the image with --server-binary PATH",
+                     "found no %s on the image's PATH. Give its path in the image with --server-binary PATH, "
+                     "or use --app-image if the image is only for applications",
                      driver->program);
     } else if (!binaries->initial) {
         (void)snprintf(error, SERVER_ERROR_MAX,
@@ -360,6 +361,14 @@ static void add_identity(struct server_binaries *binaries, const char *descripti
     (void)snprintf(binaries->build + used, sizeof binaries->build - used, ",%s+%.12s", label, hash);
 }
 
+void server_binaries_add_identity(struct server_binaries *binaries, const char *description,
+                                  const char *label, struct base_sha256 *sha)
+{
+    char hash[2 * BASE_SHA256_SIZE + 1];
+    end_hash(sha, hash);
+    add_identity(binaries, description, label, hash);
+}
+
 static bool is_program(const struct server_binaries *binaries, const char *host_path)
 {
     uint32_t i = 0;
@@ -379,7 +388,6 @@ void server_binaries_identify_root(struct server_binaries *binaries)
     }
     char names[200] = "host files";
     uint32_t count = 0;
-    char hash[2 * BASE_SHA256_SIZE + 1];
     struct base_sha256 sha;
     base_sha256_init(&sha);
     for (uint32_t place = 1; place <= binaries->inputs->used_count; place++) {
@@ -397,8 +405,7 @@ void server_binaries_identify_root(struct server_binaries *binaries)
         (void)sprintf(names + strlen(names), " and %u more", count - NAMED_FILES_MAX);
     }
     if (count > 0) {
-        end_hash(&sha, hash);
-        add_identity(binaries, names, "libraries", hash);
+        server_binaries_add_identity(binaries, names, "libraries", &sha);
     }
 }
 

@@ -48,6 +48,9 @@ const struct server_binary *server_binary_named(const struct server_binaries *bi
 void server_binaries_list(const struct server_binaries *binaries, char *out, size_t size);
 void server_binaries_mount(const struct server_binaries *binaries, struct linux_kernel *kernel);
 
+/* Ends the hash, and appends it to the identity and, with `label`, to the build. */
+void server_binaries_add_identity(struct server_binaries *binaries, const char *description,
+                                  const char *label, struct base_sha256 *sha);
 /* Completes the identity with the image, and with the host files that the programs needed to start. */
 void server_binaries_identify_root(struct server_binaries *binaries);
 

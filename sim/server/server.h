@@ -22,6 +22,7 @@ struct server_options {
     uint32_t program_count;
     const char *const *mounts; /* For applications: "/PATH=FOLDER". */
     uint32_t mount_count;
+    const char *app_image; /* Replaces `image` for applications; may be NULL. */
     const char *image;     /* What machines see instead of the host's files; may be NULL. */
     const char *faultline; /* Identifies this build; may be NULL. */
 };

@@ -6,10 +6,10 @@
 
 #include "sim/base/memory.h"
 #include "sim/server/images.h"
+#include "sim/server/mounts.h"
 
 #include <dirent.h>
 #include <errno.h>
-#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -18,56 +18,13 @@
 #define HASHED_BYTES_MAX (UINT64_C(512) << 20) /* Further files count with their name and size. */
 
 struct server_programs {
-    const struct image *image; /* The server's, which replaces the system's folders; may be NULL. */
+    const struct image
+        *image; /* Their own, in `files`, or the server's; NULL for the host's system folders. */
     struct server_binaries files;
     struct server_arguments folders; /* For PATH. */
     struct base_sha256 sha;
     uint64_t hashed_bytes;
 };
-
-static const char *const standard_folders[] = {"/usr/local/bin", "/usr/bin", "/usr/sbin",
-                                               "/bin",           "/sbin",    NULL};
-
-static void add_mount(struct server_programs *programs, const char *path, const char *host_path)
-{
-    server_arguments_add(&programs->files.mounts, "%s", path);
-    server_arguments_add(&programs->files.mounts, "%s", host_path);
-}
-
-/* The rest of `path`, if it is `folder` or lies below it. */
-static const char *below(const char *path, const char *folder)
-{
-    size_t length = strcmp(folder, "/") == 0 ? 0 : strlen(folder);
-    return strncmp(path, folder, length) == 0 && strchr("/", path[length]) ? path + length : NULL;
-}
-
-/* Finds the host file that machines see at `path`, in the mounts from `first` on. */
-static bool find_mounted(const struct server_binaries *files, uint32_t first, const char *path,
-                         char out[SERVER_PATH_MAX])
-{
-    char *const *mounts = files->mounts.items;
-    struct stat facts;
-    for (uint32_t i = files->mounts.count; i > first; i -= 2) {
-        const char *rest = below(path, mounts[i - 2]);
-        if (rest && snprintf(out, SERVER_PATH_MAX, "%s%s", mounts[i - 1], rest) < SERVER_PATH_MAX &&
-            lstat(out, &facts) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool find_in_folders(const struct server_binaries *files, uint32_t first, const char *name,
-                            struct server_binary *out)
-{
-    for (const char *const *folder = standard_folders; *folder; folder++) {
-        (void)snprintf(out->path, sizeof out->path, "%s/%.200s", *folder, name);
-        if (find_mounted(files, first, out->path, out->host_path)) {
-            return true;
-        }
-    }
-    return false;
-}
 
 /* --- identity --- */
 
@@ -116,22 +73,6 @@ static void hash_tree(struct server_programs *programs, const char *path, size_t
     free(entries);
 }
 
-static void add_identity(struct server *server)
-{
-    struct server_binaries *binaries = &server->binaries;
-    uint8_t digest[BASE_SHA256_SIZE];
-    char hash[2 * BASE_SHA256_SIZE + 1];
-    base_sha256_end(&server->programs->sha, digest);
-    for (size_t i = 0; i < sizeof digest; i++) {
-        (void)snprintf(hash + 2 * i, 3, "%02x", digest[i]);
-    }
-    size_t used = strlen(binaries->identity);
-    (void)snprintf(binaries->identity + used, sizeof binaries->identity - used, ", applications sha256:%s",
-                   hash);
-    used = strlen(binaries->build);
-    (void)snprintf(binaries->build + used, sizeof binaries->build - used, ",apps+%.12s", hash);
-}
-
 /* --- the command line --- */
 
 static bool read_mount(struct server_programs *programs, const char *option, char error[SERVER_ERROR_MAX])
@@ -169,7 +110,7 @@ static bool read_mount(struct server_programs *programs, const char *option, cha
         return false;
     }
     path[length] = '\0';
-    if (below(path, LINUX_DISK_PATH)) {
+    if (server_path_below(path, LINUX_DISK_PATH)) {
         (void)snprintf(error, SERVER_ERROR_MAX,
                        "--mount: found %s, expected a path outside /data, the simulated disk", path);
         return false;
@@ -178,47 +119,31 @@ static bool read_mount(struct server_programs *programs, const char *option, cha
         (void)snprintf(error, SERVER_ERROR_MAX, "--mount: %.800s: %s", host_path, strerror(errno));
         return false;
     }
-    add_mount(programs, path, real);
+    server_mounts_add(&programs->files, path, real);
     base_sha256_put(&programs->sha, base_bytes_of(path));
     /* Results are written into the current folder, and must not change the campaign's identity. */
-    hash_tree(programs, real, strlen(real), getcwd(current, sizeof current) && below(current, real));
+    hash_tree(programs, real, strlen(real),
+              getcwd(current, sizeof current) && server_path_below(current, real));
     return true;
 }
 
-/* Runtimes find their libraries relative to the executable, so a program inside a mount stays there. */
-static void place(struct server_programs *programs, struct server_binary *binary)
-{
-    const struct server_arguments *mounts = &programs->files.mounts;
-    for (uint32_t i = 0; i < mounts->count; i += 2) {
-        const char *rest = below(binary->host_path, mounts->items[i + 1]);
-        const char *folder = strcmp(mounts->items[i], "/") == 0 ? "" : mounts->items[i];
-        char path[sizeof binary->path];
-        char seen[SERVER_PATH_MAX];
-        if (rest && *rest && (size_t)snprintf(path, sizeof path, "%s%s", folder, rest) < sizeof path &&
-            find_mounted(&programs->files, 0, path, seen) && strcmp(seen, binary->host_path) == 0) {
-            memcpy(binary->path, path, sizeof path);
-        }
-    }
-    add_mount(programs, binary->path, binary->host_path);
-    if (below(binary->path, "/usr/bin") || below(binary->path, "/usr/sbin")) {
-        add_mount(programs, binary->path + strlen("/usr"), binary->host_path);
-    } else if (!below(binary->path, "/opt/bin")) {
-        server_arguments_add(&programs->folders, "%.*s", (int)(strrchr(binary->path, '/') - binary->path),
-                             binary->path);
-    }
-}
-
 /* PATH comes last, because it often starts with the shims of a version manager. */
-static bool locate(const struct server_binaries *files, const char *word, char out[SERVER_PATH_MAX])
+static bool locate(const struct server_programs *programs, const char *word, struct server_binary *out)
 {
-    struct server_binary found;
+    const struct server_binaries *files = &programs->files;
     char path[SERVER_PATH_MAX];
-    if (strchr(word, '/')) {
-        return realpath(word[0] == '/' && find_mounted(files, 0, word, path) ? path : word, out) != NULL;
+    bool is_name = !strchr(word, '/');
+    bool is_mounted = is_name
+                          ? server_mounts_find_program(files, files->first_executable_mount, word, path) ||
+                                server_mounts_find_program(files, 0, word, path)
+                          : word[0] == '/' && server_mounts_find(files, 0, word, path);
+    if (is_mounted) {
+        return realpath(path, out->host_path) != NULL;
     }
-    return (find_in_folders(files, files->first_executable_mount, word, &found) ||
-            find_in_folders(files, 0, word, &found) || server_find_on_path(word, found.host_path)) &&
-           realpath(found.host_path, out);
+    if (programs->image && server_image_find(programs->image, word, out)) {
+        return true;
+    }
+    return (!is_name || server_find_on_path(word, path)) && realpath(is_name ? path : word, out->host_path);
 }
 
 static bool add_program(struct server_programs *programs, const char *name, const char *word,
@@ -247,10 +172,7 @@ static bool add_program(struct server_programs *programs, const char *name, cons
     struct server_binary binary = {0};
     struct linux_error cause = {""};
     char head[SERVER_HEAD_MAX];
-    bool is_mounted = word[0] == '/' ? find_mounted(files, 0, word, binary.host_path)
-                                     : find_in_folders(files, 0, word, &binary);
-    if (!(programs->image && !is_mounted && server_image_find(programs->image, word, &binary)) &&
-        !locate(files, word, binary.host_path)) {
+    if (!locate(programs, word, &binary)) {
         (void)snprintf(error, SERVER_ERROR_MAX,
                        "--program: cannot find \"%.300s\". Install it, or give its path, such as ./NAME",
                        word);
@@ -279,7 +201,7 @@ static bool add_program(struct server_programs *programs, const char *name, cons
     (void)snprintf(binary.name, sizeof binary.name, "%s", name);
     if (!binary.is_in_image) {
         (void)snprintf(binary.path, sizeof binary.path, "/opt/bin/%s", name);
-        place(programs, &binary);
+        server_mounts_place(files, files->mounts.count, &binary, &programs->folders);
     }
     files->items[files->count++] = binary;
     base_sha256_put(&programs->sha, base_bytes_of(name));
@@ -300,31 +222,42 @@ static bool read_program(struct server_programs *programs, const char *option, c
     return add_program(programs, name, option + length + 1, error);
 }
 
+static bool open_root(struct server *server, char error[SERVER_ERROR_MAX])
+{
+    struct server_programs *programs = server->programs;
+    const char *name = server->options.app_image;
+    char cause[SERVER_ERROR_MAX];
+    if (name && !(programs->files.image = server_image_open(name, cause))) {
+        (void)snprintf(error, SERVER_ERROR_MAX, "--app-image: %.1000s", cause);
+        return false;
+    }
+    programs->image = name ? programs->files.image : server->binaries.image;
+    if (name) {
+        base_sha256_put(&programs->sha, base_bytes_of(programs->image->digest));
+    }
+    if (name && programs->image->digest[0] == '\0') { /* A root folder. */
+        hash_tree(programs, programs->image->root, strlen(programs->image->root), true);
+    }
+    if (!programs->image) {
+        server_mounts_add_system(&programs->files);
+    }
+    return true;
+}
+
 bool server_programs_open(struct server *server, char error[SERVER_ERROR_MAX])
 {
-    static const char *const system[] = {"/usr", "/bin", "/sbin", "/etc/alternatives", "/etc/java*"};
     const struct server_options *options = &server->options;
     struct server_programs *programs = server->programs = sim_allocate(sizeof *programs);
-    bool is_good = true;
     base_sha256_init(&programs->sha);
-    programs->image = server->binaries.image;
-    for (size_t i = 0; !programs->image && i < sizeof system / sizeof system[0]; i++) {
-        glob_t found = {0};
-        (void)glob(system[i], 0, NULL, &found);
-        for (size_t j = 0; j < found.gl_pathc; j++) {
-            add_mount(programs, found.gl_pathv[j], found.gl_pathv[j]);
-        }
-        globfree(&found);
-    }
-    programs->files.first_executable_mount = programs->files.mounts.count;
+    bool is_good = open_root(server, error);
     for (uint32_t i = 0; is_good && i < options->mount_count; i++) {
         is_good = read_mount(programs, options->mounts[i], error);
     }
     for (uint32_t i = 0; is_good && i < options->program_count; i++) {
         is_good = read_program(programs, options->programs[i], error);
     }
-    if (options->mount_count + options->program_count > 0) {
-        add_identity(server);
+    if (options->mount_count + options->program_count > 0 || options->app_image) {
+        server_binaries_add_identity(&server->binaries, "applications", "apps", &programs->sha);
     }
     return is_good;
 }
@@ -345,24 +278,31 @@ const char *server_programs_find(struct sim_world *world, const char *word, stru
     const struct server *server = world->target->context;
     const struct server_binaries *files = &server->programs->files;
     const struct server_binary *named = server_binary_named(files, word);
-    named = named ? named : server_binary_named(&server->binaries, word);
+    named = named || files->image ? named : server_binary_named(&server->binaries, word);
     *out = named ? *named : (struct server_binary){0};
     if (named) {
         return NULL;
     }
     bool is_found = false;
     if (word[0] == '/' && (size_t)snprintf(out->path, sizeof out->path, "%s", word) < sizeof out->path) {
-        is_found = find_mounted(files, 0, word, out->host_path) ||
-                   find_mounted(&server->binaries, 0, word, out->host_path);
+        is_found = server_mounts_find(files, 0, word, out->host_path) ||
+                   server_mounts_find(&server->binaries, 0, word, out->host_path);
     } else if (word[0] != '\0' && !strchr(word, '/')) {
-        is_found = find_in_folders(files, files->first_executable_mount, word, out);
+        const char *folder =
+            server_mounts_find_program(files, files->first_executable_mount, word, out->host_path);
+        is_found =
+            folder && (size_t)snprintf(out->path, sizeof out->path, "%s/%s", folder, word) < sizeof out->path;
     }
-    is_found = is_found || (server->binaries.image && server_image_find(server->binaries.image, word, out));
+    is_found = is_found || (server->programs->image && server_image_find(server->programs->image, word, out));
     out->host_path[0] = '\0'; /* The kernel decides whether the mount is executable. */
     if (is_found) {
         return NULL;
     }
     char names[2][60] = {"", ""};
+    if (files->image) {
+        return sim_refuse(world, "found \"%.40s\", expected a program in the --app-image, or of --program",
+                          word);
+    }
     server_binaries_list(&server->binaries, names[0], sizeof names[0]);
     server_binaries_list(files, names[1], sizeof names[1]);
     return sim_refuse(world,
@@ -379,14 +319,17 @@ void server_programs_mount(struct server_node *node)
         return;
     }
     node->has_programs = true;
+    if (files->image && node->machine->role == SIM_ROLE_APPLICATION) {
+        server_image_mount(files->image, node->kernel);
+    }
     /* A driver has mounted the system's folders already, and its own programs lie on top of them. */
     for (uint32_t i = own->mounts.count > 0 ? files->first_executable_mount : 0; i < files->mounts.count;
          i += 2) {
         linux_kernel_mount(node->kernel, files->mounts.items[i], files->mounts.items[i + 1],
                            i >= files->first_executable_mount);
     }
-    for (uint32_t i = 0; own->mounts.count == 0 && i < own->count; i++) {
-        if (!server_binary_named(files, own->items[i].name)) {
+    for (uint32_t i = 0; own->mounts.count == 0 && !files->image && i < own->count; i++) {
+        if (!own->items[i].is_in_image && !server_binary_named(files, own->items[i].name)) {
             linux_kernel_mount(node->kernel, own->items[i].path, own->items[i].host_path, true);
         }
     }
@@ -401,12 +344,12 @@ void server_programs_add_path(const struct server *server, struct server_argumen
         base_put_u8(&path, ':');
         server_buffer_add(&path, base_bytes_of(folders->items[i]));
     }
-    const char *of_image = server->binaries.image ? image_variable(server->binaries.image, "PATH") : NULL;
+    const char *of_image = server->programs->image ? image_variable(server->programs->image, "PATH") : NULL;
     if (of_image) {
         base_put_u8(&path, ':');
         server_buffer_add(&path, base_bytes_of(of_image));
     }
-    for (const char *const *folder = standard_folders; *folder; folder++) {
+    for (const char *const *folder = server_program_folders; *folder; folder++) {
         base_put_u8(&path, ':');
         server_buffer_add(&path, base_bytes_of(*folder));
     }

@@ -4,59 +4,22 @@
 #include "sim/server/lua/lua_driver.h"
 
 #include "sim/server/images.h"
+#include "sim/server/mounts.h"
 
 #include <dirent.h>
-#include <glob.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-static void mount(const struct driver_file *file, const char *path, const char *host_path)
-{
-    server_arguments_add(&file->server->binaries.mounts, "%s", path);
-    server_arguments_add(&file->server->binaries.mounts, "%s", host_path);
-}
-
-/* The rest of `path`, if it is `folder` or lies below it. */
-static const char *below(const char *path, const char *folder)
-{
-    size_t length = strcmp(folder, "/") == 0 ? 0 : strlen(folder);
-    return strncmp(path, folder, length) == 0 && strchr("/", path[length]) ? path + length : NULL;
-}
-
 void driver_mount_system(struct driver_file *file)
 {
-    static const char *const patterns[] = {"/usr", "/bin", "/sbin", "/etc/alternatives", "/etc/java*"};
     struct server_binaries *binaries = &file->server->binaries;
     char path[SERVER_PATH_MAX];
     char real[SERVER_PATH_MAX];
-    for (size_t i = 0; i < sizeof patterns / sizeof patterns[0]; i++) {
-        glob_t found = {0};
-        (void)glob(patterns[i], 0, NULL, &found);
-        for (size_t j = 0; j < found.gl_pathc; j++) {
-            mount(file, found.gl_pathv[j], found.gl_pathv[j]);
-        }
-        globfree(&found);
-    }
-    binaries->first_executable_mount = binaries->mounts.count;
+    server_mounts_add_system(binaries);
     if (server_find_unpacked(file->name, "", path) && realpath(path, real)) {
-        mount(file, "/", real);
+        server_mounts_add(binaries, "/", real);
     }
-}
-
-/* Finds the host file that machines see at `path`. */
-static bool find_mounted(const struct driver_file *file, uint32_t first, const char *path,
-                         char out[SERVER_PATH_MAX])
-{
-    const struct server_arguments *mounts = &file->server->binaries.mounts;
-    for (uint32_t i = mounts->count; i > first; i -= 2) {
-        const char *rest = below(path, mounts->items[i - 2]);
-        if (rest && snprintf(out, SERVER_PATH_MAX, "%s%s", mounts->items[i - 1], rest) < SERVER_PATH_MAX &&
-            access(out, F_OK) == 0) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* A relative path starts at the driver's folder. */
@@ -81,29 +44,16 @@ bool driver_open_image(struct driver_file *file, const char *name, char error[SE
     return file->server->binaries.image != NULL;
 }
 
-static bool find_in_folders(const struct driver_file *file, uint32_t first, const char *name,
-                            char out[SERVER_PATH_MAX])
-{
-    static const char *const folders[] = {"/usr/local/bin", "/usr/bin", "/usr/sbin", "/bin", "/sbin"};
-    for (size_t i = 0; i < sizeof folders / sizeof folders[0]; i++) {
-        char path[SERVER_PATH_MAX];
-        (void)snprintf(path, sizeof path, "%s/%.255s", folders[i], name);
-        if (find_mounted(file, first, path, out)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Beside the image there are only the driver's own files and its mounts. */
 static bool find_with_image(const struct driver_file *file, const char *word, char out[SERVER_PATH_MAX])
 {
+    struct server_binaries *binaries = &file->server->binaries;
     struct server_binary found;
-    if (word[0] == '/' ? find_mounted(file, 0, word, out)
-                       : !strchr(word, '/') && find_in_folders(file, 0, word, out)) {
+    if (word[0] == '/' ? server_mounts_find(binaries, 0, word, out)
+                       : !strchr(word, '/') && server_mounts_find_program(binaries, 0, word, out)) {
         return true;
     }
-    if (server_image_find(file->server->binaries.image, word, &found)) {
+    if (server_image_find(binaries->image, word, &found)) {
         memcpy(out, found.path, sizeof found.path);
         return true;
     }
@@ -113,14 +63,15 @@ static bool find_with_image(const struct driver_file *file, const char *word, ch
 /* PATH comes last, because it often starts with the shims of a version manager. */
 static bool find_program(const struct driver_file *file, const char *word, char out[SERVER_PATH_MAX])
 {
-    if (file->server->binaries.image) {
+    struct server_binaries *binaries = &file->server->binaries;
+    if (binaries->image) {
         return find_with_image(file, word, out);
     }
     if (strchr(word, '/')) {
-        return (word[0] == '/' && find_mounted(file, 0, word, out)) || find_path(file, word, out);
+        return (word[0] == '/' && server_mounts_find(binaries, 0, word, out)) || find_path(file, word, out);
     }
-    return find_in_folders(file, file->server->binaries.first_executable_mount, word, out) ||
-           find_in_folders(file, 0, word, out) || server_find_on_path(word, out);
+    return server_mounts_find_program(binaries, binaries->first_executable_mount, word, out) ||
+           server_mounts_find_program(binaries, 0, word, out) || server_find_on_path(word, out);
 }
 
 static int is_visible(const struct dirent *entry)
@@ -170,27 +121,28 @@ static bool is_hashed_whole(const char *word, const char *real)
 {
     char current[SERVER_PATH_MAX];
     return word[0] != '/' && strspn(word, "./") < strlen(word) &&
-           !(getcwd(current, sizeof current) && below(current, real));
+           !(getcwd(current, sizeof current) && server_path_below(current, real));
 }
 
 /* native.add_mount(path, host path) returns whether the host has the file. */
 int driver_add_mount(lua_State *lua)
 {
     struct driver_file *file = driver_context(lua);
+    struct server_binaries *binaries = &file->server->binaries;
     const char *word = luaL_checkstring(lua, 2);
     char path[SERVER_PATH_MAX];
     char real[SERVER_PATH_MAX];
-    const struct image *image = file->server->binaries.image;
+    const struct image *image = binaries->image;
     if (image && strcmp(luaL_checkstring(lua, 1), word) == 0) { /* It names a file of the system. */
         lua_pushboolean(lua, image_find(image, word, path));
         return 1;
     }
-    bool is_packaged = word[0] == '/' && find_mounted(file, 0, word, path);
+    bool is_packaged = word[0] == '/' && server_mounts_find(binaries, 0, word, path);
     bool is_found = (is_packaged && !is_folder(path)) || find_path(file, word, path) ||
-                    (is_packaged && find_mounted(file, 0, word, path));
+                    (is_packaged && server_mounts_find(binaries, 0, word, path));
     is_found = is_found && realpath(path, real);
     if (is_found) {
-        mount(file, luaL_checkstring(lua, 1), real);
+        server_mounts_add(binaries, luaL_checkstring(lua, 1), real);
         hash_tree(file, real, is_hashed_whole(word, real) ? is_visible : is_code);
     }
     lua_pushboolean(lua, is_found);
@@ -218,37 +170,14 @@ int driver_add_program(lua_State *lua)
         }
     }
     const struct server_binary *binary = server_binary_named(binaries, name);
-    if (word[0] == '/' && !find_mounted(file, 0, word, path) &&
+    if (word[0] == '/' && !server_mounts_find(binaries, 0, word, path) &&
         !(binaries->image && image_find(binaries->image, word, path))) {
-        mount(file, word, binary->host_path);
+        server_mounts_add(binaries, word, binary->host_path);
     }
     char head[SERVER_HEAD_MAX];
     server_read_head(binary->host_path, head);
     (void)lua_pushstring(lua, head);
     return 1;
-}
-
-/* Runtimes find their libraries relative to the executable, so a program inside a mount stays there. */
-static void place_program(struct driver_file *file, struct server_binary *binary, uint32_t mount_count)
-{
-    const struct server_arguments *mounts = &file->server->binaries.mounts;
-    for (uint32_t i = 0; i < mount_count; i += 2) {
-        const char *rest = below(binary->host_path, mounts->items[i + 1]);
-        const char *folder = strcmp(mounts->items[i], "/") == 0 ? "" : mounts->items[i];
-        char path[sizeof binary->path];
-        char seen[SERVER_PATH_MAX];
-        if (rest && (size_t)snprintf(path, sizeof path, "%s%s", folder, rest) < sizeof path &&
-            find_mounted(file, 0, path, seen) && strcmp(seen, binary->host_path) == 0) {
-            memcpy(binary->path, path, sizeof path);
-        }
-    }
-    mount(file, binary->path, binary->host_path);
-    if (below(binary->path, "/usr/bin") || below(binary->path, "/usr/sbin")) {
-        mount(file, binary->path + strlen("/usr"), binary->host_path);
-    } else if (!below(binary->path, "/opt/bin")) {
-        server_arguments_add(&file->search_path, "%.*s", (int)(strrchr(binary->path, '/') - binary->path),
-                             binary->path);
-    }
 }
 
 void driver_place_programs(struct driver_file *file)
@@ -257,7 +186,7 @@ void driver_place_programs(struct driver_file *file)
     uint32_t mount_count = binaries->mounts.count;
     for (uint32_t i = 0; i < binaries->count; i++) {
         if (!binaries->items[i].is_in_image) {
-            place_program(file, &binaries->items[i], mount_count);
+            server_mounts_place(binaries, mount_count, &binaries->items[i], &file->search_path);
         }
         hash_tree(file, binaries->items[i].host_path, NULL);
     }
