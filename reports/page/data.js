@@ -96,6 +96,9 @@ function machineName(machine) {
   if (machine === 0) {
     return "world";
   }
+  if (machine > about.machines_max) {
+    return `a${machine - about.machines_max}`;
+  }
   return machine > about.members_max ? `c${machine - about.members_max}` : `m${machine}`;
 }
 

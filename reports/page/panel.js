@@ -108,8 +108,8 @@ function setShown(set, number, isOn) {
 }
 
 function addFilters() {
-  const clients = lanes.filter((lane) => !lane.isMember && lane.machine > 0);
-  for (const lane of lanes.filter((one) => one.isMember)) {
+  const clients = lanes.filter((lane) => !lane.isMember && !lane.isApp && lane.machine > 0);
+  for (const lane of lanes.filter((one) => one.isMember || one.isApp)) {
     addChip(element("machines"), lane.name, null, true, (isOn) => { lane.isHidden = !isOn; });
   }
   if (clients.length > 0) {

@@ -49,7 +49,7 @@ function layOut() {
   laneList = lanes.filter((lane) => !lane.isHidden);
   const members = laneList.filter((lane) => lane.isMember);
   const heightOf = (lane) => (lane.machine === 0 ? 28 : lane.isLeases ? lane.rows * LEASE_HEIGHT + 12
-    : Math.max(24, lane.rows * 10 + 12));
+    : lane.isApp ? 52 : Math.max(24, lane.rows * 10 + 12));
   const others = laneList.reduce((sum, lane) => sum + (lane.isMember ? 0 : heightOf(lane)), 0);
   const left = size.height - AXIS - Math.min(others, (size.height - AXIS) / 3);
   const height = Math.max(76, Math.min(170, left / Math.max(1, members.length)));
@@ -119,7 +119,7 @@ function drawShadeTexts(lane) {
   for (const [spans, text] of [[lane.downs, "down"], [lane.pauses, "paused"]]) {
     for (const span of inView(spans)) {
       const [left, right] = edges(span);
-      if (right - left > 46 && lane.isMember) {
+      if (right - left > 46 && (lane.isMember || lane.isApp)) {
         write(text, left + 6, top + 16, palette.soft);
       }
     }
@@ -128,7 +128,8 @@ function drawShadeTexts(lane) {
     const [left, right] = edges(cut);
     const text = cutText(lane, cut.links);
     context.font = small;
-    if (lane.isMember && right - left > 60 && context.measureText(text).width < right - left - 10) {
+    if ((lane.isMember || lane.isApp) && right - left > 60 &&
+      context.measureText(text).width < right - left - 10) {
       write(text, left + 6, top + lane.height - 7, palette.bad, small);
     }
   }
@@ -367,6 +368,9 @@ const MARK_OFFSETS = { faults: -20, votes: -13, snapshots: -13, log: 12, applied
 
 function markY(lane, row) {
   const middle = middleOf(lane);
+  if (lane.isApp) {
+    return MARKS[row] === "output" ? middle + 8 : middle - 3;
+  }
   return lane.isMember ? middle + MARK_OFFSETS[MARKS[row]] : middle;
 }
 
@@ -514,10 +518,11 @@ function drawGutter() {
   context.lineTo(GUTTER + 0.5, size.height);
   context.stroke();
   for (const lane of laneList) {
-    const font = `${lane.isMember ? "600 13" : "11"}px ui-monospace, monospace`;
+    const isBold = lane.isMember || lane.isApp;
+    const font = `${isBold ? "600 13" : "11"}px ui-monospace, monospace`;
     const low = Math.max(AXIS + 14, lane.top - view.scroll + 14);
     const high = Math.max(low, Math.min(size.height - 8, lane.top + lane.height - view.scroll - 6));
-    write(lane.name, 16, Math.max(low, Math.min(high, middleOf(lane) + 4)), lane.isMember ? palette.ink : palette.soft, font);
+    write(lane.name, 16, Math.max(low, Math.min(high, middleOf(lane) + 4)), isBold ? palette.ink : palette.soft, font);
   }
 }
 

@@ -70,8 +70,9 @@ for (let slot = 0; slot < data.count; slot++) {
 
 function newLane(machine) {
   return { machine, name: machineName(machine), isMember: machine > 0 && machine <= about.members_max,
-    roles: [], downs: [], pauses: [], cuts: [], calls: [], rows: 0, isHidden: false, top: 0, height: 0,
-    began: 0, role: null, down: null, pause: null, cut: null, isCutDirty: false, rowEnds: [] };
+    isApp: machine > about.machines_max, roles: [], downs: [], pauses: [], cuts: [], calls: [], rows: 0,
+    isHidden: false, top: 0, height: 0, began: 0, role: null, down: null, pause: null, cut: null,
+    isCutDirty: false, rowEnds: [] };
 }
 
 const laneOf = new Map(); /* By machine. */

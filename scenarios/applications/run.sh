@@ -11,7 +11,7 @@ case $example in
 tutorial) package='' file=workers.lua fuzzed=workers.lua options='' ;;
 clients) package=python-etcd3 file=reconnect.lua fuzzed='' options='' ;;
 patroni) package=patroni file=failover.lua fuzzed=steady.lua options='--program sh --program sleep --program locale' ;;
-kubernetes) package=kube-apiserver file=failures.lua fuzzed=steady.lua options='--program openssl' ;;
+kubernetes) package=kube-apiserver file=failures.lua fuzzed=steady.lua options='--program sh --program sleep --program openssl' ;;
 *)
     echo "run.sh: found '$example', expected tutorial, clients, patroni or kubernetes" >&2
     exit 2

@@ -79,8 +79,9 @@ static bool set_until(void *target, const char *value)
 }
 
 static const struct campaign_argument known[] = {
-    {"--member", "NAME", "only events of this member (m2), client (c1) or the simulator (world); repeatable",
-     set_member, "m2, c1 or world"},
+    {"--member", "NAME",
+     "only events of this member (m2), client (c1), application (a1) or world; repeatable", set_member,
+     "m2, c1 or world"},
     {"--kind", "KIND", "only events of this kind; repeatable", set_kind, "an event kind"},
     {"--from", "TIME", "only events at or after this simulated time", set_from, "a duration such as 1.5s"},
     {"--until", "TIME", "only events up to this simulated time", set_until, "a duration such as 2s"},

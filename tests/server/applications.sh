@@ -81,6 +81,16 @@ printf '#!/bin/sh\necho hello\n' >hello && chmod +x hello
 write_case 'c:app { "hello", may_exit = true }:await("^hello")'
 with_app 0 '1 held' run case.lua --program ./hello
 
+# An image of their own hides the host from applications, but not from members.
+mkdir -p root/usr/bin root/etc && echo inside >root/etc/note
+"$2" -static -o root/usr/bin/own "$root/tests/server/applications/app.c" 2>/dev/null
+write_case 'c:await_healthy(); c:app { "own", "describe", "/etc/note" }:await("^file inside")
+c:app { "/usr/bin/own", "describe", "/usr/bin/env" }:await("^file missing")'
+with_app 0 '1 held' run case.lua --app-image root
+with_app 2 '--app-image: absent' run case.lua --app-image absent
+write_case 'c:app { "hello", may_exit = true }:await("^hello")'
+with_app 2 'expected a program in the --app-image' run case.lua --app-image root
+
 # The mounted files are part of a campaign's identity, but results in the current folder are not.
 with_app 0 '1 held' run case.lua --program ./hello --mount /here=. --db first.db
 with_app 0 '1 held' run case.lua --program ./hello --mount /here=. --db second.db --seed 2
@@ -108,12 +118,14 @@ with_app 0 '1 held' run gap.lua --jobs 1
 with_app 0 '1 held' fuzz gap.lua --jobs 1 --faults none
 with_app 1 'replay gap.lua .* --faults all' fuzz gap.lua --jobs 1 --fail-fast
 seed=$(sed -n 's/.* replay gap.lua --seed \([0-9]*\).*/\1/p' out | head -n 1)
-with_app 1 'it ticks on' replay gap.lua --seed "$seed" --faults all --trace gap.trace --html gap.html --disks disks
+with_app 1 'it ticks on' replay gap.lua --seed "$seed" --faults all --trace gap.trace --html gap.html --disks disks \
+    --perfetto gap.json --export gap.shiviz --export gap.mmd --export gap.csv --export gap.edn
 [ -d disks/a2 ] || fail "expected --disks to write disks/a2"
 gives 0 'a2 .*tick 1 ' trace gap.trace --member a2
+for file in gap.json gap.shiviz; do has '"a2' "$file"; done
 with_app 1 '\(pause\|crash\|power-off\) of a[12]' explain gap.lua --seed "$seed" --faults all --jobs 1 --runs 6
 with_app 1 'actions' shrink gap.lua --seed "$seed" --faults all --jobs 1 -o small.lua
-[ "$(grep -c 'c:app' small.lua)" = 1 ] || fail "expected one application in small.lua"
+[ "$(grep -c 'app[12]:\(crash\|power_off\|pause\)' small.lua)" = 1 ] || fail "expected one fault in small.lua"
 ! grep -q 'm[0-9]:' small.lua || fail "expected no fault on a member in small.lua"
 with_app 1 'it ticks on' run small.lua --seed "$seed" --faults all
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-faultline_test(server . SOURCES test_etcd.c test_tls.c NEEDS faultline_server PkgConfig::FAULTLINE_GRPC)
+faultline_test(server . SOURCES test_etcd.c test_http.c test_tls.c NEEDS faultline_server PkgConfig::FAULTLINE_GRPC)
 faultline_test_script(server_scenarios "server" server/scenarios.sh $<TARGET_FILE:faultline>)
 faultline_test_script(server_drivers "server" server/drivers.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(server_replay "server" server/replay.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
@@ -7,7 +7,7 @@ faultline_test_script(server_digests "server;unsanitized" server/digests.sh $<TA
 add_test(NAME server_image_archives COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/server/image_archives.py
     $<TARGET_FILE:faultline>)
 set_tests_properties(server_image_archives PROPERTIES LABELS server TIMEOUT ${hang_timeout})
-foreach(name hosts images shipped bugs claims commands containers determinism differential errors get operations versions)
+foreach(name hosts images shipped bugs claims commands containers determinism differential errors examples get operations versions)
     faultline_test_script(server_${name} "server;unsanitized" server/${name}.sh $<TARGET_FILE:faultline>
         ${CMAKE_C_COMPILER})
 endforeach()
@@ -15,3 +15,5 @@ faultline_test_script(server_calibration "server;unsanitized" server/calibration
 faultline_test_script(server_installed "server;unsanitized" server/installed.sh $<TARGET_FILE:faultline>
     ${CMAKE_BINARY_DIR})
 faultline_test_script(server_functions "server" server/functions.sh $<TARGET_FILE:faultline> ${CMAKE_CXX_COMPILER})
+faultline_test_script(server_applications "server" server/applications.sh $<TARGET_FILE:faultline>
+    ${CMAKE_C_COMPILER})

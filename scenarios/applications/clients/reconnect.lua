@@ -79,7 +79,10 @@ for name, start in pairs(clients) do
         record("failed_reads", seen.failed_reads)
         record("watch_silence", silence)
         record("watch_lost", reported < written - 1 and 1 or 0)
-        record("lease_lost", cli:get("service") and 0 or 1)
+        local has_lease = cli:get("service") == "up"
+        record("lease_lost", has_lease and 0 or 1)
+        -- Only a crash resets the connection, and only then does the documented claim hold.
+        expect(fault ~= "crash" or (seen.failed_reads == 0 and has_lease), "the client hides a crash")
       end,
     }
   end

@@ -52,13 +52,13 @@ def watch(connection: http.client.HTTPSConnection) -> None:
         say(f"watched {event['object']['metadata']['name']} at {version}")
 
 
-def connect() -> http.client.HTTPSConnection:
-    return http.client.HTTPSConnection(sys.argv[2], 6443, timeout=5, context=tls)
+def list_names(connection: http.client.HTTPSConnection) -> None:
+    print("names", *(item["metadata"]["name"] for item in json.load(request(connection))["items"]))
 
 
 def repeat(work: Callable[[http.client.HTTPSConnection], None]) -> None:
     while True:
-        connection = connect()
+        connection = http.client.HTTPSConnection(sys.argv[2], 6443, timeout=5, context=tls)
         try:
             work(connection)
         except (OSError, ValueError, http.client.HTTPException) as error:
@@ -67,8 +67,5 @@ def repeat(work: Callable[[http.client.HTTPSConnection], None]) -> None:
         time.sleep(0.5)
 
 
-if sys.argv[1] == "list":
-    print(*(item["metadata"]["name"] for item in json.load(request(connect()))["items"]))
-else:
-    for task in (create, watch):
-        threading.Thread(target=repeat, args=(task,)).start()
+for task in (list_names,) if sys.argv[1] == "list" else (create, watch):
+    threading.Thread(target=repeat, args=(task,)).start()

@@ -2,7 +2,21 @@
 -- kube-apiserver on the cluster, a client that creates and watches objects, and their invariants.
 local common = {}
 
+-- The server gives up with status 1 or 255 if etcd is unavailable while it starts, and relies on the kubelet to
+-- restart it. Any other exit, such as a panic, ends the shell and is a finding.
+local START = [[
+key=/tmp/accounts.key
+[ -s $key ] || openssl ecparam -name prime256v1 -genkey -noout -out $key || exit
+while :; do
+  kube-apiserver "$@" --cert-dir=/tmp/certificates --token-auth-file=/etc/tokens.csv \
+    --service-account-key-file=$key --service-account-signing-key-file=$key --service-account-issuer=https://a1:6443 \
+    --advertise-address=10.0.16.1 --service-cluster-ip-range=10.200.0.0/24
+  status=$?
+  case $status in 1 | 255) sleep 1 ;; *) exit $status ;; esac
+done]]
+
 ---@class kubernetes.cluster
+---@field server faultline.application
 ---@field client faultline.application
 ---@field created table<string, integer> the resource version of each acknowledged object
 ---@field watched table<string, boolean>
@@ -13,20 +27,11 @@ local common = {}
 ---@param c faultline.cluster
 ---@return kubernetes.cluster
 function common.start(c)
-  local key = c:exec { "openssl", "ecparam", "-name", "prime256v1", "-genkey", "-noout" }
-  expect(key.status == 0, key.stderr)
-  local server = c:app { "kube-apiserver", "--etcd-servers=" .. c:endpoints(), "--cert-dir=/tmp/certificates",
-    "--token-auth-file=/etc/tokens.csv", "--service-account-key-file=/etc/accounts.key",
-    "--service-account-signing-key-file=/etc/accounts.key", "--service-account-issuer=https://a1:6443",
-    "--advertise-address=10.0.16.1", "--service-cluster-ip-range=10.200.0.0/24", "--emulated-version=1.32",
-    files = { ["/etc/accounts.key"] = key.stdout, ["/etc/tokens.csv"] = "test,admin,1,system:masters\n" },
-    keys = { "/registry/", "compact_rev_key" }, may_exit = true }
+  local server = c:app { "sh", "-c", START, "sh", "--etcd-servers=" .. c:endpoints(),
+    files = { ["/etc/tokens.csv"] = "test,admin,1,system:masters\n" }, keys = { "/registry/", "compact_rev_key" } }
   local client = c:app { "python3", "/app/client.py", "work", server.name, keys = {}, fuzz = false }
-  local cluster = { client = client, created = {}, watched = {}, skipped = {}, version = 0, longest_gap = 0 }
-
-  -- It exits by design if etcd is unavailable while it starts, and relies on the kubelet to restart it.
-  server:on("^panic: (.*)", function(_, message) expect(false, "kube-apiserver panics: " .. message) end)
-  cluster.server = server
+  local cluster = { server = server, client = client, created = {}, watched = {}, skipped = {}, version = 0,
+    longest_gap = 0 }
 
   local last
   client:on("^created (%S+) at (%d+)", function(_, name, version)
@@ -49,16 +54,12 @@ end
 ---@param c faultline.cluster
 ---@param cluster kubernetes.cluster
 function common.check(c, cluster)
-  if not cluster.server.alive then cluster.server:restart() end
-  cluster.client:await("^created", { within = 90*s })
+  for _ = 1, 5 do cluster.client:await("^created", { within = 90*s }) end
   cluster.client:await("^watched", { within = 90*s })
   cluster.client:crash()
-  local listing, present = nil, {}
-  eventually(function()
-    listing = c:exec { "python3", "/app/client.py", "list", cluster.server.name }
-    return listing.status == 0
-  end, { within = 60*s, every = 1*s })
-  for name in listing.stdout:gmatch("%S+") do present[name] = true end
+  local reader = c:app { "python3", "/app/client.py", "list", cluster.server.name, keys = {}, fuzz = false }
+  local present = {}
+  for name in reader:await("^names(.*)", { within = 60*s }):gmatch("%S+") do present[name] = true end
   for name, version in pairs(cluster.created) do
     expect(present[name], "no acknowledged object is lost")
     local is_due = version <= cluster.version

@@ -45,3 +45,21 @@ scenario "members fail during bootstrap" {
     common.check(c, cluster)
   end,
 }
+
+-- Beyond what etcd tolerates, to show that the invariants can fail.
+scenario "the only member returns with an old directory" {
+  seeds = 1, needs = { "processes", "revisions" }, shows = { "expect" },
+  cluster = { members = 1 }, tolerance = "lossy",
+  run = function(c)
+    c:await_healthy()
+    local cluster = common.start(c)
+    cluster.client:await("^watched", { within = 60*s })
+    local old = c[1]:image()
+    sleep(1*s)
+    c[1]:crash()
+    cluster.server:crash()
+    c[1]:restart { image = old }
+    cluster.server:restart()
+    common.check(c, cluster)
+  end,
+}

@@ -17,7 +17,7 @@ bootstrap:
     retry_timeout: 5
     synchronous_mode: $SYNCHRONOUS
     postgresql: { use_pg_rewind: true }
-  initdb: [no-locale, no-sync, { wal-segsize: "1" }]
+  initdb: [no-locale, { wal-segsize: "1" }]
   pg_hba: ["host all all all trust", "host replication all all trust"]
 postgresql:
   listen: "0.0.0.0:5432"
@@ -57,6 +57,7 @@ function common.start(c, mode, command)
     local settings = { NAME = "a" .. i, ETCD = c:endpoints():gsub("http://", ""), TTL = ("%d"):format(common.TTL),
       SYNCHRONOUS = tostring(mode == "synchronous") }
     nodes[i] = c:app { keys = "/service/", files = { ["/etc/patroni.yml"] = CONFIGURATION:gsub("%$(%u+)", settings) },
+      optional_calls = "/proc/PID/smaps_rollup", -- psutil probes for it.
       table.unpack(command or { "patroni", "/etc/patroni.yml" }) }
   end
   local primary
@@ -85,9 +86,9 @@ end
 function common.count_lost(c, cluster)
   local host = cluster.writer:await("^committed %d+ on (%w+)", { within = 120*s })
   cluster.writer:crash()
-  local listing, present, lost = c:exec { "python3", "/app/writer.py", "list", host }, {}, 0
-  expect(listing.status == 0, listing.stderr)
-  for id in listing.stdout:gmatch("%d+") do present[id] = true end
+  local reader = c:app { "python3", "/app/writer.py", "list", host, keys = {}, may_exit = true, fuzz = false }
+  local present, lost = {}, 0
+  for id in reader:await("^rows(.*)"):gmatch("%d+") do present[id] = true end
   for id in pairs(cluster.committed) do
     if not present[id] then lost = lost + 1 end
   end

@@ -5,8 +5,10 @@ local common = require "common"
 local OUTAGE = common.TTL + 12*s
 
 -- The shell outlives Patroni, as systemd's KillMode=process leaves PostgreSQL running.
-local UNSUPERVISED = { "sh", "-c", "patroni /etc/patroni.yml & trap 'kill -KILL $!' USR1; while :; do sleep 60 & "
-  .. "wait; done" }
+local UNSUPERVISED = { "sh", "-c", [[
+patroni /etc/patroni.yml &
+trap "kill -KILL $!" USR1
+while :; do sleep 60 & wait; done]] }
 
 ---@param name string
 ---@param mode "synchronous"|"asynchronous"
@@ -42,10 +44,12 @@ local function pause(_, primary)
   sleep(5*s)
 end
 
+---The client still reaches both nodes.
 ---@param c faultline.cluster
 ---@param primary faultline.application
-local function isolate(c, primary)
-  c:isolate(primary)
+---@param standby faultline.application
+local function isolate(c, primary, standby)
+  c:partition({ primary }, { standby, c[1], c[2], c[3] })
   sleep(OUTAGE)
   c:heal()
 end
@@ -64,19 +68,12 @@ failover("partition", "asynchronous", {}, isolate)
 failover("pause", "synchronous", {}, pause)
 failover("pause", "asynchronous", { breaks = true }, pause)
 
-failover("partition with a slow clock", "asynchronous", { breaks = true }, function(c, primary)
+failover("partition with a slow clock", "asynchronous", { breaks = true }, function(c, primary, standby)
   primary:clock { drift = -0.8 }
-  isolate(c, primary)
+  isolate(c, primary, standby)
 end)
 
 failover("Patroni is killed", "asynchronous", { breaks = true, command = UNSUPERVISED }, function(_, primary)
   primary:signal("USR1")
   sleep(OUTAGE)
-end)
-
-failover("power loss with a disk that ignores fsync", "synchronous", { breaks = true }, function(_, primary)
-  primary:disk { lie = true }
-  sleep(3*s)
-  primary:power_off()
-  primary:restart()
 end)

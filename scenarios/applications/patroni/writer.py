@@ -52,7 +52,7 @@ def write(host: str) -> None:
 if sys.argv[1] == "list":
     reader = connect(sys.argv[2])
     reader.execute("select id from commits")
-    print(*(row[0] for row in reader))
+    print("rows", *(row[0] for row in reader))
 else:
     for name in sys.argv[2:]:
         threading.Thread(target=write, args=(name,)).start()

@@ -40,6 +40,8 @@ def put_if_lock_created_at(revision: str, **put: str) -> dict[str, Any]:
 
 
 def issue(is_fenced: bool) -> None:
+    if call("kv/range", key=LOCK).get("kvs"):
+        return
     lease = call("lease/grant", TTL=LEASE_SECONDS)["ID"]
     lock = put_if_lock_created_at("0", key=LOCK, lease=lease)  # 0: the key does not exist.
     if lock.get("succeeded"):

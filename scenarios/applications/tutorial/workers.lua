@@ -1,6 +1,7 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Two workers issue numbers under a lock. The manual's "Applications" page walks through this file.
 -- With --param lock=naive they issue a number twice; with --param lock=fenced they do not.
+local lock = param("lock", "naive")
 
 ---@param c faultline.cluster
 ---@return faultline.application[]
@@ -8,8 +9,7 @@ local function start_workers(c)
   local workers, issued = {}, {}
   c:await_healthy()
   for i = 1, 2 do
-    workers[i] = c:app { "python3", "/app/worker.py", param("lock", "naive"),
-      env = { ETCD = c:endpoints() }, keys = "numbers/" }
+    workers[i] = c:app { "python3", "/app/worker.py", lock, env = { ETCD = c:endpoints() }, keys = "numbers/" }
     workers[i]:on("^issued (%d+)", function(worker, number)
       expect(not issued[number], "each number is issued once")
       issued[number] = worker.name

@@ -273,12 +273,16 @@ static void step_to_faults(struct walk *walk)
 {
     const struct campaign_numbers *machines = &walk->timeline->subject.machines;
     uint32_t in_force = 2;
+    uint32_t on_app = 1;
     uint32_t any = 5;
     for (size_t i = walk->count; i > 0; i--) {
         struct row *row = &walk->rows[i - 1];
         bool is_one = row->kept->reason == CAMPAIGN_OF_FAULT && row->kept->event.kind != SIM_EVENT_DISK_LOST;
         if (is_one && campaign_standing_is_in_force(walk->timeline->standing, row->kept->event.number)) {
             lower_distance(row, in_force++);
+        }
+        if (is_one && sim_is_app_number(row->kept->event.machine)) {
+            lower_distance(row, on_app++);
         }
         if (is_one) {
             lower_distance(row, any);
@@ -295,11 +299,15 @@ static void step_to_the_rest(struct walk *walk)
 {
     uint32_t observed = 3;
     uint32_t note = 4;
+    uint32_t printed = 0;
     for (size_t i = walk->count; i > 0; i--) {
         struct row *row = &walk->rows[i - 1];
         if (row->kept->reason == CAMPAIGN_OF_JUDGE) {
             lower_distance(row, observed);
             observed += 2;
+        } else if (row->kept->reason == CAMPAIGN_OF_NOTE && sim_is_app_number(row->kept->event.machine)) {
+            lower_distance(row, printed); /* A line that the scenario's invariants have seen. */
+            printed += 2;
         } else if (row->kept->reason == CAMPAIGN_OF_NOTE) {
             lower_distance(row, note + (row->kept->event.time_ns == 0 ? 6 : 0)); /* Usually parameters. */
             note += 3;
