@@ -223,11 +223,7 @@ uint64_t linux_kernel_digest(const struct linux_kernel *kernel)
 
 const char *linux_kernel_unsupported(const struct linux_kernel *kernel, uint32_t slot)
 {
-    uint32_t count = 0;
-    while (count < LINUX_UNSUPPORTED_MAX && kernel->unsupported[count]) {
-        count++;
-    }
-    return slot < count ? kernel->unsupported[slot] : slot == count ? linux_busy_report(kernel) : NULL;
+    return slot < LINUX_UNSUPPORTED_MAX ? kernel->unsupported[slot] : NULL;
 }
 
 struct linux_usage linux_kernel_usage(const struct linux_kernel *kernel)

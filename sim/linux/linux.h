@@ -274,9 +274,10 @@ void linux_kernel_watch_function(struct linux_kernel *kernel, const struct linux
 /* Covers every system call so far: time, thread, place, result and data. */
 uint64_t linux_kernel_digest(const struct linux_kernel *kernel);
 /* The distinct unsupported requests so far, such as "shmget" or "fcntl 1024"; NULL after the
- * last. Probes that every runtime falls back from (rseq, clone3, IPv6) are not listed. A thread that has
- * been looping for long comes last. */
+ * last. Probes that every runtime falls back from (rseq, clone3, IPv6) are not listed. */
 const char *linux_kernel_unsupported(const struct linux_kernel *kernel, uint32_t slot);
+/* Describes a thread that has been looping without a system call for long; NULL if there is none. */
+const char *linux_kernel_busy_thread(const struct linux_kernel *kernel);
 bool linux_kernel_is_listening(const struct linux_kernel *kernel, uint16_t port);
 
 struct linux_usage {

@@ -82,6 +82,7 @@ UNREACHABLE(void linux_connection_set_timeout(struct linux_connection *connectio
 UNREACHABLE(void linux_connection_close(struct linux_connection *connection))
 UNREACHABLE(uint64_t linux_kernel_digest(const struct linux_kernel *kernel))
 UNREACHABLE(const char *linux_kernel_unsupported(const struct linux_kernel *kernel, uint32_t slot))
+UNREACHABLE(const char *linux_kernel_busy_thread(const struct linux_kernel *kernel))
 UNREACHABLE(bool linux_kernel_is_listening(const struct linux_kernel *kernel, uint16_t port))
 UNREACHABLE(struct linux_usage linux_kernel_usage(const struct linux_kernel *kernel))
 UNREACHABLE(void linux_kernel_hook_call(struct linux_kernel *kernel, const char *name))

@@ -94,8 +94,16 @@ void server_check_unsupported(struct sim_world *world)
     uint32_t machine_count = 0;
     for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
         const struct server_node *node = machine->target_state;
-        if (node && gather(node, &requests)) {
-            bool has_failed = check_first(world->check) || (sim_is_member(machine) && !node->status.is_ready);
+        if (!node) {
+            continue;
+        }
+        bool has_failed = check_first(world->check) || (sim_is_member(machine) && !node->status.is_ready);
+        const char *busy = linux_kernel_busy_thread(node->kernel);
+        if (busy && has_failed) {
+            sim_world_halt(world, SIM_HALT_UNJUDGED, "%s: %s; its preemption may have caused the failure",
+                           machine->name, busy);
+        }
+        if (gather(node, &requests)) {
             suspect = !suspect && has_failed ? machine : suspect;
             machine_count++;
         }

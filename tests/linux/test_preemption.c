@@ -51,10 +51,13 @@ Test(linux_preemption, one_mark_ends_every_wait_in_a_loop_repeatably)
 
     struct rig_machine *machine = start("guest busy 6000", &preemption, false);
     rig_run(machine->rig, NULL, 5 * RIG_SECOND);
-    cr_assert(strstr(linux_kernel_unsupported(machine->kernel, 0), "poll_and_count"),
+    cr_assert(strstr(linux_kernel_busy_thread(machine->kernel), "poll_and_count"),
               "a failure now would name it");
-    rig_run(machine->rig, NULL, 2 * RIG_SECOND);
-    cr_assert_null(linux_kernel_unsupported(machine->kernel, 0));
+    size_t call_count = linux_kernel_usage(machine->kernel).call_count;
+    while (linux_kernel_usage(machine->kernel).call_count < call_count + 5) {
+        rig_run(machine->rig, NULL, 10 * RIG_MS);
+    }
+    cr_assert_null(linux_kernel_busy_thread(machine->kernel));
     cr_assert_str_empty(machine->rig->abandoned);
     rig_free(machine->rig);
 

@@ -5,6 +5,7 @@ local driver = {
   name = "dqlite",
   setup = "faultline server --get dqlite",
   programs = { "dqlite-demo" },
+  optional_calls = { "io_uring_setup" }, -- libuv falls back to threads.
   guarantees = { "history", "durability", "progress", "failover" },
   cluster = { election = 3*s },
   ready = API,
@@ -30,34 +31,28 @@ function driver.leader(m)
   return address
 end
 
----The demo answers 200 whatever happens, with one line.
+---Older versions of the demo report an error only in the body, with status 200.
 ---@param m table
 ---@param method string
 ---@param key string
 ---@param body string?
----@return string
+---@return string? reply nil if the key is absent
 local function call(m, method, key, body)
   local response = http(method, ("http://%s:%d/k%s"):format(m.name, API, url_encode(key)), { body = body })
-  return response.status == 200 and response.body:match("^(.*)\n$") or fail(response.body)
+  local reply = response.body:gsub("\n$", "")
+  if response.status < 300 and not reply:find("^Error: ") then return reply end
+  if method ~= "GET" or not reply:find("no rows in result set") then fail(reply) end
 end
 
 ---@param m table
 ---@param key string
 ---@return string?
-function driver.get(m, key)
-  local reply = call(m, "GET", key)
-  if reply:find("^Error: .*no rows in result set") then return nil end
-  if reply:find("^Error: ") then fail(reply) end
-  return reply
-end
+function driver.get(m, key) return call(m, "GET", key) end
 
 ---@param m table
 ---@param key string
 ---@param value string
 ---@return true
-function driver.put(m, key, value)
-  local reply = call(m, "PUT", key, value)
-  return reply == "done" or fail(reply)
-end
+function driver.put(m, key, value) return call(m, "PUT", key, value) ~= nil end
 
 return driver

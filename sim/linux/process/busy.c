@@ -118,9 +118,9 @@ void linux_busy_spins(struct linux_thread *thread)
 void linux_busy_passes(struct linux_thread *thread)
 {
     if (thread->busy.paused_ns >= SUSPECT_NS && !thread->busy.report) {
-write_report(thread);
-}
-thread->busy.is_unrestrained = !pause_for(thread, thread->busy.paused_ns / 16);
+        write_report(thread);
+    }
+    thread->busy.is_unrestrained = !pause_for(thread, thread->busy.paused_ns / 16);
 }
 
 void linux_busy_is_endless(struct linux_thread *thread)
@@ -143,7 +143,7 @@ void linux_busy_is_endless(struct linux_thread *thread)
     linux_abandon(kernel, "%s", thread->busy.report);
 }
 
-const char *linux_busy_report(const struct linux_kernel *kernel)
+const char *linux_kernel_busy_thread(const struct linux_kernel *kernel)
 {
     const struct linux_thread *thread = kernel->scheduler.threads;
     while (thread && !thread->busy.report) {

@@ -264,8 +264,7 @@ void linux_busy_reset(struct linux_thread *thread);
 void linux_busy_spins(struct linux_thread *thread);
 void linux_busy_passes(struct linux_thread *thread);
 void linux_busy_is_endless(struct linux_thread *thread);
-/* Describes a thread that has been looping for long; NULL if there is none. */
-const char *linux_busy_report(const struct linux_kernel *kernel);
+
 /* "inner < outer < …" */
 void linux_backtrace(const struct linux_thread *thread, char *text, size_t capacity);
 
