@@ -90,6 +90,7 @@ struct check_options {
     uint64_t guarantees;    /* Checkers whose properties the target claims; 0 is all of them. */
     uint64_t client_side;   /* Checkers that use their client-side variant even where internals are visible. */
     const struct check_known *known; /* A run continues past these findings where it can; may be NULL. */
+    bool sees_compactions; /* Until check_unobserved_compactions, only the checked clients compact. */
 };
 
 /* Which checkers run. One that is neither running nor unsupported was disabled. */
@@ -285,6 +286,8 @@ void check_unobserved_lease(struct check *check, uint64_t now, int64_t lease);
 void check_unobserved_permissions(struct check *check, uint64_t now);
 /* The client logs in as this user; "" stands for root. */
 void check_client_user(struct check *check, uint64_t now, uint32_t client, const char *user);
+/* From now on the store may be compacted without a request of a checked client. */
+void check_unobserved_compactions(struct check *check, uint64_t now);
 /* An invisible client may change the membership. */
 void check_unobserved_membership(struct check *check, uint64_t now);
 /* `member` has answered a request for its member list, from outside the checked clients. */

@@ -44,8 +44,22 @@ static uint64_t hash_command(const struct server_command *command)
     return hash;
 }
 
+/* An image can also configure it through the environment. */
+static bool may_compact_itself(const struct server_node *node)
+{
+    bool may = node->server->binaries.image != NULL;
+    for (uint32_t i = 0; i < node->next.arguments.count; i++) {
+        const char *argument = node->next.arguments.items[i];
+        may = may || strstr(argument, "auto-compaction") || strstr(argument, "config-file");
+    }
+    return may;
+}
+
 static void spawn_server(struct server_node *node)
 {
+    if (may_compact_itself(node)) {
+        check_unobserved_compactions(node->world->check, node->world->now_ns);
+    }
     node->command_hash = hash_command(&node->next);
     node->pid = server_node_spawn(node, &node->next, (struct base_bytes){0});
     node->server->driver->started(node);

@@ -126,6 +126,7 @@ const char *server_execute(struct sim_world *world, const struct sim_command *co
         run->may_have_removed |= sim_world_can(world, SIM_CAN_CHANGE);
     }
     run->has_run_tool = true;
+    check_unobserved_compactions(world->check, world->now_ns);
     sim_announce(world);
     sim_operator_acted(world);
     (void)server_tool_start(node, &start, command);

@@ -18,6 +18,7 @@ struct check_options sim_check_options(const struct sim_world *world, const stru
         .drift_ppm = world->options.drift_ppm,
         .learners_max = sim_world_can(world, SIM_CAN_RAFT_OPTIONS) ? own->learners_max : 0,
         .is_exceeded = world->options.tolerance_exceeded,
+        .sees_compactions = true,
         .is_lossy = world->options.tolerance_lossy,
         .is_sticky = own->check_quorum,
         .is_patient = true,

@@ -157,6 +157,9 @@ static void begin(struct sim_machine *machine)
                     SIM_FOR_RAFT);
     ticks_begin(machine, sim_machine_now(machine));
     check_start(world->check, world->now_ns, machine->number, machine->life);
+    if (machine->options.compact_period_ns > 0 || machine->options.compact_revisions > 0) {
+        check_unobserved_compactions(world->check, world->now_ns);
+    }
     const struct check_options options = sim_check_options(world, &machine->options);
     check_member_options(world->check, machine->number, &options);
     if (machine->options.pre_vote && sim_world_can(world, SIM_CAN_RAFT_OPTIONS)) {

@@ -345,3 +345,43 @@ Test(check_client, replicas_without_revisions_must_converge)
     cr_assert_gt(box.now, 30 * SECOND);
     box_expect(CHECK_STORE, "members disagree");
 }
+
+static void refuse_as_compacted(int64_t revision)
+{
+    const struct kv_op read = {.kind = KV_RANGE, .key = base_bytes_of("a"), .revision = revision};
+    box_reply(box_send(1, (struct wire_request){.kind = WIRE_KV, .op = read}),
+              (struct wire_response){.status = BASE_COMPACTED});
+}
+
+static void open_and_compact(void)
+{
+    box_open_with((struct check_options){.sees_compactions = true});
+    box_put("a", "1", 0, 2);
+    box_put("a", "2", 0, 3);
+    compact(3);
+}
+
+Test(check_client, the_compaction_revision_stays_readable)
+{
+    open_and_compact();
+    refuse_as_compacted(2);
+    box_expect_silence();
+    refuse_as_compacted(3);
+    box_expect(CHECK_HISTORY, "revision compacted early");
+}
+
+Test(check_client, a_store_that_compacts_itself_may_refuse_any_revision)
+{
+    open_and_compact();
+    check_unobserved_compactions(box.check, box.now);
+    refuse_as_compacted(3);
+    box_expect_silence();
+}
+
+Test(check_client, a_watch_may_start_at_the_compaction_revision)
+{
+    open_and_compact();
+    watch_from(3);
+    check_watched(box.check, ++box.now, CLIENT, 1, &(struct wire_watch){.compact_revision = 3});
+    box_expect(CHECK_WATCH, "watch canceled early");
+}

@@ -159,6 +159,13 @@ void check_order_rejection(struct check_clients *clients, struct seen_cluster *c
             check_text_request(clients, request), base_status_text(status), request->write->revision);
     }
     int64_t wanted = sent->kind == WIRE_COMPACT ? sent->revision : sent->op.revision;
+    if (status == BASE_COMPACTED && sent->kind == WIRE_KV && sent->op.kind == KV_RANGE &&
+        check_revision_is_kept(clients, cluster, wanted)) {
+        check_clients_report(clients, CHECK_HISTORY, 0, request->member,
+                             "revision compacted early: %s was refused revision %" PRId64
+                             ", although no compaction beyond revision %" PRId64 " was requested",
+                             check_text_request(clients, request), wanted, clients->compaction_requested);
+    }
     if (status == BASE_FUTURE_REVISION && is_linearizable(sent) && wanted > 0) {
         int64_t floor = check_revision_before(cluster, request->stamp);
         if (wanted <= floor) {

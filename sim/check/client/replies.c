@@ -242,6 +242,8 @@ static void check_put(struct reply *reply, const struct kv_op *op, const struct 
     struct seen_key *key = check_seen_key(reply->clients, op->key);
     if (op->flags & KV_PREV_KV) {
         learn_records(reply, op, result, true);
+    } else {
+        check_record_count(reply, result, 0);
     }
     const struct kv_record record = {.value = op->value, .mod_revision = reply->after, .lease = op->lease};
     struct seen_version version = check_version_of(&record, reply->after, witness(reply, SEEN_IN_ACK));

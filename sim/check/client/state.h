@@ -246,6 +246,7 @@ struct check_clients {
     CHECK_LIST(struct seen_scope) scopes; /* Of unobserved clients whose keys are known. */
     bool has_unobserved_revisions;        /* Any unobserved client may have added some. */
     bool has_unobserved_membership;
+    bool has_unobserved_compactions;
 
     struct check_table value_table; /* From digests to slots of `values`. */
     CHECK_LIST(struct base_bytes) values;
@@ -308,6 +309,9 @@ uint64_t check_unobserved_from(const struct check_clients *clients, const struct
 /* Whether the range may have keys that no client has named. */
 bool check_unobserved_in(const struct check_clients *clients, struct base_bytes key,
                          struct base_bytes range_end);
+/* Whether the store must still have this revision, because nobody can have compacted it. */
+bool check_revision_is_kept(const struct check_clients *clients, const struct seen_cluster *cluster,
+                            int64_t revision);
 /* Sets `unobserved_from` of a new key. */
 void check_unobserved_mark(const struct check_clients *clients, struct seen_key *key);
 

@@ -103,6 +103,23 @@ void check_unobserved_lease(struct check *check, uint64_t now, int64_t lease)
     }
 }
 
+void check_unobserved_compactions(struct check *check, uint64_t now)
+{
+    struct check_clients *clients = check_clients_enter(check, now);
+    if (clients) {
+        clients->has_unobserved_compactions = true;
+    }
+}
+
+bool check_revision_is_kept(const struct check_clients *clients, const struct seen_cluster *cluster,
+                            int64_t revision)
+{
+    /* A restore can mark revisions as compacted. */
+    return clients->check->options.sees_compactions && !clients->has_unobserved_compactions &&
+           check_clients_see_all(clients) && cluster->generation == 0 && revision > 0 &&
+           revision >= clients->compaction_requested;
+}
+
 void check_unobserved_membership(struct check *check, uint64_t now)
 {
     struct check_clients *clients = check_clients_enter(check, now);

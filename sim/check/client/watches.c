@@ -22,6 +22,7 @@ struct seen_watch {
     uint32_t flags;
     int64_t first; /* It has covered [first, covered]; 0 until its start is known. */
     int64_t covered;
+    int64_t requested;  /* The start revision of its latest create request. */
     int64_t last_event; /* Beyond this revision, only progress notifications advanced it. */
     uint64_t active_ns; /* Its creation or its last event. */
     bool is_created;
@@ -227,6 +228,7 @@ void check_watches_replied(struct check_clients *clients, struct seen_cluster *c
         watch->first = watch->covered + 1;
         watch->last_event = 0;
     }
+    watch->requested = sent->revision;
     watch->is_created = true;
     watch->active_ns = clients->now;
 }
@@ -261,7 +263,13 @@ static void learn_event(struct check_clients *clients, const struct seen_watch *
     int64_t revision = event->record.mod_revision;
     check_revision_seen(clients, watch->cluster, revision, watch->member);
     (void)check_value_keep(clients, event->record.value);
-    /* A missing previous value proves nothing: the server may have compacted it by itself. */
+    bool is_expected = watch->flags & KV_WATCH_PREV_KV && (event->is_delete || event->record.version > 1);
+    if (is_expected && !event->has_previous && !key->is_ambiguous &&
+        check_revision_is_kept(clients, watch->cluster, revision - 1)) {
+        report(clients, watch, "previous value missing",
+               check_text(clients, "delivered %s without the previous value, which was not compacted",
+                          change_text(clients, event->record.key, event->is_delete, revision)));
+    }
     if (event->has_previous) {
         check_version_learn(clients, watch->cluster, key,
                             check_version_of(&event->previous, revision - 1, witness));
@@ -289,6 +297,14 @@ void check_watches_batch(struct check *check, uint64_t now, uint32_t client, uin
     struct check_clients *clients = check_clients_enter(check, now);
     struct seen_watch *watch = clients ? find(clients, client, id) : NULL;
     if (watch && batch->compact_revision != 0) {
+        if (is_checked(clients, watch) && batch->compact_revision > 0 &&
+            batch->compact_revision <= watch->requested) {
+            report(clients, watch, "watch canceled early",
+                   check_text(clients,
+                              "from revision %" PRId64 " was canceled by a compaction at %" PRId64
+                              ", which keeps that revision",
+                              watch->requested, batch->compact_revision));
+        }
         close_watch(clients, watch);
         return;
     }

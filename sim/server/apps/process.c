@@ -82,6 +82,7 @@ static void declare_writes(const struct server_node *node)
     struct server_run *run = world->target_state;
     const char *const *keys = options_of(node)->keys;
     run->has_run_tool = true;
+    check_unobserved_compactions(world->check, world->now_ns);
     if (!keys) {
         check_unobserved_client(world->check, world->now_ns, true);
         run->may_have_removed |= sim_world_can(world, SIM_CAN_CHANGE);
