@@ -98,6 +98,9 @@ struct linux_host {
     void (*abandon)(void *context, const char *reason);
     /* Would an ARP request for the address be answered now? */
     enum linux_route (*route)(void *context, uint32_t address);
+    /* A process is about to die of a signal that it caused at this place, outside the C library:
+     * "serve (kv+0x1a2b)". May be NULL. */
+    void (*fatal)(void *context, int pid, const char *place);
 };
 
 struct linux_options {

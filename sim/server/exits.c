@@ -157,8 +157,9 @@ void server_check_exit(struct server_node *node)
     struct sim_world *world = node->world;
     char text[512];
     if (node->exit_signal != 0 && node->exit_signal != SIGTERM) {
-        server_crash_signal(&node->crash, node->exit_signal, "", world->now_ns);
+        server_crash_signal(&node->crash, node->exit_signal, node->fatal_place, world->now_ns);
     }
+    node->fatal_place[0] = '\0';
     describe(node, machine->exit, sizeof machine->exit);
     machine->end = member_end_of(base_bytes_of(machine->exit));
     (void)server_crash_text(&node->crash, machine->exit, world->now_ns, text, sizeof text);

@@ -133,6 +133,14 @@ static void output(void *context, int pid, int stream, struct base_bytes line)
     }
 }
 
+static void fatal(void *context, int pid, const char *place)
+{
+    struct server_node *node = context;
+    if (!node->has_exited && last_line_of(node, pid)) {
+        (void)snprintf(node->fatal_place, sizeof node->fatal_place, "%s", place);
+    }
+}
+
 static void exited(void *context, int pid, int status, int signal)
 {
     struct server_node *node = context;
@@ -246,6 +254,7 @@ static void create_kernel(struct server_node *node)
                                     .transmit = transmit,
                                     .output = output,
                                     .exited = exited,
+                                    .fatal = fatal,
                                     .call = call,
                                     .tap =
                                         sim_is_member(machine) && node->server->driver->traffic ? tap : NULL,

@@ -78,6 +78,7 @@ struct server_node {
     uint64_t due_ns;      /* When the kernel wants to run. */
     uint64_t event_ns;    /* The earliest queued wake-up. */
     uint64_t digest_ns;
+    char fatal_place[160]; /* Where a signal ended the server; "" if unknown. */
     bool is_in_kernel;
     uint32_t deferred; /* Bits of enum sim_change that arrived while in the kernel. */
     struct server_connection *connections;

@@ -52,7 +52,8 @@ static size_t find_frames(const struct linux_thread *thread, uint64_t frames[FRA
     return count;
 }
 
-static void name_address(const struct linux_thread *thread, uint64_t address, char *text, size_t capacity)
+static void name_address(const struct linux_thread *thread, uint64_t address, bool with_offset, char *text,
+                         size_t capacity)
 {
     const struct linux_origin *origin = linux_origin_from(thread->process->memory->origins, address);
     struct linux_node node;
@@ -62,7 +63,10 @@ static void name_address(const struct linux_thread *thread, uint64_t address, ch
         return;
     }
     struct linux_symbol symbol = linux_symbol_at(node.host_path, origin->offset + (address - origin->start));
-    if (symbol.name[0] != '\0') {
+    if (symbol.name[0] != '\0' && with_offset) {
+        (void)snprintf(text, capacity, "%s (%.40s+%#" PRIx64 ")", symbol.name, basename(origin->path),
+                       symbol.address);
+    } else if (symbol.name[0] != '\0') {
         (void)snprintf(text, capacity, "%s", symbol.name);
     } else {
         (void)snprintf(text, capacity, "%.40s+%#" PRIx64, basename(origin->path), symbol.address);
@@ -77,7 +81,40 @@ void linux_backtrace(const struct linux_thread *thread, char *text, size_t capac
     for (size_t i = 0; i < count; i++) {
         char name[LINUX_SYMBOL_BYTES];
         size_t size = strlen(text);
-        name_address(thread, frames[i], name, sizeof name);
+        name_address(thread, frames[i], false, name, sizeof name);
         (void)snprintf(text + size, capacity - size, "%s%s", i == 0 ? "" : " < ", name);
+    }
+}
+
+/* These raise the signal, or touch the bad address, on behalf of their caller. */
+static bool is_in_runtime(const struct linux_memory *memory, uint64_t address)
+{
+    static const char *const prefixes[] = {"libc.so", "libc-", "libpthread", "libstdc++", "libgcc_s", "ld-"};
+    const struct linux_origin *origin = linux_origin_from(memory->origins, address);
+    if (!origin || origin->start > address) {
+        return true;
+    }
+    for (size_t i = 0; i < sizeof prefixes / sizeof prefixes[0]; i++) {
+        if (strncmp(basename(origin->path), prefixes[i], strlen(prefixes[i])) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void linux_backtrace_fatal(const struct linux_thread *thread, int signal)
+{
+    uint64_t frames[FRAME_COUNT_MAX] = {thread->fault_address};
+    bool was_handled = signal == thread->fault_signal && !is_in_runtime(thread->process->memory, frames[0]);
+    size_t count = was_handled ? 1 : find_frames(thread, frames);
+    size_t slot = 0;
+    while (slot < count && is_in_runtime(thread->process->memory, frames[slot])) {
+        slot++;
+    }
+    const struct linux_host *host = &thread->kernel->host;
+    char place[160];
+    name_address(thread, frames[slot < count ? slot : 0], true, place, sizeof place);
+    if (host->fatal) {
+        host->fatal(host->context, thread->process->pid, place);
     }
 }

@@ -108,7 +108,9 @@ struct linux_thread {
     bool has_saved_mask;
     uint64_t alternate_stack;
     uint64_t alternate_size;
-    bool disarms_stack; /* SS_AUTODISARM */
+    bool disarms_stack;     /* SS_AUTODISARM */
+    int fault_signal;       /* Of its last fault, which a crash handler may raise again, */
+    uint64_t fault_address; /* and the instruction. */
     struct linux_pending pending;
     struct linux_context context;
 };
@@ -267,6 +269,8 @@ void linux_busy_is_endless(struct linux_thread *thread);
 
 /* "inner < outer < …" */
 void linux_backtrace(const struct linux_thread *thread, char *text, size_t capacity);
+/* The thread is about to die of a signal that it caused: tells the host where. */
+void linux_backtrace_fatal(const struct linux_thread *thread, int signal);
 
 /* --- instructions.c --- */
 

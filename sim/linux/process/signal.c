@@ -114,6 +114,9 @@ static void act(struct linux_thread *thread, const siginfo_t *info)
     if (action->handler == (uintptr_t)SIG_DFL && signal >= SIGSTOP && signal <= SIGTTOU) {
         (void)linux_unsupported(thread->kernel, 0, "stopping a process by a signal");
     } else if (action->handler == (uintptr_t)SIG_DFL) {
+        if (signal == thread->fault_signal || (info->si_code <= 0 && info->si_pid == thread->process->pid)) {
+            linux_backtrace_fatal(thread, signal);
+        }
         linux_process_end(thread->process, signal);
     } else if (linux_signal_push_frame(thread, action, info)) {
         linux_signal_set_mask(thread, thread->mask | action->mask |
@@ -152,7 +155,10 @@ void linux_signal_deliver(struct linux_thread *thread, bool may_restart)
 
 void linux_signal_fault(struct linux_thread *thread, const siginfo_t *fault)
 {
+    thread->fault_signal = fault->si_signo;
+    thread->fault_address = thread->context.registers.rip;
     if ((thread->mask & linux_signal_bit(fault->si_signo)) || is_ignored(thread->process, fault->si_signo)) {
+        linux_backtrace_fatal(thread, fault->si_signo);
         linux_process_end(thread->process, fault->si_signo);
     } else {
         act(thread, fault);
