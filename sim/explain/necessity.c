@@ -109,7 +109,7 @@ static void find_spare(struct explanation *explanation)
     for (uint32_t i = 0; i < count; i++) {
         struct explain_test *test = &explanation->tests[i];
         test->is_spare = test->verdict == EXPLAIN_NOT_NEEDED && !test->contributes;
-        if (test->is_spare && candidates++ == 0) {
+        if (test->is_spare && (candidates++ == 0 || test->without.time_ns < sample.time_ns)) {
             sample = explain_sample_at(test->without.time_ns, EXPLAIN_SPARE, test->without.wanted);
         }
     }

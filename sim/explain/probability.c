@@ -44,14 +44,18 @@ static void select_rise(struct explanation *explanation)
 /* Without a rise: the last burst of faults that matter, or the time from a lone one to the violation. */
 static void select_last_faults(struct explanation *explanation)
 {
+    const struct script_faults *faults = &explanation->faults;
     uint64_t last_ns = UINT64_MAX;
-    for (uint32_t i = explanation->faults.count; i-- > 0;) {
-        uint64_t time_ns = explanation->faults.items[i].time_ns;
-        if (explanation->tests[i].is_spare) {
-            continue;
+    for (uint32_t i = 0; i < faults->count; i++) {
+        if (!explanation->tests[i].is_spare &&
+            (last_ns == UINT64_MAX || faults->items[i].time_ns > last_ns)) {
+            last_ns = explanation->from_ns = faults->items[i].time_ns;
         }
-        last_ns = last_ns == UINT64_MAX ? time_ns : last_ns;
-        if (last_ns - time_ns <= explanation->outcome->time_ns / 10) {
+    }
+    for (uint32_t i = 0; i < faults->count; i++) {
+        uint64_t time_ns = faults->items[i].time_ns;
+        if (!explanation->tests[i].is_spare && time_ns < explanation->from_ns &&
+            last_ns - time_ns <= explanation->outcome->time_ns / 10) {
             explanation->from_ns = time_ns;
         }
     }

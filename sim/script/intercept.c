@@ -67,10 +67,24 @@ static const struct method methods[] = {
     {&script_discovery_class, "resume", NULL, NULL},
 };
 
+/* These wait for the cluster. A skipped one returns false, like one that failed. */
+static const struct method operations[] = {
+    {&script_member_class, "defrag", "defragmentation of 1 by m:defrag()", NULL},
+    {&script_cluster_class, "add_member", "addition of a member", NULL},
+    {&script_cluster_class, "promote", "promotion of 2", NULL},
+    {&script_cluster_class, "remove_member", "removal of 2", NULL},
+    {&script_cluster_class, "update_member", "peer URL update of 2", NULL},
+    {&script_cluster_class, "change_members", "joint membership change", NULL},
+    {&script_cluster_class, "move_leader", "leadership transfer to 2", NULL},
+    {&script_client_class, "compact", "compactions", NULL},
+    {&script_client_class, "disarm", "clearing of alarms", NULL},
+};
+
 struct script_intercept {
     struct script_variation variation;
-    struct script_faults sites;     /* `nth` counts the calls at each. */
-    struct script_faults triggered; /* Faults of callbacks; `text` holds their arguments. */
+    struct script_faults sites;      /* `nth` counts the calls at each. */
+    struct script_faults triggered;  /* Faults of callbacks; `text` holds their arguments. */
+    struct script_faults operations; /* Recorded after the faults, whose numbers they must not shift. */
 };
 
 /* --- descriptions --- */
@@ -253,6 +267,37 @@ static int call_fault(lua_State *lua)
     return results;
 }
 
+static int end_operation(lua_State *lua, int status, lua_KContext context)
+{
+    (void)context;
+    bool has_failed = status != LUA_OK && status != LUA_YIELD;
+    const struct script_intercept *intercept = lua_touserdata(lua, lua_upvalueindex(2));
+    if (has_failed && (script_state_of(lua)->is_doomed || !intercept->variation.faults)) {
+        return lua_error(lua);
+    }
+    return has_failed ? 0 : lua_gettop(lua);
+}
+
+static int call_operation(lua_State *lua)
+{
+    struct script_intercept *intercept = lua_touserdata(lua, lua_upvalueindex(2));
+    const struct method *method = &operations[lua_tointeger(lua, lua_upvalueindex(3))];
+    struct script_fault fault = identify(lua, intercept, script_run_check(lua, method->name), method);
+    if (strcmp(method->name, "compact") == 0) {
+        fault.nth = 1; /* A workload compacts too often to test each call. */
+    }
+    if (is_omitted(intercept, &fault)) {
+        lua_pushboolean(lua, false);
+        lua_pushliteral(lua, "skipped");
+        return 2;
+    }
+    describe(lua, method, fault.text);
+    if (intercept->variation.record && !find(&intercept->operations, &fault)) {
+        (void)add(&intercept->operations, &fault);
+    }
+    return end_operation(lua, lua_pcallk(lua, insert_original(lua), LUA_MULTRET, 0, 0, end_operation), 0);
+}
+
 static bool starts_with_same_place(const char *a, const char *b)
 {
     const char *end = strstr(a, ": ");
@@ -293,7 +338,7 @@ static void wrap(lua_State *lua, struct script_intercept *intercept, const struc
         lua_pushglobaltable(lua);
     }
     (void)lua_getfield(lua, -1, name);
-    assert(lua_iscfunction(lua, -1));
+    assert(wrapper == call_fault ? lua_iscfunction(lua, -1) : lua_isfunction(lua, -1));
     lua_pushlightuserdata(lua, intercept);
     lua_pushinteger(lua, (lua_Integer)slot);
     lua_pushcclosure(lua, wrapper, 3);
@@ -313,6 +358,9 @@ struct script_intercept *script_intercept_new(struct script_state *state,
     }
     for (size_t i = 0; i < sizeof methods / sizeof methods[0]; i++) {
         wrap(state->lua, intercept, methods[i].class, methods[i].name, call_fault, i);
+    }
+    for (size_t i = 0; variation && i < sizeof operations / sizeof operations[0]; i++) {
+        wrap(state->lua, intercept, operations[i].class, operations[i].name, call_operation, i);
     }
     for (size_t i = 0; intercept->variation.faults && i < sizeof expectations / sizeof expectations[0]; i++) {
         bool is_method = strncmp(expectations[i], "await_", 6) == 0;
@@ -355,6 +403,10 @@ void script_intercept_options(struct script_intercept *intercept, const struct s
 void script_intercept_free(struct script_intercept *intercept)
 {
     if (intercept) {
+        for (uint32_t i = 0; i < intercept->operations.count; i++) {
+            (void)add(intercept->variation.record, &intercept->operations.items[i]);
+        }
+        free(intercept->operations.items);
         free(intercept->sites.items);
         free(intercept->triggered.items);
         free(intercept);

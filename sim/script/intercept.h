@@ -14,6 +14,7 @@ struct script_intercept *script_intercept_new(struct script_state *state,
 /* Records or removes the faults that the scenario's options configure. */
 void script_intercept_options(struct script_intercept *intercept, const struct script_place *place,
                               struct sim_options *options);
+/* Completes the record with the operations. */
 void script_intercept_free(struct script_intercept *intercept);
 
 #endif

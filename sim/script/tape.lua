@@ -6,6 +6,7 @@ local native = ...
 local globals = native.globals
 local concat, error, format, math_type = table.concat, error, string.format, math.type
 local huge, next, pairs, pcall, running = math.huge, next, pairs, pcall, coroutine.running
+local now = globals.now
 local select, tonumber, tostring, type = select, tonumber, tostring, type
 
 local names = {} -- What calls have returned and later ones may be about: its name.
@@ -14,6 +15,7 @@ local doing = {} -- Coroutines in the middle of a call that is taken down.
 local polling = {} -- Coroutines in a poll: eventually, always.
 local watching = {} -- Coroutines that run a callback of a:on.
 local point -- Of the callback of `at` under way: how that is written.
+local origins = {} -- Coroutines that such a callback spawned: its point, and the time at which it fired.
 
 local keywords = {}
 for word in ([[and break do else elseif end false for function goto if in local nil not or repeat return then
@@ -136,6 +138,17 @@ local function finish(task, act, method, mode, is_good, ...)
   return ...
 end
 
+-- A call that makes or uses a named object keeps its fixed time, because the name may not exist at the point.
+---@param self userdata
+---@param method string
+---@param text string
+---@return boolean
+local function is_timed_by_point(self, method, text)
+  local makes_object = method == "client" or method == "load" or method == "app" or method == "backup"
+    or method == "image"
+  return not (makes_object or names[self] or text:find "%f[%a]%a%a+%d+%f[^%w_]")
+end
+
 -- mode: "act" answers at once, "call" waits, "demand" waits and does nothing.
 local function take_down(methods, method, mode)
   local original = methods[method]
@@ -145,8 +158,11 @@ local function take_down(methods, method, mode)
     local text = write_call(self, method, ...)
     -- The faults of --faults are recorded, so the shrunk scenario must not get them a second time.
     if method == "app" and native.is_fuzzing then text = text:gsub(" }$", ", fuzz = false }") end
-    if point and point[3] then text = format("if m.id == %d then %s end", point[3], text) end
-    local act = native.act(text, mode, point, polling[task])
+    local origin = not point and mode ~= "demand" and is_timed_by_point(self, method, text) and origins[task]
+    local place, act_mode = origin and origin.point or point, origin and "call" or mode
+    if origin and now() > origin.time then text = format("sleep(%.9f*s); %s", now() - origin.time, text) end
+    if place and place[3] then text = format("if m.id == %d then %s end", place[3], text) end
+    local act = native.act(text, act_mode, place, polling[task])
     doing[task] = true
     return finish(task, act, method, mode, pcall(original, self, ...))
   end
@@ -232,6 +248,18 @@ function globals.at(what, options, fn)
     fn(m, event)
     point = before
   end)
+end
+
+local original_spawn = globals.spawn
+
+-- What a callback's task does later is timed from the point, which moves when other actions are removed.
+function globals.spawn(fn, ...)
+  local origin = point and { point = point, time = now() }
+  if not origin or type(fn) ~= "function" then return original_spawn(fn, ...) end
+  return original_spawn(function(...)
+    origins[running()] = origin
+    return fn(...)
+  end, ...)
 end
 
 -- --- demands ---

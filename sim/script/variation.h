@@ -18,7 +18,7 @@ struct script_fault {
 };
 
 struct script_faults {
-    struct script_fault *items; /* In order of injection; for free(). */
+    struct script_fault *items; /* Faults, then operations, each in order of time; for free(). */
     uint32_t count, capacity;
 };
 

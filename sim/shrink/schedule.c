@@ -420,18 +420,35 @@ static size_t count_alike(const struct campaign_schedule *schedule, const bool *
     return end > slot ? end - slot : 1;
 }
 
+/* After a wait the clock is unknown, so all times are then relative. */
+static bool has_waits(const struct campaign_schedule *schedule)
+{
+    bool has_one = false;
+    for (size_t i = 0; i < schedule->act_count; i++) {
+        has_one = has_one || schedule->acts[i].wait;
+    }
+    return has_one;
+}
+
+static void print_delay(bool is_relative, uint64_t from_ns, uint64_t to_ns, char out[64])
+{
+    char time[48];
+    (void)print_seconds(is_relative ? to_ns - from_ns : to_ns, time);
+    (void)snprintf(out, 64, "%s(%s*s)", is_relative ? "sleep" : "till", time);
+}
+
 static void print_run(const struct campaign_schedule *schedule, bool is_lenient, struct base_buffer *out)
 {
     bool *is_used = find_used(schedule);
     uint64_t time_ns = 0;
-    char time[48];
+    bool is_relative = has_waits(schedule);
     size_t members = print_members(schedule, out);
     print_names(schedule, is_used, LOCALS_MAX - members, out);
     bool has_times = schedule->end_ns > 0;
     for (size_t i = 0; i < schedule->act_count; i++) {
         has_times = has_times || schedule->acts[i].time_ns > 0;
     }
-    add(out, "%s", has_times ? "    local function till(t) sleep(t - now()) end\n" : "");
+    add(out, "%s", has_times && !is_relative ? "    local function till(t) sleep(t - now()) end\n" : "");
     if (is_lenient) {
         add(out,
             "    local is_over\n"
@@ -444,9 +461,10 @@ static void print_run(const struct campaign_schedule *schedule, bool is_lenient,
         const struct campaign_act *act = &schedule->acts[i];
         assert(act->time_ns >= time_ns);
         char till[64] = "";
-        if (act->time_ns > time_ns) {
-            (void)print_seconds(act->time_ns, time);
-            (void)snprintf(till, sizeof till, "till(%s*s)", time);
+        if (act->wait) {
+            (void)snprintf(till, sizeof till, "%s", act->wait);
+        } else if (act->time_ns > time_ns) {
+            print_delay(is_relative, time_ns, act->time_ns, till);
         }
         time_ns = act->time_ns;
         add(out, "    %-*s  ", TIME_COLUMN - 6, till);
@@ -459,8 +477,9 @@ static void print_run(const struct campaign_schedule *schedule, bool is_lenient,
         i += alike > 2 ? alike - 1 : 0;
     }
     if (schedule->end_ns > time_ns) {
-        (void)print_seconds(schedule->end_ns, time);
-        add(out, "    till(%s*s)\n", time);
+        char till[64];
+        print_delay(is_relative, time_ns, schedule->end_ns, till);
+        add(out, "    %s\n", till);
     }
     add(out, "%s", is_lenient ? "    is_over = true\n" : "");
     free(is_used);

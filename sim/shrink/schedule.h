@@ -17,6 +17,7 @@ struct campaign_act {
     bool waits;
     bool is_demand; /* What is broken: it stays as it is. */
     bool is_setup;  /* A call on the way to it. */
+    const char *wait; /* Static: a call that replaces the time since the previous act; or NULL. */
 };
 
 /* Acts stand in order of time. A copy is a schedule of its own with the same texts. */

@@ -17,7 +17,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { ROUNDS_MAX = 8, GAPS = 3, UNITS = 7 };
+enum { ROUNDS_MAX = 8, GAPS = 3, UNITS = 7, WAITS = 2, SHIFTS = 16, WAIT_MIN_NS = 100000000 };
+
+static const char *const waits[WAITS] = {"c:await_healthy()", "c:await_leader()"};
 
 /* The state of the search. */
 struct search {
@@ -28,6 +30,7 @@ struct search {
     size_t start;
     size_t chunk;
     bool is_rounding; /* A round end stays, also when it comes later than the violation. */
+    bool used_wait[WAITS]; /* By the original script. */
 };
 
 static struct campaign_schedule *best(const struct search *search)
@@ -479,7 +482,58 @@ static void round_times(struct search *search)
     }
 }
 
+/* One delay is replaced by a wait that the original script used. */
+static bool make_waiting(void *context, size_t number, struct campaign_schedule *out, uint64_t *seed)
+{
+    const struct search *search = context;
+    const struct campaign_schedule *from = best(search);
+    number += search->start;
+    size_t slot = number / WAITS;
+    (void)seed;
+    if (!search->used_wait[number % WAITS] ||
+        time_at(from, slot) - (slot > 0 ? time_at(from, slot - 1) : 0) < WAIT_MIN_NS) {
+        return false;
+    }
+    campaign_schedule_copy(out, from);
+    out->acts[slot].wait = waits[number % WAITS];
+    return true;
+}
+
+/* This comes last, because the other passes compare the times of acts with that of the violation. */
+static void restore_waits(struct search *search)
+{
+    for (search->start = 0; search->start < WAITS * best(search)->act_count;) {
+        struct campaign_trial trial = {.time_ns = 0};
+        size_t count = WAITS * best(search)->act_count - search->start;
+        size_t found = campaign_trial_first(&search->trials, count, make_waiting, search, false, &trial);
+        if (found == count) {
+            return;
+        }
+        found += search->start;
+        best(search)->acts[found / WAITS].wait = waits[found % WAITS];
+        search->shrink->after.time_ns = trial.time_ns;
+        memcpy(search->shrink->sentence, trial.sentence, sizeof trial.sentence);
+        campaign_trial_release(&trial);
+        search->start = (found / WAITS + 1) * WAITS;
+    }
+}
+
 /* --- the whole --- */
+
+/* Recording moves acts by nanoseconds, which changes a server's thread schedule and can lose a race. Moving
+ * the later acts a little more gives it further chances. */
+static bool make_shifted(void *context, size_t number, struct campaign_schedule *out, uint64_t *seed)
+{
+    const struct search *search = context;
+    uint64_t shift_ns = (number + 1) * 1000;
+    (void)seed;
+    campaign_schedule_copy(out, best(search));
+    for (size_t i = 0; i < out->act_count; i++) {
+        out->acts[i].time_ns += out->acts[i].time_ns > 0 ? shift_ns : 0;
+    }
+    out->end_ns += shift_ns;
+    return true;
+}
 
 static bool make_same(void *context, size_t number, struct campaign_schedule *out, uint64_t *seed)
 {
@@ -540,7 +594,7 @@ static void finish(struct search *search)
 
 /* The run once more, with a tape. false: there is nothing to shrink. */
 static bool materialise(struct campaign_shrink *shrink, const struct campaign_shrink_options *options,
-                        char why[SCRIPT_TAPE_WHY])
+                        char why[SCRIPT_TAPE_WHY], bool used_wait[WAITS])
 {
     struct script_worlds *worlds = NULL;
     struct script_outcome outcome;
@@ -574,6 +628,10 @@ static bool materialise(struct campaign_shrink *shrink, const struct campaign_sh
     shrink->before = (struct campaign_shrink_figures){.acts = shrink->schedule.act_count,
                                                       .members = shrink->schedule.members,
                                                       .time_ns = outcome.violation.time_ns};
+    for (size_t i = 0; i < (size_t)tape.act_count * WAITS; i++) {
+        const char *wait = waits[i % WAITS];
+        used_wait[i % WAITS] |= strncmp(tape.acts[i / WAITS].text, wait, strlen(wait) - 2) == 0;
+    }
     script_tape_release(&tape);
     script_outcome_release(&outcome);
     script_worlds_free(worlds);
@@ -586,7 +644,8 @@ void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_
     *shrink = (struct campaign_shrink){.run_count = 0};
     base_arena_init(&shrink->texts, &campaign_memory);
     uint64_t stop_ns = campaign_real_ns() + options->limit_ns;
-    if (!materialise(shrink, options, untold)) {
+    bool used_wait[WAITS] = {false};
+    if (!materialise(shrink, options, untold, used_wait)) {
         return;
     }
     uint64_t end_ns = shrink->schedule.end_ns;
@@ -599,6 +658,7 @@ void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_
                                        .target = script_file_target(options->file),
                                        .stop_ns = UINT64_MAX,
                                        .slack_ns = UINT64_C(60000000000)}};
+    memcpy(search.used_wait, used_wait, sizeof used_wait);
     search.trials.slack_ns += time_ns > end_ns ? 2 * (time_ns - end_ns) : 0;
     campaign_trial_demand(shrink->violation.sentence, search.trials.demand);
     check_signature(shrink->violation.judge, shrink->violation.sentence, search.trials.signature);
@@ -609,15 +669,18 @@ void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_
     known.file = options->scenario->file;
     target.checks.known = &known;
     search.trials.target = known.count > 0 ? &target : search.trials.target;
-    if (try_row(&search, 1, make_same) != 0) {
+    size_t shifts = sim_target_can(search.trials.target, SIM_CAN_PROCESSES) ? SHIFTS : 0;
+    if (try_row(&search, 1, make_same) != 0 && try_row(&search, shifts, make_shifted) == shifts) {
         shrink->end = CAMPAIGN_SHRINK_UNTOLD;
         shrink->lost_count = search.trials.lost_count;
         (void)snprintf(shrink->why, sizeof shrink->why, "%s",
                        untold[0] ? untold : "the failure depends on more than the script's recorded actions");
         return;
     }
-    search.trials.stop_ns = stop_ns;
+    search.trials.stop_ns = stop_ns - options->limit_ns / 5; /* The rest is for the waits. */
     make_small(&search);
+    search.trials.stop_ns = stop_ns;
+    restore_waits(&search);
     finish(&search);
 }
 

@@ -131,6 +131,12 @@ static bool end_open(struct campaign_story *timeline, const struct sim_event *ev
     return false;
 }
 
+static bool is_operation(enum wire_request_kind kind)
+{
+    return kind == WIRE_DEFRAGMENT || kind == WIRE_MOVE_LEADER || kind == WIRE_MEMBER_ADD ||
+           kind == WIRE_MEMBER_REMOVE || kind == WIRE_MEMBER_UPDATE || kind == WIRE_MEMBER_PROMOTE;
+}
+
 /* A request and its response form one row, at the time of the response. */
 static void end_call(struct campaign_story *timeline, const struct sim_event *event,
                      const struct sim_recorder *recorder)
@@ -142,6 +148,8 @@ static void end_call(struct campaign_story *timeline, const struct sim_event *ev
     char text[TEXT_MAX];
     if (campaign_subject_has(&timeline->subject.leases, (uint64_t)recorder->answer->lease)) {
         reason = CAMPAIGN_OF_OBJECT; /* A grant's lease id first appears in the response. */
+    } else if (timeline->has_log && is_operation(recorder->asked->kind)) {
+        reason = CAMPAIGN_OF_OPERATION;
     } else if (!is_open && recorder->answer->status == BASE_OK) {
         return;
     }
@@ -337,6 +345,10 @@ static void take(void *context, const struct sim_event *event)
     } else if (event->kind == SIM_EVENT_LOG) {
         timeline->has_log = true;
         keep_log(timeline, event);
+    } else if (event->kind == SIM_EVENT_RECEIVE && event->fields[1] == RAFT_MSG_SNAP && timeline->has_log) {
+        char text[TEXT_MAX];
+        (void)snprintf(text, sizeof text, "receives a snapshot from m%" PRIu64, event->fields[0]);
+        keep(timeline, CAMPAIGN_OF_OPERATION, event, text);
     } else if (event->kind == SIM_EVENT_RECEIVE) {
         remember_message(timeline, &timeline->received, event);
     } else if (event->kind == SIM_EVENT_EXPIRE || event->kind == SIM_EVENT_REVOCATION) {

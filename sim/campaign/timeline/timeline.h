@@ -20,7 +20,8 @@ enum campaign_reason {
     CAMPAIGN_OF_FAULT,
     CAMPAIGN_OF_NOTE,
     CAMPAIGN_OF_JUDGE, /* The checker observes this kind of event. */
-    CAMPAIGN_OF_FAILED_CALL
+    CAMPAIGN_OF_FAILED_CALL,
+    CAMPAIGN_OF_OPERATION /* On a server: maintenance, a membership change or a snapshot transfer. */
 };
 
 struct campaign_kept {
