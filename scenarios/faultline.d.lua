@@ -1062,8 +1062,11 @@ function sometimes(name, cond) end
 ---`record(name, number)`: record a metric
 function record(name, number) end
 
----`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "backup", "discovery", "internals" (timer stalls, stages), "server" (the built-in model), "processes" (--server), "tls", "auth", "revisions" (etcd's data model), a driver's "delete", "cas", "leases", "replication", "failover", "power_loss" and "clock_jumps", "etcd" (etcd's timing and Raft extensions)
+---`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "backup", "discovery", "internals" (timer stalls, stages), "model" (the built-in model; "server" is its older name), "processes" (--server), "tls", "auth", "revisions" (etcd's data model), a driver's "delete", "cas", "leases", "replication", "failover", "power_loss" and "clock_jumps", "etcd" (etcd's timing and Raft extensions)
 function offers(name) end
+
+---`system_name()`: return the system under test as reports name it, such as "etcd 3.5.30"
+function system_name() end
 
 ---`checker_runs(name)`: test whether the target supports this checker and --checks leaves it enabled
 function checker_runs(name) end
@@ -1089,6 +1092,9 @@ function shuffle(list) end
 ---`param(name, default)`: return the value of --param name=value, or the default
 ---@return any
 function param(name, default) end
+
+---`declare_param(name, {values=, list=, alias=, value_aliases=})`: refuse a --param outside `values` (with `list`, any of its items, separated by commas); accept and show `alias` for the name and `value_aliases[value]` for a value
+function declare_param(name, options) end
 
 ---`at(point, {member=, peer=, nth=, every=, hold=}, fn)`: call fn(member, event) at an injection point
 ---@param options? faultline.at_options

@@ -45,6 +45,7 @@ faultline_sources(sim
         needs.c
         object.c
         options.c
+        params.c
         prelude.c
         random.c
         record.c

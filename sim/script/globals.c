@@ -5,6 +5,7 @@
 #include "sim/script/fuzz.h"
 #include "sim/script/needs.h"
 #include "sim/script/object.h"
+#include "sim/script/params.h"
 #include "sim/script/run.h"
 #include "sim/script/sandbox/sandbox.h"
 #include "sim/script/text.h"
@@ -133,8 +134,15 @@ static int call_offers(lua_State *lua)
     static const struct script_key key = {.name = "name", .type = SCRIPT_CHOICE, .choices = script_offers};
     const struct script_path path = {.call = "offers"};
     uint32_t offer = 0;
+    script_offer_rename(lua, 1);
     script_read_value(lua, 1, &path, &key, &offer);
     lua_pushboolean(lua, sim_target_can(script_target(lua), (enum sim_capability)offer));
+    return 1;
+}
+
+static int call_system_name(lua_State *lua)
+{
+    (void)lua_pushstring(lua, script_target(lua)->name);
     return 1;
 }
 
@@ -180,95 +188,14 @@ static int call_print(lua_State *lua)
     return 0;
 }
 
-/* "5", "0.5", "150ms": a number as a parameter is written. */
-static bool push_number(lua_State *lua, const char *text)
-{
-#define VALUE(name, number, text) {#name, number},
-    static const struct {
-        const char *name;
-        double value;
-    } units[] = {
-#include "sim/script/api.def"
-    };
-    char *end = NULL;
-    if (lua_stringtonumber(lua, text) != 0) {
-        return true;
-    }
-    double number = strtod(text, &end);
-    for (size_t i = 0; end != text && i < sizeof units / sizeof units[0]; i++) {
-        if (strcmp(end, units[i].name) == 0) {
-            lua_pushnumber(lua, script_round(number * units[i].value));
-            return true;
-        }
-    }
-    return false;
-}
-
-static _Noreturn void refuse_param(lua_State *lua, const char *name, const char *text, const char *expected)
-{
-    script_error(lua, "--param %.60s=%.60s: found \"%.60s\", expected %s", name, text, text, expected);
-}
-
-/* Push what the command line says, as a value of the default's type. */
-static void push_param(lua_State *lua, const char *name, const char *text)
-{
-    bool is_boolean = lua_isboolean(lua, 2);
-    if (is_boolean) {
-        bool is_true = strcmp(text, "true") == 0;
-        if (!is_true && strcmp(text, "false") != 0) {
-            refuse_param(lua, name, text, "true or false");
-        }
-        lua_pushboolean(lua, is_true);
-    } else if (lua_type(lua, 2) == LUA_TSTRING) {
-        (void)lua_pushstring(lua, text);
-    } else if (!push_number(lua, text)) {
-        if (lua_type(lua, 2) == LUA_TNUMBER) {
-            refuse_param(lua, name, text, "a number, or one with a unit such as 150ms");
-        }
-        (void)lua_pushstring(lua, text);
-    }
-}
-
-/* Put on record what a parameter is in this run: the value on top of the stack. */
-static void note_param(lua_State *lua, const char *name)
-{
-    struct script_state *state = script_state_of(lua);
-    char text[256];
-    script_push_tostring(lua, -1);
-    for (uint32_t i = 0; i < state->drawn_count; i++) {
-        if (strcmp(state->drawn[i].name, name) == 0) {
-            lua_pop(lua, 1);
-            return;
-        }
-    }
-    if (state->drawn_count == state->drawn_capacity) {
-        uint32_t capacity = state->drawn_capacity == 0 ? 32 : state->drawn_capacity * 2;
-        state->drawn = base_resize(&script_memory, state->drawn, state->drawn_capacity * sizeof *state->drawn,
-                                   capacity * sizeof *state->drawn);
-        state->drawn_capacity = capacity;
-    }
-    struct script_param *drawn = &state->drawn[state->drawn_count++];
-    *drawn = (struct script_param){.name = copy_name(name), .value = copy_name(lua_tostring(lua, -1))};
-    if (state->run) {
-        (void)snprintf(text, sizeof text, "param %.80s=%.160s", drawn->name, drawn->value);
-        sim_world_note(state->run->world, text);
-    }
-    lua_pop(lua, 1);
-}
-
 static int call_param(lua_State *lua)
 {
-    const struct script_state *state = script_state_of(lua);
-    const char *name = script_check_text(lua, 1, "param(name, default)");
-    lua_settop(lua, 2);
-    for (uint32_t i = state->param_count; i-- > 0;) {
-        if (strcmp(state->params[i].name, name) == 0) {
-            push_param(lua, name, state->params[i].value);
-            break;
-        }
-    }
-    note_param(lua, name);
-    return 1;
+    return script_call_param(lua);
+}
+
+static int call_declare_param(lua_State *lua)
+{
+    return script_call_declare_param(lua);
 }
 
 static int call_uniform(lua_State *lua)

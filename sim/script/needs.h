@@ -9,6 +9,8 @@
 
 /* The names that `offers(name)` takes, by enum sim_capability, NULL-terminated. */
 extern const char *const script_offers[];
+/* Replaces the older name of a capability at `index` by the current one. */
+void script_offer_rename(lua_State *lua, int index);
 /* Deprecated: describes the default target only. */
 bool script_is_offered(size_t offer);
 

@@ -6,6 +6,7 @@
 #include "sim/script/file.h"
 #include "sim/script/intercept.h"
 #include "sim/script/object.h"
+#include "sim/script/params.h"
 #include "sim/script/taping.h"
 #include "sim/script/text.h"
 #include "sim/script/relay.h"
@@ -699,6 +700,7 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
     out->sometimes = run.sometimes;
     out->sometimes_count = run.sometimes_count;
     note_inputs(file, options, out);
+    script_params_use_aliases(run.state);
     out->drawn = run.state->drawn;
     out->drawn_count = run.state->drawn_count;
     run.state->drawn = NULL; /* The outcome's from here on. */

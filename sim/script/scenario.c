@@ -97,6 +97,9 @@ static const char *const *read_names(lua_State *lua, const struct script_path *p
     const char **names = base_arena_alloc(arena, (count + 1) * sizeof *names);
     for (size_t i = 0; i < count; i++) {
         (void)lua_rawgeti(lua, -1, (lua_Integer)i + 1);
+        if (kind == NAMES_OFFERS) {
+            script_offer_rename(lua, -1);
+        }
         if (kind != NAMES_ANY) {
             script_read_value(lua, -1, &inner, &choice, &ignored);
         } else if (lua_type(lua, -1) != LUA_TSTRING) {

@@ -6,6 +6,7 @@
 #include "sim/script/diagnostics/expect_values.h"
 #include "sim/script/diagnostics/hint.h"
 #include "sim/script/diagnostics/operand.h"
+#include "sim/script/params.h"
 #include "sim/script/sandbox/sandbox.h"
 #include "sim/script/text.h"
 
@@ -217,6 +218,7 @@ void script_state_free(struct script_state *state)
 {
     if (state) {
         lua_close(state->lua);
+        script_params_free_aliases(state);
         for (uint32_t i = 0; i < state->drawn_count; i++) {
             free((void *)(uintptr_t)state->drawn[i].name);
             free((void *)(uintptr_t)state->drawn[i].value);

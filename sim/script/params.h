@@ -1,0 +1,15 @@
+/* Scenario parameters: param() and declare_param(). */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SCRIPT_PARAMS_H
+#define SIM_SCRIPT_PARAMS_H
+
+#include "sim/script/state.h"
+
+int script_call_param(lua_State *lua);
+int script_call_declare_param(lua_State *lua);
+/* Replaces the names and values in `state->drawn` by their aliases. Call it after the run: the trace, and so
+ * the digest, has the names that the scenario itself uses. */
+void script_params_use_aliases(struct script_state *state);
+void script_params_free_aliases(struct script_state *state);
+
+#endif
