@@ -3,6 +3,7 @@
 
 if offers("revisions") then return end
 
+local fault_loop = require "fault_loop"
 local faults = require "faults"
 local subset = require "subset"
 
@@ -131,7 +132,7 @@ local step_count = 0
 ---@param name string
 ---@param m faultline.member
 local function start_client(swarm, name, m)
-  local step = workloads[name] or error("workloads: there is no " .. name)
+  local step = workloads[name]
   local client = swarm.c:client { endpoints = m, timeout = 3*s, reconnect = 1*s }
   table.insert(swarm.clients, client)
   spawn(function()
@@ -154,13 +155,6 @@ scenario "swarm: server with a driver" {
     for _, name in ipairs(chosen) do
       for i = 0, math.max(#c, 3) - 1 do start_client(swarm, name, c[i % #c + 1]) end
     end
-    local stop = now() + param("duration", 12*E)
-    while now() < stop - 3*E do
-      sleep(random() * 2.5*E)
-      faults.strike(swarm)
-    end
-    sleep(math.max(0, stop - now()))
-    swarm.is_over = true
-    faults.heal(swarm)
+    fault_loop(swarm, E)
   end,
 }

@@ -9,6 +9,7 @@ local liveness = require "liveness"
 local sequences = require "sequences.runner"
 local profiles = require "profiles.select"
 
+sequences.declare()
 local world = worlds.draw()
 local story = profiles.choose(world)
 

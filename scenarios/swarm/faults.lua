@@ -73,11 +73,13 @@ end
 function kinds.stop(swarm, m)
   local round, is_over = swarm.round, false
   local latest = now() + 6*s + 2 * swarm.world.cluster.election -- It may take as long as a request.
-  local is_stopping = offers("processes") -- A real server's shutdown has no deadline.
-  if is_stopping then when(function(other) return other == m and not m.alive end, function() is_stopping = false end) end
+  local is_stopping = offers("processes") -- A real server's shutdown can take much longer.
+  if is_stopping then
+    when(function(other) return other == m and not m.alive end, function() is_stopping = false end)
+  end
   m:stop()
   spawn(function()
-    while m.alive and (now() < latest or is_stopping) do sleep(100*ms) end
+    while m.alive and now() < latest + (is_stopping and 60*s or 0) do sleep(100*ms) end
     if is_over or swarm.round ~= round then restart(m)() end
   end)
   return function()
@@ -399,6 +401,8 @@ local function inflict(swarm, m, is_midway)
     act()
   end
 end
+
+faults.inflict = inflict
 
 -- Now, or at a step of somebody's work.
 function faults.strike(swarm)

@@ -3,76 +3,19 @@
 
 if not (offers("processes") and offers("revisions")) then return end
 
+local arm_rare_points = require "etcd.rare_points"
+local endings = require "etcd.endings"
+local fault_loop = require "fault_loop"
 local faults = require "faults"
-local kubernetes = require "workloads.kubernetes"
-local requests = require "workloads.kv_requests"
+local features = require "etcd.features"
 local subset = require "subset"
-
--- Each runs until `swarm.is_over`.
----@type table<string, fun(swarm: swarm.state, cli: faultline.client)>
-local workloads = { kubernetes = kubernetes.run }
-
-function workloads.registers(swarm)
-  swarm.c:load { clients = 2, rate = 8, keys = 4, timeout = 3*s, mix = { put = 3, get = 4, txn = 1, delete = 1 } }
-end
-
-function workloads.sessions(swarm)
-  swarm.c:load { clients = 2, rate = 4, keys = 4, timeout = 3*s, mix = { lease = 2, lock = 1, put = 1 } }
-end
-
-function workloads.requests(swarm, cli)
-  while not swarm.is_over do
-    requests.make(cli)
-    sleep(random() * 400*ms)
-  end
-end
-
--- Each member has a client that renews a lease through it.
-function workloads.keepalive(swarm)
-  for _, m in ipairs(swarm.c:members()) do
-    local cli = swarm.c:client { endpoints = m, reconnect = 1*s }
-    local lease = cli:grant(random(2, 4))
-    if lease and cli:put("session/" .. m.name, "alive", { lease = lease }) then
-      lease:auto(true)
-      cli:watch("session/" .. m.name)
-    end
-  end
-end
-
--- Each member has a long-lived watch, from now or from a future revision.
-function workloads.watches(swarm)
-  for _, m in ipairs(swarm.c:members()) do
-    swarm.c:client { endpoints = m, reconnect = 1*s }:watch("\0", { ["end"] = "\0", rev = choose { 0, random(200) } })
-  end
-end
-
-function workloads.compaction(swarm, cli)
-  while not swarm.is_over do
-    local key = "compacted/" .. random(2)
-    local revision = random(2) == 1 and cli:delete(key) or cli:put(key, now())
-    if revision and random(2) == 1 then cli:compact(revision) end
-    sleep(random() * s)
-  end
-end
-
--- A restarted etcd keeps no log before its snapshot, so the isolated member needs a transfer.
-function faults.kinds.snapshot(swarm, m)
-  if not m then return end
-  swarm.c:isolate(m)
-  return function()
-    for _, other in ipairs(swarm.c:members()) do
-      if other ~= m and other.alive then
-        other:crash()
-        other:restart()
-      end
-    end
-    swarm.c:heal()
-  end
-end
+local workloads = require "etcd.workloads"
+require "etcd.faults"
 
 local election = param("election", choose { 0.5, 1 })
 local batch = param("compaction_batch", choose { 0, 2, 10 }) -- 0: the server's default.
 local upgrade = param("upgrade", "") -- The NAME of a --server-binary to move to during the faults.
+local downgrade = param("downgrade", false) -- Then go back.
 local world = {
   cluster = {
     members = param("members", choose { 1, 3, 3, 3, 3, 5 }),
@@ -88,7 +31,8 @@ local world = {
   network = { latency = { 0.1*ms, param("latency", choose { 1*ms, 10*ms }) }, loss = 0, reorder = 0 },
   kinds = subset("faults", {
     "crash", "power_off", "stop", "pause", "partition", "isolate", "cut", "hold", "late", "disk_stall", "slow", "skew",
-    "move_leader", "compact", "storm", "client", "membership", "defrag", "snapshot",
+    "move_leader", "compact", "storm", "client", "membership", "defrag", "snapshot", "disk_full", "disk_error", "dns",
+    "update_member",
   }, 7),
   ambushes = param("triggered", random(2) == 1),
   points = {
@@ -100,16 +44,32 @@ local world = {
   answers = { each = 2*s, within = 60*s },
 }
 local chosen = subset("workloads", {
-  "kubernetes", "registers", "sessions", "requests", "keepalive", "watches", "compaction",
+  "kubernetes", "registers", "sessions", "requests", "keepalive", "watches", "compaction", "monitoring",
 }, 3)
+features.enable(world, chosen)
+
+declare_param("ending", { values = { "none", "restart", "restore", "force_new_cluster" } })
+local ending = param("ending", choose(random(10) == 1 and { "restore", "force_new_cluster" } or { "none", "restart" }))
 
 ---@param c faultline.cluster
-local function roll(c)
+---@param binary string
+local function roll(c, binary)
   for _, m in ipairs(c:members()) do
     sleep(random() * 3*s)
     if m.alive then m:crash() end
-    if m.exit ~= "removed" and m.exit then m:restart { binary = upgrade } end
+    if m.exit ~= "removed" and m.exit then m:restart { binary = binary } end
   end
+end
+
+---@param swarm swarm.state
+local function go_back(swarm)
+  local c = swarm.c
+  sleep(9*s) -- The leader reviews the cluster's version every 4 s, and members rewrite their data.
+  local result = c:exec { "etcdctl", "downgrade", "enable", system_name():match "%d+%.%d+" }
+  expect(result.status == 0, result.stderr)
+  sleep(9*s)
+  roll(c, "etcd")
+  faults.await_answer(swarm, faults.prober(swarm))
 end
 
 scenario "swarm: server processes" {
@@ -120,20 +80,16 @@ scenario "swarm: server processes" {
     local swarm = faults.begin(c, world, {})
     if upgrade ~= "" then
       swarm.is_changing = true -- A member that joins on the old binary could not follow.
-      spawn(roll, c)
+      spawn(roll, c, upgrade)
     end
     for i, name in ipairs(chosen) do
       swarm.clients[i] = c:client { timeout = 3*s, reconnect = 1*s }
-      spawn(workloads[name] or error("workloads: there is no " .. name), swarm, swarm.clients[i])
+      spawn(workloads[name], swarm, swarm.clients[i])
     end
-    local stop = now() + param("duration", 12*s)
-    while now() < stop - 3*s do
-      sleep(random() * 2.5*s)
-      faults.strike(swarm)
-    end
-    sleep(math.max(0, stop - now()))
-    swarm.is_over = true
-    faults.heal(swarm)
+    if world.ambushes then arm_rare_points(swarm) end
+    fault_loop(swarm, 1*s)
     faults.await_answer(swarm, faults.prober(swarm))
+    if downgrade and upgrade ~= "" then go_back(swarm) end
+    if swarm.operators == 0 or ending == "restart" then endings[ending](swarm) end
   end,
 }

@@ -5,6 +5,7 @@
 ---@param most integer
 ---@return string[]
 return function(name, all, most)
+  declare_param(name, { values = all, list = true })
   local chosen = {}
   for word in param(name, table.concat(shuffle(all), ",", 1, random(2, math.min(most, #all)))):gmatch("[^,]+") do
     chosen[#chosen + 1] = word

@@ -31,6 +31,7 @@
 ---@field is_over? boolean workloads must stop
 ---@field is_drill? boolean random faults are suspended
 ---@field is_ruined? boolean a permanent disk fault was injected
+---@field is_disk_failing? boolean a disk fault of the etcd fuzzer is in force
 ---@field is_moving? boolean an address change is in progress
 ---@field is_changing? boolean a member is being replaced
 

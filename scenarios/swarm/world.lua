@@ -2,6 +2,8 @@
 -- faults exist in it at all. Everything is drawn, always, in the same order; then
 -- `--param name=value` decides. So a pinned value moves none of the others.
 
+local names = require "names"
+
 local world = {}
 
 -- Draw first, decide after.
@@ -193,6 +195,7 @@ local needs = {
 
 -- `is_beyond`: nothing is promised, so nothing need be possible.
 function world.draw(is_beyond)
+  names.declare()
   local self = { kinds = {} }
   self.cluster = cluster(is_beyond)
   self.network = network(self.cluster)

@@ -117,7 +117,7 @@ end
 ---@param world swarm.config
 ---@return boolean
 function alarms.full.suits(world)
-  return offers("server") and world.cluster.max_request > 8*KiB
+  return offers("model") and world.cluster.max_request > 8*KiB
 end
 
 ---@param world swarm.config
@@ -160,7 +160,7 @@ end
 
 -- One member is restored from an older backup, a divergence that the log does not reveal.
 ---@return boolean
-function alarms.odd.suits() return offers("server") end
+function alarms.odd.suits() return offers("model") end
 
 ---@param world swarm.config
 function alarms.odd.shape(world)

@@ -169,7 +169,7 @@ local function oversubscribe(c, world)
 end
 
 ---@return boolean
-function bootstrap.suits() return offers("server") end
+function bootstrap.suits() return offers("model") end
 
 -- Prefer asynchronous storage: otherwise a member sends nothing while its disk is stalled.
 ---@param world swarm.config

@@ -197,7 +197,7 @@ local function crash_recovered(c, members)
 end
 
 ---@return boolean
-function disaster.suits() return offers("server") end
+function disaster.suits() return offers("model") end
 
 ---@param c faultline.cluster
 ---@param world swarm.config

@@ -149,7 +149,7 @@ local function grow(c, world)
   if not m then return end
   c:await_applied(c:leader().commit, { on = m, within = within(world).within })
   if m.role ~= "learner" then return end
-  if random(2) == 1 and offers("server") then c:update_member(m) end -- The update must not change its role.
+  if random(2) == 1 and offers("model") then c:update_member(m) end -- The update must not change its role.
   sleep(6*s) -- Wait until it counts as healthy.
   local done, err = c:promote(m)
   expect(done or err.code == "timeout", "a learner that has caught up is promoted")
@@ -175,7 +175,7 @@ end
 ---@param world swarm.config
 ---@return boolean
 function maintenance.suits(world)
-  return offers("server") and world.cluster.election <= 1*s
+  return offers("model") and world.cluster.election <= 1*s
 end
 
 ---@param world swarm.config

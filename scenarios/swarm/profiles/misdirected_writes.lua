@@ -4,7 +4,7 @@
 local misdirected = { members = { 3, 5 } }
 
 ---@return boolean
-function misdirected.suits() return offers("server") end
+function misdirected.suits() return offers("model") end
 
 ---@param world swarm.config
 function misdirected.shape(world) world.cluster.learners, world.cluster.backoff = 0, 1 end

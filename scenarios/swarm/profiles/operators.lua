@@ -6,7 +6,7 @@ local operators = { members = { 1, 9 }, limit = 6*hour }
 local patience = { within = 30*min, every = 1*s }
 
 ---@return boolean
-function operators.suits() return offers("server") end
+function operators.suits() return offers("model") end
 
 -- Draw the options in which members may differ. Every heartbeat is well below every election timeout. PreVote stays
 -- on: without it, a stale member with the shortest timeout resets the others' timers forever, in etcd too.

@@ -113,7 +113,7 @@ end
 -- Exercise the maintenance requests.
 ---@type swarm.sequence
 local function maintenance(swarm, _, m)
-  if not offers("server") then return false end
+  if not offers("model") then return false end
   with_checks(swarm, m, function(check)
     local c = swarm.c
     local cli = c:client { timeout = 5*s }
@@ -133,7 +133,7 @@ end
 -- Invalid or harmful membership changes must be rejected.
 ---@type swarm.sequence
 local function invalid_changes(swarm, _, m)
-  if not offers("server") or not setup.may_change(swarm, "joint") or swarm.moves > 0 then return false end
+  if not offers("model") or not setup.may_change(swarm, "joint") or swarm.moves > 0 then return false end
   with_checks(swarm, m, function(check)
     local c = swarm.c
     local all = setup.voters(c)
@@ -172,7 +172,7 @@ end
 -- A read blocked by defragmentation must resume when it ends, without other traffic.
 ---@type swarm.sequence
 local function read_during_defrag(swarm, _, m)
-  if not offers("server") then return false end
+  if not offers("model") then return false end
   local E, size = swarm.world.cluster.election, swarm.world.cluster.max_request // 4
   with_checks(swarm, m, function(check)
     local cli = swarm.c:client { endpoints = m, timeout = 5*s }
@@ -196,7 +196,7 @@ end
 ---@type swarm.sequence
 local function interrupted_backups(swarm, _, m)
   local E, size = swarm.world.cluster.election, swarm.world.cluster.max_request // 4
-  if not offers("server") or size < 100*KiB then return false end
+  if not offers("model") or size < 100*KiB then return false end
   with_checks(swarm, m, function(check)
     local c = swarm.c
     local cli = c:client { endpoints = m, timeout = 5*s }

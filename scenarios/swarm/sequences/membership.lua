@@ -122,7 +122,7 @@ local function replace_dead_member(swarm, _, m)
   m:crash()
   sleep(2 * E)
   remove_member(swarm, m)
-  if random(2) == 1 or not offers("server") then return c:add_member {} end
+  if random(2) == 1 or not offers("model") then return c:add_member {} end
   m:wipe()
   add_again(swarm, m)
 end

@@ -4,6 +4,7 @@
 
 local faults = require "faults"
 local liveness = require "liveness"
+local parameters = require "names"
 local setup = require "sequences.setup"
 
 local subjects = {
@@ -18,7 +19,7 @@ local subjects = {
 
 local sequences = {}
 
--- Keyed by the value of `--param drill`. Renaming a key changes what each seed runs.
+-- Keyed by the value of `--param drill` (see names.lua). Renaming a key changes what each seed runs.
 ---@type table<string, swarm.sequence>
 local all = {}
 for _, subject in ipairs(subjects) do
@@ -35,6 +36,13 @@ if not offers("etcd") then
     portable[name] = all[name]
   end
   all = portable
+end
+
+-- Declare the parameter that selects one sequence.
+function sequences.declare()
+  declare_param("drill", {
+    alias = "sequence", values = parameters.keys(all, "any"), value_aliases = parameters.sequences,
+  })
 end
 
 -- Shuffle the sequences, putting those already used in this run last.

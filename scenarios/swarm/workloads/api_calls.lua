@@ -95,7 +95,7 @@ end
 local function maintenance(cli, c, swarm)
   local m, how = choose(c:members()), random(6)
   if not m.alive or m.paused or not m.member_id then return end
-  if how == 1 and offers("server") then
+  if how == 1 and offers("model") then
     c:backup(m)
   elseif how == 2 then
     local before, revision = m.database, m.revision
@@ -156,7 +156,7 @@ function api_calls.target_candidates(swarm)
     spawn(function()
       local cli, how = c:client { endpoints = m, timeout = 1*s }, random(4)
       for _ = 1, 2 do cli:async(choose(simple_requests)) end
-      if how == 1 and m.alive and offers("server") then
+      if how == 1 and m.alive and offers("model") then
         c:backup(m)
       elseif how == 2 and m.alive then
         m:defrag()

@@ -1,0 +1,101 @@
+-- The workloads of the etcd fuzzer. Each runs until `swarm.is_over`.
+
+local kubernetes = require "workloads.kubernetes"
+local requests = require "workloads.kv_requests"
+
+---@type table<string, fun(swarm: swarm.state, cli: faultline.client)>
+local workloads = { kubernetes = kubernetes.run }
+
+function workloads.registers(swarm)
+  swarm.c:load { clients = 2, rate = 8, keys = 4, timeout = 3*s, mix = { put = 3, get = 4, txn = 1, delete = 1 } }
+end
+
+function workloads.sessions(swarm)
+  swarm.c:load { clients = 2, rate = 4, keys = 4, timeout = 3*s, mix = { lease = 2, lock = 1, put = 1 } }
+end
+
+function workloads.requests(swarm, cli)
+  while not swarm.is_over do
+    requests.make(cli)
+    sleep(random() * 400*ms)
+  end
+end
+
+-- Each member has a client that renews a lease through it.
+function workloads.keepalive(swarm)
+  for _, m in ipairs(swarm.c:members()) do
+    local cli = swarm.c:client { endpoints = m, reconnect = 1*s }
+    local lease = cli:grant(random(2, 4))
+    if lease and cli:put("session/" .. m.name, "alive", { lease = lease }) then
+      lease:auto(true)
+      cli:watch("session/" .. m.name)
+    end
+  end
+end
+
+-- Each member has a long-lived watch, from now or from a future revision.
+function workloads.watches(swarm)
+  for _, m in ipairs(swarm.c:members()) do
+    swarm.c:client { endpoints = m, reconnect = 1*s }:watch("\0", { ["end"] = "\0", rev = choose { 0, random(200) } })
+  end
+end
+
+function workloads.compaction(swarm, cli)
+  while not swarm.is_over do
+    local key = "compacted/" .. random(2)
+    local revision = random(2) == 1 and cli:delete(key) or cli:put(key, now())
+    if revision and random(2) == 1 then cli:compact(revision) end
+    sleep(random() * s)
+  end
+end
+
+-- What monitoring and backup jobs ask of each member.
+function workloads.monitoring(swarm, cli)
+  local members = swarm.c:members()
+  local calls = {
+    function(m) cli:status(m) end, function() cli:members() end, function() cli:leases() end,
+    function() cli:alarms() end, function(m) swarm.c:backup(m) end,
+  }
+  while not swarm.is_over do
+    choose(calls)(choose(members))
+    sleep(random() * s)
+  end
+end
+
+-- Fill the quota, and free it as etcd's documentation says.
+function workloads.large_values(swarm, cli)
+  local last_attempts = 10
+  while not swarm.is_over or last_attempts > 0 and #(cli:alarms() or {}) > 0 do
+    last_attempts = last_attempts - (swarm.is_over and 1 or 0)
+    local _, err = cli:put("large", now() .. ("x"):rep(random(32*KiB)))
+    if err and err.code == "no space" or swarm.is_over then
+      local all = cli:range("large", "largf", { count_only = true })
+      if all then cli:compact(all.revision) end
+      for _, m in ipairs(swarm.c:members()) do
+        if m.alive then m:defrag() end
+      end
+      cli:disarm()
+    end
+    sleep(random() * 400*ms)
+  end
+end
+
+-- An administrator changes a user's permissions while the user works; the `permission` checker decides.
+function workloads.users(swarm, root)
+  local user = swarm.c:client { user = "ada", password = "secret", timeout = 3*s, reconnect = 1*s }
+  local changes = {
+    function() root:add_user("ada", "secret") end, function() root:add_role("app") end,
+    function() root:grant_role("ada", "app") end,
+    function() root:grant_permission("app", choose { "read", "write", "readwrite" }, "app/", "app0") end,
+    function() root:revoke_permission("app", "app/", "app0") end, function() root:revoke_role("ada", "app") end,
+    function() root:set_password("ada", "secret") end, function() root:remove_role("app") end,
+  }
+  for i = 1, 4 do changes[i]() end
+  while not swarm.is_over do
+    if random(3) == 1 then choose(changes)() end
+    if random(2) == 1 then user:put("app/k", now()) else user:get("app/k") end
+    sleep(random() * 500*ms)
+  end
+end
+
+return workloads

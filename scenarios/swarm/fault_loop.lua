@@ -1,0 +1,17 @@
+-- The fault loop of the two server fuzzers.
+
+local faults = require "faults"
+
+-- Inject overlapping faults, then stop the workloads and heal.
+---@param swarm swarm.state
+---@param unit number scales the duration and the gaps between faults
+return function(swarm, unit)
+  local stop = now() + param("duration", 12 * unit)
+  while now() < stop - 3 * unit do
+    sleep(random() * 2.5 * unit)
+    faults.strike(swarm)
+  end
+  sleep(math.max(0, stop - now()))
+  swarm.is_over = true
+  faults.heal(swarm)
+end
