@@ -14,7 +14,7 @@ static bool write_file(const char *path, void (*write)(const struct campaign *ca
     if (write) {
         write(campaign, out);
     } else {
-        report_html_compared(campaign, files->trend, out);
+        report_html_page(campaign, files, out);
     }
     bool is_good = ferror(out) == 0;
     return fclose(out) == 0 && is_good;

@@ -18,6 +18,7 @@ struct report_files {
     const char *junit;
     bool tap; /* To standard output. */
     const struct report_trend *trend; /* What has changed since earlier campaigns, for the page; NULL: none. */
+    const struct campaign *model; /* The same campaign on the built-in core, for the page; or NULL. */
 };
 
 /* The version of the program that every report names. */
@@ -39,6 +40,8 @@ uint32_t report_write(const struct report_files *files, const struct campaign *c
 void report_json(const struct campaign *campaign, FILE *out);
 void report_html(const struct campaign *campaign, FILE *out);
 void report_html_compared(const struct campaign *campaign, const struct report_trend *trend, FILE *out);
+/* With the trend and the model that `files` has. */
+void report_html_page(const struct campaign *campaign, const struct report_files *files, FILE *out);
 void report_junit(const struct campaign *campaign, FILE *out);
 void report_tap(const struct campaign *campaign, FILE *out);
 

@@ -1,15 +1,19 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Run the failure scenarios: install what is missing, build, run, leave build/report.html.
+# Run the failure scenarios: install what is missing, build, run, and print the report's path.
 # Arguments are passed on to the program: sh scenarios/run.sh --seeds 20 --filter lease
 # The exit status is the run's: 0 all held, 1 violated, 2 wrong, 3 not judged.
+# -v prints every scenario with its metrics.
 # --all, as the first argument, runs every seed instead of a sample.
 # --server etcd downloads etcd and tests the same claims on it, beside the model.
 # --server with the name of a shipped driver downloads that server and runs scenarios/servers/failures.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
-# Whoever looks for a report after this run was stopped shall not find the one before.
-rm -f "$root/build/report.html" "$root/build/report.json"
+# After an interrupted run, the previous report must not pass for the new one. A server's report has its own name.
+rm -f "$root/build/report.json"
+case " $* " in *" --server "* | *" --server="*) [ ! -L "$root/build/report.html" ] || rm "$root/build/report.html" ;;
+*) rm -f "$root/build/report.html" ;;
+esac
 sh "$root/scenarios/build.sh"
 
 # The sample is sized for the built-in core, and applies only if the seeds are not chosen otherwise.
@@ -23,12 +27,13 @@ if [ -n "$quick" ]; then
     set -- --param quick=true "$@"
 fi
 
-server='' has_binary='' previous=''
+server='' has_binary='' has_known='' previous=''
 for argument; do
     [ "$previous" != --server ] || server=$argument
     case $argument in
     --server=*) server=${argument#*=} ;;
     --server-binary | --server-binary=*) has_binary=yes ;;
+    --known | --known=*) has_known=yes ;;
     esac
     previous=$argument
 done
@@ -46,7 +51,16 @@ etcd | nats) [ -n "$has_binary" ] || sh "$root/scenarios/servers/download.sh" "$
 esac
 
 cd "$root"
-status=0
-build/faultline run --html build/report.html --json build/report.json "$@" || status=$?
-[ ! -f build/report.html ] || echo "build/report.html"
+known=scenarios/servers/$server/known.txt
+[ -n "$has_known" ] || [ ! -f "$known" ] || set -- --known "$known" "$@"
+status=0 page=build/report.html
+[ -z "$server" ] || page=build/report-$$.html
+build/faultline run --brief --html "$page" --json build/report.json "$@" || status=$?
+if [ -n "$server" ] && [ -f "$page" ]; then
+    system=$(sed -n 's|^<title>Faultline: .* held on \(.*\)</title>$|\1|p' "$page" | head -n 1 | tr -cs 'A-Za-z0-9.\n' -)
+    mv "$page" "build/report-$system.html"
+    page=build/report-$system.html
+    [ -e build/report.html ] || ln -sf "${page#build/}" build/report.html
+fi
+[ ! -f "$page" ] || echo "$page"
 exit "$status"

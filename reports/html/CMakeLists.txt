@@ -6,6 +6,7 @@ faultline_sources(reports
         html_claims.c
         html_failure.c
         html_limits.c
+        html_model.c
         html_origin.c
         html_runs.c
         html_scenario.c

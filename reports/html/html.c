@@ -11,8 +11,10 @@
 #include "reports/report.h"
 #include "reports/text.h"
 #include "reports/trend.h"
+#include "sim/campaign/claims.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/text.h"
+#include "sim/campaign/units.h"
 #include "sim/trace/call_text.h"
 
 #include <ctype.h>
@@ -43,33 +45,10 @@ void report_html_name(const char *metric, FILE *out)
     free(clean);
 }
 
-static bool ends_with(const char *text, const char *end)
-{
-    size_t size = strlen(text);
-    return size > strlen(end) && strcmp(text + size - strlen(end), end) == 0;
-}
-
-/* By convention of its name, as scenarios/manual/scenarios.md has it. */
-static bool is_time(const char *metric)
-{
-    static const char *const ends[] = {"_time", "_after", "_in", "_for", "_gap", "_margin", "_lasted"};
-    bool is_one = strncmp(metric, "latency", 7) == 0 || strstr(metric, "_after");
-    for (size_t i = 0; i < sizeof ends / sizeof ends[0]; i++) {
-        is_one = is_one || ends_with(metric, ends[i]);
-    }
-    return is_one;
-}
-
 void report_html_value(const char *metric, double value, FILE *out)
 {
-    if (is_time(metric) && value > 0 && value < 1) {
-        fprintf(out, "%.3g ms", value * 1000);
-    } else if (is_time(metric)) {
-        fprintf(out, "%.4g s", value);
-    } else {
-        fprintf(out, fabs(value) < 1e15 && floor(value) == value ? "%.0f%s" : "%.4g%s", value,
-                ends_with(metric, "_bytes") ? " bytes" : "");
-    }
+    char text[CAMPAIGN_VALUE_TEXT_MAX];
+    fputs(campaign_value_text(metric, value, text), out);
 }
 
 void report_html_figure(const struct campaign_metric *metric, FILE *out)
@@ -113,24 +92,35 @@ static void write_wall(const struct campaign *campaign, FILE *out)
     fputs("</ul>\n", out);
 }
 
+/* Results files of earlier versions do not name the system. */
+static void write_system(const struct campaign *campaign, const char *lead, FILE *out)
+{
+    if (campaign_system(campaign)[0] != '\0') {
+        fputs(lead, out);
+        report_text_escape(out, campaign_system(campaign));
+    }
+}
+
 static void write_verdict(const struct campaign *campaign, size_t held, size_t failed, FILE *out)
 {
     char time[32];
     campaign_text_time(campaign->time_ns, time);
-    fputs("<header>\n<p class=\"brand\">Faultline</p>\n", out);
+    fputs("<header>\n<p class=\"brand\">Faultline</p>\n<h1>", out);
     if (failed == 0 && campaign->gap_count > 0) {
-        fputs("<h1><span class=\"open\">Incomplete campaign</span></h1>\n", out);
+        fputs("<span class=\"open\">Incomplete campaign</span>", out);
     } else if (failed == 0 && campaign_known_runs(campaign) > 0) {
-        fprintf(out, "<h1><span class=\"open\">Known findings in %" PRIu64 " of %" PRIu64 " runs</span>, and no new one</h1>\n",
+        fprintf(out, "<span class=\"open\">Known findings in %" PRIu64 " of %" PRIu64 " runs</span>, and no new one",
                 campaign_known_runs(campaign), campaign->tallied);
     } else if (failed == 0 && held == campaign->tally_count) {
-        fprintf(out, "<h1><span class=\"good\">%s held</span>: %zu scenario%s</h1>\n",
+        fprintf(out, "<span class=\"good\">%s held</span>: %zu scenario%s",
                 held == 1 ? "It" : "All", held, held == 1 ? "" : "s");
     } else {
-        fprintf(out, "<h1><span class=\"%s\">%zu of %zu scenarios %s</span></h1>\n",
+        fprintf(out, "<span class=\"%s\">%zu of %zu scenarios %s</span>",
                 failed > 0 ? "bad" : "open", failed > 0 ? failed : held, campaign->tally_count,
                 failed > 0 ? "failed" : "held");
     }
+    write_system(campaign, " on ", out);
+    fputs("</h1>\n", out);
     fprintf(out, "<p class=\"soft\">%zu held · %" PRIu64 " runs · %.*s s simulated · version %s, %s</p>\n",
             held, campaign->tallied, (int)strcspn(time, "."), time, report_version(), report_build());
     for (size_t i = 0; i < report_text_unfinished_count(campaign); i++) {
@@ -144,7 +134,7 @@ static void write_verdict(const struct campaign *campaign, size_t held, size_t f
     fputs("</header>\n<main>\n", out);
 }
 
-void report_html_compared(const struct campaign *campaign, const struct report_trend *trend, FILE *out)
+void report_html_page(const struct campaign *campaign, const struct report_files *files, FILE *out)
 {
     size_t held = 0;
     size_t failed = 0;
@@ -155,15 +145,20 @@ void report_html_compared(const struct campaign *campaign, const struct report_t
     fprintf(out,
             "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\n"
             "<meta name=\"viewport\" content=\"width=device-width,initial-scale=1\">\n"
-            "<title>Faultline: %zu of %zu held</title>\n<style>\n",
+            "<title>Faultline: %zu of %zu held",
             held, campaign->tally_count);
+    write_system(campaign, " on ", out);
+    fputs("</title>\n<style>\n", out);
     (void)fwrite(report_campaign_style, 1, report_campaign_style_size, out);
     fputs("</style></head>\n<body>\n", out);
     write_verdict(campaign, held, failed, out);
     report_html_failures(campaign, out);
     report_html_limits(campaign, out);
-    if (trend) {
-        report_trend_html(trend, out);
+    if (files->trend) {
+        report_trend_html(files->trend, out);
+    }
+    if (files->model) {
+        report_html_model(campaign, files->model, out);
     }
     report_html_claims(campaign, out);
     report_html_scenarios(campaign, out);
@@ -177,6 +172,11 @@ void report_html_compared(const struct campaign *campaign, const struct report_t
     fputs("<script>\n", out);
     (void)fwrite(report_campaign_script, 1, report_campaign_script_size, out);
     fputs("</script>\n</body></html>\n", out);
+}
+
+void report_html_compared(const struct campaign *campaign, const struct report_trend *trend, FILE *out)
+{
+    report_html_page(campaign, &(struct report_files){.trend = trend}, out);
 }
 
 void report_html(const struct campaign *campaign, FILE *out)

@@ -37,6 +37,10 @@ void report_html_limits(const struct campaign *campaign, FILE *out);
 void report_html_evidence(const struct campaign_tally *tally, FILE *out);
 void report_html_claims(const struct campaign *campaign, FILE *out);
 
+/* --- html_model.c --- */
+
+void report_html_model(const struct campaign *campaign, const struct campaign *model, FILE *out);
+
 /* --- html_scenario.c --- */
 
 /* Lists all scenarios, collapsed. */

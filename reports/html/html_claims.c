@@ -15,21 +15,6 @@ static bool is_figure(const struct campaign *campaign, size_t slot, const char *
     return campaign_claim_is_carried(scenario, claim) && campaign_claim_is_measured(scenario, claim, metric);
 }
 
-/* Pools a metric's values across the scenarios that report it for the claim. */
-static void pool(const struct campaign *campaign, const char *claim, struct campaign_metric *all)
-{
-    for (size_t i = 0; i < campaign->tally_count; i++) {
-        const struct campaign_metric *metric = campaign_tally_metric(&campaign->tallies[i], all->name);
-        if (!metric || !is_figure(campaign, i, claim, all->name)) {
-            continue;
-        }
-        all->values = campaign_resize(all->values, (all->count + metric->count) * sizeof all->values[0]);
-        memcpy(all->values + all->count, metric->values, metric->count * sizeof all->values[0]);
-        all->count += metric->count;
-    }
-    campaign_metric_sort(all);
-}
-
 /* The metrics written so far. */
 struct names {
     const char **items;
@@ -56,11 +41,11 @@ static void write_some(const struct campaign *campaign, const char *claim, bool 
         const struct campaign_tally *tally = &campaign->tallies[i];
         for (size_t j = 0;
              j < tally->metric_count && (tally->scenario->measures != NULL) == declares_measures; j++) {
-            struct campaign_metric all = {.name = tally->metrics[j].name};
-            if (!is_figure(campaign, i, claim, all.name) || !add_name(names, all.name)) {
+            const char *name = tally->metrics[j].name;
+            if (!is_figure(campaign, i, claim, name) || !add_name(names, name)) {
                 continue;
             }
-            pool(campaign, claim, &all);
+            struct campaign_metric all = campaign_claim_pool(campaign, claim, name);
             fputs(names->count == 2 ? "<details class=\"more\"><summary>more metrics</summary>\n" : "", out);
             report_html_figure(&all, out);
             free(all.values);

@@ -2,6 +2,7 @@
 faultline_sources(sim
     SOURCES
         arguments.c
+        brief.c
         campaign.c
         checkers.c
         claims.c
@@ -36,6 +37,7 @@ faultline_sources(sim
         timeline/ring.c
         timeline/subject.c
         timeline/timeline.c
+        units.c
         verdict.c
         workers/cpu_count.c
         workers/load_watchdog.c
@@ -46,7 +48,6 @@ faultline_sources(sim
     HEADERS
         arguments.h
         campaign.h
-        confirm.h
         demand.h
         files.h
         look.h

@@ -49,20 +49,22 @@ const char *campaign_checkers_names(uint64_t checkers, char out[CAMPAIGN_CHECKER
     return out;
 }
 
-static const char *describe(struct check_plan plan, bool is_brief, char out[CAMPAIGN_CHECKERS_TEXT_MAX])
+enum group { RAN, BLACK_BOX, UNSUPPORTED, DISABLED, GROUP_COUNT };
+
+/* `counted` has a bit for each group whose names are left out. */
+static const char *describe(struct check_plan plan, unsigned counted, char out[CAMPAIGN_CHECKERS_TEXT_MAX])
 {
     static const char *const labels[] = {"ran", "ran black-box", "unsupported by the target", "disabled"};
     const uint64_t groups[] = {plan.running & ~plan.black_box, plan.black_box, plan.unsupported,
                                campaign_checkers_disabled(plan)};
     out[0] = '\0';
-    for (size_t i = 0; i < sizeof groups / sizeof groups[0]; i++) {
+    for (unsigned i = 0; i < GROUP_COUNT; i++) {
         int count = __builtin_popcountll(groups[i]);
         if (count > 0) {
             char label[48];
             (void)snprintf(label, sizeof label, "%d %s", count, labels[i]);
             append(out, "; ", label);
-            bool is_counted = is_brief && count > CHECK_COUNT / 2 && groups[i] != plan.unsupported;
-            append_names(out, is_counted ? 0 : groups[i]);
+            append_names(out, counted >> i & 1 ? 0 : groups[i]);
         }
     }
     return out;
@@ -70,13 +72,28 @@ static const char *describe(struct check_plan plan, bool is_brief, char out[CAMP
 
 const char *campaign_checkers_text(struct check_plan plan, char out[CAMPAIGN_CHECKERS_TEXT_MAX])
 {
-    return describe(plan, false, out);
+    return describe(plan, 0, out);
+}
+
+void campaign_checkers_print_as(FILE *out, struct check_plan plan, bool is_verbose)
+{
+    char text[CAMPAIGN_CHECKERS_TEXT_MAX];
+    if (!campaign_checkers_are_known(plan)) {
+        return;
+    }
+    unsigned counted =
+        (unsigned)(__builtin_popcountll(plan.running & ~plan.black_box) > CHECK_COUNT / 2) << RAN |
+        (unsigned)(__builtin_popcountll(campaign_checkers_disabled(plan)) > CHECK_COUNT / 2) << DISABLED;
+    if (!is_verbose && strlen(describe(plan, counted, text)) > 90) {
+        counted |= (unsigned)(__builtin_popcountll(plan.unsupported) > 3) << UNSUPPORTED;
+    }
+    if (!is_verbose && strlen(describe(plan, counted, text)) > 90) {
+        counted |= __builtin_popcountll(plan.running) > 8 ? 1U << RAN | 1U << BLACK_BOX : 0;
+    }
+    fprintf(out, "checkers: %s\n", describe(plan, counted, text));
 }
 
 void campaign_checkers_print(FILE *out, struct check_plan plan)
 {
-    char text[CAMPAIGN_CHECKERS_TEXT_MAX];
-    if (campaign_checkers_are_known(plan)) {
-        fprintf(out, "checkers: %s\n", describe(plan, true, text));
-    }
+    campaign_checkers_print_as(out, plan, false);
 }

@@ -20,7 +20,9 @@ uint64_t campaign_checkers_absent(struct check_plan plan);
 const char *campaign_checkers_names(uint64_t checkers, char out[CAMPAIGN_CHECKERS_TEXT_MAX]);
 /* "ran: ...; unsupported by the target: ...; disabled: ...", with every name. Returns `out`. */
 const char *campaign_checkers_text(struct check_plan plan, char out[CAMPAIGN_CHECKERS_TEXT_MAX]);
-/* One line for a terminal, which only counts a majority that ran or was disabled. */
+/* One line for a terminal. It only counts a majority that ran or was disabled and, unless verbose, long
+ * lists of those that ran or are unsupported. */
+void campaign_checkers_print_as(FILE *out, struct check_plan plan, bool is_verbose);
 void campaign_checkers_print(FILE *out, struct check_plan plan);
 
 #endif

@@ -2,6 +2,7 @@
 #include "sim/campaign/claims.h"
 
 #include "sim/campaign/memory.h"
+#include "sim/campaign/units.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -62,6 +63,64 @@ bool campaign_claim_is_measured(const struct script_scenario *scenario, const ch
         }
     }
     return false;
+}
+
+struct campaign_metric campaign_claim_pool(const struct campaign *campaign, const char *claim, const char *metric)
+{
+    struct campaign_metric all = {0};
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        const struct script_scenario *scenario = campaign->tallies[i].scenario;
+        const struct campaign_metric *some = campaign_tally_metric(&campaign->tallies[i], metric);
+        if (some && campaign_claim_is_carried(scenario, claim) &&
+            campaign_claim_is_measured(scenario, claim, metric)) {
+            all.name = some->name;
+            all.values = campaign_resize(all.values, (all.count + some->count) * sizeof all.values[0]);
+            memcpy(all.values + all.count, some->values, some->count * sizeof all.values[0]);
+            all.count += some->count;
+        }
+    }
+    if (all.count > 0) {
+        campaign_metric_sort(&all);
+    }
+    return all;
+}
+
+/* A metric that other claims report too says less about this one. */
+static size_t other_uses(const struct campaign *campaign, const char *claim, const char *metric)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        for (const char *const *at = campaign->tallies[i].scenario->measures; at && *at; at++) {
+            const char *space = strchr(*at, ' ');
+            count += space && strcmp(space + 1, metric) == 0 && strncmp(*at, claim, strlen(claim)) != 0;
+        }
+    }
+    return count;
+}
+
+const char *campaign_claim_main_metric(const struct campaign *campaign, const char *claim)
+{
+    const char *best = NULL;
+    size_t best_rank = SIZE_MAX;
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        const struct campaign_tally *tally = &campaign->tallies[i];
+        for (size_t j = 0; j < tally->metric_count && campaign_claim_is_carried(tally->scenario, claim); j++) {
+            const char *name = tally->metrics[j].name;
+            if (campaign_claim_is_measured(tally->scenario, claim, name)) {
+                size_t rank = other_uses(campaign, claim, name) + (tally->scenario->measures ? 0 : SIZE_MAX / 4) +
+                              (campaign_metric_has_unit(name) ? 0 : SIZE_MAX / 2);
+                best = rank < best_rank ? name : best;
+                best_rank = rank < best_rank ? rank : best_rank;
+            }
+        }
+    }
+    return best;
+}
+
+const char *campaign_system(const struct campaign *campaign)
+{
+    const char *name = campaign->tally_count > 0 ? campaign->tallies[0].system : NULL;
+    return name ? name : "";
 }
 
 bool campaign_claim_has_note(const struct campaign *campaign, size_t slot, const char *claim)

@@ -31,6 +31,12 @@ bool campaign_claim_is_carried(const struct script_scenario *scenario, const cha
  * that `measures` names for it; all, when the scenario has no `measures`. */
 bool campaign_claim_is_measured(const struct script_scenario *scenario, const char *claim,
                                 const char *metric);
+/* The metric's values in all scenarios that report it for the claim; free() its `values`. */
+struct campaign_metric campaign_claim_pool(const struct campaign *campaign, const char *claim, const char *metric);
+/* The metric that says most about the claim, preferably one with a unit; or NULL. */
+const char *campaign_claim_main_metric(const struct campaign *campaign, const char *claim);
+/* The system under test with its version, as reports name it. */
+const char *campaign_system(const struct campaign *campaign);
 /* Is the note of the scenario in this slot new among those that carry the claim? */
 bool campaign_claim_has_note(const struct campaign *campaign, size_t slot, const char *claim);
 

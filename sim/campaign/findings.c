@@ -114,7 +114,7 @@ static bool is_used(const struct campaign_tally *tally, size_t slot)
 const char *campaign_unused_entry(const struct campaign *campaign, size_t *slot, unsigned *line)
 {
     const struct check_known *known = campaign->tally_count > 0 ? campaign->tallies[0].accepted : NULL;
-    for (; known && !known->is_shipped && *slot < known->count; ++*slot) {
+    for (; known && *slot < known->count; ++*slot) {
         size_t i = 0;
         while (i < campaign->tally_count && !is_used(&campaign->tallies[i], *slot)) {
             i++;

@@ -32,8 +32,7 @@ const char *campaign_verdict_text(const struct campaign_tally *tally)
     return campaign_verdict_word(campaign_verdict_of(tally));
 }
 
-/* A word in the colour of its meaning, padded. */
-static void print_verdict(const struct campaign_printer *printer, enum campaign_verdict verdict)
+void campaign_print_verdict(const struct campaign_printer *printer, enum campaign_verdict verdict)
 {
     const char *word = campaign_verdict_word(verdict);
     const char *colour = verdict == CAMPAIGN_VERDICT_HELD ? "\033[32m"
@@ -237,14 +236,16 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
 {
     FILE *out = printer->out;
     enum campaign_verdict verdict = campaign_verdict_of(tally);
-    if (printer->volume == CAMPAIGN_QUIET && (verdict == CAMPAIGN_VERDICT_HELD || verdict == CAMPAIGN_VERDICT_KNOWN)) {
+    bool is_fine = verdict == CAMPAIGN_VERDICT_HELD || verdict == CAMPAIGN_VERDICT_KNOWN;
+    if ((printer->volume == CAMPAIGN_QUIET && is_fine) ||
+        (printer->is_brief && (is_fine || verdict == CAMPAIGN_VERDICT_NOT_FIT))) {
         return;
     }
     if (!printer->file || strcmp(printer->file, tally->scenario->file) != 0) {
         fprintf(out, "%s\n", tally->scenario->file);
         printer->file = tally->scenario->file;
     }
-    print_verdict(printer, verdict);
+    campaign_print_verdict(printer, verdict);
     fprintf(out, "%s", tally->scenario->name);
     print_counts(out, tally);
     if (verdict == CAMPAIGN_VERDICT_NOT_FIT) {
@@ -294,7 +295,7 @@ static void print_claim(const struct campaign_printer *printer, const struct cam
 {
     FILE *out = printer->out;
     bool has_head = false;
-    print_verdict(printer, claim->verdict);
+    campaign_print_verdict(printer, claim->verdict);
     fprintf(out, "%-24s %s%s(%zu scenario%s, %" PRIu64 " seed%s", claim->id, claim->promise,
             claim->promise[0] != '\0' ? "  " : "", claim->scenario_count,
             claim->scenario_count == 1 ? "" : "s", claim->runs, claim->runs == 1 ? "" : "s");
@@ -365,10 +366,12 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
         print_unarmed(out, campaign, campaign_checkers_absent(checkers));
     }
     if (printer->volume != CAMPAIGN_QUIET) {
-        campaign_checkers_print(out, checkers);
+        campaign_checkers_print_as(out, checkers, printer->volume == CAMPAIGN_LOUD);
     }
-    campaign_limits_print(out, campaign->tallies, campaign->tally_count);
-    campaign_findings_print(out, campaign);
+    if (!printer->is_brief) {
+        campaign_limits_print(out, campaign->tallies, campaign->tally_count);
+        campaign_findings_print(out, campaign);
+    }
     fprintf(out, "%zu scenario%s: %zu held, %zu did not", campaign->tally_count,
             campaign->tally_count == 1 ? "" : "s", good, campaign->tally_count - good - idle - foreign - known);
     if (known > 0) {

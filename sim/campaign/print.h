@@ -5,6 +5,7 @@
 #define SIM_CAMPAIGN_PRINT_H
 
 #include "sim/campaign/campaign.h"
+#include "sim/campaign/verdict.h"
 
 #include <stdio.h>
 
@@ -18,10 +19,13 @@ struct campaign_printer {
     bool with_demands; /* Those that are met, too. */
     const char *file; /* The file named last. */
     bool is_explaining; /* Omit the pointer to `explain`. */
+    bool is_brief; /* Print only failures in full: see brief.h. */
 };
 
 /* Colour is for terminals, and for those who have not said NO_COLOR. */
 bool campaign_wants_colour(FILE *out);
+/* The word in its colour, indented and padded. */
+void campaign_print_verdict(const struct campaign_printer *printer, enum campaign_verdict verdict);
 void campaign_print_scenario(struct campaign_printer *printer, const struct campaign *campaign,
                              const struct campaign_tally *tally);
 void campaign_print_sum(struct campaign_printer *printer, const struct campaign *campaign);

@@ -32,6 +32,12 @@ static uint64_t seconds_left(const struct campaign *campaign, uint64_t took_ns)
 void campaign_progress_show(struct campaign_progress *progress, const struct campaign *campaign)
 {
     if (!progress->is_shown) {
+        uint64_t total = campaign->plan.task_count;
+        uint64_t quarters = total == UINT64_MAX || total == 0 ? 0 : campaign->finished * 4 / total;
+        if (progress->says_quarters && quarters > progress->quarters && quarters < 4) {
+            fprintf(progress->out, "%" PRIu64 " of %" PRIu64 " runs\n", campaign->finished, total);
+            progress->quarters = quarters;
+        }
         return;
     }
     uint64_t took_ns = campaign_real_ns() - campaign->began_ns + 1;

@@ -11,6 +11,8 @@ struct campaign_progress {
     FILE *out;
     bool is_shown; /* `out` is a terminal. */
     bool is_there; /* The line stands on the screen now. */
+    bool says_quarters; /* Without a terminal, print a line as each quarter of the runs ends. */
+    uint64_t quarters;
 };
 
 void campaign_progress_init(struct campaign_progress *progress, FILE *out);

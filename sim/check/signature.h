@@ -33,7 +33,6 @@ struct check_known {
     struct check_scope *scopes; /* One for each pattern, or NULL. */
     const char *scenario;       /* These two replace those of each run, unless they are NULL. */
     const char *file;
-    bool is_shipped; /* It came with a driver, so unused entries are no concern of the user's. */
 };
 
 bool check_signature_matches(const char *pattern, const char *signature);

@@ -34,7 +34,7 @@ static void print_figures(const struct campaign_tally *model, const struct campa
     }
 }
 
-static void print_table(const struct campaign *model, const struct campaign *server, FILE *out)
+void cmd_print_claims_beside_model(const struct campaign *model, const struct campaign *server, FILE *out)
 {
     struct campaign_claims left;
     struct campaign_claims right;
@@ -69,21 +69,19 @@ static bool has_same_scenarios(const struct campaign *a, const struct campaign *
     return is_same;
 }
 
-bool cmd_print_claims_beside_model(const struct campaign *server, FILE *out)
+bool cmd_run_model(const struct campaign *server, struct campaign_options *options, struct campaign *model)
 {
-    struct campaign_options options = {.plan = server->options->plan, .jobs = server->options->jobs};
-    struct campaign model;
     char error[SCRIPT_TEXT_MAX];
-    options.plan.target = &sim_target_builtin;
-    options.plan.is_endless = false;
-    (void)fflush(out);
-    if (server->stopped != 0 || !campaign_run(&model, &options, error)) {
+    *options = (struct campaign_options){.plan = server->options->plan, .jobs = server->options->jobs};
+    options->plan.target = &sim_target_builtin;
+    options->plan.is_endless = false;
+    (void)fflush(stdout);
+    if (server->stopped != 0 || !campaign_run(model, options, error)) {
         return false;
     }
-    bool is_comparable = has_same_scenarios(&model, server);
-    if (is_comparable) {
-        print_table(&model, server, out);
+    bool is_comparable = has_same_scenarios(model, server);
+    if (!is_comparable) {
+        campaign_release(model);
     }
-    campaign_release(&model);
     return is_comparable;
 }

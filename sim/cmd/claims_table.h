@@ -7,8 +7,9 @@
 
 #include <stdio.h>
 
-/* Runs the campaign's scenarios and seeds on the model. Returns false, having printed nothing, if
- * the two cannot be compared. */
-bool cmd_print_claims_beside_model(const struct campaign *server, FILE *out);
+/* Runs the campaign's scenarios and seeds on the model. Returns false, with nothing to release, if the two
+ * cannot be compared. `model` borrows `options`. */
+bool cmd_run_model(const struct campaign *server, struct campaign_options *options, struct campaign *model);
+void cmd_print_claims_beside_model(const struct campaign *model, const struct campaign *server, FILE *out);
 
 #endif

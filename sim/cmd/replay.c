@@ -496,7 +496,7 @@ static void print_held(struct replay *replay, const struct campaign_unit *unit,
     }
     char time[32];
     campaign_text_time(outcome->time_ns, time);
-    campaign_checkers_print(out, outcome->checkers);
+    campaign_checkers_print_as(out, outcome->checkers, replay->is_loud);
     campaign_limits_print(out, tally, 1);
     fprintf(out, "held: %s of simulated time, %" PRIu64 " events, digest %s\n", time, overview->total,
             outcome->digest);

@@ -10,6 +10,7 @@
 #include "reports/trend.h"
 #include "reports/write_error.h"
 #include "sim/campaign/arguments.h"
+#include "sim/campaign/brief.h"
 #include "sim/campaign/campaign.h"
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/memory.h"
@@ -125,6 +126,14 @@ static bool set_claims(void *target, const char *value)
     (void)value;
     struct run *run = target;
     run->printer.with_claims = true;
+    return true;
+}
+
+static bool set_brief(void *target, const char *value)
+{
+    (void)value;
+    struct run *run = target;
+    run->printer.is_brief = true;
     return true;
 }
 
@@ -258,6 +267,7 @@ static const struct campaign_argument known[] = {
     {"--verify", NULL, "test determinism: run each seed twice and report the first divergence", set_verify,
      NULL},
     {"--claims", NULL, "report the verdict and key metrics of each claim", set_claims, NULL},
+    {"--brief", NULL, "print failures, then one line per claim or scenario; -q and -v override it", set_brief, NULL},
     {"--fail-fast", NULL, "stop at the first failing run", set_fail_fast, NULL},
     {"--json", "FILE", "write a JSON report", set_json, "a file name"},
     {"--db", "FILE", "store every run in an SQLite results file", set_db, "a file name"},
@@ -466,7 +476,9 @@ static void prepare(struct run *run, const struct campaign_arguments *arguments)
     run->printer.out = stdout;
     run->printer.has_colour = campaign_wants_colour(stdout);
     run->printer.with_demands = run->command->kind == CAMPAIGN_EXPERIMENTS;
+    run->printer.is_brief = run->printer.is_brief && run->printer.volume == CAMPAIGN_NORMAL;
     campaign_progress_init(&run->progress, stderr);
+    run->progress.says_quarters = run->printer.is_brief;
     run->campaign.with_events = true;
     run->campaign.context = run;
     run->campaign.scenario_done = on_scenario;
@@ -581,9 +593,17 @@ static int finish(struct run *run, const struct campaign *campaign)
     if (campaign->tallied == 0 && !must_stop(run)) {
         explain_nothing(run);
     }
+    struct campaign_options model_options;
+    struct campaign model;
+    if (run->printer.with_claims && run->plan.options.server && cmd_run_model(campaign, &model_options, &model)) {
+        run->files.model = &model;
+    }
     if (!run->files.tap) {
-        if (run->printer.with_claims &&
-            !(run->plan.options.server && cmd_print_claims_beside_model(campaign, stdout))) {
+        if (run->printer.is_brief) {
+            campaign_print_brief(&run->printer, campaign, run->files.model);
+        } else if (run->files.model) {
+            cmd_print_claims_beside_model(&model, campaign, stdout);
+        } else if (run->printer.with_claims) {
             campaign_print_claims(&run->printer, campaign);
         }
         campaign_print_sum(&run->printer, campaign);
@@ -602,7 +622,12 @@ static int finish(struct run *run, const struct campaign *campaign)
             report_trend_print(&run->trend, stdout);
         }
     }
-    return write_reports(run, campaign) || status != CMD_HELD ? status : CMD_UNJUDGED;
+    bool is_written = write_reports(run, campaign);
+    if (run->files.model) {
+        campaign_release(&model);
+        run->files.model = NULL;
+    }
+    return is_written || status != CMD_HELD ? status : CMD_UNJUDGED;
 }
 
 /* Open what runs are put into as they end. false: it was complained about. */
