@@ -1,0 +1,30 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# etcd.sh PROGRAM: runs on real etcd that must not pass unchecked, and healthy ones that must not fail.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/../server/common.sh"
+
+# verdict STATUS PATTERN SCENARIO [ARGUMENT…]
+verdict() {
+    want=$1 text=$2 name=$3
+    shift 3
+    on_etcd "$want" "$text" run "$here/etcd.lua" --scenario "$name" --jobs 1 --fail-fast "$@"
+}
+
+verdict 1 '^assertion: .*failed to find local ID.* \[at membership\.' 'a panic beside a harmless disk setting'
+verdict 0 '1 excused exit: .*already been bootstrapped' 'a follower returns without its directory'
+verdict 3 'final reads are impossible' 'a member becomes unreachable' --checks safety
+verdict 3 'not judged: .*authentication' 'a tool enables authentication'
+verdict 1 '^lease: ' 'tools run beside a lease bug'
+has 'limited: an unobserved client may have changed the key "other"'
+verdict 0 '1 held' 'tools change what they name'
+verdict 0 '1 held' 'a large store converges'
+for level in --log-level=info '--logger=zap --log-level=error'; do
+    verdict 0 '1 held' 'members are added and removed' --server-args="$level"
+done
+verdict 0 '1 held' 'a removed member is never told'
+cp -r "$root/scenarios/swarm" swarm
+cp "$here/late_shutdown.lua" swarm
+on_etcd 0 '1 held' run swarm/late_shutdown.lua --jobs 1
+finish

@@ -1,0 +1,9 @@
+# SPDX-License-Identifier: Apache-2.0
+faultline_test(verdicts . SOURCES test_crash.c test_members.c test_unobserved.c ../check/client_rig.c
+    NEEDS faultline_server)
+faultline_test_script(verdicts_known "campaign" verdicts/known.sh $<TARGET_FILE:faultline>)
+faultline_test_script(verdicts_drivers "server" verdicts/drivers.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+foreach(name brief etcd limits runtimes)
+    faultline_test_script(verdicts_${name} "server;unsanitized" verdicts/${name}.sh $<TARGET_FILE:faultline>
+        ${CMAKE_C_COMPILER})
+endforeach()
