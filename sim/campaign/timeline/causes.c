@@ -29,6 +29,7 @@ struct row {
     uint32_t machine_count;
     uint32_t times; /* Repeats by the same machine; the last is kept. */
     uint32_t distance;
+    const struct sim_event *end; /* Of a fault, if it has ended. */
 };
 
 struct walk {
@@ -295,6 +296,45 @@ static void step_to_faults(struct walk *walk)
     }
 }
 
+/* Selects the latest operations. A server's state after one is often what is wrong. */
+static void step_to_operations(struct walk *walk)
+{
+    uint32_t distance = 1;
+    for (size_t i = walk->count; i > 0; i--) {
+        if (walk->rows[i - 1].kept->reason == CAMPAIGN_OF_OPERATION) {
+            lower_distance(&walk->rows[i - 1], distance);
+            distance += distance < 3 ? 1 : 3;
+        }
+    }
+}
+
+/* What to call the end of a fault of this kind; NULL if `end` is not one. */
+static const char *ending(enum sim_event_kind kind, enum sim_event_kind end)
+{
+    bool is_down = kind == SIM_EVENT_CRASH || kind == SIM_EVENT_POWER_OFF || kind == SIM_EVENT_STOPPED;
+    return is_down && end == SIM_EVENT_RESTART                  ? "restarted"
+           : kind == SIM_EVENT_PAUSE && end == SIM_EVENT_RESUME ? "resumed"
+           : kind == SIM_EVENT_CUT && end == SIM_EVENT_HEAL     ? "healed"
+           : kind == SIM_EVENT_HOLD && end == SIM_EVENT_RELEASE ? "released"
+                                                                : NULL;
+}
+
+/* Links change in groups, whose rows name only the first, so a group ends when it is no longer in force. */
+static const struct sim_event *find_end(const struct campaign_story *timeline, const struct row *row)
+{
+    const struct sim_event *fault = &row->kept->event;
+    if (row->kept->reason != CAMPAIGN_OF_FAULT || row->machine_count > 1 ||
+        campaign_standing_is_in_force(timeline->standing, fault->number)) {
+        return NULL;
+    }
+    for (const struct campaign_kept *next = row->kept; next < timeline->kept + timeline->kept_count; next++) {
+        if (next->event.machine == fault->machine && ending(fault->kind, next->event.kind)) {
+            return &next->event;
+        }
+    }
+    return NULL;
+}
+
 static void step_to_the_rest(struct walk *walk)
 {
     uint32_t observed = 3;
@@ -380,6 +420,12 @@ static struct campaign_event event_of_row(struct row *row)
     } else if (row->times > 1) {
         (void)snprintf(text + used, sizeof text - (size_t)used, " (%" PRIu32 " times)", row->times);
     }
+    if (row->end) {
+        size_t size = strlen(text);
+        (void)snprintf(text + size, sizeof text - size, " (%s at %" PRIu64 ".%03" PRIu64 "s)",
+                       ending(row->kept->event.kind, row->end->kind), row->end->time_ns / 1000000000,
+                       row->end->time_ns / 1000000 % 1000);
+    }
     struct campaign_event event = {.time_ns = row->kept->event.time_ns,
                                    .number = row->kept->event.number,
                                    .machine = row->kept->event.machine,
@@ -401,6 +447,7 @@ size_t campaign_causes_find(const struct campaign_story *timeline, struct campai
     step_to_leaders(&walk);
     step_to_faults(&walk);
     step_to_calls(&walk);
+    step_to_operations(&walk);
     step_to_the_rest(&walk);
     for (size_t i = 0; i < timeline->open_count; i++) {
         add(&walk, &timeline->open[i]);
@@ -425,6 +472,10 @@ size_t campaign_causes_find(const struct campaign_story *timeline, struct campai
     }
     qsort(walk.rows, count, sizeof walk.rows[0], compare_numbers);
     for (size_t i = 0; i < count; i++) {
+        walk.rows[i].end = find_end(timeline, &walk.rows[i]);
+        for (size_t later = i + 1; later < count; later++) { /* It may have a row of its own. */
+            walk.rows[i].end = walk.rows[i].end == &walk.rows[later].kept->event ? NULL : walk.rows[i].end;
+        }
         rows[i] = event_of_row(&walk.rows[i]);
     }
     free(walk.rows);
