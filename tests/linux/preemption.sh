@@ -20,10 +20,10 @@ end }
 END
 
 gives 1 'replay .* --preempt guest:0x[0-9a-f]*@[0-9]* --digest' run case.lua --server driver.lua --jobs 1 --db runs.db
-sed -n 's/^ *[^ ]*faultline \(replay .*\)/\1/p' out | head -n 1 >line
+sed -n 's/^ *[^ ]* \(replay case.lua .*\)/\1/p' out | head -n 1 >line
 eval "gives 1 'the end' $(cat line) -v"
 ! grep -q differ out || fail "the replay differs"
-"$faultline" report runs.db -o report.json >out || true
+"$faultline" report runs.db -o report.json >out 2>&1 || true
 grep -q ' --preempt guest:0x' report.json || fail "the results file has lost the mark"
 gives 2 'preempt: found "guest:12"' replay case.lua --seed 1 --server driver.lua --preempt guest:12
 gives 3 '(fanotify_init, system call 9999, /proc/PID/pagemap, /sys/class/block/vda/size)' \
