@@ -439,19 +439,20 @@ function drawMarks() {
   drawNotes();
 }
 
-/* The scenario's own words, where they do not run into each other. */
+/* The scenario's notes and the applications' matched lines, where they do not overlap. */
 function drawNotes() {
-  const lane = laneOf.get(0);
-  if (!lane || lane.isHidden || !shown.marks.has(MARKS.indexOf("faults"))) {
+  if (!shown.marks.has(MARKS.indexOf("faults"))) {
     return;
   }
-  let free = GUTTER;
+  const free = new Map(); /* By lane. */
   for (const slot of noteSlots) {
+    const own = laneOf.get(data.machine[slot]);
+    const lane = own?.isApp ? own : laneOf.get(0);
     const x = xOf(data.time[slot]);
-    if (x >= free && x < size.width) {
+    if (lane && !lane.isHidden && x >= (free.get(lane) ?? GUTTER) && x < size.width) {
       const text = eventText(slot).replace(/^note: /, "");
-      write(text, x + 7, middleOf(lane) + 4, palette.ink);
-      free = x + 14 + context.measureText(text).width;
+      write(text, x + 7, middleOf(lane) + (lane.isApp ? -11 : 4), palette.ink);
+      free.set(lane, x + 14 + context.measureText(text).width);
     }
   }
 }

@@ -12,7 +12,7 @@ while :; do sleep 60 & wait; done]] }
 
 ---@param name string
 ---@param mode "synchronous"|"asynchronous"
----@param options { breaks: boolean?, command: string[]? } breaks: it violates one of Patroni's assumptions
+---@param options { breaks: boolean?, command: string[]? } breaks: an invariant is expected to fail
 ---@param inject fun(c: faultline.cluster, primary: faultline.application, standby: faultline.application)
 local function failover(name, mode, options, inject)
   scenario(mode .. ": " .. name) {
@@ -65,7 +65,8 @@ end
 
 failover("partition", "synchronous", {}, isolate)
 failover("partition", "asynchronous", {}, isolate)
-failover("pause", "synchronous", {}, pause)
+-- Patroni 3.0.2 takes back a leader key that it has lost; see ../README.md.
+failover("pause", "synchronous", { breaks = true }, pause)
 failover("pause", "asynchronous", { breaks = true }, pause)
 
 failover("partition with a slow clock", "asynchronous", { breaks = true }, function(c, primary, standby)
