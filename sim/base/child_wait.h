@@ -14,5 +14,8 @@ void sim_children_add(int pid);
 void sim_children_remove(int pid);
 /* Of all that were ever added. Safe in a signal handler. */
 uint64_t sim_children_cpu_ns(void);
+/* Kills and reaps those that this process added, and exits. The host would kill them anyway, but it adds
+ * only the time of reaped children to what `time` and getrusage report. Safe in a signal handler. */
+_Noreturn void sim_children_exit(int status);
 
 #endif

@@ -71,7 +71,7 @@ void campaign_watch_init(const struct campaign_watch *limits)
 
 _Noreturn static void give_up(int status)
 {
-    _exit(watch.limits.status != 0 ? watch.limits.status : status);
+    sim_children_exit(watch.limits.status != 0 ? watch.limits.status : status);
 }
 
 static void overdue(uint64_t now_ns, const char *why, int status)

@@ -6,18 +6,20 @@
 #include "sim/campaign/workers/worker.h"
 
 #include "sim/base/affinity.h"
+#include "sim/base/child_wait.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/workers/stop.h"
 
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { READ_SIZE = 65536 };
+enum { READ_SIZE = 65536, DISMISS_SIGNAL = SIGUSR2, DISMISS_MS = 2000 };
 
 static bool write_all(int file, const uint8_t *data, size_t size)
 {
@@ -51,6 +53,12 @@ static bool read_all(int file, uint8_t *data, size_t size)
     return true;
 }
 
+static void on_dismissal(int signal)
+{
+    (void)signal;
+    sim_children_exit(0);
+}
+
 /* A worker's life. */
 static void serve(const struct campaign_pool *pool, int orders, int results)
 {
@@ -58,6 +66,7 @@ static void serve(const struct campaign_pool *pool, int orders, int results)
     base_buffer_init(&result, &campaign_memory);
     uint8_t order[16];
     campaign_watch_init(&pool->watch);
+    (void)sigaction(DISMISS_SIGNAL, &(struct sigaction){.sa_handler = on_dismissal}, NULL);
     while (read_all(orders, order, sizeof order)) {
         uint64_t first = base_load_u64(order);
         uint64_t count = base_load_u64(order + 8);
@@ -69,11 +78,11 @@ static void serve(const struct campaign_pool *pool, int orders, int results)
             campaign_watch_end();
             base_store_u64(result.data, result.size - 8);
             if (!write_all(results, result.data, result.size)) {
-                _exit(0);
+                sim_children_exit(0);
             }
         }
     }
-    _exit(0);
+    sim_children_exit(0);
 }
 
 static void close_others(const struct campaign_worker *others, uint32_t count)
@@ -183,12 +192,20 @@ static void last_complaint(FILE *complaints, char *out, size_t size)
     }
 }
 
+/* SIGKILL alone would leave the worker no chance to reap its servers, whose CPU time would go uncounted. */
+static void dismiss(const struct campaign_worker *worker)
+{
+    (void)kill(worker->pid, DISMISS_SIGNAL);
+    (void)poll(&(struct pollfd){.fd = worker->results}, 1, DISMISS_MS); /* Until it hangs up. */
+    (void)kill(worker->pid, SIGKILL);
+}
+
 void campaign_worker_end(struct campaign_worker *worker, bool kill_it, char why[CAMPAIGN_WHY_MAX])
 {
     assert(worker->pid != 0);
     int status = 0;
     if (kill_it) {
-        (void)kill(worker->pid, SIGKILL);
+        dismiss(worker);
     }
     (void)close(worker->orders);
     (void)close(worker->results);

@@ -1,0 +1,24 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# accounting.sh PROGRAM: Faultline reaps every server process, because `time` counts only those.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/common.sh"
+
+# reaps ARGUMENT…: what Faultline does not reap falls to orphans.py.
+reaps() {
+    python3 "$here/orphans.py" "$faultline" "$@" --server etcd --server-binary "$etcd" >out 2>&1 ||
+        fail "faultline $*: processes were left behind"
+}
+
+write_case 'c:await_healthy()'
+reaps run case.lua --jobs 1
+has '1 held'
+reaps replay case.lua --seed 1
+has 'held'
+write_case 'c:await_healthy() c:load { clients = 2, rate = 200 } sleep(3000*s)'
+reaps run case.lua --jobs 1 --seed-time 500ms
+has 'exceeded'
+python3 "$here/orphans.py" timeout --foreground 3 "$faultline" run case.lua --jobs 1 --server etcd \
+    --server-binary "$etcd" >out 2>&1 || fail "an interrupted run left processes behind"
+finish
