@@ -48,7 +48,7 @@ BEGIN {
     allow("sim/script", "core/ sim/base/ sim/check/check.h sim/trace/record.h sim/world/ sim/target/target.h sim/target/capabilities.def")
     allow("sim/campaign", "core/ sim/base/ sim/check/check.h sim/check/judges.def sim/check/signature.h sim/check/utf8.h sim/script/ sim/trace/call_text.h sim/trace/events.def sim/trace/record.h sim/world/ sim/target/target.h")
     allow("sim/shrink", "core/ sim/base/ sim/campaign/ sim/check/check.h sim/check/signature.h sim/script/ sim/trace/record.h sim/world/ sim/target/target.h")
-    allow("sim/explain", "core/ sim/campaign/ sim/check/signature.h sim/script/ sim/target/target.h")
+    allow("sim/explain", "core/ sim/base/child_wait.h sim/campaign/ sim/check/signature.h sim/script/ sim/target/target.h")
     allow("sim/bench", "core/ sim/")
     allow("sim/cmd", "core/ sim/ reports/")
     allow("reports", "core/ sim/")

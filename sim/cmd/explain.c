@@ -86,6 +86,13 @@ static bool set_markdown(void *target, const char *value)
     return true;
 }
 
+static bool set_no_checkpoints(void *target, const char *value)
+{
+    (void)value;
+    ((struct command *)target)->options.avoids_checkpoints = true;
+    return true;
+}
+
 static const struct campaign_argument known[] = {
     {"--seed", "N", "the failing seed", cmd_plan_set_seed, "a number"},
     {"--scenario", "NAME", "the scenario to explain, if PATH has several", cmd_plan_set_scenario,
@@ -101,6 +108,7 @@ static const struct campaign_argument known[] = {
      "a duration such as 60s"},
     {"--seed-time", "DURATION", "CPU time limit per run (default: 60s; servers: 10min)", set_seed_time,
      "a duration such as 90s"},
+    {"--no-checkpoints", NULL, "run every continuation of a server from the start", set_no_checkpoints, NULL},
     {"--json", "FILE", "write the explanation as JSON", set_json, "a file name"},
     {"--html", "FILE", "write the run diagram, with the probability of the violation", set_html,
      "a file name"},

@@ -43,6 +43,7 @@ struct explain_options {
     uint32_t runs;    /* Per sample; 0 chooses by the cost of a run. */
     uint64_t stop_ns; /* Real time; UINT64_MAX for no limit. */
     uint64_t seed_ns; /* CPU time per run. */
+    bool avoids_checkpoints;
     void (*progress)(const char *phase, uint64_t runs);
 };
 

@@ -3,20 +3,23 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/stop.h"
+#include "sim/explain/branches.h"
 #include "sim/explain/experiments.h"
 #include "sim/target/target.h"
 
 #include <stdlib.h>
 
-enum { BUDGET_US = 4000000, SERVER_BUDGET_US = 55000000, USUAL_RUNS = 20 };
+enum { BUDGET_US = 4000000, SERVER_BUDGET_US = 55000000, USUAL_RUNS = 20, GROUP_MAX = 20 };
 /* A continuation gets twice the original time plus this, which covers a few waits that time out. */
 #define SLACK_NS UINT64_C(120000000000)
 
 enum result { HELD, FAILED, OTHER, LOST };
 
+/* Continuations of one sample with consecutive seeds, which can share their prefix. */
 struct trial {
     struct explain_sample *sample;
     uint64_t seed;
+    uint32_t count;
 };
 
 struct batch {
@@ -29,17 +32,21 @@ static bool is_server(const struct explanation *explanation)
     return sim_target_can(script_file_target(explanation->options.unit->file), SIM_CAN_PROCESSES);
 }
 
-static uint64_t cost_us(const struct explanation *explanation, const struct script_outcome *outcome)
+static uint64_t cost_us(const struct explanation *explanation, uint64_t time_ns, uint64_t events)
 {
-    return is_server(explanation) ? 300000 + outcome->time_ns / 40000 : 700 + outcome->events;
+    return is_server(explanation) ? 300000 + time_ns / 40000 : 700 + events;
+}
+
+static uint64_t original_cost_us(const struct explanation *explanation)
+{
+    return cost_us(explanation, explanation->outcome->time_ns, explanation->outcome->events);
 }
 
 uint64_t explain_runs_left(const struct explanation *explanation, uint64_t began_us)
 {
     uint64_t budget_us = is_server(explanation) ? SERVER_BUDGET_US : BUDGET_US;
     uint64_t spent_us = explanation->cost_us - began_us;
-    uint64_t run_us =
-        (explanation->cost_us + cost_us(explanation, explanation->outcome)) / (explanation->runs + 1) + 1;
+    uint64_t run_us = (explanation->cost_us + original_cost_us(explanation)) / (explanation->runs + 1) + 1;
     if (explanation->options.runs > USUAL_RUNS) {
         budget_us = budget_us * explanation->options.runs / USUAL_RUNS;
     }
@@ -74,14 +81,15 @@ struct script_run_options explain_run_options(const struct explain_options *opti
                                        .steps = &campaign_worker_steps};
 }
 
-static enum result classify(const struct explanation *explanation, const struct script_outcome *outcome)
+static enum result classify(const struct explanation *explanation, const struct explain_branch *branch)
 {
-    char signature[CHECK_SIGNATURE_MAX];
-    if (outcome->verdict != SCRIPT_VIOLATED) {
-        return outcome->verdict == SCRIPT_HELD ? HELD : outcome->verdict == SCRIPT_WRONG ? OTHER : LOST;
+    if (branch->is_lost) {
+        return LOST;
     }
-    check_signature(outcome->violation.judge, outcome->violation.sentence, signature);
-    return strcmp(signature, explanation->signature) == 0 ? FAILED : OTHER;
+    if (branch->verdict != SCRIPT_VIOLATED) {
+        return branch->verdict == SCRIPT_HELD ? HELD : branch->verdict == SCRIPT_WRONG ? OTHER : LOST;
+    }
+    return strcmp(branch->signature, explanation->signature) == 0 ? FAILED : OTHER;
 }
 
 static void work(void *context, uint64_t task, struct base_buffer *result)
@@ -102,18 +110,22 @@ static void work(void *context, uint64_t task, struct base_buffer *result)
                                                              : &explanation->faults,
                                                .violation = explanation->outcome->violation.sentence};
     struct script_run_options options = explain_run_options(&explanation->options);
-    struct script_outcome outcome;
+    struct explain_branch branches[GROUP_MAX];
     options.variation = &variation;
     options.until_ns = 2 * explanation->outcome->time_ns + SLACK_NS;
-    script_run(unit->file, unit->scenario->number, &options, &worlds, &outcome);
-    base_put_u8(result, (uint8_t)classify(explanation, &outcome));
-    base_put_u64(result, cost_us(explanation, &outcome));
-    script_outcome_release(&outcome);
+    uint32_t count = batch->trials[task].count;
+    explain_branches_run(unit->file, unit->scenario->number, &options, &worlds, branches, count);
+    for (const struct explain_branch *branch = branches; branch < branches + count; branch++) {
+        base_put_u8(result, (uint8_t)classify(explanation, branch));
+        base_put_u64(result, branch->is_lost ? original_cost_us(explanation)
+                                             : cost_us(explanation, branch->time_ns, branch->events));
+    }
 }
 
-static bool count_result(struct batch *batch, uint64_t task, enum result result, uint64_t spent_us)
+/* Of the trial's next continuation. */
+static void count_result(struct batch *batch, uint64_t task, enum result result, uint64_t spent_us)
 {
-    const struct trial *trial = &batch->trials[task];
+    struct trial *trial = &batch->trials[task];
     struct explain_sample *sample = trial->sample;
     sample->tried++;
     sample->runs += result != LOST;
@@ -126,22 +138,30 @@ static bool count_result(struct batch *batch, uint64_t task, enum result result,
     batch->explanation->runs++;
     batch->explanation->lost += result == LOST;
     batch->explanation->cost_us += spent_us;
-    return true;
+    trial->seed++;
+    trial->count--;
 }
 
 static bool done(void *context, uint64_t task, struct base_bytes bytes)
 {
+    struct batch *batch = context;
     struct base_reader reader;
     base_reader_init(&reader, bytes);
-    enum result result = (enum result)base_get_u8(&reader);
-    return count_result(context, task, result, base_get_u64(&reader));
+    while (batch->trials[task].count > 0) {
+        enum result result = (enum result)base_get_u8(&reader);
+        count_result(batch, task, result, base_get_u64(&reader));
+    }
+    return true;
 }
 
 static bool lost(void *context, uint64_t task, const char *why)
 {
     struct batch *batch = context;
     (void)why;
-    return count_result(batch, task, LOST, cost_us(batch->explanation, batch->explanation->outcome));
+    while (batch->trials[task].count > 0) {
+        count_result(batch, task, LOST, original_cost_us(batch->explanation));
+    }
+    return true;
 }
 
 static bool is_over(void *context)
@@ -153,16 +173,34 @@ static bool is_over(void *context)
     return campaign_stop_signal() != 0 || campaign_real_ns() >= explanation->options.stop_ns;
 }
 
+/* As many as leave every worker something to do. */
+static uint32_t group_size(const struct explanation *explanation, struct explain_sample *const *samples,
+                           size_t count)
+{
+    uint64_t runs = 0;
+    for (size_t i = 0; i < count; i++) {
+        runs += samples[i]->wanted > samples[i]->tried ? samples[i]->wanted - samples[i]->tried : 0;
+    }
+    uint64_t size = (runs + explanation->options.jobs - 1) / explanation->options.jobs;
+    return size < GROUP_MAX ? (uint32_t)size : GROUP_MAX;
+}
+
 void explain_sample_all(struct explanation *explanation, struct explain_sample *const *samples, size_t count)
 {
     struct batch batch = {.explanation = explanation};
     size_t total = 0;
+    bool may_share = is_server(explanation) && !explanation->options.avoids_checkpoints;
+    uint32_t group = may_share ? group_size(explanation, samples, count) : 1;
     for (size_t i = 0; i < count; i++) {
         /* Without a fault, the original random choices (seed 0) are an experiment too. */
         bool omits = samples[i]->without > 0 || samples[i]->without == EXPLAIN_SPARE;
-        for (uint32_t run = samples[i]->tried; run < samples[i]->wanted; run++) {
+        uint32_t size = samples[i]->time_ns > 0 ? group : 1;
+        for (uint32_t run = samples[i]->tried; run < samples[i]->wanted; run += size) {
+            uint32_t left = samples[i]->wanted - run;
             batch.trials = campaign_grow(batch.trials, total, sizeof *batch.trials);
-            batch.trials[total++] = (struct trial){.sample = samples[i], .seed = omits ? run : run + 1};
+            batch.trials[total++] = (struct trial){.sample = samples[i],
+                                                   .seed = omits ? run : run + 1,
+                                                   .count = left < size ? left : size};
         }
     }
     const struct campaign_pool pool = {

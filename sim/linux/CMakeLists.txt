@@ -36,6 +36,7 @@ set(sources
     files/volume.c
     host/access.c
     host/breakpoint.c
+    host/checkpoint.c
     host/cpuid_trap.c
     host/elf_file.c
     host/launch.c

@@ -42,6 +42,7 @@ void linux_kernel_free(struct linux_kernel *kernel)
 UNREACHABLE(struct linux_kernel *linux_kernel_new(const struct linux_host *host,
                                                   const struct linux_options *options))
 UNREACHABLE(uint64_t linux_processor_hash(void))
+UNREACHABLE(int linux_checkpoint_fork(void))
 UNREACHABLE(void linux_kernel_cover(struct linux_kernel *kernel, const struct linux_coverage *coverage))
 UNREACHABLE(void linux_kernel_watch_function(struct linux_kernel *kernel,
                                              const struct linux_function *function))

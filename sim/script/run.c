@@ -366,6 +366,9 @@ static void branch_if_due(const struct script_run *run, const struct script_vari
                           uint64_t time_ns)
 {
     if (time_ns >= variation->branch_ns) {
+        if (variation->at_branch) {
+            variation->at_branch(variation->context);
+        }
         sim_random_branch(variation->branch_seed, variation->faults ? &run->state->random : NULL);
     }
 }

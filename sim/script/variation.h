@@ -30,6 +30,9 @@ struct script_variation {
      * then keeps its own random choices, and continues after refused faults and failed expectations, */
     const struct script_faults *faults;
     const char *violation; /* except the one that this message of the original run names. */
+    /* May be NULL. Called before each step from the branch on. It may change itself and `branch_seed`. */
+    void (*at_branch)(void *context);
+    void *context;
 };
 
 #endif

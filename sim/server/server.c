@@ -169,6 +169,7 @@ struct sim_target *server_open(const struct server_options *options, char error[
         .read_backup = server_read_backup,
         .enable_point = server_enable_point,
         .apps = &server_app_host,
+        .fork = linux_checkpoint_fork,
     };
     server_status_bind(&server->target);
     bool is_etcd = strcmp(options->name, etcd_driver.name) == 0 || server_is_release(options->name);

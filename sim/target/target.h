@@ -112,6 +112,9 @@ struct sim_target {
 
     const struct sim_app_host *apps; /* With SIM_CAN_PROCESSES. */
     const char *faults;              /* The user's --faults for scenarios with applications, or NULL. */
+    /* Optional, between steps: forks the simulation with its processes. Returns 0 in the copy, which must end
+     * with sim_children_exit; 1 in the original, once the copy has ended; and -1 if no copy is possible. */
+    int (*fork)(void);
 };
 
 static inline bool sim_target_can(const struct sim_target *target, enum sim_capability capability)

@@ -17,3 +17,8 @@ faultline_test_script(server_installed "server;unsanitized" server/installed.sh 
 faultline_test_script(server_functions "server" server/functions.sh $<TARGET_FILE:faultline> ${CMAKE_CXX_COMPILER})
 faultline_test_script(server_applications "server" server/applications.sh $<TARGET_FILE:faultline>
     ${CMAKE_C_COMPILER})
+add_executable(checkpoints server/checkpoints.c)
+target_link_libraries(checkpoints PRIVATE faultline_flags faultline::reports faultline_server)
+target_include_directories(checkpoints PRIVATE ${PROJECT_SOURCE_DIR})
+faultline_test_script(server_checkpoints "server" server/checkpoints.sh $<TARGET_FILE:faultline>
+    $<TARGET_FILE:checkpoints> ${CMAKE_C_COMPILER})

@@ -22,6 +22,11 @@ enum {
 
 enum { LINUX_SYSCALL_OPCODE = 0x050f, LINUX_XSAVE_BYTES_MAX = 1 << 15, LINUX_TRAMPOLINE_AREA_COUNT = 3 };
 
+enum {
+    LINUX_PTRACE_OPTIONS = PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACEFORK |
+                           PTRACE_O_TRACEEXEC | PTRACE_O_TRACESYSGOOD
+};
+
 extern const unsigned char linux_stub[];
 extern const size_t linux_stub_size;
 
@@ -30,7 +35,8 @@ extern const size_t linux_stub_size;
 
 struct linux_tracee {
     struct linux_arena *arena;
-    pid_t pid; /* 0 once reaped. */
+    struct linux_tracee *next; /* In its arena. */
+    pid_t pid;                 /* 0 once reaped. */
     int status;
     int memory_fd; /* -1 unless the host refuses process_vm_readv. */
     const struct linux_layout *layout;
@@ -40,6 +46,7 @@ struct linux_tracee {
     bool is_in_stub;                /* Stopped where the stub takes the next thread from the page. */
     bool is_ahead;
     bool traps_cpuid;
+    bool forks_inexactly; /* A fork might share, lack or clear memory outside the arena. */
     uint32_t record_slot; /* The next to hand out. After the last comes */
     enum linux_stop stop; /* the real stop. */
     uint64_t stop_clock_ns;
@@ -58,6 +65,8 @@ struct linux_tracee {
 };
 
 int linux_control_wait(struct linux_tracee *tracee);
+/* With further options of waitpid. */
+int linux_control_wait_with(struct linux_tracee *tracee, int options);
 /* Suppresses any signal that the tracee is stopped for, and waits for its next stop. */
 int linux_control_resume(struct linux_tracee *tracee, enum __ptrace_request how);
 /* Resumes until `event`; false if the tracee is lost or faults first. */
@@ -71,6 +80,10 @@ bool linux_control_load(struct linux_tracee *tracee, struct linux_context *conte
 size_t linux_control_vector_bytes(void);
 bool linux_control_is_fault(struct linux_tracee *tracee, siginfo_t *fault);
 void linux_control_start_ticks(struct linux_tracee *tracee);
+/* A stopped fork that has no ticks and is not listed in the arena, for free(); NULL if the host refuses. */
+struct linux_tracee *linux_control_clone(struct linux_tracee *tracee);
+/* Ends and reaps the process. */
+void linux_control_kill(struct linux_tracee *tracee);
 
 /* Does nothing on a host without CPUID faulting, where process/environment.c has to suffice. */
 void linux_cpuid_trap(struct linux_tracee *tracee);

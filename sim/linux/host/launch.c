@@ -24,6 +24,8 @@
 
 static_assert(sizeof(struct linux_page) + PAGE_SIZE <= LINUX_PAGE_BYTES, "the stub's stack follows");
 
+static struct linux_arena *arenas;
+
 bool linux_arena_open(struct linux_arena *arena, bool is_ptrace_only, struct linux_error *error)
 {
     struct rlimit limit;
@@ -51,6 +53,9 @@ bool linux_arena_open(struct linux_arena *arena, bool is_ptrace_only, struct lin
     arena->vector_bytes = linux_control_vector_bytes();
     arena->fd = fd;
     arena->page = (void *)shared;
+    arena->owner = getpid();
+    arena->next = arenas;
+    arenas = arena;
     return true;
 }
 
@@ -60,7 +65,21 @@ void linux_arena_close(struct linux_arena *arena)
         (void)munmap(arena->page, LINUX_PAGE_BYTES + LINUX_STUB_BYTES);
         (void)close(arena->fd);
         arena->page = NULL;
+        struct linux_arena **link = &arenas;
+        while (*link != arena) {
+            link = &(*link)->next;
+        }
+        *link = arena->next;
     }
+}
+
+const struct linux_arena *linux_arena_next(const struct linux_arena *arena)
+{
+    arena = arena ? arena->next : arenas;
+    while (arena && arena->owner != getpid()) {
+        arena = arena->next;
+    }
+    return arena;
 }
 
 /* --- in the child --- */
@@ -176,10 +195,8 @@ static bool set_name(struct linux_tracee *tracee, const char *name)
 
 static bool take_over(struct linux_tracee *tracee, const char *name, struct linux_context *context)
 {
-    long options = PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACEFORK | PTRACE_O_TRACEEXEC |
-                   PTRACE_O_TRACESYSGOOD;
     if (linux_control_wait(tracee) == LINUX_EVENT_LOST ||
-        ptrace(PTRACE_SETOPTIONS, tracee->pid, NULL, (void *)options) != 0 ||
+        ptrace(PTRACE_SETOPTIONS, tracee->pid, NULL, (void *)(long)LINUX_PTRACE_OPTIONS) != 0 ||
         !linux_control_reach(tracee, PTRACE_CONT, LINUX_EVENT_EXEC) ||
         !linux_control_reach(tracee, PTRACE_SYSCALL, LINUX_EVENT_RETURN)) {
         return false;
@@ -210,6 +227,8 @@ struct linux_tracee *linux_tracee_launch(struct linux_arena *arena, const char *
     tracee->arena = arena;
     tracee->pid = pid;
     tracee->memory_fd = -1;
+    tracee->next = arena->tracees;
+    arena->tracees = tracee;
     if (!take_over(tracee, arguments[0], context)) {
         (void)linux_fail(error, "%s",
                          report[0] != '\0'

@@ -9,6 +9,7 @@
 #include <fcntl.h>
 #include <sched.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
@@ -18,12 +19,12 @@
 
 enum { FLAG_RESUME = 1 << 16, ERESTARTNOINTR = 513 };
 
-int linux_control_wait(struct linux_tracee *tracee)
+int linux_control_wait_with(struct linux_tracee *tracee, int options)
 {
     pid_t found;
     sim_is_waiting_for_child = true;
     do {
-        found = waitpid(tracee->pid, &tracee->status, __WALL);
+        found = waitpid(tracee->pid, &tracee->status, __WALL | options);
     } while (found < 0 && errno == EINTR);
     sim_is_waiting_for_child = false;
     tracee->arena->stop_count++;
@@ -33,6 +34,11 @@ int linux_control_wait(struct linux_tracee *tracee)
     }
     tracee->event = tracee->pid == 0 ? LINUX_EVENT_LOST : tracee->status >> 8;
     return tracee->event;
+}
+
+int linux_control_wait(struct linux_tracee *tracee)
+{
+    return linux_control_wait_with(tracee, 0);
 }
 
 int linux_control_resume(struct linux_tracee *tracee, enum __ptrace_request how)
@@ -72,9 +78,18 @@ void linux_control_get_registers(struct linux_tracee *tracee, struct user_regs_s
 
 /* --- native calls --- */
 
+static bool makes_forks_inexact(uint64_t number, const uint64_t arguments[6])
+{
+    if (number == SYS_madvise) {
+        return (int)arguments[2] == MADV_DONTFORK || (int)arguments[2] == MADV_WIPEONFORK;
+    }
+    return number == SYS_mmap && (arguments[3] & MAP_ANONYMOUS) && (arguments[3] & MAP_TYPE) != MAP_PRIVATE;
+}
+
 int64_t linux_tracee_call(struct linux_tracee *tracee, uint64_t number, const uint64_t arguments[6])
 {
     assert(!tracee->is_ahead);
+    tracee->forks_inexactly |= makes_forks_inexact(number, arguments);
     tracee->is_in_stub = false;
     tracee->arena->recorder = NULL;
     struct user_regs_struct registers = tracee->gadget;
@@ -111,7 +126,7 @@ void linux_control_start_ticks(struct linux_tracee *tracee)
     (void)linux_tracee_call(tracee, SYS_setitimer, (uint64_t[6]){ITIMER_PROF, address});
 }
 
-struct linux_tracee *linux_tracee_fork(struct linux_tracee *tracee)
+struct linux_tracee *linux_control_clone(struct linux_tracee *tracee)
 {
     int64_t pid;
     do { /* A pending tick interrupts the call. CLONE_PARENT lets the supervisor reap the copy. */
@@ -127,9 +142,27 @@ struct linux_tracee *linux_tracee_fork(struct linux_tracee *tracee)
     copy->marked.count = 0; /* Debug registers are not inherited. */
     copy->memory_fd = -1;
     (void)linux_control_wait(copy);
-    linux_cpuid_trap(copy);
-    linux_control_start_ticks(copy);
     return copy;
+}
+
+struct linux_tracee *linux_tracee_fork(struct linux_tracee *tracee)
+{
+    struct linux_tracee *copy = linux_control_clone(tracee);
+    if (copy) {
+        copy->next = tracee->arena->tracees;
+        tracee->arena->tracees = copy;
+        linux_cpuid_trap(copy);
+        linux_control_start_ticks(copy);
+    }
+    return copy;
+}
+
+void linux_control_kill(struct linux_tracee *tracee)
+{
+    while (tracee->pid > 0) {
+        (void)kill(tracee->pid, SIGKILL);
+        (void)linux_control_wait(tracee);
+    }
 }
 
 void linux_tracee_free(struct linux_tracee *tracee)
@@ -137,10 +170,12 @@ void linux_tracee_free(struct linux_tracee *tracee)
     tracee->arena->recorder = NULL;
     tracee->arena->ended_cpu_ns += linux_tracee_cpu_ns(tracee);
     sim_children_remove(tracee->pid);
-    while (tracee->pid > 0) {
-        (void)kill(tracee->pid, SIGKILL);
-        (void)linux_control_wait(tracee);
+    linux_control_kill(tracee);
+    struct linux_tracee **link = &tracee->arena->tracees;
+    while (*link != tracee) {
+        link = &(*link)->next;
     }
+    *link = tracee->next;
     if (tracee->memory_fd >= 0) {
         (void)close(tracee->memory_fd);
     }

@@ -28,6 +28,9 @@ struct linux_arena {
     const struct linux_tracee *recorder; /* of this tracee, unless that is NULL. */
     uint64_t stop_count;
     uint64_t ended_cpu_ns;
+    struct linux_tracee *tracees;
+    struct linux_arena *next; /* Among the open ones. */
+    pid_t owner;              /* The process that opened it. */
 };
 
 /* The processor state of a simulated thread. */
@@ -61,6 +64,8 @@ bool linux_fail(struct linux_error *error, const char *format, ...) __attribute_
 
 bool linux_arena_open(struct linux_arena *arena, bool is_ptrace_only, struct linux_error *error);
 void linux_arena_close(struct linux_arena *arena);
+/* Iterates over those that this process has opened, from NULL to NULL. */
+const struct linux_arena *linux_arena_next(const struct linux_arena *arena);
 
 /* An empty address space; `context` becomes the state of a new thread. The host shows `arguments` as
  * its command line. NULL on failure. */
