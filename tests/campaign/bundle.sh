@@ -3,23 +3,9 @@
 # bundle.sh PROGRAM: what a sweep left is packed with all that it takes to make it again, and is made again
 # where nothing else of it is; what was changed on the way is named.
 set -eu
-program=$(realpath -e "$1")
 here=$(cd "$(dirname "$0")" && pwd)
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-cd "$work"
-failed=0
-
-# ends STATUS SAID WORD…: the program, which ends so and says so.
-ends() {
-    wanted=$1 text=$2 status=0
-    shift 2
-    "$program" "$@" >said 2>&1 || status=$?
-    if [ "$status" != "$wanted" ] || ! grep -qF -e "$text" said; then
-        echo "faultline $*: found status $status and $(cat said); expected $wanted and \"$text\""
-        failed=1
-    fi
-}
+# shellcheck source=tests/helpers.sh
+. "$here/../helpers.sh"
 
 mkdir -p author/scripts
 cp "$here/grid.lua" author/scripts
@@ -34,27 +20,27 @@ LUA
 cd author
 "$program" sweep scripts "$PWD/../author/scripts/more.lua" -o figures --trials 2 --param more=5 --tables >said || [ $? = 1 ]
 "$program" sweep scripts "$PWD/../author/scripts/more.lua" -o figures --param more=5 --tables >said
-ends 0 paper.tar.gz bundle figures/ -o ../paper.tar.gz
-ends 0 again.tar.gz bundle figures -o ../again.tar.gz
-ends 2 "already exists" bundle figures -o ../again.tar.gz
-ends 2 "found no such file" bundle scripts -o ../none.tar.gz
+ends_saying 0 paper.tar.gz bundle figures/ -o ../paper.tar.gz
+ends_saying 0 again.tar.gz bundle figures -o ../again.tar.gz
+ends_saying 2 "already exists" bundle figures -o ../again.tar.gz
+ends_saying 2 "found no such file" bundle scripts -o ../none.tar.gz
 cd ..
 mv author gone
 mkdir one two
 tar -xzf paper.tar.gz -C one
 tar -xzf again.tar.gz -C two
 diff -r one/paper two/again
-(cd one/paper && sha256sum --quiet -c SHA256SUMS) || failed=1
+(cd one/paper && sha256sum --quiet -c SHA256SUMS) || fail "the files differ"
 
-ends 0 "34 of 34 runs were repeated: 34 matched; all tables matched" verify paper.tar.gz --jobs 1
-ends 0 "runs were repeated" verify one/paper --sample 2/10 --jobs 1
-grep -q "^[1-9] of 34 runs" said || { cat said; failed=1; }
+ends_saying 0 "34 of 34 runs were repeated: 34 matched; all tables matched" verify paper.tar.gz --jobs 1
+ends_saying 0 "runs were repeated" verify one/paper --sample 2/10 --jobs 1
+grep -q "^[1-9] of 34 runs" said || fail "expected a sample: $(cat said)"
 # A value that nobody measured, and then sums that agree with it.
 sqlite3 one/paper/results.db "UPDATE metric SET value = -1 WHERE seed = 2 AND name = 'drawn'"
-ends 2 "results.db: does not match its checksum" verify one/paper
+ends_saying 2 "results.db: does not match its checksum" verify one/paper
 (cd one/paper && sed -i "s/^.*  results.db/$(sha256sum <results.db | cut -c 1-64)  results.db/" SHA256SUMS)
-ends 1 "differs: \"what is required later, and a parameter's\" seed 2: drawn -1.0, now" verify one/paper
-grep -q "this is faultline" said || { cat said; failed=1; }
-ends 2 "expected a bundle" verify "$here/grid.lua"
-ends 2 "expected a bundle" verify nothing.tar.gz
-exit $failed
+ends_saying 1 "differs: \"what is required later, and a parameter's\" seed 2: drawn -1.0, now" verify one/paper
+says "this is faultline"
+ends_saying 2 "expected a bundle" verify "$here/grid.lua"
+ends_saying 2 "expected a bundle" verify nothing.tar.gz
+finish

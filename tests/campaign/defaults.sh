@@ -8,7 +8,7 @@ exits 3 env PATH=/nowhere "$program" sweep experiment.lua -o figures --jobs 1
 head -n 1 output >first
 contains "found no gnuplot" first
 exits 0 env PATH=/nowhere "$program" sweep experiment.lua -o figures --jobs 1 --tables
-! grep gnuplot output || fail "--tables needs no gnuplot"
+! grep gnuplot output || abort "--tables needs no gnuplot"
 
 exits 0 faultline init
 exits 0 faultline run scenarios/first.lua --seeds 1

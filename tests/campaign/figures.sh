@@ -3,61 +3,43 @@
 # figures.sh PROGRAM: figures with panels, units and published curves; rows about two points and about a
 # published distribution; a mistake is told before anything runs, and why a figure is missing at its end.
 set -eu
-program=$(realpath -e "$1")
 here=$(cd "$(dirname "$0")" && pwd)
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+# shellcheck source=tests/helpers.sh
+. "$here/../helpers.sh"
 cp "$here/curves.lua" "$here/curves.csv" "$work"
-cd "$work"
-failed=0
 
-wrong() {
-    echo "figures: $1"
-    cat said
-    failed=1
-}
-
-# ends STATUS SAID WORD…: the program, which ends so and says so.
-ends() {
-    wanted=$1 text=$2 status=0
-    shift 2
-    "$program" "$@" >said 2>&1 || status=$?
-    [ "$status" = "$wanted" ] || wrong "found status $status of faultline $*, expected $wanted"
-    grep -qF -e "$text" said || wrong "found this of faultline $*, expected \"$text\""
-}
-
-ends 0 "met: expect median of wait at [lag=10 mode=a size=3] relative to [lag=100 mode=a size=3]: found 0.1, expected at most 0.5" \
+ends_saying 0 "met: expect median of wait at [lag=10 mode=a size=3] relative to [lag=100 mode=a size=3]: found 0.1, expected at most 0.5" \
     sweep curves.lua -o out
 grep -q "expect mean of wait at \[lag=100 mode=b size=5\] relative to \[lag=1 mode=b size=5\]: found 100, expected 100" said ||
-    wrong "found no row about a point that comes later"
+    fail "found no row about a point that comes later"
 grep -q "expect distance of wait from Nobody: found 0\.[0-9]*, expected at most 0.5; 95 % CI: " said ||
-    wrong "found no distance from a distribution"
+    fail "found no distance from a distribution"
 grep -q ",median,wait,0.1,.*,lags \[lag=10 mode=a size=5\],lags \[lag=100 mode=a size=5\]" out/lags.expect.csv ||
-    wrong "found no points in the table of verdicts"
+    fail "found no points in the table of verdicts"
 for name in lags lags_by-lag; do
-    xmllint --noout "out/$name.svg" || wrong "found no SVG"
-    head -c 5 "out/$name.pdf" | grep -q "%PDF-" || wrong "found no PDF"
+    xmllint --noout "out/$name.svg" || fail "found no SVG"
+    head -c 5 "out/$name.pdf" | grep -q "%PDF-" || fail "found no PDF"
 done
 for text in "mode: a" "mode: b" "Nobody 1999" "median of wait (ms)" ">size<" ">30<"; do
-    grep -qF -e "$text" out/lags.svg || wrong "found no \"$text\" in the figure"
+    grep -qF -e "$text" out/lags.svg || fail "found no \"$text\" in the figure"
 done
 is_drawn=$(sed -n '/^.q0 <</,/EOD$/p' out/lags.gp | sed -n 4p)
-[ "$is_drawn" = "100 130" ] || wrong "found $is_drawn, expected the published point in the figure's units"
+[ "$is_drawn" = "100 130" ] || fail "found $is_drawn, expected the published point in the figure's units"
 cp out/lags.pdf before.pdf
 sleep 1 # So that a creation date would differ.
-ends 0 "met" sweep curves.lua -o out
-cmp out/lags.pdf before.pdf || failed=1
-ends 1 "unmet: expect median of wait at [lag=10 mode=a size=3] relative" sweep curves.lua --param most=0.01
+ends_saying 0 "met" sweep curves.lua -o out
+cmp out/lags.pdf before.pdf || fail "the files differ"
+ends_saying 1 "unmet: expect median of wait at [lag=10 mode=a size=3] relative" sweep curves.lua --param most=0.01
 # The verdict of a results file is that of the run.
 "$program" sweep curves.lua --param most=0.01 --db one.db --json one.json >said 2>&1 || [ $? = 1 ]
 "$program" report one.db -o two.json >said 2>&1 || [ $? = 1 ]
-cmp one.json two.json || failed=1
+cmp one.json two.json || fail "the files differ"
 
 # mistaken FROM TO SAID: a typo, and what is said of it before the first trial.
 mistaken() {
     sed "s/$1/$2/" curves.lua >typo.lua
-    ends 2 "$3" sweep typo.lua -o none
-    [ ! -e none/lags.csv ] || wrong "found runs"
+    ends_saying 2 "$3" sweep typo.lua -o none
+    [ ! -e none/lags.csv ] || fail "found runs"
 }
 mistaken 'y = "median of wait"' 'y = "median of wiat"' 'typo.lua:11: experiment.figure.y: the metric "wiat" is never recorded; did you mean "wait"?'
 mistaken 'panels = "mode"' 'panels = "mood"' 'figure.panels: found "mood", expected the name of a grid axis'
@@ -80,6 +62,6 @@ experiment "never" {
   figure = { kind = "cdf", x = param("what", "late"), log_x = true },
 }
 LUA
-ends 3 'never.gp: was not drawn: found no run that recorded "late"' sweep empty.lua -o empty
-ends 3 'never.gp: was not drawn: found no value above 0 for a logarithmic axis' sweep empty.lua -o empty --param what=zero
-exit $failed
+ends_saying 3 'never.gp: was not drawn: found no run that recorded "late"' sweep empty.lua -o empty
+ends_saying 3 'never.gp: was not drawn: found no value above 0 for a logarithmic axis' sweep empty.lua -o empty --param what=zero
+finish

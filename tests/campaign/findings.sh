@@ -20,8 +20,8 @@ exits 1 faultline run bugs.lua --seeds 2000 --jobs 2 --json r.json --junit r.xml
 equal 2000 $(($(field 'findings[0].count') + $(field 'findings[1].count')))
 equal "$(sqlite3 all.db 'SELECT seed FROM run ORDER BY time_ns LIMIT 1')" "$(field 'findings[0].seed')"
 # The rare one first occurs after the list of failures is full.
-field 'scenarios[0].failures[64].signature' | grep -q rare || fail "the rare failure was dropped"
-grep -q '<failure.*rare' r.xml || fail "JUnit lacks the rare failure"
+field 'scenarios[0].failures[64].signature' | grep -q rare || abort "the rare failure was dropped"
+grep -q '<failure.*rare' r.xml || abort "JUnit lacks the rare failure"
 grep '^  expect: ' output >both.txt
 grep frequent both.txt >frequent.txt
 

@@ -3,26 +3,17 @@
 # Sourced by tests whose first argument is the program. Moves to an empty folder that holds three
 # small scenario files, and puts the program on PATH.
 set -eu
-program=$(realpath -e "$1")
-# shellcheck disable=SC2034 # Used by the tests.
 root=$(cd "$(dirname "$0")/../.." && pwd)
-work=$(mktemp -d)
-campaign=
-trap '[ -z "$campaign" ] || kill "$campaign" 2>/dev/null || true; rm -rf "$work"' EXIT
-cd "$work"
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
 mkdir bin
 ln -s "$program" bin/faultline
 PATH=$work/bin:$PATH
 unset GITHUB_ACTIONS
 
-fail() {
-    echo "$(basename "$0"): $*"
-    exit 1
-}
-
 # equal EXPECTED FOUND
 equal() {
-    [ "$1" = "$2" ] || fail "found \"$2\", expected \"$1\""
+    [ "$1" = "$2" ] || abort "found \"$2\", expected \"$1\""
 }
 
 # exits STATUS COMMAND…: leaves the command's output in the file `output`.
@@ -30,12 +21,12 @@ exits() {
     wanted=$1 status=0
     shift
     "$@" >output 2>&1 || status=$?
-    [ "$status" = "$wanted" ] || fail "$*: found status $status, expected $wanted: $(cat output)"
+    [ "$status" = "$wanted" ] || abort "$*: found status $status, expected $wanted: $(cat output)"
 }
 
 # contains TEXT [FILE]
 contains() {
-    grep -aqF -e "$1" "${2:-output}" || fail "found no \"$1\" in: $(cat "${2:-output}")"
+    grep -aqF -e "$1" "${2:-output}" || abort "found no \"$1\" in: $(cat "${2:-output}")"
 }
 
 # await COMMAND…: polls until it succeeds.
@@ -43,7 +34,7 @@ await() {
     tries=0
     until "$@" >/dev/null 2>&1; do
         tries=$((tries + 1))
-        [ "$tries" -lt 600 ] || fail "timed out waiting for: $*"
+        [ "$tries" -lt 600 ] || abort "timed out waiting for: $*"
         sleep 0.1
     done
 }

@@ -5,7 +5,7 @@
 . "$(dirname "$0")/harness.sh"
 
 run() {
-    faultline run --jobs 1 -q "$@" >output 2>&1 || [ $? = 1 ] || fail "$(cat output)"
+    faultline run --jobs 1 -q "$@" >output 2>&1 || [ $? = 1 ] || abort "$(cat output)"
 }
 # merges STATUS TEXT FILE FILE: in both orders. Merge sorts its arguments, so the names are swapped.
 merges() {
@@ -26,7 +26,7 @@ edited() {
 run param.lua --seeds 4 --db good.db
 run param.lua --seeds 4 --db bad.db --param good=0
 merges 2 "ran with --param good=0 in one file and without it" good.db bad.db
-[ ! -e all.db ] || fail "a refused merge left a file"
+[ ! -e all.db ] || abort "a refused merge left a file"
 old=$root/tests/reports/old/results-8b632b0.db # Seeds 11 and 12 with good=0; has no table `setting`.
 merges 2 "good=0" good.db "$old"
 merges 1 "(6 runs)" bad.db "$old"
@@ -94,5 +94,5 @@ for option in '"--core=exec:sh core.sh"' '"--json","stray.json"'; do
     exits 2 faultline verify edited.tar.gz
     contains "expected only options that select runs"
 done
-[ ! -e started ] || fail "verify started the bundle's program"
+[ ! -e started ] || abort "verify started the bundle's program"
 exits 0 faultline verify figures.tar.gz --jobs 1 --core "exec:sh core.sh"

@@ -4,33 +4,10 @@
 # as the campaign, over all its shards.
 # shellcheck disable=SC2086 # $options is several words, or none.
 set -eu
-program=$1
 here=$(cd "$(dirname "$0")" && pwd)
+# shellcheck source=tests/helpers.sh
+. "$here/../helpers.sh"
 cd "$here"
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-failed=0
-
-# is WHAT EXPECTED FOUND
-is() {
-    if [ "$2" != "$3" ]; then
-        echo "$1: found $3, expected $2"
-        failed=1
-    fi
-}
-
-# ends STATUS WORD…: the program, which ends so; what it says is left in said.
-ends() {
-    wanted=$1 status=0
-    shift
-    "$program" "$@" >"$work/said" 2>&1 || status=$?
-    is "faultline $*" "$wanted" "$status"
-}
-
-# says TEXT: in what was said last.
-says() {
-    grep -qF -e "$1" "$work/said" || is "what was said" "$1" "$(cat "$work/said")"
-}
 
 # A bound that one run breaks is broken in every shard; a median is for all of them.
 ends 1 run budget.lua --param most=1 --seeds 1
@@ -122,4 +99,4 @@ status=0
 "$program" run budget.lua --seeds 2 --db "$work/closed.db" >&- 2>"$work/said" || status=$?
 is "a closed output" 3 "$status"
 ends 0 report "$work/closed.db" -o "$work/closed.html"
-exit $failed
+finish

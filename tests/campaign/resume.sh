@@ -4,34 +4,10 @@
 # the same in the end as one that went through.
 # shellcheck disable=SC2086 # $run is several words, or none.
 set -eu
-program=$1
 here=$(cd "$(dirname "$0")" && pwd)
+# shellcheck source=tests/helpers.sh
+. "$here/../helpers.sh"
 cd "$here"
-work=$(mktemp -d)
-campaign=
-trap '[ -z "$campaign" ] || kill "$campaign" 2>/dev/null || true; rm -rf "$work"' EXIT
-failed=0
-
-# is WHAT EXPECTED FOUND
-is() {
-    if [ "$2" != "$3" ]; then
-        echo "$1: found $3, expected $2"
-        failed=1
-    fi
-}
-
-# ends STATUS WORD…: the program, which ends so; what it says is left in said.
-ends() {
-    wanted=$1 status=0
-    shift
-    "$program" "$@" >"$work/said" 2>&1 || status=$?
-    is "faultline $*" "$wanted" "$status"
-}
-
-# says TEXT: in what was said last.
-says() {
-    grep -qF -e "$1" "$work/said" || is "what was said" "$1" "$(cat "$work/said")"
-}
 
 # cut SIGNAL WORD…: begin a campaign, and end it by the signal when its first scenario is
 # done; the others take a hundred times as long. On a busy machine it may still be over before
@@ -112,4 +88,4 @@ ends 1 run "$work/changed.lua" --scenario "at once" --db "$work/changed.db"
 echo "-- changed" >>"$work/changed.lua"
 ends 2 run --db "$work/changed.db" --resume
 says "the scripts or the system under test have changed"
-exit $failed
+finish

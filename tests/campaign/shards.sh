@@ -3,29 +3,9 @@
 # shards.sh PROGRAM: a campaign in parts comes to the same bytes as one run, whoever numbers the
 # parts and however they are dealt; a part that is lost is named, with the command that runs it.
 set -eu
-program=$1
 here=$(cd "$(dirname "$0")" && pwd)
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-cd "$work"
-failed=0
-
-fail() {
-    echo "shards: $*"
-    failed=1
-}
-
-# ends STATUS WORD…: the program, which ends so; what it says is left in said.
-ends() {
-    wanted=$1 status=0
-    shift
-    "$program" "$@" >said 2>&1 || status=$?
-    [ "$status" = "$wanted" ] || { cat said; fail "found status $status of faultline $*, expected $wanted"; }
-}
-
-says() {
-    grep -qF -e "$1" said || { cat said; fail "found this, expected \"$1\""; }
-}
+# shellcheck source=tests/helpers.sh
+. "$here/../helpers.sh"
 
 cat >mixed.lua <<'LUA'
 local function run(steps, share)
@@ -141,4 +121,4 @@ ends 2 run mixed.lua --shard auto
 says "found 1 task from 2 to 2 in Slurm's array, expected --array=1-N"
 ends 2 run mixed.lua --costs nothing.db
 says "--costs nothing.db: found no such file"
-exit $failed
+finish

@@ -11,7 +11,7 @@ for shared in 0 1; do
     faultline run two.lua --seeds 1000000 --jobs 1 --db x.db >log 2>&1 &
     campaign=$!
     await has_runs x.db.new
-    [ "$shared" = 0 ] || [ ! -e x.db.new-wal ] || fail "found a WAL file on a shared file system"
+    [ "$shared" = 0 ] || [ ! -e x.db.new-wal ] || abort "found a WAL file on a shared file system"
     for second in "run param.lua --db ./x.db" "run --db x.db --resume" "merge x.db.new -o x.db"; do
         # shellcheck disable=SC2086 # The words of a command.
         exits 2 faultline $second

@@ -3,33 +3,10 @@
 # trace.sh PROGRAM: a run that was written down is read back whole; what is cut, damaged or
 # foreign is named with its place, and so is what cannot be printed.
 set -eu
-program=$1
 here=$(cd "$(dirname "$0")" && pwd)
+# shellcheck source=tests/helpers.sh
+. "$here/../helpers.sh"
 cd "$here"
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-failed=0
-
-# is WHAT EXPECTED FOUND
-is() {
-    if [ "$2" != "$3" ]; then
-        echo "$1: found $3, expected $2"
-        failed=1
-    fi
-}
-
-# ends STATUS WORD…: the program, which ends so; what it says is left in said.
-ends() {
-    wanted=$1 status=0
-    shift
-    "$program" "$@" >"$work/said" 2>&1 || status=$?
-    is "faultline $*" "$wanted" "$status"
-}
-
-# says TEXT: in what was said last.
-says() {
-    grep -qF -e "$1" "$work/said" || is "what was said" "$1" "$(head -c 300 "$work/said")"
-}
 
 # with BYTE AT: the old trace with this byte (octal) there.
 with() {
@@ -46,7 +23,7 @@ ends 0 replay held.lua --seed 5 --trace "$work/run.trace"
 ends 0 trace "$work/run.trace"
 rows "$work/replayed" >"$work/expected"
 rows "$work/said" >"$work/rows"
-cmp "$work/expected" "$work/rows" || failed=1
+cmp "$work/expected" "$work/rows" || fail "the files differ"
 is "the digest" "$(sed -n 's/.*digest //p' "$work/replayed")" "$(sed -n 's/.*digest //p' "$work/said")"
 ends 0 trace "$work/run.trace" "$work/run.trace"
 says "identical"
@@ -124,4 +101,4 @@ fi
 } | true
 is "trace to a reader who has gone" 3 "$(cat "$work/status")"
 says "standard output: cannot be written"
-exit "$failed"
+finish

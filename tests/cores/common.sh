@@ -4,8 +4,8 @@
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
 compiler=${2:-cc}
-# shellcheck source=tests/input/common.sh
-. "$root/tests/input/common.sh"
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
 mkdir faultline
 cp "$root/sim/guest/core.h" faultline
 

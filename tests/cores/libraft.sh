@@ -14,8 +14,8 @@ case $version in
     exit 77
     ;;
 esac
-# shellcheck source=tests/input/common.sh
-. "$root/tests/input/common.sh"
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
 cores=$root/scenarios/cores
 cp "$cores"/libraft/*.[ch] "$cores/libraft/Makefile" .
 ln -s "$root" source

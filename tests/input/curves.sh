@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # curves.sh PROGRAM: published values give the same result in every form that spreadsheets save.
 set -eu
-# shellcheck source=tests/input/common.sh
-. "$(dirname "$0")/common.sh"
+# shellcheck source=tests/helpers.sh
+. "$(dirname "$0")/../helpers.sh"
 
 # experiment COLUMNS
 experiment() {

@@ -3,8 +3,8 @@
 # histories.sh PROGRAM: how faultline check compares values, explains results and decompresses files.
 set -eu
 samples=$(realpath -e "$(dirname "$0")/../check/histories")
-# shellcheck source=tests/input/common.sh
-. "$(dirname "$0")/common.sh"
+# shellcheck source=tests/helpers.sh
+. "$(dirname "$0")/../helpers.sh"
 
 while read -r verdict file options; do
     # shellcheck disable=SC2086 # The options are separate words.

@@ -3,8 +3,8 @@
 # limits.sh PROGRAM [SANITIZERS]: input beyond a stated limit gives exit status 2 and names the limit.
 # shellcheck disable=SC3045 # dash and bash both have ulimit -v.
 set -eu
-# shellcheck source=tests/input/common.sh
-. "$(dirname "$0")/common.sh"
+# shellcheck source=tests/helpers.sh
+. "$(dirname "$0")/../helpers.sh"
 
 nested() {
     echo "local t = { success = { { 'put', 'a', 'b' } } }

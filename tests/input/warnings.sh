@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # warnings.sh PROGRAM: a keepalive interval that is raised to gRPC's minimum gets one warning.
 set -eu
-# shellcheck source=tests/input/common.sh
-. "$(dirname "$0")/common.sh"
+# shellcheck source=tests/helpers.sh
+. "$(dirname "$0")/../helpers.sh"
 
 runs 0 'case.lua:1: warning: .*least' 'local pings = { every = 1*s + random() } c:client { keepalive = pings }'
 gives 0 'warning: .*least' replay case.lua --seed 1

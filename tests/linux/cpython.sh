@@ -6,8 +6,8 @@ set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
 [ "${FAULTLINE_DEEP:-}" = 1 ] || { echo "skipped: CPython's suite needs FAULTLINE_DEEP=1"; exit 77; }
 [ -d /usr/lib/python3.11 ] || { echo "skipped: the expected failures are those of Python 3.11"; exit 77; }
-# shellcheck source=tests/input/common.sh
-. "$root/tests/input/common.sh"
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
 shift
 [ $# -gt 0 ] || set -- os posix socket select poll epoll selectors signal threading subprocess mmap fcntl time shutil \
     asyncio.test_events asyncio.test_sendfile asyncio.test_server asyncio.test_sock_lowlevel asyncio.test_streams \

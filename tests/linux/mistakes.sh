@@ -4,8 +4,8 @@
 # and the same seeds hold once the server is corrected.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
-# shellcheck source=tests/input/common.sh
-. "$root/tests/input/common.sh"
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
 cp "$root/tests/linux/careless/driver.lua" .
 ln -s "$root/scenarios" scenarios
 "$2" -pthread -o careless "$root/tests/linux/careless/careless.c"

@@ -3,8 +3,8 @@
 # preemption.sh PROGRAM GUEST: a run that meets a busy loop starts again, and its replay line carries the mark.
 set -eu
 guest=$(realpath -e "$2")
-# shellcheck source=tests/input/common.sh
-. "$(dirname "$0")/../input/common.sh"
+# shellcheck source=tests/helpers.sh
+. "$(dirname "$0")/../helpers.sh"
 cp "$guest" guest
 cat >driver.lua <<'END'
 return { name = "guest", programs = { "./guest" }, guarantees = {}, cluster = { members = 2 },

@@ -4,17 +4,9 @@
 # xmllint on --junit with what Jenkins allows. The scenarios have names that both would
 # like to take for something else.
 set -eu
-program=$1
 here=$(cd "$(dirname "$0")" && pwd)
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-cd "$work"
-failed=0
-
-fail() {
-    echo "$*"
-    failed=1
-}
+# shellcheck source=tests/helpers.sh
+. "$here/../helpers.sh"
 
 cat >good.lua <<'LUA'
 scenario "plain" { cluster = { members = 1 }, run = function(c) c:await_leader() end }
@@ -72,4 +64,4 @@ grep -q '^shard 2 of 2 is missing' said || { cat half.xml; fail "half.xml: found
 # The schema refuses something.
 sed 's/<testcase /<testcase assertions="1" /' good.xml >more.xml
 xmllint --noout --relaxng "$here/junit.rng" more.xml 2>/dev/null && fail "junit.rng: an attribute too many is let through"
-exit $failed
+finish

@@ -4,17 +4,10 @@
 # program's own: Perl's JSON, SQLite's CSV, the forms that ShiViz and Mermaid document. A
 # history is also judged again, as one of Jepsen's.
 set -eu
-program=$1
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-cd "$work"
-
-fail() {
-    echo "exports: $1"
-    exit 1
-}
+# shellcheck source=tests/helpers.sh
+. "$here/../helpers.sh"
 
 cat >case.lua <<'LUA'
 scenario "quotes \"and\" more" { cluster = { members = 3 }, run = function(c)
@@ -70,3 +63,4 @@ status=0
 if [ "$status" != 2 ] || ! grep -q "expected a name that ends in .csv" said; then
     fail "a name without a form: $(cat said)"
 fi
+finish

@@ -19,10 +19,10 @@ validate() {
 
 for name in single restart partition lossy membership; do
     exits 0 faultline replay "$root/tests/reports/tla.lua" --seed 1 --scenario "$name" --export "$name.ndjson"
-    ! grep '"warn"' "$name.ndjson" || fail "$name: the trace ends early"
-    validate "$name.ndjson" || fail "$name: rejected: $(grep -e '^Error' -e ' l = ' output | tail -n 2)"
+    ! grep '"warn"' "$name.ndjson" || abort "$name: the trace ends early"
+    validate "$name.ndjson" || abort "$name: rejected: $(grep -e '^Error' -e ' l = ' output | tail -n 2)"
     contains '"Progress %:", 100'
 done
 grep -v ReceiveRequestVoteResponse restart.ndjson >corrupt.ndjson
-! validate corrupt.ndjson || fail "a leader without votes was accepted"
+! validate corrupt.ndjson || abort "a leader without votes was accepted"
 contains violated

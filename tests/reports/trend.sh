@@ -3,16 +3,8 @@
 # trend.sh PROGRAM: what a later campaign is told of earlier ones: what changed is named, what only
 # looks like it is not, and the page draws it.
 set -eu
-program=$1
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-cd "$work"
-failed=0
-
-fail() {
-    echo "trend: $*"
-    failed=1
-}
+# shellcheck source=tests/helpers.sh
+. "$(dirname "$0")/../helpers.sh"
 
 cat >kinds.lua <<'LUA'
 local function try(name, run) scenario(name) { seeds = 60, cluster = { members = 1 }, run = run } end
@@ -94,4 +86,4 @@ sed '1,/^since second.db/d' said | diff same - || fail "found this of run --agai
 status=0
 "$program" report third.db --against nowhere.db >said 2>&1 || status=$?
 [ "$status" = 2 ] || fail "found status $status of a file that is not there, expected 2"
-exit $failed
+finish

@@ -4,8 +4,8 @@
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
 [ "$(uname -m)" = x86_64 ] || { echo "skipped: server binaries need x86-64"; exit 77; }
-# shellcheck source=tests/input/common.sh
-. "$root/tests/input/common.sh"
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
 cp "$root/tests/server/drivers/memory_driver.lua" "$root/tests/server/applications/api.lua" .
 "$2" -o echo "$root/tests/server/drivers/echo.c"
 mkdir src
@@ -16,7 +16,6 @@ with_app() { gives "$@" --server memory_driver.lua --program src/app --mount /mo
 write_case() { printf 'scenario "case" { seeds = 1, run = function(c)\n%s\nend }\n' "$1" >case.lua; }
 # plays STATUS PATTERN BODY
 plays() { write_case "$3" && with_app "$1" "$2" run case.lua; }
-has() { grep -q -- "$1" "${2:-out}" || fail "expected \"$1\" in ${2:-the output}"; }
 
 with_app 0 '12 held' run api.lua --jobs 1 --verify
 

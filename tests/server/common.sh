@@ -10,14 +10,11 @@ if [ "$(uname -m)" != x86_64 ]; then
     exit 77
 fi
 [ -x "$etcd" ] || flock "$root/scenarios/servers" sh "$root/scenarios/servers/download.sh" etcd
-# shellcheck source=tests/input/common.sh
-. "$root/tests/input/common.sh"
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
 
 # on_etcd STATUS PATTERN ARGUMENT…: like `gives`.
 on_etcd() { gives "$@" --server etcd --server-binary "$etcd"; }
 
 # write_case BODY [OPTIONS]: a scenario with one member, in case.lua.
 write_case() { echo "scenario 'case' { seeds = 1, cluster = { members = 1, ${2:-} }, run = function(c) $1 end }" >case.lua; }
-
-# has PATTERN [FILE]
-has() { grep -q -- "$1" "${2:-out}" || fail "expected \"$1\" in ${2:-the output}"; }

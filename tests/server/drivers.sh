@@ -4,8 +4,8 @@
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
 [ "$(uname -m)" = x86_64 ] || { echo "skipped: server binaries need x86-64"; exit 77; }
-# shellcheck source=tests/input/common.sh
-. "$root/tests/input/common.sh"
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
 cp "$root"/tests/server/drivers/*.lua .
 ln -s "$root/scenarios" scenarios
 "$2" -o echo "$root/tests/server/drivers/echo.c"

@@ -4,8 +4,8 @@
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
 [ "$(uname -m)" = x86_64 ] || { echo "skipped: server binaries need x86-64"; exit 77; }
-# shellcheck source=tests/input/common.sh
-. "$root/tests/input/common.sh"
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
 ln -s "$root/scenarios" "$root/build" .
 
 download() { flock "$root/scenarios/servers" sh "$root/scenarios/servers/download.sh" "$1"; }

@@ -3,8 +3,8 @@
 # known.sh PROGRAM: scopes and reports of known findings, and mistakes that used to pass unnoticed.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
-# shellcheck source=tests/input/common.sh
-. "$root/tests/input/common.sh"
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
 
 mkdir tests
 echo 'scenario "a leader [1], elected" { seeds = 2, claims = { "leader.elected" },

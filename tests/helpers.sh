@@ -1,0 +1,66 @@
+# SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=sh
+# Helpers of the shell tests whose first argument is the program. Sourcing this moves to a temporary folder, $work.
+# A failed check lets the test go on, and `finish` then fails it.
+faultline=$(realpath -e "$1")
+# shellcheck disable=SC2034 # Tests use either name.
+program=$faultline
+work=$(mktemp -d)
+campaign= # The process id of a background campaign, which must not outlive the test.
+trap '[ -z "$campaign" ] || kill "$campaign" 2>/dev/null || true; rm -rf "$work"' EXIT
+cd "$work" || exit
+
+fail() {
+    echo "FAIL: $*"
+    [ ! -f out ] || head -n 8 out
+    : >"$work/failed"
+}
+
+finish() { [ ! -e "$work/failed" ]; }
+
+# abort MESSAGE: for a failure after which the test cannot go on.
+abort() {
+    fail "$@"
+    exit 1
+}
+
+# is WHAT EXPECTED FOUND
+is() { [ "$2" = "$3" ] || fail "$1: found $3, expected $2"; }
+
+# has PATTERN [FILE]
+has() { grep -q -- "$1" "${2:-out}" || fail "expected \"$1\" in ${2:-the output}"; }
+
+# gives STATUS PATTERN ARGUMENT…: the program exits with STATUS and prints a line that matches, into `out`.
+gives() {
+    expected=$1 pattern=$2 status=0
+    shift 2
+    "$faultline" "$@" >out 2>&1 || status=$?
+    if [ "$status" != "$expected" ] || ! grep -q -- "$pattern" out; then
+        fail "faultline $*: status $status, expected $expected and \"$pattern\""
+    fi
+}
+
+# runs STATUS PATTERN BODY [OPTIONS]: the same for one seed of a scenario.
+runs() {
+    echo "scenario 'case' { ${4:-} run = function(c) $3 end }" >case.lua
+    gives "$1" "$2" run case.lua --seeds 1 --jobs 1
+}
+
+# ends STATUS ARGUMENT…: the program exits with STATUS. Its output goes to $work/said, from any folder.
+ends() {
+    wanted=$1 status=0
+    shift
+    "$faultline" "$@" >"$work/said" 2>&1 || status=$?
+    [ "$status" = "$wanted" ] || fail "faultline $*: status $status, expected $wanted: $(head -c 600 "$work/said")"
+}
+
+# says TEXT: that output contains the literal text.
+says() { grep -qF -e "$1" "$work/said" || fail "expected \"$1\" in: $(head -c 600 "$work/said")"; }
+
+# ends_saying STATUS TEXT ARGUMENT…
+ends_saying() {
+    wanted=$1 text=$2
+    shift 2
+    ends "$wanted" "$@"
+    says "$text"
+}
