@@ -52,12 +52,11 @@ function drawDecisive() {
   if (span.to >= view.from && span.from <= view.to) {
     const [left, right] = edges(span);
     context.fillStyle = context.strokeStyle = palette.select;
-    context.globalAlpha = 0.12;
-    context.fillRect(left, 0, right - left, CURVE);
+    const isWide = right - left > 100;
+    context.globalAlpha = right - left > 8 ? 0.12 : 0.5;
+    context.fillRect(left, 0, Math.max(right - left, 3), CURVE);
     context.globalAlpha = 1;
-    if (right - left > 100) {
-      write("decisive interval", left + 6, CURVE / 2 + 4, palette.select);
-    }
+    write("decisive interval", (isWide ? left : right) + 6, CURVE / 2 + 4, palette.select);
   }
 }
 
@@ -90,6 +89,15 @@ function lookAtDecisive() {
   const { from_ns: from, to_ns: to } = explanation.decisive;
   const margin = Math.max((to - from) * 0.15, 2e6);
   look(from - margin, to + margin);
+  setMoment(slotAt(to) - 1);
+}
+
+/* The decisive interval can be milliseconds long, and seconds before the violation that it causes. */
+function lookAtCauseAndEffect() {
+  const { from_ns: from, to_ns: to } = explanation.decisive;
+  const end = Math.max(to, about.failure.time);
+  const margin = Math.max((end - from) * 0.08, 2e6);
+  look(from - margin, end + margin);
   setMoment(slotAt(to) - 1);
 }
 

@@ -203,7 +203,7 @@ if (explanation) {
   showExplanation();
 }
 if (!followLink() && about.failure && about.failure.time !== undefined) {
-  (explanation?.decisive ? lookAtDecisive : lookAtEnding)();
+  (explanation?.decisive ? lookAtCauseAndEffect : lookAtEnding)();
 } else if (view.to >= runEnd && view.from <= 0) {
   lookAtWhole();
 }
