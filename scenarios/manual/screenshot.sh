@@ -6,7 +6,7 @@
 set -eu
 program=${1:?usage: screenshot.sh PROGRAM [REPLAY-ARGUMENT...]}
 shift
-[ $# -gt 0 ] || set -- scenarios/servers/etcd/20418-stale-read.lua --seed 1 --server etcd
+[ $# -gt 0 ] || set -- scenarios/servers/etcd/renewal-by-deposed-leader.lua --seed 1 --server etcd
 here=$(cd "$(dirname "$0")" && pwd)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

@@ -58,6 +58,13 @@ ends 0 report "$work/old.db" -o "$work/old.json"
 grep -q '"state": "open"' "$work/old.json" || is "a verdict by chance" "open" "something else"
 ends 0 merge "$work/old.db" -o "$work/both.db"
 
+# Version 0.2.0 recorded neither the system nor limits, and its known findings had no scopes.
+cp ../reports/old/results-e8021f7.db "$work/old.db"
+ends 1 report "$work/old.db" -o "$work/old.html"
+says "2 scenarios: 1 held, 1 did not (4 runs)"
+ends 0 merge "$work/old.db" -o "$work/both.db" --known ../reports/old/known-e8021f7.txt
+says "1 known"
+
 # Others read it, too: a column for each axis, and units in the names.
 ends 0 sweep grid.lua --db "$work/grid.db" -o "$work/grid"
 is "what was measured" "2|minus|3|-4.0
