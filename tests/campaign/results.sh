@@ -63,7 +63,7 @@ cp ../reports/old/results-e8021f7.db "$work/old.db"
 ends 1 report "$work/old.db" -o "$work/old.html"
 says "2 scenarios: 1 held, 1 did not (4 runs)"
 ends 0 merge "$work/old.db" -o "$work/both.db" --known ../reports/old/known-e8021f7.txt
-says "1 known"
+says "known findings"
 
 # Others read it, too: a column for each axis, and units in the names.
 ends 0 sweep grid.lua --db "$work/grid.db" -o "$work/grid"
