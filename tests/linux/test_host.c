@@ -6,7 +6,9 @@
 
 #include <asm/prctl.h>
 #include <seccomp.h>
+#include <sys/prctl.h>
 #include <sys/syscall.h>
+#include <sys/wait.h>
 
 static const char *output_of(const char *line)
 {
@@ -61,6 +63,31 @@ Test(linux_host, the_supervisor_can_still_execute_cpuid)
         cr_assert_gt(leaf, 0);
     }
     rig_free(machine->rig);
+}
+
+static bool traps_rdtsc(void)
+{
+    int mode = 0;
+    return prctl(PR_GET_TSC, &mode) == 0 && mode == PR_TSC_SIGSEGV;
+}
+
+Test(linux_host, the_supervisor_and_its_children_can_still_execute_rdtsc)
+{
+    struct rig_machine *machine = support_start(1, "guest idle");
+    int status = 1;
+    rig_run(machine->rig, NULL, RIG_SECOND);
+    pid_t child = fork();
+    if (child == 0) {
+        execl("/bin/true", "true", (char *)NULL); /* The dynamic linker executes rdtsc. */
+        _exit(1);
+    }
+    cr_assert_eq(waitpid(child, &status, 0), child);
+    cr_assert_eq(status, 0);
+    rig_run(machine->rig, NULL, RIG_SECOND);
+    cr_assert_gt(__builtin_ia32_rdtsc(), 0);
+    rig_run(machine->rig, NULL, RIG_SECOND);
+    rig_free(machine->rig);
+    cr_assert_not(traps_rdtsc());
 }
 
 Test(linux_host, a_host_without_the_trap_agrees)

@@ -45,7 +45,7 @@ struct linux_tracee {
     struct linux_context *loaded;   /* Whose vectors the processor holds, or NULL. */
     bool is_in_stub;                /* Stopped where the stub takes the next thread from the page. */
     bool is_ahead;
-    bool traps_cpuid;
+    bool shares_traps;    /* With the supervisor: see cpuid_trap.c. */
     bool forks_inexactly; /* A fork might share, lack or clear memory outside the arena. */
     uint32_t record_slot; /* The next to hand out. After the last comes */
     enum linux_stop stop; /* the real stop. */
@@ -85,7 +85,7 @@ struct linux_tracee *linux_control_clone(struct linux_tracee *tracee);
 /* Ends and reaps the process. */
 void linux_control_kill(struct linux_tracee *tracee);
 
-/* Does nothing on a host without CPUID faulting, where process/environment.c has to suffice. */
+/* On a host without CPUID faulting, process/environment.c has to suffice. */
 void linux_cpuid_trap(struct linux_tracee *tracee);
 /* Call before the tracee runs. */
 void linux_cpuid_prepare(const struct linux_tracee *tracee);

@@ -1,8 +1,9 @@
 /* Traps cpuid in tracees, and answers it from the table of processor.c.
  *
- * The host writes a model-specific register whenever it switches between a process with the trap and
- * one without. In a virtual machine, that nearly doubles the cost of a stop. So the supervisor sets the
- * trap for itself too while it has tracees, and lifts it for a moment if its own libraries need cpuid. */
+ * The host writes a privileged register whenever it switches between a process with this trap and one
+ * without, and another for the trap on rdtsc. In a virtual machine, each about doubles the cost of a stop.
+ * So the supervisor sets both traps for itself too while it has tracees, and lifts them for a moment if its
+ * own libraries need either instruction, as reading a real clock does. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/host/control.h"
 
@@ -12,30 +13,52 @@
 #include <asm/prctl.h>
 #include <assert.h>
 #include <cpuid.h>
+#include <errno.h>
+#include <pthread.h>
+#include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
-static uint32_t tracee_count; /* With the trap. */
+static uint32_t tracee_count;
 static volatile sig_atomic_t is_supervisor_trapped;
 static struct sigaction previous_action;
 
 static void trap_supervisor(bool is_trapped)
 {
     (void)syscall(SYS_arch_prctl, ARCH_SET_CPUID, !is_trapped);
+    (void)prctl(PR_SET_TSC, is_trapped ? PR_TSC_SIGSEGV : PR_TSC_ENABLE);
     is_supervisor_trapped = is_trapped;
 }
 
-/* The instruction runs again. If it was not cpuid, it then faults into the previous handler. */
+static bool has_trap(void)
+{
+    int mode = PR_TSC_ENABLE;
+    (void)prctl(PR_GET_TSC, &mode);
+    return mode == PR_TSC_SIGSEGV || syscall(SYS_arch_prctl, ARCH_GET_CPUID, 0) == 0;
+}
+
+/* The trap on rdtsc survives execve, and the handler does not. For the same reason, a process that has
+ * tracees must not use posix_spawn, which skips this. */
+static void after_fork(void)
+{
+    if (tracee_count > 0) {
+        trap_supervisor(false);
+    }
+}
+
+/* The instruction runs again. If no trap was the cause, it then faults into the previous handler. */
 static void on_fault(int signal, siginfo_t *info, void *context)
 {
+    int error = errno;
     (void)context;
-    if (info->si_code != SI_KERNEL || syscall(SYS_arch_prctl, ARCH_GET_CPUID, 0) != 0) {
+    if (info->si_code != SI_KERNEL || !has_trap()) {
         (void)sigaction(signal, &previous_action, NULL);
     }
     trap_supervisor(false);
     if (info->si_code <= 0) {
         (void)raise(signal); /* It was sent, so it would not recur. */
     }
+    errno = error;
 }
 
 uint64_t linux_processor_hash(void)
@@ -53,8 +76,11 @@ uint64_t linux_processor_hash(void)
 
 void linux_cpuid_trap(struct linux_tracee *tracee)
 {
-    tracee->traps_cpuid = linux_tracee_call(tracee, SYS_arch_prctl, (uint64_t[6]){ARCH_SET_CPUID, 0}) == 0;
-    if (tracee->traps_cpuid && tracee_count++ == 0) {
+    static bool handles_forks;
+    handles_forks = handles_forks || pthread_atfork(NULL, NULL, after_fork) == 0;
+    (void)linux_tracee_call(tracee, SYS_arch_prctl, (uint64_t[6]){ARCH_SET_CPUID, 0});
+    tracee->shares_traps = handles_forks;
+    if (tracee->shares_traps && tracee_count++ == 0) {
         struct sigaction action = {.sa_sigaction = on_fault, .sa_flags = SA_SIGINFO | SA_ONSTACK};
         (void)sigaction(SIGSEGV, &action, &previous_action);
     }
@@ -62,7 +88,7 @@ void linux_cpuid_trap(struct linux_tracee *tracee)
 
 void linux_cpuid_prepare(const struct linux_tracee *tracee)
 {
-    if (tracee->traps_cpuid && !is_supervisor_trapped) {
+    if (tracee->shares_traps && !is_supervisor_trapped) {
         trap_supervisor(true);
     }
 }
@@ -90,8 +116,8 @@ bool linux_cpuid_maybe_answer(struct linux_tracee *tracee)
 
 void linux_cpuid_release(const struct linux_tracee *tracee)
 {
-    assert(tracee_count >= tracee->traps_cpuid);
-    if (tracee->traps_cpuid && --tracee_count == 0) {
+    assert(tracee_count >= tracee->shares_traps);
+    if (tracee->shares_traps && --tracee_count == 0) {
         trap_supervisor(false);
         (void)sigaction(SIGSEGV, &previous_action, NULL);
     }
