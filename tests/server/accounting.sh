@@ -19,6 +19,9 @@ has 'held'
 write_case 'c:await_healthy() c:load { clients = 2, rate = 200 } sleep(3000*s)'
 reaps run case.lua --jobs 1 --seed-time 500ms
 has 'exceeded'
-python3 "$here/orphans.py" timeout --foreground 3 "$faultline" run case.lua --jobs 1 --server etcd \
-    --server-binary "$etcd" >out 2>&1 || fail "an interrupted run left processes behind"
+# The second worker is still busy when the campaign ends.
+echo "scenario 'fails' { seeds = 1, run = function(c) c:await_healthy() sleep(5*s) expect(false) end }" >first.lua
+cat first.lua case.lua >both.lua
+reaps run both.lua --jobs 2 --fail-fast
+has '^status 1'
 finish
