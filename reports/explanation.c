@@ -215,6 +215,24 @@ static void put_moment(const struct writer *writer)
     put_branch(writer, "A continuation that avoids the violation", &explanation->points[explanation->rise]);
 }
 
+static void put_functions(const struct writer *writer)
+{
+    const struct explain_functions *functions = &writer->explanation->functions;
+    if (functions->failing_runs == 0) {
+        return;
+    }
+    heading(writer, "Functions that ran only in failing runs");
+    fprintf(writer->out,
+            "%" PRIu32 " ran in all of %" PRIu32 " failing runs, and in none of %" PRIu32 " that held.\n",
+            functions->count, functions->failing_runs, functions->holding_runs);
+    markup(writer, "\n");
+    for (uint32_t i = 0; i < functions->count && i < EXPLAIN_FUNCTIONS_MAX; i++) {
+        fputs(writer->is_markdown ? "- " : "  ", writer->out);
+        put_text(writer, functions->names[i]);
+        fputc('\n', writer->out);
+    }
+}
+
 static void put_limits(const struct writer *writer)
 {
     const struct explanation *explanation = writer->explanation;
@@ -245,6 +263,7 @@ void report_explanation_print(const struct report_run *run, bool is_markdown, FI
         }
     }
     put_moment(&writer);
+    put_functions(&writer);
     put_limits(&writer);
     markup(&writer, "\n### The run\n\n");
 }

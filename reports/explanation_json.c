@@ -54,6 +54,19 @@ static json_t *decisive(const struct explanation *explanation)
                      report_json_events(explanation->events, explanation->event_count));
 }
 
+static json_t *functions(const struct explain_functions *found)
+{
+    if (found->failing_runs == 0) {
+        return json_null();
+    }
+    json_t *names = json_array();
+    for (uint32_t i = 0; i < found->count && i < EXPLAIN_FUNCTIONS_MAX; i++) {
+        json_array_append_new(names, report_json_text(found->names[i]));
+    }
+    return json_pack("{so sI sI sI}", "names", names, "count", (json_int_t)found->count, "failing_runs",
+                     (json_int_t)found->failing_runs, "holding_runs", (json_int_t)found->holding_runs);
+}
+
 json_t *report_explanation_object(const struct report_run *run)
 {
     const struct explanation *explanation = run->explanation;
@@ -81,6 +94,7 @@ json_t *report_explanation_object(const struct report_run *run)
     json_object_set_new(all, "probability", points);
     json_object_set_new(all, "certain", json_boolean(explanation->is_certain));
     json_object_set_new(all, "decisive", decisive(explanation));
+    json_object_set_new(all, "functions", functions(&explanation->functions));
     json_object_set_new(all, "summary", json_string(summary));
     json_object_set_new(all, "complete", json_boolean(!explanation->is_stopped));
     json_object_set_new(all, "runs", json_integer((json_int_t)explanation->runs));

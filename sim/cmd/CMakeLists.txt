@@ -13,6 +13,7 @@ target_sources(faultline PRIVATE
     core_checks.c
     coverage.c
     explain.c
+    explain_functions.c
     file.c
     find.c
     folder.c

@@ -14,6 +14,7 @@
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/cmd/cmd.h"
+#include "sim/cmd/explain_functions.h"
 #include "sim/cmd/file.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/plan.h"
@@ -228,6 +229,7 @@ static int explain_failure(const struct command *command, struct campaign_tally 
     }
     campaign_stop_catch();
     explain_init(&explanation, &command->options, outcome, faults);
+    cmd_explain_functions(&explanation);
     fputs(isatty(STDERR_FILENO) ? "\r\033[K" : "", stderr);
     int status = write_reports(command, &run);
     explain_release(&explanation);

@@ -8,6 +8,8 @@
 struct explain_sample explain_sample_at(uint64_t time_ns, int64_t without, uint32_t wanted);
 /* Runs what each sample still wants, on all workers. */
 void explain_sample_all(struct explanation *explanation, struct explain_sample *const *samples, size_t count);
+/* Runs one continuation of the sample again, in this process. */
+void explain_repeat(struct explanation *explanation, const struct explain_sample *sample, uint64_t seed);
 /* How many more runs fit into the budget of a step that began at this cost. */
 uint64_t explain_runs_left(const struct explanation *explanation, uint64_t began_us);
 /* The size of each of `count` samples that share a step's budget. */

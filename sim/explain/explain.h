@@ -8,7 +8,7 @@
 #include "sim/check/signature.h"
 #include "sim/script/variation.h"
 
-enum { EXPLAIN_POINTS_MAX = 48 };
+enum { EXPLAIN_POINTS_MAX = 48, EXPLAIN_FUNCTIONS_MAX = 40 };
 
 /* Which faults a sample skips, besides the number of one fault (from 1). */
 enum { EXPLAIN_PLAIN = -1, EXPLAIN_SPARE = -2, EXPLAIN_NO_FAULT = 0 };
@@ -34,6 +34,14 @@ struct explain_test {
     enum explain_verdict verdict;
     bool contributes; /* Not needed, but the violation is significantly rarer without it. */
     bool is_spare;    /* It can be removed together with the other spare faults. */
+};
+
+/* Functions of a server that all of some failing runs entered, and none of some that held. */
+struct explain_functions {
+    const char *names[EXPLAIN_FUNCTIONS_MAX]; /* Borrowed from the target. */
+    uint32_t count;                           /* May exceed the array. */
+    uint32_t failing_runs;                    /* 0 if nothing was compared. */
+    uint32_t holding_runs;
 };
 
 struct explain_options {
@@ -68,6 +76,7 @@ struct explanation {
     uint64_t cost_us; /* Estimated, so that the answer does not depend on the machine. */
     bool is_stopped;  /* By the time limit or a signal. */
     bool has_tested_faults;
+    struct explain_functions functions;
 };
 
 /* `outcome` is a violation, and `faults` are those recorded in its run. */

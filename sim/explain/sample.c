@@ -92,6 +92,33 @@ static enum result classify(const struct explanation *explanation, const struct 
     return strcmp(branch->signature, explanation->signature) == 0 ? FAILED : OTHER;
 }
 
+static struct script_variation vary(struct explanation *explanation, const struct explain_sample *sample,
+                                    uint64_t seed)
+{
+    for (uint32_t i = 0; i < explanation->faults.count; i++) {
+        explanation->faults.items[i].is_omitted =
+            sample->without == EXPLAIN_SPARE ? explanation->tests[i].is_spare : sample->without == i + 1;
+    }
+    return (struct script_variation){.branch_ns = sample->time_ns,
+                                     .branch_seed = seed,
+                                     .faults = sample->without == EXPLAIN_PLAIN ? NULL : &explanation->faults,
+                                     .violation = explanation->outcome->violation.sentence};
+}
+
+void explain_repeat(struct explanation *explanation, const struct explain_sample *sample, uint64_t seed)
+{
+    const struct campaign_unit *unit = explanation->options.unit;
+    const struct script_variation variation = vary(explanation, sample, seed);
+    struct script_run_options options = explain_run_options(&explanation->options);
+    struct script_worlds *worlds = NULL;
+    struct script_outcome outcome;
+    options.variation = &variation;
+    options.until_ns = 2 * explanation->outcome->time_ns + SLACK_NS;
+    script_run(unit->file, unit->scenario->number, &options, &worlds, &outcome);
+    script_outcome_release(&outcome);
+    script_worlds_free(worlds);
+}
+
 static void work(void *context, uint64_t task, struct base_buffer *result)
 {
     static struct script_worlds *worlds; /* The worker reuses them. */
@@ -99,16 +126,7 @@ static void work(void *context, uint64_t task, struct base_buffer *result)
     struct explanation *explanation = batch->explanation;
     const struct campaign_unit *unit = explanation->options.unit;
     const struct explain_sample *sample = batch->trials[task].sample;
-    for (uint32_t i = 0; i < explanation->faults.count; i++) {
-        explanation->faults.items[i].is_omitted =
-            sample->without == EXPLAIN_SPARE ? explanation->tests[i].is_spare : sample->without == i + 1;
-    }
-    const struct script_variation variation = {.branch_ns = sample->time_ns,
-                                               .branch_seed = batch->trials[task].seed,
-                                               .faults = sample->without == EXPLAIN_PLAIN
-                                                             ? NULL
-                                                             : &explanation->faults,
-                                               .violation = explanation->outcome->violation.sentence};
+    const struct script_variation variation = vary(explanation, sample, batch->trials[task].seed);
     struct script_run_options options = explain_run_options(&explanation->options);
     struct explain_branch branches[GROUP_MAX];
     options.variation = &variation;

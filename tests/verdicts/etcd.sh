@@ -27,4 +27,9 @@ verdict 0 '1 held' 'a removed member is never told'
 cp -r "$root/scenarios/swarm" swarm
 cp "$here/late_shutdown.lua" swarm
 on_etcd 0 '1 held' run swarm/late_shutdown.lua --jobs 1
+if [ "${FAULTLINE_DEEP:-}" = 1 ]; then # Only a member that believes it leads takes this path of a renewal.
+    on_etcd 1 '^Functions that ran only' explain "$root/scenarios/servers/etcd/renewal-by-deposed-leader.lua" \
+        --seed 1 --runs 1
+    has '^  .*(\*EtcdServer).waitAppliedIndex$'
+fi
 finish
