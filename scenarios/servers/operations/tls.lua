@@ -1,4 +1,4 @@
--- etcd checks a certificate only when a connection is made, and reads its own anew for each handshake.
+-- etcd checks a certificate only when a connection is made, and reads its own again for each handshake.
 local NEEDS = { "etcd", "tls" }
 
 scenario "an expired certificate goes unnoticed until its member restarts" {

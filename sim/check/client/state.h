@@ -309,7 +309,7 @@ uint64_t check_unobserved_from(const struct check_clients *clients, const struct
 /* Whether the range may have keys that no client has named. */
 bool check_unobserved_in(const struct check_clients *clients, struct base_bytes key,
                          struct base_bytes range_end);
-/* Whether the store must still have this revision, because nobody can have compacted it. */
+/* Whether the store must still have this revision, because no client can have compacted it. */
 bool check_revision_is_kept(const struct check_clients *clients, const struct seen_cluster *cluster,
                             int64_t revision);
 /* Sets `unobserved_from` of a new key. */
