@@ -88,7 +88,10 @@ void campaign_checkers_print_as(FILE *out, struct check_plan plan, bool is_verbo
         counted |= (unsigned)(__builtin_popcountll(plan.unsupported) > 3) << UNSUPPORTED;
     }
     if (!is_verbose && strlen(describe(plan, counted, text)) > 90) {
-        counted |= __builtin_popcountll(plan.running) > 8 ? 1U << RAN | 1U << BLACK_BOX : 0;
+        counted |= (unsigned)(plan.black_box != 0 || __builtin_popcountll(plan.running) > 8) << RAN;
+    }
+    if (!is_verbose && strlen(describe(plan, counted, text)) > 90) {
+        counted |= (unsigned)(__builtin_popcountll(plan.black_box) > 2) << BLACK_BOX;
     }
     fprintf(out, "checkers: %s\n", describe(plan, counted, text));
 }
