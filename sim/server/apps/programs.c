@@ -285,8 +285,9 @@ const char *server_programs_find(struct sim_world *world, const char *word, stru
     }
     bool is_found = false;
     if (word[0] == '/' && (size_t)snprintf(out->path, sizeof out->path, "%s", word) < sizeof out->path) {
-        is_found = server_mounts_find(files, 0, word, out->host_path) ||
-                   server_mounts_find(&server->binaries, 0, word, out->host_path);
+        is_found = server_mounts_find(files, files->first_executable_mount, word, out->host_path) ||
+                   server_mounts_find(&server->binaries, server->binaries.first_executable_mount, word,
+                                      out->host_path);
     } else if (word[0] != '\0' && !strchr(word, '/')) {
         const char *folder =
             server_mounts_find_program(files, files->first_executable_mount, word, out->host_path);
