@@ -29,7 +29,10 @@ local all = {
   progress_notify = { since = 3005000, options = function() return { progress_notify = 1*s } end },
   short_log = { since = 3005014, options = function() return { snapshot_entries = 5, catchup_entries = 2 } end },
   commit_interval = { options = function() return { commit_interval = choose { 5*ms, 2*s } } end },
-  quota = { options = function() return { quota = 256*KiB } end, workload = "large_values" },
+  quota = { -- With small socket buffers, a leader resends large entries faster than a joining member receives them.
+    options = function() return { quota = 256*KiB, socket_buffer = 1*MiB } end,
+    workload = "large_values",
+  },
 }
 
 local features = {}
