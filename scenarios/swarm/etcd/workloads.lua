@@ -89,6 +89,7 @@ function workloads.users(swarm, root)
     function() root:grant_permission("app", choose { "read", "write", "readwrite" }, "app/", "app0") end,
     function() root:revoke_permission("app", "app/", "app0") end, function() root:revoke_role("ada", "app") end,
     function() root:set_password("ada", "secret") end, function() root:remove_role("app") end,
+    function() root:remove_user("ada") end,
   }
   for i = 1, 4 do changes[i]() end
   while not swarm.is_over do
