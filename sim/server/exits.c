@@ -102,7 +102,9 @@ void server_excuse_exit(const struct server_node *node, const char *cause, const
 static bool may_be_removed(const struct server_node *node)
 {
     const struct server_run *run = node->world->target_state;
-    bool is_crash = node->exit_signal != 0 || server_crash_is_recent(&node->crash, node->world->now_ns);
+    bool was_stopped = node->exit_signal == SIGTERM && node->machine->is_leaving;
+    bool is_crash =
+        (node->exit_signal != 0 && !was_stopped) || server_crash_is_recent(&node->crash, node->world->now_ns);
     bool is_unconfirmed = (node->removal.client != 0 || run->may_have_removed) && !node->machine->is_leaving;
     return !is_crash && (server_is_removed(node) || is_unconfirmed);
 }

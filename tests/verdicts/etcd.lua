@@ -137,3 +137,16 @@ scenario "a removed member is never told" {
     at("role:follower", { member = crashed }, function() expect(false, "healing restarted a removed member") end)
   end,
 }
+
+scenario "a member is stopped while it is removed" {
+  seeds = 1,
+  run = function(c)
+    c:await_healthy()
+    local m = c:followers()[1]
+    sleep(5.2*s)
+    c:isolate(m)
+    eventually(function() return (c:remove_member(m)) end, { within = 30*s })
+    m:stop()
+    eventually(function() return not m.alive end, { within = 30*s })
+  end,
+}

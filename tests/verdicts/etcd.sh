@@ -24,6 +24,7 @@ for level in --log-level=info '--logger=zap --log-level=error'; do
     verdict 0 '1 held' 'members are added and removed' --server-args="$level"
 done
 verdict 0 '1 held' 'a removed member is never told'
+verdict 0 '1 held' 'a member is stopped while it is removed'
 cp -r "$root/scenarios/swarm" swarm
 cp "$here/late_shutdown.lua" swarm
 on_etcd 0 '1 held' run swarm/late_shutdown.lua --jobs 1
