@@ -90,6 +90,8 @@ scenario "swarm: server processes" {
     fault_loop(swarm, 1*s)
     faults.await_answer(swarm, faults.prober(swarm))
     if downgrade and upgrade ~= "" then go_back(swarm) end
+    swarm.has_recovered = ending ~= "restart"
     if swarm.operators == 0 or ending == "restart" then endings[ending](swarm) end
+    swarm.has_recovered = true
   end,
 }

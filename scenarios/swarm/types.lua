@@ -29,6 +29,7 @@
 ---@field operators integer membership faults in progress
 ---@field commands integer background requests of sequences in progress
 ---@field is_over? boolean workloads must stop
+---@field has_recovered? boolean the etcd fuzzer needs no further write
 ---@field is_drill? boolean random faults are suspended
 ---@field is_ruined? boolean a permanent disk fault was injected
 ---@field is_disk_failing? boolean a disk fault of the etcd fuzzer is in force

@@ -62,13 +62,12 @@ function workloads.monitoring(swarm, cli)
   end
 end
 
--- Fill the quota, and free it as etcd's documentation says.
+-- Fill the quota, and free it as etcd's documentation says. A member that was down or behind can raise the alarm
+-- again, so the operator stays until the end.
 function workloads.large_values(swarm, cli)
-  local last_attempts = 10
-  while not swarm.is_over or last_attempts > 0 and #(cli:alarms() or {}) > 0 do
-    last_attempts = last_attempts - (swarm.is_over and 1 or 0)
-    local _, err = cli:put("large", now() .. ("x"):rep(random(32*KiB)))
-    if err and err.code == "no space" or swarm.is_over then
+  while not swarm.has_recovered do
+    if not swarm.is_over then cli:put("large", now() .. ("x"):rep(random(32*KiB))) end
+    if #(cli:alarms() or {}) > 0 then
       local all = cli:range("large", "largf", { count_only = true })
       if all then cli:compact(all.revision) end
       for _, m in ipairs(swarm.c:members()) do
