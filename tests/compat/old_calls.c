@@ -1,5 +1,9 @@
 /* The compatibility functions give the results of the first release. Built against an installation. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#ifdef __clang_analyzer__ /* The linter reads the source tree's headers, which leave this one out. */
+#include "sim/compat/v0_2.h"
+#endif
+
 #include "sim/campaign/names.h"
 #include "sim/check/state.h"
 #include "sim/compat/v0_1.h"
