@@ -20,14 +20,14 @@ caught() {
     gives 0 '1 held' "$@" --seeds "${seed:-1}"
 }
 
-lost='durability\|history'
+lost='^durability: \|^history: '
 caught rename "$lost" power_off
 caught fsync "$lost" sync_error
 caught listing "$lost" crash
 caught split "malformed request\|$lost" slow
-caught short_write progress slow
+caught short_write '^progress: \|^expect: .*await_healthy' slow
 caught eintr 'epoll_wait: Interrupted' pause
 caught unreachable 'connect: No route to host' power_off
-caught monotonic progress power_off
+caught monotonic '^progress: ' power_off
 [ "${FAULTLINE_DEEP:-}" != 1 ] || gives 0 '1 held' fuzz --server driver.lua --seeds 300
 finish

@@ -51,7 +51,7 @@ plays 3 'wrote an assertion that cannot be read' 'c:app { "app", "report", "{\"a
 
 # Mistakes.
 plays 2 'case.lua:2: c:app: found "python3", expected one of: .*app. Add one with --program' 'c:app { "python3" }'
-plays 2 'must come from --program or --mount' 'c:app { "/usr/bin/env" }; sleep(1)'
+plays 2 'found "/usr/bin/env", expected .* --program NAME or --mount' 'c:app { "/usr/bin/env" }; sleep(1)'
 plays 2 'found "/mounted/../../etc/passwd"\|must come from --program' 'c:app { "/mounted/../../etc/passwd" }; sleep(1)'
 plays 2 'starts with the command line' 'c:app { env = {} }'
 plays 2 'found nothing, expected a string' 'c:app { "app", nil, "x" }'
