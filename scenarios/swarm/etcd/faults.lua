@@ -68,10 +68,13 @@ function kinds.certificate(_, m)
   end)
 end
 
+-- Simulated machines resolve names only from files. The Go 1.19 of Debian's etcd 3.4 then returns neither an address
+-- nor an error for a missing name, and a joining member panics, which it would not with a name server.
 ---@param swarm swarm.state
 ---@param m? faultline.member
+---@param length number
 function kinds.dns(swarm, m, length)
-  if not m then return end
+  if not m or system_name():find "^etcd 3%.4%." then return end
   swarm.c:dns(m, false)
   spawn(function()
     sleep(length)
