@@ -55,29 +55,6 @@ local function offered(names, optional)
   return names
 end
 
-local members = param("members", 0) -- 0: the driver's.
-local world = {
-  cluster = {
-    members = members > 0 and members or nil,
-    snapshot_entries = param("snapshot_entries", choose { 20, 10000 }),
-    thread_delay = param("thread_delay", choose { 0, 1*ms, 10*ms }),
-    tcp_split = param("tcp_split", choose { 0, 0.02, 0.3 }),
-    socket_buffer = param("socket_buffer", choose { 4*KiB, 64*KiB, 1*MiB }),
-    ordered_names = param("ordered_names", random(4) == 1),
-  },
-  network = { latency = { 0.1*ms, param("latency", choose { 1*ms, 10*ms }) }, loss = 0, reorder = 0 },
-  kinds = subset("faults", offered({ "crash", "stop", "pause", "disk_stall", "slow", "storm", "client" }, {
-    power_off = "power_loss", blackout = "power_loss", sync_error = "power_loss", skew = "clock_jumps",
-    partition = "replication", isolate = "replication", cut = "replication", hold = "replication", late = "replication",
-  }), 7),
-  ambushes = param("triggered", random(2) == 1),
-  points = {
-    { "before:sync", 10 }, { "after:sync", 10 }, { "after:append", 10 }, { "after:write", 10 }, { "before:rename", 2 },
-    { "after:rename", 2 }, { "after:remove", 2 }, { "role:leader", 1 },
-  },
-}
-local chosen = subset("workloads", offered({ "registers", "inserts" }, { swaps = "cas", leases = "leases" }), 3)
-
 ---@param swarm swarm.state
 ---@return function undo
 function faults.kinds.blackout(swarm)
@@ -125,6 +102,30 @@ function faults.kinds.stop(_, m, length)
     if not m.alive then m:restart() end
   end)
 end
+
+local members = param("members", 0) -- 0: the driver's.
+local world = {
+  cluster = {
+    members = members > 0 and members or nil,
+    snapshot_entries = param("snapshot_entries", choose { 20, 10000 }),
+    thread_delay = param("thread_delay", choose { 0, 1*ms, 10*ms }),
+    tcp_split = param("tcp_split", choose { 0, 0.02, 0.3 }),
+    socket_buffer = param("socket_buffer", choose { 4*KiB, 64*KiB, 1*MiB }),
+    ordered_names = param("ordered_names", random(4) == 1),
+  },
+  network = { latency = { 0.1*ms, param("latency", choose { 1*ms, 10*ms }) }, loss = 0, reorder = 0 },
+  kinds = subset("faults", offered({ "crash", "stop", "pause", "disk_stall", "slow", "storm", "client" }, {
+    power_off = "power_loss", blackout = "power_loss", sync_error = "power_loss", skew = "clock_jumps",
+    partition = "replication", isolate = "replication", cut = "replication", hold = "replication", late = "replication",
+  }), 7, faults.kinds),
+  ambushes = param("triggered", random(2) == 1),
+  points = {
+    { "before:sync", 10 }, { "after:sync", 10 }, { "after:append", 10 }, { "after:write", 10 }, { "before:rename", 2 },
+    { "after:rename", 2 }, { "after:remove", 2 }, { "role:leader", 1 },
+  },
+}
+local usable = offered({ "registers", "inserts" }, { swaps = "cas", leases = "leases" })
+local chosen = subset("workloads", usable, 3, workloads)
 
 local step_count = 0
 

@@ -33,7 +33,7 @@ local world = {
     "crash", "power_off", "stop", "pause", "partition", "isolate", "cut", "hold", "late", "disk_stall", "slow", "skew",
     "move_leader", "compact", "storm", "client", "membership", "defrag", "snapshot", "disk_full", "disk_error", "dns",
     "update_member",
-  }, 7),
+  }, 7, faults.kinds),
   ambushes = param("triggered", random(2) == 1),
   points = {
     { "before:syscall fdatasync", 20 }, { "after:syscall fdatasync", 20 }, { "after:syscall fdatasync /snap/", 8 },
@@ -45,7 +45,7 @@ local world = {
 }
 local chosen = subset("workloads", {
   "kubernetes", "registers", "sessions", "requests", "keepalive", "watches", "compaction", "monitoring",
-}, 3)
+}, 3, workloads)
 features.enable(world, chosen)
 
 declare_param("ending", { values = { "none", "restart", "restore", "force_new_cluster" } })

@@ -1,11 +1,14 @@
 -- Draws the faults or workloads that a seed enables.
 
+local names = require "names"
+
 ---@param name string a parameter that overrides the draw with a list separated by commas
 ---@param all string[]
 ---@param most integer
+---@param defined table<string, any> by name, everything that a user may ask for, also if no seed draws it
 ---@return string[]
-return function(name, all, most)
-  declare_param(name, { values = all, list = true })
+return function(name, all, most, defined)
+  declare_param(name, { values = names.keys(defined), list = true })
   local chosen = {}
   for word in param(name, table.concat(shuffle(all), ",", 1, random(2, math.min(most, #all)))):gmatch("[^,]+") do
     chosen[#chosen + 1] = word
