@@ -417,7 +417,7 @@ int64_t linux_handle_sync(struct linux_thread *thread, struct linux_handle *hand
         if (!handle->inode) {
             return -wait->error;
         }
-        /* Each open file learns of a failure once, whoever's sync met it: see Linux's errseq_t. */
+        /* Each open file learns of a failure once, whichever sync met it: see Linux's errseq_t. */
         handle->inode->sync_error_count += wait->error != 0;
         bool has_failed = handle->sync_error_count != handle->inode->sync_error_count;
         handle->sync_error_count = handle->inode->sync_error_count;
