@@ -3,8 +3,8 @@
 -- member.
 -- See https://etcd.io/docs/v3.5/tuning/
 
-local common = require "common"
-local H, E = common.H, common.E
+local common, guarantees = require "common", require "guarantees"
+local H, E, STEP_DOWN = common.H, common.E, guarantees.latest_step_down(common.E)
 
 -- Below E - H the first heartbeat after the stall comes before any timer can end; above
 -- 2E + 2H each timer of the others has ended once, but for split votes.
@@ -41,7 +41,7 @@ for _, n in ipairs { 3, 5, 7 } do
       sleep(math.max(stall, 4*s))
       record("replaced after " .. stall .. " s", new and 1 or 0)
       if verdict(stall) == "never" then
-        expect(not new and c:leader() == old and old.term == term, "the leader and term are unchanged")
+        expect(not new and guarantees.still_leads(c, old, term), "the leader and term are unchanged")
         expect(l.failed + l.unknown == 0, "every request succeeds")
       elseif verdict(stall) == "always" then
         eventually(function() return new end, { within = 60*s })
@@ -78,7 +78,7 @@ for _, n in ipairs { 3, 5, 7 } do
       expect(during.failed + during.unknown == 0, "no request to the other members fails")
       expect(during.ok >= 0.95 * during.offered, "throughput keeps up with the offered load")
       expect(during:latency(0.99) < 5 * before:latency(0.99), "p99 latency stays within five times the baseline")
-      expect(elections == 0 and c:leader() == leader and leader.term == term, "the leader and term are unchanged")
+      expect(elections == 0 and guarantees.still_leads(c, leader, term), "the leader and term are unchanged")
     end,
   }
 
@@ -100,7 +100,7 @@ for _, n in ipairs { 3, 5, 7 } do
         if victims[i] then victims[i]:disk { stall = 10*s } end
       end
       sleep(5*s)
-      expect(down and down - t <= 2*E + 2*H, "a leader without a responsive quorum steps down")
+      expect(down and down - t <= STEP_DOWN + 2*H, "a leader without a responsive quorum steps down")
       record("step_down_time", down - t)
       expect(not c:leader(), "no other leader is elected")
       sleep(5*s)

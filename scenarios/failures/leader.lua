@@ -3,7 +3,7 @@
 -- or be overwritten. leader_lease.lua covers leases.
 -- See https://etcd.io/docs/v3.5/op-guide/failures/
 
-local common = require "common"
+local common, guarantees = require "common", require "guarantees"
 local H, E, REQUEST_TIMEOUT = common.H, common.E, common.REQUEST_TIMEOUT
 
 for _, n in ipairs { 3, 5, 7 } do
@@ -104,7 +104,7 @@ for _, n in ipairs { 3, 5, 7 } do
       record("terms", new.term - term)
       if timers.least() then
         record("timer_least", timers.least())
-        expect(timers.least() >= E - H - 1*us, "no member campaigns before its timeout")
+        expect(timers.least() >= guarantees.earliest_campaign(E, H) - 1*us, "no member campaigns before its timeout")
       end
       if n > 3 then sometimes("two members campaign at once", stood > 1) end
     end,
@@ -134,9 +134,9 @@ for _, n in ipairs { 3, 5, 7 } do
   -- happened. (a) to (d) are the phases of README.md §8, S13.
   scenario("writes sent during the election wait for the new leader, n=" .. n) {
     claims = { "leader.queued" },
-    measures = { ["leader.queued"] = { "queued_for", "forwarded_error_after", "forwarded_present" } },
-    note = "a write is queued only if its member knows that there is no leader; a write forwarded to the dead leader "
-      .. "times out after 5 s + 2E with an unknown outcome",
+    measures = { ["leader.queued"] = { "queued_for", "forwarded_error_after",
+                                       "forwarded_present" } },
+    note = guarantees.notes["leader.queued"],
     seeds = common.seeds(100, 20),
     cluster = { members = n },
     run = function(c)

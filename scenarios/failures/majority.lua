@@ -3,8 +3,8 @@
 -- disaster.lua covers permanent loss.
 -- See https://etcd.io/docs/v3.5/op-guide/failures/
 
-local common = require "common"
-local E, REQUEST_TIMEOUT = common.E, common.REQUEST_TIMEOUT
+local common, guarantees = require "common", require "guarantees"
+local E, REQUEST_TIMEOUT, STEP_DOWN = common.E, common.REQUEST_TIMEOUT, guarantees.latest_step_down(common.E)
 
 -- q members, with the leader among them or not.
 local function victims(c, with_leader)
@@ -35,7 +35,7 @@ for _, n in ipairs { 3, 5, 7 } do
       local left = common.others(c, down)
       local stepped_down
       when(function(m) return m == leader and m.role ~= "leader" end, function() stepped_down = stepped_down or now() end)
-      for _, m in ipairs(down) do common.fail(c, m, choose { "crash", "power" }) end
+      for _, m in ipairs(down) do guarantees.kill(m) end
       local t, last = now(), 0
       for _, m in ipairs(c:members()) do last = math.max(last, m.last_index) end
 
@@ -51,7 +51,7 @@ for _, n in ipairs { 3, 5, 7 } do
       expect(now() - at_once <= REQUEST_TIMEOUT + 100*ms, "the error arrives within the request timeout")
       record("write_error_after", now() - at_once)
       if not with_leader then
-        expect(stepped_down and stepped_down - t <= 2*E + 10*ms, "the leader steps down within 2E")
+        expect(stepped_down and stepped_down - t <= STEP_DOWN + 10*ms, "the leader steps down within 2E")
         record("step_down_time", stepped_down - t)
       end
       l:stop()

@@ -3,8 +3,8 @@
 -- survivors absorb the load.
 -- See https://etcd.io/docs/v3.5/op-guide/failures/
 
-local common = require "common"
-local E = common.E
+local common, guarantees = require "common", require "guarantees"
+local E, STEP_DOWN = common.E, guarantees.latest_step_down(common.E)
 
 for _, n in ipairs { 3, 5, 7 } do
   scenario("a minority of followers fails, n=" .. n) {
@@ -37,7 +37,7 @@ for _, n in ipairs { 3, 5, 7 } do
       expect(l.failed + l.unknown == 0, "no request to a survivor fails")
       expect(l.ok >= 0.95 * l.offered, "throughput keeps up with the offered load")
       expect(elections == 0, "no member starts an election")
-      expect(c:leader() == leader and leader.term == term, "the leader and term are unchanged")
+      expect(guarantees.still_leads(c, leader, term), "the leader and term are unchanged")
       record("served", l.ok / l.offered)
       record("latency_p99_after", l:latency(0.99))
       expect(l:latency(0.99) < 5 * before:latency(0.99), "p99 latency stays within five times the baseline")
@@ -51,7 +51,7 @@ for _, n in ipairs { 3, 5, 7 } do
       when(function(m) return m == leader and m.role ~= "leader" end, function() down = down or now() end)
       common.fail(c, extra, choose { "crash", "pause" })
       sleep(4*E)
-      expect(down and down - t <= 2*E + 10*ms, "the leader steps down after losing its quorum")
+      expect(down and down - t <= STEP_DOWN + 10*ms, "the leader steps down after losing its quorum")
       expect(leader.commit <= last, "no entry appended after the loss of quorum commits")
       record("step_down_time", down - t)
       for _, m in ipairs(c:members()) do
@@ -191,7 +191,7 @@ end
 
 -- What the failed members served, the survivors serve: n / (n - f) times as much each.
 for _, n in ipairs { 3, 5, 7 } do
-  local share = n / (n - (n - 1) // 2)
+  local share = guarantees.load_ratio(n, (n - 1) // 2)
   scenario("load on the survivors rises, n=" .. n) {
     claims = { "minority.load-shift" },
     measures = { ["minority.load-shift"] = { "load_ratio", "load_ratio_of_one" } },

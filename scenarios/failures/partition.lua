@@ -2,8 +2,8 @@
 -- and is replaced, and the smaller side catches up when the partition heals.
 -- See https://etcd.io/docs/v3.5/op-guide/failures/
 
-local common = require "common"
-local H, E = common.H, common.E
+local common, guarantees = require "common", require "guarantees"
+local H, E, STEP_DOWN = common.H, common.E, guarantees.latest_step_down(common.E)
 
 -- Some of those who may fail, at least one.
 local function some_of_minority(c)
@@ -58,7 +58,7 @@ for _, n in ipairs { 3, 5, 7 } do
       expect(l.failed + l.unknown == 0 and l.ok >= 0.99 * l.offered, "the majority's clients are unaffected")
       record("served", l.ok / l.offered)
       record("latency_p99", l:latency(0.99))
-      expect(c:leader() == leader and leader.term == term, "the leader and term are unchanged")
+      expect(guarantees.still_leads(c, leader, term), "the leader and term are unchanged")
       for _, m in ipairs(small) do
         expect(shape == "is not heard" or m.commit == committed[m], "the minority commits nothing")
         expect(m.term == term, "the minority's term does not increase")
@@ -83,7 +83,7 @@ for _, n in ipairs { 3, 5, 7 } do
         return true
       end, { within = 10*s })
       record("caught_up_after", now() - t)
-      expect(candidates == 0 and c:leader() == leader and leader.term == term, "healing causes no election")
+      expect(candidates == 0 and guarantees.still_leads(c, leader, term), "healing causes no election")
       c:await_converged { within = 20*s }
       for _, name in ipairs { "both ways", "hears nothing", "is not heard" } do sometimes(name, shape == name) end
     end,
@@ -149,7 +149,7 @@ for _, n in ipairs { 3, 5, 7 } do
       sometimes("two leaders coexist", down > elected)
       -- CheckQuorum asks every E whether a quorum answered since it last asked.
       expect(down - t >= E - H - 10*ms, "the leader does not step down before E - H")
-      expect(down - t <= 2*E + 10*ms, "the leader steps down within 2E")
+      expect(down - t <= STEP_DOWN + 10*ms, "the leader steps down within 2E")
       expect(not read, "the old leader serves no linearizable read")
       -- Real etcd renews until it steps down; its successor extends every lease to make up for that.
       expect(not renewed or (offers("processes") and renewed < down), "the old leader renews no lease")
@@ -213,7 +213,7 @@ for _, n in ipairs { 3, 5, 7 } do
       end, { within = 30*s })
       record("caught_up_after", now() - t)
       record("behind", behind)
-      expect(c:leader() == leader and leader.term == term, "healing changes neither leader nor term")
+      expect(guarantees.still_leads(c, leader, term), "healing changes neither leader nor term")
       sometimes("caught up by the log", behind > 0 and snapshots == 0)
       sometimes("caught up by a snapshot", snapshots > 0)
       sometimes("an uncommitted tail is truncated", tail > 0)

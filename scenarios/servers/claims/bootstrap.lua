@@ -1,5 +1,5 @@
 -- A bootstrap fails. See https://etcd.io/docs/v3.5/op-guide/failures/
-local common = require "common"
+local common, guarantees = require "common", require "guarantees"
 
 ---@param members faultline.member[]
 local function wipe(members)
@@ -11,7 +11,7 @@ end
 
 scenario "a cluster serves once a quorum has started" {
   claims = { "bootstrap.all" },
-  note = "a quorum of the initial members is enough to serve; the documentation asks for all of them",
+  note = guarantees.notes["bootstrap.all"],
   seeds = common.SEEDS,
   cluster = common.cluster { start = "none" },
   run = function(c)

@@ -34,10 +34,8 @@ function common.client_of(c, member, timeout)
   return client
 end
 
----@param member faultline.member
-function common.kill(member)
-  if random(2) == 1 then member:crash() else member:power_off() end
-end
+---@type fun(member: faultline.member)
+common.kill = require("guarantees").kill
 
 ---Retries with short deadlines, because a write that goes to a dead leader only times out.
 ---@param c faultline.cluster

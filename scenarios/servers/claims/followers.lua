@@ -1,5 +1,5 @@
 -- A minority of followers fails. See https://etcd.io/docs/v3.5/op-guide/failures/
-local common = require "common"
+local common, guarantees = require "common", require "guarantees"
 
 scenario "a follower fails and the others keep serving" {
   claims = { "minority.progress", "minority.disconnect" },
@@ -21,7 +21,7 @@ scenario "a follower fails and the others keep serving" {
     load:stop()
     sleep(100*ms)
     expect(load.ok == load.offered, "every request to a survivor succeeds")
-    expect(c:leader() == leader and leader.term == term, "there is no election")
+    expect(guarantees.still_leads(c, leader, term), "there is no election")
     record("served_share", load.ok / load.offered)
     record("median_latency", load:latency(0.5))
   end,
@@ -51,7 +51,7 @@ scenario "reads move to the surviving members" {
     -- The follower dies with a read in flight.
     at("send MsgReadIndex", { member = choose(c:followers()), nth = 1 }, function(m) m:crash() end)
     local after = read_30_times()
-    expect(after > 1.3 * before, "a survivor takes over a share of the reads")
+    expect(after > (guarantees.load_ratio(3, 1) - 0.2) * before, "a survivor takes over a share of the reads")
     record("slowest_read", slowest)
     record("load_ratio", after / before)
   end,

@@ -1,5 +1,5 @@
 -- The leader fails. See https://etcd.io/docs/v3.5/op-guide/failures/
-local common = require "common"
+local common, guarantees = require "common", require "guarantees"
 
 scenario "a failed leader is replaced" {
   claims = { "leader.elected", "leader.election-time", "leader.no-writes" },
@@ -14,8 +14,9 @@ scenario "a failed leader is replaced" {
     local failed = now()
     spawn(function() gap = common.time_to_write(c, survivors) end)
     local new = c:await_leader { other_than = old }
+    local H = E / 10 -- The last heartbeat can precede the failure by this much.
     expect(gap == nil, "no write is acknowledged before the election ends")
-    expect(now() - failed >= 0.8 * E, "no follower campaigns before its timeout")
+    expect(now() - failed >= guarantees.earliest_campaign(E, H) - H, "no follower campaigns before its timeout")
     expect(new.term > term, "the new leader has a higher term")
     record("election_time", now() - failed)
     record("terms_used", new.term - term)
@@ -27,7 +28,7 @@ scenario "a failed leader is replaced" {
 
 scenario "a write during the election waits for the new leader" {
   claims = { "leader.queued" },
-  note = "only a member that knows of no leader queues a write; one forwarded to the dead leader times out",
+  note = guarantees.notes["leader.queued"],
   seeds = common.SEEDS,
   cluster = common.cluster(),
   run = function(c)

@@ -1,5 +1,5 @@
 -- The network partitions. See https://etcd.io/docs/v3.5/op-guide/failures/
-local common = require "common"
+local common, guarantees = require "common", require "guarantees"
 
 scenario "the leader is on the majority side" {
   claims = { "partition.majority-side", "partition.heal" },
@@ -20,7 +20,7 @@ scenario "the leader is on the majority side" {
     local healed = now()
     eventually(function() return client:get("k", { serializable = true }) == "v" end, { every = 50*ms })
     record("catch_up_time", now() - healed)
-    expect(c:leader() == leader and leader.term == term, "with PreVote the returning member causes no election")
+    expect(guarantees.still_leads(c, leader, term), "with PreVote the returning member causes no election")
   end,
 }
 
@@ -34,7 +34,7 @@ scenario "the leader is on the minority side" {
     local client = common.client_of(c, old, 1*s)
     c:isolate(old)
     local cut = now()
-    eventually(function() return old.role ~= "leader" end, { within = 2*E + 200*ms })
+    eventually(function() return old.role ~= "leader" end, { within = guarantees.latest_step_down(E) + 200*ms })
     record("step_down_time", now() - cut)
     local new = c:await_leader { other_than = old }
     expect(common.client_of(c, new):put("k", "new"), "the majority accepts writes")
