@@ -3,7 +3,7 @@ faultline_test(verdicts . SOURCES test_crash.c test_members.c test_unobserved.c 
     NEEDS faultline_server)
 faultline_test_script(verdicts_known "campaign" verdicts/known.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_drivers "server" verdicts/drivers.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
-foreach(name brief etcd limits runtimes)
+foreach(name brief etcd first_run limits runtimes)
     faultline_test_script(verdicts_${name} "server;unsanitized" verdicts/${name}.sh $<TARGET_FILE:faultline>
         ${CMAKE_C_COMPILER})
 endforeach()
