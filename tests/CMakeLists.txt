@@ -30,6 +30,9 @@ endif()
 
 set(limited sh ${CMAKE_CURRENT_SOURCE_DIR}/limited.sh)
 set(hang_timeout 900)
+if("$ENV{FAULTLINE_DEEP}" STREQUAL "1") # tests/run.sh configures on every run.
+    set(hang_timeout 7200)
+endif()
 
 # Any test may print "skipped: REASON" and exit with status 77.
 function(faultline_allow_skips)
