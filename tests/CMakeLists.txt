@@ -207,13 +207,13 @@ if(NOT FAULTLINE_SANITIZE)
         faultline_test_script(cores_${name} "sim;script" cores/${name}.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER}
             ${CMAKE_CXX_COMPILER})
     endforeach()
-    faultline_test_script(cores_checked "sim;script" cores/checked.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>
+    faultline_test_script(cores_checked "sim;script" cores/checked.sh $<TARGET_FILE:faultline>
         ${CMAKE_C_COMPILER})
 else()
-    faultline_test_script(cores_unwatched "sim;script" cores/unwatched.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>
+    faultline_test_script(cores_unwatched "sim;script" cores/unwatched.sh $<TARGET_FILE:faultline>
         ${CMAKE_C_COMPILER})
 endif()
-faultline_test_script(cores_wrong "sim;script" cores/wrong.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(cores_wrong "sim;script" cores/wrong.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(cores_etcd "sim;script" cores/etcd.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)
 faultline_test_script(cores_installed "sim;script" cores/installed.sh ${PROJECT_BINARY_DIR} ${CMAKE_C_COMPILER}
     ${CMAKE_CXX_COMPILER})

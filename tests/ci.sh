@@ -4,11 +4,10 @@
 # reports and exit status of a single campaign. With BARE (see bare.sh), each job runs in a fresh Debian
 # and builds from the git URL; otherwise installation is mocked.
 set -eu
-program=$(realpath -e "$1")
 source=$(cd "$(dirname "$0")/.." && pwd)
-root=${2:-}
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+root=${2:+$(realpath -m "$2")}
+# shellcheck source=tests/helpers.sh
+. "$source/tests/helpers.sh"
 export FAULTLINE_REF=
 if [ -n "$root" ]; then
     . "$source/tests/bare.sh"
@@ -34,11 +33,6 @@ END
     chmod +x "$work/bin/apt-get" "$work/bin/git"
 fi
 
-wrong() {
-    echo "ci: $1"
-    exit 1
-}
-
 # jobs FILE STATUS: run all jobs in $all; the last must exit with STATUS, the others with 0.
 jobs() {
     rm -rf "$all/jobs" "$all/artifacts" "$all/results"
@@ -46,7 +40,7 @@ jobs() {
     perl "$source/tests/ci/jobs.pl" "$all/repository/$1" "$all/jobs"
     cp "$source/tests/ci/steps.sh" "$all/jobs/"
     for step in "$all"/jobs/*.step; do
-        sh -n "$step" || wrong "found a step in $1 that is no shell"
+        sh -n "$step" || abort "found a step in $1 that is no shell"
     done
     for job in "$all"/jobs/*.job; do
         name=$(basename "$job")
@@ -62,7 +56,7 @@ jobs() {
         fi >"$all/log" 2>&1
         if [ "$status" != "$wanted" ]; then
             cat "$all/log"
-            wrong "found status $status of $(sed -n 's/^job //p' "$job") in $1, expected $wanted"
+            abort "found status $status of $(sed -n 's/^job //p' "$job") in $1, expected $wanted"
         fi
     done
 }
@@ -73,11 +67,11 @@ as_one() {
     report=$(find "$all/artifacts" -name report.html)
     junit=$(find "$all/artifacts" -name junit.xml)
     for found in "$report" "$junit"; do
-        [ -s "$found" ] || wrong "found no report of $file, expected a page and JUnit's"
+        [ -s "$found" ] || abort "found no report of $file, expected a page and JUnit's"
         # Reports name the build, which differs in a bare Debian.
-        [ -n "$root" ] || cmp "$all/one.${found##*.}" "$found" || wrong "found this report of $file, expected that of one run"
+        [ -n "$root" ] || cmp "$all/one.${found##*.}" "$found" || abort "found this report of $file, expected that of one run"
     done
-    [ "$(grep -c '<failure' "$all/one.xml")" = "$(grep -c '<failure' "$junit")" ] || wrong "found other failures than in one run"
+    [ "$(grep -c '<failure' "$all/one.xml")" = "$(grep -c '<failure' "$junit")" ] || abort "found other failures than in one run"
 }
 
 for system in github gitlab; do

@@ -1,14 +1,21 @@
 # SPDX-License-Identifier: Apache-2.0
-# shellcheck shell=sh
-# Helpers of the shell tests whose first argument is the program. Sourcing this moves to a temporary folder, $work.
+# shellcheck shell=sh disable=SC2034
+# Helpers of the shell tests whose first argument is the program, or a build folder for `install_build`.
+# Sourcing this moves to a temporary folder, $work.
 # A failed check lets the test go on, and `finish` then fails it.
 faultline=$(realpath -e "$1")
-# shellcheck disable=SC2034 # Tests use either name.
-program=$faultline
+program=$faultline # Tests use either name.
 work=$(mktemp -d)
 campaign= # The process id of a background campaign, which must not outlive the test.
 trap '[ -z "$campaign" ] || kill "$campaign" 2>/dev/null || true; rm -rf "$work"' EXIT
 cd "$work" || exit
+
+# Install that build folder under $work/usr. The installed program becomes the program, also on PATH.
+install_build() {
+    cmake --install "$faultline" --prefix "$work/usr" >/dev/null
+    faultline=$work/usr/bin/faultline PATH=$work/usr/bin:$PATH
+    program=$faultline
+}
 
 fail() {
     echo "FAIL: $*"

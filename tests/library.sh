@@ -3,12 +3,10 @@
 # library.sh BUILD: an external program links the installed core with gcc, clang and g++, with and
 # without link-time optimisation, through pkg-config and CMake.
 set -eu
-build=$(realpath -e "$1")
 source=$(realpath -e "$(dirname "$0")/library/one.c")
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-cmake --install "$build" --prefix "$work/usr" >/dev/null
-cd "$work"
+# shellcheck source=tests/helpers.sh
+. "$(dirname "$0")/helpers.sh"
+install_build
 PKG_CONFIG_PATH=$(dirname "$(find usr -name faultline-core.pc)")
 export PKG_CONFIG_PATH
 flags=$(pkg-config --cflags --libs faultline-core)
@@ -16,8 +14,8 @@ tried=0
 
 # said PROGRAM HOW: the program must print only that its proposal was committed.
 said() {
-    found=$("./$1") || { echo "library: found status $? of the program by $2, expected 0"; exit 1; }
-    [ "$found" = "committed hello" ] || { echo "library: found \"$found\" by $2, expected \"committed hello\""; exit 1; }
+    found=$("./$1") || fail "found status $? of the program by $2, expected 0"
+    is "the output of the program by $2" "committed hello" "$found"
     tried=$((tried + 1))
 }
 
@@ -37,7 +35,7 @@ try clang -std=c17
 source=one.cpp
 try g++ -std=c++17
 try clang++ -std=c++17
-[ "$tried" -ge 3 ] || { echo "library: found $tried compilers, expected gcc and g++"; exit 1; }
+[ "$tried" -ge 3 ] || fail "found $tried compilers, expected gcc and g++"
 
 # The package must not define target names that a user's project might use.
 cat >CMakeLists.txt <<'END'
@@ -56,3 +54,4 @@ cp one.cpp two.c
     exit 1
 }
 said two-build/two CMake
+finish

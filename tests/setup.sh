@@ -4,8 +4,8 @@
 # for an administrator without root. dpkg, apt and id are mocked, so nothing is installed.
 set -eu
 script=$(realpath -e "$1/scenarios/install.sh")
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+# shellcheck source=tests/helpers.sh
+. "$(dirname "$0")/helpers.sh"
 mkdir "$work/bin"
 for tool in sh env mktemp cat rm seq; do
     ln -s "$(command -v $tool)" "$work/bin/$tool"
@@ -22,38 +22,24 @@ stand_in dpkg-query 'for name; do :; done; [ "$name" = make ] || [ "$name" = cma
 stand_in apt-get 'seq 700; echo "$@" >>"$CALLS"'
 stand_in id 'echo 0'
 
-wrong() {
-    echo "setup: $1"
-    cat "$work/out"
-    exit 1
-}
-# ends STATUS [ARGUMENT…]
-ends() {
-    expected=$1
-    shift
-    status=0
-    env -i PATH="$work/bin" CALLS="$work/calls" TMPDIR="$work" sh "$script" "$@" >"$work/out" 2>&1 || status=$?
-    [ "$status" = "$expected" ] || wrong "found status $status of install.sh $*, expected $expected"
-}
+# The program under test is install.sh, with only the stand-ins on its PATH.
+stand_in install "exec env -i PATH='$work/bin' CALLS='$work/calls' TMPDIR='$work' sh '$script' \"\$@\""
+faultline=$work/bin/install
 
 ends 0
-[ "$(cat "$work/out")" = "installing 2 packages: cmake make" ] || wrong "expected one line"
-grep -q "install --no-install-recommends cmake make" "$work/calls" || wrong "found no call of apt-get install"
+is "the output" "installing 2 packages: cmake make" "$(cat said)"
+has "install --no-install-recommends cmake make" calls
 
 stand_in apt-get 'echo "E: no such mirror"; exit 100'
-ends 2
-grep -q "E: no such mirror" "$work/out" || wrong "expected apt's output"
+gives 2 "E: no such mirror"
 
 stand_in id 'echo 1000'
-ends 2
-grep -qx "apt-get update && apt-get install -y --no-install-recommends cmake make" "$work/out" ||
-    wrong "expected a line to paste"
+gives 2 '^apt-get update && apt-get install -y --no-install-recommends cmake make$'
 
 # Test dependencies are installed only with --tests.
 stand_in dpkg-query 'exit 1'
-ends 2
-! grep -q -e criterion -e clang "$work/out" || wrong "test dependencies are installed without --tests"
-ends 2 --tests
-grep -q criterion "$work/out" || wrong "--tests does not install the test dependencies"
-ends 2 --test
-grep -q "found --test, expected" "$work/out" || wrong "expected a usage error"
+gives 2 cmake
+! grep -q -e criterion -e clang out || fail "test dependencies are installed without --tests"
+gives 2 criterion --tests
+gives 2 "found --test, expected" --test
+finish

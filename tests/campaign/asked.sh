@@ -4,11 +4,10 @@
 # leases and watches, and a small campaign asks for everything that a member can be asked: all that
 # clients ask for of leaders, of followers, and of somebody who is neither.
 set -eu
-program=$(realpath -e "$1")
-cd "$(dirname "$0")/../.."
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-failed=0
+root=$(cd "$(dirname "$0")/../.." && pwd)
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
+cd "$root"
 
 # Whether a lease is alive is known without asking anybody.
 "$program" help api | awk '
@@ -16,17 +15,12 @@ failed=0
     /^$/ { is_on = 0 }
     is_on && match($1, /:[a-z_]+/) { print substr($1, RSTART + 1, RLENGTH - 1) }' | grep -vx alive >"$work/calls"
 while read -r call; do
-    grep -q "[:\"]$call\\b" scenarios/swarm/*.lua scenarios/swarm/*/*.lua || {
-        echo "asked: found no call of $call in scenarios/swarm, expected one, such as in workloads/api_calls.lua"
-        failed=1
-    }
+    grep -q "[:\"]$call\\b" scenarios/swarm/*.lua scenarios/swarm/*/*.lua ||
+        fail "found no call of $call in scenarios/swarm, expected one, such as in workloads/api_calls.lua"
 done <"$work/calls"
-[ "$(wc -l <"$work/calls")" -ge 30 ] || { echo "asked: found no list of calls in help api"; failed=1; }
+[ "$(wc -l <"$work/calls")" -ge 30 ] || fail "found no list of calls in help api"
 
-"$program" run scenarios/swarm/everything.lua --seeds 1..80 --jobs 1 -v >"$work/said" || {
-    cat "$work/said"
-    exit 1
-}
+ends 0 run scenarios/swarm/everything.lua --seeds 1..80 --jobs 1 -v
 # Names are as wide as the first column; behind them stand the roles.
 awk '
     /^ +request / { is_on = 1; next }
@@ -55,5 +49,5 @@ awk '
             has_failed = 1
         }
         exit has_failed
-    }' "$work/said" || failed=1
-exit "$failed"
+    }' "$work/said" || fail "some requests are never made"
+finish

@@ -3,20 +3,10 @@
 # origin.sh PROGRAM: whoever finds a table, a figure, a page or a results file can tell what made it; and
 # the same program under another commit goes on with what it began.
 set -eu
-program=$(realpath -e "$1")
 here=$(cd "$(dirname "$0")" && pwd)
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-cd "$work"
-failed=0
+# shellcheck source=tests/helpers.sh
+. "$here/../helpers.sh"
 
-# is WHAT EXPECTED FOUND
-is() {
-    if [ "$2" != "$3" ]; then
-        echo "$1: found $3, expected $2"
-        failed=1
-    fi
-}
 # of FILE PATH: a value in a JSON file.
 of() {
     sqlite3 :memory: "SELECT json_extract(CAST(readfile('$1') AS TEXT), '$2')"
@@ -68,4 +58,4 @@ cp "$here/../../sim/cmd/archived" source/sim/cmd
 stamped "commit unknown: built outside of git"
 echo 00112233445566778899aabbccddeeff00112233 >source/sim/cmd/archived
 stamped "commit 00112233445566778899aabbccddeeff00112233 (archive)"
-exit $failed
+finish

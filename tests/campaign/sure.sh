@@ -3,11 +3,8 @@
 # sure.sh PROGRAM: `sweep --until-sure` gives trials to the points whose verdicts may be chance and to no others,
 # the same on any number of processes, and says which are still open when its budget ends.
 set -eu
-program=$(realpath -e "$1")
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-cd "$work"
-failed=0
+# shellcheck source=tests/helpers.sh
+. "$(dirname "$0")/../helpers.sh"
 cat >draws.lua <<'LUA'
 experiment "draws" {
   grid = { around = { 1, 2, 3 }, wide = { 0, 1 } },
@@ -25,30 +22,24 @@ LUA
 counts() {
     cut -d, -f1,2,4 "$1/draws.points.csv" | tail -n +2 | tr '\n' ' '
 }
-is() {
-    [ "$2" = "$3" ] || { echo "sure: $1: found $3, expected $2"; failed=1; }
-}
 
 "$program" sweep draws.lua -o first >said
-grep -q "open: expect mean" said || { echo "sure: found no open row, expected one"; failed=1; }
+has "open: expect mean" said
 "$program" sweep draws.lua -o first --until-sure 1000 --jobs 1 >said
 is "the end" "all expectations are decided" "$(tail -n 1 said)"
 is "open rows" 0 "$(grep -c "open: " said || true)"
 # Of a row about two points both have more; who has no row keeps what it had.
 is "trials" "1,0,4 1,1,32 2,0,4 2,1,256 3,0,4 3,1,256 " "$(counts first)"
 "$program" sweep draws.lua -o second --until-sure 1000 --jobs 2 >said
-cmp first/draws.csv second/draws.csv || failed=1
-"$program" report second/results.db -o second.json >said || { echo "sure: found no verdict in the results file"; failed=1; }
+cmp first/draws.csv second/draws.csv || fail "the results depend on --jobs"
+ends 0 report second/results.db -o second.json
 
 # The means are 3 and 2: a bound at their ratio stays open for ever.
 "$program" sweep draws.lua -o third --until-sure 100 --param most=1.5 >said || true
 is "the budget" 'undecided: "draws [around=2 wide=1]", "draws [around=3 wide=1]" after 100 trials' "$(tail -n 1 said)"
 is "trials within it" "2,1,100 3,1,100 " "$(counts third | tr ' ' '\n' | grep '^[23],1' | tr '\n' ' ')"
 for wrong in "" "--db x.db --shard 1/2" "-o x --until-sure 0"; do
-    status=0
-    # The words of one call.
-    # shellcheck disable=SC2086
-    "$program" sweep draws.lua --until-sure 100 $wrong >said 2>&1 || status=$?
-    is "status of \"$wrong\"" 2 "$status"
+    # shellcheck disable=SC2086 # The words of one call.
+    ends 2 sweep draws.lua --until-sure 100 $wrong
 done
-exit $failed
+finish

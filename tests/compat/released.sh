@@ -4,10 +4,10 @@
 # functions compiles and links. At a release, add its list with declarations.pl.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-cmake --install "$1" --prefix "$work/usr" >/dev/null
-cd "$work/usr/include/faultline"
+# shellcheck source=tests/helpers.sh
+. "$here/../helpers.sh"
+install_build
+cd usr/include/faultline
 
 grep -h '^[a-z]' "$here"/releases/*.txt | sort -u >"$work/released"
 xargs ls <"$work/released" >/dev/null
@@ -15,8 +15,7 @@ xargs ls <"$work/released" >/dev/null
 xargs -a "$work/released" sed -n 's/^#include "\(.*\)"$/\1/p' |
     cat - "$work/released" "$here/public_headers.txt" >"$work/allowed"
 if find . -name '*.h' -printf '%P\n' | grep -vxFf "$work/allowed"; then
-    echo "these headers are installed, but neither released nor listed in tests/compat/public_headers.txt"
-    exit 1
+    abort "these headers are installed, but neither released nor listed in tests/compat/public_headers.txt"
 fi
 
 mkdir "$work/calls"

@@ -4,12 +4,11 @@
 # fails those of the next stage. Each of the ten deliberate mistakes is detected.
 set -eu
 root=$(realpath "$1")
-faultline=$(realpath "$2")
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+shift
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
 cp -r "$root/scenarios" "$root/sim" "$work/"
 cd "$work/scenarios/cores"
-failed=0
 
 # expect STATUS WHAT COMMAND…
 expect() {
@@ -17,11 +16,7 @@ expect() {
     shift 2
     "$@" >"$work/out" 2>&1 || status=$?
     [ "$status" != 3 ] || return 0 # Not judged: the machine was too busy for a step in time.
-    if [ "$status" != "$wanted" ]; then
-        echo "$what: found exit status $status, expected $wanted" >&2
-        tail -n 20 "$work/out" >&2
-        failed=1
-    fi
+    [ "$status" = "$wanted" ] || fail "$what: found status $status, expected $wanted: $(tail -n 20 "$work/out")"
 }
 
 make -s tutorial
@@ -38,7 +33,7 @@ done
 expect 1 "a campaign into a results file" "$faultline" run replication.lua --seeds 1 --core ./election.so \
     --core-options "so and so" --db "$work/all.db" --json "$work/run.json"
 expect 1 "its report" "$faultline" report "$work/all.db" -o "$work/report.json"
-cmp "$work/run.json" "$work/report.json" || failed=1
+cmp "$work/run.json" "$work/report.json" || fail "the results file gives another report"
 expect 0 "the stock campaign on snapshots.c" "$faultline" run ../raft.lua --seeds 3 --core ./snapshots.so
 # A run that takes too long is not judged, also when the time runs out in the middle of a core's step.
 cat >"$work/long.lua" <<'END'
@@ -54,4 +49,4 @@ expect 3 "a long run" "$faultline" run "$work/long.lua" --seeds 20 --seed-time 1
 for number in 1 2 3 4 5 6 7 8 9 10; do
     expect 1 "mistake $number" env FAULTLINE="$faultline" sh mistake.sh "$number" --seeds 100 --fail-fast
 done
-exit "$failed"
+finish

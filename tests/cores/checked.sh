@@ -1,17 +1,11 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# checked.sh ROOT PROGRAM CC: `faultline core` detects each bug injected into the tutorial's Raft with the
+# checked.sh PROGRAM CC: `faultline core` detects each bug injected into the tutorial's Raft with the
 # intended check, which the unmodified implementation passes.
 set -eu
-root=$(realpath -e "$1")
-program=$(realpath -e "$2")
-compiler=$3
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-mkdir "$work/faultline"
-cp "$root/sim/guest/core.h" "$work/faultline/core.h"
-cp "$root/scenarios/cores/tutorial/snapshots.c" "$work/sound.c"
-cd "$work"
+# shellcheck source=tests/cores/common.sh
+. "$(dirname "$0")/common.sh"
+cp "$root/scenarios/cores/tutorial/snapshots.c" sound.c
 
 # check FILE: build it and write the result of the checks to FILE.said.
 check() {
@@ -22,32 +16,14 @@ check() {
 # plant EDIT CHECK TEXT: with that edit the check says the text, in its line or the next; without, it does not.
 plant() {
     sed "$1" sound.c >wrong.c
-    if cmp -s sound.c wrong.c; then
-        echo "checked: found nothing in the tutorial's Raft for $1, expected a line to edit"
-        exit 1
-    fi
+    ! cmp -s sound.c wrong.c || abort "found nothing in the tutorial's Raft for $1, expected a line to edit"
     check wrong
-    if ! grep -F -A 1 "$2" wrong.said | grep -q "$3"; then
-        echo "checked: found this after $1, expected \"$2\" with \"$3\":"
-        cat wrong.said
-        exit 1
-    fi
-    if grep -F -A 1 "$2" sound.said | grep -q "$3"; then
-        echo "checked: found \"$3\" for the sound core as well"
-        exit 1
-    fi
+    grep -F -A 1 "$2" wrong.said | grep -q "$3" || abort "expected \"$2\" with \"$3\" after $1: $(cat wrong.said)"
+    ! grep -F -A 1 "$2" sound.said | grep -q "$3" || abort "found \"$3\" for the sound core as well"
 }
 
 # replayed TEXT: replay, which runs a seed more than once, also detects the last injected bug.
-replayed() {
-    status=0
-    "$program" replay "$root/tests/cores/one.lua" --seed 1 --core ./wrong.so >said 2>&1 || status=$?
-    if [ "$status" != 1 ] || ! grep -q "$1" said; then
-        echo "checked: found exit status $status of a replay, expected 1 and \"$1\":"
-        cat said
-        exit 1
-    fi
-}
+replayed() { gives 1 "$1" replay "$here/one.lua" --seed 1 --core ./wrong.so; }
 
 check sound
 plant 's/host\.random(node->host\.context) % node->election;/&; node->deadline += *(unsigned char *)malloc(1) * 1000000ul;/' \
@@ -73,11 +49,6 @@ plant 's/^    node->role = FL_LEADER;/    for (volatile int i = 0;; i++) {}&/' \
 
 # A command that does not exist may exit before or after the first line is sent to it.
 for _ in 1 2 3 4 5; do
-    status=0
-    "$program" core 'exec:./nowhere' >said 2>&1 || status=$?
-    if [ "$status" != 2 ] || ! grep -q 'exec:./nowhere: exited before its first reply: .*not found' said; then
-        echo "checked: found exit status $status for a program that is not there, expected 2 and why:"
-        cat said
-        exit 1
-    fi
+    gives 2 'exec:./nowhere: exited before its first reply: .*not found' core 'exec:./nowhere'
 done
+finish

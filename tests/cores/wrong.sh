@@ -1,18 +1,12 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# wrong.sh ROOT PROGRAM CC: compare the diagnoses of deliberately wrong adapters with wrong.txt. None may
+# wrong.sh PROGRAM CC: compare the diagnoses of deliberately wrong adapters with wrong.txt. None may
 # be reported as an invariant violation. Log indexes are replaced by #. REWRITE=1 regenerates the file.
 set -eu
-root=$(realpath -e "$1")
-program=$(realpath -e "$2")
-here=$root/tests/cores
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-mkdir "$work/faultline"
-cp "$root/sim/guest/core.h" "$work/faultline/core.h"
-"$3" -std=c11 -O1 -I"$work" -fPIC -shared -o "$work/wrong.so" "$here/wrong.c"
-cp "$here/wrong.py" "$here/one.lua" "$work"
-cd "$work"
+# shellcheck source=tests/cores/common.sh
+. "$(dirname "$0")/common.sh"
+"$compiler" -std=c11 -O1 -I. -fPIC -shared -o wrong.so "$here/wrong.c"
+cp "$here/wrong.py" "$here/one.lua" .
 
 # try CORE MISTAKE: the exit status, and the line that names what was found.
 try() {
@@ -37,8 +31,7 @@ try() {
 } >now
 
 if grep -v '^    adapter: the adapter breaks the contract: ' now | grep '^    '; then
-    echo "wrong: found the findings above, expected that the adapter breaks the contract"
-    exit 1
+    abort "found the findings above, expected that the adapter breaks the contract"
 fi
 [ "${REWRITE:-}" != 1 ] || cp now "$here/wrong.txt"
 diff "$here/wrong.txt" now

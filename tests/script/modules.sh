@@ -3,10 +3,10 @@
 # modules.sh PROGRAM: released module names of scenarios/swarm still load, and running a folder
 # tolerates modules in subfolders without hiding broken files.
 set -eu
-program=$1
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-cp -R "$(dirname "$0")/../../scenarios/swarm" "$work"
+root=$(cd "$(dirname "$0")/../.." && pwd)
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
+cp -R "$root/scenarios/swarm" .
 
 cat >"$work/swarm/released.lua" <<'LUA'
 local released = {
@@ -23,10 +23,8 @@ LUA
 cat >"$work/parent.lua" <<'LUA'
 scenario "released names from the parent folder" { run = function() expect(require("swarm.staging").fell) end }
 LUA
-"$program" run "$work" --filter released --seeds 1 --jobs 1 | grep '2 held'
+gives 0 '2 held' run "$work" --filter released --seeds 1 --jobs 1
 
 echo 'require "absent"' >"$work/swarm/sequences/unused.lua"
-status=0
-"$program" list "$work" >"$work/output" 2>&1 || status=$?
-[ "$status" = 2 ]
-grep 'unused.lua:1.*absent' "$work/output"
+gives 2 'unused.lua:1.*absent' list "$work"
+finish
