@@ -89,6 +89,7 @@ set(sources
     process/exec.c
     process/functions.c
     process/futex.c
+    process/go_monitor.c
     process/hints.c
     process/identity.c
     process/instructions.c

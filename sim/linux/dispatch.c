@@ -45,13 +45,17 @@ bool linux_is_call_name(const char *name)
 void linux_kernel_hook_calls(struct linux_kernel *kernel, bool is_on)
 {
     memset(&kernel->hooked, is_on ? 0xff : 0, sizeof kernel->hooked);
+    kernel->hooked_except_on_sockets = (struct linux_call_set){0};
 }
 
-void linux_kernel_hook_call(struct linux_kernel *kernel, const char *name)
+void linux_kernel_hook_call(struct linux_kernel *kernel, const char *name, bool with_sockets)
 {
     static_assert(ENTRY_COUNT < 8 * sizeof kernel->hooked, "an unknown name sets a bit without an entry");
     uint32_t number = number_of(name);
-    kernel->hooked.words[number / 64] |= UINT64_C(1) << number % 64;
+    /* The stub predicts these two calls on sockets alone, so it need not know of such a hook. */
+    bool spares_sockets = !with_sockets && (number == SYS_read || number == SYS_write);
+    struct linux_call_set *set = spares_sockets ? &kernel->hooked_except_on_sockets : &kernel->hooked;
+    set->words[number / 64] |= UINT64_C(1) << number % 64;
 }
 
 /* Reads the program's memory directly, to keep the hook out of the digest. */
@@ -75,8 +79,11 @@ static void find_path(struct linux_thread *thread, char path[PATH_MAX])
 /* A hook that is switched on during a burst misses calls that the thread has already passed. */
 static bool is_hooked(const struct linux_thread *thread)
 {
-    return linux_call_set_has(&thread->kernel->hooked, thread->call) &&
-           !linux_tracee_is_ahead(linux_tracee_of(thread));
+    const struct linux_kernel *kernel = thread->kernel;
+    bool is_wanted = linux_call_set_has(&kernel->hooked, thread->call) ||
+                     (linux_call_set_has(&kernel->hooked_except_on_sockets, thread->call) &&
+                      !(thread->file && linux_socket_of(thread->file)));
+    return is_wanted && !linux_tracee_is_ahead(linux_tracee_of(thread));
 }
 
 static bool call_hook(struct linux_thread *thread, const char *path, bool is_after, int64_t result)
@@ -103,6 +110,7 @@ bool linux_call_enter(struct linux_thread *thread)
         thread->file = linux_file_keep(linux_descriptor_file(thread->process, thread->arg[0].i32));
     }
     thread->kernel->usage.call_count++;
+    linux_go_monitor_note_call(thread);
     if (!is_hooked(thread)) {
         return false;
     }

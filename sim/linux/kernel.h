@@ -34,6 +34,7 @@ struct linux_kernel {
     bool is_abandoned;
     bool is_running; /* Inside linux_kernel_run, which arms once, at its end. */
     struct linux_call_set hooked;
+    struct linux_call_set hooked_except_on_sockets;
     uint64_t armed_ns;
 
     uint64_t clock_ns;       /* CLOCK_MONOTONIC; ahead of the host's by up to one burst. */

@@ -86,7 +86,7 @@ UNREACHABLE(const char *linux_kernel_unsupported(const struct linux_kernel *kern
 UNREACHABLE(const char *linux_kernel_busy_thread(const struct linux_kernel *kernel))
 UNREACHABLE(bool linux_kernel_is_listening(const struct linux_kernel *kernel, uint16_t port))
 UNREACHABLE(struct linux_usage linux_kernel_usage(const struct linux_kernel *kernel))
-UNREACHABLE(void linux_kernel_hook_call(struct linux_kernel *kernel, const char *name))
+UNREACHABLE(void linux_kernel_hook_call(struct linux_kernel *kernel, const char *name, bool with_sockets))
 UNREACHABLE(uint32_t linux_packet_flow(struct base_bytes packet))
 UNREACHABLE(void linux_kernel_add_report_file(struct linux_kernel *kernel))
 /* NOLINTEND(misc-unused-parameters) */

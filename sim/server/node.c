@@ -311,7 +311,6 @@ struct server_node *server_node_of(struct sim_machine *machine)
 void server_node_boot(struct server_node *node)
 {
     struct sim_machine *machine = node->machine;
-    const struct server_run *run = node->world->target_state;
     if (node->address != server_address_of(machine)) {
         server_tools_end(node, true);
         server_http_end(node, true);
@@ -324,7 +323,7 @@ void server_node_boot(struct server_node *node)
     install_certificate(node);
     uint64_t delay_ns = machine->options.thread_delay_ns;
     linux_kernel_power_on(node->kernel, machine->life);
-    linux_kernel_hook_calls(node->kernel, run->hooks_calls || observes_calls(node));
+    server_hook_calls(node);
     linux_kernel_set_thread_delays(node->kernel, delay_ns > 0 ? THREAD_DELAY_PPM : 0, delay_ns);
     server_changed(machine, SIM_CHANGE_SPEED);
 }

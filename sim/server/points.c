@@ -35,22 +35,49 @@ static bool is_passed(const struct sim_world *world, const struct sim_point_matc
     return match->verb == SIM_VERB_SYSCALL || match->verb == SIM_VERB_ROLE;
 }
 
+static void want_call(struct server_run *run, const char *name, bool with_sockets)
+{
+    struct server_arguments *list = &run->hooked_calls[with_sockets];
+    for (uint32_t i = 0; i < list->count; i++) {
+        if (strcmp(list->items[i], name) == 0) {
+            return;
+        }
+    }
+    server_arguments_add(list, "%s", name);
+}
+
 /* Hooked calls are slower, so only those that can pass the point are hooked. Points in output or
- * traffic need the hook too: it ends the burst in which a callback has injected a fault. */
-static void hook_calls(struct linux_kernel *kernel, const struct sim_point_match *match)
+ * traffic need the hook too: it ends the burst in which a callback has injected a fault. A role is
+ * inferred after the fact, so a fault there may as well wait for the burst to end. */
+static void want_calls(struct server_run *run, const struct sim_point_match *match)
 {
     static const char *const output_calls[] = {"write", "writev", "sendto", "sendmsg"};
-    if (match->verb == SIM_VERB_SYSCALL && match->call[0] == '\0') {
-        linux_kernel_hook_calls(kernel, true);
-    } else if (match->verb == SIM_VERB_SYSCALL) {
-        linux_kernel_hook_call(kernel, match->call);
-    } else {
-        for (size_t i = 0; i < sizeof output_calls / sizeof output_calls[0]; i++) {
-            linux_kernel_hook_call(kernel, output_calls[i]);
+    if (match->verb == SIM_VERB_SYSCALL) {
+        want_call(run, match->call, !strchr(match->path, '/'));
+        return;
+    }
+    bool is_traffic =
+        match->verb == SIM_VERB_SEND || match->verb == SIM_VERB_RECEIVE || match->verb == SIM_VERB_COMMIT;
+    for (size_t i = 0; i < sizeof output_calls / sizeof output_calls[0]; i++) {
+        want_call(run, output_calls[i], is_traffic);
+    }
+    for (size_t i = 0; i < DISK_CALL_COUNT; i++) {
+        if (disk_calls[i].verb == match->verb) {
+            want_call(run, disk_calls[i].call, false);
         }
-        for (size_t i = 0; i < DISK_CALL_COUNT; i++) {
-            if (disk_calls[i].verb == match->verb) {
-                linux_kernel_hook_call(kernel, disk_calls[i].call);
+    }
+}
+
+void server_hook_calls(const struct server_node *node)
+{
+    const struct server_run *run = node->world->target_state;
+    for (int with_sockets = 0; with_sockets < 2; with_sockets++) {
+        const struct server_arguments *list = &run->hooked_calls[with_sockets];
+        for (uint32_t i = 0; i < list->count; i++) {
+            if (list->items[i][0] == '\0') {
+                linux_kernel_hook_calls(node->kernel, true);
+            } else {
+                linux_kernel_hook_call(node->kernel, list->items[i], with_sockets);
             }
         }
     }
@@ -69,10 +96,10 @@ bool server_enable_point(struct sim_world *world, const struct sim_point_match *
                        match->call);
         return true;
     }
+    want_calls(run, match);
     for (uint32_t number = 1; number <= world->member_count; number++) {
-        hook_calls(server_node_of(world->machines[number])->kernel, match);
+        server_hook_calls(server_node_of(world->machines[number]));
     }
-    run->hooks_calls = true; /* For members that are added later. */
     return is_passed(world, match);
 }
 

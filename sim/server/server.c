@@ -58,6 +58,8 @@ static void end_run(struct sim_world *world)
             server_node_free(node);
         }
     }
+    server_arguments_release(&run->hooked_calls[0]);
+    server_arguments_release(&run->hooked_calls[1]);
     if (driver_of(world)->end_run) {
         driver_of(world)->end_run(world);
     }

@@ -41,7 +41,8 @@ struct server {
 
 /* In sim_world.target_state. */
 struct server_run {
-    bool hooks_calls;
+    /* The calls that injection points need, without and with those on sockets. "" stands for all. */
+    struct server_arguments hooked_calls[2];
     uint32_t operator_machine; /* Runs tools; 0 until it is needed. */
     uint32_t tool_count;
     uint64_t handshake_step_count;
@@ -179,6 +180,8 @@ void server_check_evidence(struct sim_world *world);
 
 /* points.c */
 bool server_enable_point(struct sim_world *world, const struct sim_point_match *match);
+/* Hooks the calls that the run's injection points need. */
+void server_hook_calls(const struct server_node *node);
 void server_pass_call(struct server_node *node, const struct linux_call *call);
 
 /* clients.c */

@@ -79,7 +79,7 @@ Test(linux_storage, the_hook_stops_at_a_call)
 {
     struct rig_machine *machine = support_start(1, "guest append");
     machine->rig->hook = after_third_sync;
-    linux_kernel_hook_call(machine->kernel, "fdatasync");
+    linux_kernel_hook_call(machine->kernel, "fdatasync", true);
     cr_assert(rig_run(machine->rig, &machine->rig->is_stopped, RIG_SECOND));
     cr_assert_eq(count_in(machine, LOG, 'n'), 3000);
     rig_power_cycle(machine);

@@ -17,13 +17,13 @@ continues() {
 }
 with_sharer() { write_case "c:app { 'sharer', '$1' } c:load { rate = 20 } sleep(1*s) $2"; }
 
-with_sharer file ''
-continues 2 memory_driver.lua ./echo 500
-# Memory that a fork would share or clear rules a checkpoint out.
-for mode in anonymous wipe; do
+for mode in file anonymous; do
     with_sharer $mode ''
-    continues 0 memory_driver.lua ./echo 500
+    continues 2 memory_driver.lua ./echo 500
 done
+# Memory that a fork would clear rules a checkpoint out.
+with_sharer wipe ''
+continues 0 memory_driver.lua ./echo 500
 
 write_case 'c:await_healthy() c:load { rate = 20 } sleep(2*s) local m = c:leader() m:crash() m:restart()'
 continues 2 etcd "$etcd" 1500

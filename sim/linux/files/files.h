@@ -58,8 +58,9 @@ struct linux_inode {
     disk_file file; /* Open. */
     uint32_t reference_count;
     uint32_t sync_error_count;
-    uint64_t window; /* Its mirror's offset in the arena; 0 if it has not been mapped. */
-    bool has_stores; /* A shared mapping is or was writable. */
+    uint64_t window;     /* Its mirror's offset in the arena; 0 if it has not been mapped. */
+    bool has_stores;     /* A shared mapping is or was writable. */
+    bool is_only_mapped; /* No descriptor can read it, so its stores need not be collected. */
 };
 
 /* An open file or directory. */

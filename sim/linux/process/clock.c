@@ -171,9 +171,10 @@ static int64_t sleep_for(struct linux_thread *thread, uint64_t duration, uint64_
         return error;
     }
     if (!thread->is_retry) {
-        /* Go's monitor thread polls every 20 us while a timer is due, which would be half of an idle
-         * server's calls. Its wake-ups are coalesced with the machine's next activity. */
-        bool is_short = linux_timeout_left(thread) < POLLING_NS;
+        linux_go_monitor_note_sleep(thread, linux_timeout_left(thread));
+        /* A thread that polls would make most of an idle machine's calls. Its wake-ups are coalesced with
+         * the machine's next activity. */
+        bool is_short = linux_timeout_left(thread) < POLLING_NS && !thread->is_go_monitor;
         thread->has_polled = thread->has_polled || (is_short && thread->repeat_count > 1);
         thread->wait.idle_slack_ns = is_short && thread->has_polled ? LINUX_MS : 0;
         thread->wait.deadline_ns += TIMER_SLACK_NS;

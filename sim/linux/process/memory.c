@@ -5,7 +5,7 @@
 
 #include <sys/mman.h>
 
-enum { PROTECTIONS = PROT_READ | PROT_WRITE | PROT_EXEC };
+enum { PROTECTIONS = PROT_READ | PROT_WRITE | PROT_EXEC, HUGE_PAGE_BYTES = 2 << 20 };
 
 struct linux_mapping {
     struct linux_mapping *next;
@@ -201,7 +201,7 @@ static int allow_stores(struct linux_handle *handle)
     if ((handle->file.flags & O_ACCMODE) != O_RDWR || !handle->inode) {
         return -EACCES;
     }
-    handle->inode->has_stores = true;
+    handle->inode->has_stores = !handle->inode->is_only_mapped;
     return 0;
 }
 
@@ -254,13 +254,47 @@ static int64_t map_and_remember(struct linux_thread *thread, bool is_anonymous, 
     return result;
 }
 
+/* As on Linux, the memory is a file without a name. It then lies in the arena, which a checkpoint saves. */
+static int64_t map_shared_memory(struct linux_thread *thread)
+{
+    union linux_argument *arg = thread->arg;
+    struct linux_handle *handle = linux_handle_anonymous(thread->kernel, linux_page_up(arg[1].u64));
+    handle->inode->is_only_mapped = true;
+    arg[3].i32 &= ~MAP_ANONYMOUS;
+    arg[5].u64 = 0;
+    int64_t result = map_and_remember(thread, false, handle);
+    linux_file_drop(&handle->file);
+    return result;
+}
+
+/* Go and the JVM commit their heaps in this way, and soon fill them. Huge pages save the host most page faults. */
+static bool commits_heap(const union linux_argument *arg)
+{
+    return (arg[3].i32 & MAP_FIXED) && (arg[2].i32 & PROT_WRITE) && arg[1].u64 >= HUGE_PAGE_BYTES &&
+           arg[0].u64 % HUGE_PAGE_BYTES == 0;
+}
+
+static int64_t map_anonymous(struct linux_thread *thread)
+{
+    union linux_argument *arg = thread->arg;
+    if ((arg[3].i32 & MAP_TYPE) == MAP_SHARED && arg[1].u64 > 0 && arg[1].u64 < LINUX_FILE_BYTES_MAX) {
+        return map_shared_memory(thread);
+    }
+    arg[3].i32 |= MAP_ANONYMOUS;
+    int64_t result = map_and_remember(thread, true, NULL);
+    if (result >= 0 && commits_heap(arg)) {
+        (void)linux_tracee_call(linux_tracee_of(thread), SYS_madvise,
+                                (uint64_t[6]){(uint64_t)result, arg[1].u64, MADV_HUGEPAGE});
+    }
+    return result;
+}
+
 int64_t linux_sys_mmap(struct linux_thread *thread)
 {
     union linux_argument *arg = thread->arg;
     struct linux_file *file = linux_descriptor_file(thread->process, arg[4].i32);
     if ((arg[3].i32 & MAP_ANONYMOUS) || linux_is_zero_device(file)) {
-        arg[3].i32 |= MAP_ANONYMOUS;
-        return map_and_remember(thread, true, NULL);
+        return map_anonymous(thread);
     }
     return file ? map_and_remember(thread, false, linux_handle_of(file)) : -EBADF;
 }

@@ -100,6 +100,8 @@ struct linux_thread {
     uint32_t repeat_count; /* How often in a row it has made this call before. */
     bool was_delayed;
     bool has_polled; /* It has taken three short sleeps in a row. */
+    bool has_blocked;
+    bool is_go_monitor;
     uint64_t clear_tid;
     char name[16];
 
@@ -190,6 +192,8 @@ struct linux_process {
     bool is_subreaper;
     struct linux_settings settings;
     struct linux_startup startup;
+    uint64_t go_futex_site;       /* Where Go's runtime calls futex. */
+    uint32_t monitor_sleep_count; /* Of Go's monitor, since another thread last made a call. */
 
     struct linux_memory *memory;
     char *program;
@@ -271,6 +275,14 @@ void linux_busy_is_endless(struct linux_thread *thread);
 void linux_backtrace(const struct linux_thread *thread, char *text, size_t capacity);
 /* The thread is about to die of a signal that it caused: tells the host where. */
 void linux_backtrace_fatal(const struct linux_thread *thread, int signal);
+
+/* --- go_monitor.c --- */
+
+/* Call when any thread begins a sleep, or a system call. */
+void linux_go_monitor_note_sleep(struct linux_thread *thread, uint64_t duration_ns);
+void linux_go_monitor_note_call(struct linux_thread *thread);
+/* How long after its deadline the monitor's current wait ends, as things stand. */
+uint64_t linux_go_monitor_slack(const struct linux_thread *thread);
 
 /* --- instructions.c --- */
 

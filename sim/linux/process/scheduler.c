@@ -32,6 +32,11 @@ static bool is_waiting(const struct linux_thread *thread)
     return thread->state >= LINUX_WAITS && thread->state <= LINUX_UNINTERRUPTIBLE;
 }
 
+static uint64_t wake_time(const struct linux_thread *thread)
+{
+    return thread->wait.deadline_ns + (thread->is_go_monitor ? linux_go_monitor_slack(thread) : 0);
+}
+
 int64_t linux_block(struct linux_thread *thread, enum linux_state state, int64_t on_timeout,
                     int64_t on_signal)
 {
@@ -42,6 +47,7 @@ int64_t linux_block(struct linux_thread *thread, enum linux_state state, int64_t
         return on_signal;
     }
     thread->state = state;
+    thread->has_blocked = true;
     return LINUX_BLOCKED;
 }
 
@@ -80,7 +86,7 @@ static uint32_t count_runnable(struct linux_kernel *kernel)
     uint32_t count = 0;
     linux_timers_fire(kernel);
     for (struct linux_thread *thread = kernel->scheduler.threads; thread; thread = thread->next) {
-        if ((is_waiting(thread) && thread->wait.deadline_ns <= kernel->clock_ns) ||
+        if ((is_waiting(thread) && wake_time(thread) <= kernel->clock_ns) ||
             (thread->state == LINUX_DESCHEDULED && thread->resume_ns <= burst_now(kernel))) {
             thread->state = LINUX_RUNNABLE;
         }
@@ -232,8 +238,9 @@ uint64_t linux_scheduler_next(struct linux_kernel *kernel)
             return kernel->scheduler.busy_until_ns;
         }
         if (is_waiting(thread)) {
-            deadline = linux_min(deadline, thread->wait.deadline_ns + thread->wait.idle_slack_ns);
-            punctual = linux_min(punctual, thread->wait.deadline_ns);
+            uint64_t wake_ns = wake_time(thread);
+            deadline = linux_min(deadline, wake_ns + thread->wait.idle_slack_ns);
+            punctual = linux_min(punctual, wake_ns);
             is_idle = is_idle && thread->state != LINUX_UNINTERRUPTIBLE;
         } else if (thread->state == LINUX_DESCHEDULED) {
             resume = linux_min(resume, thread->resume_ns);
