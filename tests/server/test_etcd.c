@@ -101,6 +101,20 @@ Test(server_etcd, log_lines_of_both_formats_are_recognised)
     }
 }
 
+/* etcd's API omits this index until the next entry, which made a member that had caught up seem to lag. */
+Test(server_etcd, an_installed_snapshot_gives_its_index)
+{
+    static const char *const texts[] = {
+        "{\"level\":\"info\",\"msg\":\"applied "
+        "snapshot\",\"current-snapshot-index\":72,\"current-applied-index\":95}",
+        "2024-01-01 00:00:14.938558 I | etcdserver: finished applying incoming snapshot at index 95"};
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        struct etcd_line line;
+        etcd_line_parse(texts[i], &line);
+        cr_assert(line.kind == ETCD_LINE_SNAPSHOT && line.last_index == 95, "%s", texts[i]);
+    }
+}
+
 Test(server_etcd, arguments_are_split_like_shell_words_and_not_expanded)
 {
     struct server_arguments words = {0};

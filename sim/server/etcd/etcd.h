@@ -16,6 +16,7 @@ struct etcd_log {
     uint64_t role_ns;          /* Of the last hint, */
     uint64_t configuration_ns; /* and likewise. */
     raft_term resigned_term;   /* The last one in which it stopped leading. */
+    raft_index snapshot_index; /* Of the last one that it has installed. */
     bool is_poll_fatal;        /* The monitor's own request has made it panic. */
     bool is_removed;
     char fatal[224]; /* The first fatal error. */

@@ -41,6 +41,10 @@ void etcd_output(struct server_node *node, const char *line)
         server_saw_configuration(node, &seen.configuration);
         etcd_refresh(node);
         break;
+    case ETCD_LINE_SNAPSHOT:
+        log->snapshot_index = seen.last_index;
+        etcd_refresh(node);
+        break;
     case ETCD_LINE_REMOVED:
         log->is_removed = true;
         break;

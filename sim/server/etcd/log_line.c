@@ -135,6 +135,12 @@ void etcd_line_parse(const char *line, struct etcd_line *out)
     *out = (struct etcd_line){.kind = ETCD_LINE_OTHER};
     if (is_fatal(line, message)) {
         take_fatal(line, message, out);
+    } else if (starts(message, "applied snapshot\"")) {
+        out->kind = ETCD_LINE_SNAPSHOT;
+        out->last_index = number(message, "\"current-applied-index\":", 10);
+    } else if (starts(message, "finished applying incoming snapshot ")) {
+        out->kind = ETCD_LINE_SNAPSHOT;
+        out->last_index = number(message, " at index ", 10);
     } else if (starts(message, "starting member ") || starts(message, "restarting member ") ||
                starts(message, "forcing restart of member ")) {
         out->kind = ETCD_LINE_IDENTITY;

@@ -12,6 +12,7 @@ enum etcd_line_kind {
     ETCD_LINE_LEADER,        /* id (0: none), term */
     ETCD_LINE_RECOVERED,     /* commit, last_index, term: that of the last entry */
     ETCD_LINE_CONFIGURATION, /* configuration */
+    ETCD_LINE_SNAPSHOT,      /* last_index: that of a snapshot which it has installed */
     ETCD_LINE_REMOVED,
     ETCD_LINE_FATAL /* text */
 };

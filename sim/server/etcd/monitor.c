@@ -77,7 +77,9 @@ static void see_role(struct server_node *node, const struct wire_response *respo
 
 static void see_status(struct server_node *node, const struct wire_response *response)
 {
-    node->status.applied = response->applied;
+    /* A snapshot advances the applied index that the API reports only with the next entry. */
+    raft_index installed = ((const struct etcd_member *)node->driver_state)->log.snapshot_index;
+    node->status.applied = response->applied > installed ? response->applied : installed;
     node->status.database_bytes = response->hash;
     server_saw_commit(node, (raft_index)response->result.count);
     see_role(node, response);
