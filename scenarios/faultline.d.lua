@@ -33,6 +33,7 @@
 ---@field claims? string[] `claims = {}`: ids of the claims it tests
 ---@field tags? string[] `tags = {}`: labels for --tag
 ---@field seeds? integer `seeds = 100`: default number of seeds
+---@field seeds_per_boot? integer `seeds_per_boot = 1`: so many consecutive seeds are one run until c:end_boot(); a server then boots once for them
 ---@field cluster? faultline.cluster_options|fun(p: table): faultline.cluster_options `cluster = {}`: cluster options, or a function that returns them
 ---@field network? faultline.network_options|fun(p: table): faultline.network_options `network = {}`: network model
 ---@field disk? faultline.disk_options|fun(p: table): faultline.disk_options `disk = {}`: disk model
@@ -459,6 +460,9 @@ function cluster:start(m) end
 ---@param options? faultline.await_leader_options
 ---@return faultline.member
 function cluster:await_leader(options) end
+
+---`c:end_boot()`: with seeds_per_boot: from here on, each seed makes its own random choices
+function cluster:end_boot() end
 
 ---`c:await_healthy{within=}`: wait until all live members follow one leader and serve reads
 ---@param options? faultline.await_healthy_options

@@ -36,9 +36,21 @@ void sim_random_branch(uint64_t seed, const struct sim_random *except)
     unbranched = except;
 }
 
+/* Applied first, so that a run can be branched wherever it has diverged from its boot. */
+static _Thread_local uint64_t divergence_key;
+
+void sim_random_diverge(uint64_t seed)
+{
+    divergence_key = mix(mix(seed));
+}
+
 static uint64_t next(struct sim_random *random)
 {
     uint64_t draw = sim_pcg_next(random->state);
+    if ((divergence_key | branch_key) == 0) {
+        return draw;
+    }
+    draw = divergence_key == 0 ? draw : mix(draw ^ divergence_key);
     return branch_key == 0 || random == unbranched ? draw : mix(draw ^ branch_key);
 }
 

@@ -42,6 +42,7 @@ faultline_sources(sim
         workers/cpu_count.c
         workers/load_watchdog.c
         workers/pool.c
+        workers/sharing.c
         workers/stop.c
         workers/watchdog.c
         workers/worker.c

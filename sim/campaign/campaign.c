@@ -6,6 +6,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/workers/load_watchdog.h"
 #include "sim/campaign/workers/pool.h"
+#include "sim/campaign/workers/sharing.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/campaign/workers/worker.h"
 #include "sim/target/target.h"
@@ -49,24 +50,79 @@ static uint64_t task_of(const struct campaign *campaign, uint64_t number)
     return number + low;
 }
 
+static const struct campaign_unit *unit_of(const struct campaign *campaign, uint64_t number, uint64_t *seed)
+{
+    size_t unit = 0;
+    campaign_plan_task(&campaign->plan, task_of(campaign, number), &unit, seed);
+    return &campaign->plan.units[unit];
+}
+
+/* How many of the pool's tasks, from this one on, have the same boot. */
+static uint64_t count_same_boot(void *context, uint64_t number)
+{
+    const struct campaign *campaign = context;
+    uint64_t tasks = campaign->plan.task_count - campaign->options->known_count;
+    uint64_t seed = 0;
+    const struct campaign_unit *unit = unit_of(campaign, number, &seed);
+    uint64_t boot_seed = script_boot_seed(unit->scenario, seed);
+    uint64_t count = 1;
+    while (number + count < tasks && unit_of(campaign, number + count, &seed) == unit &&
+           script_boot_seed(unit->scenario, seed) == boot_seed) {
+        count++;
+    }
+    return count;
+}
+
+static bool shares_boots(const struct campaign *campaign)
+{
+    const struct campaign_options *options = campaign->options;
+    bool has_groups = false;
+    for (size_t i = 0; i < campaign->plan.unit_count; i++) {
+        has_groups = has_groups || campaign->plan.units[i].scenario->seeds_per_boot > 1;
+    }
+    return has_groups && sim_target_or_default(options->plan.target)->fork && !options->avoids_checkpoints &&
+           !options->verify;
+}
+
+struct boot {
+    struct campaign *campaign;
+    uint64_t number;
+    uint64_t seed; /* Of the task that this process finishes. */
+};
+
+static uint64_t share_boot(void *context)
+{
+    struct boot *boot = context;
+    boot->number = campaign_sharing_fork(boot->campaign->options->plan.target,
+                                         count_same_boot(boot->campaign, boot->number));
+    (void)unit_of(boot->campaign, boot->number, &boot->seed);
+    return boot->seed;
+}
+
 static void run_task(void *context, uint64_t number, struct base_buffer *result)
 {
     const struct campaign *campaign = context;
-    uint64_t task = task_of(campaign, number);
     const struct campaign_plan_options *plan = &campaign->options->plan;
-    size_t unit = 0;
-    struct script_run_options options = {.params = plan->params,
+    struct boot boot = {.campaign = context, .number = number};
+    const struct campaign_unit *at = unit_of(campaign, number, &boot.seed);
+    struct script_run_options options = {.seed = boot.seed,
+                                         .point = at->scenario->point,
+                                         .params = plan->params,
                                          .param_count = plan->param_count,
-                                         .steps = &campaign_worker_steps};
-    campaign_plan_task(&campaign->plan, task, &unit, &options.seed);
-    const struct campaign_unit *at = &campaign->plan.units[unit];
-    options.point = at->scenario->point;
+                                         .steps = &campaign_worker_steps,
+                                         .context = &boot};
+    if (at->scenario->seeds_per_boot > 1 && shares_boots(campaign)) {
+        campaign_confirm_prepare();
+        options.at_boot_end = share_boot;
+    }
     struct script_outcome outcome = {0};
     struct script_outcome again = {0};
     if (campaign->options->verify) {
         sim_target_repeat(plan->target, false);
     }
     script_run(at->file, at->scenario->number, &options, &worker_worlds, &outcome);
+    options.seed = boot.seed;
+    options.at_boot_end = NULL; /* A second run starts from the beginning, as a replay does. */
     if (campaign->options->verify) {
         campaign_watch_begin();
         sim_target_repeat(plan->target, true);
@@ -305,6 +361,7 @@ bool campaign_run(struct campaign *campaign, const struct campaign_options *opti
                                  .lost = take_loss,
                                  .is_over = is_over,
                                  .undone = note_undone,
+                                 .together = shares_boots(campaign) ? count_same_boot : NULL,
                                  .idle = options->progress ? look_around : NULL};
     if (pool.workers > 0) {
         (void)campaign_pool_run(&pool);

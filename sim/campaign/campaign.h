@@ -44,6 +44,7 @@ struct campaign_options {
     /* Polled while runs are in flight; true ends the campaign as incomplete. May be NULL. */
     bool (*must_stop)(void *context);
     const struct report_functions *functions; /* Coverage, for the reports; may be NULL. */
+    bool avoids_checkpoints;                  /* Seeds that share a boot each simulate it. */
 };
 
 /* A run that had begun when the campaign was ended from outside. */

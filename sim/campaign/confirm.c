@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#define _DEFAULT_SOURCE /* MAP_ANONYMOUS */
 #include "sim/campaign/confirm.h"
 
 #include "sim/campaign/workers/worker.h"
@@ -6,11 +7,12 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/mman.h>
 
 enum { CONFIRMED_PER_SIGNATURE = 3, SIGNATURES_MAX = 64 };
 
 /* This worker's failures in the scenario that it is running. */
-static struct {
+struct failures {
     const struct campaign_unit *unit;
     struct seen {
         char signature[CHECK_SIGNATURE_MAX];
@@ -19,30 +21,41 @@ static struct {
     } seen[SIGNATURES_MAX];
     size_t count;
     bool has_diverged; /* Then no failure is taken on trust. */
-} failures;
+};
+
+static struct failures own;
+static struct failures *failures = &own;
+
+void campaign_confirm_prepare(void)
+{
+    if (failures == &own) {
+        void *shared = mmap(NULL, sizeof own, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+        failures = shared == MAP_FAILED ? &own : shared;
+    }
+}
 
 static bool needs_confirmation(const struct campaign_unit *unit, const struct check_violation *violation)
 {
-    if (failures.unit != unit) {
-        memset(&failures, 0, sizeof failures);
-        failures.unit = unit;
+    if (failures->unit != unit) {
+        memset(failures, 0, sizeof *failures);
+        failures->unit = unit;
     }
     struct seen fresh = {.shortest_ns = UINT64_MAX};
     check_signature(violation->judge, violation->sentence, fresh.signature);
     size_t slot = 0;
-    while (slot < failures.count && strcmp(failures.seen[slot].signature, fresh.signature) != 0) {
+    while (slot < failures->count && strcmp(failures->seen[slot].signature, fresh.signature) != 0) {
         slot++;
     }
     if (slot == SIGNATURES_MAX) {
         return true;
     }
-    if (slot == failures.count) {
-        failures.seen[failures.count++] = fresh;
+    if (slot == failures->count) {
+        failures->seen[failures->count++] = fresh;
     }
-    struct seen *seen = &failures.seen[slot];
+    struct seen *seen = &failures->seen[slot];
     bool is_shortest = violation->time_ns < seen->shortest_ns;
     seen->shortest_ns = is_shortest ? violation->time_ns : seen->shortest_ns;
-    return ++seen->count <= CONFIRMED_PER_SIGNATURE || is_shortest || failures.has_diverged;
+    return ++seen->count <= CONFIRMED_PER_SIGNATURE || is_shortest || failures->has_diverged;
 }
 
 void campaign_confirm_failure(const struct campaign_unit *unit, const struct script_run_options *options,
@@ -55,7 +68,7 @@ void campaign_confirm_failure(const struct campaign_unit *unit, const struct scr
     campaign_watch_begin();
     script_run(unit->file, unit->scenario->number, options, worlds, &again);
     if (strcmp(outcome->digest, again.digest) != 0) {
-        failures.has_diverged = true;
+        failures->has_diverged = true;
         outcome->verdict = SCRIPT_UNJUDGED;
         if (again.verdict == SCRIPT_UNJUDGED) {
             (void)snprintf(outcome->error, sizeof outcome->error,

@@ -9,5 +9,7 @@
  * failures of each signature and for each shortest one, which include the runs that reports show. */
 void campaign_confirm_failure(const struct campaign_unit *unit, const struct script_run_options *options,
                               struct script_worlds **worlds, struct script_outcome *outcome);
+/* Call before a worker makes copies of itself, so that their confirmations count too. */
+void campaign_confirm_prepare(void);
 
 #endif

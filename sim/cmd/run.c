@@ -241,6 +241,13 @@ static bool set_trials(void *target, const char *value)
     return campaign_text_u64(value, &plan->seed_last) && plan->seed_last > 0;
 }
 
+static bool set_no_checkpoints(void *target, const char *value)
+{
+    (void)value;
+    ((struct run *)target)->campaign.avoids_checkpoints = true;
+    return true;
+}
+
 static bool set_coverage(void *target, const char *value)
 {
     ((struct run *)target)->coverage_path = value;
@@ -266,6 +273,7 @@ static const struct campaign_argument known[] = {
     CMD_PLAN_SHARD,
     {"--verify", NULL, "test determinism: run each seed twice and report the first divergence", set_verify,
      NULL},
+    {"--no-checkpoints", NULL, "boot a server for every seed, also where seeds share a boot", set_no_checkpoints, NULL},
     {"--claims", NULL, "report the verdict and key metrics of each claim", set_claims, NULL},
     {"--brief", NULL, "print failures, then one line per claim or scenario; -q and -v override it", set_brief, NULL},
     {"--fail-fast", NULL, "stop at the first failing run", set_fail_fast, NULL},

@@ -27,6 +27,7 @@ struct shrinking {
     const char *output;   /* NULL: standard output. */
     uint64_t limit_ns;
     uint32_t jobs;
+    bool avoids_checkpoints;
 };
 
 static bool set_output(void *target, const char *value)
@@ -53,6 +54,13 @@ static bool set_jobs(void *target, const char *value)
     return true;
 }
 
+static bool set_no_checkpoints(void *target, const char *value)
+{
+    (void)value;
+    ((struct shrinking *)target)->avoids_checkpoints = true;
+    return true;
+}
+
 static const struct campaign_argument known[] = {
     {"--seed", "N", "the failing seed", cmd_plan_set_seed, "a number"},
     {"-o", "FILE", "write the reduced scenario here (default: standard output)", set_output, "a file name"},
@@ -65,6 +73,7 @@ static const struct campaign_argument known[] = {
      "a duration such as 60s"},
     {"--jobs", "N", "number of worker processes (default: available CPUs)", set_jobs,
      "a number from 1 to 1024"},
+    {"--no-checkpoints", NULL, "run every candidate of a server from the start", set_no_checkpoints, NULL},
 };
 
 static void print_figures(const struct campaign_shrink *shrink, uint64_t real_ns, FILE *out)
@@ -218,6 +227,7 @@ static int shrink_unit(const struct shrinking *shrinking, const struct campaign_
                                               .params = plan->params,
                                               .param_count = plan->param_count,
                                               .seed = plan->seed_first,
+                                              .avoids_checkpoints = shrinking->avoids_checkpoints,
                                               .jobs = shrinking->jobs,
                                               .limit_ns = shrinking->limit_ns,
                                               .progress = is_watched ? show_progress : NULL};

@@ -59,6 +59,7 @@ faultline_sources(sim
         sandbox/sort.c
         sandbox/string.c
         scenario.c
+        shared_boot.c
         state.c
         tape.c
         tape_function.c

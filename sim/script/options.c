@@ -240,6 +240,9 @@ void script_options_read(lua_State *lua, int index, int point, const struct scri
     read_tolerance(lua, -1, &inner, out);
     (void)lua_getfield(lua, index, "shows");
     read_shows(lua, lua_gettop(lua), out);
+    (void)lua_getfield(lua, index, "seeds_per_boot");
+    script_tape_option(lua, "seeds_per_boot");
+    lua_pop(lua, 1);
     inner = push_key(lua, index, path, "limit");
     script_tape_option(lua, "limit");
     if (!lua_isnil(lua, -1)) {

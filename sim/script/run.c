@@ -10,6 +10,7 @@
 #include "sim/script/taping.h"
 #include "sim/script/text.h"
 #include "sim/script/relay.h"
+#include "sim/script/shared_boot.h"
 #include "sim/world/export.h"
 #include "sim/world/client/load.h"
 #include "sim/world/impairments.h"
@@ -381,6 +382,10 @@ static void loop(struct script_run *run, const struct script_run_options *option
     bool is_healed = false;
     while (run_ready(run, out)) {
         if (!run->tasks && !is_healed) {
+            script_boot_check(run, out);
+            if (out->verdict != SCRIPT_HELD) {
+                return;
+            }
             sim_loads_stop_all(run->world);
             sim_world_heal_all(run->world);
             if (run->impairments) {
@@ -395,7 +400,7 @@ static void loop(struct script_run *run, const struct script_run_options *option
         if (is_healed && sim_world_is_settled(run->world)) {
             return;
         }
-        if (options->until_ns > 0 && sim_world_now(run->world) >= options->until_ns) {
+        if (run->until_ns > 0 && sim_world_now(run->world) >= run->until_ns) {
             return;
         }
         if (script_interruption()) {
@@ -476,14 +481,15 @@ static int set_up(lua_State *lua)
         script_intercept_options(run->intercept, &run->start, &worlds->options);
         branch_if_due(run, setup->options->variation, 0);
     }
+    uint64_t seed = script_boot_seed(run->scenario, setup->options->seed);
     if (worlds->world) {
-        sim_world_reset(worlds->world, &worlds->options, setup->options->seed);
+        sim_world_reset(worlds->world, &worlds->options, seed);
     } else {
-        worlds->world = sim_world_new(&worlds->options, setup->options->seed);
+        worlds->world = sim_world_new(&worlds->options, seed);
     }
     base_arena_reset(&worlds->arena);
     run->world = worlds->world;
-    const struct script_scenario *scenario = script_get(reading->file, reading->wanted);
+    const struct script_scenario *scenario = run->scenario;
     check_set_subject(sim_world_check(run->world),
                       (struct check_subject){scenario->name, scenario->file, script_target(lua)->name});
     run->impairments = run->intercept ? sim_impairments_new(run->world) : NULL;
@@ -503,6 +509,7 @@ static int set_up(lua_State *lua)
         script_error_at(lua, &run->start, "cluster: %s", refusal);
     }
     give_election(lua, &worlds->options);
+    script_branch_point_open(lua, run);
     (void)lua_rawgeti(lua, LUA_REGISTRYINDEX, reading->run_reference);
     (void)script_object_new(lua, &script_cluster_class, 1);
     (void)lua_rawgeti(lua, LUA_REGISTRYINDEX, reading->point_reference);
@@ -676,7 +683,10 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
     void *before = script_locale_enter();
     *worlds = *worlds ? *worlds : worlds_new();
     *out = (struct script_outcome){.verdict = SCRIPT_HELD, .lease_margin_ns = INT64_MAX};
-    struct script_run run = {.arena = &(*worlds)->arena};
+    struct script_run run = {.arena = &(*worlds)->arena,
+                             .scenario = script_get(file, number),
+                             .options = options,
+                             .until_ns = options->until_ns};
     struct script_reading reading = {.file = file,
                                      .wanted = number,
                                      .point = options->point,
@@ -684,8 +694,8 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
     struct setup setup = {.reading = &reading, .options = options, .worlds = *worlds, .run = &run};
     run.tasks_end = &run.tasks;
     run.ready_end = &run.ready;
-    run.state =
-        script_state_new(script_file_sources(file), options->params, options->param_count, options->seed);
+    run.state = script_state_new(script_file_sources(file), options->params, options->param_count,
+                                 script_boot_seed(run.scenario, options->seed));
     if (options->sink || options->variation) {
         run.intercept = script_intercept_new(run.state, options->variation);
     }
@@ -694,6 +704,7 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
     }
     run_trapped(&setup, out);
     sim_random_branch(0, NULL);
+    sim_random_diverge(0);
     out->impairments = run.impairments;
     if (options->tape && !options->tape->is_ended) {
         script_tape_end(options->tape, out->time_ns, false);

@@ -84,6 +84,10 @@ struct script_run {
     struct script_sometimes *sometimes;
     struct script_intercept *intercept; /* Both are NULL unless the run has a sink or a variation. */
     struct sim_impairments *impairments;
+    const struct script_scenario *scenario;
+    const struct script_run_options *options;
+    uint64_t until_ns; /* That of the options, unless a branch point has changed it. */
+    bool has_ended_boot;
 };
 
 /* The run under way; an error when a file is only read. */

@@ -18,6 +18,7 @@ enum { AXES_MAX = 8, POINTS_MAX = 100000 };
 
 struct reading {
     uint64_t seeds;
+    uint64_t seeds_per_boot;
     uint64_t trials;
     const char *source;
     const char *note;
@@ -27,6 +28,7 @@ static const struct script_key scenario_keys[] = {
     LATER("claims", SCRIPT_TABLE),
     LATER("tags", SCRIPT_TABLE),
     {"seeds", SCRIPT_U64, offsetof(struct reading, seeds), 1, UINT64_C(1000000000), NULL},
+    {"seeds_per_boot", SCRIPT_U64, offsetof(struct reading, seeds_per_boot), 1, 1000, NULL},
     LATER("cluster", SCRIPT_ANY),
     LATER("network", SCRIPT_ANY),
     LATER("disk", SCRIPT_ANY),
@@ -436,6 +438,7 @@ void script_scenario_read(lua_State *lua, bool is_experiment, struct base_arena 
                                     .file = place.source ? script_keep(arena, place.source->path) : "",
                                     .line = place.line,
                                     .seeds = is_experiment ? reading.trials : reading.seeds,
+                                    .seeds_per_boot = reading.seeds_per_boot,
                                     .trials = reading.trials,
                                     .source = script_keep(arena, reading.source),
                                     .note = script_keep(arena, reading.note),

@@ -113,7 +113,11 @@ struct script_scenario {
     const struct script_axis *axes;     /* By name. */
     uint32_t figure_count;
     const struct script_figure *figures;
+    uint64_t seeds_per_boot; /* 0 or 1: every seed boots in its own way. */
 };
+
+/* The seed that determines a run until c:end_boot(). */
+uint64_t script_boot_seed(const struct script_scenario *scenario, uint64_t seed);
 
 struct script_file;
 
@@ -235,6 +239,11 @@ struct script_run_options {
     const char *disks;        /* Leave the members' directories in this folder; NULL: no. */
     volatile uint64_t *steps; /* Counted up at each step of world or script, for a watchdog; may be NULL. */
     const struct script_variation *variation; /* NULL: the run as the seed defines it. */
+    /* Both may be NULL, and may copy the simulation. The first is called by c:end_boot(), and returns the seed to
+     * continue as. The second is called by the script's branch_point(), which returns its result. */
+    uint64_t (*at_boot_end)(void *context);
+    uint64_t (*at_branch_point)(void *context, uint64_t *until_ns);
+    void *context;
 };
 
 /* Run one scenario on one seed. `worlds` keeps a world's memory from run to run:

@@ -331,10 +331,10 @@ static uint64_t find_members(const struct campaign_schedule *schedule)
 }
 
 /* `local m1, m3 = c[1], c[3]` */
-static size_t print_members(const struct campaign_schedule *schedule, struct base_buffer *out)
+static size_t print_members(const struct campaign_schedule *schedule, bool wants_all, struct base_buffer *out)
 {
     unsigned used[SIM_MEMBERS_MAX + 1];
-    uint64_t members = find_members(schedule);
+    uint64_t members = wants_all ? UINT64_MAX : find_members(schedule);
     size_t count = 0;
     for (unsigned member = 1; member <= schedule->members && member <= SIM_MEMBERS_MAX; member++) {
         if (members >> (member - 1) & 1) {
@@ -437,14 +437,29 @@ static void print_delay(bool is_relative, uint64_t from_ns, uint64_t to_ns, char
     (void)snprintf(out, 64, "%s(%s*s)", is_relative ? "sleep" : "till", time);
 }
 
+bool campaign_schedule_shares_boot(const struct campaign_schedule *schedule)
+{
+    return schedule->options[SCRIPT_TAPE_OPTIONS - 1].text != NULL;
+}
+
+static bool ends_boot(const struct campaign_schedule *schedule)
+{
+    bool has_it = false;
+    for (size_t i = 0; i < schedule->act_count; i++) {
+        has_it = has_it || strcmp(schedule->acts[i].text, CAMPAIGN_END_BOOT) == 0;
+    }
+    return has_it;
+}
+
 static void print_run(const struct campaign_schedule *schedule, bool is_lenient, struct base_buffer *out)
 {
     bool *is_used = find_used(schedule);
     uint64_t time_ns = 0;
     bool is_relative = has_waits(schedule);
-    size_t members = print_members(schedule, out);
-    print_names(schedule, is_used, LOCALS_MAX - members, out);
-    bool has_times = schedule->end_ns > 0;
+    /* No line of a lenient script depends on later acts, so that candidates begin alike (family.h). */
+    size_t members = print_members(schedule, is_lenient, out);
+    print_names(schedule, is_used, is_lenient ? 0 : LOCALS_MAX - members, out);
+    bool has_times = is_lenient || schedule->end_ns > 0;
     for (size_t i = 0; i < schedule->act_count; i++) {
         has_times = has_times || schedule->acts[i].time_ns > 0;
     }
@@ -472,7 +487,7 @@ static void print_run(const struct campaign_schedule *schedule, bool is_lenient,
         if (alike > 2) {
             add(out, "for _ = 1, %zu do ", alike);
         }
-        print_act(schedule, i, is_used[i] && act->name, is_lenient, out);
+        print_act(schedule, i, (is_lenient || is_used[i]) && act->name, is_lenient, out);
         add(out, "%s\n", alike > 2 ? " end" : "");
         i += alike > 2 ? alike - 1 : 0;
     }
@@ -480,6 +495,9 @@ static void print_run(const struct campaign_schedule *schedule, bool is_lenient,
         char till[64];
         print_delay(is_relative, time_ns, schedule->end_ns, till);
         add(out, "    %s\n", till);
+    }
+    if (campaign_schedule_shares_boot(schedule) && !ends_boot(schedule)) {
+        add(out, "    %s\n", CAMPAIGN_END_BOOT); /* The violation comes before it. */
     }
     add(out, "%s", is_lenient ? "    is_over = true\n" : "");
     free(is_used);
@@ -500,7 +518,7 @@ void campaign_schedule_print(const struct campaign_schedule *schedule, const cha
             add(out, ",\n");
         }
     }
-    if (schedule->act_count == 0 && schedule->end_ns == 0) {
+    if (schedule->act_count == 0 && schedule->end_ns == 0 && !campaign_schedule_shares_boot(schedule)) {
         add(out, "  run = function() end,\n}\n");
         return;
     }

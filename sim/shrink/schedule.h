@@ -48,6 +48,10 @@ bool campaign_schedule_is_name(const char *text, size_t size);
  * one behind it: keys of tables are no members. */
 unsigned campaign_schedule_member(const struct script_token *token, const struct script_token *next);
 
+#define CAMPAIGN_END_BOOT "c:end_boot()"
+/* Does it have the option seeds_per_boot, which needs that act? */
+bool campaign_schedule_shares_boot(const struct campaign_schedule *schedule);
+
 /* Append the scenario. Lenient: a call that is refused is noted as a metric, its number
  * in the list, and does no harm; so is one at a point that comes after the end, while
  * the world heals: "late". */

@@ -114,7 +114,8 @@ static bool make_cut(void *context, size_t number, struct campaign_schedule *out
     for (size_t i = first; i < end; i++) {
         struct campaign_act act = out->acts[i];
         bool is_needed =
-            search->trials.judge == CHECK_EXPECT && campaign_setup_is_needed(out->acts, kept, &act);
+            (search->trials.judge == CHECK_EXPECT && campaign_setup_is_needed(out->acts, kept, &act)) ||
+            (campaign_schedule_shares_boot(out) && strcmp(act.text, CAMPAIGN_END_BOOT) == 0);
         out->acts[kept] = act;
         kept += is_needed;
     }
@@ -655,6 +656,7 @@ void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_
                             .trials = {.judge = shrink->violation.judge,
                                        .seed = options->seed,
                                        .jobs = options->jobs,
+                                       .avoids_checkpoints = options->avoids_checkpoints,
                                        .target = script_file_target(options->file),
                                        .stop_ns = UINT64_MAX,
                                        .slack_ns = UINT64_C(60000000000)}};

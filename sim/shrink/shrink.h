@@ -23,6 +23,7 @@ struct campaign_shrink_options {
     /* Told now and then how far it is; NULL: nobody. */
     void (*progress)(void *context, const struct campaign_schedule *schedule, uint64_t runs);
     void *context;
+    bool avoids_checkpoints;
 };
 
 enum campaign_shrink_end {

@@ -21,6 +21,7 @@ struct campaign_trials {
     uint64_t lost_count; /* Trials without a verdict: the worker died, or the run timed out. */
     const struct sim_target *target;
     char signature[256]; /* What any other checker's violation must have; "" accepts each. */
+    bool avoids_checkpoints;
 };
 
 /* What a schedule that breaks the promise came to. */

@@ -462,6 +462,12 @@ static bool take_next(struct sim_trace *trace, struct sim_event *event)
         fail_at(trace, trace->block_at, "a damaged record in this block", "an event");
         return false;
     }
+    if (trace->verifies && event->kind == SIM_EVENT_WORLD && event->fields[1] < trace->header.seed &&
+        event->number == 1) {
+        struct sim_recorder recorder; /* The run began as the first seed of a shared boot. */
+        sim_recorder_init(&recorder, event->fields[1]);
+        memcpy(trace->chained, recorder.digest, sizeof trace->chained);
+    }
     if (trace->verifies) {
         sim_event_chain(trace->chained, event, trace->infos[event->kind].field_count);
     }

@@ -22,3 +22,8 @@ target_link_libraries(checkpoints PRIVATE faultline_flags faultline::reports fau
 target_include_directories(checkpoints PRIVATE ${PROJECT_SOURCE_DIR})
 faultline_test_script(server_checkpoints "server" server/checkpoints.sh $<TARGET_FILE:faultline>
     $<TARGET_FILE:checkpoints> ${CMAKE_C_COMPILER})
+add_executable(copies server/copies.c)
+target_link_libraries(copies PRIVATE faultline_flags faultline::reports faultline_server)
+target_include_directories(copies PRIVATE ${PROJECT_SOURCE_DIR})
+faultline_test_script(server_shared_boots "server;unsanitized" server/shared_boots.sh $<TARGET_FILE:faultline>
+    $<TARGET_FILE:copies> ${CMAKE_C_COMPILER})

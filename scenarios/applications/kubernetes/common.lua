@@ -50,6 +50,17 @@ function common.start(c)
   return cluster
 end
 
+---The server answers before its start-up hooks have finished, and exits if etcd fails during one.
+---@param c faultline.cluster
+---@return kubernetes.cluster
+function common.boot(c)
+  c:await_healthy()
+  local cluster = common.start(c)
+  for _ = 1, 12 do cluster.client:await("^watched", { within = 60*s }) end
+  c:end_boot()
+  return cluster
+end
+
 ---Call it once the faults have ended.
 ---@param c faultline.cluster
 ---@param cluster kubernetes.cluster

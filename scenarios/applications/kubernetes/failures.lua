@@ -25,11 +25,9 @@ local failures = {
 
 for name, inject in pairs(failures) do
   scenario(name) {
-    seeds = 2, needs = { "processes", "revisions" },
+    seeds = 2, seeds_per_boot = 16, needs = { "processes", "revisions" },
     run = function(c)
-      c:await_healthy()
-      local cluster = common.start(c)
-      cluster.client:await("^watched", { within = 60*s })
+      local cluster = common.boot(c)
       sleep(random() * s)
       inject(c)
       common.check(c, cluster)

@@ -3,11 +3,9 @@
 local common = require "common"
 
 scenario "kube-apiserver under load" {
-  seeds = 1, needs = { "processes", "revisions" },
+  seeds = 1, seeds_per_boot = 16, needs = { "processes", "revisions" },
   run = function(c)
-    c:await_healthy()
-    local cluster = common.start(c)
-    cluster.client:await("^watched", { within = 60*s })
+    local cluster = common.boot(c)
     sleep(param("duration", 40*s))
     common.check(c, cluster)
   end,

@@ -16,7 +16,8 @@ while :; do sleep 60 & wait; done]] }
 ---@param inject fun(c: faultline.cluster, primary: faultline.application, standby: faultline.application)
 local function failover(name, mode, options, inject)
   scenario(mode .. ": " .. name) {
-    seeds = 1, needs = { "processes", "revisions" }, shows = options.breaks and { "expect" } or nil,
+    seeds = 1, seeds_per_boot = 16, needs = { "processes", "revisions" },
+    shows = options.breaks and { "expect" } or nil,
     run = function(c)
       local cluster = common.start(c, mode, options.command)
       local primary, struck = cluster.primary, nil
@@ -25,6 +26,7 @@ local function failover(name, mode, options, inject)
         if struck then record("failover_time", now() - struck) end
         struck = nil
       end)
+      c:end_boot()
       sleep(random(1.0, 3.0))
       struck = now()
       inject(c, primary, standby)

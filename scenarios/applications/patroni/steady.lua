@@ -3,10 +3,11 @@
 local common = require "common"
 
 scenario "Patroni under load" {
-  seeds = 1, needs = { "processes", "revisions" },
+  seeds = 1, seeds_per_boot = 16, needs = { "processes", "revisions" },
   run = function(c)
     local mode = param("mode", "synchronous")
     local cluster = common.start(c, mode)
+    c:end_boot()
     sleep(param("duration", 100*s))
     local lost = common.count_lost(c, cluster)
     record("lost_commits", lost)

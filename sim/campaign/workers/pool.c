@@ -70,6 +70,11 @@ static uint64_t chunk(const struct run *run)
     uint64_t room = WINDOW_MAX - (run->next - run->handed);
     count = count > CHUNK_MAX ? CHUNK_MAX : count;
     count = count > fair ? fair : count;
+    if (run->pool->together) { /* A worker's sharing must not leave the others idle. */
+        uint64_t together = run->pool->together(run->pool->context, run->next);
+        uint64_t share = (run->pool->tasks - 1) / run->pool->workers + 1;
+        count = together < share ? together : share;
+    }
     count = count == 0 ? 1 : count;
     count = count > left ? left : count;
     return count > room ? room : count;

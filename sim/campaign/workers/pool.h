@@ -32,6 +32,8 @@ struct campaign_pool {
     /* In the parent, several times a second; NULL: never. `finished` tasks have
      * a result, whether handed over or not. */
     void (*idle)(void *context, uint64_t finished);
+    /* In the parent: how many tasks from this one on should go to one worker (sharing.h). May be NULL. */
+    uint64_t (*together)(void *context, uint64_t task);
 };
 
 /* Run all of it. Answers the number of tasks that were handed over. */

@@ -8,6 +8,7 @@
 #include "sim/base/affinity.h"
 #include "sim/base/child_wait.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/workers/sharing.h"
 #include "sim/campaign/workers/stop.h"
 
 #include <assert.h>
@@ -70,7 +71,8 @@ static void serve(const struct campaign_pool *pool, int orders, int results)
     while (read_all(orders, order, sizeof order)) {
         uint64_t first = base_load_u64(order);
         uint64_t count = base_load_u64(order + 8);
-        for (uint64_t task = first; task < first + count; task++) {
+        for (uint64_t task = first; task < first + count; task = campaign_sharing_finish()) {
+            campaign_sharing_begin(task, first + count);
             base_buffer_reset(&result);
             base_put_u64(&result, 0);
             campaign_watch_begin();
