@@ -5,6 +5,7 @@ if offers("revisions") then return end
 
 local fault_loop = require "fault_loop"
 local faults = require "faults"
+local names = require "names"
 local subset = require "subset"
 
 -- Each is one step of a client. `value` is unique.
@@ -45,14 +46,14 @@ function workloads.leases(client, value)
   if random(4) == 1 then lease:revoke() end
 end
 
----@param names string[]
+---@param list string[]
 ---@param optional table<string, string> the capability that each further name needs
 ---@return string[]
-local function offered(names, optional)
+local function offered(list, optional)
   for name, capability in pairs(optional) do
-    if offers(capability) then names[#names + 1] = name end
+    if offers(capability) then list[#list + 1] = name end
   end
-  return names
+  return list
 end
 
 ---@param swarm swarm.state
@@ -114,18 +115,18 @@ local world = {
     ordered_names = param("ordered_names", random(4) == 1),
   },
   network = { latency = { 0.1*ms, param("latency", choose { 1*ms, 10*ms }) }, loss = 0, reorder = 0 },
-  kinds = subset("faults", offered({ "crash", "stop", "pause", "disk_stall", "slow", "storm", "client" }, {
-    power_off = "power_loss", blackout = "power_loss", sync_error = "power_loss", skew = "clock_jumps",
-    partition = "replication", isolate = "replication", cut = "replication", hold = "replication", late = "replication",
-  }), 7, faults.kinds),
-  ambushes = param("triggered", random(2) == 1),
   points = {
     { "before:sync", 10 }, { "after:sync", 10 }, { "after:append", 10 }, { "after:write", 10 }, { "before:rename", 2 },
     { "after:rename", 2 }, { "after:remove", 2 }, { "role:leader", 1 },
   },
 }
-local usable = offered({ "registers", "inserts" }, { swaps = "cas", leases = "leases" })
-local chosen = subset("workloads", usable, 3, workloads)
+local FAULTS = offered({ "crash", "stop", "pause", "disk_stall", "slow", "storm", "client" }, {
+  power_off = "power_loss", blackout = "power_loss", sync_error = "power_loss", skew = "clock_jumps",
+  partition = "replication", isolate = "replication", cut = "replication", hold = "replication", late = "replication",
+})
+local WORKLOADS = offered({ "registers", "inserts" }, { swaps = "cas", leases = "leases" })
+declare_param("faults", { values = names.keys(faults.kinds), list = true })
+declare_param("workloads", { values = names.keys(workloads), list = true })
 
 local step_count = 0
 
@@ -147,13 +148,15 @@ local function start_client(swarm, name, m)
 end
 
 scenario "swarm: server with a driver" {
-  tags = { "swarm" }, seeds = 100, limit = 30*min,
+  tags = { "swarm" }, seeds = 100, seeds_per_boot = param("seeds_per_boot", 8), limit = 30*min,
   cluster = world.cluster, network = world.network,
   run = function(c)
     c:await_healthy { within = 60*E }
+    c:end_boot()
+    world.kinds, world.ambushes = subset("faults", FAULTS, 7, faults.kinds), param("triggered", random(2) == 1)
     world.cluster.members, world.cluster.election, world.fault_scale = #c, E, E
     local swarm = faults.begin(c, world, {})
-    for _, name in ipairs(chosen) do
+    for _, name in ipairs((subset("workloads", WORKLOADS, 3, workloads))) do
       for i = 0, math.max(#c, 3) - 1 do start_client(swarm, name, c[i % #c + 1]) end
     end
     fault_loop(swarm, E)

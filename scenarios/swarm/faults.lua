@@ -80,7 +80,7 @@ function kinds.stop(swarm, m)
   m:stop()
   spawn(function()
     while m.alive and now() < latest + (is_stopping and 60*s or 0) do sleep(100*ms) end
-    if is_over or swarm.round ~= round then restart(m)() end
+    if (is_over or swarm.round ~= round) and not swarm.has_recovered then restart(m)() end
   end)
   return function()
     is_over = true
@@ -170,6 +170,17 @@ function kinds.move(swarm, m)
     until told or err.code == "member not found" or late > 10
     swarm.is_moving = false
   end)
+end
+
+-- What it receives is late, by another amount from each peer.
+function kinds.lag(swarm, m)
+  for _, other in ipairs(swarm.c:members()) do
+    if other ~= m then
+      swarm.c:link(other, m, { latency = random(1.0, 4.0) * swarm.world.cluster.election })
+      swarm.late[#swarm.late + 1] = { other, m }
+    end
+  end
+  return function() on_time(swarm) end
 end
 
 function kinds.stall(_, m, length) m:stall { timer = length } end
@@ -262,7 +273,7 @@ function kinds.membership(swarm)
   if not is_settled(swarm) or swarm.operators >= 3 or swarm.newcomers >= 8 then return end
   swarm.operators, swarm.newcomers = swarm.operators + 1, swarm.newcomers + 1
   local c, is_learner, leaves = swarm.c, random(2) == 1, random(3) > 1
-  leaves = leaves and may_leave(swarm)
+  leaves, is_learner = leaves and may_leave(swarm), is_learner or swarm.adds_only_learners or false
   local m
   local function is_done() swarm.operators = swarm.operators - 1 end
   local function remove()
@@ -372,15 +383,15 @@ kinds.piece = compound.inject
 local needs_victim = {
   piece = true,
   crash = true, power_off = true, stop = true, pause = true, isolate = true, hold = true, move = true, stall = true,
-  disk_stall = true, slow = true, skew = true, move_leader = true, defrag = true, late = true,
+  disk_stall = true, slow = true, skew = true, move_leader = true, defrag = true, late = true, lag = true,
 }
 
 -- Of a member in the middle of a step these cannot be asked.
 local asks = { stop = true, move = true }
 
 -- One fault of a kind that this world has, undone after a while.
-local function inflict(swarm, m, is_midway)
-  local kind, length = choose(swarm.world.kinds), random(1, 50) / 10 * (swarm.world.fault_scale or 1)
+local function inflict(swarm, m, is_midway, wanted)
+  local kind, length = wanted or choose(swarm.world.kinds), random(1, 50) / 10 * (swarm.world.fault_scale or 1)
   if kind == "stall" or kind == "disk_stall" then -- Nobody can end these.
     length = math.min(length, 10 * swarm.world.cluster.election)
   end

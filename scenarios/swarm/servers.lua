@@ -3,11 +3,12 @@
 
 if not (offers("processes") and offers("revisions")) then return end
 
-local arm_rare_points = require "etcd.rare_points"
 local endings = require "etcd.endings"
 local fault_loop = require "fault_loop"
 local faults = require "faults"
 local features = require "etcd.features"
+local names = require "names"
+local overlaps = require "etcd.overlaps"
 local subset = require "subset"
 local workloads = require "etcd.workloads"
 require "etcd.faults"
@@ -29,12 +30,7 @@ local world = {
     compaction_batch = batch > 0 and batch or nil,
   },
   network = { latency = { 0.1*ms, param("latency", choose { 1*ms, 10*ms }) }, loss = 0, reorder = 0 },
-  kinds = subset("faults", {
-    "crash", "power_off", "stop", "pause", "partition", "isolate", "cut", "hold", "late", "disk_stall", "slow", "skew",
-    "move_leader", "compact", "storm", "client", "membership", "defrag", "snapshot", "disk_full", "disk_error", "dns",
-    "update_member",
-  }, 7, faults.kinds),
-  ambushes = param("triggered", random(2) == 1),
+  disk = { sync = { 0.5*ms, param("sync_time", choose { 3*ms, 3*ms, 50*ms }) } },
   points = {
     { "before:syscall fdatasync", 20 }, { "after:syscall fdatasync", 20 }, { "after:syscall fdatasync /snap/", 8 },
     { "after:syscall write /wal/", 10 }, { "after:syscall pwrite64", 20 }, { "before:syscall fsync", 2 },
@@ -43,13 +39,35 @@ local world = {
   },
   answers = { each = 2*s, within = 60*s },
 }
-local chosen = subset("workloads", {
-  "kubernetes", "registers", "sessions", "requests", "keepalive", "watches", "compaction", "monitoring",
-}, 3, workloads)
-features.enable(world, chosen)
+local needs = features.enable(world)
 
+local FAULTS = {
+  "crash", "power_off", "stop", "pause", "partition", "isolate", "cut", "hold", "late", "lag", "disk_stall", "slow",
+  "sick_host", "skew", "move_leader", "compact", "storm", "client", "membership", "defrag", "snapshot", "disk_full",
+  "disk_error", "dns", "update_member",
+}
+local WORKLOADS = {
+  "kubernetes", "registers", "readers", "sessions", "requests", "keepalive", "watches", "rewatches", "compaction",
+  "monitoring",
+}
+declare_param("faults", { values = names.keys(faults.kinds), list = true })
+declare_param("workloads", { values = names.keys(workloads), list = true })
 declare_param("ending", { values = { "none", "restart", "restore", "force_new_cluster" } })
-local ending = param("ending", choose(random(10) == 1 and { "restore", "force_new_cluster" } or { "none", "restart" }))
+
+-- The seeds of one boot share the configuration above, and differ in what this draws.
+---@return string[] workloads
+---@return string ending
+local function draw_activities()
+  local drawn
+  world.kinds, drawn = subset("faults", FAULTS, 7, faults.kinds)
+  world.has_pinned_faults = not drawn
+  table.move(needs.faults, 1, #needs.faults, #world.kinds + 1, world.kinds)
+  world.ambushes = param("triggered", random(2) == 1)
+  local chosen = subset("workloads", WORKLOADS, 4, workloads)
+  table.move(needs.workloads, 1, #needs.workloads, #chosen + 1, chosen)
+  local usual = random(10) == 1 and { "restore", "force_new_cluster" } or { "none", "restart" }
+  return chosen, param("ending", choose(usual))
+end
 
 ---@param c faultline.cluster
 ---@param binary string
@@ -73,11 +91,16 @@ local function go_back(swarm)
 end
 
 scenario "swarm: server processes" {
-  tags = { "swarm" }, seeds = 100, limit = 10*min,
-  cluster = world.cluster, network = world.network,
+  tags = { "swarm" }, seeds = 100, seeds_per_boot = param("seeds_per_boot", 4), limit = 10*min,
+  cluster = world.cluster, network = world.network, disk = world.disk,
   run = function(c)
     c:await_healthy { within = 60*s }
+    for _, prepare in ipairs(needs.preparations) do prepare(c) end
+    c:end_boot()
+    local chosen, ending = draw_activities()
     local swarm = faults.begin(c, world, {})
+    -- If the reply is lost, nobody starts the new member. A cluster of one would then never have a quorum again.
+    swarm.adds_only_learners = world.cluster.members == 1
     if upgrade ~= "" then
       swarm.is_changing = true -- A member that joins on the old binary could not follow.
       spawn(roll, c, upgrade)
@@ -86,7 +109,7 @@ scenario "swarm: server processes" {
       swarm.clients[i] = c:client { timeout = 3*s, reconnect = 1*s }
       spawn(workloads[name], swarm, swarm.clients[i])
     end
-    if world.ambushes then arm_rare_points(swarm) end
+    if world.ambushes then overlaps.arm_rare_points(swarm) end
     fault_loop(swarm, 1*s)
     faults.await_answer(swarm, faults.prober(swarm))
     if downgrade and upgrade ~= "" then go_back(swarm) end

@@ -7,11 +7,11 @@ local names = require "names"
 ---@param most integer
 ---@param defined table<string, any> by name, everything that a user may ask for, also if no seed draws it
 ---@return string[]
+---@return boolean is_drawn false if the parameter has replaced the draw
 return function(name, all, most, defined)
   declare_param(name, { values = names.keys(defined), list = true })
-  local chosen = {}
-  for word in param(name, table.concat(shuffle(all), ",", 1, random(2, math.min(most, #all)))):gmatch("[^,]+") do
-    chosen[#chosen + 1] = word
-  end
-  return chosen
+  local chosen, drawn = {}, table.concat(shuffle(all), ",", 1, random(2, math.min(most, #all)))
+  local list = param(name, drawn)
+  for word in list:gmatch("[^,]+") do chosen[#chosen + 1] = word end
+  return chosen, list == drawn
 end

@@ -10,6 +10,7 @@
 ---@field cpu? faultline.cpu_options
 ---@field work faultline.load_options the background workload
 ---@field kinds string[] enabled fault types
+---@field has_pinned_faults? boolean the user has chosen `kinds`, so the etcd fuzzer adds none
 ---@field pace number mean seconds between faults
 ---@field story string profile name
 
@@ -30,6 +31,8 @@
 ---@field commands integer background requests of sequences in progress
 ---@field is_over? boolean workloads must stop
 ---@field has_recovered? boolean the etcd fuzzer needs no further write
+---@field adds_only_learners? boolean
+---@field compacted? integer the revision of the latest request of the workload `compaction`
 ---@field is_drill? boolean random faults are suspended
 ---@field is_ruined? boolean a permanent disk fault was injected
 ---@field is_disk_failing? boolean a disk fault of the etcd fuzzer is in force

@@ -8,6 +8,16 @@ local VERSION = major and major * 1000000 + minor * 1000 + patch or 0
 ---@field options fun(): faultline.cluster_options
 ---@field faults? string[] the faults and operations that come with it
 ---@field workload? string
+---@field prepare? fun(c: faultline.cluster) a step of the boot
+
+-- etcd begins a new WAL segment after 64 MB. A transaction whose guard fails fills the log, but not the store.
+---@param c faultline.cluster
+local function nearly_fill_segment(c)
+  local client, filler = c:client { timeout = 10*s }, ("x"):rep(1000000)
+  for _ = 1, 62 do
+    client:txn { compare = { { "absent", "version", ">", 0 } }, success = { { "put", "absent", filler } } }
+  end
+end
 
 ---@type table<string, swarm.feature>
 local all = {
@@ -33,28 +43,40 @@ local all = {
     options = function() return { quota = 256*KiB, socket_buffer = 1*MiB } end,
     workload = "large_values",
   },
+  wal_cut = {
+    options = function() return { socket_buffer = 1*MiB, tcp_split = 0 } end,
+    prepare = nearly_fill_segment,
+    workload = "large_requests",
+  },
 }
 
 local features = {}
 
--- Draw the features, and add their options and faults to `world`.
+-- Draw the features, and add their options to `world`.
 ---@param world swarm.config
----@param workloads string[] receives those that the features need
-function features.enable(world, workloads)
+---@return { faults: string[], workloads: string[], preparations: fun(c: faultline.cluster)[] } what they need
+function features.enable(world)
+  local needs = { faults = {}, workloads = {}, preparations = {} }
   local names = {}
   for name, feature in pairs(all) do
     if VERSION >= (feature.since or 0) then names[#names + 1] = name end
   end
   declare_param("features", { values = { "none", table.unpack(names) }, list = true })
-  local count = choose { 0, 0, 0, 1, 2, 3 }
-  for name in param("features", count > 0 and table.concat(shuffle(names), ",", 1, count) or "none"):gmatch "[^,]+" do
+  local drawn = table.move(shuffle(names), 1, choose { 0, 0, 0, 1, 2, 3 }, 1, {})
+  -- Without a short log, only the fault `snapshot` leads to a transfer.
+  if VERSION >= all.short_log.since and random(4) == 1 and not table.concat(drawn):find "short_log" then
+    drawn[#drawn + 1] = "short_log"
+  end
+  for name in param("features", #drawn > 0 and table.concat(drawn, ",") or "none"):gmatch "[^,]+" do
     local feature = all[name]
     if feature then
       for option, value in pairs(feature.options()) do world.cluster[option] = value end
-      table.move(feature.faults or {}, 1, #(feature.faults or {}), #world.kinds + 1, world.kinds)
-      workloads[#workloads + 1] = feature.workload
+      table.move(feature.faults or {}, 1, #(feature.faults or {}), #needs.faults + 1, needs.faults)
+      needs.workloads[#needs.workloads + 1] = feature.workload
+      needs.preparations[#needs.preparations + 1] = feature.prepare
     end
   end
+  return needs
 end
 
 return features

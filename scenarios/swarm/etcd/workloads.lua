@@ -1,6 +1,7 @@
 -- The workloads of the etcd fuzzer. Each runs until `swarm.is_over`.
 
 local kubernetes = require "workloads.kubernetes"
+local overlaps = require "etcd.overlaps"
 local requests = require "workloads.kv_requests"
 
 ---@type table<string, fun(swarm: swarm.state, cli: faultline.client)>
@@ -8,6 +9,19 @@ local workloads = { kubernetes = kubernetes.run }
 
 function workloads.registers(swarm)
   swarm.c:load { clients = 2, rate = 8, keys = 4, timeout = 3*s, mix = { put = 3, get = 4, txn = 1, delete = 1 } }
+end
+
+-- Each member has a client that reads what the others write. A member that is cut off still gets requests.
+function workloads.readers(swarm)
+  for _, m in ipairs(swarm.c:members()) do
+    local cli = swarm.c:client { endpoints = m, timeout = 1*s, reconnect = 1*s }
+    spawn(function()
+      while not swarm.is_over do
+        if random(4) == 1 then cli:async("put", "shared", m.name .. now()) else cli:async("get", "shared") end
+        sleep(random() * 400*ms)
+      end
+    end)
+  end
 end
 
 function workloads.sessions(swarm)
@@ -40,12 +54,54 @@ function workloads.watches(swarm)
   end
 end
 
+-- A short watch from a revision at the edge of what the store still has.
+---@param swarm swarm.state
+---@param cli faultline.client
+---@param asks_progress boolean
+local function watch_from_edge(swarm, cli, asks_progress)
+  local revision = math.max(1, (swarm.compacted or 1) + choose { -1, 0, 0, 0, 1 })
+  local watch = cli:watch("\0", { ["end"] = "\0", rev = revision })
+  if not watch then return end
+  if asks_progress then watch:progress() end
+  sleep(300*ms)
+  watch:cancel()
+end
+
+function workloads.rewatches(swarm)
+  local asks_progress = random(5) == 1
+  for _, m in ipairs(swarm.c:members()) do
+    local cli = swarm.c:client { endpoints = m, timeout = 1*s, reconnect = 1*s }
+    spawn(function()
+      while not swarm.is_over do
+        watch_from_edge(swarm, cli, asks_progress)
+        sleep(random() * s)
+      end
+    end)
+  end
+end
+
+-- Each compaction has a few revisions to remove, and ends at the latest write.
 function workloads.compaction(swarm, cli)
   while not swarm.is_over do
-    local key = "compacted/" .. random(2)
-    local revision = random(2) == 1 and cli:delete(key) or cli:put(key, now())
-    if revision and random(2) == 1 then cli:compact(revision) end
-    sleep(random() * s)
+    local revision
+    for _ = 1, random(5) do
+      local key = "compacted/" .. random(2)
+      revision = random(3) == 1 and cli:delete(key) or cli:put(key, now())
+    end
+    if revision then
+      swarm.compacted = revision
+      overlaps.interrupt(swarm)
+      cli:compact(revision)
+    end
+    sleep(random() * 3*s)
+  end
+end
+
+function workloads.large_requests(swarm, cli)
+  while not swarm.is_over do
+    local filler = ("x"):rep(random(400*KiB))
+    cli:txn { compare = { { "absent", "version", ">", 0 } }, success = { { "put", "absent", filler } } }
+    sleep(random() * 600*ms)
   end
 end
 
