@@ -117,7 +117,10 @@ struct script_scenario {
 };
 
 /* The seed that determines a run until c:end_boot(). */
-uint64_t script_boot_seed(const struct script_scenario *scenario, uint64_t seed);
+static inline uint64_t script_boot_seed(const struct script_scenario *scenario, uint64_t seed)
+{
+    return scenario->seeds_per_boot > 1 && seed > 0 ? seed - (seed - 1) % scenario->seeds_per_boot : seed;
+}
 
 struct script_file;
 

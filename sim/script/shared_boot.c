@@ -5,11 +5,6 @@
 
 #include <stdio.h>
 
-uint64_t script_boot_seed(const struct script_scenario *scenario, uint64_t seed)
-{
-    return scenario->seeds_per_boot > 1 && seed > 0 ? seed - (seed - 1) % scenario->seeds_per_boot : seed;
-}
-
 int script_cluster_end_boot(lua_State *lua)
 {
     struct script_run *run = script_cluster_self(lua, "end_boot");
