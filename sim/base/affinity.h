@@ -13,5 +13,8 @@ void sim_place_number(uint32_t number);
 /* Pin this worker and its future children to one CPU. Assignment is round-robin from the campaign's
  * initial CPU, which the scheduler probably chose as idle. */
 void sim_place_settle(void);
+/* Call between runs. If this worker shares its CPU, as with another campaign, while another CPU is idle,
+ * the next sim_place_settle moves it there. */
+void sim_place_review(void);
 
 #endif

@@ -25,6 +25,7 @@ static const struct server_driver *driver_of(const struct sim_world *world)
 
 static void begin_run(struct sim_world *world)
 {
+    sim_place_review();
     world->target_state = sim_allocate(sizeof(struct server_run));
     server_functions_begin_run(world->target->context);
     server_inputs_reset(&((struct server *)world->target->context)->inputs);
