@@ -31,9 +31,9 @@ end
 
 function endings.restore(swarm)
   local c = swarm.c
-  local members, backup = running(c), c:backup(c:await_leader())
+  local backup = c:backup(c:await_leader())
   if not backup then return end
-  for _, m in ipairs(members) do m:crash() end
+  for _, m in ipairs(running(c)) do m:crash() end
   expect(c:restore(backup, { within = 60*s }))
 end
 
