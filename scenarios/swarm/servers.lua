@@ -99,7 +99,7 @@ scenario "swarm: server processes" {
     c:end_boot()
     local chosen, ending = draw_activities()
     local swarm = faults.begin(c, world, {})
-    -- If the reply is lost, nobody starts the new member. A cluster of one would then never have a quorum again.
+    -- If the reply is lost, the fuzzer never starts the new voter, and a cluster of one loses its quorum.
     swarm.adds_only_learners = world.cluster.members == 1
     if upgrade ~= "" then
       swarm.is_changing = true -- A member that joins on the old binary could not follow.

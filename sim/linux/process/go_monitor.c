@@ -1,7 +1,7 @@
 /* Lengthens the sleeps of the Go runtime's monitor thread (sysmon) while it has nothing to do.
  *
  * Any activity wakes the monitor. It sleeps for 20 us, finds the process idle, and waits for the next wake-up. That
- * was a quarter of a Go server's stops and half of its bursts. Its work is to take the processor from a thread that
+ * was two fifths of etcd's bursts, each with at least one stop. Its work is to take the processor from a thread that
  * blocks or computes, so it is punctual only when there is such a thread. Linux, too, may end any sleep late. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
