@@ -18,7 +18,9 @@ bare() {
 fresh() {
     rm -rf "$2"
     cp -a "$1" "$2"
-    cp /etc/resolv.conf "$2/etc/resolv.conf"
+    cp /etc/resolv.conf /etc/hosts "$2/etc"
+    # A site's package mirror may need the site's certificate authorities.
+    [ ! -d /usr/local/share/ca-certificates ] || cp -rL /usr/local/share/ca-certificates "$2/usr/local/share"
 }
 
 # inside FOLDER COMMAND [SHARED]: run a shell command there with a clean environment and private mounts.
@@ -26,7 +28,11 @@ fresh() {
 # shellcheck disable=SC2016
 inside() {
     env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root DEBIAN_FRONTEND=noninteractive LC_ALL=C.UTF-8 \
-        unshare --mount sh -euc 'mount -t proc proc "$1/proc"
+        unshare --mount sh -euc 'mount --bind "$1" "$1" # A nested unshare needs a mount point as its root.
+            mount -t proc proc "$1/proc"
+            mount -t sysfs -o ro sysfs "$1/sys"
+            mount -t tmpfs tmpfs "$1/dev/shm"
+            mount -t devpts -o newinstance,ptmxmode=666 devpts "$1/dev/pts"
             [ -z "$3" ] || { mkdir -p "$1/shared"; mount --bind "$3" "$1/shared"; }
             exec chroot "$1" sh -euc "$2"' sh "$1" "$2" "${3:-}"
 }
