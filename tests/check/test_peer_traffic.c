@@ -79,3 +79,70 @@ Test(check_peer_traffic, forced_cluster_may_rewrite_its_log)
     replicate(2, 2, "y");
     box_expect_silence();
 }
+
+/* The leader of `term` sends one entry of that term, and its commit index. */
+static void append(uint32_t from, raft_term term, raft_index index, raft_term previous, raft_index commit)
+{
+    const struct raft_entry entry = {.term = term, .index = index};
+    const struct raft_message message = {.type = RAFT_MSG_APP,
+                                         .from = from,
+                                         .term = term,
+                                         .log_term = previous,
+                                         .index = index - 1,
+                                         .commit = commit,
+                                         .entry_count = 1,
+                                         .entries = &entry};
+    check_peer_message(box.check, ++box.now, from, box.cluster_id, &message);
+}
+
+/* m1 commits entry 5 in term 3, and leaves entry 6 uncommitted. */
+static void commit_fifth_entry(void)
+{
+    append(1, 3, 5, 2, 4);
+    append(1, 3, 6, 3, 5);
+}
+
+Test(check_peer_traffic, leader_with_a_short_log)
+{
+    commit_fifth_entry();
+    append(2, 4, 5, 2, 4);
+    box_expect(CHECK_COMPLETENESS,
+               "m1 committed entry 5 in term 3, but m2 leads term 4 with entry 5 of term 4");
+}
+
+Test(check_peer_traffic, leader_with_a_long_log_of_an_old_term)
+{
+    commit_fifth_entry();
+    append(2, 4, 10, 2, 4);
+    box_expect(CHECK_COMPLETENESS, "with entry 9 of term 2");
+}
+
+Test(check_peer_traffic, uncommitted_entries_may_be_lost_and_old_leaders_may_lag)
+{
+    commit_fifth_entry();
+    append(3, 2, 9, 2, 4);
+    append(2, 4, 6, 3, 4);
+    append(2, 4, 7, 4, 6);
+    append(1, 3, 7, 3, 5);
+    box_expect_silence();
+}
+
+Test(check_peer_traffic, commit_of_an_inherited_entry_does_not_give_its_term)
+{
+    append(1, 3, 5, 2, 4);
+    append(2, 4, 5, 2, 4);
+    box_expect_silence();
+}
+
+Test(check_peer_traffic, commit_may_rest_on_a_wiped_disk)
+{
+    append(1, 3, 5, 2, 4);
+    check_wipe(box.check, box.now, 3);
+    box_restart(3);
+    commit_fifth_entry();
+    append(2, 4, 5, 2, 4);
+    box_expect_silence();
+    append(2, 4, 6, 4, 5);
+    append(3, 5, 5, 2, 4);
+    box_expect(CHECK_COMPLETENESS, "m2 committed entry 5 in term 4");
+}

@@ -12,12 +12,19 @@
 
 enum { FACTS_MAX = 1 << 18, NAME_BYTES = 32 };
 
-enum subject { LEADER_OF_TERM, VOTE_IN_TERM, ENTRY_DATA, PREVIOUS_TERM };
+enum subject { LEADER_OF_TERM, VOTE_IN_TERM, ENTRY_DATA, PREVIOUS_TERM, SCOPE_OF_TERM };
 
 struct fact {
     uint64_t key;
     uint64_t value;
     uint32_t sender;
+};
+
+/* The last entry of its own term that a leader has announced as committed. */
+struct commit {
+    uint64_t scope;
+    raft_term term;
+    raft_index index;
 };
 
 struct check_peers {
@@ -26,6 +33,7 @@ struct check_peers {
     uint32_t capacity;
     uint64_t count;
     raft_id ids[RAFT_MEMBERS_MAX + 1];
+    struct commit commits[RAFT_MEMBERS_MAX + 1];
 };
 
 struct sending {
@@ -50,12 +58,17 @@ void check_peers_free(struct check_peers *peers)
     }
 }
 
+static uint64_t key_of(const struct sending *sending, enum subject subject, raft_term term, uint64_t detail)
+{
+    return base_hash_u64(base_hash_u64(base_hash_u64(sending->scope, subject), term), detail);
+}
+
 /* Records a fact. Returns the earlier one that it contradicts, or NULL. */
 static const struct fact *record(const struct sending *sending, enum subject subject, raft_term term,
                                  uint64_t detail, uint64_t value)
 {
     struct check_peers *peers = sending->check->peers;
-    uint64_t key = base_hash_u64(base_hash_u64(base_hash_u64(sending->scope, subject), term), detail);
+    uint64_t key = key_of(sending, subject, term, detail);
     uint32_t slot = check_table_find(&peers->table, key);
     if (slot != CHECK_TABLE_NONE) {
         return peers->facts[slot].value != value ? &peers->facts[slot] : NULL;
@@ -140,6 +153,47 @@ static void replicated(const struct sending *sending)
     }
 }
 
+/* The leader's entry at `index` has `term`. Terms never decrease along a log, so the leader lacks a committed
+ * entry if it has an older term at or after that entry's index, or a newer term at or before it. */
+static void compare_with_commits(const struct sending *sending, raft_index index, raft_term term)
+{
+    for (uint32_t member = 1; member <= RAFT_MEMBERS_MAX; member++) {
+        const struct commit *commit = &sending->check->peers->commits[member];
+        if (commit->scope != sending->scope || commit->term >= sending->message->term) {
+            continue;
+        }
+        check_arm(sending->check, CHECK_COMPLETENESS);
+        if ((index >= commit->index && term < commit->term) ||
+            (index <= commit->index && term > commit->term)) {
+            check_violate(sending->check, CHECK_COMPLETENESS, sending->now, sending->member,
+                          "leader lacks a committed entry: m%" PRIu32 " committed entry %" PRIu64
+                          " in term %" PRIu64 ", but m%" PRIu32 " leads term %" PRIu64 " with entry %" PRIu64
+                          " of term %" PRIu64,
+                          member, commit->index, commit->term, sending->member, sending->message->term, index,
+                          term);
+        }
+    }
+}
+
+static void committed(const struct sending *sending, uint64_t cluster_id)
+{
+    struct check_peers *peers = sending->check->peers;
+    const struct raft_message *message = sending->message;
+    struct commit *last = &peers->commits[sending->member];
+    /* A leader that was elected before a wipe may count acknowledgements of the lost disk. */
+    struct sending across_wipes = *sending;
+    across_wipes.scope = cluster_id;
+    if (record(&across_wipes, SCOPE_OF_TERM, message->term, 0, sending->scope)) {
+        return;
+    }
+    bool is_later = last->scope != sending->scope || message->term > last->term ||
+                    (message->term == last->term && message->commit > last->index);
+    uint64_t own_entry = key_of(sending, ENTRY_DATA, message->term, message->commit);
+    if (is_later && check_table_find(&peers->table, own_entry) != CHECK_TABLE_NONE) {
+        *last = (struct commit){.scope = sending->scope, .term = message->term, .index = message->commit};
+    }
+}
+
 void check_peer_message(struct check *check, uint64_t now, uint32_t member, uint64_t cluster_id,
                         const struct raft_message *message)
 {
@@ -161,5 +215,12 @@ void check_peer_message(struct check *check, uint64_t now, uint32_t member, uint
         check->peers->ids[member] = message->from;
         led(&sending);
         replicated(&sending);
+        committed(&sending, cluster_id);
+    }
+    if (type == RAFT_MSG_APP) {
+        compare_with_commits(&sending, message->index, message->log_term);
+        for (uint32_t slot = 0; slot < message->entry_count; slot++) {
+            compare_with_commits(&sending, message->entries[slot].index, message->entries[slot].term);
+        }
     }
 }

@@ -188,7 +188,8 @@ static void decode(struct etcd_tap *tap, const struct linux_tap *event)
     if ((tap->decrypter && !is_decrypted) ||
         !rafthttp_feed(tap->decoder, is_request, is_decrypted ? base_buffer_view(&plain) : event->bytes,
                        is_sent ? on_sent : on_delivered, tap)) {
-        check_blind(tap->node->world->check, CHECK_BIT(ELECTION) | CHECK_BIT(VOTE) | CHECK_BIT(LOG_MATCHING),
+        check_blind(tap->node->world->check,
+                    CHECK_BIT(ELECTION) | CHECK_BIT(VOTE) | CHECK_BIT(LOG_MATCHING) | CHECK_BIT(COMPLETENESS),
                     "peer traffic was encrypted or unreadable");
         /* No commit index will announce a change, so any traffic prompts a poll now and then. */
         const struct etcd_member *member = tap->node->driver_state;
