@@ -39,6 +39,7 @@ faultline_sources(sim
         timeline/timeline.c
         units.c
         verdict.c
+        workers/copies.c
         workers/cpu_count.c
         workers/load_watchdog.c
         workers/pool.c

@@ -1,19 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#define _DEFAULT_SOURCE /* MAP_ANONYMOUS */
 #include "sim/explain/branches.h"
 
-#include "sim/base/child_wait.h"
+#include "sim/campaign/workers/copies.h"
 #include "sim/campaign/workers/watchdog.h"
 #include "sim/target/target.h"
 
-#include <sys/mman.h>
+#include <string.h>
 
 struct branches {
     const struct sim_target *target;
     struct script_variation variation;
-    struct explain_branch *out;    /* The next result, */
-    uint32_t left;                 /* and how many are missing. */
-    struct explain_branch *shared; /* Where a copy leaves its result. */
+    struct explain_branch *out; /* The next result, */
+    uint32_t left;              /* and how many are missing. */
     bool is_copy;
 };
 
@@ -24,23 +22,22 @@ static void advance(struct branches *branches)
     branches->variation.branch_seed++;
 }
 
+static bool copy_ended(void *context, const void *result)
+{
+    struct branches *branches = context;
+    *branches->out =
+        result ? *(const struct explain_branch *)result : (struct explain_branch){.is_lost = true};
+    advance(branches);
+    return true;
+}
+
 /* Copies take all seeds but the last, with which the original continues. */
 static void at_branch(void *context)
 {
     struct branches *branches = context;
     branches->variation.at_branch = NULL;
-    campaign_watch_end();
-    while (branches->left > 1) {
-        *branches->shared = (struct explain_branch){.is_lost = true};
-        int side = branches->target->fork();
-        if (side <= 0) {
-            branches->is_copy = side == 0;
-            break;
-        }
-        *branches->out = *branches->shared;
-        advance(branches);
-    }
-    campaign_watch_begin();
+    branches->is_copy = campaign_copies_fork(branches->target, branches->left - 1, sizeof *branches->out,
+                                             copy_ended, branches);
 }
 
 static struct explain_branch summarize(const struct script_outcome *outcome, bool is_copy)
@@ -63,28 +60,21 @@ void explain_branches_run(const struct script_file *file, uint32_t number,
     struct branches branches = {.target = sim_target_or_default(script_file_target(file)),
                                 .variation = *options->variation,
                                 .out = out,
-                                .left = count,
-                                .shared = MAP_FAILED};
+                                .left = count};
     struct script_run_options own = *options;
     own.variation = &branches.variation;
     branches.variation.context = &branches;
-    if (branches.target->fork && count > 1 && branches.variation.branch_ns > 0) {
-        branches.shared = mmap(NULL, sizeof *out, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    }
+    bool can_fork = branches.target->fork && count > 1 && branches.variation.branch_ns > 0;
     while (branches.left > 0) {
         struct script_outcome outcome;
-        branches.variation.at_branch = branches.shared != MAP_FAILED ? at_branch : NULL;
+        branches.variation.at_branch = can_fork ? at_branch : NULL;
         campaign_watch_begin();
         script_run(file, number, &own, worlds, &outcome);
+        *branches.out = summarize(&outcome, branches.is_copy);
         if (branches.is_copy) {
-            *branches.shared = summarize(&outcome, true);
-            sim_children_exit(0);
+            campaign_copy_exit(branches.out);
         }
-        *branches.out = summarize(&outcome, false);
         script_outcome_release(&outcome);
         advance(&branches);
-    }
-    if (branches.shared != MAP_FAILED) {
-        (void)munmap(branches.shared, sizeof *out);
     }
 }
