@@ -114,7 +114,11 @@ scenario "swarm: server processes" {
     faults.await_answer(swarm, faults.prober(swarm))
     if downgrade and upgrade ~= "" then go_back(swarm) end
     swarm.has_recovered = ending ~= "restart"
-    if swarm.operators == 0 or ending == "restart" then endings[ending](swarm) end
+    if swarm.operators == 0 or ending == "restart" then
+      endings[ending](swarm)
+    elseif ending ~= "none" then
+      record("skipped_endings", 1)
+    end
     swarm.has_recovered = true
   end,
 }

@@ -27,6 +27,8 @@ verdict 0 '1 held' 'a removed member is never told'
 verdict 0 '1 held' 'a member is stopped while it is removed'
 # Version 0.2.0 accepted any defined fault, also one that no seed draws.
 on_etcd 0 '1 held' fuzz --seed 1 --param faults=move --param workloads=registers --param features=none --param duration=4
+on_etcd 0 'segmented wal file\|created a new WAL segment' replay swarm/servers.lua --seed 1 -v --param features=wal_cut \
+    --param members=1 --param faults=skew --param workloads=registers --param triggered=false --param ending=none --param duration=4
 on_etcd 2 'found "nonsense", expected one of' fuzz --seed 1 --param faults=crash,nonsense
 cp -r "$root/scenarios/swarm" swarm
 cp "$here/late_shutdown.lua" swarm

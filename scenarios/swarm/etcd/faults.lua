@@ -74,7 +74,8 @@ end
 ---@param m? faultline.member
 ---@param length number
 function kinds.dns(swarm, m, length)
-  if not m or system_name():find "^etcd 3%.4%." then return end
+  if not m then return end
+  if system_name():find "^etcd 3%.4%." then return record("skipped_dns_faults", 1) end
   swarm.c:dns(m, false)
   spawn(function()
     sleep(length)
