@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 import argparse
 import contextlib
+import glob
 import http.client
 import json
 import resource
@@ -222,10 +223,42 @@ def forced_cluster(cluster: Cluster) -> str:
     return f"{count} of 2 members have the acknowledged key"
 
 
+def truncated_entries(cluster: Cluster) -> str:
+    """The steps of 22442-truncated-entries-return.lua. Killing the followers stands in for the partition."""
+    def restart(*members: int) -> None:
+        for member in members:
+            cluster.start(member, "--snapshot-count=5")
+
+    voter, *others = cluster.leader_first()
+    cluster.kill(*others)
+    for _ in range(30):
+        cluster.ask(voter, "kv/put", timeout=0.02, key=KEY)
+    cluster.kill(voter)
+    restart(*others)
+    cluster.call(others[0], "kv/put", key=KEY)
+    leader, candidate = cluster.leader_first()
+    restart(voter)
+    cluster.call(voter, "kv/put", key=KEY)
+    time.sleep(0.5)
+    cluster.kill(candidate)
+    pattern = f"{glob.escape(cluster.folder)}/{voter}/member/snap/*.snap"
+    snapshots = set(glob.glob(pattern))
+    while True:
+        acknowledged = cluster.call(leader, "kv/put", key=KEY)["header"]["revision"]
+        time.sleep(0.3)
+        if set(glob.glob(pattern)) - snapshots:
+            break
+    cluster.kill(leader, voter)
+    restart(voter, candidate)
+    found = cluster.call(candidate, "kv/range", key=KEY)["kvs"][0]["mod_revision"]
+    return f"a put was acknowledged at revision {acknowledged}; a linearizable read then found revision {found}"
+
+
 def main() -> None:
     with_relays = (denied_lease, renewal_by_deposed_leader)
     experiments = {run.__name__.replace("_", "-"): run
-                   for run in (leader_failure, queued_revocations, forced_cluster, rejected_update, *with_relays)}
+                   for run in (leader_failure, queued_revocations, forced_cluster, rejected_update,
+                               truncated_entries, *with_relays)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("etcd", help="path of the server binary")
     parser.add_argument("experiment", choices=experiments)
