@@ -112,6 +112,14 @@ static void invoke(struct etcd_call *call, const struct wire_request *request)
     open_stream(call, path, message, request->require_leader);
 }
 
+/* `previous` points at the newer call's `next`, or at the head of the list. */
+static struct etcd_call *newer_call(const struct etcd_session *session, const struct etcd_call *call)
+{
+    return call->previous == &session->calls
+               ? NULL
+               : (struct etcd_call *)(void *)((char *)call->previous - offsetof(struct etcd_call, next));
+}
+
 void etcd_session_resume(struct etcd_session *session, enum base_status status)
 {
     struct etcd_call *call = session->calls;
@@ -119,10 +127,7 @@ void etcd_session_resume(struct etcd_session *session, enum base_status status)
         call = call->next;
     }
     while (call) { /* Oldest first. */
-        struct etcd_call *newer = session->calls;
-        while (newer && newer->next != call) {
-            newer = newer->next;
-        }
+        struct etcd_call *newer = newer_call(session, call);
         if (!call->stream && status == BASE_OK) {
             transmit(call);
         } else if (!call->stream) {

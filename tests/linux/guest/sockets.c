@@ -371,9 +371,12 @@ CASE(socket_limits)
     address.sin_port = 0;
     int first = tcp_listener(&address, SO_REUSEPORT, 1);
     int second = tcp_listener(&address, SO_REUSEPORT, 1);
+    int connected = 0;
     for (int i = 0; i < 40; i++) {
-        (void)connect(socket(AF_INET, SOCK_STREAM, 0), (struct sockaddr *)&address, sizeof address);
+        connected +=
+            connect(socket(AF_INET, SOCK_STREAM, 0), (struct sockaddr *)&address, sizeof address) == 0;
     }
+    SHOW(connected);
     SHOW(guest_events(first, POLLIN) & guest_events(second, POLLIN));
 
     struct sockaddr_un name = {.sun_family = AF_UNIX};
