@@ -150,3 +150,20 @@ scenario "a member is stopped while it is removed" {
     eventually(function() return not m.alive end, { within = 30*s })
   end,
 }
+
+-- When its disk resumes, an old leader of 3.7 acknowledges the new term before its own queued entries leave.
+scenario "a deposed leader sends entries that were replaced" {
+  seeds = 2,
+  run = function(c)
+    c:await_healthy()
+    local old = c:leader()
+    local client = c:client { endpoints = old, timeout = 1*s }
+    expect(client:put("k", 0))
+    old:disk { stall = 4*s }
+    for i = 1, 20 do
+      spawn(function() client:put("k", i) end)
+      sleep(10*ms)
+    end
+    sleep(5*s)
+  end,
+}

@@ -25,6 +25,7 @@ for level in --log-level=info '--logger=zap --log-level=error'; do
 done
 verdict 0 '1 held' 'a removed member is never told'
 verdict 0 '1 held' 'a member is stopped while it is removed'
+verdict 0 '1 held' 'a deposed leader sends entries that were replaced'
 # Version 0.2.0 accepted any defined fault, also one that no seed draws.
 on_etcd 0 '1 held' fuzz --seed 1 --param faults=move --param workloads=registers --param features=none --param duration=4
 on_etcd 0 'segmented wal file\|created a new WAL segment' replay swarm/servers.lua --seed 1 -v --param features=wal_cut \

@@ -110,6 +110,10 @@ static raft_index implied_commit(const struct server_node *node, const struct ra
 
 static void infer_log(struct server_node *node, const struct raft_message *message)
 {
+    /* A message that left late describes entries which a later leader may have replaced. */
+    if (message->term != 0 && message->term < node->status.raft.last_term) {
+        return;
+    }
     for (uint32_t i = 0; i < message->entry_count; i++) {
         const struct raft_entry *entry = &message->entries[i];
         if (message->type == RAFT_MSG_APP) {
