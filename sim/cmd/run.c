@@ -275,7 +275,7 @@ static const struct campaign_argument known[] = {
      NULL},
     {"--no-checkpoints", NULL, "boot a server for every seed, also where seeds share a boot", set_no_checkpoints, NULL},
     {"--claims", NULL, "report the verdict and key metrics of each claim", set_claims, NULL},
-    {"--brief", NULL, "print failures, then one line per claim or scenario; -q and -v override it", set_brief, NULL},
+    {"--brief", NULL, "print failures, then one line per claim or scenario; -v overrides it", set_brief, NULL},
     {"--fail-fast", NULL, "stop at the first failing run", set_fail_fast, NULL},
     {"--json", "FILE", "write a JSON report", set_json, "a file name"},
     {"--db", "FILE", "store every run in an SQLite results file", set_db, "a file name"},
@@ -484,9 +484,9 @@ static void prepare(struct run *run, const struct campaign_arguments *arguments)
     run->printer.out = stdout;
     run->printer.has_colour = campaign_wants_colour(stdout);
     run->printer.with_demands = run->command->kind == CAMPAIGN_EXPERIMENTS;
-    run->printer.is_brief = run->printer.is_brief && run->printer.volume == CAMPAIGN_NORMAL;
+    run->printer.is_brief = run->printer.is_brief && run->printer.volume != CAMPAIGN_LOUD;
     campaign_progress_init(&run->progress, stderr);
-    run->progress.says_quarters = run->printer.is_brief;
+    run->progress.says_quarters = run->printer.is_brief && run->printer.volume != CAMPAIGN_QUIET;
     run->campaign.with_events = true;
     run->campaign.context = run;
     run->campaign.scenario_done = on_scenario;

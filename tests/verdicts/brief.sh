@@ -15,6 +15,8 @@ gives 0 '^  held  *leader.election-time  *election time  *[0-9.]* m\?s$' run "$r
 fits
 has '<title>Faultline: .* held on the built-in core</title>' page.html
 gives 0 'figure  *count  *min' run "$root/scenarios/failures" --claim leader.elected --claims --brief -v --seeds 1
+gives 0 '^  held  *leader.elected' run "$root/scenarios/failures" --claim leader.elected --claims --brief -q --seeds 1
+! grep -q 'figure  *count' out || fail "-q prints more than --brief alone"
 
 on_etcd 0 'leader.election-time  *election time  *[0-9.]* m\?s  *[0-9.]* m\?s$' run "$root/scenarios/servers/claims" \
     --claim leader.election-time --claims --brief --seeds 1 --html page.html
