@@ -30,7 +30,7 @@ inside() {
     env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root DEBIAN_FRONTEND=noninteractive LC_ALL=C.UTF-8 \
         unshare --mount sh -euc 'mount --bind "$1" "$1" # A nested unshare needs a mount point as its root.
             mount -t proc proc "$1/proc"
-            mount -t sysfs -o ro sysfs "$1/sys"
+            mount --rbind /sys "$1/sys" # Slurm looks for the cgroup file system.
             mount -t tmpfs tmpfs "$1/dev/shm"
             mount -t devpts -o newinstance,ptmxmode=666 devpts "$1/dev/pts"
             [ -z "$3" ] || { mkdir -p "$1/shared"; mount --bind "$3" "$1/shared"; }
