@@ -146,3 +146,13 @@ Test(check_peer_traffic, commit_may_rest_on_a_wiped_disk)
     append(3, 5, 5, 2, 4);
     box_expect(CHECK_COMPLETENESS, "m2 committed entry 5 in term 4");
 }
+
+Test(check_peer_traffic, commits_count_when_a_new_generation_reuses_a_term)
+{
+    commit_fifth_entry();
+    box_restart(1);
+    check_forced(box.check, box.now, 1);
+    commit_fifth_entry();
+    append(1, 4, 5, 2, 4);
+    box_expect(CHECK_COMPLETENESS, "m1 committed entry 5 in term 3");
+}

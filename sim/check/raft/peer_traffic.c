@@ -182,7 +182,7 @@ static void committed(const struct sending *sending, uint64_t cluster_id)
     struct commit *last = &peers->commits[sending->member];
     /* A leader that was elected before a wipe may count acknowledgements of the lost disk. */
     struct sending across_wipes = *sending;
-    across_wipes.scope = cluster_id;
+    across_wipes.scope = base_hash_u64(cluster_id, sending->check->generations->of[sending->member]);
     if (record(&across_wipes, SCOPE_OF_TERM, message->term, 0, sending->scope)) {
         return;
     }
