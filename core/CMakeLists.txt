@@ -103,6 +103,7 @@ faultline_library(core
         wal/terms.c
         wal/text.c
         wal/wal.c
+        wire/auth.c
         wire/decode.c
         wire/encode.c
         wire/flatten.c

@@ -26,7 +26,7 @@ bool client_is_repeatable(const struct wire_request *request)
     case WIRE_MEMBER_UPDATE:
     case WIRE_MEMBER_PROMOTE:
     case WIRE_MEMBER_CHANGE:
-    case WIRE_AUTH:
+    case WIRE_OPERATION:
     case WIRE_DEFRAGMENT:
     case WIRE_BACKUP: /* A stream: it is begun anew or not at all. */
         return false;
@@ -60,7 +60,7 @@ bool client_has_effect(const struct wire_request *request)
     case WIRE_WATCH_CANCEL:
     case WIRE_WATCH_PROGRESS:
         return false;
-    case WIRE_AUTH:
+    case WIRE_OPERATION:
     case WIRE_COMPACT:
     case WIRE_LEASE_GRANT:
     case WIRE_LEASE_REVOKE:

@@ -137,7 +137,7 @@ static void apply_proposal(struct member *member, const struct raft_entry *entry
     case WIRE_STATUS:
     case WIRE_BACKUP:
     case WIRE_DEFRAGMENT:
-    case WIRE_AUTH:
+    case WIRE_OPERATION:
     case WIRE_REQUEST_KIND_COUNT:
         break;
     }

@@ -165,7 +165,7 @@ void member_request(struct member *member, uint64_t connection, const struct wir
         return;
     case WIRE_LEASE_CHECKPOINT:
     case WIRE_MEMBER_PUBLISH:
-    case WIRE_AUTH:
+    case WIRE_OPERATION:
     case WIRE_REQUEST_KIND_COUNT:
         break;
     }

@@ -287,7 +287,11 @@ static void get_request(struct decoder *decoder, struct wire_request *request)
         request->member = get_member(decoder);
         demand(decoder, !wire_member_is_zero(&request->member));
     }
-    if (flags & WIRE_REQUEST_CHECKPOINTS) {
+    if (request->kind == WIRE_OPERATION) {
+        demand(decoder, (flags & WIRE_REQUEST_CHECKPOINTS) == 0);
+        request->operation.function = get_bytes(decoder);
+        request->operation.arguments = get_bytes(decoder);
+    } else if (flags & WIRE_REQUEST_CHECKPOINTS) {
         get_checkpoints(decoder, request);
     }
     if (request->kind == WIRE_MEMBER_CHANGE) {

@@ -189,7 +189,7 @@ static unsigned request_flags(const struct wire_request *request)
     flags |= (request->lease | request->ttl_s) != 0 ? WIRE_REQUEST_LEASE : 0;
     flags |= request->revision != 0 || (request->watch | request->alarm) != 0 ? WIRE_REQUEST_WATCH : 0;
     flags |= !wire_member_is_zero(&request->member) ? WIRE_REQUEST_MEMBER : 0;
-    flags |= request->checkpoint_count != 0 ? WIRE_REQUEST_CHECKPOINTS : 0;
+    flags |= request->kind != WIRE_OPERATION && request->checkpoint_count != 0 ? WIRE_REQUEST_CHECKPOINTS : 0;
     return flags;
 }
 
@@ -221,6 +221,11 @@ static void put_request(struct writer *writer, const struct wire_request *reques
             put_signed(writer, request->checkpoint_leases[i]);
             put_signed(writer, request->checkpoint_remaining_s[i]);
         }
+    }
+    if (request->kind == WIRE_OPERATION) {
+        put_bytes(writer, request->operation.function);
+        put_bytes(writer, request->operation.arguments);
+        return;
     }
     assert(request->kind == WIRE_MEMBER_CHANGE || request->change_count == 0);
     if (request->kind == WIRE_MEMBER_CHANGE) {

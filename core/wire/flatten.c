@@ -58,6 +58,10 @@ static size_t count_member(const struct wire_member *member)
 
 static size_t count_request(const struct wire_request *request)
 {
+    if (request->kind == WIRE_OPERATION) {
+        return count_op(&request->op, 0) + count_member(&request->member) +
+               rounded(request->operation.function.size) + rounded(request->operation.arguments.size);
+    }
     size_t size = count_op(&request->op, 0) + count_member(&request->member) +
                   2 * (size_t)request->checkpoint_count * sizeof(int64_t) +
                   (size_t)request->change_count * sizeof *request->changes;
@@ -237,6 +241,11 @@ static void pack_request(struct packer *packer, struct wire_request *request)
 {
     pack_op(packer, &request->op);
     pack_member(packer, &request->member);
+    if (request->kind == WIRE_OPERATION) {
+        pack_bytes(packer, &request->operation.function);
+        pack_bytes(packer, &request->operation.arguments);
+        return;
+    }
     size_t size = (size_t)request->checkpoint_count * sizeof(int64_t);
     request->checkpoint_leases = pack_array(packer, request->checkpoint_leases, size);
     request->checkpoint_remaining_s = pack_array(packer, request->checkpoint_remaining_s, size);

@@ -56,7 +56,7 @@ const char *wire_request_text(enum wire_request_kind kind)
         [WIRE_MEMBER_CHANGE] = "MemberChange",
         [WIRE_BACKUP] = "Backup",
         [WIRE_DEFRAGMENT] = "Defragment",
-        [WIRE_AUTH] = "Auth",
+        [WIRE_OPERATION] = "Operation",
     };
     static_assert(sizeof texts / sizeof texts[0] == WIRE_REQUEST_KIND_COUNT, "every kind has a text");
     assert((unsigned)kind < WIRE_REQUEST_KIND_COUNT);

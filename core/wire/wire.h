@@ -65,13 +65,12 @@ enum wire_request_kind {
     WIRE_MEMBER_CHANGE, /* changes: several at once, through a joint configuration */
     WIRE_BACKUP,        /* watch: 0 begins one, else the number of one begun; revision: its next byte */
     WIRE_DEFRAGMENT,    /* the member writes its database anew, and does nothing else meanwhile */
-    WIRE_AUTH,          /* changes a user or role, as enum wire_auth says; the built-in core has none */
-    WIRE_REQUEST_KIND_COUNT
+    WIRE_OPERATION,     /* operation; op.key may name the key that it concerns. The built-in core has none */
+    WIRE_REQUEST_KIND_COUNT,
+    WIRE_AUTH = WIRE_OPERATION /* Deprecated: authentication is the operation "auth". */
 };
 
-/* What a request of kind WIRE_AUTH does, in its field `alarm`. The user is member.name, the role is
- * member.peer_url, and the password is op.value. A permission is op.key, op.range_end and, in `watch`,
- * enum wire_access. */
+/* What the operation "auth" does. */
 enum wire_auth {
     WIRE_AUTH_ADD_USER,
     WIRE_AUTH_REMOVE_USER,
@@ -113,6 +112,13 @@ struct wire_change {
     struct wire_member member;
 };
 
+/* Anything that a target offers beyond etcd's API. Only the caller, the target and the checker of that
+ * function know what the bytes mean. It is never repeated, and its result is the response's `data`. */
+struct wire_operation {
+    struct base_bytes function;
+    struct base_bytes arguments;
+};
+
 /* Which fields mean something depends on the kind; the others are zero. */
 struct wire_request {
     uint64_t id; /* The sender's, unique on its connection; the answer repeats it. */
@@ -128,11 +134,17 @@ struct wire_request {
     uint64_t watch;            /* WATCH_*: the client's id of it. HASH_KV, proposed: the hash. */
     uint64_t alarm;            /* ALARM: of enum wire_alarm. */
     struct wire_member member; /* MEMBER_*, MOVE_LEADER (id). */
-    uint32_t checkpoint_count; /* LEASE_CHECKPOINT */
-    const int64_t *checkpoint_leases;
-    const int64_t *checkpoint_remaining_s;
-    uint32_t change_count; /* MEMBER_CHANGE */
-    const struct wire_change *changes;
+    /* A union, because a message's size counts against flow control and so decides digests. */
+    union {
+        struct {
+            uint32_t checkpoint_count; /* LEASE_CHECKPOINT */
+            const int64_t *checkpoint_leases;
+            const int64_t *checkpoint_remaining_s;
+            uint32_t change_count; /* MEMBER_CHANGE */
+            const struct wire_change *changes;
+        };
+        struct wire_operation operation; /* OPERATION */
+    };
 };
 
 /* What an entry of the log holds: a request and who asked for it to be there. */
@@ -165,7 +177,8 @@ struct wire_response {
     const int64_t *leases;
     const struct base_bytes *keys;
     const struct wire_member *members;
-    struct base_bytes data; /* BACKUP: a piece; lease is its number, result.more: it goes on. */
+    struct base_bytes data; /* BACKUP: a piece; lease is its number, result.more: it goes on.
+                             * OPERATION: its result. */
 };
 
 struct wire_watch {

@@ -50,7 +50,7 @@ static void observe_response(const struct server_connection *connection, const s
     struct server_run *run = member->world->target_state;
     member->as_member.served++;
     server_saw_reply(connection->client, response);
-    if (response->data.size > 0) {
+    if (response->data.size > 0 && connection->client->server->driver->read_backup) {
         struct server_backup *backup = sim_allocate(sizeof *backup);
         *backup =
             (struct server_backup){run->backups, checksum(response->data), member->as_member.cluster_id};

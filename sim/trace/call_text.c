@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/trace/call_text.h"
 
+#include "core/wire/auth.h"
 #include "sim/check/utf8.h"
 
 #include <inttypes.h>
@@ -140,37 +141,38 @@ static void put_request(struct line *line, const struct wire_request *request)
     }
 }
 
-static void put_auth(struct line *line, const struct wire_request *request)
+static void put_auth(struct line *line, const struct wire_auth_change *change)
 {
     static const char *const verbs[WIRE_AUTH_COUNT] = {"add",    "remove", "set the password of",
                                                        "add",    "remove", "grant",
                                                        "revoke", "grant",  "revoke"};
     static const char *const accesses[] = {"access", "read access", "write access", "read and write access"};
-    const char *link = request->alarm == WIRE_AUTH_GRANT_ROLE || request->alarm == WIRE_AUTH_GRANT_PERMISSION
+    const char *link = change->action == WIRE_AUTH_GRANT_ROLE || change->action == WIRE_AUTH_GRANT_PERMISSION
                            ? " to"
                            : " from";
-    put(line, "%s", verbs[request->alarm % WIRE_AUTH_COUNT]);
-    if (request->alarm >= WIRE_AUTH_GRANT_PERMISSION) {
-        put(line, " %s on ", accesses[request->watch & WIRE_ACCESS_BOTH]);
-        put_quoted(line, request->op.key, KEY_MAX);
-        put(line, "%s%s", request->op.range_end.size > 0 ? " (a range)" : "", link);
+    put(line, "%s", verbs[change->action]);
+    if (change->action >= WIRE_AUTH_GRANT_PERMISSION) {
+        put(line, " %s on ", accesses[change->access & WIRE_ACCESS_BOTH]);
+        put_quoted(line, change->key, KEY_MAX);
+        put(line, "%s%s", change->range_end.size > 0 ? " (a range)" : "", link);
     }
-    if (request->member.peer_url.size > 0) {
+    if (change->role.size > 0) {
         put(line, " role ");
-        put_quoted(line, request->member.peer_url, KEY_MAX);
+        put_quoted(line, change->role, KEY_MAX);
     }
-    if (request->member.name.size > 0) {
-        put(line, "%s user ", request->member.peer_url.size > 0 ? link : "");
-        put_quoted(line, request->member.name, KEY_MAX);
+    if (change->user.size > 0) {
+        put(line, "%s user ", change->role.size > 0 ? link : "");
+        put_quoted(line, change->user, KEY_MAX);
     }
 }
 
 void sim_call_text(const struct wire_request *request, char out[SIM_CALL_TEXT])
 {
     struct line line = {.out = out};
+    struct wire_auth_change change;
     out[0] = '\0';
-    if (request->kind == WIRE_AUTH) {
-        put_auth(&line, request);
+    if (wire_auth_read(request, &change)) {
+        put_auth(&line, &change);
     } else if (request->kind != WIRE_KV) {
         put_request(&line, request);
     } else if (request->op.kind == KV_TXN && request->op.txn) {

@@ -1,5 +1,7 @@
 /* The permission checker, and leases in keys-only reads. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "core/wire/auth.h"
+#include "sim/check/table.h"
 #include "tests/check/client_rig.h"
 
 #include <criterion/criterion.h>
@@ -7,12 +9,16 @@
 static uint64_t send_change(enum wire_auth action, const char *role, uint64_t access, const char *key,
                             const char *end)
 {
-    return box_send(
-        1, (struct wire_request){.kind = WIRE_AUTH,
-                                 .alarm = action,
-                                 .watch = access,
-                                 .member = {.name = base_bytes_of("ada"), .peer_url = base_bytes_of(role)},
-                                 .op = {.key = base_bytes_of(key), .range_end = base_bytes_of(end)}});
+    const struct wire_auth_change change = {.action = action,
+                                            .access = (unsigned)access,
+                                            .user = base_bytes_of("ada"),
+                                            .role = base_bytes_of(role),
+                                            .key = base_bytes_of(key),
+                                            .range_end = base_bytes_of(end)};
+    struct base_buffer arguments = {.allocator = &check_memory};
+    uint64_t id = box_send(1, wire_auth_request(&change, &arguments));
+    base_buffer_release(&arguments);
+    return id;
 }
 
 static void change(enum wire_auth action, const char *role)
@@ -147,4 +153,15 @@ Test(check_keys_only, an_omitted_lease_has_its_own_signature, .init = box_open, 
                   .revision = 2,
                   .result = {.kind = KV_RANGE, .count = 1, .record_count = 1, .records = &record}});
     box_expect(CHECK_HISTORY, "keys-only read omits the lease");
+}
+
+Test(check_permission, requests_in_the_form_of_0_3_0_still_count)
+{
+    const struct wire_request revoke = {.kind = WIRE_AUTH,
+                                        .alarm = WIRE_AUTH_REVOKE_ROLE,
+                                        .member = {.name = base_bytes_of("ada"),
+                                                   .peer_url = base_bytes_of("app")}};
+    box_reply(box_send(1, revoke), (struct wire_response){0});
+    read_on(1, 0, "a", "", true);
+    box_expect(CHECK_PERMISSION, "may not read key \"a\"");
 }

@@ -10,6 +10,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/permissions.h"
 
+#include "core/wire/auth.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -22,6 +24,7 @@ struct change {
     uint64_t acknowledged; /* NEVER while the outcome is unknown. */
     uint64_t acknowledged_ns;
     struct wire_message *message;
+    struct wire_auth_change what; /* Borrows from the message. */
 };
 
 struct login {
@@ -102,37 +105,37 @@ void check_unobserved_permissions(struct check *check, uint64_t now)
 }
 
 /* `fact` is a grant. */
-static bool writes(const struct wire_request *change, const struct wire_request *fact)
+static bool writes(const struct wire_auth_change *change, const struct wire_auth_change *fact)
 {
-    bool is_of_role = base_bytes_equal(change->member.peer_url, fact->member.peer_url);
-    bool is_of_user = base_bytes_equal(change->member.name, fact->member.name);
-    if (change->alarm == WIRE_AUTH_REMOVE_ROLE) {
+    bool is_of_role = base_bytes_equal(change->role, fact->role);
+    bool is_of_user = base_bytes_equal(change->user, fact->user);
+    if (change->action == WIRE_AUTH_REMOVE_ROLE) {
         return is_of_role;
     }
-    if (fact->alarm == WIRE_AUTH_GRANT_ROLE) {
-        bool is_membership = change->alarm == WIRE_AUTH_GRANT_ROLE || change->alarm == WIRE_AUTH_REVOKE_ROLE;
-        return is_of_user && (change->alarm == WIRE_AUTH_REMOVE_USER || (is_membership && is_of_role));
+    if (fact->action == WIRE_AUTH_GRANT_ROLE) {
+        bool is_membership =
+            change->action == WIRE_AUTH_GRANT_ROLE || change->action == WIRE_AUTH_REVOKE_ROLE;
+        return is_of_user && (change->action == WIRE_AUTH_REMOVE_USER || (is_membership && is_of_role));
     }
-    return change->alarm >= WIRE_AUTH_GRANT_PERMISSION && is_of_role &&
-           base_bytes_equal(change->op.key, fact->op.key) &&
-           base_bytes_equal(change->op.range_end, fact->op.range_end);
+    return change->action >= WIRE_AUTH_GRANT_PERMISSION && is_of_role &&
+           base_bytes_equal(change->key, fact->key) && base_bytes_equal(change->range_end, fact->range_end);
 }
 
-static unsigned value_of(const struct wire_request *change)
+static unsigned value_of(const struct wire_auth_change *change)
 {
-    if (change->alarm == WIRE_AUTH_GRANT_PERMISSION) {
-        return (unsigned)change->watch;
+    if (change->action == WIRE_AUTH_GRANT_PERMISSION) {
+        return change->access;
     }
-    return change->alarm == WIRE_AUTH_GRANT_ROLE ? WIRE_ACCESS_BOTH : 0;
+    return change->action == WIRE_AUTH_GRANT_ROLE ? WIRE_ACCESS_BOTH : 0;
 }
 
-static struct bounds bounds_of(struct question *question, const struct wire_request *fact)
+static struct bounds bounds_of(struct question *question, const struct wire_auth_change *fact)
 {
     const struct change *changes = question->permissions->changes.at;
     uint32_t count = question->permissions->changes.count;
     uint64_t newest = 0; /* When the last change that has taken effect was sent. */
     for (uint32_t slot = 0; slot < count; slot++) {
-        if (changes[slot].acknowledged < question->from && writes(&changes[slot].message->request, fact)) {
+        if (changes[slot].acknowledged < question->from && writes(&changes[slot].what, fact)) {
             newest = changes[slot].sent;
             question->basis =
                 question->basis && question->basis > &changes[slot] ? question->basis : &changes[slot];
@@ -140,9 +143,9 @@ static struct bounds bounds_of(struct question *question, const struct wire_requ
     }
     struct bounds bounds = {.must = newest > 0 ? WIRE_ACCESS_BOTH : 0};
     for (uint32_t slot = 0; slot < count; slot++) {
-        if (changes[slot].acknowledged > newest && writes(&changes[slot].message->request, fact)) {
-            bounds.may |= value_of(&changes[slot].message->request);
-            bounds.must &= value_of(&changes[slot].message->request);
+        if (changes[slot].acknowledged > newest && writes(&changes[slot].what, fact)) {
+            bounds.may |= value_of(&changes[slot].what);
+            bounds.must &= value_of(&changes[slot].what);
         }
     }
     return bounds;
@@ -150,8 +153,9 @@ static struct bounds bounds_of(struct question *question, const struct wire_requ
 
 static struct bounds role_bounds(struct question *question, struct base_bytes role)
 {
-    const struct wire_request fact = {.alarm = WIRE_AUTH_GRANT_ROLE,
-                                      .member = {.name = question->user, .peer_url = role}};
+    const struct wire_auth_change fact = {.action = WIRE_AUTH_GRANT_ROLE,
+                                          .user = question->user,
+                                          .role = role};
     return bounds_of(question, &fact);
 }
 
@@ -175,18 +179,17 @@ static void need(struct question *question, unsigned access, struct base_bytes k
     bool is_empty = end.size > 0 && !is_open_end(end) && base_bytes_compare(key, end) >= 0;
     bool may_reach = all.may != 0 || end.size == 0;
     for (uint32_t slot = 0; slot < question->permissions->changes.count; slot++) {
-        const struct wire_request *grant = &question->permissions->changes.at[slot].message->request;
-        const struct kv_op *range = &grant->op;
-        bool has_key = check_range_has(range->key, range->range_end, key);
+        const struct wire_auth_change *grant = &question->permissions->changes.at[slot].what;
+        bool has_key = check_range_has(grant->key, grant->range_end, key);
         /* A single key ends a range only if that range ends with a zero byte. */
-        bool has_end = reaches(range->range_end, end) || (end.size > 1 && end.data[end.size - 1] == 0);
-        if (grant->alarm != WIRE_AUTH_GRANT_PERMISSION || !(has_key || has_end)) {
+        bool has_end = reaches(grant->range_end, end) || (end.size > 1 && end.data[end.size - 1] == 0);
+        if (grant->action != WIRE_AUTH_GRANT_PERMISSION || !(has_key || has_end)) {
             continue;
         }
-        struct bounds role = role_bounds(question, grant->member.peer_url);
+        struct bounds role = role_bounds(question, grant->role);
         struct bounds own = role.may != 0 || has_key ? bounds_of(question, grant) : role;
         all.may |= has_key ? role.may & own.may : 0;
-        all.must |= has_key && reaches(range->range_end, end) ? role.must & own.must : 0;
+        all.must |= has_key && reaches(grant->range_end, end) ? role.must & own.must : 0;
         may_reach |= has_end && (role.may & own.may & access) != 0;
     }
     question->must_allow &= !is_empty && (all.must & access) != 0;
@@ -325,7 +328,8 @@ static bool is_running(const struct check_clients *clients)
 
 void check_permissions_sent(struct check_clients *clients, const struct seen_request *request)
 {
-    if (request->message->request.kind != WIRE_AUTH || !is_running(clients)) {
+    struct change change = {.sent = request->stamp, .acknowledged = NEVER};
+    if (!wire_auth_read(&request->message->request, &change.what) || !is_running(clients)) {
         return;
     }
     struct check_permissions *permissions = state_of(clients);
@@ -333,9 +337,9 @@ void check_permissions_sent(struct check_clients *clients, const struct seen_req
         permissions->blinded_by = "the run made more than 1024 changes to users and roles";
         return;
     }
-    *CHECK_PUSH(permissions->changes) = (struct change){.sent = request->stamp,
-                                                        .acknowledged = NEVER,
-                                                        .message = check_message_copy(request->message)};
+    change.message = check_message_copy(request->message);
+    (void)wire_auth_read(&change.message->request, &change.what);
+    *CHECK_PUSH(permissions->changes) = change;
 }
 
 void check_permissions_replied(struct check_clients *clients, const struct seen_request *request,
@@ -350,7 +354,7 @@ void check_permissions_replied(struct check_clients *clients, const struct seen_
         (status == BASE_OK || status == BASE_PERMISSION_DENIED)) {
         check_access(clients, request, status == BASE_OK);
     }
-    for (uint32_t slot = 0; kind == WIRE_AUTH && slot < permissions->changes.count; slot++) {
+    for (uint32_t slot = 0; kind == WIRE_OPERATION && slot < permissions->changes.count; slot++) {
         struct change *change = &permissions->changes.at[slot];
         if (change->sent == request->stamp && status == BASE_OK) {
             change->acknowledged = clients->stamp;

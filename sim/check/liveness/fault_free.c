@@ -128,7 +128,7 @@ static bool has_latency_bound(const struct check *check, uint64_t now, const str
     case WIRE_MEMBER_CHANGE:
     case WIRE_BACKUP:
     case WIRE_DEFRAGMENT:
-    case WIRE_AUTH:
+    case WIRE_OPERATION:
     case WIRE_REQUEST_KIND_COUNT:
         return false;
     }

@@ -35,7 +35,7 @@ uint32_t check_reply_turns(const struct wire_request *request)
     case WIRE_MEMBER_PUBLISH:
     case WIRE_BACKUP:
     case WIRE_DEFRAGMENT:
-    case WIRE_AUTH:
+    case WIRE_OPERATION:
     case WIRE_REQUEST_KIND_COUNT:
         break;
     }

@@ -1,13 +1,14 @@
 /* A client's operations on users, roles and permissions. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "core/wire/auth.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/needs.h"
 
-static uint64_t check_access(lua_State *lua, int index, const char *written)
+static unsigned check_access(lua_State *lua, int index, const char *written)
 {
     static const char *const names[] = {
         [WIRE_ACCESS_READ] = "read", [WIRE_ACCESS_WRITE] = "write", [WIRE_ACCESS_BOTH] = "readwrite"};
-    for (uint64_t access = WIRE_ACCESS_READ; access <= WIRE_ACCESS_BOTH; access++) {
+    for (unsigned access = WIRE_ACCESS_READ; access <= WIRE_ACCESS_BOTH; access++) {
         if (lua_type(lua, index) == LUA_TSTRING && strcmp(lua_tostring(lua, index), names[access]) == 0) {
             return access;
         }
@@ -29,31 +30,37 @@ static int invoke(lua_State *lua, enum wire_auth action, const char *method, con
                   const char *written)
 {
     sim_machine_number client = script_client_self(lua, method);
-    struct wire_request request = {.kind = WIRE_AUTH, .alarm = action};
+    struct wire_auth_change change = {.action = action};
     script_need(lua, SIM_CAN_AUTH);
     for (int index = 2; *shape != '\0'; index++, shape++) {
         if (*shape == 'u') {
-            request.member.name = check_name(lua, index, written);
+            change.user = check_name(lua, index, written);
         } else if (*shape == 'r') {
-            request.member.peer_url = check_name(lua, index, written);
+            change.role = check_name(lua, index, written);
         } else if (*shape == 'p') {
-            request.op.value = check_name(lua, index, written);
+            change.password = check_name(lua, index, written);
         } else if (*shape == 'a') {
-            request.watch = check_access(lua, index, written);
+            change.access = check_access(lua, index, written);
         } else if (*shape == 'k') {
-            request.op.key = script_check_bytes(lua, index, written);
+            change.key = script_check_bytes(lua, index, written);
         } else if (!lua_isnoneornil(lua, index)) {
-            request.op.range_end = script_check_bytes(lua, index, written);
+            change.range_end = script_check_bytes(lua, index, written);
         }
     }
     if (!sim_world_options(script_state_of(lua)->run->world)->cluster.auth) {
         script_error(lua, "%s: found a cluster without authentication, expected cluster = { auth = true }",
                      written);
     }
-    if (base_bytes_equal(request.member.name, base_bytes_of(SIM_ROOT_USER))) {
+    if (base_bytes_equal(change.user, base_bytes_of(SIM_ROOT_USER))) {
         script_error(lua, "%s: the user \"root\" cannot be changed, because the checkers' clients use it",
                      written);
     }
+    /* The call yields, so Lua has to own the arguments. */
+    struct base_buffer arguments = {.allocator = &script_memory};
+    struct wire_request request = wire_auth_request(&change, &arguments);
+    request.operation.arguments.data =
+        (const uint8_t *)lua_pushlstring(lua, (const char *)arguments.data, arguments.size);
+    base_buffer_release(&arguments);
     return script_wait_call(lua, written, client, 0, &request, script_client_done);
 }
 

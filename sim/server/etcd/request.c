@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/codec.h"
 
+#include "core/wire/auth.h"
 #include "sim/server/etcd/protobuf.h"
 
 #define METHOD(name) "/etcdserverpb." name
@@ -154,30 +155,29 @@ static ProtobufCBinaryData encode_member(const struct wire_request *request, str
     return etcd_pack(arena, request->kind == WIRE_MEMBER_ADD ? &add.base : &update.base);
 }
 
-static ProtobufCBinaryData encode_permission(const struct wire_request *request, struct base_arena *arena)
+static ProtobufCBinaryData encode_permission(const struct wire_auth_change *change, struct base_arena *arena)
 {
     Pb__Permission permission = PB__PERMISSION__INIT;
     Pb__RoleGrant grant = PB__ROLE_GRANT__INIT;
     Pb__RoleRevoke revoke = PB__ROLE_REVOKE__INIT;
-    grant.role = revoke.role = etcd_binary(request->member.peer_url);
-    permission.key = revoke.key = etcd_binary(request->op.key);
-    permission.range_end = revoke.range_end = etcd_binary(request->op.range_end);
-    permission.access = (uint32_t)(request->watch - WIRE_ACCESS_READ);
+    grant.role = revoke.role = etcd_binary(change->role);
+    permission.key = revoke.key = etcd_binary(change->key);
+    permission.range_end = revoke.range_end = etcd_binary(change->range_end);
+    permission.access = change->access - WIRE_ACCESS_READ;
     grant.permission = &permission;
-    return etcd_pack(arena, request->alarm == WIRE_AUTH_GRANT_PERMISSION ? &grant.base : &revoke.base);
+    return etcd_pack(arena, change->action == WIRE_AUTH_GRANT_PERMISSION ? &grant.base : &revoke.base);
 }
 
 /* The names that are set follow each other: user, then role or password. */
-static ProtobufCBinaryData encode_auth(const struct wire_request *request, struct base_arena *arena)
+static ProtobufCBinaryData encode_auth(const struct wire_auth_change *change, struct base_arena *arena)
 {
-    const struct wire_member *names = &request->member;
     Pb__Names message = PB__NAMES__INIT;
-    if (request->alarm >= WIRE_AUTH_GRANT_PERMISSION) {
-        return encode_permission(request, arena);
+    if (change->action >= WIRE_AUTH_GRANT_PERMISSION) {
+        return encode_permission(change, arena);
     }
-    message.first = etcd_binary(names->name.size > 0 ? names->name : names->peer_url);
+    message.first = etcd_binary(change->user.size > 0 ? change->user : change->role);
     message.second =
-        etcd_binary(names->name.size > 0 && names->peer_url.size > 0 ? names->peer_url : request->op.value);
+        etcd_binary(change->user.size > 0 && change->role.size > 0 ? change->role : change->password);
     return etcd_pack(arena, &message.base);
 }
 
@@ -212,8 +212,7 @@ static ProtobufCBinaryData encode(const struct wire_request *request, struct bas
             return encode_scalars(ALARM_ACTIVATE, request->member.id, request->alarm, arena);
         }
         return encode_scalars(ALARM_GET, 0, 0, arena);
-    case WIRE_AUTH:
-        return encode_auth(request, arena);
+    case WIRE_OPERATION:
     case WIRE_LEASE_LEASES:
     case WIRE_STATUS:
     case WIRE_BACKUP:
@@ -264,8 +263,10 @@ static const char *const auth_paths[WIRE_AUTH_COUNT] = {
 const char *etcd_encode(const struct wire_request *request, struct base_arena *arena, struct base_bytes *out)
 {
     const char *path = request->kind == WIRE_KV ? operations[request->op.kind].path : paths[request->kind];
-    if (request->kind == WIRE_AUTH && request->alarm < WIRE_AUTH_COUNT) {
-        path = auth_paths[request->alarm];
+    struct wire_auth_change change;
+    if (wire_auth_read(request, &change)) {
+        *out = etcd_bytes(encode_auth(&change, arena));
+        return auth_paths[change.action];
     }
     *out = etcd_bytes(encode(request, arena));
     return path;

@@ -104,10 +104,7 @@ static void invoke(struct etcd_call *call, const struct wire_request *request)
     struct etcd_session *session = call->receiver.session;
     struct wire_request own = *request;
     struct base_bytes message;
-    if (own.kind != WIRE_AUTH) {
-        own.member.peer_url =
-            etcd_peer_urls(session->member->world, own.member.peer_url, true, &session->arena);
-    }
+    own.member.peer_url = etcd_peer_urls(session->member->world, own.member.peer_url, true, &session->arena);
     const char *path = etcd_encode(&own, &session->arena, &message);
     open_stream(call, path, message, request->require_leader);
 }

@@ -71,16 +71,25 @@ static bool changes_equal(const struct wire_request *a, const struct wire_reques
     return true;
 }
 
+static bool tail_equal(const struct wire_request *a, const struct wire_request *b)
+{
+    if (a->kind == WIRE_OPERATION) {
+        return base_bytes_equal(a->operation.function, b->operation.function) &&
+               base_bytes_equal(a->operation.arguments, b->operation.arguments);
+    }
+    return a->checkpoint_count == b->checkpoint_count &&
+           numbers_equal(a->checkpoint_leases, b->checkpoint_leases, a->checkpoint_count) &&
+           numbers_equal(a->checkpoint_remaining_s, b->checkpoint_remaining_s, a->checkpoint_count) &&
+           changes_equal(a, b);
+}
+
 bool test_request_equal(const struct wire_request *a, const struct wire_request *b)
 {
     return a->id == b->id && a->kind == b->kind && a->require_leader == b->require_leader &&
            a->keys == b->keys && a->physical == b->physical && op_equal(&a->op, &b->op) &&
            a->lease == b->lease && a->ttl_s == b->ttl_s && a->revision == b->revision &&
            a->watch == b->watch && a->alarm == b->alarm && member_equal(&a->member, &b->member) &&
-           a->checkpoint_count == b->checkpoint_count &&
-           numbers_equal(a->checkpoint_leases, b->checkpoint_leases, a->checkpoint_count) &&
-           numbers_equal(a->checkpoint_remaining_s, b->checkpoint_remaining_s, a->checkpoint_count) &&
-           changes_equal(a, b);
+           tail_equal(a, b);
 }
 
 bool test_proposal_equal(const struct wire_proposal *a, const struct wire_proposal *b)

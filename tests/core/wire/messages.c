@@ -172,6 +172,10 @@ static struct wire_request request(struct test_random *random, struct base_arena
         made.checkpoint_leases = numbers(random, arena, made.checkpoint_count);
         made.checkpoint_remaining_s = numbers(random, arena, made.checkpoint_count);
     }
+    if (made.kind == WIRE_OPERATION) {
+        made.operation.function = bytes(random, arena);
+        made.operation.arguments = bytes(random, arena);
+    }
     if (made.kind == WIRE_MEMBER_CHANGE) {
         made.change_count = few(random);
         struct wire_change *changes =
