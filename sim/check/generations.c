@@ -61,6 +61,7 @@ void check_generations_replaced(struct check *check, uint32_t member, bool is_re
         generations->backup_revision = 0;
     }
     generations->restored |= is_restored ? bit_of(member) : 0;
+    generations->forced = is_restored ? generations->forced : generations->newest;
     generations->of[member] = generations->newest;
     generations->lost_disk = 0;
 }

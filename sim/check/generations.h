@@ -14,6 +14,7 @@ struct check_generations {
     uint64_t with_data;      /* Members that have started since their last wipe. */
     uint64_t restored;       /* Members restored into the newest generation. */
     int64_t backup_revision; /* Of their backup; 0 if unknown. */
+    uint32_t forced;         /* The latest generation that began with a forced restart; 0 if none. */
     uint32_t wipes;
     uint32_t lost_disk; /* The last member whose disk was wiped or ignored syncs; 0 if none. */
 };

@@ -71,6 +71,15 @@ enum linux_route {
     LINUX_ROUTE_ABSENT /* No machine with power has the address. */
 };
 
+/* The end of a descendant of a spawned process. */
+struct linux_child_exit {
+    int pid;
+    int spawned_pid;
+    const char *program;
+    int status;
+    int signal; /* 0 if it exited. */
+};
+
 /* Callbacks must not call the kernel, except where noted. Those from `output` on may be NULL. */
 struct linux_host {
     void *context;
@@ -101,6 +110,8 @@ struct linux_host {
     /* A process is about to die of a signal that it caused at this place, outside the C library:
      * "serve (kv+0x1a2b)". May be NULL. */
     void (*fatal)(void *context, int pid, const char *place);
+    /* Unless the child has exited with status 0. */
+    void (*child_exited)(void *context, const struct linux_child_exit *child);
 };
 
 struct linux_options {

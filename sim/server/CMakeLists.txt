@@ -44,6 +44,7 @@ add_library(faultline_server STATIC
     etcd/backup.c
     etcd/command.c
     etcd/etcd.c
+    etcd/exit_messages.c
     etcd/flags.c
     etcd/log.c
     etcd/log_line.c
@@ -60,7 +61,9 @@ add_library(faultline_server STATIC
     etcd/traffic.c
     etcd/version.c
     evidence.c
-    exits.c
+    exits/damage.c
+    exits/removals.c
+    exits/table.c
     functions.c
     grpc.c
     images.c

@@ -6,6 +6,7 @@
 #include "sim/linux/linux.h"
 #include "sim/server/arguments.h"
 #include "sim/target/target.h"
+#include "sim/world/exit_messages.h"
 
 struct server;
 struct server_binary;
@@ -41,6 +42,7 @@ struct server_driver {
     uint64_t capabilities;
     uint32_t observations; /* For check_options. */
     uint64_t guarantees;
+    struct sim_exit_messages exits;
     size_t member_size; /* Of the zeroed state in server_node.driver_state. */
 
     /* Fills in the version, and whatever else the driver needs to know about a binary. */

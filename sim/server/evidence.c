@@ -68,5 +68,4 @@ void server_check_evidence(struct sim_world *world)
                     "no quorum was alive after healing");
     }
     check_members(world, acknowledged > 0);
-    server_confirm_removals(world);
 }

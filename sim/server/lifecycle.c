@@ -1,4 +1,4 @@
-/* Starts and ends a member's process, and decides whether an exit is a finding. */
+/* Starts and ends a member's process. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 
@@ -97,13 +97,10 @@ void server_start(struct sim_machine *machine)
     struct server_command before = {0};
     server_node_boot(node);
     server_status_reset(node);
-    node->last_line[0] = '\0';
-    node->crash = (struct server_crash){0};
-    node->error_count_at_start = sim_disk_damage(machine->disk)->error_count;
+    server_exits_start(node);
     if (machine->as_member.restore || machine->as_member.is_forced) {
         server_forget_cluster(node);
         node->has_lost_directory = false;
-        ((struct server_run *)world->target_state)->has_forced |= machine->as_member.is_forced;
     }
     node->next.binary = choose_binary(node);
     check_process_limit(world);
@@ -146,9 +143,9 @@ void server_kill(struct sim_machine *machine)
     if (!node) {
         return; /* The end of the run has already freed it. */
     }
+    server_exits_before_kill(node);
     node->pid = 0;
     node->sidecar_count = 0;
-    node->has_exited = false;
     node->status.is_ready = false;
     server_command_release(&node->next);
     node->server->driver->ended(node);
@@ -160,11 +157,11 @@ void server_kill(struct sim_machine *machine)
 void server_exited(struct server_node *node)
 {
     struct sim_machine *machine = node->machine;
-    node->has_exited = false;
     if (node->next.binary && node->exit_status == 0 && node->exit_signal == 0) {
+        server_exits_accept_step(node);
         spawn_server(node);
         return;
     }
-    server_check_exit(node);
+    server_exits_decide(node);
     sim_machine_end(machine, SIM_DOOM_NONE, false);
 }

@@ -113,6 +113,11 @@ static char *last_line_of(struct server_node *node, int pid)
     return pid == node->pid ? node->last_line : NULL;
 }
 
+bool server_node_needs(struct server_node *node, int pid)
+{
+    return pid != 0 && !node->has_exited && last_line_of(node, pid);
+}
+
 static void output(void *context, int pid, int stream, struct base_bytes line)
 {
     struct server_node *node = context;
@@ -127,6 +132,7 @@ static void output(void *context, int pid, int stream, struct base_bytes line)
     } else if (last_line && line.size > 0) {
         (void)snprintf(last_line, sizeof node->last_line, "%.255s", text);
         server_crash_see(&node->crash, text, node->world->now_ns);
+        server_damage_see_line(node, text);
         if (node->server->driver->output) {
             node->server->driver->output(node, text);
         }
@@ -136,21 +142,24 @@ static void output(void *context, int pid, int stream, struct base_bytes line)
 static void fatal(void *context, int pid, const char *place)
 {
     struct server_node *node = context;
-    if (!node->has_exited && last_line_of(node, pid)) {
-        (void)snprintf(node->fatal_place, sizeof node->fatal_place, "%s", place);
+    if (!node->has_exited) {
+        node->evidence.fatal_pid = pid;
+        (void)snprintf(node->evidence.fatal_place, sizeof node->evidence.fatal_place, "%s", place);
     }
 }
 
 static void exited(void *context, int pid, int status, int signal)
 {
     struct server_node *node = context;
-    const char *last_line = last_line_of(node, pid);
-    if (!server_tool_exited(node, pid, signal != 0 ? 128 + signal : status) && last_line) {
-        memmove(node->last_line, last_line, sizeof node->last_line);
-        node->has_exited = true;
-        node->exit_status = status;
-        node->exit_signal = signal;
+    if (!server_tool_exited(node, pid, signal != 0 ? 128 + signal : status) && server_node_needs(node, pid)) {
+        memmove(node->last_line, last_line_of(node, pid), sizeof node->last_line);
+        server_exits_see(node, pid, status, signal);
     }
+}
+
+static void child_exited(void *context, const struct linux_child_exit *child)
+{
+    server_exits_child(context, child);
 }
 
 static bool call(void *context, const struct linux_call *system_call)
@@ -255,6 +264,7 @@ static void create_kernel(struct server_node *node)
                                     .output = output,
                                     .exited = exited,
                                     .fatal = fatal,
+                                    .child_exited = child_exited,
                                     .call = call,
                                     .tap =
                                         sim_is_member(machine) && node->server->driver->traffic ? tap : NULL,
@@ -404,6 +414,7 @@ void server_changed(struct sim_machine *machine, enum sim_change change)
     }
     switch (change) {
     case SIM_CHANGE_PAUSE:
+        *(machine->is_paused ? &node->evidence.paused_ns : &node->evidence.resumed_ns) = node->world->now_ns;
         linux_kernel_pause(node->kernel, machine->is_paused);
         server_clients_pause(node);
         break;

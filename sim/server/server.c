@@ -40,6 +40,7 @@ static void conclude(struct sim_world *world)
             server_node_record_digest(node);
         }
     }
+    server_exits_conclude(world);
     server_check_unsupported(world);
     if (driver_of(world)->conclude) {
         driver_of(world)->conclude(world);
@@ -64,6 +65,7 @@ static void end_run(struct sim_world *world)
     if (driver_of(world)->end_run) {
         driver_of(world)->end_run(world);
     }
+    server_removals_release(&run->exits);
     while (run->backups) {
         struct server_backup *backup = run->backups;
         run->backups = backup->next;

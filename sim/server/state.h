@@ -7,6 +7,7 @@
 #include "sim/server/buffer.h"
 #include "sim/server/crash.h"
 #include "sim/server/driver.h"
+#include "sim/server/exits/exits.h"
 #include "sim/server/inputs.h"
 #include "sim/world/inside.h"
 
@@ -47,9 +48,8 @@ struct server_run {
     uint32_t tool_count;
     uint64_t handshake_step_count;
     bool has_run_tool;
-    bool may_have_removed; /* A tool may have removed any member. */
-    bool has_forced;
     bool was_ready; /* Any member, ever. */
+    struct server_exit_ledger exits;
     struct server_backup *backups;
     void *driver_state;
 };
@@ -79,7 +79,6 @@ struct server_node {
     uint64_t due_ns;      /* When the kernel wants to run. */
     uint64_t event_ns;    /* The earliest queued wake-up. */
     uint64_t digest_ns;
-    char fatal_place[160]; /* Where a signal ended the server; "" if unknown. */
     bool is_in_kernel;
     uint32_t deferred; /* Bits of enum sim_change that arrived while in the kernel. */
     struct server_connection *connections;
@@ -93,20 +92,20 @@ struct server_node {
     uint32_t sidecar_count;
     struct server_command next; /* Starts when `pid` has exited successfully. */
     bool has_exited;
+    int exited_pid;
     int exit_status;
     int exit_signal;
     char last_line[256];
     struct server_crash crash;
-    uint64_t error_count_at_start; /* Of its disk. */
+    struct server_exit_evidence evidence;
     uint64_t command_hash;
     uint64_t served_hash;    /* The command that was last ready on this directory; 0 if none. */
     bool has_lost_directory; /* Under its present member id. */
     struct {
         uint32_t client; /* The last request to remove it; 0 if there was none. */
         uint64_t request;
-        raft_id id;        /* The member id that is known to be removed. */
-        raft_id exited_id; /* The one whose exit was taken for a removal, */
-        char exit[256];    /* and how it exited. */
+        uint32_t open_count; /* Such requests that were not refused. */
+        raft_id id;          /* The member id that is known to be removed. */
     } removal;
     void *driver_state;
 
@@ -139,6 +138,8 @@ void server_node_boot(struct server_node *node);
 void server_node_write_hosts(const struct server_node *node);
 void server_node_free(struct server_node *node);
 void server_node_record_digest(struct server_node *node);
+/* Is this the member's or application's process, or a sidecar that must stay? */
+bool server_node_needs(struct server_node *node, int pid);
 /* Records a log line, and leaves its printable form in `text`. */
 void server_node_log(const struct server_node *node, struct base_bytes line, char text[SERVER_LINE_MAX]);
 
@@ -166,14 +167,6 @@ void server_launch(struct server_node *node, struct server_command *command);
 void server_stop(struct sim_machine *machine);
 void server_kill(struct sim_machine *machine);
 void server_exited(struct server_node *node);
-
-/* exits.c */
-/* Sets the machine's `exit` and `end`, and reports an unexpected exit. */
-void server_check_exit(struct server_node *node);
-/* Counts an exit that `cause` excuses. */
-void server_excuse_exit(const struct server_node *node, const char *cause, const char *text);
-/* After healing: reports a member whose exit was taken for a removal, but which is still listed. */
-void server_confirm_removals(struct sim_world *world);
 
 /* evidence.c */
 void server_check_evidence(struct sim_world *world);
@@ -217,6 +210,7 @@ void server_saw_ready(struct server_node *node);
 /* A client sends a member a request, or gets its reply. */
 void server_saw_request(struct server_node *client, const struct wire_request *request);
 void server_saw_reply(struct server_node *client, const struct wire_response *response);
+bool server_is_listed(const struct wire_response *response, raft_id id);
 bool server_is_removed(const struct server_node *node);
 /* The member's directory is gone, or will belong to a new cluster. */
 void server_forget_cluster(struct server_node *node);

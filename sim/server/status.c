@@ -65,6 +65,7 @@ void server_saw_role(struct server_node *node, enum raft_role role, raft_term te
     sim_emit(node->world, SIM_EVENT_ROLE, node->machine->number, (uint64_t[]){role, term, leader});
     if (role == RAFT_LEADER && !node->machine->as_member.is_booting) {
         sim_host_led(node->world, node->machine->as_member.cluster_id);
+        server_removals_confirm(node->world);
     }
     if (is_new_role) {
         sim_machine_notice(node->machine, SIM_VERB_ROLE, sim_point_role(role), term, 0);
@@ -131,7 +132,7 @@ static struct server_node *node_with_id(const struct sim_world *world, raft_id i
                : NULL;
 }
 
-static bool is_listed(const struct wire_response *response, raft_id id)
+bool server_is_listed(const struct wire_response *response, raft_id id)
 {
     for (uint32_t i = 0; i < response->member_count; i++) {
         if (response->members[i].id == id) {
@@ -148,18 +149,25 @@ void server_saw_request(struct server_node *client, const struct wire_request *r
     if (node) {
         node->removal.client = client->machine->number;
         node->removal.request = request->id;
+        node->removal.open_count++;
     }
 }
 
 void server_saw_reply(struct server_node *client, const struct wire_response *response)
 {
-    for (uint32_t number = 1; number <= client->world->member_count && response->member_count > 0; number++) {
+    for (uint32_t number = 1; number <= client->world->member_count; number++) {
         struct server_node *node = client->world->machines[number]->target_state;
-        if (node && node->removal.client == client->machine->number &&
-            node->removal.request == response->id &&
-            !is_listed(response, node->machine->as_member.member_id)) {
+        if (!node || node->removal.client != client->machine->number ||
+            node->removal.request != response->id) {
+            continue;
+        }
+        if (response->member_count > 0 && !server_is_listed(response, node->machine->as_member.member_id)) {
             node->removal.id = node->machine->as_member.member_id;
             client->world->has_changed = true;
+        } else if (response->status == BASE_UNHEALTHY ||
+                   response->status == BASE_NOT_ENOUGH_STARTED_MEMBERS) {
+            node->removal.client = 0; /* Refused before it was proposed. */
+            node->removal.open_count--;
         }
     }
 }
@@ -171,8 +179,9 @@ bool server_is_removed(const struct server_node *node)
 
 void server_forget_cluster(struct server_node *node)
 {
-    node->removal.client = 0;
-    node->removal.id = node->removal.exited_id = RAFT_NONE;
+    server_removals_confirm(node->world);
+    node->removal.client = node->removal.open_count = 0;
+    node->removal.id = RAFT_NONE;
     node->served_hash = 0;
 }
 
@@ -190,7 +199,7 @@ void server_saw_members(struct server_node *node, const struct wire_response *re
     const struct wire_response *before = node->member_list ? &node->member_list->response : response;
     for (uint32_t i = 0; i < before->member_count; i++) {
         struct server_node *gone = node_with_id(node->world, before->members[i].id);
-        if (gone && !is_listed(response, before->members[i].id) &&
+        if (gone && !server_is_listed(response, before->members[i].id) &&
             gone->machine->as_member.cluster_id == response->cluster_id) {
             gone->removal.id = before->members[i].id;
         }
@@ -198,6 +207,7 @@ void server_saw_members(struct server_node *node, const struct wire_response *re
     check_member_list(node->world->check, node->world->now_ns, node->machine->number, response);
     free(node->member_list);
     node->member_list = wire_flatten(&message, sim_allocate(wire_flat_size(&message)));
+    server_removals_confirm(node->world);
     node->world->has_changed = true;
 }
 

@@ -123,7 +123,6 @@ const char *server_execute(struct sim_world *world, const struct sim_command *co
     run->tool_count++;
     if (is_opaque) {
         check_unobserved_client(world->check, world->now_ns, true);
-        run->may_have_removed |= sim_world_can(world, SIM_CAN_CHANGE);
     }
     run->has_run_tool = true;
     check_unobserved_compactions(world->check, world->now_ns);

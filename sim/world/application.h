@@ -6,6 +6,7 @@
 #ifndef SIM_WORLD_APPLICATION_H
 #define SIM_WORLD_APPLICATION_H
 
+#include "sim/world/exit_messages.h"
 #include "sim/world/world.h"
 
 struct lua_State;
@@ -25,6 +26,7 @@ struct sim_app_options {
     uint32_t file_count;
     const char *const *keys;           /* The prefixes that it writes; NULL: any key. */
     const char *const *optional_calls; /* Unsupported requests that it copes without. */
+    struct sim_exit_messages exits;
     bool may_exit;
 };
 

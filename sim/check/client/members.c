@@ -192,10 +192,33 @@ static void check_attributes(const struct list *list, const struct listed *membe
     }
 }
 
+/* A forced restart removes all other members, so only later additions explain a second one. */
+static void check_forced_list(const struct list *list)
+{
+    struct check_clients *clients = list->clients;
+    const struct listed *survivor = NULL;
+    for (const struct listed *member = list->members; member < list->members + list->count; member++) {
+        const struct seen_change *addition = find_change(clients, WIRE_CHANGE_ADD, member->id, NULL, false);
+        if (addition && (!addition->cluster || addition->cluster == list->cluster)) {
+            continue;
+        }
+        if (survivor) {
+            check_clients_report(clients, CHECK_CONFIGURATION, 0, list->server,
+                                 "member survived a forced restart: m%" PRIu32 " lists %s and %s",
+                                 list->server, member_text(clients, survivor), member_text(clients, member));
+        }
+        survivor = member;
+    }
+}
+
 static void check_explicable(const struct list *list)
 {
     struct check_clients *clients = list->clients;
     bool is_first_list = !find_listing(list, RAFT_NONE);
+    if (is_first_list && list->cluster->generation != 0 &&
+        list->cluster->generation == clients->check->generations->forced) {
+        check_forced_list(list);
+    }
     for (uint32_t slot = 0; slot < list->count; slot++) {
         const struct listed *member = &list->members[slot];
         const struct seen_listing *listing = find_listing(list, member->id);
@@ -394,7 +417,9 @@ void check_member_list(struct check *check, uint64_t now, uint32_t member,
                        const struct wire_response *response)
 {
     struct check_clients *clients = check_clients_enter(check, now);
-    if (clients && check->generations->of[member] >= check->generations->intact_from) {
+    /* A restart alone excuses lost keys in a lossy scenario, but no unrequested change of the membership. */
+    if (clients && (check->generations->of[member] >= check->generations->intact_from ||
+                    (check->generations->lost_disk == 0 && check->damage[0] == '\0'))) {
         check_list(clients, check_seen_cluster(clients, response->cluster_id, check->generations->of[member]),
                    member, response, false);
     }

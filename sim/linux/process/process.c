@@ -26,6 +26,7 @@ static struct linux_thread *add_thread(struct linux_process *process)
 static void inherit(struct linux_process *process, struct linux_process *parent)
 {
     process->parent = parent;
+    process->spawned_pid = parent->spawned_pid;
     process->group = parent->group;
     process->session = parent->session;
     process->program = linux_copy_text(parent->program);
@@ -57,6 +58,7 @@ struct linux_thread *linux_process_new(struct linux_kernel *kernel, struct linux
         inherit(process, parent);
         return thread;
     }
+    process->spawned_pid = process->pid;
     process->group = process->pid;
     process->session = process->pid;
     process->umask = 022;
@@ -181,6 +183,12 @@ void linux_process_end(struct linux_process *process, int status)
     process->has_ended = true;
     process->status = status;
     linux_digest(kernel, &status, sizeof status);
+    if (status != 0 && process->pid != process->spawned_pid && kernel->host.child_exited && !kernel->is_off) {
+        kernel->host.child_exited(kernel->host.context,
+                                  &(struct linux_child_exit){process->pid, process->spawned_pid,
+                                                             process->program, WEXITSTATUS(status),
+                                                             WTERMSIG(status)});
+    }
     linux_process_vacate(process, NULL);
     linux_descriptors_close(process, false);
     linux_file_drop(process->directory);

@@ -179,6 +179,7 @@ struct linux_process {
     struct linux_process *next;
     struct linux_process *parent; /* NULL if spawned, orphaned or reaped. */
     int pid;
+    int spawned_pid; /* Its own, or that of the spawned process that it descends from. */
     int group;
     int session;
     bool is_spawned; /* Its exit is still to be reported to the host. */

@@ -137,6 +137,31 @@ static void read_files(const struct reading *reading, int table, struct sim_app_
     out->file_count = (uint32_t)count;
 }
 
+static struct sim_exit_messages read_exits(const struct reading *outer, int table)
+{
+    static const char *const names[SIM_DAMAGE_KIND_COUNT] = {SIM_DAMAGE_KIND_NAMES};
+    const struct reading reading = {outer->lua, outer->arena, script_path_in(&outer->path, "exits")};
+    struct script_key keys[SIM_DAMAGE_KIND_COUNT];
+    struct sim_exit_messages messages = {0};
+    for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
+        keys[kind] = (struct script_key){names[kind], SCRIPT_ANY, 0, 0, 0, NULL};
+    }
+    script_read_table(reading.lua, table, &reading.path, keys, SIM_DAMAGE_KIND_COUNT, &messages);
+    for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
+        if (lua_getfield(reading.lua, table, names[kind]) != LUA_TNIL) {
+            messages.after[kind] = read_list(&reading, names[kind], lua_gettop(reading.lua));
+        }
+        for (const char *const *message = messages.after[kind]; message && *message; message++) {
+            if ((*message)[strspn(*message, "* ")] == '\0') {
+                (void)lua_pushstring(reading.lua, *message);
+                refuse(&reading, names[kind], lua_gettop(reading.lua), "a part of a message");
+            }
+        }
+        lua_pop(reading.lua, 1);
+    }
+    return messages;
+}
+
 static void push_named_part(lua_State *lua, int table)
 {
     lua_newtable(lua);
@@ -154,7 +179,7 @@ static void push_named_part(lua_State *lua, int table)
 const struct sim_app_options *script_app_read(lua_State *lua, const struct sim_app_options *base,
                                               bool *is_fuzzed)
 {
-    enum { TABLE = 2, NAMED, ENVIRONMENT, FILES, KEYS, OPTIONAL_CALLS, DIRECTORY };
+    enum { TABLE = 2, NAMED, ENVIRONMENT, FILES, KEYS, OPTIONAL_CALLS, DIRECTORY, EXITS };
     struct flags {
         bool may_exit;
         bool is_fuzzed;
@@ -165,6 +190,7 @@ const struct sim_app_options *script_app_read(lua_State *lua, const struct sim_a
         {"keys", SCRIPT_ANY, 0, 0, 0, NULL},
         {"optional_calls", SCRIPT_ANY, 0, 0, 0, NULL},
         {"cwd", SCRIPT_ANY, 0, 0, 0, NULL},
+        {"exits", SCRIPT_TABLE, 0, 0, 0, NULL},
         {"may_exit", SCRIPT_BOOL, offsetof(struct flags, may_exit), 0, 0, NULL},
         is_fuzzed ? (struct script_key){"fuzz", SCRIPT_BOOL, offsetof(struct flags, is_fuzzed), 0, 0, NULL}
                   : (struct script_key){"image", SCRIPT_ANY, 0, 0, 0, NULL},
@@ -202,6 +228,9 @@ const struct sim_app_options *script_app_read(lua_State *lua, const struct sim_a
         if (options->directory[0] != '/') {
             refuse(&reading, "cwd", DIRECTORY, "an absolute path");
         }
+    }
+    if (lua_getfield(lua, NAMED, "exits") != LUA_TNIL) {
+        options->exits = read_exits(&reading, EXITS);
     }
     if (is_fuzzed) {
         *is_fuzzed = flags.is_fuzzed;

@@ -1,14 +1,11 @@
-/* Starts and ends an application's processes, and decides whether an exit is a finding. As in a
- * container, the end of the first process ends all others. */
+/* Starts and ends an application's processes. As in a container, the end of the first process ends all others. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/server/apps/apps.h"
 
-#include "sim/check/signature.h"
 #include "sim/server/lua/lua_driver.h"
 
 #include <assert.h>
-#include <signal.h>
 #include <stdio.h>
 
 static const struct sim_app_options *options_of(const struct server_node *node)
@@ -85,7 +82,6 @@ static void declare_writes(const struct server_node *node)
     check_unobserved_compactions(world->check, world->now_ns);
     if (!keys) {
         check_unobserved_client(world->check, world->now_ns, true);
-        run->may_have_removed |= sim_world_can(world, SIM_CAN_CHANGE);
     }
     for (; keys && *keys; keys++) {
         check_unobserved_prefix(world->check, world->now_ns, base_bytes_of(*keys));
@@ -125,9 +121,7 @@ static void start(struct sim_machine *machine)
         server_arguments_add(&command.arguments, "%s", *argument);
     }
     add_environment(node, &command);
-    node->last_line[0] = '\0';
-    node->crash = (struct server_crash){0};
-    node->error_count_at_start = sim_disk_damage(machine->disk)->error_count;
+    server_exits_start(node);
     node->pid = server_node_spawn(node, &command, (struct base_bytes){0});
 }
 
@@ -144,8 +138,8 @@ static void kill_all(struct sim_machine *machine)
     if (node->pid != 0 && !options_of(node)->keys) {
         check_unobserved_client(world->check, world->now_ns, false);
     }
+    server_exits_before_kill(node);
     node->pid = 0;
-    node->has_exited = false;
     linux_kernel_kill_all(node->kernel);
     server_tools_end(node, true);
     server_node_record_digest(node);
@@ -167,6 +161,7 @@ void server_app_output(struct server_node *node, int pid, int stream, struct bas
         if (line.size > 0) {
             (void)snprintf(node->last_line, sizeof node->last_line, "%.255s", text);
             server_crash_see(&node->crash, text, node->world->now_ns);
+            server_damage_see_line(node, text);
         }
         sim_app_tell(node->world, &(struct sim_app_report){.kind = SIM_APP_LINE,
                                                            .app = node->machine->number,
@@ -174,67 +169,11 @@ void server_app_output(struct server_node *node, int pid, int stream, struct bas
     }
 }
 
-/* Runtimes such as the JVM, and shells, turn a fatal signal into the status 128 + its number. */
-static bool was_asked_for(const struct sim_machine *machine)
-{
-    const uint64_t stops = UINT64_C(1) << SIGTERM | UINT64_C(1) << SIGINT;
-    int signal = machine->as_app.status - 128;
-    if (machine->as_app.status == 0) {
-        return (machine->as_app.signals & stops) != 0;
-    }
-    return signal > 0 && signal < 64 && (machine->as_app.signals >> signal & 1) != 0;
-}
-
-/* Failing fast is correct once its own disk has let it down, but an error explains no bad pointer. */
-static const char *find_excuse(const struct server_node *node)
-{
-    const struct sim_disk_damage *damage = sim_disk_damage(node->machine->disk);
-    bool is_bad_access =
-        server_crash_is_recent(&node->crash, node->world->now_ns) && node->crash.is_bad_access;
-    if (damage->has_bad_data) {
-        return "an application's disk lost or corrupted synced data";
-    }
-    bool has_error = damage->error_count > node->error_count_at_start;
-    return has_error && !is_bad_access ? "an application's disk returned an error" : NULL;
-}
-
-static void report_exit(struct server_node *node)
-{
-    const struct sim_machine *machine = node->machine;
-    struct sim_world *world = node->world;
-    char text[512];
-    if (node->exit_signal != 0) {
-        server_crash_signal(&node->crash, node->exit_signal, "", world->now_ns);
-    }
-    (void)server_crash_text(&node->crash, machine->exit, world->now_ns, text, sizeof text);
-    const char *excuse = find_excuse(node);
-    if (excuse) {
-        server_excuse_exit(node, excuse, text);
-    } else {
-        check_violate(world->check, CHECK_ASSERTION, world->now_ns, machine->number,
-                      "%s" CHECK_CRASH_MESSAGE "%s", machine->name, text);
-    }
-}
-
 void server_app_exited(struct server_node *node)
 {
-    struct sim_machine *machine = node->machine;
-    struct sim_world *world = node->world;
-    machine->as_app.status = node->exit_signal != 0 ? 128 + node->exit_signal : node->exit_status;
-    bool is_asked = was_asked_for(machine);
-    if (is_asked) {
-        (void)snprintf(machine->exit, sizeof machine->exit, "stopped");
-    } else {
-        (void)snprintf(machine->exit, sizeof machine->exit, "%s %d%s%.200s",
-                       node->exit_signal != 0 ? "signal" : "exit status",
-                       node->exit_signal != 0 ? node->exit_signal : node->exit_status,
-                       node->last_line[0] ? " after: " : "", node->last_line);
-    }
-    sim_emit_text(world, SIM_EVENT_STOPPED, machine->number, NULL, base_bytes_of(machine->exit));
-    if (!is_asked && !options_of(node)->may_exit) {
-        report_exit(node);
-    }
-    sim_machine_end(machine, SIM_DOOM_NONE, false);
+    node->machine->as_app.status = node->exit_signal != 0 ? 128 + node->exit_signal : node->exit_status;
+    server_exits_decide(node);
+    sim_machine_end(node->machine, SIM_DOOM_NONE, false);
 }
 
 bool server_app_is_optional(const struct server_node *node, const char *request)

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/etcd.h"
 
+#include "sim/server/etcd/exit_messages.h"
+
 #include <stdio.h>
 
 static void started(struct server_node *node)
@@ -60,6 +62,8 @@ const struct server_driver etcd_driver = {
                     SIM_CAN(BACKUP) | SIM_CAN(RAFT_MESSAGES) | SIM_CAN(CONFIGURATION) | SIM_CAN(ROLE) |
                     SIM_CAN(ETCD) | SIM_CAN(TLS) | SIM_CAN(AUTH),
     .observations = CHECK_SEES_SERVER | CHECK_SEES_PEER_TRAFFIC | CHECK_SEES_USERS,
+    .exits =
+        {{[SIM_DAMAGE_BAD_DATA] = etcd_bad_data_messages, [SIM_DAMAGE_LOST_DATA] = etcd_lost_data_messages}},
     .member_size = sizeof(struct etcd_member),
     .inspect = etcd_inspect,
     .command = etcd_command,

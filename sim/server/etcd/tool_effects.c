@@ -130,7 +130,6 @@ bool etcd_declare_tool(struct sim_world *world, const struct server_command *com
         declare_session(world, line.words[1]);
     } else if (strcmp(verb, "member") == 0 && strcmp(line.words[1], "list") != 0) {
         check_unobserved_membership(world->check, world->now_ns);
-        ((struct server_run *)world->target_state)->may_have_removed |= strcmp(line.words[1], "remove") == 0;
     } else if (is_one_of(verb, "user role auth") && !is_one_of(line.words[1], "get list status")) {
         check_unobserved_permissions(world->check, world->now_ns);
     } else if (strcmp(verb, "snapshot") == 0) {

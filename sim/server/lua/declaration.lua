@@ -6,13 +6,14 @@ local native, check, driver = shared.native, shared.check, shared.driver
 local FIELDS = {
   name = "string", programs = "table", mounts = "table", version = "table", guarantees = "table", tolerates = "table",
   cluster = "table", poll = "number", optional_calls = "table", setup = "string",
-  tls = "boolean", image = "string",
+  tls = "boolean", image = "string", exits = "table",
   start = "function", ready = "function or number", leader = "function", connect = "function",
   get = "function", put = "function", delete = "function", cas = "function",
   grant = "function", renew = "function", revoke = "function",
 }
 local GUARANTEES = { "history", "durability", "store", "lease", "progress", "failover" }
 local FAULTS = { "power_loss", "clock_jumps" }
+local DAMAGE = { "disk_error", "bad_data", "lost_data" } -- In the order of enum sim_damage_kind.
 local MEMBERS_MAX = 16
 
 ---Tables record no lines, so this looks for the field in the text.
@@ -79,6 +80,18 @@ local function declare()
   for _, name in ipairs(list("optional_calls")) do native.add_optional_call(name) end
 end
 
+local function declare_exits()
+  local exits = check.options(at("exits"), driver.exits, DAMAGE)
+  for kind, name in ipairs(DAMAGE) do
+    local messages = type(exits[name]) == "table" and exits[name] or { exits[name] }
+    for index, message in pairs(messages) do
+      check.that(math.type(index) == "integer" and type(message) == "string" and message:find("[^* ]"),
+        at("exits") .. "." .. name, message, "a part of a message, or a list of them")
+      native.add_exit_message(kind - 1, message)
+    end
+  end
+end
+
 local function add_mounts()
   for key, from in pairs(driver.mounts or {}) do
     local to = math.type(key) == "integer" and from or key
@@ -110,6 +123,7 @@ end
 
 check_fields()
 declare()
+declare_exits()
 local cluster = check.options(at("cluster"), driver.cluster, { "members", "election" })
 local members = check.count(at("cluster") .. ".members", cluster.members or 3, MEMBERS_MAX)
 local election = check.duration(at("cluster") .. ".election", cluster.election or 1)

@@ -17,6 +17,7 @@ struct driver_file {
     char program[64];
     struct base_sha256 sha;              /* Of the sources, tools and mounted files. */
     struct server_arguments search_path; /* Folders, for PATH. */
+    struct server_arguments exit_messages[SIM_DAMAGE_KIND_COUNT];
 };
 
 /* A member's incarnation or a client's session. It owns sockets, timers and programs. */

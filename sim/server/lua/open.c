@@ -7,6 +7,7 @@
 #include "sim/script/needs.h"
 #include "sim/server/inputs.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 /* native.begin(name, the server's program, image or nil, where that is declared) returns the names from --server-binary. */
@@ -56,6 +57,17 @@ static int add_optional_call(lua_State *lua)
 {
     const struct driver_file *file = driver_context(lua);
     server_arguments_add(&file->server->optional_calls, "%s", luaL_checkstring(lua, 1));
+    return 0;
+}
+
+/* native.add_exit_message(enum sim_damage_kind, message) */
+static int add_exit_message(lua_State *lua)
+{
+    struct driver_file *file = driver_context(lua);
+    lua_Integer kind = luaL_checkinteger(lua, 1);
+    assert(kind >= 0 && kind < SIM_DAMAGE_KIND_COUNT);
+    server_arguments_add(&file->exit_messages[kind], "%s", luaL_checkstring(lua, 2));
+    file->table.exits.after[kind] = (const char *const *)file->exit_messages[kind].items;
     return 0;
 }
 
@@ -126,6 +138,9 @@ static void free_file(struct server *server)
     struct driver_file *file = server->driver_state;
     script_sources_release(&file->sources);
     server_arguments_release(&file->search_path);
+    for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
+        server_arguments_release(&file->exit_messages[kind]);
+    }
     free(file);
 }
 
@@ -136,6 +151,7 @@ bool server_open_lua_driver(struct server *server, char error[SERVER_ERROR_MAX])
                                        {"add_mount", driver_add_mount},
                                        {"add_program", driver_add_program},
                                        {"add_optional_call", add_optional_call},
+                                       {"add_exit_message", add_exit_message},
                                        {"place_programs", place_programs},
                                        {"probe", probe},
                                        {"finish", finish},

@@ -1,0 +1,177 @@
+/* Excuses an exit by damage. That takes two pieces of evidence: the disk model has recorded that the damage
+ * was delivered, and the process ended with a message that is declared for this kind of damage. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/state.h"
+
+#include "sim/world/application.h"
+
+#include <assert.h>
+#include <ctype.h>
+#include <stdio.h>
+
+/* A server that gives up because of an I/O error does so at once, or after an orderly shutdown. */
+#define EFFECT_NS (15 * SERVER_SECOND)
+
+/* How C, Go, Java and Node.js word the two errors that a simulated disk returns. */
+static const char *const system_errors[] = {
+    "input/output error", "no space left on device", "i/o error", "EIO", "ENOSPC", NULL};
+
+static bool is_word_character(char character)
+{
+    return isalnum((unsigned char)character) || character == '_';
+}
+
+/* The end of the first occurrence of `part` at or after `from`, or NULL. */
+static const char *find_part(const char *text, const char *from, const char *part, size_t size, bool begins,
+                             bool ends)
+{
+    assert(size > 0);
+    for (const char *at = from; *at != '\0'; at++) {
+        size_t same = 0;
+        while (same < size && tolower((unsigned char)at[same]) == tolower((unsigned char)part[same])) {
+            same++;
+        }
+        bool splits_start = begins && at > text && is_word_character(at[-1]) && is_word_character(*at);
+        if (same == size && !splits_start &&
+            !(ends && is_word_character(at[size - 1]) && is_word_character(at[size]))) {
+            return at + size;
+        }
+    }
+    return NULL;
+}
+
+bool server_message_matches(const char *text, const char *pattern)
+{
+    const char *at = text;
+    for (const char *part = pattern; at && *part != '\0';) {
+        size_t size = strcspn(part, "*");
+        at = size > 0 ? find_part(text, at, part, size, part == pattern, part[size] == '\0') : at;
+        part += size + (part[size] == '*');
+    }
+    return at != NULL;
+}
+
+static bool matches_any(const char *text, const char *const *patterns)
+{
+    while (patterns && *patterns && !server_message_matches(text, *patterns)) {
+        patterns++;
+    }
+    return patterns && *patterns;
+}
+
+static const struct sim_exit_messages *messages_of(const struct server_node *node)
+{
+    const struct sim_machine *machine = node->machine;
+    return machine->role == SIM_ROLE_APPLICATION ? &machine->as_app.options->exits
+                                                 : &node->server->driver->exits;
+}
+
+void server_damage_see_line(struct server_node *node, const char *line)
+{
+    if (node->server->driver->output && sim_is_member(node->machine)) {
+        return; /* Such a driver finds the fatal message itself. */
+    }
+    for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
+        if (matches_any(line, messages_of(node)->after[kind])) {
+            node->evidence.declared_line_ns[kind] = node->world->now_ns;
+        }
+    }
+}
+
+/* A paused process cannot react, so its last pause does not count. */
+static bool is_recent(const struct server_node *node, uint64_t time_ns)
+{
+    const struct server_exit_evidence *evidence = &node->evidence;
+    assert(time_ns <= node->world->now_ns);
+    bool was_paused = evidence->paused_ns >= time_ns && evidence->resumed_ns > evidence->paused_ns;
+    uint64_t paused_ns = was_paused ? evidence->resumed_ns - evidence->paused_ns : 0;
+    return node->world->now_ns - time_ns <= EFFECT_NS + paused_ns;
+}
+
+static bool has_recent_error(const struct server_node *node)
+{
+    const struct sim_disk_damage *damage = sim_disk_damage(node->machine->disk);
+    return damage->error_count > node->evidence.error_count_at_start && is_recent(node, damage->error_ns);
+}
+
+static const char *delivered_error(const struct server_exit *exit)
+{
+    return has_recent_error(exit->node) && !exit->is_bad_access ? "its disk returned an error" : NULL;
+}
+
+static const char *delivered_bad_data(const struct server_exit *exit)
+{
+    const struct server_node *node = exit->node;
+    const struct sim_disk_damage *damage = sim_disk_damage(node->machine->disk);
+    if (damage->has_bad_data) {
+        return "its disk lost or corrupted synced data";
+    }
+    bool is_recovering = sim_is_member(node->machine) ? !node->status.is_ready : node->machine->life > 1;
+    bool is_incomplete = damage->error_count > 0 && (is_recovering || has_recent_error(node));
+    return is_incomplete && !exit->is_bad_access ? "a failed write left its files incomplete" : NULL;
+}
+
+static const char *delivered_lost_data(const struct server_exit *exit)
+{
+    const struct server_node *own = exit->node;
+    const struct sim_world *world = own->world;
+    if (exit->is_bad_access) {
+        return NULL;
+    }
+    if (sim_disk_damage(own->machine->disk)->has_bad_data) {
+        return "its disk lost or corrupted synced data";
+    }
+    /* Only peers remember what a member has forgotten. */
+    if (own->has_lost_directory && (world->member_count > 1 || !sim_is_member(own->machine))) {
+        return "its directory was wiped or rolled back";
+    }
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        const struct server_node *node = world->machines[number]->target_state;
+        if (node && node != own &&
+            (node->has_lost_directory || sim_disk_damage(node->machine->disk)->has_bad_data)) {
+            return "another member lost or corrupted synced data";
+        }
+    }
+    return NULL;
+}
+
+/* Each returns the cause, if such damage has reached the process or its cluster. */
+static const char *(*const delivered[SIM_DAMAGE_KIND_COUNT])(const struct server_exit *exit) = {
+    [SIM_DAMAGE_DISK_ERROR] = delivered_error,
+    [SIM_DAMAGE_BAD_DATA] = delivered_bad_data,
+    [SIM_DAMAGE_LOST_DATA] = delivered_lost_data};
+
+static bool is_declared(const struct server_exit *exit, enum sim_damage_kind kind)
+{
+    const struct server_node *node = exit->node;
+    uint64_t line_ns = node->evidence.declared_line_ns[kind];
+    return matches_any(exit->text, messages_of(node)->after[kind]) ||
+           (kind == SIM_DAMAGE_DISK_ERROR && matches_any(exit->text, system_errors)) ||
+           (!exit->has_message && line_ns != 0 && is_recent(node, line_ns));
+}
+
+const char *server_damage_explaining(const struct server_exit *exit)
+{
+    for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
+        const char *cause = delivered[kind](exit);
+        if (cause && is_declared(exit, (enum sim_damage_kind)kind)) {
+            return cause;
+        }
+    }
+    return NULL;
+}
+
+void server_damage_add_note(struct server_exit *exit)
+{
+    static const char *const names[] = {SIM_DAMAGE_KIND_NAMES};
+    for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
+        const char *cause = delivered[kind](exit);
+        if (cause) {
+            size_t used = strlen(exit->text);
+            (void)snprintf(exit->text + used, sizeof exit->text - used,
+                           "; note: %s, but exits.%s of the %s does not declare this message", cause,
+                           names[kind], sim_is_member(exit->node->machine) ? "driver" : "application");
+            return;
+        }
+    }
+}

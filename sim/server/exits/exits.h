@@ -1,0 +1,96 @@
+/* Decides every exit of a member, an application or a child process of either. table.c has the rules. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SERVER_EXITS_EXITS_H
+#define SIM_SERVER_EXITS_EXITS_H
+
+#include "core/member/member.h"
+#include "sim/world/exit_messages.h"
+
+struct linux_child_exit;
+struct server_node;
+struct sim_world;
+
+enum { SERVER_EXIT_TEXT_MAX = 512 };
+
+/* The end of one process, while the table decides it. */
+struct server_exit {
+    struct server_node *node;
+    const char *child; /* The program of a child process; NULL for the machine's own process. */
+    enum member_end end;
+    bool is_requested;
+    bool is_clean;      /* Status 0, or SIGTERM after a request to stop. */
+    bool is_crash;      /* A fatal signal, or a runtime's report of a panic or an uncaught exception. */
+    bool is_bad_access; /* A null pointer or the like. */
+    bool has_message;   /* `text` is its own fatal message, so no earlier line speaks for it. */
+    char text[SERVER_EXIT_TEXT_MAX];
+};
+
+/* What a machine's current incarnation has contributed to the evidence. In server_node. */
+struct server_exit_evidence {
+    uint64_t error_count_at_start;                    /* Of its disk. */
+    uint64_t declared_line_ns[SIM_DAMAGE_KIND_COUNT]; /* When it last printed such a message; 0: never. */
+    uint64_t paused_ns;                               /* The start of its last pause, */
+    uint64_t resumed_ns;                              /* and the end. */
+    int fatal_pid;                                    /* The last process that caused its own fatal signal, */
+    char fatal_place[160];                            /* and where. */
+    uint64_t child_report_ns;                         /* The crash report that a child's exit has used. */
+};
+
+/* A member that exited as a removed one does, until a member list decides. */
+struct server_removal {
+    struct server_removal *next;
+    uint32_t machine;
+    raft_id id;
+    uint64_t cluster_id;
+    bool has_evidence; /* A client asked for the removal, or the server reported it. */
+    char text[SERVER_EXIT_TEXT_MAX];
+};
+
+/* In server_run. Between steps of the world, decided == seen. */
+struct server_exit_ledger {
+    uint32_t seen;
+    uint32_t decided;
+    struct server_removal *removals; /* Decided on condition of a confirmation. */
+};
+
+/* --- table.c --- */
+
+/* Call when a machine's process starts. */
+void server_exits_start(struct server_node *node);
+/* Call as soon as the kernel reports the end of a process that the machine needs. */
+void server_exits_see(struct server_node *node, int pid, int status, int signal);
+/* Decides that exit, and sets the machine's `exit` and `end`. */
+void server_exits_decide(struct server_node *node);
+/* It was a preparatory step, and has succeeded. */
+void server_exits_accept_step(struct server_node *node);
+/* Call before the machine's processes are killed. An exit of the same burst is still decided. */
+void server_exits_before_kill(struct server_node *node);
+void server_exits_child(struct server_node *node, const struct linux_child_exit *child);
+/* Counts an exit that `cause` excuses. */
+void server_excuse_exit(const struct server_node *node, const char *cause, const char *text);
+void server_report_exit(struct sim_world *world, uint32_t machine, const char *text);
+/* Decides what is still open, and asserts that every exit is accounted for. */
+void server_exits_conclude(struct sim_world *world);
+
+/* --- damage.c --- */
+
+/* Does `pattern` occur in `text` as whole words? `*` stands for any characters. */
+bool server_message_matches(const char *text, const char *pattern);
+/* Takes a line of the machine's own processes. */
+void server_damage_see_line(struct server_node *node, const char *line);
+/* The delivered damage for which the exit's message is declared, or NULL. */
+const char *server_damage_explaining(const struct server_exit *exit);
+/* For an exit that nothing explains: appends a note on damage for which a message could be declared. */
+void server_damage_add_note(struct server_exit *exit);
+
+/* --- removals.c --- */
+
+bool server_looks_removed(const struct server_exit *exit);
+void server_removals_add(const struct server_exit *exit);
+/* Call when a member list or a leader has changed. */
+void server_removals_confirm(struct sim_world *world);
+/* Decides and frees all of them. */
+void server_removals_conclude(struct sim_world *world);
+void server_removals_release(struct server_exit_ledger *ledger);
+
+#endif

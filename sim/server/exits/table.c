@@ -1,0 +1,290 @@
+/* The one table that decides every exit. The first row that applies counts, and the last row, which reports
+ * a finding, applies to all. Every other row needs evidence of its cause from this run. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "sim/server/state.h"
+
+#include "sim/check/signature.h"
+#include "sim/world/application.h"
+
+#include <assert.h>
+#include <signal.h>
+#include <stdio.h>
+
+static struct server_exit_ledger *ledger_of(const struct sim_world *world)
+{
+    return &((struct server_run *)world->target_state)->exits;
+}
+
+void server_excuse_exit(const struct server_node *node, const char *cause, const char *text)
+{
+    char signature[CHECK_SIGNATURE_MAX];
+    check_signature(CHECK_ASSERTION, text, signature);
+    check_limit(node->world->check, CHECK_LIMIT_EXIT, CHECK_BIT(ASSERTION) | CHECK_BIT(SURVIVAL), "%s: %s",
+                cause, strchr(signature, ' ') + 1);
+}
+
+void server_report_exit(struct sim_world *world, uint32_t machine, const char *text)
+{
+    check_violate(world->check, CHECK_ASSERTION, world->now_ns, machine, "%s" CHECK_CRASH_MESSAGE "%s",
+                  sim_machine_at(world, machine)->name, text);
+}
+
+/* --- the rows; each returns whether it has accounted for the exit --- */
+
+static bool requested(struct server_exit *exit)
+{
+    return exit->is_requested;
+}
+
+static bool declared(struct server_exit *exit)
+{
+    const struct sim_machine *machine = exit->node->machine;
+    bool may_exit = machine->role == SIM_ROLE_APPLICATION && machine->as_app.options->may_exit;
+    if (may_exit && exit->is_crash) {
+        server_excuse_exit(exit->node, "the application has may_exit", exit->text);
+    }
+    return may_exit;
+}
+
+static bool damaged(struct server_exit *exit)
+{
+    const char *cause = exit->end == MEMBER_END_REMOVED ? NULL : server_damage_explaining(exit);
+    if (cause) {
+        server_excuse_exit(exit->node, cause, exit->text);
+    }
+    return cause != NULL;
+}
+
+/* The driver has recognised a refusal to start, and this command has never served from this directory. */
+static bool misconfigured(struct server_exit *exit)
+{
+    const struct server_node *node = exit->node;
+    const struct sim_machine *machine = node->machine;
+    bool is_new = node->command_hash != node->served_hash;
+    /* Only a scenario that configures members itself can have meant one to have wrong options. */
+    bool is_scripted = node->world->options.cluster.start_none || machine->as_member.boot.has_peers;
+    if (exit->end == MEMBER_END_OPTIONS && !is_scripted) {
+        sim_world_halt(node->world, SIM_HALT_USAGE, "%s on %s rejects its %s", node->world->target->name,
+                       machine->name, exit->text);
+        return true;
+    }
+    if (exit->end == MEMBER_END_RESTORE ||
+        (is_new && (exit->end == MEMBER_END_OPTIONS || exit->end == MEMBER_END_BOOTSTRAP))) {
+        server_excuse_exit(node, "the server refused to start as configured", exit->text);
+        return true;
+    }
+    return false;
+}
+
+static bool removed(struct server_exit *exit)
+{
+    if (!server_looks_removed(exit)) {
+        return false;
+    }
+    server_removals_add(exit);
+    exit->end = MEMBER_END_REMOVED;
+    return true;
+}
+
+static bool finding(struct server_exit *exit)
+{
+    const struct server_node *node = exit->node;
+    bool is_for_survival = exit->end == MEMBER_END_DISK && !node->machine->is_harmed &&
+                           node->machine->is_alive &&
+                           (check_plan_of(node->world->check).running & CHECK_BIT(SURVIVAL));
+    if (!is_for_survival) {
+        server_damage_add_note(exit);
+        server_report_exit(node->world, node->machine->number, exit->text);
+    }
+    return true;
+}
+
+static bool (*const table[])(struct server_exit *exit) = {requested,     declared, damaged,
+                                                          misconfigured, removed,  finding};
+
+static void decide(struct server_exit *exit)
+{
+    struct server_exit_ledger *ledger = ledger_of(exit->node->world);
+    assert(ledger->decided < ledger->seen);
+    assert(exit->text[0] != '\0');
+    ledger->decided++;
+    size_t row = 0;
+    while (!table[row](exit)) {
+        row++;
+        assert(row < sizeof table / sizeof table[0]);
+    }
+}
+
+/* --- describing an exit --- */
+
+static void describe_status(int status, int signal, const char *last_line, char *out, size_t size)
+{
+    (void)snprintf(out, size, "%s %d%s%.200s", signal != 0 ? "signal" : "exit status",
+                   signal != 0 ? signal : status, last_line[0] ? " after: " : "", last_line);
+}
+
+static void take_crash(struct server_exit *exit, struct server_crash *crash, int pid, int signal,
+                       const char *words)
+{
+    const struct server_node *node = exit->node;
+    uint64_t now_ns = node->world->now_ns;
+    exit->has_message |= crash->is_final;
+    if (signal != 0 && signal != SIGTERM) {
+        bool has_place = pid == node->evidence.fatal_pid;
+        server_crash_signal(crash, signal, has_place ? node->evidence.fatal_place : "", now_ns);
+    }
+    exit->is_crash = server_crash_is_recent(crash, now_ns) || (signal != 0 && !exit->is_clean);
+    exit->is_bad_access = server_crash_is_recent(crash, now_ns) && crash->is_bad_access;
+    exit->has_message |= exit->is_bad_access;
+    (void)server_crash_text(crash, words, now_ns, exit->text, sizeof exit->text);
+}
+
+/* Runtimes such as the JVM, and shells, turn a fatal signal into the status 128 + its number. */
+static bool was_signalled(const struct server_node *node)
+{
+    const uint64_t stops = UINT64_C(1) << SIGTERM | UINT64_C(1) << SIGINT;
+    uint64_t signals = node->machine->as_app.signals;
+    int signal = node->exit_signal != 0 ? node->exit_signal : node->exit_status - 128;
+    if (node->exit_signal == 0 && node->exit_status == 0) {
+        return (signals & stops) != 0;
+    }
+    return signal > 0 && signal < 64 && (signals >> signal & 1) != 0;
+}
+
+/* Leaves what a scenario sees as the machine's `exit` in `words`. */
+static struct server_exit describe(struct server_node *node, char *words, size_t size)
+{
+    const struct sim_machine *machine = node->machine;
+    bool is_member = sim_is_member(machine);
+    struct server_exit exit = {.node = node,
+                               .is_clean = node->exit_signal == 0
+                                               ? node->exit_status == 0
+                                               : node->exit_signal == SIGTERM && machine->is_leaving};
+    words[0] = '\0';
+    if (is_member && !node->next.binary) {
+        node->server->driver->explain_exit(node, words, size);
+    }
+    exit.has_message = words[0] != '\0';
+    bool is_stopped =
+        is_member ? machine->is_leaving && exit.is_clean && !server_is_removed(node) : was_signalled(node);
+    if (!exit.has_message && is_stopped) {
+        (void)snprintf(words, size, "stopped");
+    } else if (!exit.has_message && node->next.binary) {
+        (void)snprintf(words, size, "restore: %.200s", node->last_line);
+    } else if (!exit.has_message) {
+        describe_status(node->exit_status, node->exit_signal, node->last_line, words, size);
+    }
+    exit.end = member_end_of(base_bytes_of(words));
+    exit.is_requested = exit.end == MEMBER_END_STOPPED;
+    take_crash(&exit, &node->crash, node->exited_pid, node->exit_signal, words);
+    return exit;
+}
+
+/* --- entry points --- */
+
+void server_exits_start(struct server_node *node)
+{
+    assert(!node->has_exited);
+    node->last_line[0] = '\0';
+    node->crash = (struct server_crash){0};
+    node->evidence = (struct server_exit_evidence){.error_count_at_start =
+                                                       sim_disk_damage(node->machine->disk)->error_count};
+}
+
+void server_exits_see(struct server_node *node, int pid, int status, int signal)
+{
+    assert(!node->has_exited);
+    ledger_of(node->world)->seen++;
+    node->has_exited = true;
+    node->exited_pid = pid;
+    node->exit_status = status;
+    node->exit_signal = signal;
+}
+
+void server_exits_decide(struct server_node *node)
+{
+    struct sim_machine *machine = node->machine;
+    assert(node->has_exited);
+    assert(machine->is_alive);
+    node->has_exited = false;
+    struct server_exit exit = describe(node, machine->exit, sizeof machine->exit);
+    decide(&exit);
+    machine->end = exit.end;
+    if (exit.end == MEMBER_END_REMOVED) {
+        (void)snprintf(machine->exit, sizeof machine->exit, "removed");
+    }
+    sim_emit_text(node->world, SIM_EVENT_STOPPED, machine->number, NULL, base_bytes_of(machine->exit));
+}
+
+void server_exits_accept_step(struct server_node *node)
+{
+    assert(node->has_exited);
+    assert(node->exit_status == 0 && node->exit_signal == 0);
+    node->has_exited = false;
+    ledger_of(node->world)->decided++;
+}
+
+void server_exits_before_kill(struct server_node *node)
+{
+    char words[sizeof node->machine->exit];
+    if (node->has_exited && node->next.binary && node->exit_status == 0 && node->exit_signal == 0) {
+        server_exits_accept_step(node);
+    } else if (node->has_exited) {
+        node->has_exited = false;
+        struct server_exit exit = describe(node, words, sizeof words);
+        decide(&exit);
+    }
+}
+
+static bool is_crash_signal(int signal)
+{
+    return signal == SIGSEGV || signal == SIGBUS || signal == SIGILL || signal == SIGFPE ||
+           signal == SIGABRT || signal == SIGTRAP || signal == SIGSYS;
+}
+
+/* A parent decides what its child's status means, so only crashes concern the table. Scripts often let an
+ * exception end a command and carry on, and the scenario sees a tool's status; those two are only counted. */
+void server_exits_child(struct server_node *node, const struct linux_child_exit *child)
+{
+    struct sim_world *world = node->world;
+    bool is_own = server_node_needs(node, child->spawned_pid);
+    bool has_report = is_own && server_crash_is_recent(&node->crash, world->now_ns) &&
+                      node->crash.seen_ns != node->evidence.child_report_ns;
+    if (!is_crash_signal(child->signal) && !(has_report && child->signal == 0)) {
+        return;
+    }
+    const char *slash = strrchr(child->program, '/');
+    struct server_exit exit = {.node = node, .child = slash ? slash + 1 : child->program};
+    struct server_crash crash = has_report ? node->crash : (struct server_crash){0};
+    char text[sizeof exit.text];
+    describe_status(child->status, child->signal, is_own ? node->last_line : "", text, sizeof text);
+    take_crash(&exit, &crash, child->pid, child->signal, text);
+    if (has_report) { /* It may still explain the parent's exit, but only for a moment. */
+        node->evidence.child_report_ns = node->crash.seen_ns;
+        node->crash.is_final = false;
+    }
+    memcpy(text, exit.text, sizeof text);
+    (void)snprintf(exit.text, sizeof exit.text, "child process %.40s: %.440s", exit.child, text);
+    sim_emit_text(world, SIM_EVENT_NOTE, node->machine->number, NULL, base_bytes_of(exit.text));
+    if (!is_own) {
+        server_excuse_exit(node, "it belongs to a tool, whose caller gets the result", exit.text);
+    } else if (!crash.is_final) {
+        server_excuse_exit(node, "its parent gets the status of an uncaught exception", exit.text);
+    } else {
+        ledger_of(world)->seen++;
+        decide(&exit);
+    }
+}
+
+void server_exits_conclude(struct sim_world *world)
+{
+    for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
+        if (machine->target_state) {
+            server_exits_before_kill(machine->target_state);
+        }
+    }
+    server_removals_conclude(world);
+    assert(ledger_of(world)->decided == ledger_of(world)->seen);
+    assert(!ledger_of(world)->removals);
+}

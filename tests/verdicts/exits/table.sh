@@ -1,0 +1,68 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# table.sh PROGRAM CC: each row of the exit table, and a failure just outside it.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/../../server/common.sh"
+"$2" -O0 -o server "$here/server.c"
+cp "$here/driver.lua" .
+
+# exits STATUS PATTERN BODY: `send` gives m1 its steps, and `app` starts an application with some.
+exits() {
+    echo "scenario 'case' { seeds = 1, run = function(c)
+        c:await_healthy()
+        local m = c[1]
+        local function send(steps) c:client { endpoints = m, timeout = 1*s }:put(steps, '') sleep(1*s) end
+        local function app(steps, options)
+          options = options or {}
+          options[1], options[2] = 'server', steps
+          return c:app(options)
+        end
+        $3 end }" >case.lua
+    gives "$1" "$2" run case.lua --server ./driver.lua --jobs 1
+}
+found='^assertion: [ma]1 exited unexpectedly'
+
+wipe='c[3]:crash() c[3]:wipe() c[3]:restart() sleep(5*s)'
+for message in 'lease renewal failed' 'panic: runtime error: index out of range [3] with length 3' \
+    'cannot decode a request' 'bad record 7' 'giving up'; do
+    exits 1 "$found" "$wipe send('die:$message')"
+done
+has 'note: another member lost .*, but exits.lost_data of the driver does not declare'
+exits 0 '1 excused exit: another member lost' "$wipe send('die:peer is behind') m:restart()"
+exits 1 "$found" "send('die:peer is behind')"
+exits 1 "$found: signal 11" "$wipe send('say:peer is behind;null')"
+
+error='m:disk { error = { write = 1 } } send("write") m:disk { error = { write = 0 } }'
+excused='1 excused exit: its disk returned an error'
+exits 0 "$excused" "$error send('die:giving up') m:restart()"
+exits 0 "$excused" "$error send('die:write: Input/output error') m:restart()"
+exits 0 "$excused" "$error send('say:giving up;die:goodbye') m:restart()"
+exits 0 "$excused" "$error send('sleep:2;die:giving up') m:pause() sleep(30*s) m:resume() sleep(2*s) m:restart()"
+exits 1 "$found.*note: its disk returned an error" "$error send('die:lease renewal failed')"
+exits 1 "$found" "$error send('say:write: Input/output error;die:goodbye')"
+exits 1 "$found" "$error sleep(20*s) send('die:giving up')"
+exits 1 "$found" "m:disk { error = { write = 1 } } send('die:giving up')"
+
+# Applications.
+handled='a:disk { error = { write = 1 } } sleep(3*s) a:disk { error = { write = 0 } } sleep(30*s)'
+exits 1 "$found" "local a = app('sleep:1;write;sleep:20;die:two workers hold the lock') $handled"
+exits 1 "$found" "local a = app('sleep:1;write;die:no cache') $handled"
+exits 0 "$excused" "local a = app('sleep:1;write;die:no cache', { exits = { disk_error = 'no cache' } }) $handled"
+exits 0 '1 excused exit: the application has may_exit: signal 6' "app('abort', { may_exit = true }) sleep(1*s)"
+exits 2 'exits.disk_error: found "\*", expected a part of a message' "app('', { exits = { disk_error = '*' } })"
+exits 2 'disk_eror' "app('', { exits = { disk_eror = 'x' } })"
+
+# Child processes.
+exits 1 "$found: child process server: signal 6 \[at take_steps" "app('fork;abort') sleep(1*s)"
+exits 1 "$found: child process server: signal 11" "send('fork;null')"
+exits 1 "$found: child process server: panic: odd" "send('fork;say:panic: odd;say:goroutine 1 [running]:;die:main.f()')"
+exits 0 '1 held' "send('fork;die:no such file')"
+! grep -q excused out || fail "a child's status is no crash"
+exits 0 "$excused: child process" "$error send('fork;say:giving up;abort')"
+exits 0 '1 excused exit: its parent gets the status' "send('fork;say:Traceback (most recent call last):;die:KeyError: 1')"
+exits 0 '1 excused exit: it belongs to a tool' "c:exec({ 'server', 'fork;abort' }, { on = m })"
+
+sed 's/"giving up"/{ 7 }/' driver.lua >wrong.lua
+gives 2 'wrong.lua:4: exits.disk_error: found 7' run case.lua --server ./wrong.lua
+finish
