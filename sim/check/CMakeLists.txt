@@ -4,15 +4,19 @@ faultline_sources(sim
         check.c
         client/final_reads.c
         client/keys.c
+        client/lease_lookups.c
         client/leases.c
         client/members.c
         client/order.c
+        client/other_clients.c
         client/permissions.c
         client/recheck.c
         client/registers.c
+        client/replicas.c
         client/replies.c
         client/report.c
         client/revisions.c
+        client/rewrites.c
         client/traffic.c
         client/unobserved.c
         client/values.c

@@ -91,6 +91,7 @@ struct check_options {
     uint64_t client_side;   /* Checkers that use their client-side variant even where internals are visible. */
     const struct check_known *known; /* A run continues past these findings where it can; may be NULL. */
     bool sees_compactions; /* Until check_unobserved_compactions, only the checked clients compact. */
+    bool has_model_leases; /* The built-in model implements leases, so `is_lease_unfenced` is deliberate. */
 };
 
 /* Which checkers run. One that is neither running nor unsupported was disabled. */

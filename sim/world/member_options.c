@@ -19,6 +19,7 @@ struct check_options sim_check_options(const struct sim_world *world, const stru
         .learners_max = sim_world_can(world, SIM_CAN_RAFT_OPTIONS) ? own->learners_max : 0,
         .is_exceeded = world->options.tolerance_exceeded,
         .sees_compactions = true,
+        .has_model_leases = !sim_world_can(world, SIM_CAN_PROCESSES),
         .is_lossy = world->options.tolerance_lossy,
         .is_sticky = own->check_quorum,
         .is_patient = true,

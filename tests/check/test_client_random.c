@@ -35,7 +35,8 @@ static struct base_bytes letter(void)
 
 static struct base_bytes range_end(void)
 {
-    return base_bytes_of(below(3) == 0 ? "e" : "");
+    uint32_t shape = below(6);
+    return (struct base_bytes){(const uint8_t *)(shape == 0 ? "e" : ""), shape < 3};
 }
 
 static struct kv_op draw_op(uint32_t depth);
@@ -79,14 +80,52 @@ static struct kv_op draw_op(uint32_t depth)
     return op;
 }
 
+static uint32_t count_puts(const struct kv_op *op, uint8_t key)
+{
+    uint32_t count = op->kind == KV_PUT && op->key.data[0] == key;
+    for (uint32_t i = 0; op->kind == KV_TXN && i < op->txn->success_count + op->txn->failure_count; i++) {
+        count += count_puts(&op->txn->success[i], key); /* The failure branch follows it. */
+    }
+    return count;
+}
+
+/* Like etcd, the store overlooks that a transaction puts and deletes one key. */
+static enum base_status admit(const struct kv_op *op)
+{
+    enum base_status status = kv_check(op, 128);
+    bool puts_twice = false;
+    for (int key = 'a'; key <= 'e'; key++) {
+        puts_twice |= count_puts(op, (uint8_t)key) > 1;
+    }
+    return status == BASE_DUPLICATE_KEY && !puts_twice ? BASE_OK : status;
+}
+
 static void apply(struct kv *kv, struct call *call, bool has_revisions)
 {
-    struct wire_message reply = {.kind = WIRE_RESPONSE, .response.status = kv_check(&call->op, 128)};
+    struct wire_message reply = {.kind = WIRE_RESPONSE, .response.status = admit(&call->op)};
     if (reply.response.status == BASE_OK) {
         reply.response.status = kv_apply(kv, &call->op, &arena, &reply.response.result);
     }
     reply.response.revision = has_revisions ? kv_revision(kv) : 0;
     call->reply = wire_flatten(&reply, base_arena_alloc(&arena, wire_flat_size(&reply)));
+}
+
+/* Delivers the next revision to the watch, which may be ahead of the replies or behind them. */
+static void deliver(const struct kv *kv, uint32_t flags, int64_t *next)
+{
+    const struct kv_event *events = NULL;
+    struct wire_watch batch = {.revision = *next};
+    uint32_t count = 0;
+    cr_assert_eq(kv_history(kv, *next, *next, 1, flags & KV_WATCH_PREV_KV, &arena, &events, &count, next),
+                 BASE_OK);
+    struct kv_event *wanted = base_arena_alloc(&arena, (count + 1) * sizeof *wanted);
+    for (uint32_t i = 0; i < count; i++) {
+        if (!(flags & (events[i].is_delete ? KV_WATCH_NO_DELETE : KV_WATCH_NO_PUT))) {
+            wanted[batch.event_count++] = events[i];
+        }
+    }
+    batch.events = wanted;
+    check_watched(box.check, ++box.now, CLIENT, 1, &batch);
 }
 
 static const struct check_violation *run(uint64_t seed, bool repeats)
@@ -95,8 +134,19 @@ static const struct check_violation *run(uint64_t seed, bool repeats)
     struct kv *kv = kv_new(&check_memory, &(struct kv_lease_hooks){0}, &(struct kv_observer){0});
     sim_random_init(&dice, seed, 0, 0, SIM_FOR_WORLD);
     base_arena_init(&arena, &check_memory);
-    box_open();
+    box_open_with((struct check_options){.sees_compactions = true});
+    const struct kv_op watched = {.key = base_bytes_of("a"),
+                                  .range_end = base_bytes_of("z"),
+                                  .flags = below(6)};
+    int64_t next = seed % 4 == 1 || seed % 4 == 2 ? 2 : INT64_MAX;
+    if (next == 2) {
+        box_reply(box_send(1, (struct wire_request){.kind = WIRE_WATCH_CREATE, .watch = 1, .op = watched}),
+                  (struct wire_response){.revision = 1});
+    }
     for (int step = 0; step < STEPS; step++, box.now += SECOND / 10) {
+        if (next <= kv_revision(kv) && below(3) == 0) {
+            deliver(kv, watched.flags, &next);
+        }
         struct call *call = &calls[below(CALLS)];
         if (call->id == 0 || below(30) == 0) {
             *call = (struct call){.op = draw_op(0)};

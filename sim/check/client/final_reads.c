@@ -3,6 +3,9 @@
 
 #include "sim/check/client/state.h"
 
+#include <inttypes.h>
+#include <stdio.h>
+
 static void read_member(struct check_clients *clients, const struct check_final_reader *reader,
                         uint32_t member)
 {
@@ -44,6 +47,16 @@ static void lack_final_reads(struct check_clients *clients)
         "tolerance = \"exceeded\" if the cluster is meant to stay down";
 }
 
+static void report_unread(struct check_clients *clients, uint32_t member)
+{
+    enum base_status error = clients->members[member].final_error;
+    (void)snprintf(clients->final_reason, sizeof clients->final_reason,
+                   "m%" PRIu32
+                   " did not answer the final reads (%s), so durability and agreement are unchecked",
+                   member, error != BASE_OK ? base_status_text(error) : "no reply");
+    clients->check->inconclusive = clients->final_reason;
+}
+
 bool check_final_round(struct check *check, uint64_t now, const struct check_final_reader *reader,
                        bool may_send)
 {
@@ -61,15 +74,21 @@ bool check_final_round(struct check *check, uint64_t now, const struct check_fin
     }
     clients->final_members &= ~reader->failed;
     uint64_t unread = reader->members & ~clients->final_members;
+    if (unread & clients->final_refusers) {
+        check_clients_limit(
+            clients, CHECK_BIT(DURABILITY) | CHECK_BIT(STORE),
+            "the final reads left out a learner, which refused the token of a voter and cannot issue one");
+    }
+    unread &= ~clients->final_refusers;
     if (now - clients->final_ns > reader->limit_ns) {
         if (check->plan.black_box & CHECK_BIT(WATCH) && check_watches_probe(clients, reader, false)) {
             check_clients_limit(clients, CHECK_BIT(WATCH),
                                 "the final reads ran out of time while a watch lagged");
         }
+        check_replicas_report(clients, check_replicas_unread(clients, reader));
         check_clients_end(check, now);
         if (unread != 0) {
-            check->inconclusive =
-                "a member did not answer the final reads, so durability and agreement are unchecked";
+            report_unread(clients, (uint32_t)__builtin_ctzll(unread) + 1);
         } else if (clients->needs_final_round) {
             check_clients_limit(clients, CHECK_BIT(LEASE) | CHECK_BIT(STORE) | CHECK_BIT(CONFIGURATION),
                                 "the final reads ran out of time while a lease was due or members differed");
@@ -77,7 +96,8 @@ bool check_final_round(struct check *check, uint64_t now, const struct check_fin
         return false;
     }
     if (unread == 0 && !clients->needs_final_round) {
-        clients->needs_final_round = check_registers_may_lag(clients, now);
+        clients->needs_final_round = check_registers_may_lag(clients, now) ||
+                                     check_replicas_may_join(clients, check_replicas_unread(clients, reader));
     }
     uint64_t wanted = clients->needs_final_round ? reader->members : unread;
     clients->needs_final_round &= !may_send;
@@ -88,5 +108,8 @@ bool check_final_round(struct check *check, uint64_t now, const struct check_fin
     }
     bool is_lagging =
         check->plan.black_box & CHECK_BIT(WATCH) && check_watches_probe(clients, reader, may_send);
+    if (wanted == 0 && !is_lagging) {
+        check_replicas_report(clients, check_replicas_unread(clients, reader));
+    }
     return wanted != 0 || is_lagging;
 }

@@ -13,11 +13,15 @@ struct check_final_reader {
     void *context;
     /* Starts a call from `client`, or from the reader's own client if that is 0. */
     void (*send)(void *context, uint32_t client, uint32_t member, const struct wire_request *request);
+    /* Whether the client still wants the watch: without a connection, it cancels one silently. May be NULL. */
+    bool (*has_watch)(void *context, uint32_t client, uint64_t watch);
 };
 
 /* Whether the checkers want another round. Call it when the reader's own calls have ended. With
  * `may_send`, it starts that round. */
 bool check_final_round(struct check *check, uint64_t now, const struct check_final_reader *reader,
                        bool may_send);
+/* Call it when the last of the reader's own calls has ended. It may start another. */
+void check_final_continue(struct check *check, uint64_t now, const struct check_final_reader *reader);
 
 #endif

@@ -60,6 +60,7 @@ void check_seen_keys_release(struct check_clients *clients)
         }
         free(key->histories.at);
         free(key->intents.list.at);
+        free(key->copies.at);
         free(key);
     }
     base_map_release(&clients->keys);

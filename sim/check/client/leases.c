@@ -1,34 +1,15 @@
 /* Leases, as clients see them. A grant or renewal takes effect after it was sent, and a lease ends before
  * a client learns of it, so these two times bound its life from outside. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/check/client/state.h"
+#include "sim/check/client/leases.h"
 
 #include <inttypes.h>
 
 #define MILLION UINT64_C(1000000)
-#define TTL_MAX_S INT64_C(1000000000) /* Longer than any run, and safe to convert to nanoseconds. */
 /* The final reads wait for a lease whose TTL ends this soon, unless an election could extend it for longer
  * than AWAITED_TTL_NS. */
 #define AWAITED_NS (10 * CHECK_SECOND_NS)
 #define AWAITED_TTL_NS (120 * CHECK_SECOND_NS)
-#define REVOCATION_NS (CHECK_SECOND_NS / 20) /* Servers limit the rate of expiries. */
-
-struct seen_lease {
-    int64_t id;
-    uint64_t stamp;
-    const struct seen_cluster *cluster; /* That acknowledged `promise`. */
-    struct check_promise promise;       /* The one that ends last. */
-    uint32_t promised_by;
-    int64_t requested_s;
-    uint32_t grant_count;  /* Above 1, the id may stand for several leases. */
-    bool is_revoked;       /* A client has sent a revocation. */
-    bool is_shared;        /* An unobserved client has named it. */
-    uint64_t refreshed_ns; /* The last time that a grant or renewal was sent or acknowledged. */
-    uint64_t gone_ns;      /* It had ended by this time; 0 if unknown. */
-    int64_t gone_revision; /* The same as a revision. */
-    uint64_t listed_by;    /* The process that last listed it, */
-    uint64_t listed_stamp; /* and when. */
-};
 
 static struct seen_lease *lease_of(struct check_clients *clients, int64_t id)
 {
@@ -61,7 +42,7 @@ static uint64_t true_duration(uint64_t local_ns, uint64_t rate_ppm)
     return local_ns / rate_ppm * MILLION + local_ns % rate_ppm * MILLION / rate_ppm;
 }
 
-static uint64_t earliest_end(const struct check_clients *clients, struct check_promise promise)
+uint64_t check_lease_earliest_end(const struct check_clients *clients, struct check_promise promise)
 {
     return promise.from_ns + true_duration(promise.ttl_ns, MILLION + clients->check->options.drift_ppm);
 }
@@ -69,7 +50,8 @@ static uint64_t earliest_end(const struct check_clients *clients, struct check_p
 bool check_leases_outlasts(struct check_clients *clients, int64_t id)
 {
     const struct seen_lease *lease = lease_of(clients, id);
-    return !lease->is_revoked && earliest_end(clients, lease->promise) > clients->final_ns + CHECK_GRACE_NS;
+    return !lease->is_revoked &&
+           check_lease_earliest_end(clients, lease->promise) > clients->final_ns + CHECK_GRACE_NS;
 }
 
 static const char ended_early[] = "lease ended early";
@@ -84,7 +66,7 @@ static void check_not_early(struct check_clients *clients, const char *symptom,
     if (lease->is_revoked || promise.ttl_ns == 0 || (is_unfenced && gone_ns < promise.from_ns)) {
         return;
     }
-    uint64_t end_ns = earliest_end(clients, promise);
+    uint64_t end_ns = check_lease_earliest_end(clients, promise);
     int64_t margin_ns = (int64_t)gone_ns - (int64_t)end_ns;
     clients->lease_margin_ns = margin_ns < clients->lease_margin_ns ? margin_ns : clients->lease_margin_ns;
     check_clients_arm(clients, CHECK_LEASE);
@@ -107,19 +89,22 @@ static int64_t named_lease(const struct wire_request *request)
 void check_leases_sent(struct check_clients *clients, struct seen_request *request)
 {
     const struct wire_request *sent = &request->message->request;
-    clients->grant_count += sent->kind == WIRE_LEASE_GRANT;
+    bool is_grant = sent->kind == WIRE_LEASE_GRANT && !request->is_proxied;
+    clients->grant_count += is_grant;
     if (named_lease(sent) == 0) {
         return;
     }
     struct seen_lease *lease = lease_of(clients, named_lease(sent));
     request->promise = lease->promise;
-    lease->grant_count += sent->kind == WIRE_LEASE_GRANT;
-    if (sent->kind == WIRE_LEASE_GRANT && lease->grant_count == 2) {
+    lease->grant_count += is_grant;
+    if (is_grant && lease->grant_count == 2) {
         check_clients_limit(clients, CHECK_BIT(LEASE), "a lease id that was granted twice is unchecked");
     }
     lease->is_revoked |= sent->kind == WIRE_LEASE_REVOKE;
     if (sent->kind == WIRE_LEASE_KEEPALIVE) {
         lease->refreshed_ns = clients->now;
+        lease->open_renewals++;
+        lease->countdown.stamp = 0;
     }
 }
 
@@ -127,16 +112,17 @@ static void acknowledged(struct check_clients *clients, const struct seen_cluste
                          const struct seen_request *request, struct seen_lease *lease, int64_t ttl_s)
 {
     const struct check_promise promise = {request->sent_ns,
-                                          (uint64_t)(ttl_s < TTL_MAX_S ? ttl_s : TTL_MAX_S) *
+                                          (uint64_t)(ttl_s < CHECK_TTL_MAX_S ? ttl_s : CHECK_TTL_MAX_S) *
                                               CHECK_SECOND_NS};
     if (lease->cluster != cluster) { /* A restore brings leases back. */
         lease->cluster = cluster;
         lease->promise = (struct check_promise){0};
         lease->gone_ns = 0;
         lease->gone_revision = 0;
+        lease->revoked_stamp = 0;
     }
     lease->refreshed_ns = clients->now;
-    if (earliest_end(clients, promise) > earliest_end(clients, lease->promise)) {
+    if (check_lease_earliest_end(clients, promise) > check_lease_earliest_end(clients, lease->promise)) {
         lease->promise = promise;
         lease->promised_by = request->member;
     }
@@ -175,6 +161,54 @@ static void check_listing(struct check_clients *clients, const struct seen_clust
     }
 }
 
+/* The reply shows that the lease exists. */
+static void check_not_revoked(struct check_clients *clients, const struct seen_cluster *cluster,
+                              const struct seen_request *request, const struct wire_response *response,
+                              const struct seen_lease *lease)
+{
+    const struct check_options *options = &clients->check->options;
+    /* Without fencing, the model copies this flaw of etcd on purpose. A proxy repeats replies to renewals. */
+    bool is_modelled = options->is_lease_unfenced && options->has_model_leases;
+    if (lease->revoked_stamp == 0 || lease->revoked_stamp > request->stamp || is_modelled ||
+        request->is_proxied || !is_tracked(clients, cluster, lease)) {
+        return;
+    }
+    bool is_renewal = request->message->request.kind == WIRE_LEASE_KEEPALIVE;
+    bool is_stale = response->term != 0 && response->term < cluster->term;
+    if (is_stale && !is_renewal) {
+        check_clients_limit(clients, CHECK_BIT(LEASE), CHECK_OUTDATED_LOOKUP);
+        return;
+    }
+    check_clients_report(clients, CHECK_LEASE, 0, request->member,
+                         "lease %s after its revocation%s: %s returned a TTL of %" PRId64
+                         " s for lease %" PRIx64 ", whose revocation m%" PRIu32 " had acknowledged at %s",
+                         is_renewal ? "renewed" : "found", is_stale ? " in an old term" : "",
+                         check_text_request(clients, request), response->ttl_s, (uint64_t)lease->id,
+                         lease->revoked_by, check_seconds(clients->check, lease->revoked_ns));
+}
+
+/* A reply bounds the remaining time only if no other renewal can take effect after it. */
+static void start_countdown(const struct check_clients *clients, const struct seen_request *request,
+                            const struct wire_response *response, struct seen_lease *lease)
+{
+    if (lease->open_renewals == 0 && lease->renewed_stamp < request->stamp && lease->countdown.stamp == 0 &&
+        !request->is_proxied) {
+        lease->countdown =
+            (struct seen_countdown){clients->stamp, clients->now, response->ttl_s, response->term};
+    }
+}
+
+static void revoked(const struct check_clients *clients, const struct seen_request *request,
+                    const struct wire_response *response, struct seen_lease *lease)
+{
+    ended_by(lease, response->revision);
+    if (lease->revoked_stamp == 0) {
+        lease->revoked_stamp = clients->stamp;
+        lease->revoked_ns = clients->now;
+        lease->revoked_by = request->member;
+    }
+}
+
 void check_leases_replied(struct check_clients *clients, struct seen_cluster *cluster,
                           const struct seen_request *request, const struct wire_response *response)
 {
@@ -190,23 +224,34 @@ void check_leases_replied(struct check_clients *clients, struct seen_cluster *cl
     struct seen_lease *lease = lease_of(clients, id);
     if (is_ok && sent->kind == WIRE_LEASE_GRANT) {
         int64_t ttl_s = response->granted_s > 0 ? response->granted_s : response->ttl_s;
-        lease->grant_count += sent->lease != id;
+        lease->grant_count += sent->lease != id && !request->is_proxied;
+        lease->granted_s = ttl_s;
         lease->requested_s = sent->ttl_s;
         acknowledged(clients, cluster, request, lease, ttl_s > 0 ? ttl_s : 0);
     } else if (is_ok && sent->kind == WIRE_LEASE_KEEPALIVE && response->ttl_s > 0) {
+        check_not_revoked(clients, cluster, request, response, lease);
         acknowledged(clients, cluster, request, lease, response->ttl_s);
+        lease->open_renewals--;
+        start_countdown(clients, request, response, lease);
+        lease->renewed_stamp = clients->stamp;
     } else if (!is_tracked(clients, cluster, lease)) {
         return;
     } else if (is_ok && sent->kind == WIRE_LEASE_REVOKE) {
-        ended_by(lease, response->revision);
+        revoked(clients, request, response, lease);
+    } else if (is_ok && sent->kind == WIRE_LEASE_TIME_TO_LIVE && response->ttl_s >= 0 &&
+               lease->granted_s > 0) {
+        check_not_revoked(clients, cluster, request, response, lease);
+        check_lease_lookup(clients, cluster, request, response, lease);
+        lease->countdown.stamp = lease->countdown.term == response->term ? lease->countdown.stamp : 0;
+        start_countdown(clients, request, response, lease);
     } else if (!is_ok || sent->kind == WIRE_LEASE_KEEPALIVE ||
                (sent->kind == WIRE_LEASE_TIME_TO_LIVE && response->ttl_s < 0)) {
         /* A signature of its own: accepting stale replies must not also accept early revocations. */
         bool is_stale = response->term != 0 && response->term < cluster->term;
         check_not_early(clients, is_stale ? "lease denied in an old term" : ended_early, lease,
                         request->promise, clients->now, request->member,
-                        check_text(clients, "m%" PRIu32 " told client %" PRIu32 " that it does not exist",
-                                   request->member, check_client_number(request->client)));
+                        check_text(clients, "m%" PRIu32 " told %s that it does not exist", request->member,
+                                   check_text_client(clients, request->client)));
     }
 }
 
@@ -260,7 +305,7 @@ void check_leases_alive(struct check_clients *clients, const struct seen_cluster
     uint64_t from_ns = cluster->term_ns > clients->final_ns ? cluster->term_ns : clients->final_ns;
     uint64_t slowest_ppm = check->options.drift_ppm < MILLION ? MILLION - check->options.drift_ppm : 1;
     uint64_t due_ns = from_ns + true_duration(ttl_ns + check->extremes.election_ns, slowest_ppm) +
-                      check->frozen_ns + clients->grant_count * REVOCATION_NS + CHECK_GRACE_NS;
+                      check->frozen_ns + clients->grant_count * CHECK_REVOCATION_NS + CHECK_GRACE_NS;
     clients->needs_final_round = true;
     check_clients_arm(clients, CHECK_LEASE);
     if (request->sent_ns > due_ns) {

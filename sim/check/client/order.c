@@ -42,7 +42,7 @@ static void report_regression(struct check_clients *clients, const struct seen_c
     }
     enum check_judge checker = CHECK_HISTORY;
     const char *symptom = "stale read";
-    if (has_restarted || request->write || request->message->request.kind == WIRE_COMPACT) {
+    if (has_restarted || request->write || is_writer || request->message->request.kind == WIRE_COMPACT) {
         /* A compaction of deletes can lower the revision without losing data. */
         bool is_lost = misses_write && clients->compaction_requested <= found;
         checker = is_lost ? CHECK_DURABILITY : CHECK_MONOTONE;
@@ -131,7 +131,11 @@ void check_order_reply(struct check_clients *clients, struct seen_cluster *clust
         cluster->first = cluster->first == 0 || found < cluster->first ? found : cluster->first;
         check_compaction(clients, cluster, request);
     }
-    check_member_order(clients, request, revision);
+    if (!request->is_proxied) {
+        check_member_order(clients, request, revision);
+    } else if (request->message->request.kind == WIRE_KV) {
+        check_proxy_cache(clients, cluster, request, revision);
+    }
     check_revision_seen(clients, cluster, revision, request->member);
     if (!request->write) {
         return;

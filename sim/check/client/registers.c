@@ -74,28 +74,38 @@ static const char *value_text(struct check_clients *clients, const struct seen_v
     return value->is_known ? check_text_value(clients, value) : "no value";
 }
 
+static void report_disagreement(struct check_clients *clients, const struct seen_key *key,
+                                struct seen_copy found)
+{
+    struct seen_copy other = {key->plain.final_member, key->plain.final_value};
+    const char *place = check_replicas_differ(key, &found, &other) ? "on" : "in a read through";
+    check_clients_report(clients, CHECK_STORE, 0, found.member,
+                         "members disagree: key %s has %s %s m%" PRIu32 ", but %s %s m%" PRIu32
+                         ", %s after all faults healed%s",
+                         check_text_key(clients, key->name), value_text(clients, &found.value), place,
+                         found.member, value_text(clients, &other.value), place, other.member,
+                         check_seconds(clients->check, clients->now - clients->final_ns),
+                         check_text_difference(clients, &found.value, &other.value));
+}
+
 /* Replicas may lag, so only a difference that outlasts the grace period is a violation. */
 static void compare_final(const struct reply *reply, struct seen_key *key, struct seen_value value)
 {
     struct check_clients *clients = reply->clients;
     struct seen_register *plain = &key->plain;
     uint32_t member = reply->request->member;
-    if (plain->final_member != 0 && plain->final_member != member &&
+    bool is_own = check_replicas_note(clients, reply->request, key, value);
+    if (plain->final_member != 0 && (plain->final_member != member || is_own) &&
         plain->written_stamp < clients->final_stamp) {
         check_clients_arm(clients, CHECK_STORE);
         if (value.digest != plain->final_value.digest) {
             plain->unconfirmed = CONFIRMATIONS;
+            clients->replicas.has_differed = true;
             plain->differs_since_ns = plain->differs_since_ns ? plain->differs_since_ns : clients->now;
             if (clients->now <= plain->differs_since_ns + CHECK_GRACE_NS) {
                 clients->needs_final_round = true;
             } else {
-                check_clients_report(clients, CHECK_STORE, 0, member,
-                                     "members disagree: key %s has %s on m%" PRIu32 ", but %s on m%" PRIu32
-                                     ", %s after all faults healed%s",
-                                     check_text_key(clients, key->name), value_text(clients, &value), member,
-                                     value_text(clients, &plain->final_value), plain->final_member,
-                                     check_seconds(clients->check, clients->now - clients->final_ns),
-                                     check_text_difference(clients, &value, &plain->final_value));
+                report_disagreement(clients, key, (struct seen_copy){member, value});
             }
         } else if (plain->unconfirmed > 0) {
             /* If any replica may answer a read, one round can agree by chance. */

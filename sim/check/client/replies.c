@@ -1,9 +1,10 @@
 /* Turns the result of a range, put, delete or transaction into facts about keys, and checks its counts,
  * order and guards against the known versions. Checking a reply twice is harmless. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/check/client/state.h"
+#include "sim/check/client/rewrites.h"
 #include "sim/check/signature.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -11,9 +12,9 @@ struct reply {
     struct check_clients *clients;
     struct seen_cluster *cluster;
     const struct seen_request *request;
-    int64_t before;                          /* The revision on which the operation ran, */
-    int64_t after;                           /* and the one that it left. */
-    CHECK_LIST(const struct kv_op *) writes; /* Earlier in the same transaction. */
+    int64_t before; /* The revision on which the operation ran, */
+    int64_t after;  /* and the one that it left. */
+    struct seen_sequence sequence;
     bool is_undecided;
     bool has_unknown_deletes;
 };
@@ -62,24 +63,82 @@ static void learn(const struct reply *reply, struct seen_key *key, struct seen_v
     check_version_learn(reply->clients, reply->cluster, key, version);
 }
 
+static bool reads_past(const struct reply *reply, const struct kv_op *op)
+{
+    return op->kind == KV_RANGE && op->revision > 0 && op->revision <= reply->before;
+}
+
 /* An operation sees the earlier writes of its transaction. */
 static int64_t visible_revision(const struct reply *reply, const struct kv_op *op, const struct seen_key *key)
 {
-    if (op->kind == KV_RANGE && op->revision > 0 && op->revision <= reply->before) {
+    if (reads_past(reply, op)) {
         return op->revision;
     }
-    for (uint32_t slot = 0; slot < reply->writes.count; slot++) {
-        if (check_range_has(reply->writes.at[slot]->key, reply->writes.at[slot]->range_end, key->name)) {
-            return reply->after;
-        }
-    }
-    return reply->before;
+    return check_sequence_last(&reply->sequence, key) != UINT32_MAX ? reply->after : reply->before;
+}
+
+/* The earlier write whose effect the operation sees, if the transaction undoes it later; otherwise NULL. */
+static const struct kv_op *transient_write(const struct reply *reply, const struct kv_op *op,
+                                           const struct seen_key *key)
+{
+    uint32_t slot = reads_past(reply, op) ? UINT32_MAX : check_sequence_last(&reply->sequence, key);
+    return slot != UINT32_MAX && check_sequence_undoes(&reply->sequence, slot, key)
+               ? reply->sequence.writes.at[slot]
+               : NULL;
+}
+
+static struct seen_version version_of_put(const struct reply *reply, const struct kv_op *op)
+{
+    const struct kv_record record = {.value = op->value, .mod_revision = reply->after, .lease = op->lease};
+    struct seen_version version = check_version_of(&record, reply->after, witness(reply, SEEN_IN_ACK));
+    version.value.is_known = !(op->flags & KV_IGNORE_VALUE);
+    version.has_lease = !(op->flags & KV_IGNORE_LEASE);
+    return version;
 }
 
 static struct seen_state visible_state(const struct reply *reply, const struct kv_op *op,
                                        struct seen_key *key)
 {
+    const struct kv_op *write = transient_write(reply, op, key);
+    if (write) {
+        return (struct seen_state){
+            .version = write->kind == KV_PUT
+                           ? version_of_put(reply, write)
+                           : check_version_absent(reply->after, true, witness(reply, SEEN_IN_ACK))};
+    }
     return check_version_at(reply->clients, reply->cluster, key, visible_revision(reply, op, key));
+}
+
+/* The operation found the key in this state. */
+static void learn_found(const struct reply *reply, const struct kv_op *op, struct seen_key *key,
+                        struct seen_version found)
+{
+    if (!transient_write(reply, op, key)) {
+        learn(reply, key, found);
+        return;
+    }
+    const struct seen_version written = visible_state(reply, op, key).version;
+    if (!check_versions_agree(&found, &written)) {
+        report(reply, check_text(reply->clients, "found key %s %s, but had itself left it %s",
+                                 check_text_key(reply->clients, key->name),
+                                 check_text_version(reply->clients, &found),
+                                 check_text_version(reply->clients, &written)));
+    }
+}
+
+/* The write that is being checked left the key in this state. */
+static void learn_written(const struct reply *reply, struct seen_key *key, struct seen_version version)
+{
+    const struct seen_sequence *sequence = &reply->sequence;
+    if (check_sequence_undoes(sequence, sequence->done, key)) {
+        return;
+    }
+    version.is_rewritten = check_sequence_did(sequence, version.is_absent ? KV_PUT : KV_DELETE_RANGE, key);
+    if (version.is_rewritten && !version.is_absent) {
+        version.number = 1;
+        version.created = reply->after;
+    }
+    learn(reply, key, version);
 }
 
 static bool must_exist(const struct seen_state *state)
@@ -126,13 +185,35 @@ static bool precedes_limit(const struct reply *reply, const struct kv_op *op, st
     return is_comparable && sort_order(op, &record, last) < 0;
 }
 
+static bool passes_filter(const struct kv_op *op, int64_t modified, int64_t created)
+{
+    struct check_range_filter filter = {0};
+    if (op->flags & CHECK_RANGE_FILTERED) {
+        assert(op->value.size == sizeof filter);
+        memcpy(&filter, op->value.data, sizeof filter);
+    }
+    return modified >= filter.modified_min && (filter.modified_max == 0 || modified <= filter.modified_max) &&
+           created >= filter.created_min && (filter.created_max == 0 || created <= filter.created_max);
+}
+
+/* Whether the range's revision bounds can explain that it did not return the key. */
+static bool may_be_filtered(const struct reply *reply, const struct kv_op *op, struct seen_key *key)
+{
+    if (!(op->flags & CHECK_RANGE_FILTERED)) {
+        return false;
+    }
+    struct seen_state state = visible_state(reply, op, key);
+    return state.may_be_put || state.version.number == 0 ||
+           !passes_filter(op, state.version.revision, state.version.created);
+}
+
 /* etcd 3.7 leaves leases out of keys-only reads (etcd#22209). Taken for a fact, that would contradict later
  * replies under other signatures. Final reads use keys_only merely to save bytes, so they do not report it. */
 static void check_omitted_lease(const struct reply *reply, const struct kv_op *op, struct seen_key *key,
                                 const struct kv_record *record)
 {
     struct seen_version known = visible_state(reply, op, key).version;
-    if (known.lease != 0 && known.revision == record->mod_revision && !key->is_ambiguous &&
+    if (known.lease != 0 && known.revision == record->mod_revision &&
         reply->request->stamp < reply->clients->final_stamp) {
         check_clients_report(reply->clients, CHECK_HISTORY, 0, reply->request->member,
                              CHECK_OMITTED_LEASE ": %s returned key %s without its lease %" PRIx64,
@@ -154,7 +235,9 @@ static void learn_records(struct reply *reply, const struct kv_op *op, const str
         const char *fault = !check_range_has(op->key, op->range_end, key->name)          ? "outside its range"
                             : check_table_find(&listed, key->number) != CHECK_TABLE_NONE ? "twice"
                             : last && sort_order(op, last, record) > 0                   ? "out of order"
-                                                                                         : NULL;
+                            : !passes_filter(op, record->mod_revision, record->create_revision)
+                                ? "outside its revision bounds"
+                                : NULL;
         if (fault) {
             report(reply,
                    check_text(clients, "returned key %s %s", check_text_key(clients, key->name), fault));
@@ -170,7 +253,7 @@ static void learn_records(struct reply *reply, const struct kv_op *op, const str
             check_omitted_lease(reply, op, key, record);
             version.has_lease = false;
         }
-        learn(reply, key, version);
+        learn_found(reply, op, key, version);
         if (op->revision <= 0 && !(op->flags & KV_SERIALIZABLE)) {
             check_leases_alive(clients, reply->cluster, reply->request, record->lease);
         }
@@ -179,10 +262,11 @@ static void learn_records(struct reply *reply, const struct kv_op *op, const str
     struct seen_range range = check_seen_range(clients, op->key, op->range_end);
     for (struct seen_key *key; (key = check_seen_next(&range));) {
         if (check_table_find(&listed, key->number) == CHECK_TABLE_NONE &&
-            (is_complete || (last && precedes_limit(reply, op, key, last)))) {
-            learn(reply, key,
-                  check_version_absent(visible_revision(reply, op, key), false,
-                                       witness(reply, SEEN_IN_READ)));
+            (is_complete || (last && precedes_limit(reply, op, key, last))) &&
+            !may_be_filtered(reply, op, key)) {
+            learn_found(reply, op, key,
+                        check_version_absent(visible_revision(reply, op, key), false,
+                                             witness(reply, SEEN_IN_READ)));
         }
     }
     check_table_release(&listed);
@@ -224,6 +308,15 @@ static void check_range(struct reply *reply, const struct kv_op *op, const struc
         report(reply, check_text(reply->clients, "read the future revision %" PRId64, op->revision));
         return;
     }
+    if (op->flags & CHECK_RANGE_FILTERED) { /* The count includes the keys that the bounds exclude. */
+        if (op->flags & KV_COUNT_ONLY ||
+            (op->limit > 0 && (result->more || result->record_count > op->limit))) {
+            check_record_count(reply, result, op->flags & KV_COUNT_ONLY ? 0 : op->limit);
+        }
+        learn_records(reply, op, result, !result->more && !(op->flags & KV_COUNT_ONLY));
+        (void)check_count(reply, op, result->count);
+        return;
+    }
     bool is_cut_off = op->limit > 0 && result->count > op->limit;
     bool is_complete = result->record_count == result->count;
     check_record_count(reply, result, op->flags & KV_COUNT_ONLY ? 0 : is_cut_off ? op->limit : result->count);
@@ -245,8 +338,7 @@ static void check_put(struct reply *reply, const struct kv_op *op, const struct 
     } else {
         check_record_count(reply, result, 0);
     }
-    const struct kv_record record = {.value = op->value, .mod_revision = reply->after, .lease = op->lease};
-    struct seen_version version = check_version_of(&record, reply->after, witness(reply, SEEN_IN_ACK));
+    struct seen_version version = version_of_put(reply, op);
     if (op->flags & (KV_IGNORE_VALUE | KV_IGNORE_LEASE)) {
         struct seen_state old = visible_state(reply, op, key);
         reply->is_undecided |= old.may_be_put;
@@ -261,7 +353,7 @@ static void check_put(struct reply *reply, const struct kv_op *op, const struct 
             version.lease = version.has_lease ? old.version.lease : 0;
         }
     }
-    learn(reply, key, version);
+    learn_written(reply, key, version);
 }
 
 static void check_delete(struct reply *reply, const struct kv_op *op, const struct kv_result *result)
@@ -282,10 +374,13 @@ static void check_delete(struct reply *reply, const struct kv_op *op, const stru
     for (struct seen_key *key; (key = check_seen_next(&range));) {
         struct seen_state state = visible_state(reply, op, key);
         if (must_exist(&state) || (may_exist(&state) && result->count == bounds.most)) {
-            learn(reply, key, check_version_absent(reply->after, true, witness(reply, SEEN_IN_ACK)));
+            learn_written(reply, key, check_version_absent(reply->after, true, witness(reply, SEEN_IN_ACK)));
+        } else if (may_exist(&state) && is_identified) {
+            learn_found(reply, op, key,
+                        check_version_absent(visible_revision(reply, op, key), false,
+                                             witness(reply, SEEN_IN_ACK)));
         } else if (may_exist(&state)) {
-            int64_t revision = is_identified ? visible_revision(reply, op, key) : reply->after;
-            learn(reply, key, check_version_absent(revision, false, witness(reply, SEEN_IN_ACK)));
+            learn_written(reply, key, check_version_absent(reply->after, false, witness(reply, SEEN_IN_ACK)));
         }
     }
 }
@@ -390,7 +485,7 @@ static void check_operation(struct reply *reply, const struct kv_op *op, const s
         }
     } else {
         (op->kind == KV_PUT ? check_put : check_delete)(reply, op, result);
-        *CHECK_PUSH(reply->writes) = op;
+        reply->sequence.done++;
     }
 }
 
@@ -404,6 +499,7 @@ bool check_reply_contents(struct check_clients *clients, struct seen_cluster *cl
                           .request = request,
                           .before = response->revision - (changes > 0),
                           .after = response->revision};
+    check_sequence_add(&reply.sequence, op, &response->result);
     cluster->learning = changes > 0 ? reply.after : 0;
     check_operation(&reply, op, &response->result);
     cluster->learning = 0;
@@ -418,6 +514,6 @@ bool check_reply_contents(struct check_clients *clients, struct seen_cluster *cl
         check_write_free(clients, request->write);
         request->write = NULL;
     }
-    free(reply.writes.at);
+    free(reply.sequence.writes.at);
     return !reply.is_undecided;
 }

@@ -104,8 +104,8 @@ const char *check_text_witness(struct check_clients *clients, struct seen_witnes
     if (witness.member == 0) {
         return "the empty store";
     }
-    return check_text(clients, "client %" PRIu32 "'s %s on m%" PRIu32, check_client_number(witness.client),
-                      sources[witness.source], witness.member);
+    return check_text(clients, "%s's %s %s", check_text_client(clients, witness.client),
+                      sources[witness.source], check_text_place(clients, witness.client, witness.member));
 }
 
 const char *check_text_request(struct check_clients *clients, const struct seen_request *request)
@@ -122,7 +122,7 @@ const char *check_text_request(struct check_clients *clients, const struct seen_
                           op->range_end.size > 0 && !is_all ? "the range from " : "",
                           is_all ? "all keys" : check_text_key(clients, op->key));
     }
-    return check_text(clients, "client %" PRIu32 "'s %s on m%" PRIu32 " (sent at %s)",
-                      check_client_number(request->client), what, request->member,
+    return check_text(clients, "%s's %s %s (sent at %s)", check_text_client(clients, request->client), what,
+                      check_text_place(clients, request->client, request->member),
                       check_seconds(clients->check, request->sent_ns));
 }

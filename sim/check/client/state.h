@@ -11,6 +11,7 @@
 #ifndef SIM_CHECK_CLIENT_STATE_H
 #define SIM_CHECK_CLIENT_STATE_H
 
+#include "sim/check/client/other_clients.h"
 #include "sim/check/generations.h"
 #include "sim/check/state.h"
 
@@ -88,6 +89,7 @@ struct seen_version {
     bool is_change; /* The key changed at `revision`. Otherwise it was only found absent there. */
     bool is_acknowledged;
     bool is_explained; /* Its author is known. */
+    bool is_rewritten; /* Its transaction both put and deleted the key. */
 };
 
 struct seen_history {
@@ -102,6 +104,7 @@ struct seen_intent {
     struct seen_value value;
     int64_t lease;
     bool is_delete;
+    bool is_rewrite; /* A put whose request may also delete the key. */
 };
 
 struct seen_intents {
@@ -128,17 +131,24 @@ struct seen_register {
     uint32_t unconfirmed;      /* Further reads that must agree. */
 };
 
+/* The value of a key in a member's own copy. */
+struct seen_copy {
+    uint32_t member;
+    struct seen_value value;
+};
+
 /* Exists from the first request or reply that names it. */
 struct seen_key {
     struct base_bytes name;
     uint32_t number;
     uint64_t stamp;
-    bool is_ambiguous; /* One transaction may change it twice, which versions cannot express. */
+    uint64_t forwarded_stamp; /* The last read of an observed client that started at this key. */
     bool is_written;
     uint64_t unobserved_from; /* The stamp from which an unobserved client may write it; 0 if none may. */
     struct seen_intents intents;
     CHECK_LIST(struct seen_history) histories; /* By cluster slot. */
     struct seen_register plain;
+    CHECK_LIST(struct seen_copy) copies;
 };
 
 /* What is known about a key at a revision: its last known version, and what may have happened since. */
@@ -182,6 +192,17 @@ struct seen_member {
     uint32_t incarnation;
     int64_t revision; /* The newest that this incarnation reported. */
     uint64_t stamp;
+    enum base_status final_error; /* The last one since the final reads began. */
+};
+
+struct seen_client {
+    char name[64];
+};
+
+struct seen_proxy {
+    uint32_t client;
+    uint32_t member;
+    uint16_t port;
 };
 
 /* Keys that an unobserved client may write. */
@@ -201,6 +222,7 @@ struct seen_request {
     uint32_t member;
     uint32_t incarnation;
     uint32_t generation;
+    bool is_proxied; /* It has no `write`: the proxy's own request is the author of its changes. */
     struct check_promise promise; /* For the lease that it names, when it was sent. */
     struct seen_write *write;
     struct wire_message *message; /* Owned. */
@@ -219,7 +241,18 @@ struct seen_recheck {
     size_t size_bytes;
 };
 
-enum { SEEN_TEXTS = 12, SEEN_TEXT_BYTES = 200 };
+/* The progress of replicas.c. */
+struct seen_replicas {
+    uint64_t read;        /* The members that have returned every key by themselves. */
+    bool has_differed;    /* Final reads have disagreed since, so all must be read again. */
+    struct seen_key *key; /* Of the read in flight; NULL if there is none. */
+    uint32_t member;
+    uint32_t attempts;
+    bool had_help; /* Another member has taken part in it. */
+    bool is_answered;
+};
+
+enum { SEEN_TEXTS = 24, SEEN_TEXT_BYTES = 200 };
 
 struct check_clients {
     struct check_permissions *permissions; /* NULL until it is needed. */
@@ -240,6 +273,10 @@ struct check_clients {
     struct seen_recheck *rechecks, *last_recheck;
     size_t recheck_bytes;
 
+    CHECK_LIST(struct seen_client) observed;
+    CHECK_LIST(struct seen_proxy) proxies;
+
+    char evidence[160];        /* See check_unobserved_because. */
     uint64_t unobserved_from;  /* The stamp from which gaps may hold anything; UINT64_MAX if never. */
     uint64_t unobserved_until; /* When the last unobserved client ended; UINT64_MAX while one runs. */
     uint32_t unobserved_count;
@@ -267,6 +304,7 @@ struct check_clients {
     struct check_table watch_table;
     CHECK_LIST(struct seen_watch) watches;
     uint32_t closed_watch_count;
+    struct check_table transient_events; /* Delivered, but their transaction may have undone them. */
 
     CHECK_LIST(struct seen_access) accesses; /* Only for stores without revisions. */
     const struct seen_cluster *register_cluster;
@@ -276,7 +314,10 @@ struct check_clients {
     uint64_t final_ns;
     uint64_t final_members; /* Those that have answered them. */
     uint64_t final_learners;
+    uint64_t final_refusers; /* Learners that accept no token and cannot issue one. */
     bool needs_final_round;
+    struct seen_replicas replicas;
+    char final_reason[200]; /* Why the run is not judged. */
 
     char texts[SEEN_TEXTS][SEEN_TEXT_BYTES];
     uint32_t text;
@@ -290,6 +331,11 @@ static inline bool check_state_is_certain(const struct seen_state *state)
 static inline bool check_clients_see_all(const struct check_clients *clients)
 {
     return clients->unobserved_from == UINT64_MAX;
+}
+
+static inline bool check_client_is_observed(uint32_t client)
+{
+    return client >= CHECK_FIRST_OBSERVED_CLIENT;
 }
 
 #define CHECK_STORE_CHECKERS                                                                                 \
@@ -309,11 +355,21 @@ uint64_t check_unobserved_from(const struct check_clients *clients, const struct
 /* Whether the range may have keys that no client has named. */
 bool check_unobserved_in(const struct check_clients *clients, struct base_bytes key,
                          struct base_bytes range_end);
-/* Whether the store must still have this revision, because no client can have compacted it. */
-bool check_revision_is_kept(const struct check_clients *clients, const struct seen_cluster *cluster,
+/* A reply implies that this revision was compacted. Returns whether no client can have done that. */
+bool check_revision_is_kept(struct check_clients *clients, const struct seen_cluster *cluster,
                             int64_t revision);
 /* Sets `unobserved_from` of a new key. */
 void check_unobserved_mark(const struct check_clients *clients, struct seen_key *key);
+
+/* other_clients.c */
+/* 0 if the client talks to the member itself. */
+uint16_t check_proxy_port(const struct check_clients *clients, uint32_t client, uint32_t member);
+/* A proxy has answered a serializable request at `revision`. */
+void check_proxy_cache(struct check_clients *clients, const struct seen_cluster *cluster,
+                       const struct seen_request *request, int64_t revision);
+const char *check_text_client(struct check_clients *clients, uint32_t client);
+/* "on m1", or "through the proxy on m1:23790". */
+const char *check_text_place(struct check_clients *clients, uint32_t client, uint32_t member);
 
 /* values.c */
 /* Like check_seen_value, and keeps a long value for messages while there is room. */
@@ -407,6 +463,11 @@ struct seen_state check_version_at(const struct check_clients *clients, const st
 struct seen_version check_version_of(const struct kv_record *record, int64_t until,
                                      struct seen_witness witness);
 struct seen_version check_version_absent(int64_t revision, bool is_change, struct seen_witness witness);
+/* Whether `revision` can belong to a transaction that both put and deleted the key. */
+bool check_version_may_be_rewritten(const struct check_clients *clients, const struct seen_cluster *cluster,
+                                    struct seen_key *key, int64_t revision);
+/* For two versions whose revisions overlap. */
+bool check_versions_agree(const struct seen_version *a, const struct seen_version *b);
 /* Adds a fact, and reports any fact that contradicts it. */
 void check_version_learn(struct check_clients *clients, struct seen_cluster *cluster, struct seen_key *key,
                          struct seen_version version);
@@ -443,14 +504,23 @@ struct check_final_reader;
 void check_watches_sent(struct check_clients *clients, const struct seen_request *request);
 void check_watches_replied(struct check_clients *clients, struct seen_cluster *cluster,
                            const struct seen_request *request, const struct wire_response *response);
-void check_watches_batch(struct check *check, uint64_t now, uint32_t client, uint64_t id,
-                         const struct wire_watch *batch);
 /* A change became known only now, so no watch has delivered it. */
 void check_watches_changed(struct check_clients *clients, const struct seen_cluster *cluster,
                            const struct seen_key *key, const struct seen_version *version);
 /* Whether a watch lags. With `may_send`, tests the connection of each that does. */
 bool check_watches_probe(struct check_clients *clients, const struct check_final_reader *reader,
                          bool may_send);
+
+/* replicas.c */
+/* A final read has returned this value. Returns whether it came from the member's own copy. */
+bool check_replicas_note(struct check_clients *clients, const struct seen_request *request,
+                         struct seen_key *key, struct seen_value value);
+/* Whether the copies that were read differ. `usual` has the most frequent value. */
+bool check_replicas_differ(const struct seen_key *key, struct seen_copy *rare, struct seen_copy *usual);
+uint64_t check_replicas_unread(const struct check_clients *clients, const struct check_final_reader *reader);
+/* Whether a later round may reach one of those members. */
+bool check_replicas_may_join(const struct check_clients *clients, uint64_t unread);
+void check_replicas_report(struct check_clients *clients, uint64_t unread);
 
 /* registers.c */
 void check_registers_reply(struct check_clients *clients, struct seen_cluster *cluster,

@@ -37,11 +37,14 @@ void check_clients_free(struct check_clients *clients)
     check_permissions_free(clients->permissions);
     check_values_free(clients);
     free(clients->scopes.at);
+    free(clients->observed.at);
+    free(clients->proxies.at);
     check_seen_keys_release(clients);
     check_seen_clusters_release(clients);
     check_table_release(&clients->pending);
     check_table_release(&clients->lease_table);
     check_table_release(&clients->watch_table);
+    check_table_release(&clients->transient_events);
     free(clients->requests.at);
     free(clients->writes.at);
     free(clients->range_deletes.list.at);
@@ -113,6 +116,7 @@ void check_client_sent(struct check *check, uint64_t now, uint32_t client, uint3
         drop_old_requests(clients);
     }
     const struct wire_request *sent = &message->request;
+    bool is_proxied = check_proxy_port(clients, client, member) != 0;
     struct seen_request *request = CHECK_PUSH(clients->requests);
     *request = (struct seen_request){
         .key = request_key(client, sent->id),
@@ -123,7 +127,8 @@ void check_client_sent(struct check *check, uint64_t now, uint32_t client, uint3
         .member = member,
         .incarnation = check_member(check, member)->incarnation,
         .generation = check->generations->of[member],
-        .write = sent->kind == WIRE_KV ? check_write_new(clients, &sent->op) : NULL,
+        .is_proxied = is_proxied,
+        .write = sent->kind == WIRE_KV && !is_proxied ? check_write_new(clients, &sent->op) : NULL,
         .message = check_message_copy(message),
     };
     check_table_add(&clients->pending, request->key, clients->requests.count - 1);
@@ -131,7 +136,12 @@ void check_client_sent(struct check *check, uint64_t now, uint32_t client, uint3
         clients->compaction_requested = sent->revision;
     }
     clients->write_count += request->write != NULL;
-    check_members_sent(clients, request);
+    if (check_client_is_observed(client) && sent->kind == WIRE_KV && sent->op.kind == KV_RANGE) {
+        check_seen_key(clients, sent->op.key)->forwarded_stamp = clients->stamp;
+    }
+    if (!is_proxied) {
+        check_members_sent(clients, request);
+    }
     check_permissions_sent(clients, request);
     check_leases_sent(clients, request);
     check_watches_sent(clients, request);
@@ -166,7 +176,7 @@ static struct seen_cluster *cluster_of(struct check_clients *clients, const stru
     }
     struct seen_cluster *cluster = check_seen_cluster(clients, response->cluster_id, request->generation);
     assert(cluster);
-    if (cluster != last && request->incarnation >= member->incarnation) {
+    if (cluster != last && request->incarnation >= member->incarnation && !request->is_proxied) {
         *member = (struct seen_member){.cluster = cluster, .incarnation = request->incarnation};
     }
     if (response->term > cluster->term) {
@@ -208,13 +218,20 @@ static void on_reply(struct check_clients *clients, struct seen_request *request
     enum wire_request_kind kind = request->message->request.kind;
     struct seen_cluster *cluster = cluster_of(clients, request, response);
     bool is_intact = cluster && cluster->generation >= clients->check->generations->intact_from;
-    if (kind == WIRE_KV && request->stamp > clients->final_stamp) {
+    if (kind == WIRE_KV && request->stamp > clients->final_stamp && !request->is_proxied &&
+        !check_client_is_observed(request->client)) {
         uint64_t bit = UINT64_C(1) << (request->member - 1);
         clients->final_members |= response->status == BASE_OK ? bit : 0;
-        clients->final_learners |= response->status == BASE_NOT_SUPPORTED_FOR_LEARNER ? bit : 0;
+        if (response->status == BASE_NOT_SUPPORTED_FOR_LEARNER) {
+            clients->final_learners |= bit;
+            /* Learners serve serializable reads, so it was the login that failed. */
+            clients->final_refusers |= request->message->request.op.flags & KV_SERIALIZABLE ? bit : 0;
+        }
     }
     clients->acknowledged_count += request->write && response->status == BASE_OK;
-    check_members_replied(clients, is_intact ? cluster : NULL, request, response);
+    if (!request->is_proxied) {
+        check_members_replied(clients, is_intact ? cluster : NULL, request, response);
+    }
     check_permissions_replied(clients, request, response->status);
     if (!is_intact) {
         if (cluster) {
@@ -258,6 +275,9 @@ void check_client_received(struct check *check, uint64_t now, uint32_t client,
         return;
     }
     struct seen_request request = take_request(clients, slot);
+    if (request.stamp > clients->final_stamp && message->response.status != BASE_OK) {
+        clients->members[request.member].final_error = message->response.status;
+    }
     if (!is_outcome_unknown(message->response.status)) {
         on_reply(clients, &request, message);
     }

@@ -4,9 +4,23 @@
 #include "sim/check/client/state.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 static const struct base_bytes unbounded = {.data = (const uint8_t *)"", .size = 1};
+
+void check_unobserved_because(struct check *check, const char *evidence)
+{
+    if (check->clients) {
+        (void)snprintf(check->clients->evidence, sizeof check->clients->evidence, ": %s", evidence);
+    }
+}
+
+static void report(struct check_clients *clients, uint64_t checkers, const char *allowance)
+{
+    check_limit(clients->check, CHECK_LIMIT_EVIDENCE, checkers & clients->check->plan.black_box, "%s%s",
+                allowance, clients->evidence);
+}
 
 uint64_t check_unobserved_from(const struct check_clients *clients, const struct seen_key *key)
 {
@@ -61,10 +75,10 @@ void check_unobserved_keys(struct check *check, uint64_t now, struct base_bytes 
     struct check_clients *clients = check_clients_enter(check, now);
     if (clients) {
         add_scope(clients, key, range_end);
-        check_clients_limit(clients, CHECK_STORE_CHECKERS,
-                            check_text(clients, "an unobserved client may have changed %s %s",
-                                       range_end.size > 0 ? "a range of keys from" : "the key",
-                                       check_text_key(clients, key)));
+        report(clients, CHECK_STORE_CHECKERS,
+               check_text(clients, "an unobserved client may have changed %s %s",
+                          range_end.size > 0 ? "a range of keys from" : "the key",
+                          check_text_key(clients, key)));
     }
 }
 
@@ -85,9 +99,9 @@ void check_unobserved_prefix(struct check *check, uint64_t now, struct base_byte
     }
     add_scope(clients, prefix, size > 0 ? (struct base_bytes){end, size} : unbounded);
     free(end);
-    check_clients_limit(clients, CHECK_STORE_CHECKERS,
-                        check_text(clients, "an unobserved client may have changed the keys under %s",
-                                   check_text_key(clients, prefix)));
+    report(clients, CHECK_STORE_CHECKERS,
+           check_text(clients, "an unobserved client may have changed the keys under %s",
+                      check_text_key(clients, prefix)));
 }
 
 void check_unobserved_lease(struct check *check, uint64_t now, int64_t lease)
@@ -97,8 +111,7 @@ void check_unobserved_lease(struct check *check, uint64_t now, int64_t lease)
         clients->has_unobserved_revisions = true;
         if (lease != 0) {
             check_leases_untrack(clients, lease);
-            check_clients_limit(clients, CHECK_BIT(LEASE),
-                                "an unobserved client may have renewed or revoked one lease");
+            report(clients, CHECK_BIT(LEASE), "an unobserved client may have renewed or revoked one lease");
         }
     }
 }
@@ -111,13 +124,18 @@ void check_unobserved_compactions(struct check *check, uint64_t now)
     }
 }
 
-bool check_revision_is_kept(const struct check_clients *clients, const struct seen_cluster *cluster,
+bool check_revision_is_kept(struct check_clients *clients, const struct seen_cluster *cluster,
                             int64_t revision)
 {
     /* A restore can mark revisions as compacted. */
-    return clients->check->options.sees_compactions && !clients->has_unobserved_compactions &&
-           check_clients_see_all(clients) && cluster->generation == 0 && revision > 0 &&
-           revision >= clients->compaction_requested;
+    bool is_kept = clients->check->options.sees_compactions && check_clients_see_all(clients) &&
+                   cluster->generation == 0 && revision > 0 && revision >= clients->compaction_requested;
+    if (is_kept && clients->has_unobserved_compactions) {
+        check_clients_limit(
+            clients, CHECK_BIT(HISTORY) | CHECK_BIT(WATCH),
+            "a revision was compacted without a request, by automatic compaction or an unobserved client");
+    }
+    return is_kept && !clients->has_unobserved_compactions;
 }
 
 void check_unobserved_membership(struct check *check, uint64_t now)
@@ -125,9 +143,8 @@ void check_unobserved_membership(struct check *check, uint64_t now)
     struct check_clients *clients = check_clients_enter(check, now);
     if (clients) {
         clients->has_unobserved_membership = true;
-        check_clients_limit(
-            clients, CHECK_BIT(CONFIGURATION),
-            "an unobserved client may have changed the membership, so lists only have to agree");
+        report(clients, CHECK_BIT(CONFIGURATION),
+               "an unobserved client may have changed the membership, so lists only have to agree");
     }
 }
 
@@ -147,7 +164,7 @@ void check_unobserved_client(struct check *check, uint64_t now, bool is_running)
     }
     if (is_running) {
         check_unobserved_permissions(check, now);
-        check_clients_limit(clients, CHECK_STORE_CHECKERS | CHECK_BIT(CONFIGURATION),
-                            "an unobserved client may have changed any key, lease or member");
+        report(clients, CHECK_STORE_CHECKERS | CHECK_BIT(CONFIGURATION),
+               "an unobserved client may have changed any key, lease or member");
     }
 }

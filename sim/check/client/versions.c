@@ -80,8 +80,7 @@ static struct seen_state extrapolate(const struct check_clients *clients, const 
     }
     int64_t until = state.version.until;
     uint64_t stamp = gap_stamp(cluster, until, revision);
-    if (key->is_ambiguous || (until < revision && until < cluster->base) ||
-        stamp >= check_unobserved_from(clients, key)) {
+    if ((until < revision && until < cluster->base) || stamp >= check_unobserved_from(clients, key)) {
         state.may_be_put = state.may_be_deleted = true;
         return state;
     }
@@ -107,6 +106,25 @@ struct seen_state check_version_at(const struct check_clients *clients, const st
                                    struct seen_key *key, int64_t revision)
 {
     return extrapolate(clients, cluster, key, count_through(history_of(cluster, key), revision), revision);
+}
+
+bool check_version_may_be_rewritten(const struct check_clients *clients, const struct seen_cluster *cluster,
+                                    struct seen_key *key, int64_t revision)
+{
+    const struct seen_history *history = history_of(cluster, key);
+    uint32_t count = count_through(history, revision);
+    const struct seen_version *known = count > 0 ? &history->versions.at[count - 1] : NULL;
+    if (known && known->revision == revision && known->is_acknowledged) {
+        return known->is_rewritten;
+    }
+    /* A watch may be the first to show a revision. */
+    uint64_t stamp = revision > cluster->newest ? clients->stamp : gap_stamp(cluster, revision - 1, revision);
+    bool may = revision <= cluster->base || stamp >= check_unobserved_from(clients, key);
+    for (uint32_t slot = 0; slot < key->intents.list.count; slot++) {
+        const struct seen_intent *intent = key->intents.list.at[slot];
+        may |= intent->is_rewrite && may_have_applied(intent->write, cluster, revision - 1, revision, stamp);
+    }
+    return may;
 }
 
 /* `found` cannot be true together with `known`. Their sources say which properties that violates. */
@@ -212,7 +230,9 @@ static bool explain_change(struct check_clients *clients, struct seen_cluster *c
 {
     struct seen_version *version = &history_of(cluster, key)->versions.at[slot];
     struct seen_state before = extrapolate(clients, cluster, key, slot, version->revision - 1);
-    if (check_state_is_certain(&before)) {
+    bool starts_again = version->is_absent || (version->number == 1 && version->created == version->revision);
+    if (check_state_is_certain(&before) &&
+        !(starts_again && check_version_may_be_rewritten(clients, cluster, key, version->revision))) {
         check_succession(clients, key, version, &before.version);
     }
     bool is_lease_known = !before.may_be_put && before.version.has_lease;
@@ -264,15 +284,14 @@ bool check_version_explain(struct check_clients *clients, struct seen_cluster *c
 {
     const struct seen_history *history = history_of(cluster, key);
     uint32_t count = count_through(history, revision);
-    if (count == 0 || key->is_ambiguous || history->versions.at[count - 1].revision <= cluster->base) {
+    if (count == 0 || history->versions.at[count - 1].revision <= cluster->base) {
         return true;
     }
     return (history->versions.at[count - 1].is_change ? explain_change : explain_absence)(clients, cluster,
                                                                                           key, count - 1);
 }
 
-/* For two versions whose revisions overlap. */
-static bool are_compatible(const struct seen_version *a, const struct seen_version *b)
+bool check_versions_agree(const struct seen_version *a, const struct seen_version *b)
 {
     const struct seen_version *later = a->revision > b->revision ? a : b;
     if (a->is_absent != b->is_absent || (a->revision != b->revision && later->is_change)) {
@@ -300,6 +319,7 @@ static bool merge(struct seen_version *known, const struct seen_version *version
     known->is_change |= version->is_change;
     known->is_acknowledged |= version->is_acknowledged;
     known->is_explained |= version->is_explained;
+    known->is_rewritten |= version->is_rewritten;
     return is_news;
 }
 
@@ -329,7 +349,7 @@ static bool is_well_formed(struct check_clients *clients, const struct seen_key 
 void check_version_learn(struct check_clients *clients, struct seen_cluster *cluster, struct seen_key *key,
                          struct seen_version version)
 {
-    if (key->is_ambiguous || !is_well_formed(clients, key, &version) || version.until < cluster->base) {
+    if (!is_well_formed(clients, key, &version) || version.until < cluster->base) {
         return;
     }
     version.is_acknowledged = version.is_explained =
@@ -343,7 +363,7 @@ void check_version_learn(struct check_clients *clients, struct seen_cluster *clu
         if (known->witness.member != version.witness.member) {
             check_clients_arm(clients, CHECK_STORE);
         }
-        if (!are_compatible(known, &version)) {
+        if (!check_versions_agree(known, &version)) {
             report_conflict(clients, key, &version, known,
                             check_text_difference(clients, &version.value, &known->value));
             return;

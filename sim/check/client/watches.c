@@ -8,7 +8,7 @@
 
 #include <inttypes.h>
 
-enum { CLOSED_KEPT = 1024 };
+enum { CLOSED_KEPT = 1024, SILENT_SECONDS_MAX = 30 };
 
 struct seen_watch {
     uint64_t id;
@@ -25,6 +25,11 @@ struct seen_watch {
     int64_t requested;  /* The start revision of its latest create request. */
     int64_t last_event; /* Beyond this revision, only progress notifications advanced it. */
     uint64_t active_ns; /* Its creation or its last event. */
+    /* In how many different seconds its connection has served reads while it owed a message, and the last. */
+    uint32_t silent_count;
+    uint64_t tested_ns;
+    int64_t idle_through; /* No change that was known when it was last tested matches up to here. */
+    bool is_throttled;
     bool is_created;
     bool is_closed;
 };
@@ -66,10 +71,9 @@ static void report(struct check_clients *clients, const struct seen_watch *watch
                    const char *detail)
 {
     check_clients_report(clients, CHECK_WATCH, 0, watch->member,
-                         "%s: client %" PRIu32 "'s watch of %s on m%" PRIu32 " (from revision %" PRId64
-                         ") %s",
-                         symptom, check_client_number(watch->client), check_text_key(clients, watch->key),
-                         watch->member, watch->first, detail);
+                         "%s: %s's watch of %s %s (from revision %" PRId64 ") %s", symptom,
+                         check_text_client(clients, watch->client), check_text_key(clients, watch->key),
+                         check_text_place(clients, watch->client, watch->member), watch->first, detail);
 }
 
 static const char *change_text(struct check_clients *clients, struct base_bytes key, bool is_delete,
@@ -85,9 +89,34 @@ static bool matches(const struct seen_watch *watch, struct base_bytes key, bool 
            check_range_has(watch->key, watch->range_end, key);
 }
 
-static uint64_t event_key(const struct seen_key *key, int64_t revision)
+static uint64_t event_key(const struct seen_key *key, int64_t revision, bool is_delete)
 {
-    return base_hash_i64(base_hash_u64(0, key->number), revision);
+    return base_hash_i64(base_hash_u64(0, 2 * (uint64_t)key->number + is_delete), revision);
+}
+
+static uint64_t transient_key(const struct seen_watch *watch, const struct seen_key *key, int64_t revision,
+                              bool is_delete)
+{
+    return base_hash_u64(event_key(key, revision, is_delete), watch_key(watch->client, watch->id));
+}
+
+static bool is_among(const struct check_table *events, const struct seen_key *key, int64_t revision,
+                     bool is_delete)
+{
+    return events && check_table_find(events, event_key(key, revision, is_delete)) != CHECK_TABLE_NONE;
+}
+
+/* Whether the key's change at `revision` certainly has an event of this kind. A transaction that puts and
+ * deletes the key has both, unless its delete found nothing. */
+static bool has_event(struct check_clients *clients, const struct seen_cluster *cluster, struct seen_key *key,
+                      int64_t revision, bool is_delete)
+{
+    struct seen_version version = check_version_at(clients, cluster, key, revision).version;
+    if (version.is_absent == is_delete || !version.is_rewritten) {
+        return version.is_absent == is_delete;
+    }
+    struct seen_state before = check_version_at(clients, cluster, key, revision - 1);
+    return !is_delete || (!before.version.is_absent && check_state_is_certain(&before));
 }
 
 /* Describes the first known change in (after, through] that matches the watch and is not among `delivered`,
@@ -101,13 +130,11 @@ static const char *first_missing(struct check_clients *clients, const struct see
         const struct seen_revision *entry = check_revision_at(cluster, ++*revision);
         for (uint32_t slot = 0; slot < entry->keys.count; slot++) {
             struct seen_key *key = entry->keys.at[slot];
-            if (!check_range_has(watch->key, watch->range_end, key->name) ||
-                (delivered && check_table_find(delivered, event_key(key, *revision)) != CHECK_TABLE_NONE)) {
-                continue;
-            }
-            bool is_delete = check_version_at(clients, cluster, key, *revision).version.is_absent;
-            if (matches(watch, key->name, is_delete)) {
-                return change_text(clients, key->name, is_delete, *revision);
+            for (int is_delete = 0; is_delete <= 1; is_delete++) {
+                if (matches(watch, key->name, is_delete) && !is_among(delivered, key, *revision, is_delete) &&
+                    has_event(clients, cluster, key, *revision, is_delete)) {
+                    return change_text(clients, key->name, is_delete, *revision);
+                }
             }
         }
     }
@@ -132,9 +159,12 @@ void check_watches_changed(struct check_clients *clients, const struct seen_clus
 {
     int64_t revision = version->revision;
     for (uint32_t slot = 0; revision <= cluster->watched && slot < clients->watches.count; slot++) {
-        const struct seen_watch *watch = &clients->watches.at[slot];
+        struct seen_watch *watch = &clients->watches.at[slot];
+        watch->idle_through = watch->idle_through < revision ? watch->idle_through : revision - 1;
         if (watch->cluster == cluster && watch->first <= revision && revision <= watch->covered &&
-            matches(watch, key->name, version->is_absent)) {
+            matches(watch, key->name, version->is_absent) &&
+            check_table_find(&clients->transient_events,
+                             transient_key(watch, key, revision, version->is_absent)) == CHECK_TABLE_NONE) {
             report_missing(clients, watch, change_text(clients, key->name, version->is_absent, revision),
                            revision);
         }
@@ -163,26 +193,45 @@ void check_watches_sent(struct check_clients *clients, const struct seen_request
         close_watch(clients, watch);
         return;
     }
+    /* A member that refuses the creation again and again delivers nothing either. */
+    if (watch->is_created || watch->connection != request->connection) {
+        watch->active_ns = clients->now;
+        watch->silent_count = 0;
+    }
     watch->member = request->member;
     watch->connection = request->connection;
     watch->create_stamp = request->stamp;
     watch->is_created = false;
+    watch->idle_through = 0;
 }
 
 static bool is_checked(const struct check_clients *clients, const struct seen_watch *watch)
 {
-    return watch->is_created && watch->cluster->generation >= clients->check->generations->intact_from;
+    return watch->is_created && watch->cluster &&
+           watch->cluster->generation >= clients->check->generations->intact_from;
 }
 
-/* A change from before the final reads that the watch has yet to deliver, or NULL. */
-static const char *overdue_change(struct check_clients *clients, const struct seen_watch *watch)
+/* What the watch has yet to deliver: its confirmation, or a change in (after, through]. NULL if nothing. */
+static const char *owed_message(struct check_clients *clients, const struct seen_watch *watch, int64_t after,
+                                int64_t through)
 {
     int64_t revision = 0;
-    if (watch->is_closed || !is_checked(clients, watch)) {
+    if (watch->is_closed || watch->is_throttled) {
         return NULL;
     }
-    return first_missing(clients, watch, watch->covered,
-                         check_revision_before(watch->cluster, clients->final_stamp), NULL, &revision);
+    if (!watch->is_created) { /* Replies from a cluster that may have lost data are ignored. */
+        return clients->check->generations->of[watch->member] >= clients->check->generations->intact_from
+                   ? "the confirmation of its creation"
+                   : NULL;
+    }
+    return is_checked(clients, watch) ? first_missing(clients, watch, after, through, NULL, &revision) : NULL;
+}
+
+/* The same for the changes from before the final reads. */
+static const char *overdue_message(struct check_clients *clients, const struct seen_watch *watch)
+{
+    return owed_message(clients, watch, watch->covered,
+                        watch->cluster ? check_revision_before(watch->cluster, clients->final_stamp) : 0);
 }
 
 /* A reply on the watch's own connection proves that events could have arrived too. */
@@ -194,15 +243,42 @@ static void check_not_stalled(struct check_clients *clients, const struct seen_r
         const struct seen_watch *watch = &clients->watches.at[slot];
         if (watch->client == request->client && watch->connection == request->connection) {
             active_ns = watch->active_ns > active_ns ? watch->active_ns : active_ns;
-            stalled = !stalled && overdue_change(clients, watch) ? watch : stalled;
+            stalled = !stalled && overdue_message(clients, watch) ? watch : stalled;
         }
     }
     if (stalled && request->sent_ns > active_ns + CHECK_GRACE_NS) {
         report(clients, stalled, "watch stalled",
                check_text(clients,
                           "has not delivered %s, although its connection works and no fault occurred for %s",
-                          overdue_change(clients, stalled),
+                          overdue_message(clients, stalled),
                           check_seconds(clients->check, request->sent_ns - active_ns)));
+    }
+}
+
+/* Before healing, faults can delay a watch for any time. Only the seconds count in which its member served
+ * its connection at a revision beyond the change. A proxy's replies may come from other members. */
+static void count_silence(struct check_clients *clients, const struct seen_request *request, int64_t revision)
+{
+    for (uint32_t slot = 0; slot < clients->watches.count && !request->is_proxied; slot++) {
+        struct seen_watch *watch = &clients->watches.at[slot];
+        if (watch->client != request->client || watch->connection != request->connection ||
+            watch->is_closed || watch->create_stamp > request->stamp ||
+            request->sent_ns < watch->tested_ns + CHECK_SECOND_NS) {
+            continue;
+        }
+        int64_t after = watch->idle_through > watch->covered ? watch->idle_through : watch->covered;
+        const char *owed = owed_message(clients, watch, after, revision);
+        watch->tested_ns = request->sent_ns;
+        if (!owed && watch->cluster) {
+            watch->idle_through = revision;
+            watch->cluster->watched = revision > watch->cluster->watched ? revision : watch->cluster->watched;
+        } else if (owed && ++watch->silent_count > SILENT_SECONDS_MAX) {
+            report(
+                clients, watch, "watch stalled",
+                check_text(clients,
+                           "has not delivered %s, although its connection has served requests for %d s since",
+                           owed, SILENT_SECONDS_MAX));
+        }
     }
 }
 
@@ -215,6 +291,8 @@ void check_watches_replied(struct check_clients *clients, struct seen_cluster *c
     }
     if (sent->kind == WIRE_KV && request->stamp > clients->final_stamp) {
         check_not_stalled(clients, request);
+    } else if (sent->kind == WIRE_KV) {
+        count_silence(clients, request, response->revision);
     }
     struct seen_watch *watch =
         sent->kind == WIRE_WATCH_CREATE ? find(clients, request->client, sent->watch) : NULL;
@@ -230,6 +308,7 @@ void check_watches_replied(struct check_clients *clients, struct seen_cluster *c
     }
     watch->requested = sent->revision;
     watch->is_created = true;
+    watch->silent_count = 0;
     watch->active_ns = clients->now;
 }
 
@@ -256,15 +335,27 @@ static bool is_in_sequence(struct check_clients *clients, const struct seen_watc
     return false;
 }
 
+/* Whether the event need not be the last that its revision has for the key. */
+static bool may_be_undone(const struct seen_watch *watch, const struct wire_watch *batch, uint32_t slot)
+{
+    const struct kv_record *record = &batch->events[slot].record;
+    while (++slot < batch->event_count && batch->events[slot].record.mod_revision == record->mod_revision) {
+        if (base_bytes_equal(batch->events[slot].record.key, record->key)) {
+            return true;
+        }
+    }
+    return watch->flags & (KV_WATCH_NO_PUT | KV_WATCH_NO_DELETE);
+}
+
 static void learn_event(struct check_clients *clients, const struct seen_watch *watch, struct seen_key *key,
-                        const struct kv_event *event)
+                        const struct kv_event *event, bool is_rewritten, bool is_transient)
 {
     const struct seen_witness witness = {SEEN_IN_WATCH, watch->member, watch->client};
     int64_t revision = event->record.mod_revision;
     check_revision_seen(clients, watch->cluster, revision, watch->member);
     (void)check_value_keep(clients, event->record.value);
     bool is_expected = watch->flags & KV_WATCH_PREV_KV && (event->is_delete || event->record.version > 1);
-    if (is_expected && !event->has_previous && !key->is_ambiguous &&
+    if (is_expected && !event->has_previous && !(is_rewritten && event->is_delete) &&
         check_revision_is_kept(clients, watch->cluster, revision - 1)) {
         report(clients, watch, "previous value missing",
                check_text(clients, "delivered %s without the previous value, which was not compacted",
@@ -274,9 +365,14 @@ static void learn_event(struct check_clients *clients, const struct seen_watch *
         check_version_learn(clients, watch->cluster, key,
                             check_version_of(&event->previous, revision - 1, witness));
     }
-    check_version_learn(clients, watch->cluster, key,
-                        event->is_delete ? check_version_absent(revision, true, witness)
-                                         : check_version_of(&event->record, revision, witness));
+    uint64_t transient = transient_key(watch, key, revision, event->is_delete);
+    if (is_transient && check_table_find(&clients->transient_events, transient) == CHECK_TABLE_NONE) {
+        check_table_add(&clients->transient_events, transient, 0);
+    } else if (!is_transient) {
+        check_version_learn(clients, watch->cluster, key,
+                            event->is_delete ? check_version_absent(revision, true, witness)
+                                             : check_version_of(&event->record, revision, witness));
+    }
 }
 
 static void advance(struct check_clients *clients, struct seen_watch *watch, int64_t through,
@@ -288,6 +384,28 @@ static void advance(struct check_clients *clients, struct seen_watch *watch, int
     watch->cluster->watched = through > watch->cluster->watched ? through : watch->cluster->watched;
     if (change) {
         report_missing(clients, watch, change, revision);
+    }
+}
+
+/* Events that arrive late show a backlog, which may be what delays the other watches of the connection. */
+static void end_silence(struct check_clients *clients, struct seen_watch *watch)
+{
+    const struct seen_revision *entry = check_revision_at(watch->cluster, watch->last_event);
+    bool is_late = !entry || entry->time_ns + CHECK_SECOND_NS < clients->now;
+    watch->silent_count = 0;
+    for (uint32_t slot = 0; is_late && slot < clients->watches.count; slot++) {
+        struct seen_watch *other = &clients->watches.at[slot];
+        if (other->client == watch->client && other->connection == watch->connection) {
+            other->silent_count = 0;
+        }
+    }
+}
+
+void check_watch_throttled(struct check *check, uint32_t client, uint64_t id)
+{
+    struct seen_watch *watch = check->clients ? find(check->clients, client, id) : NULL;
+    if (watch) {
+        watch->is_throttled = true;
     }
 }
 
@@ -317,17 +435,25 @@ void check_watches_batch(struct check *check, uint64_t now, uint32_t client, uin
     for (uint32_t slot = 0; slot < batch->event_count; slot++) {
         const struct kv_event *event = &batch->events[slot];
         struct seen_key *key = check_seen_key(clients, event->record.key);
-        uint64_t entry = event_key(key, event->record.mod_revision);
-        bool is_repeated = check_table_find(&delivered, entry) != CHECK_TABLE_NONE;
-        if (is_in_sequence(clients, watch, event, last, is_repeated && !key->is_ambiguous) && !is_repeated) {
-            check_table_add(&delivered, entry, slot);
-            learn_event(clients, watch, key, event);
-            last = event->record.mod_revision;
+        int64_t revision = event->record.mod_revision;
+        bool is_rewritten = check_version_may_be_rewritten(clients, watch->cluster, key, revision);
+        bool has_twin = is_among(&delivered, key, revision, event->is_delete);
+        /* A transaction can delete a key before and after its one put. */
+        bool is_repeated = is_rewritten ? has_twin && !event->is_delete
+                                        : has_twin || is_among(&delivered, key, revision, !event->is_delete);
+        if (is_in_sequence(clients, watch, event, last, is_repeated)) {
+            if (!has_twin) {
+                check_table_add(&delivered, event_key(key, revision, event->is_delete), slot);
+            }
+            learn_event(clients, watch, key, event, is_rewritten,
+                        is_rewritten && may_be_undone(watch, batch, slot));
+            last = revision;
         }
     }
     if (last > 0) {
         watch->last_event = last;
         watch->active_ns = now;
+        end_silence(clients, watch);
     }
     advance(clients, watch, batch->event_count > 0 ? last : batch->revision, &delivered);
     check_table_release(&delivered);
@@ -343,9 +469,19 @@ bool check_watches_probe(struct check_clients *clients, const struct check_final
     for (uint32_t slot = 0; slot < clients->watches.count; slot++) {
         const struct seen_watch watch = clients->watches.at[slot];
         uint64_t path = watch_key(watch.client, watch.member);
-        if (reader->members >> (watch.member - 1) & 1 &&
-            check_table_find(&probed, path) == CHECK_TABLE_NONE &&
-            clients->now < clients->final_ns + 2 * CHECK_GRACE_NS && overdue_change(clients, &watch)) {
+        if (watch.is_closed || check_client_is_observed(watch.client) ||
+            !(reader->members >> (watch.member - 1) & 1) ||
+            check_table_find(&probed, path) != CHECK_TABLE_NONE) {
+            continue;
+        }
+        if (reader->has_watch && !reader->has_watch(reader->context, watch.client, watch.id)) {
+            close_watch(clients, &clients->watches.at[slot]);
+        } else if (!overdue_message(clients, &watch)) {
+            continue;
+        } else if (clients->now >= clients->final_ns + 2 * CHECK_GRACE_NS) {
+            check_clients_limit(clients, CHECK_BIT(WATCH),
+                                "a watch still lagged after 60 s, but its connection was not shown to work");
+        } else {
             check_table_add(&probed, path, slot);
             if (may_send) {
                 reader->send(reader->context, watch.client, watch.member, &probe);

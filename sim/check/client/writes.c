@@ -1,6 +1,6 @@
 /* Writes that were sent and whose effects are not fully known, indexed by the keys that they may change. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/check/client/state.h"
+#include "sim/check/client/rewrites.h"
 #include "sim/check/service/answer.h"
 
 #include <stdlib.h>
@@ -31,31 +31,6 @@ static void add_intents(struct check_clients *clients, struct seen_write *write,
     }
 }
 
-/* etcd rejects a transaction that puts and deletes one key, but overlooks deletes that are open-ended or nested. */
-static void mark_ambiguous(struct check_clients *clients, const struct seen_write *write,
-                           const struct kv_op *op, uint32_t depth)
-{
-    if (op->kind == KV_TXN) {
-        const struct kv_txn *txn = op->txn;
-        for (uint32_t slot = 0; slot < txn->success_count + txn->failure_count; slot++) {
-            mark_ambiguous(clients, write,
-                           slot < txn->success_count ? &txn->success[slot]
-                                                     : &txn->failure[slot - txn->success_count],
-                           depth + 1);
-        }
-    } else if (op->kind == KV_DELETE_RANGE &&
-               (depth > 1 || (op->range_end.size == 1 && op->range_end.data[0] == 0))) {
-        for (uint32_t slot = 0; slot < write->intents.count; slot++) {
-            const struct seen_intent *intent = &write->intents.at[slot];
-            if (!intent->is_delete && check_range_has(op->key, op->range_end, intent->key->name)) {
-                intent->key->is_ambiguous = true;
-                check_clients_limit(clients, CHECK_STORE_CHECKERS,
-                                    "keys that one transaction could both put and delete are unchecked");
-            }
-        }
-    }
-}
-
 static struct seen_intents *index_of(struct check_clients *clients, const struct seen_intent *intent)
 {
     return intent->range_end ? &clients->range_deletes : &intent->key->intents;
@@ -74,7 +49,7 @@ struct seen_write *check_write_new(struct check_clients *clients, const struct k
     *write = (struct seen_write){.stamp = clients->stamp, .slot = clients->writes.count};
     *CHECK_PUSH(clients->writes) = write;
     add_intents(clients, write, op);
-    mark_ambiguous(clients, write, op, 0);
+    check_rewrites_mark(write);
     for (uint32_t slot = 0; slot < write->intents.count; slot++) {
         struct seen_intents *index = index_of(clients, &write->intents.at[slot]);
         *CHECK_PUSH(index->list) = &write->intents.at[slot];

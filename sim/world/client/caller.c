@@ -7,6 +7,7 @@
 #include "sim/world/inside.h"
 
 #include "sim/base/memory.h"
+#include "sim/world/client/final_reads.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -444,6 +445,11 @@ uint64_t sim_client_watch(struct sim_world *world, sim_machine_number client,
 bool sim_client_watch_has_begun(struct sim_world *world, sim_machine_number client, uint64_t watch)
 {
     return client_watch_has_begun(sim_machine_at(world, client)->as_client.client, watch);
+}
+
+bool sim_client_has_watch(struct sim_world *world, sim_machine_number client, uint64_t watch)
+{
+    return watcher_of(sim_machine_at(world, client), watch) || sim_client_watch_has_begun(world, client, watch);
 }
 
 uint64_t sim_client_timeout(struct sim_world *world, sim_machine_number client)

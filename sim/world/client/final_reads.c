@@ -7,12 +7,18 @@
 #define ROUND_NS UINT64_C(1000000000)
 #define LIMIT_NS (240 * ROUND_NS)
 
+static struct check_final_reader reader_of(struct sim_world *world, uint64_t members);
+
 static void on_reply(void *context, const struct wire_response *response, bool is_unknown)
 {
     const struct sim_machine *member = context;
-    member->world->final_reads.in_flight--;
+    struct sim_world *world = member->world;
     if (response->status != BASE_OK || is_unknown) {
-        member->world->final_reads.failed |= UINT64_C(1) << (member->number - 1);
+        world->final_reads.failed |= UINT64_C(1) << (member->number - 1);
+    }
+    if (--world->final_reads.in_flight == 0) {
+        const struct check_final_reader reader = reader_of(world, world->final_reads.members);
+        check_final_continue(world->check, world->now_ns, &reader);
     }
 }
 
@@ -44,6 +50,23 @@ static void send_read(void *context, uint32_t client, uint32_t member, const str
     }
 }
 
+static bool has_watch(void *context, uint32_t client, uint64_t watch)
+{
+    return sim_client_has_watch(context, client, watch);
+}
+
+static struct check_final_reader reader_of(struct sim_world *world, uint64_t members)
+{
+    return (struct check_final_reader){
+        .members = members & world->final_reads.members,
+        .failed = world->final_reads.failed,
+        .limit_ns = world->options.limit_ns / 2 < LIMIT_NS ? world->options.limit_ns / 2 : LIMIT_NS,
+        .context = world,
+        .send = send_read,
+        .has_watch = has_watch,
+    };
+}
+
 bool sim_final_reads_done(struct sim_world *world, uint64_t members)
 {
     if (world->final_reads.in_flight > 0) {
@@ -52,13 +75,7 @@ bool sim_final_reads_done(struct sim_world *world, uint64_t members)
     if (world->final_reads.client == 0) {
         world->final_reads.members = members;
     }
-    const struct check_final_reader reader = {
-        .members = members & world->final_reads.members,
-        .failed = world->final_reads.failed,
-        .limit_ns = world->options.limit_ns / 2 < LIMIT_NS ? world->options.limit_ns / 2 : LIMIT_NS,
-        .context = world,
-        .send = send_read,
-    };
+    const struct check_final_reader reader = reader_of(world, members);
     bool may_send = world->now_ns >= world->final_reads.next_round_ns;
     if (may_send) {
         world->final_reads.next_round_ns = world->now_ns + ROUND_NS;

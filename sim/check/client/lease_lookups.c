@@ -1,0 +1,157 @@
+/* Replies to TimeToLive: a lease's granted TTL, remaining time and keys. The leader answers from its own state,
+ * so a reply from an older term than clients have seen may be out of date, which is reported as a limit. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/client/leases.h"
+
+#include <inttypes.h>
+
+#define MILLION UINT64_C(1000000)
+
+struct lookup {
+    struct check_clients *clients;
+    struct seen_cluster *cluster;
+    const struct seen_request *request;
+    const struct wire_response *response;
+    struct seen_lease *lease;
+};
+
+static void report(const struct lookup *lookup, const char *symptom, const char *detail)
+{
+    struct check_clients *clients = lookup->clients;
+    check_clients_report(clients, CHECK_LEASE, 0, lookup->request->member, "%s: %s for lease %" PRIx64 " %s",
+                         symptom, check_text_request(clients, lookup->request), (uint64_t)lookup->lease->id,
+                         detail);
+}
+
+static void report_unless_deposed(const struct lookup *lookup, const char *symptom, const char *detail)
+{
+    if (lookup->response->term != 0 && lookup->response->term < lookup->cluster->term) {
+        check_clients_limit(lookup->clients, CHECK_BIT(LEASE), CHECK_OUTDATED_LOOKUP);
+    } else {
+        report(lookup, symptom, detail);
+    }
+}
+
+static uint64_t seconds_ns(int64_t seconds)
+{
+    return (uint64_t)(seconds < CHECK_TTL_MAX_S ? seconds : CHECK_TTL_MAX_S) * CHECK_SECOND_NS;
+}
+
+/* The reply rounds down to whole seconds. */
+static void check_not_too_short(const struct lookup *lookup)
+{
+    struct check_clients *clients = lookup->clients;
+    const struct check_promise left = {clients->now, seconds_ns(lookup->response->ttl_s) + CHECK_SECOND_NS};
+    const struct check_promise promise = lookup->request->promise;
+    uint64_t end_ns = check_lease_earliest_end(clients, promise);
+    if (promise.ttl_ns > 0 && check_lease_earliest_end(clients, left) +
+                                      check_lease_allowance_ns(clients->check, lookup->lease->requested_s) <
+                                  end_ns) {
+        report_unless_deposed(lookup, "remaining time too short",
+                              check_text(clients, "returned %" PRId64 " s at %s, but it must last until %s",
+                                         lookup->response->ttl_s, check_seconds(clients->check, clients->now),
+                                         check_seconds(clients->check, end_ns)));
+    }
+}
+
+/* Each new leader restarts the TTL and adds an election timeout, and spreads out the expiries of many leases.
+ * Under one leader, only a renewal stops the countdown. */
+static void check_not_too_long(const struct lookup *lookup)
+{
+    struct check_clients *clients = lookup->clients;
+    const struct check *check = clients->check;
+    const struct seen_countdown *last = &lookup->lease->countdown;
+    uint64_t most_ns = seconds_ns(lookup->lease->granted_s) + check->extremes.election_ns +
+                       check_ttl_spread_ns(check, lookup->lease->requested_s) +
+                       clients->grant_count * CHECK_REVOCATION_NS;
+    bool is_counting = last->stamp != 0 && last->stamp < lookup->request->stamp &&
+                       last->term == lookup->response->term && last->term == lookup->cluster->term &&
+                       check->options.drift_ppm < MILLION;
+    if (is_counting) {
+        uint64_t passed_ns =
+            (lookup->request->sent_ns - last->time_ns) / MILLION * (MILLION - check->options.drift_ppm);
+        passed_ns = passed_ns > check->frozen_ns ? passed_ns - check->frozen_ns : 0;
+        uint64_t left_ns = seconds_ns(last->ttl_s) + CHECK_SECOND_NS;
+        most_ns = left_ns > passed_ns ? left_ns - passed_ns : 0;
+    }
+    if (seconds_ns(lookup->response->ttl_s) > most_ns) {
+        report(lookup, "remaining time too long",
+               is_counting ? check_text(clients,
+                                        "returned %" PRId64 " s, but %" PRId64
+                                        " s were left at %s, and no renewal or election came between",
+                                        lookup->response->ttl_s, last->ttl_s,
+                                        check_seconds(clients->check, last->time_ns))
+                           : check_text(clients, "returned %" PRId64 " s, but its TTL is %" PRId64 " s",
+                                        lookup->response->ttl_s, lookup->lease->granted_s));
+    }
+}
+
+/* The key's version, if it was the same for the whole request; otherwise one without `has_lease`. */
+static struct seen_version steady_version(const struct lookup *lookup, struct seen_key *key)
+{
+    const struct check_clients *clients = lookup->clients;
+    struct seen_state state = check_version_at(clients, lookup->cluster, key, lookup->cluster->newest);
+    int64_t floor = check_revision_before(lookup->cluster, lookup->request->stamp);
+    uint32_t slot = 0;
+    /* The lease's own expiry is excluded by the caller. */
+    state.version.has_lease &=
+        !state.may_be_put && !state.may_be_deleted && state.version.revision <= (floor > 1 ? floor : 1) &&
+        !check_intent_next(clients, key, &slot) && check_unobserved_from(clients, key) == UINT64_MAX;
+    return state.version;
+}
+
+static void check_keys(const struct lookup *lookup)
+{
+    struct check_clients *clients = lookup->clients;
+    const struct seen_lease *lease = lookup->lease;
+    struct check_table listed = {0};
+    for (uint32_t slot = 0; slot < lookup->response->key_count; slot++) {
+        struct seen_key *key = check_seen_key(clients, lookup->response->keys[slot]);
+        struct seen_version version = steady_version(lookup, key);
+        if (check_table_find(&listed, key->number) == CHECK_TABLE_NONE) {
+            check_table_add(&listed, key->number, slot);
+        }
+        if (version.has_lease && version.lease != lease->id) {
+            report_unless_deposed(lookup, "lease lists a wrong key",
+                                  check_text(clients, "listed %s, which is %s",
+                                             check_text_key(clients, key->name),
+                                             check_text_version(clients, &version)));
+        }
+    }
+    /* A revocation deletes the keys before the lease. */
+    bool must_last = !lease->is_revoked && lease->gone_ns == 0 &&
+                     clients->now + check_lease_allowance_ns(clients->check, lease->requested_s) <
+                         check_lease_earliest_end(clients, lookup->request->promise);
+    struct seen_range all = check_seen_all(clients);
+    for (struct seen_key *key; must_last && (key = check_seen_next(&all));) {
+        struct seen_version version = steady_version(lookup, key);
+        if (version.has_lease && version.lease == lease->id &&
+            check_table_find(&listed, key->number) == CHECK_TABLE_NONE) {
+            report_unless_deposed(lookup, "lease omits a key",
+                                  check_text(clients, "did not list %s, which is %s",
+                                             check_text_key(clients, key->name),
+                                             check_text_version(clients, &version)));
+        }
+    }
+    check_table_release(&listed);
+}
+
+void check_lease_lookup(struct check_clients *clients, struct seen_cluster *cluster,
+                        const struct seen_request *request, const struct wire_response *response,
+                        struct seen_lease *lease)
+{
+    const struct lookup lookup = {clients, cluster, request, response, lease};
+    check_clients_arm(clients, CHECK_LEASE);
+    uint64_t spread_ns = check_ttl_spread_ns(clients->check, lease->requested_s);
+    if (seconds_ns(response->granted_s) > seconds_ns(lease->granted_s) + spread_ns ||
+        seconds_ns(response->granted_s) + spread_ns < seconds_ns(lease->granted_s)) {
+        report(&lookup, "wrong granted TTL",
+               check_text(clients, "returned %" PRId64 " s, but %" PRId64 " s were granted",
+                          response->granted_s, lease->granted_s));
+    }
+    check_not_too_short(&lookup);
+    check_not_too_long(&lookup);
+    if (request->message->request.keys && clients->has_revisions) {
+        check_keys(&lookup);
+    }
+}

@@ -1,0 +1,52 @@
+/* What leases.c and lease_lookups.c know about a lease. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CHECK_CLIENT_LEASES_H
+#define SIM_CHECK_CLIENT_LEASES_H
+
+#include "sim/check/client/state.h"
+
+#define CHECK_TTL_MAX_S INT64_C(1000000000) /* Longer than any run, and safe to convert to nanoseconds. */
+#define CHECK_REVOCATION_NS (CHECK_SECOND_NS / 20) /* Servers limit the rate of expiries. */
+
+#define CHECK_OUTDATED_LOOKUP "a member in an old term answered a lookup of a lease from outdated state"
+
+/* The leader of `term` had less than `ttl_s` + 1 seconds left at `time_ns`. */
+struct seen_countdown {
+    uint64_t stamp; /* 0 if a renewal may have taken effect since. */
+    uint64_t time_ns;
+    int64_t ttl_s;
+    raft_term term;
+};
+
+struct seen_lease {
+    int64_t id;
+    uint64_t stamp;
+    const struct seen_cluster *cluster; /* That acknowledged `promise`. */
+    struct check_promise promise;       /* The one that ends last. */
+    uint32_t promised_by;
+    int64_t requested_s;
+    int64_t granted_s;      /* 0 until the grant is acknowledged. */
+    uint32_t grant_count;   /* Above 1, the id may stand for several leases. */
+    bool is_revoked;        /* A client has sent a revocation. */
+    uint64_t revoked_stamp; /* When the first was acknowledged; 0 before, */
+    uint64_t revoked_ns;
+    uint32_t revoked_by;    /* and by which member. */
+    bool is_shared;         /* An unobserved client has named it. */
+    uint64_t refreshed_ns;  /* The last time that a grant or renewal was sent or acknowledged. */
+    uint32_t open_renewals; /* Sent, and not acknowledged. */
+    uint64_t renewed_stamp; /* When the last one was acknowledged. */
+    struct seen_countdown countdown;
+    uint64_t gone_ns;      /* It had ended by this time; 0 if unknown. */
+    int64_t gone_revision; /* The same as a revision. */
+    uint64_t listed_by;    /* The process that last listed it, */
+    uint64_t listed_stamp; /* and when. */
+};
+
+/* In true time, on the fastest clock. */
+uint64_t check_lease_earliest_end(const struct check_clients *clients, struct check_promise promise);
+/* Checks a reply to TimeToLive that shows a tracked lease as existing. */
+void check_lease_lookup(struct check_clients *clients, struct seen_cluster *cluster,
+                        const struct seen_request *request, const struct wire_response *response,
+                        struct seen_lease *lease);
+
+#endif

@@ -1,0 +1,84 @@
+/* The names of observed clients, and the proxies through which checked clients reach a member. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/client/state.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+uint32_t check_observed_client(struct check *check, const char *name)
+{
+    struct check_clients *clients = check->clients;
+    if (!clients) {
+        return CHECK_FIRST_OBSERVED_CLIENT;
+    }
+    uint32_t slot = 0;
+    while (slot < clients->observed.count && strcmp(clients->observed.at[slot].name, name) != 0) {
+        slot++;
+    }
+    if (slot == clients->observed.count) {
+        struct seen_client *client = CHECK_PUSH(clients->observed);
+        (void)snprintf(client->name, sizeof client->name, "%s", name);
+    }
+    return CHECK_FIRST_OBSERVED_CLIENT + slot;
+}
+
+uint16_t check_proxy_port(const struct check_clients *clients, uint32_t client, uint32_t member)
+{
+    for (uint32_t slot = 0; slot < clients->proxies.count; slot++) {
+        if (clients->proxies.at[slot].client == client && clients->proxies.at[slot].member == member) {
+            return clients->proxies.at[slot].port;
+        }
+    }
+    return 0;
+}
+
+void check_client_proxy(struct check *check, uint32_t client, uint32_t member, uint16_t port)
+{
+    if (check->clients && check_proxy_port(check->clients, client, member) == 0) {
+        *CHECK_PUSH(check->clients->proxies) = (struct seen_proxy){client, member, port};
+    }
+}
+
+const char *check_text_client(struct check_clients *clients, uint32_t client)
+{
+    if (check_client_is_observed(client)) {
+        return clients->observed.at[client - CHECK_FIRST_OBSERVED_CLIENT].name;
+    }
+    return check_text(clients, "client %" PRIu32, check_client_number(client));
+}
+
+const char *check_text_place(struct check_clients *clients, uint32_t client, uint32_t member)
+{
+    uint16_t port = check_proxy_port(clients, client, member);
+    return port != 0 ? check_text(clients, "through the proxy on m%" PRIu32 ":%u", member, port)
+                     : check_text(clients, "on m%" PRIu32, member);
+}
+
+/* A proxy may answer a serializable read from a cache, with the revision at which it stored the reply. Any
+ * such reply may be old, but a cache that ignores a write for good is no longer a replica. */
+void check_proxy_cache(struct check_clients *clients, const struct seen_cluster *cluster,
+                       const struct seen_request *request, int64_t revision)
+{
+    const struct kv_op *op = &request->message->request.op;
+    const struct seen_member *host = &clients->members[request->member];
+    if (op->kind != KV_RANGE || op->revision > 0 || op->limit > 0 || op->flags != KV_SERIALIZABLE ||
+        check_seen_key(clients, op->key)->forwarded_stamp > request->stamp ||
+        !check_clients_see_all(clients)) {
+        return;
+    }
+    for (const struct seen_revision *entry; (entry = check_revision_at(cluster, ++revision)) &&
+                                            revision <= host->revision &&
+                                            entry->time_ns + CHECK_GRACE_NS < request->sent_ns;) {
+        for (uint32_t slot = 0; slot < entry->keys.count; slot++) {
+            if (check_range_has(op->key, op->range_end, entry->keys.at[slot]->name)) {
+                check_clients_report(
+                    clients, CHECK_MONOTONE, CHECK_BIT(HISTORY), request->member,
+                    "stale value from a proxy: %s missed the change of %s at revision %" PRId64
+                    ", which clients saw at %s; the proxy asked no member",
+                    check_text_request(clients, request), check_text_key(clients, entry->keys.at[slot]->name),
+                    revision, check_seconds(clients->check, entry->time_ns));
+                return;
+            }
+        }
+    }
+}

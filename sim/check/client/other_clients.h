@@ -1,0 +1,37 @@
+/* What a server target tells the client-side checkers about clients and proxies that it watches on the network. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CHECK_CLIENT_OTHER_CLIENTS_H
+#define SIM_CHECK_CLIENT_OTHER_CLIENTS_H
+
+#include "sim/check/check.h"
+
+/* Observed clients are numbered from here, above all machines. */
+enum { CHECK_FIRST_OBSERVED_CLIENT = 1 << 16 };
+
+/* A flag of a KV_RANGE, whose `value` then holds a struct check_range_filter. */
+enum { CHECK_RANGE_FILTERED = 1 << 16 };
+
+/* Inclusive bounds on the revisions of the records that a range returns; 0 is no bound. */
+struct check_range_filter {
+    int64_t modified_min, modified_max;
+    int64_t created_min, created_max;
+};
+
+/* Returns a number for check_client_sent. Messages call the client `name`, such as "a1". */
+uint32_t check_observed_client(struct check *check, const char *name);
+/* The client's endpoint for `member` is another process, on this port of the member's machine. That process
+ * is a client too, so the writes that it forwards are known from its own requests. */
+void check_client_proxy(struct check *check, uint32_t client, uint32_t member, uint16_t port);
+/* The evidence that the report gives for the allowances that follow: "sh changed a member's files". */
+void check_unobserved_because(struct check *check, const char *evidence);
+
+/* Fragments must have been joined. */
+void check_watches_batch(struct check *check, uint64_t now, uint32_t client, uint64_t id,
+                         const struct wire_watch *batch);
+/* The client has let flow control stop this watch, so a delay is not the member's fault. */
+void check_watch_throttled(struct check *check, uint32_t client, uint64_t id);
+
+/* Bytes have reached `member`'s server from another member, or from one of the simulator's own clients. */
+void check_member_received(struct check *check, uint32_t member, bool is_from_member);
+
+#endif

@@ -1,0 +1,151 @@
+/* A lease's remaining time and keys, and its use after a revocation. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tests/check/client_rig.h"
+
+#include <criterion/criterion.h>
+
+enum { LEASE = 5, TTL = 60, TERM = 2 };
+
+static void open_with_lease(void)
+{
+    box_open_with((struct check_options){.is_lease_unfenced = true});
+    box_reply(box_send(1, (struct wire_request){.kind = WIRE_LEASE_GRANT, .ttl_s = TTL}),
+              (struct wire_response){.lease = LEASE, .ttl_s = TTL, .term = TERM, .revision = 1});
+}
+
+TestSuite(clients_leases, .init = open_with_lease, .fini = box_close);
+
+static uint64_t ask(enum wire_request_kind kind)
+{
+    return box_send(1, (struct wire_request){.kind = kind, .lease = LEASE});
+}
+
+static void renewed(uint64_t id)
+{
+    box_reply(id, (struct wire_response){.lease = LEASE, .ttl_s = TTL, .term = TERM});
+}
+
+static void look_up(int64_t ttl_s, raft_term term)
+{
+    box_reply(ask(WIRE_LEASE_TIME_TO_LIVE),
+              (struct wire_response){.ttl_s = ttl_s, .granted_s = TTL, .term = term});
+}
+
+/* `key` NULL: it lists none. */
+static void list(const char *key)
+{
+    const struct base_bytes name = base_bytes_of(key ? key : "");
+    box_reply(
+        box_send(1, (struct wire_request){.kind = WIRE_LEASE_TIME_TO_LIVE, .lease = LEASE, .keys = true}),
+        (struct wire_response){.ttl_s = TTL - 1, .granted_s = TTL, .key_count = key != NULL, .keys = &name});
+}
+
+static void revoke_lease(void)
+{
+    box_reply(ask(WIRE_LEASE_REVOKE), (struct wire_response){.revision = 1, .term = TERM});
+}
+
+Test(clients_leases, the_remaining_time_covers_the_acknowledged_ttl)
+{
+    box.now += 10 * SECOND;
+    look_up(49, TERM);
+    box_expect_silence();
+    look_up(45, TERM);
+    box_expect(CHECK_LEASE, "remaining time too short");
+}
+
+Test(clients_leases, only_an_old_term_excuses_a_short_remaining_time)
+{
+    uint32_t count = 0;
+    look_up(3, TERM - 1);
+    box_expect_silence();
+    const struct check_limit *limits = check_limits(box.check, &count);
+    cr_assert(count == 1 && strstr(limits[0].text, "old term"));
+}
+
+Test(clients_leases, a_new_leader_adds_no_more_than_an_election_timeout)
+{
+    renewed(ask(WIRE_LEASE_KEEPALIVE));
+    box.now += 30 * SECOND;
+    look_up(TTL + 1, TERM + 1);
+    box_expect_silence();
+    look_up(9223372035, TERM + 2); /* What a leader that is demoted during the lookup has returned. */
+    box_expect(CHECK_LEASE, "remaining time too long");
+}
+
+Test(clients_leases, the_remaining_time_falls_under_one_leader)
+{
+    look_up(TTL - 1, TERM);
+    box.now += 10 * SECOND;
+    look_up(TTL - 11, TERM);
+    box_expect_silence();
+    look_up(TTL - 1, TERM);
+    box_expect(CHECK_LEASE, "no renewal or election came between");
+}
+
+Test(clients_leases, a_renewal_of_unknown_outcome_may_restart_the_countdown)
+{
+    (void)ask(WIRE_LEASE_KEEPALIVE);
+    look_up(TTL - 1, TERM);
+    box.now += 10 * SECOND;
+    look_up(TTL - 1, TERM);
+    box_expect_silence();
+}
+
+Test(clients_leases, the_granted_ttl_does_not_change)
+{
+    box_reply(ask(WIRE_LEASE_TIME_TO_LIVE), (struct wire_response){.ttl_s = TTL - 1, .granted_s = TTL + 5});
+    box_expect(CHECK_LEASE, "wrong granted TTL");
+}
+
+Test(clients_leases, an_attached_key_is_listed)
+{
+    box_put("a", "1", LEASE, 2);
+    list("a");
+    box_expect_silence();
+    list(NULL);
+    box_expect(CHECK_LEASE, "lease omits a key");
+}
+
+Test(clients_leases, a_detached_key_is_not_listed)
+{
+    box_put("a", "1", LEASE, 2);
+    box_put("a", "2", 0, 3);
+    list(NULL);
+    box_expect_silence();
+    list("a");
+    box_expect(CHECK_LEASE, "lease lists a wrong key");
+}
+
+Test(clients_leases, a_key_with_a_write_in_flight_may_be_listed_or_not)
+{
+    box_put("a", "1", LEASE, 2);
+    (void)box_send_op(1, KV_PUT, "a", "2", 0);
+    list(NULL);
+    list("a");
+    box_expect_silence();
+}
+
+Test(clients_leases, only_a_concurrent_renewal_survives_a_revocation)
+{
+    uint64_t concurrent = ask(WIRE_LEASE_KEEPALIVE);
+    revoke_lease();
+    renewed(concurrent);
+    box_expect_silence();
+    renewed(ask(WIRE_LEASE_KEEPALIVE));
+    box_expect(CHECK_LEASE, "lease renewed after its revocation");
+}
+
+Test(clients_leases, a_revocation_of_unknown_outcome_allows_renewals)
+{
+    (void)ask(WIRE_LEASE_REVOKE);
+    renewed(ask(WIRE_LEASE_KEEPALIVE));
+    box_expect_silence();
+}
+
+Test(clients_leases, a_revoked_lease_is_not_found)
+{
+    revoke_lease();
+    look_up(TTL - 1, TERM);
+    box_expect(CHECK_LEASE, "lease found after its revocation");
+}

@@ -1,0 +1,113 @@
+/* Watches that never deliver. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/client/final_reads.h"
+#include "sim/check/client/other_clients.h"
+#include "tests/check/client_rig.h"
+
+#include <criterion/criterion.h>
+
+TestSuite(clients_stalls, .init = box_open, .fini = box_close);
+
+static uint64_t create(void)
+{
+    return box_send(1, (struct wire_request){.kind = WIRE_WATCH_CREATE,
+                                             .watch = 1,
+                                             .op.key = base_bytes_of("a")});
+}
+
+static void miss_a_put(void)
+{
+    box_reply(create(), (struct wire_response){.revision = 1});
+    box_put("a", "1", 0, 2);
+}
+
+static void read_each_second(uint32_t member, int count)
+{
+    for (int i = 0; i < count; i++) {
+        box.now += SECOND;
+        box_get(member, "b", NULL, 0, 0, 2);
+    }
+}
+
+static void ignore(void *context, uint32_t client, uint32_t member, const struct wire_request *request)
+{
+    (void)context;
+    (void)client;
+    (void)member;
+    (void)request;
+}
+
+static bool has_no_watch(void *context, uint32_t client, uint64_t watch)
+{
+    (void)context;
+    (void)client;
+    (void)watch;
+    return false;
+}
+
+/* Returns whether the checkers want another round after m1 has been read. */
+static bool finish_reads(struct check_final_reader *reader)
+{
+    reader->members = 1;
+    reader->limit_ns = 240 * SECOND;
+    reader->send = ignore;
+    (void)check_final_round(box.check, ++box.now, reader, true);
+    read_each_second(1, 1);
+    return check_final_round(box.check, ++box.now, reader, true);
+}
+
+Test(clients_stalls, a_watch_stalls_while_its_connection_serves_reads)
+{
+    miss_a_put();
+    read_each_second(1, 29);
+    box_expect_silence();
+    read_each_second(1, 2);
+    box_expect(CHECK_WATCH, "has not delivered the put of \"a\" at revision 2");
+}
+
+Test(clients_stalls, time_without_replies_on_its_connection_does_not_count)
+{
+    miss_a_put();
+    read_each_second(2, 100);
+    read_each_second(1, 20);
+    box_expect_silence();
+}
+
+Test(clients_stalls, a_client_that_does_not_read_its_watch_is_to_blame_itself)
+{
+    miss_a_put();
+    check_watch_throttled(box.check, CLIENT, 1);
+    read_each_second(1, 40);
+    box_expect_silence();
+}
+
+Test(clients_stalls, a_watch_is_never_confirmed)
+{
+    (void)create();
+    box_put("b", "1", 0, 2);
+    box_delete("b", 3);
+    cr_assert(box_final_round());
+    box.now += 31 * SECOND;
+    box_get(1, "b", NULL, 0, 0, 3);
+    box_expect(CHECK_WATCH, "has not delivered the confirmation of its creation");
+}
+
+Test(clients_stalls, the_final_reads_do_not_wait_for_a_cancelled_watch)
+{
+    miss_a_put();
+    cr_assert(finish_reads(&(struct check_final_reader){0}));
+    cr_assert_not(finish_reads(&(struct check_final_reader){.has_watch = has_no_watch}));
+    box_expect_silence();
+}
+
+Test(clients_stalls, giving_up_on_a_watch_is_reported)
+{
+    struct check_final_reader reader = {0};
+    uint32_t count = 0;
+    miss_a_put();
+    cr_assert(finish_reads(&reader));
+    box.now += 61 * SECOND;
+    cr_assert_not(check_final_round(box.check, box.now, &reader, true));
+    const struct check_limit *limits = check_limits(box.check, &count);
+    cr_assert(count == 1 && strstr(limits[0].text, "a watch still lagged"));
+}
