@@ -136,3 +136,4 @@ faultline_sources(sim
         table.h
         utf8.h
 )
+add_subdirectory(models)

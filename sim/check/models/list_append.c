@@ -1,0 +1,302 @@
+/* Turns version orders into dependencies, and cycles of those into anomalies. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/models/lists.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* The committed transactions whose append to the current key nobody read. They follow the whole version order,
+ * in an order that is not known. */
+struct tail {
+    uint32_t *writers; /* Ascending. */
+    uint32_t count;
+    uint32_t capacity;
+    uint32_t relay; /* relay + 2i leads to writers 0 to i, and relay + 2i + 1 to writer i and all after it. */
+};
+
+static bool *flags_new(size_t count)
+{
+    return memset(check_resize(NULL, count + 1, sizeof(bool)), 0, (count + 1) * sizeof(bool));
+}
+
+static void depend(struct check_lists *lists, uint32_t from, uint32_t to, enum check_edge_kind kind,
+                   uint32_t step)
+{
+    if (from == to) {
+        return;
+    }
+    lists->analysis->result->evidence_count++;
+    if (kind == CHECK_EDGE_WW ||
+        lists->level->shape >= (kind == CHECK_EDGE_WR ? CHECK_SHAPE_G1C : CHECK_SHAPE_SINGLE)) {
+        check_graph_add(&lists->graph, from, to, kind, step);
+    }
+}
+
+static void add_tail_relays(struct check_graph *graph, struct tail *tail)
+{
+    tail->relay = graph->node_count;
+    for (uint32_t i = 0; i < 2 * tail->count; i++) {
+        uint32_t relay = check_graph_add_relay(graph);
+        check_graph_add(graph, relay, tail->writers[i / 2], CHECK_EDGE_NONE, CHECK_TXN_NONE);
+        if (i >= 2) {
+            check_graph_add(graph, i % 2 ? relay - 2 : relay, i % 2 ? relay : relay - 2, CHECK_EDGE_NONE,
+                            CHECK_TXN_NONE);
+        }
+    }
+}
+
+/* A read of the whole order precedes every other transaction of the tail. `before` of them have lower slots. */
+static void precede_tail(struct check_lists *lists, struct tail *tail, uint32_t before, uint32_t read)
+{
+    uint32_t reader = lists->txns->steps[read].txn;
+    if (tail->count <= 4) {
+        for (uint32_t i = 0; i < tail->count; i++) {
+            depend(lists, reader, tail->writers[i], CHECK_EDGE_RW, read);
+        }
+        return;
+    }
+    if (tail->relay == CHECK_TXN_NONE) {
+        add_tail_relays(&lists->graph, tail);
+    }
+    uint32_t after = before + (before < tail->count && tail->writers[before] == reader);
+    if (before > 0) {
+        depend(lists, reader, tail->relay + 2 * (before - 1), CHECK_EDGE_RW, read);
+    }
+    if (after < tail->count) {
+        depend(lists, reader, tail->relay + 2 * after + 1, CHECK_EDGE_RW, read);
+    }
+}
+
+static void find_tail(const struct check_lists *lists, uint32_t key, struct tail *tail)
+{
+    const struct check_analysis *analysis = lists->analysis;
+    tail->count = 0;
+    tail->relay = CHECK_TXN_NONE;
+    for (uint32_t i = analysis->starts[key]; i < analysis->starts[key + 1]; i++) {
+        const struct check_txn_step *step = &lists->txns->steps[analysis->steps[i]];
+        if (step->kind == CHECK_STEP_APPEND && lists->places[analysis->steps[i]] == CHECK_PLACE_UNSEEN &&
+            lists->is_committed[step->txn] &&
+            (tail->count == 0 || tail->writers[tail->count - 1] != step->txn)) {
+            tail->writers = check_reserve(tail->writers, &tail->capacity, tail->count + 1, sizeof(uint32_t));
+            tail->writers[tail->count++] = step->txn;
+        }
+    }
+}
+
+static void read_from(struct check_lists *lists, uint32_t append, uint32_t read)
+{
+    const struct check_txns *txns = lists->txns;
+    depend(lists, txns->steps[append].txn, txns->steps[read].txn, CHECK_EDGE_WR, read);
+    if (lists->is_intermediate[append] && txns->steps[append].txn != txns->steps[read].txn &&
+        lists->level->shape > CHECK_SHAPE_G0 && check_anomaly_count(lists->analysis, CHECK_ANOMALY_G1B)) {
+        check_anomaly_describe(lists->analysis, CHECK_ANOMALY_G1B, append, read,
+                               "%s read %s as %s, but %s appended more to it after %s",
+                               check_phrase_txn(txns, read).text, check_phrase_key(txns, read).text,
+                               check_phrase_list(txns, read, CHECK_TXN_NONE).text,
+                               check_phrase_txn(txns, append).text,
+                               check_phrase_value(txns, txns->steps[append].value).text);
+    }
+}
+
+static void add_dependencies(struct check_lists *lists, uint32_t key, struct tail *tail)
+{
+    const struct check_analysis *analysis = lists->analysis;
+    const struct check_txn_step *steps = lists->txns->steps;
+    const uint32_t *order = lists->order + analysis->write_starts[key];
+    uint32_t count = lists->order_counts[key];
+    find_tail(lists, key, tail);
+    for (uint32_t i = 1; i < count; i++) {
+        depend(lists, steps[order[i - 1]].txn, steps[order[i]].txn, CHECK_EDGE_WW, order[i - 1]);
+    }
+    for (uint32_t i = 0; i < tail->count && count > 0; i++) {
+        depend(lists, steps[order[count - 1]].txn, tail->writers[i], CHECK_EDGE_WW, order[count - 1]);
+    }
+    uint32_t before = 0;
+    for (uint32_t i = analysis->starts[key]; i < analysis->starts[key + 1]; i++) {
+        uint32_t read = analysis->steps[i];
+        uint32_t place = lists->places[read];
+        if (steps[read].kind != CHECK_STEP_READ || place >= CHECK_PLACE_STRAY) {
+            continue;
+        }
+        if (place > 0) {
+            read_from(lists, order[place - 1], read);
+        }
+        if (place < count) {
+            depend(lists, steps[read].txn, steps[order[place]].txn, CHECK_EDGE_RW, read);
+            continue;
+        }
+        while (before < tail->count && tail->writers[before] < steps[read].txn) {
+            before++;
+        }
+        precede_tail(lists, tail, before, read);
+    }
+}
+
+/* The earliest append of a transaction to a key, from a position of the order on. */
+static uint32_t append_from(const struct check_lists *lists, uint32_t slot, uint32_t key, uint32_t place)
+{
+    const struct check_txn *txn = &lists->txns->all[slot];
+    uint32_t found = CHECK_TXN_NONE;
+    for (uint32_t i = txn->first_step; i < txn->first_step + txn->step_count; i++) {
+        const struct check_txn_step *step = &lists->txns->steps[i];
+        if (step->kind == CHECK_STEP_APPEND && step->key == key && lists->places[i] >= place &&
+            (found == CHECK_TXN_NONE || lists->places[i] < lists->places[found])) {
+            found = i;
+        }
+    }
+    assert(found != CHECK_TXN_NONE);
+    return found;
+}
+
+static void explain(struct check_lists *lists, enum check_anomaly_kind kind, const struct check_link *link,
+                    uint32_t next)
+{
+    const struct check_txns *txns = lists->txns;
+    uint64_t from = txns->all[link->txn].id;
+    uint64_t to = txns->all[next].id;
+    struct check_phrase label = check_phrase("%s", check_edge_name(link->kind));
+    char reason[4 * sizeof label];
+    if (link->kind == CHECK_EDGE_PROCESS || link->kind == CHECK_EDGE_REALTIME) {
+        (void)snprintf(reason, sizeof reason, "T%" PRIu64 " was acknowledged before T%" PRIu64 " began%s",
+                       from, to, link->kind == CHECK_EDGE_PROCESS ? " in the same session" : "");
+        check_anomaly_add_link(lists->analysis, kind, link->txn, link->kind, label.text, reason);
+        return;
+    }
+    const struct check_txn_step *step = &txns->steps[link->step];
+    uint32_t place = lists->places[link->step];
+    struct check_phrase key = check_phrase_key(txns, link->step);
+    uint32_t append = link->kind == CHECK_EDGE_WR ? append_from(lists, link->txn, step->key, place - 1)
+                                                  : append_from(lists, next, step->key, place);
+    struct check_phrase value = check_phrase_value(txns, txns->steps[append].value);
+    if (link->kind == CHECK_EDGE_WW) {
+        (void)snprintf(reason, sizeof reason, "T%" PRIu64 " appended %s to %s after T%" PRIu64 "'s %s", to,
+                       value.text, key.text, from, check_phrase_value(txns, step->value).text);
+    } else {
+        bool is_wr = link->kind == CHECK_EDGE_WR;
+        (void)snprintf(reason, sizeof reason, "T%" PRIu64 " read %s as %s, %s T%" PRIu64 "'s %s",
+                       is_wr ? to : from, key.text, check_phrase_list(txns, link->step, CHECK_TXN_NONE).text,
+                       is_wr ? "with" : "without", is_wr ? from : to, value.text);
+    }
+    check_anomaly_add_link(lists->analysis, kind, link->txn, link->kind,
+                           check_phrase("%s %s", label.text, key.text).text, reason);
+}
+
+static void report_cycle(struct check_lists *lists, enum check_anomaly_kind kind,
+                         const struct check_cycle *cycle)
+{
+    if (cycle->count > 0 && check_anomaly_count(lists->analysis, kind)) {
+        uint32_t first = 0; /* Begin with the earliest transaction. */
+        for (uint32_t i = 1; i < cycle->count; i++) {
+            first = cycle->links[i].txn < cycle->links[first].txn ? i : first;
+        }
+        for (uint32_t i = first; i < first + cycle->count; i++) {
+            explain(lists, kind, &cycle->links[i % cycle->count], cycle->links[(i + 1) % cycle->count].txn);
+        }
+        check_anomaly_close_cycle(lists->analysis, kind);
+    }
+}
+
+/* Whether the writer of the version that `read` saw has an append that one of `oldest` missed. */
+static bool is_fractured(struct check_lists *lists, uint32_t read, const uint32_t *oldest)
+{
+    const struct check_txn_step *steps = lists->txns->steps;
+    uint32_t version = lists->order[lists->analysis->write_starts[steps[read].key] + lists->places[read] - 1];
+    const struct check_txn *writer = check_txn_of(lists->txns, version);
+    for (uint32_t i = writer->first_step; i < writer->first_step + writer->step_count; i++) {
+        uint32_t other = oldest[steps[i].key];
+        if (steps[i].kind == CHECK_STEP_APPEND && other != CHECK_TXN_NONE &&
+            steps[other].txn == steps[read].txn && steps[i].txn != steps[read].txn &&
+            lists->places[i] >= lists->places[other] && lists->places[i] != CHECK_PLACE_STRAY) {
+            struct check_link links[] = {{steps[i].txn, CHECK_EDGE_WR, read},
+                                         {steps[read].txn, CHECK_EDGE_RW, other}};
+            report_cycle(lists, CHECK_ANOMALY_G_SINGLE, &(struct check_cycle){links, 2});
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A fractured read is a G-single of two transactions. Some levels forbid it, but permit longer ones. */
+static void find_fractured_read(struct check_lists *lists)
+{
+    const struct check_txns *txns = lists->txns;
+    uint32_t *oldest = check_numbers_new(txns->key_count, 0xff); /* By key: the reader's shortest read. */
+    bool is_found = false;
+    for (const struct check_txn *txn = txns->all; txn != txns->all + txns->count && !is_found; txn++) {
+        /* Going backwards compares a read with later ones; a second pass, with earlier ones too. */
+        for (uint32_t pass = 0; pass <= lists->level->has_repeatable_reads; pass++) {
+            for (uint32_t read = txn->first_step + txn->step_count; read-- > txn->first_step && !is_found;) {
+                const struct check_txn_step *step = &txns->steps[read];
+                uint32_t *known = &oldest[step->key];
+                if (step->kind != CHECK_STEP_READ || lists->places[read] >= CHECK_PLACE_STRAY) {
+                    continue;
+                }
+                if (*known == CHECK_TXN_NONE || txns->steps[*known].txn != step->txn ||
+                    lists->places[read] < lists->places[*known]) {
+                    *known = read;
+                }
+                is_found = lists->places[read] > 0 && is_fractured(lists, read, oldest);
+            }
+        }
+    }
+    free(oldest);
+}
+
+static void find_cycles(struct check_lists *lists)
+{
+    struct check_cycle cycles[CHECK_ANOMALY_COUNT] = {0};
+    check_cycles_find(lists->analysis, &lists->graph, lists->is_committed, cycles);
+    for (enum check_anomaly_kind kind = 0; kind < CHECK_ANOMALY_COUNT; kind++) {
+        report_cycle(lists, kind, &cycles[kind]);
+        free(cycles[kind].links);
+    }
+    if (lists->level->has_atomic_view && lists->level->shape < CHECK_SHAPE_SINGLE) {
+        find_fractured_read(lists);
+    }
+}
+
+void check_list_append(struct check_analysis *analysis)
+{
+    assert(analysis->options->level);
+    const struct check_txns *txns = analysis->txns;
+    if (!check_writes_are_unique(analysis)) {
+        return;
+    }
+    struct check_lists lists = {.analysis = analysis,
+                                .txns = txns,
+                                .level = analysis->options->level,
+                                .is_committed = flags_new(txns->count),
+                                .order = check_numbers_new(analysis->write_starts[txns->key_count], 0),
+                                .order_counts = check_numbers_new(txns->key_count, 0),
+                                .places = check_numbers_new(txns->step_count, 0xff),
+                                .is_intermediate = flags_new(txns->step_count)};
+    bool has_final = false;
+    for (uint32_t slot = 0; slot < txns->count; slot++) {
+        lists.is_committed[slot] = txns->all[slot].outcome == CHECK_TXN_OK;
+        has_final |= txns->all[slot].is_final;
+    }
+    check_lists_find_versions(&lists);
+    check_graph_init(&lists.graph, txns->count);
+    struct tail tail = {0};
+    for (uint32_t key = 0; key < txns->key_count; key++) {
+        add_dependencies(&lists, key, &tail);
+        if (has_final) {
+            check_presence(analysis, key, NULL);
+        }
+    }
+    find_cycles(&lists);
+    if (analysis->result->evidence_count == 0) {
+        check_analysis_abstain(analysis, analysis->result->ok_count == 0
+                                             ? "no transaction committed"
+                                             : "no transaction depends on another");
+    }
+    check_graph_release(&lists.graph);
+    free(tail.writers);
+    free(lists.is_committed);
+    free(lists.order);
+    free(lists.order_counts);
+    free(lists.places);
+    free(lists.is_intermediate);
+}
