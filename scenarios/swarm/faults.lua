@@ -75,7 +75,8 @@ function kinds.stop(swarm, m)
   local latest = now() + 6*s + 2 * swarm.world.cluster.election -- It may take as long as a request.
   local is_stopping = offers("processes") -- A real server's shutdown can take much longer.
   if is_stopping then
-    when(function(other) return other == m and not m.alive end, function() is_stopping = false end)
+    local term = m.term -- Another fault may crash and restart it in one step. A new process has no term at first.
+    when(function(other) return other == m and (not m.alive or m.term < term) end, function() is_stopping = false end)
   end
   m:stop()
   spawn(function()
