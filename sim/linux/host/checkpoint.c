@@ -1,5 +1,6 @@
 /* A forked supervisor does not inherit tracees. So the original forks each tracee and leaves the twin
- * stopped, and the copy of the supervisor attaches to it. The twins remain children of the original.
+ * stopped, and the copy of the supervisor attaches to it. A twin has the parent of its tracee: the original,
+ * or with nested checkpoints an earlier one, which reaps it while it waits.
  *
  * Twins map the same arenas as the originals. Only one of the two sets runs at a time, so it suffices
  * to save the arenas' contents and to put them back afterwards. */
@@ -9,7 +10,9 @@
 #include "sim/base/child_wait.h"
 #include "sim/base/exhaustion.h"
 #include "sim/base/memory.h"
+#include "sim/linux/inspect.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -39,9 +42,11 @@ struct checkpoint {
     size_t saved_bytes;
     struct twin *twins;
     uint32_t twin_count, twin_capacity;
+    bool nests;
 };
 
-static bool is_copy;
+/* A copy may make checkpoints only if all the processes above it reap its twins. */
+static enum { ROLE_ORIGINAL, ROLE_NESTING_COPY, ROLE_LAST_COPY } role;
 
 /* --- arenas --- */
 
@@ -95,14 +100,17 @@ static bool release_twin(struct linux_tracee *twin)
 {
     /* Where Yama is on, a process may otherwise trace only its descendants. */
     (void)linux_tracee_call(twin, SYS_prctl, (uint64_t[6]){PR_SET_PTRACER, (uint64_t)getpid()});
+    /* Only its parent can wait for it to stop. It does so before its next instruction in any case. */
     return linux_tracee_call(twin, SYS_prctl, (uint64_t[6]){PR_SET_PDEATHSIG, SIGKILL}) == 0 &&
-           setpgid(twin->pid, twin->pid) == 0 && kill(twin->pid, SIGSTOP) == 0 &&
-           ptrace(PTRACE_DETACH, twin->pid, NULL, NULL) == 0 &&
-           linux_control_wait_with(twin, WUNTRACED) != LINUX_EVENT_LOST;
+           (role == ROLE_ORIGINAL ? setpgid(twin->pid, twin->pid)
+                                  : linux_tracee_call(twin, SYS_setpgid, (uint64_t[6]){0})) == 0 &&
+           kill(twin->pid, SIGSTOP) == 0 && ptrace(PTRACE_DETACH, twin->pid, NULL, NULL) == 0 &&
+           (role != ROLE_ORIGINAL || linux_control_wait_with(twin, WUNTRACED) != LINUX_EVENT_LOST);
 }
 
 static bool add_twin(struct checkpoint *checkpoint, struct linux_tracee *original)
 {
+    assert(!original->is_traced); /* Its code would have breakpoints. */
     struct linux_tracee *twin = linux_control_clone(original);
     if (!twin) {
         return false;
@@ -140,10 +148,13 @@ static bool attach(struct twin twin)
     return !linux_tracee_is_lost(tracee);
 }
 
-static void end_twin(struct twin twin)
+/* A twin dies with the copy that traced it. Once it has been reaped, its number may be another process's. */
+static void end_twin(struct twin twin, bool may_be_reaped)
 {
     sim_children_remove(twin.pid);
-    (void)kill(-twin.pid, SIGKILL);
+    if (!may_be_reaped) {
+        (void)kill(-twin.pid, SIGKILL);
+    }
     while (wait_for(-twin.pid, NULL, 0) > 0) {
     }
 }
@@ -174,7 +185,8 @@ static bool prepare(struct checkpoint *checkpoint)
 
 static void become_copy(const struct checkpoint *checkpoint, pid_t parent)
 {
-    is_copy = true;
+    role = checkpoint->nests ? ROLE_NESTING_COPY : ROLE_LAST_COPY;
+    linux_arena_inherit(parent);
     bool is_ready = prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent;
     for (uint32_t i = 0; is_ready && i < checkpoint->twin_count; i++) {
         is_ready = attach(checkpoint->twins[i]);
@@ -185,27 +197,30 @@ static void become_copy(const struct checkpoint *checkpoint, pid_t parent)
 }
 
 /* Returns false if the copy never ran. */
-static bool await_copy(pid_t pid)
+static bool await_copy(const struct checkpoint *checkpoint, pid_t pid)
 {
     int status = 0;
     sim_children_add(pid);
-    (void)wait_for(pid, &status, 0);
+    for (pid_t found = 0; found >= 0 && found != pid;) {
+        found = wait_for(checkpoint->nests ? -1 : pid, &status, 0);
+    }
     sim_children_remove(pid);
     return !WIFEXITED(status) || WEXITSTATUS(status) != EXIT_NOT_ATTACHED;
 }
 
-int linux_checkpoint_fork(void)
+static int make_copy(bool nests)
 {
-    struct checkpoint checkpoint = {0};
+    struct checkpoint checkpoint = {.nests = nests};
     pid_t parent = getpid();
-    pid_t pid = !is_copy && prepare(&checkpoint) ? fork() : -1;
+    bool may_fork = role == ROLE_ORIGINAL || (role == ROLE_NESTING_COPY && nests);
+    pid_t pid = may_fork && prepare(&checkpoint) ? fork() : -1;
     int result = 0;
     if (pid == 0) {
         become_copy(&checkpoint, parent);
     } else {
-        result = pid > 0 && await_copy(pid) ? 1 : -1;
+        result = pid > 0 && await_copy(&checkpoint, pid) ? 1 : -1;
         for (uint32_t i = 0; i < checkpoint.twin_count; i++) {
-            end_twin(checkpoint.twins[i]);
+            end_twin(checkpoint.twins[i], nests && result == 1);
         }
     }
     for (const struct linux_arena *arena = NULL; pid > 0 && (arena = linux_arena_next(arena));) {
@@ -217,4 +232,14 @@ int linux_checkpoint_fork(void)
     free(checkpoint.extents);
     free(checkpoint.twins);
     return result;
+}
+
+int linux_checkpoint_fork(void)
+{
+    return make_copy(false);
+}
+
+int linux_checkpoint_nest(void)
+{
+    return make_copy(true);
 }

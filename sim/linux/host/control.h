@@ -45,6 +45,8 @@ struct linux_tracee {
     struct linux_context *loaded;   /* Whose vectors the processor holds, or NULL. */
     bool is_in_stub;                /* Stopped where the stub takes the next thread from the page. */
     bool is_ahead;
+    bool is_unpatched;    /* For good: see linux_tracee_unpatch. */
+    bool is_traced;       /* By a debugger: see trace.c. */
     bool shares_traps;    /* With the supervisor: see cpuid_trap.c. */
     bool forks_inexactly; /* A fork might share, lack or clear memory outside the arena. */
     uint32_t record_slot; /* The next to hand out. After the last comes */
@@ -69,6 +71,10 @@ int linux_control_wait(struct linux_tracee *tracee);
 int linux_control_wait_with(struct linux_tracee *tracee, int options);
 /* Suppresses any signal that the tracee is stopped for, and waits for its next stop. */
 int linux_control_resume(struct linux_tracee *tracee, enum __ptrace_request how);
+/* The same, without regard to a debugger. */
+int linux_control_resume_plainly(struct linux_tracee *tracee, enum __ptrace_request how);
+/* The same for a traced one, with PTRACE_SINGLESTEP or PTRACE_SYSEMU. */
+int linux_trace_resume(struct linux_tracee *tracee, bool is_step);
 /* Resumes until `event`; false if the tracee is lost or faults first. */
 bool linux_control_reach(struct linux_tracee *tracee, enum __ptrace_request how, int event);
 void linux_control_get_registers(struct linux_tracee *tracee, struct user_regs_struct *registers);
@@ -84,6 +90,9 @@ void linux_control_start_ticks(struct linux_tracee *tracee);
 struct linux_tracee *linux_control_clone(struct linux_tracee *tracee);
 /* Ends and reaps the process. */
 void linux_control_kill(struct linux_tracee *tracee);
+
+/* In the copy of a checkpoint: the parent's arenas are this process's now. */
+void linux_arena_inherit(pid_t parent);
 
 /* On a host without CPUID faulting, process/environment.c has to suffice. */
 void linux_cpuid_trap(struct linux_tracee *tracee);

@@ -82,6 +82,13 @@ const struct linux_arena *linux_arena_next(const struct linux_arena *arena)
     return arena;
 }
 
+void linux_arena_inherit(pid_t parent)
+{
+    for (struct linux_arena *arena = arenas; arena; arena = arena->next) {
+        arena->owner = arena->owner == parent ? getpid() : arena->owner;
+    }
+}
+
 /* --- in the child --- */
 
 #define CONTAINER_REMEDY "start a container with --cap-add SYS_PTRACE and the default seccomp profile"

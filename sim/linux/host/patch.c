@@ -7,7 +7,9 @@
 #include "sim/linux/host/control.h"
 
 #include "sim/linux/host/addresses.h"
+#include "sim/linux/host/trace.h"
 
+#include <assert.h>
 #include <elf.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
@@ -63,7 +65,7 @@ void linux_patch_site(struct linux_tracee *tracee, const struct user_regs_struct
 {
     uint8_t code[8];
     uint64_t site = call->rip - SYSCALL_BYTES;
-    if (++tracee->site_hits[site % sizeof tracee->site_hits] != HITS_BEFORE_PATCH ||
+    if (tracee->is_unpatched || ++tracee->site_hits[site % sizeof tracee->site_hits] != HITS_BEFORE_PATCH ||
         linux_tracee_read(tracee, site - sizeof code, code, sizeof code) != sizeof code) {
         return;
     }
@@ -85,4 +87,32 @@ void linux_patch_site(struct linux_tracee *tracee, const struct user_regs_struct
         linux_tracee_poke(tracee, site - sizeof code, code, sizeof code)) {
         tracee->site_hits[site % sizeof tracee->site_hits] = 0;
     }
+}
+
+/* The trampoline has the moved instruction and the return address. The site may have been unmapped since. */
+static void restore_site(struct linux_tracee *tracee, uint64_t address)
+{
+    uint8_t trampoline[TRAMPOLINE_BYTES] = {0};
+    uint8_t code[8] = {0};
+    (void)linux_tracee_peek(tracee, address, trampoline, sizeof trampoline);
+    size_t size = trampoline[0] == 0x48 && trampoline[1] == 0x89 ? 6 : 5;
+    uint64_t site = base_load_u64(trampoline + size + 2) - SYSCALL_BYTES;
+    uint8_t *moved = code + sizeof code - size;
+    if (linux_tracee_read(tracee, site - sizeof code, code, sizeof code) == sizeof code && moved[0] == 0xe9 &&
+        base_load_u32(moved + 1) == (uint32_t)(address - (site - size + JUMP_BYTES))) {
+        memcpy(moved, trampoline, size);
+        (void)linux_tracee_poke(tracee, site - sizeof code, code, sizeof code);
+    }
+}
+
+void linux_tracee_unpatch(struct linux_tracee *tracee)
+{
+    assert(!tracee->is_ahead);
+    for (int i = 0; !tracee->is_unpatched && i < LINUX_TRAMPOLINE_AREA_COUNT; i++) {
+        for (uint32_t at = 0; at < tracee->trampoline_bytes[i]; at += TRAMPOLINE_BYTES) {
+            restore_site(tracee, areas[i] + at);
+        }
+    }
+    tracee->is_unpatched = true;
+    tracee->is_in_stub = false;
 }

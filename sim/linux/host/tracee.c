@@ -41,7 +41,7 @@ int linux_control_wait(struct linux_tracee *tracee)
     return linux_control_wait_with(tracee, 0);
 }
 
-int linux_control_resume(struct linux_tracee *tracee, enum __ptrace_request how)
+int linux_control_resume_plainly(struct linux_tracee *tracee, enum __ptrace_request how)
 {
     if (tracee->pid == 0) {
         return LINUX_EVENT_LOST;
@@ -50,6 +50,14 @@ int linux_control_resume(struct linux_tracee *tracee, enum __ptrace_request how)
         (void)kill(tracee->pid, SIGKILL);
     }
     return linux_control_wait(tracee);
+}
+
+int linux_control_resume(struct linux_tracee *tracee, enum __ptrace_request how)
+{
+    if (tracee->is_traced && (how == PTRACE_SYSEMU || how == PTRACE_SINGLESTEP)) {
+        return linux_trace_resume(tracee, how == PTRACE_SINGLESTEP);
+    }
+    return linux_control_resume_plainly(tracee, how);
 }
 
 bool linux_control_is_fault(struct linux_tracee *tracee, siginfo_t *fault)

@@ -3,6 +3,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
+#include "sim/linux/inspect/stretch.h"
+
 enum {
     BURST_NS = 50000,
     SLICE_CALLS_MAX = 20,
@@ -147,7 +149,7 @@ static bool execute(struct linux_thread *thread)
         linux_hints_publish(thread);
     }
     siginfo_t fault;
-    enum linux_stop stop = linux_tracee_run(linux_tracee_of(thread), &thread->context, &fault);
+    enum linux_stop stop = linux_stretch_run(thread, &fault);
     uint64_t spent_ns = page->clock_ns - kernel->clock_ns + page->call_cost_ns;
     scheduler->busy_calls++;
     kernel->clock_ns += spent_ns;
