@@ -63,10 +63,13 @@ set(sources
     ipc/semaphore.c
     kernel.c
     net/address.c
+    net/binding.c
     net/connection.c
+    net/control.c
     net/datagram.c
     net/interface.c
     net/message.c
+    net/multicast.c
     net/netlink.c
     net/network.c
     net/options.c
@@ -75,10 +78,12 @@ set(sources
     net/tcp.c
     net/tcp_input.c
     net/tcp_output.c
+    net/udp.c
     net/unix.c
     proc/machine.c
     proc/maps.c
     proc/missing.c
+    proc/network.c
     proc/process.c
     proc/tree.c
     process/backtrace.c

@@ -61,7 +61,7 @@ struct linux_tap {
     bool is_initiator;   /* This end connected; the other accepted. */
     uint16_t port;
     uint16_t peer_port;
-    uint32_t peer_address;
+    uint32_t peer_address; /* For IPv6, its last 32 bits, which are the machine's IPv4 address. */
     struct base_bytes bytes;
 };
 
@@ -91,7 +91,7 @@ struct linux_host {
     /* Call linux_kernel_run at this true time, now or later. It supersedes earlier requests. */
     void (*arm)(void *context, uint64_t time_ns);
     /* Copy the packet and pass it to linux_kernel_receive of the machine at `address` later.
-     * Packets may be dropped, duplicated and reordered, but not altered. */
+     * Packets may be dropped, duplicated and reordered, but not altered. 255.255.255.255 is every other machine. */
     void (*transmit)(void *context, uint32_t address, struct base_bytes packet);
     /* A line without its newline, on stream 1 or 2. Descendants use the spawned process's pid. */
     void (*output)(void *context, int pid, int stream, struct base_bytes line);
@@ -289,7 +289,7 @@ void linux_kernel_watch_function(struct linux_kernel *kernel, const struct linux
 /* Covers every system call so far: time, thread, place, result and data. */
 uint64_t linux_kernel_digest(const struct linux_kernel *kernel);
 /* The distinct unsupported requests so far, such as "shmget" or "fcntl 1024"; NULL after the
- * last. Probes that every runtime falls back from (rseq, clone3, IPv6) are not listed. */
+ * last. Probes that every runtime falls back from (rseq, clone3) are not listed. */
 const char *linux_kernel_unsupported(const struct linux_kernel *kernel, uint32_t slot);
 /* Describes a thread that has been looping without a system call for long; NULL if there is none. */
 const char *linux_kernel_busy_thread(const struct linux_kernel *kernel);

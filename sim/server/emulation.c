@@ -29,7 +29,7 @@ void server_node_behave(const struct server_node *node)
                                                   .has_ordered_names = options->has_ordered_names});
 }
 
-static bool is_optional(const struct server_node *node, const char *request)
+static bool is_listed(const struct server_node *node, const char *request)
 {
     const struct server_arguments *optional = &node->server->optional_calls;
     for (uint32_t i = 0; i < optional->count; i++) {
@@ -38,6 +38,15 @@ static bool is_optional(const struct server_node *node, const char *request)
         }
     }
     return node->machine->role == SIM_ROLE_APPLICATION && server_app_is_optional(node, request);
+}
+
+/* A request such as "SO_TXTIME (socket option 61 at level 1)" also goes by either part. */
+static bool is_optional(const struct server_node *node, const char *request)
+{
+    char name[64];
+    char alias[64];
+    return is_listed(node, request) || (sscanf(request, "%63s (%63[^)]", name, alias) == 2 &&
+                                        (is_listed(node, name) || is_listed(node, alias)));
 }
 
 /* Adds the node's requests to those that are not yet listed. Returns whether it has any. */

@@ -81,12 +81,20 @@ static void arm(void *context, uint64_t time_ns)
     }
 }
 
+static void send_to(const struct server_node *node, uint32_t to, struct base_bytes packet)
+{
+    if (to != 0 && sim_has_link(node->world, node->machine->number, to)) {
+        sim_packet_send(node->world, node->machine->number, to, linux_packet_flow(packet), packet);
+    }
+}
+
 static void transmit(void *context, uint32_t address, struct base_bytes packet)
 {
     const struct server_node *node = context;
-    uint32_t to = server_machine_at(node->world, address);
-    if (to != 0 && sim_has_link(node->world, node->machine->number, to)) {
-        sim_packet_send(node->world, node->machine->number, to, linux_packet_flow(packet), packet);
+    send_to(node, server_machine_at(node->world, address), packet);
+    for (const struct sim_machine *machine = NULL;
+         address == UINT32_MAX && (machine = sim_machine_next(node->world, machine));) {
+        send_to(node, machine->target_state ? machine->number : 0, packet);
     }
 }
 

@@ -1,6 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# call_table.sh: the manual's table of system calls is what sim/linux/calls.def says. REWRITE=1 updates it.
+# call_table.sh: the manual's tables of system calls and socket options are what sim/linux/calls.def and
+# sim/linux/net/options.def say. REWRITE=1 updates them.
+# shellcheck disable=SC2129
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
 page=$root/scenarios/manual/system-calls.md
@@ -32,6 +34,32 @@ END {
     }
     print "| " names["full"] " | full | |"
 }' "$root/sim/linux/calls.def" >>"$made"
+
+printf '\n%s\n' "$(sed -n '/^## Control messages/,/^<!-- Generated/p' "$page")" >>"$made"
+LC_ALL=C awk '
+/^LINUX_[A-Z]+\(/ {
+    split($0, words, /[(,] */)
+    support = match($0, /\/\* .* \*\/$/) ? substr($0, RSTART + 3, RLENGTH - 6) : ""
+    if (support !~ /^(full|stored|missing|(partial|refused): .*)$/ ||
+        (words[1] == "LINUX_MISSING" && support != "missing") || (words[1] == "LINUX_REFUSED") != (support ~ /^refused/)) {
+        printf "options.def:%d: found \"%s\", expected the level of support of such an entry\n", NR, support >"/dev/stderr"
+        exit 1
+    }
+    if (!(support in names)) order[++count] = support
+    names[support] = names[support] (names[support] == "" ? "" : ", ") "`" words[3] "`"
+}
+END {
+    print "\n| Options | Support | Note |\n|---|---|---|"
+    split("full partial stored refused missing", levels, " ")
+    for (level = 1; level <= 5; level++) {
+        for (i = 1; i <= count; i++) {
+            note = substr(order[i], length(levels[level]) + 3)
+            if (index(order[i], levels[level]) == 1) {
+                print "| " names[order[i]] " | " levels[level] " | " toupper(substr(note, 1, 1)) substr(note, 2) " |"
+            }
+        }
+    }
+}' "$root/sim/linux/net/options.def" >>"$made"
 
 if [ "${REWRITE:-}" = 1 ]; then
     cat "$made" >"$page"

@@ -3,17 +3,18 @@
 #include "tests/linux/support.h"
 
 #include <asm/hwcap2.h>
+#include <netinet/in.h>
 #include <sys/auxv.h>
 
-static const char *const cases[] = {"contents",      "names",       "attributes",    "locks",
-                                    "mappings",      "descriptors", "epoll",         "select",
-                                    "clocks",        "threads",     "processes",     "signals",
-                                    "interruptions", "identity",    "connecting",    "streams",
-                                    "datagrams",     "unix_names",  "rights",        "interfaces",
-                                    "aio",           "timers",      "shared_memory", "hot_calls",
-                                    "segments",      "semaphores",  "named_pipes",   "orphans",
-                                    "proc",          "settings",    "times",         "inotify",
-                                    "holes",         "oddities",    "socket_limits", "address_space"};
+static const char *const cases[] = {
+    "contents",      "names",          "attributes",   "locks",       "mappings",      "descriptors",
+    "epoll",         "select",         "clocks",       "threads",     "processes",     "signals",
+    "interruptions", "identity",       "connecting",   "streams",     "datagrams",     "unix_names",
+    "rights",        "interfaces",     "aio",          "timers",      "shared_memory", "hot_calls",
+    "segments",      "semaphores",     "named_pipes",  "orphans",     "proc",          "settings",
+    "times",         "inotify",        "holes",        "oddities",    "socket_limits", "address_space",
+    "option_values", "option_structs", "dual_stack",   "udp_control", "udp_errors",    "multicast",
+    "credentials",   "packet_streams", "socket_lists", "seccomp"};
 
 enum { CASE_COUNT = sizeof cases / sizeof cases[0] };
 
@@ -71,9 +72,23 @@ static void expect_same_lines(const char *name, const char *native, const char *
     }
 }
 
+/* Containers often have no IPv6, not even on lo. */
+static bool host_can_run(const char *name)
+{
+    int fd = socket(AF_INET6, SOCK_DGRAM, 0);
+    struct sockaddr_in6 address = {.sin6_family = AF_INET6, .sin6_addr = IN6ADDR_LOOPBACK_INIT};
+    bool has_ipv6 = bind(fd, (struct sockaddr *)&address, sizeof address) == 0;
+    close(fd);
+    return has_ipv6 || !strstr("option_values dual_stack udp_control udp_errors socket_lists", name);
+}
+
 Test(linux_calls, agree_with_the_host, .init = support_enter_folder, .fini = support_leave_folder)
 {
     for (int i = 0; i < CASE_COUNT; i++) {
+        if (!host_can_run(cases[i])) {
+            cr_log_warn("%s is not compared: the host has no IPv6", cases[i]);
+            continue;
+        }
         const char *native = run_natively(cases[i]);
         cr_assert_str_not_empty(native);
         for (uint64_t seed = 1; seed <= (support_is_deep() ? 20 : 2); seed++) {

@@ -4,7 +4,7 @@ if(NOT FAULTLINE_HAS_SUPERVISOR)
 endif()
 
 # The guest stands for a released program, so it has no sanitizers.
-set(guest_sources busy.c events.c files.c fuzz.c ipc.c machine.c main.c metadata.c processes.c simulated.c sockets.c system.c)
+set(guest_sources busy.c events.c files.c fuzz.c ipc.c machine.c main.c metadata.c networks.c options.c processes.c simulated.c sockets.c system.c)
 list(TRANSFORM guest_sources PREPEND linux/guest/)
 add_executable(linux_guest ${guest_sources})
 target_include_directories(linux_guest PRIVATE ${PROJECT_SOURCE_DIR})
@@ -21,6 +21,7 @@ set_tests_properties(linux_calls linux_journal linux_preemption linux_host linux
 faultline_test_script(linux_call_table "linux" linux/call_table.sh)
 faultline_test_script(linux_mistakes "linux;unsanitized" linux/mistakes.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(linux_marks "linux;unsanitized" linux/preemption.sh $<TARGET_FILE:faultline> $<TARGET_FILE:linux_guest>)
+faultline_test_script(linux_machine "linux;unsanitized" linux/machine.sh $<TARGET_FILE:faultline>)
 # It takes minutes.
 add_test(NAME linux_cpython COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/linux/cpython.sh $<TARGET_FILE:faultline>)
 set_tests_properties(linux_cpython PROPERTIES LABELS "linux;unsanitized" TIMEOUT 3600)

@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 
 struct linux_address;
+struct linux_ancillary;
 struct linux_file;
 struct linux_hint;
 struct linux_process;
@@ -32,10 +33,11 @@ struct linux_io {
     size_t size;
     bool has_offset;
     uint64_t offset;
-    int flags;                     /* MSG_PEEK and the like. */
-    struct linux_address *address; /* A datagram's destination or source, or NULL. */
-    size_t lost_bytes;             /* Of a datagram that did not fit. */
-    struct linux_rights *rights;   /* Descriptors that travel with the bytes, or NULL. */
+    int flags;                         /* MSG_PEEK and the like. */
+    struct linux_address *address;     /* A datagram's destination or source, or NULL. */
+    size_t lost_bytes;                 /* Of a datagram that did not fit. */
+    struct linux_rights *rights;       /* Descriptors that travel with the bytes, or NULL. */
+    struct linux_ancillary *ancillary; /* The other control messages, or NULL. */
     bool accepts_rights;
     bool appends; /* RWF_APPEND */
 };

@@ -10,6 +10,7 @@
 union raw_address {
     struct sockaddr_storage any;
     struct sockaddr_in inet;
+    struct sockaddr_in6 inet6;
     struct sockaddr_un local;
     struct sockaddr_nl netlink;
 };
@@ -59,6 +60,42 @@ static int decode_unix(struct linux_thread *thread, const struct sockaddr_un *ra
     return is_abstract ? 0 : find_socket_file(thread, address);
 }
 
+struct linux_address linux_address_decode(const struct sockaddr_storage *raw)
+{
+    union raw_address copy = {.any = *raw};
+    struct linux_address address = {.family = raw->ss_family};
+    if (linux_is_ip_family(address.family)) {
+        address.port = ntohs(copy.inet.sin_port);
+        address.ip = address.family == AF_INET ? linux_ipv4(ntohl(copy.inet.sin_addr.s_addr))
+                                               : linux_ip_from(&copy.inet6.sin6_addr);
+    }
+    return address;
+}
+
+/* An IPv6 datagram socket also takes a destination in the form of IPv4. */
+static int decode_ip(struct linux_thread *thread, const union raw_address *raw, size_t size,
+                     struct linux_address *address)
+{
+    const struct linux_socket *socket = linux_socket_of(thread->file);
+    bool binds = thread->call == SYS_bind;
+    bool may_be_v4 = socket->local.family == AF_INET || (socket->type == SOCK_DGRAM && !binds);
+    int family = may_be_v4 && raw->any.ss_family == AF_INET ? AF_INET : socket->local.family;
+    if (size < (family == AF_INET ? sizeof raw->inet : offsetof(struct sockaddr_in6, sin6_scope_id))) {
+        return -EINVAL;
+    }
+    if (raw->any.ss_family != family) {
+        return -EAFNOSUPPORT;
+    }
+    *address = linux_address_decode(&raw->any);
+    address->family = socket->local.family;
+    if (linux_ip_is_any(address->ip) && !binds) {
+        address->ip = linux_interface_ip(thread->kernel, LINUX_LO, linux_ip_is_v4(address->ip));
+    }
+    uint64_t fields[] = {address->ip.high, address->ip.low, address->port};
+    linux_digest(thread->kernel, fields, sizeof fields);
+    return 0;
+}
+
 int linux_address_in(struct linux_thread *thread, struct linux_span span, struct linux_address *address)
 {
     union raw_address raw = {0};
@@ -75,26 +112,21 @@ int linux_address_in(struct linux_thread *thread, struct linux_span span, struct
     if (linux_socket_of(thread->file)->local.family == AF_NETLINK) {
         return address->family == AF_NETLINK ? 0 : -EINVAL;
     }
-    address->ip = ntohl(raw.inet.sin_addr.s_addr);
-    address->ip = address->ip == INADDR_ANY && thread->call != SYS_bind ? INADDR_LOOPBACK : address->ip;
-    address->port = ntohs(raw.inet.sin_port);
-    linux_digest(thread->kernel, &raw, offsetof(struct sockaddr_in, sin_zero));
-    return size < sizeof raw.inet ? -EINVAL : address->family == AF_INET ? 0 : -EAFNOSUPPORT;
+    return decode_ip(thread, &raw, size, address);
 }
 
-int linux_address_out(struct linux_thread *thread, uint64_t to, uint64_t size_at,
-                      const struct linux_address *address)
+uint32_t linux_address_encode(const struct linux_address *address, struct sockaddr_storage *out)
 {
     union raw_address raw = {.any = {.ss_family = (sa_family_t)address->family}};
-    uint32_t capacity;
     uint32_t size = 0;
-    if (to == 0) {
-        return 0;
-    }
     if (address->family == AF_INET) {
         raw.inet.sin_port = htons(address->port);
-        raw.inet.sin_addr.s_addr = htonl(address->ip);
+        raw.inet.sin_addr.s_addr = htonl((uint32_t)address->ip.low);
         size = sizeof raw.inet;
+    } else if (address->family == AF_INET6) {
+        raw.inet6.sin6_port = htons(address->port);
+        raw.inet6.sin6_addr = linux_ip_raw(address->ip);
+        size = sizeof raw.inet6;
     } else if (address->family == AF_NETLINK) {
         raw.netlink.nl_pid = address->port;
         size = sizeof raw.netlink;
@@ -102,6 +134,19 @@ int linux_address_out(struct linux_thread *thread, uint64_t to, uint64_t size_at
         memcpy(raw.local.sun_path, address->path, sizeof raw.local.sun_path);
         size = PATH_OFFSET + address->path_size;
     }
+    *out = raw.any;
+    return size;
+}
+
+int linux_address_out(struct linux_thread *thread, uint64_t to, uint64_t size_at,
+                      const struct linux_address *address)
+{
+    struct sockaddr_storage raw;
+    uint32_t capacity;
+    if (to == 0) {
+        return 0;
+    }
+    uint32_t size = linux_address_encode(address, &raw);
     int error = linux_copy_in(thread, size_at, &capacity, sizeof capacity);
     error = error < 0 ? error : linux_copy_out(thread, to, &raw, linux_min(size, capacity));
     return error < 0 ? error : linux_copy_out(thread, size_at, &size, sizeof size);

@@ -21,11 +21,10 @@ struct linux_connection *linux_connect(struct linux_kernel *kernel, uint32_t add
                                             .events = *events};
     connection->stream->is_simulators = true;
     TAILQ_INSERT_TAIL(&kernel->network.connections, connection, in_all);
-    if (kernel->is_off) {
-        linux_tcp_end(connection->stream, ECONNABORTED);
-    } else {
-        (void)linux_tcp.connect(socket,
-                                &(struct linux_address){.family = AF_INET, .ip = address, .port = port});
+    struct linux_address peer = {.family = AF_INET, .ip = linux_ipv4(address), .port = port};
+    int error = kernel->is_off ? -ECONNABORTED : linux_tcp.connect(socket, &peer);
+    if (error != -EINPROGRESS) {
+        linux_tcp_end(connection->stream, -error);
     }
     linux_settle(kernel);
     return connection;
@@ -42,7 +41,7 @@ void linux_connection_send(struct linux_connection *connection, struct base_byte
 void linux_connection_set_timeout(struct linux_connection *connection, uint64_t timeout_ns)
 {
     if (connection->stream) {
-        connection->stream->socket.options[LINUX_USER_TIMEOUT] =
+        connection->stream->socket.options[LINUX_TCP_USER_TIMEOUT] =
             (int)linux_min(timeout_ns / LINUX_MS, INT32_MAX);
     }
 }

@@ -1,13 +1,14 @@
-/* UDP and Unix datagram sockets. A full UDP socket drops; a full Unix socket makes the sender wait. */
+/* Sockets that keep message boundaries. A full UDP socket drops; a full Unix socket makes the sender wait. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
-enum { UDP_BYTES_MAX = 65507, UNIX_BYTES_MAX = 212960 };
+enum { UNIX_BYTES_MAX = 212960 };
 
 /* Precedes each datagram in the queue. */
 struct envelope {
     size_t size;
     struct linux_address source;
+    struct linux_ancillary ancillary;
 };
 
 static bool has_room(const struct linux_socket *socket)
@@ -16,55 +17,21 @@ static bool has_room(const struct linux_socket *socket)
 }
 
 void linux_datagram_enqueue(struct linux_socket *socket, const struct linux_address *source,
-                            struct base_bytes bytes)
+                            struct linux_ancillary ancillary, struct base_bytes bytes)
 {
-    struct envelope envelope = {bytes.size, *source};
-    linux_queue_push(&socket->received, &envelope, sizeof envelope);
-    linux_queue_push(&socket->received, bytes.data, bytes.size);
-    linux_file_notify(&socket->file, LINUX_READABLE);
-}
-
-void linux_udp_receive(struct linux_kernel *kernel, const struct linux_packet *packet)
-{
-    struct linux_address to = {.family = AF_INET,
-                               .ip = packet->destination,
-                               .port = packet->destination_port};
-    struct linux_address from = {.family = AF_INET, .ip = packet->source, .port = packet->source_port};
-    struct linux_socket *socket = linux_network_choose(kernel, SOCK_DGRAM, &to, &from);
-    if (!socket || (socket->is_connected && (socket->peer.ip != from.ip || socket->peer.port != from.port))) {
-        linux_network_refuse(kernel, packet);
-    } else if ((packet->flags & LINUX_RST) && socket->is_connected) {
-        socket->error = ECONNREFUSED;
-        linux_file_notify(&socket->file, POLLERR);
-    } else if (!(packet->flags & LINUX_RST) && has_room(socket)) {
-        linux_datagram_enqueue(socket, &from, packet->data);
-    }
+    const struct linux_host *host = &socket->file.kernel->host;
+    struct linux_queue *queue = ancillary.error != 0 ? &socket->errors : &socket->received;
+    struct envelope envelope = {bytes.size, *source, ancillary};
+    envelope.ancillary.has_arrived = true;
+    envelope.ancillary.wall_ns = host->wall(host->context);
+    linux_queue_push(queue, &envelope, sizeof envelope);
+    linux_queue_push(queue, bytes.data, bytes.size);
+    linux_file_notify(&socket->file, ancillary.error != 0 ? POLLERR : LINUX_READABLE);
 }
 
 static int ensure_port(struct linux_socket *socket)
 {
     return socket->is_bound ? 0 : linux_network_bind(socket, &socket->local);
-}
-
-static int send_udp(struct linux_socket *socket, const struct linux_address *to, struct base_bytes bytes)
-{
-    if (to->family == AF_UNSPEC || bytes.size > UDP_BYTES_MAX) {
-        return to->family == AF_UNSPEC ? -EDESTADDRREQ : -EMSGSIZE;
-    }
-    if (IN_MULTICAST(to->ip) || to->ip == INADDR_BROADCAST) {
-        return linux_unsupported(socket->file.kernel, ENETUNREACH, "multicast and broadcast");
-    }
-    int error = linux_socket_take_error(socket, 0);
-    struct linux_packet packet = {.flags = LINUX_UDP,
-                                  .source = linux_network_source(socket, to->ip),
-                                  .destination = to->ip,
-                                  .source_port = socket->local.port,
-                                  .destination_port = to->port,
-                                  .data = bytes};
-    if (error == 0) {
-        linux_network_send(socket->file.kernel, &packet);
-    }
-    return error;
 }
 
 static int send_unix(struct linux_socket *socket, const struct linux_address *to, struct linux_io *io)
@@ -73,12 +40,14 @@ static int send_unix(struct linux_socket *socket, const struct linux_address *to
     if (to->family == AF_UNSPEC || bytes.size > UNIX_BYTES_MAX) {
         return to->family == AF_UNSPEC ? -ENOTCONN : -EMSGSIZE;
     }
-    struct linux_socket *receiver =
-        to->path_size == 0 ? socket->partner : linux_network_find(socket->file.kernel, SOCK_DGRAM, to);
+    struct linux_socket *receiver = to->path_size == 0 || socket->type == SOCK_SEQPACKET
+                                        ? socket->partner
+                                        : linux_network_find(socket->file.kernel, SOCK_DGRAM, to);
     if (!receiver || !has_room(receiver)) {
         return receiver ? -EAGAIN : -ECONNREFUSED;
     }
-    linux_datagram_enqueue(receiver, socket->is_bound ? &socket->local : &(struct linux_address){0}, bytes);
+    linux_datagram_enqueue(receiver, socket->is_bound ? &socket->local : &(struct linux_address){0},
+                           (struct linux_ancillary){.pid = io->thread->process->pid}, bytes);
     linux_rights_attach(receiver, io, sizeof(struct envelope) + bytes.size);
     return 0;
 }
@@ -88,15 +57,15 @@ static int64_t datagram_write(struct linux_file *file, struct linux_io *io)
     struct linux_socket *socket = (struct linux_socket *)file;
     const struct linux_address *to =
         io->address && io->address->family != AF_UNSPEC ? io->address : &socket->peer;
-    struct base_bytes bytes = {io->bytes, io->size};
     if (socket->is_write_shut) {
         io->flags |= MSG_NOSIGNAL;
         return -EPIPE;
     }
     int error = socket->local.family == AF_UNIX ? send_unix(socket, to, io) : ensure_port(socket);
-    if (error == 0 && socket->local.family != AF_UNIX) {
-        error = socket->local.family == AF_INET ? send_udp(socket, to, bytes)
-                                                : linux_netlink_answer(socket, bytes);
+    if (error == 0 && socket->local.family == AF_NETLINK) {
+        linux_netlink_answer(socket, (struct base_bytes){io->bytes, io->size});
+    } else if (error == 0 && socket->local.family != AF_UNIX) {
+        error = linux_udp_send(socket, to, io);
     }
     return error < 0 ? error : (int64_t)io->size;
 }
@@ -105,14 +74,24 @@ static int64_t datagram_read(struct linux_file *file, struct linux_io *io)
 {
     struct linux_socket *socket = (struct linux_socket *)file;
     struct envelope envelope;
-    if (socket->error != 0 || linux_queue_peek(&socket->received, &envelope, sizeof envelope) == 0) {
+    bool wants_error = io->flags & MSG_ERRQUEUE;
+    struct linux_queue *queue = wants_error ? &socket->errors : &socket->received;
+    if ((socket->error != 0 && !wants_error) || linux_queue_peek(queue, &envelope, sizeof envelope) == 0) {
         return linux_socket_take_error(socket, socket->is_read_shut ? 0 : -EAGAIN);
     }
     size_t size = linux_min(io->size, envelope.size);
-    memcpy(io->bytes, socket->received.front + sizeof envelope, size);
+    memcpy(io->bytes, queue->front + sizeof envelope, size);
     io->lost_bytes = envelope.size - size;
     if (io->address) {
         *io->address = envelope.source;
+    }
+    if (io->ancillary) {
+        *io->ancillary = envelope.ancillary;
+    }
+    if (wants_error) {
+        linux_queue_pop(queue, sizeof envelope + envelope.size);
+        socket->error = queue->size > 0 ? envelope.ancillary.error : 0;
+        return (int64_t)size;
     }
     if (!has_room(socket)) {
         linux_file_notify(socket->partner ? &socket->partner->file : file, LINUX_WRITABLE);
@@ -137,16 +116,22 @@ static size_t datagram_available(struct linux_file *file)
 
 static int datagram_connect(struct linux_socket *socket, const struct linux_address *address)
 {
+    if (socket->type == SOCK_SEQPACKET) {
+        return linux_unix_connect(socket, address);
+    }
     if (address->family == AF_UNIX && !linux_network_find(socket->file.kernel, SOCK_DGRAM, address)) {
         return -ECONNREFUSED;
     }
-    socket->peer = *address;
-    socket->is_connected = address->family != AF_UNSPEC;
-    if (address->family != AF_INET) {
-        return 0;
+    struct linux_ip source = linux_ip_any(socket->local.family);
+    int error = linux_is_ip_family(address->family) ? ensure_port(socket) : 0;
+    error = error == 0 && linux_is_ip_family(address->family) ? linux_udp_route(socket, address->ip, &source)
+                                                              : error;
+    if (error == 0) {
+        socket->local.ip = socket->has_bound_ip ? socket->local.ip : source;
+        socket->peer = *address;
+        socket->is_connected = address->family != AF_UNSPEC;
     }
-    socket->local.ip = linux_network_source(socket, address->ip);
-    return ensure_port(socket);
+    return error;
 }
 
 const struct linux_protocol linux_datagram = {

@@ -1,4 +1,4 @@
-/* The machine's two network interfaces, as ioctl describes them. */
+/* The machine's two network interfaces, and the ioctl requests that describe them. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
@@ -7,21 +7,40 @@
 #include <net/if_arp.h>
 #include <sys/ioctl.h>
 
-#define NETWORK_MASK UINT32_C(0xff000000)
-
-static const struct {
-    char name[IFNAMSIZ];
-    short flags;
-    int mtu;
-    unsigned short hardware;
-} interfaces[LINUX_INTERFACE_COUNT] = {
+static const struct linux_interface interfaces[LINUX_INTERFACE_COUNT] = {
     {"lo", IFF_UP | IFF_RUNNING | IFF_LOOPBACK, 65536, ARPHRD_LOOPBACK},
-    {"eth0", IFF_UP | IFF_RUNNING | IFF_BROADCAST, 1500, ARPHRD_ETHER},
+    {"eth0", IFF_UP | IFF_RUNNING | IFF_BROADCAST | IFF_MULTICAST, 1500, ARPHRD_ETHER},
 };
 
-static uint32_t ip_of(const struct linux_kernel *kernel, int slot)
+const struct linux_interface *linux_interface_at(int index)
 {
-    return slot == 0 ? INADDR_LOOPBACK : kernel->options.address;
+    return index >= 1 && index <= LINUX_INTERFACE_COUNT ? &interfaces[index - 1] : NULL;
+}
+
+int linux_interface_named(const char *name)
+{
+    int index = LINUX_INTERFACE_COUNT;
+    while (index > 0 && strncmp(name, interfaces[index - 1].name, IFNAMSIZ) != 0) {
+        index--;
+    }
+    return index;
+}
+
+struct linux_ip linux_interface_ip(const struct linux_kernel *kernel, int index, bool is_v4)
+{
+    if (index == LINUX_LO) {
+        return is_v4 ? linux_ipv4(INADDR_LOOPBACK) : (struct linux_ip){0, 1};
+    }
+    return is_v4 ? linux_ipv4(kernel->options.address)
+                 : (struct linux_ip){LINUX_IPV6_PREFIX, kernel->options.address};
+}
+
+/* The last four bytes are the IPv4 address. */
+void linux_interface_hardware(const struct linux_kernel *kernel, int index, uint8_t address[6])
+{
+    memset(address, 0, 2);
+    memcpy(address + 2, &(uint32_t){index == LINUX_LO ? 0 : htonl(kernel->options.address)},
+           sizeof(uint32_t));
 }
 
 static void set_address(struct ifreq *answer, uint32_t ip)
@@ -30,34 +49,42 @@ static void set_address(struct ifreq *answer, uint32_t ip)
     memcpy(&answer->ifr_addr, &address, sizeof address);
 }
 
-bool linux_interface_describe(const struct linux_kernel *kernel, int slot, uint32_t request,
-                              struct ifreq *answer)
+/* netdevice(7). Returns false for an unknown request. */
+static bool describe(const struct linux_kernel *kernel, int index, uint32_t request, struct ifreq *answer)
 {
-    uint32_t ip = ip_of(kernel, slot);
+    const struct linux_interface *interface = &interfaces[index - 1];
+    uint32_t ip = (uint32_t)linux_interface_ip(kernel, index, true).low;
     memset(answer, 0, sizeof *answer);
-    memcpy(answer->ifr_name, interfaces[slot].name, IFNAMSIZ);
+    memcpy(answer->ifr_name, interface->name, strlen(interface->name));
     switch (request) {
     case SIOCGIFADDR:
+    case SIOCGIFDSTADDR:
         set_address(answer, ip);
         return true;
     case SIOCGIFNETMASK:
-        set_address(answer, NETWORK_MASK);
+        set_address(answer, LINUX_IPV4_MASK);
         return true;
     case SIOCGIFBRDADDR:
-        set_address(answer, slot == 0 ? 0 : ip | ~NETWORK_MASK);
+        set_address(answer, index == LINUX_LO ? 0 : ip | ~LINUX_IPV4_MASK);
         return true;
-    case SIOCGIFHWADDR: /* The last four bytes are the IP address. */
-        set_address(answer, slot == 0 ? 0 : ip);
-        answer->ifr_hwaddr.sa_family = interfaces[slot].hardware;
+    case SIOCGIFHWADDR:
+        linux_interface_hardware(kernel, index, (uint8_t *)answer->ifr_hwaddr.sa_data);
+        answer->ifr_hwaddr.sa_family = interface->hardware;
         return true;
     case SIOCGIFFLAGS:
-        answer->ifr_flags = interfaces[slot].flags;
+        answer->ifr_flags = interface->flags;
         return true;
     case SIOCGIFMTU:
-        answer->ifr_mtu = interfaces[slot].mtu;
+        answer->ifr_mtu = interface->mtu;
+        return true;
+    case SIOCGIFTXQLEN:
+        answer->ifr_qlen = LINUX_TRANSMIT_QUEUE_LENGTH;
+        return true;
+    case SIOCGIFMETRIC:
+    case SIOCGIFMAP:
         return true;
     default:
-        answer->ifr_ifindex = slot + 1;
+        answer->ifr_ifindex = index;
         return request == SIOCGIFINDEX || request == SIOCGIFNAME;
     }
 }
@@ -70,7 +97,7 @@ static int list_interfaces(struct linux_thread *thread, uint64_t address)
         return -EFAULT;
     }
     for (int slot = 0; slot < LINUX_INTERFACE_COUNT; slot++) {
-        (void)linux_interface_describe(thread->kernel, slot, SIOCGIFADDR, &answers[slot]);
+        (void)describe(thread->kernel, slot + 1, SIOCGIFADDR, &answers[slot]);
     }
     size_t size = list.ifc_buf ? linux_min(LINUX_INTERFACE_COUNT, (size_t)list.ifc_len / sizeof answers[0]) *
                                      sizeof answers[0]
@@ -79,22 +106,18 @@ static int list_interfaces(struct linux_thread *thread, uint64_t address)
     return error < 0 ? error : linux_copy_out(thread, address, &(int){(int)size}, sizeof(int));
 }
 
-static size_t queued_bytes(const struct linux_socket *socket, bool only_unsent)
-{
-    if (socket->protocol == &linux_tcp) {
-        return linux_tcp_queued(socket, only_unsent);
-    }
-    return socket->partner ? socket->partner->received.size : 0;
-}
-
 int64_t linux_interface_control(struct linux_thread *thread)
 {
     uint32_t request = thread->arg[1].u32;
     uint64_t address = thread->arg[2].u64;
     if (request == SIOCOUTQ || request == SIOCOUTQNSD || request == SIOCATMARK) {
-        size_t size =
-            request == SIOCATMARK ? 0 : queued_bytes(linux_socket_of(thread->file), request == SIOCOUTQNSD);
+        size_t size = request == SIOCATMARK
+                          ? 0
+                          : linux_socket_queued(linux_socket_of(thread->file), request == SIOCOUTQNSD);
         return linux_copy_out(thread, address, &(int){(int)size}, sizeof(int));
+    }
+    if (request == SIOCETHTOOL) {
+        return -EOPNOTSUPP; /* As from a driver without it. */
     }
     if (request == SIOCGIFCONF) {
         return list_interfaces(thread, address);
@@ -102,7 +125,7 @@ int64_t linux_interface_control(struct linux_thread *thread)
     for (int slot = 0; slot < LINUX_INTERFACE_COUNT; slot++) {
         struct ifreq question;
         struct ifreq answer;
-        if (!linux_interface_describe(thread->kernel, slot, request, &answer)) {
+        if (!describe(thread->kernel, slot + 1, request, &answer)) {
             return linux_unsupported(thread->kernel, ENOTTY, "ioctl %#x", request);
         }
         if (linux_copy_struct(thread, address, &question, sizeof question) < 0) {

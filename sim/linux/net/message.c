@@ -7,7 +7,11 @@ static int check_flags(struct linux_thread *thread, int flags)
     if (flags & MSG_OOB) {
         return linux_unsupported(thread->kernel, EOPNOTSUPP, "out-of-band data");
     }
-    return flags & MSG_ERRQUEUE ? -EAGAIN : 0;
+    const struct linux_socket *socket = linux_socket_of(thread->file);
+    if ((flags & MSG_FASTOPEN) && socket->protocol == &linux_tcp) {
+        return linux_unsupported(thread->kernel, EOPNOTSUPP, "MSG_FASTOPEN");
+    }
+    return (flags & MSG_ERRQUEUE) && socket->errors.size == 0 ? -EAGAIN : 0;
 }
 
 static int64_t received_size(int64_t count, const struct linux_io *io)
@@ -56,7 +60,7 @@ static int64_t send_message(struct linux_thread *thread, const struct header *he
                     ? linux_address_in(thread, header->name, io->address)
                     : 0;
     if (error == 0 && header->control.size > 0 && thread->wait.progress == 0) {
-        error = linux_rights_in(thread, header->control, io);
+        error = linux_control_in(thread, header->control, io);
     }
     return error < 0 ? error : linux_transfer_vector(thread, true, header->vector, io);
 }
@@ -68,8 +72,8 @@ static int64_t receive_message(struct linux_thread *thread, uint64_t at, const s
     if (count < 0) {
         return count;
     }
-    int flags = (io->lost_bytes > 0 ? MSG_TRUNC : 0) | (io->flags & MSG_CMSG_CLOEXEC);
-    int control_size = linux_rights_out(thread, header->control, io, &flags);
+    int flags = (io->lost_bytes > 0 ? MSG_TRUNC : 0) | (io->flags & (MSG_CMSG_CLOEXEC | MSG_ERRQUEUE));
+    int control_size = linux_control_out(thread, header->control, io, &flags);
     int tail[3] = {control_size, 0, flags};
     if (control_size < 0 ||
         linux_address_out(thread, header->name.address, at + offsetof(struct header, name.size),
@@ -83,7 +87,10 @@ static int64_t receive_message(struct linux_thread *thread, uint64_t at, const s
 static int64_t transfer_message(struct linux_thread *thread, bool sends, uint64_t at, int flags)
 {
     struct header header;
-    struct linux_io io = {.flags = flags, .address = &(struct linux_address){0}, .accepts_rights = !sends};
+    struct linux_io io = {.flags = flags,
+                          .address = &(struct linux_address){0},
+                          .ancillary = &(struct linux_ancillary){.pid = 0},
+                          .accepts_rights = !sends};
     int64_t result =
         linux_copy_struct(thread, at, &header, sizeof header) < 0 ? -EFAULT : check_flags(thread, flags);
     if (result == 0) {

@@ -1,10 +1,9 @@
-/* The IP layer of a machine: packets, loopback, and which socket has which address. */
+/* The IP layer of a machine: packets, loopback and routes. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
-#include "core/base/hash.h"
-
-enum { PORT_FIRST = 32768, PORT_COUNT = 28232 };
+/* On the wire, the flags also say that the upper bits of IPv6 addresses follow the data. */
+enum { FLAG_MASK = 0xff, HAS_IPV6 = 0x100, HOPS_SHIFT = 16, CLASS_SHIFT = 24, QUOTE_BYTES = 520 };
 
 static void *resize(void *context, void *block, size_t size_old, size_t size_new)
 {
@@ -29,19 +28,70 @@ void linux_network_init(struct linux_network *network)
 void linux_network_release(struct linux_kernel *kernel)
 {
     linux_connections_free(kernel);
+    assert(LIST_EMPTY(&kernel->network.sockets));
     assert(LIST_EMPTY(&kernel->network.bound));
+    assert(!kernel->network.memberships);
     assert(kernel->network.streams.count == 0);
     base_map_release(&kernel->network.streams);
     base_buffer_release(&kernel->network.packet);
     linux_queue_release(&kernel->network.loopback);
 }
 
-/* --- packets --- */
+/* --- routes --- */
 
-bool linux_network_is_local(const struct linux_kernel *kernel, uint32_t ip)
+bool linux_network_is_local(const struct linux_kernel *kernel, struct linux_ip ip)
 {
-    return ip == kernel->options.address || ip >> 24 == IN_LOOPBACKNET;
+    return linux_ip_is_loopback(ip) ||
+           linux_ip_equals(ip, linux_interface_ip(kernel, LINUX_ETH0, linux_ip_is_v4(ip)));
 }
+
+bool linux_network_is_broadcast(const struct linux_kernel *kernel, struct linux_ip ip)
+{
+    return linux_ip_equals(ip, linux_ipv4(INADDR_BROADCAST)) ||
+           linux_ip_equals(ip, linux_ipv4(kernel->options.address | ~LINUX_IPV4_MASK));
+}
+
+static bool is_for_many(const struct linux_kernel *kernel, struct linux_ip ip)
+{
+    return linux_ip_is_multicast(ip) || linux_network_is_broadcast(kernel, ip);
+}
+
+bool linux_network_has_route(struct linux_ip ip)
+{
+    return linux_ip_is_v4(ip) || linux_ip_is_loopback(ip) || linux_ip_is_multicast(ip) ||
+           (ip.high == LINUX_IPV6_PREFIX && ip.low <= UINT32_MAX);
+}
+
+int linux_network_mtu(const struct linux_kernel *kernel, struct linux_ip to)
+{
+    int mtu = linux_interface_at(linux_network_is_local(kernel, to) ? LINUX_LO : LINUX_ETH0)->mtu;
+    return linux_ip_is_v4(to) && mtu > UINT16_MAX ? UINT16_MAX : mtu;
+}
+
+int linux_network_route(const struct linux_socket *socket, struct linux_ip to, struct linux_ip *source)
+{
+    const struct linux_kernel *kernel = socket->file.kernel;
+    bool is_v4 = linux_ip_is_v4(to);
+    if (!linux_network_has_route(to) || (is_v4 && socket->options[LINUX_IPV6_V6ONLY]) ||
+        (socket->type == SOCK_STREAM && is_for_many(kernel, to))) {
+        return -ENETUNREACH;
+    }
+    if (!socket->has_bound_ip || is_for_many(kernel, socket->local.ip)) {
+        int chosen = socket->options[is_v4 ? LINUX_IP_MULTICAST_IF : LINUX_IPV6_MULTICAST_IF];
+        bool uses_lo = linux_ip_is_multicast(to) ? chosen == LINUX_LO : linux_ip_is_loopback(to);
+        *source = linux_interface_ip(kernel, uses_lo ? LINUX_LO : LINUX_ETH0, is_v4);
+        return 0;
+    }
+    *source = socket->local.ip;
+    if (linux_ip_is_v4(*source) != is_v4 || !linux_network_is_local(kernel, *source)) {
+        return linux_ip_is_v4(*source) && !is_v4 ? -EAFNOSUPPORT : -ENETUNREACH;
+    }
+    return linux_ip_is_loopback(*source) && !linux_network_is_local(kernel, to) && !is_for_many(kernel, to)
+               ? -EINVAL
+               : 0;
+}
+
+/* --- packets --- */
 
 void linux_network_send(struct linux_kernel *kernel, const struct linux_packet *packet)
 {
@@ -50,9 +100,12 @@ void linux_network_send(struct linux_kernel *kernel, const struct linux_packet *
         return;
     }
     base_buffer_reset(buffer);
-    base_put_u32(buffer, packet->flags);
-    base_put_u32(buffer, packet->source);
-    base_put_u32(buffer, packet->destination);
+    bool is_v4 = linux_ip_is_v4(packet->destination);
+    assert(linux_ip_is_v4(packet->source) == is_v4);
+    base_put_u32(buffer, packet->flags | (is_v4 ? 0 : HAS_IPV6) | (uint32_t)packet->hops << HOPS_SHIFT |
+                             (uint32_t)packet->traffic_class << CLASS_SHIFT);
+    base_put_u32(buffer, (uint32_t)packet->source.low);
+    base_put_u32(buffer, (uint32_t)packet->destination.low);
     base_put_u16(buffer, packet->source_port);
     base_put_u16(buffer, packet->destination_port);
     base_put_u64(buffer, packet->initiator_id);
@@ -61,11 +114,22 @@ void linux_network_send(struct linux_kernel *kernel, const struct linux_packet *
     base_put_u64(buffer, packet->acknowledged);
     base_put_u64(buffer, packet->window_end);
     base_put_bytes(buffer, packet->data);
-    if (linux_network_is_local(kernel, packet->destination)) {
+    for (int i = 0; i < 2 && !is_v4; i++) {
+        const struct linux_ip *ip = i == 0 ? &packet->source : &packet->destination;
+        base_put_u64(buffer, ip->high);
+        base_put_u32(buffer, (uint32_t)(ip->low >> 32));
+    }
+    bool is_local = linux_network_is_local(kernel, packet->destination);
+    bool floods = is_for_many(kernel, packet->destination);
+    bool is_on_lo = linux_ip_is_loopback(packet->source);
+    if (is_local || (floods && (is_on_lo || !packet->skips_sender))) {
         linux_queue_push(&kernel->network.loopback, &buffer->size, sizeof buffer->size);
         linux_queue_push(&kernel->network.loopback, buffer->data, buffer->size);
-    } else {
-        kernel->host.transmit(kernel->host.context, packet->destination, base_buffer_view(buffer));
+    }
+    if (!is_local && !is_on_lo && !(floods && packet->hops == 0)) {
+        kernel->host.transmit(kernel->host.context,
+                              floods ? INADDR_BROADCAST : (uint32_t)packet->destination.low,
+                              base_buffer_view(buffer));
     }
 }
 
@@ -87,6 +151,9 @@ void linux_network_refuse(struct linux_kernel *kernel, const struct linux_packet
         .initiator_id = packet->initiator_id,
         .acceptor_id = packet->acceptor_id,
     };
+    if (packet->flags & LINUX_UDP) { /* ICMP quotes the datagram. */
+        reset.data = (struct base_bytes){packet->data.data, linux_min(packet->data.size, QUOTE_BYTES)};
+    }
     if (!(packet->flags & LINUX_RST)) {
         linux_network_send(kernel, &reset);
     }
@@ -95,11 +162,14 @@ void linux_network_refuse(struct linux_kernel *kernel, const struct linux_packet
 static void deliver(struct linux_kernel *kernel, struct base_bytes bytes)
 {
     struct base_reader reader;
-    struct linux_packet packet;
+    struct linux_packet packet = {0};
     base_reader_init(&reader, bytes);
-    packet.flags = base_get_u32(&reader);
-    packet.source = base_get_u32(&reader);
-    packet.destination = base_get_u32(&reader);
+    uint32_t flags = base_get_u32(&reader);
+    packet.flags = flags & FLAG_MASK;
+    packet.hops = (uint8_t)(flags >> HOPS_SHIFT);
+    packet.traffic_class = (uint8_t)(flags >> CLASS_SHIFT);
+    packet.source = linux_ipv4(base_get_u32(&reader));
+    packet.destination = linux_ipv4(base_get_u32(&reader));
     packet.source_port = base_get_u16(&reader);
     packet.destination_port = base_get_u16(&reader);
     packet.initiator_id = base_get_u64(&reader);
@@ -108,7 +178,15 @@ static void deliver(struct linux_kernel *kernel, struct base_bytes bytes)
     packet.acknowledged = base_get_u64(&reader);
     packet.window_end = base_get_u64(&reader);
     packet.data = base_get_bytes(&reader);
-    if (reader.failed || kernel->is_off || !linux_network_is_local(kernel, packet.destination)) {
+    for (int i = 0; i < 2 && (flags & HAS_IPV6); i++) {
+        struct linux_ip *ip = i == 0 ? &packet.source : &packet.destination;
+        ip->high = base_get_u64(&reader);
+        ip->low = (uint64_t)base_get_u32(&reader) << 32 | (uint32_t)ip->low;
+    }
+    if (reader.failed || kernel->is_off ||
+        linux_ip_is_v4(packet.source) != linux_ip_is_v4(packet.destination) ||
+        !(linux_network_is_local(kernel, packet.destination) ||
+          ((packet.flags & LINUX_UDP) && is_for_many(kernel, packet.destination)))) {
         return;
     }
     if (packet.flags & LINUX_UDP) {
@@ -146,105 +224,4 @@ void linux_network_run(struct linux_kernel *kernel)
 uint64_t linux_network_next(const struct linux_kernel *kernel)
 {
     return kernel->network.loopback.size > 0 || kernel->network.has_news ? 0 : kernel->network.timer_ns;
-}
-
-/* --- addresses --- */
-
-uint32_t linux_network_source(const struct linux_socket *socket, uint32_t ip)
-{
-    if (socket->local.ip != INADDR_ANY) {
-        return socket->local.ip;
-    }
-    return ip >> 24 == IN_LOOPBACKNET ? INADDR_LOOPBACK : socket->file.kernel->options.address;
-}
-
-static bool covers(const struct linux_socket *socket, int type, const struct linux_address *address)
-{
-    const struct linux_address *local = &socket->local;
-    return socket->type == type && local->family == address->family && local->port == address->port &&
-           local->key == address->key &&
-           (local->ip == address->ip || local->ip == INADDR_ANY || address->ip == INADDR_ANY);
-}
-
-struct linux_socket *linux_network_find(const struct linux_kernel *kernel, int type,
-                                        const struct linux_address *address)
-{
-    struct linux_socket *socket = LIST_FIRST(&kernel->network.bound);
-    while (socket && !(covers(socket, type, address) && (type == SOCK_DGRAM || socket->is_listening))) {
-        socket = LIST_NEXT(socket, in_bound);
-    }
-    return socket;
-}
-
-struct linux_socket *linux_network_choose(const struct linux_kernel *kernel, int type,
-                                          const struct linux_address *address,
-                                          const struct linux_address *source)
-{
-    struct linux_socket *chosen = linux_network_find(kernel, type, address);
-    if (!chosen || !chosen->options[LINUX_REUSE_PORT] || chosen->is_connected) {
-        return chosen;
-    }
-    uint64_t flow = base_hash_u64(kernel->options.seed, (uint64_t)source->ip << 16 | source->port);
-    uint64_t best = 0;
-    for (struct linux_socket *socket = chosen; socket; socket = LIST_NEXT(socket, in_bound)) {
-        uint64_t score = base_hash_u64(flow, socket->file.number);
-        if (covers(socket, type, address) &&
-            (type == SOCK_DGRAM ? !socket->is_connected : socket->is_listening) && score >= best) {
-            chosen = socket;
-            best = score;
-        }
-    }
-    return chosen;
-}
-
-bool linux_kernel_is_listening(const struct linux_kernel *kernel, uint16_t port)
-{
-    return linux_network_find(kernel, SOCK_STREAM,
-                              &(struct linux_address){.family = AF_INET, .port = port}) != NULL;
-}
-
-/* Connections are told apart by identifier, so only bound ports need avoiding. */
-uint16_t linux_network_free_port(struct linux_kernel *kernel)
-{
-    uint16_t port = 0;
-    for (int tries = 0; tries < PORT_COUNT; tries++) {
-        port = (uint16_t)(PORT_FIRST + kernel->network.port_count++ % PORT_COUNT);
-        const struct linux_socket *socket = LIST_FIRST(&kernel->network.bound);
-        while (socket && socket->local.port != port) {
-            socket = LIST_NEXT(socket, in_bound);
-        }
-        if (!socket) {
-            break;
-        }
-    }
-    return port;
-}
-
-static bool may_share(const struct linux_socket *socket, const struct linux_socket *other)
-{
-    return (socket->options[LINUX_REUSE_PORT] && other->options[LINUX_REUSE_PORT]) ||
-           (socket->options[LINUX_REUSE_ADDRESS] && other->options[LINUX_REUSE_ADDRESS] &&
-            !other->is_listening);
-}
-
-int linux_network_bind(struct linux_socket *socket, const struct linux_address *address)
-{
-    struct linux_kernel *kernel = socket->file.kernel;
-    struct linux_address local = *address;
-    if (local.ip != INADDR_ANY && !linux_network_is_local(kernel, local.ip)) {
-        return -EADDRNOTAVAIL;
-    }
-    if (local.family != AF_UNIX && local.port == 0) {
-        local.port = linux_network_free_port(kernel);
-    }
-    for (const struct linux_socket *other = LIST_FIRST(&kernel->network.bound); other;
-         other = LIST_NEXT(other, in_bound)) {
-        if (covers(other, socket->type, &local) && !may_share(socket, other)) {
-            return -EADDRINUSE;
-        }
-    }
-    socket->local = local;
-    socket->is_bound = true;
-    LIST_INSERT_HEAD(&kernel->network.bound, socket, in_bound);
-    return 0;
 }

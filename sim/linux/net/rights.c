@@ -3,8 +3,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
-enum { FILE_COUNT_MAX = 253 };
-
 struct linux_rights {
     struct linux_rights *next;
     const struct linux_socket *receiver;
@@ -14,16 +12,6 @@ struct linux_rights {
     struct linux_file *files[];
 };
 
-/* A cmsghdr and its descriptors. */
-struct control {
-    size_t size;
-    int level;
-    int type;
-    int fds[FILE_COUNT_MAX + 1];
-};
-
-enum { HEADER_BYTES = offsetof(struct control, fds) };
-
 void linux_rights_free(struct linux_rights *rights)
 {
     for (size_t i = 0; rights && i < rights->count; i++) {
@@ -32,48 +20,41 @@ void linux_rights_free(struct linux_rights *rights)
     free(rights);
 }
 
-int linux_rights_in(struct linux_thread *thread, struct linux_span span, struct linux_io *io)
+int linux_rights_in(struct linux_thread *thread, struct base_bytes fds, struct linux_io *io)
 {
-    struct control control = {0};
-    if (linux_copy_struct(thread, span.address, &control, linux_min(span.size, sizeof control)) < 0) {
-        return -EFAULT;
+    size_t before = io->rights ? io->rights->count : 0;
+    size_t added = fds.size / sizeof(int);
+    if (added == 0 || before + added > LINUX_RIGHTS_MAX) {
+        return added == 0 ? 0 : -EINVAL;
     }
-    if (control.size < HEADER_BYTES || control.size > span.size || control.size >= sizeof control) {
-        return -EINVAL;
-    }
-    if (control.level != SOL_SOCKET || control.type != SCM_RIGHTS ||
-        span.size >= control.size + HEADER_BYTES) {
-        return linux_unsupported(thread->kernel, EINVAL, "control messages other than one SCM_RIGHTS");
-    }
-    size_t count = (control.size - HEADER_BYTES) / sizeof(int);
-    io->rights = sim_allocate(sizeof *io->rights + count * sizeof io->rights->files[0]);
-    io->rights->count = count;
-    for (size_t i = 0; i < count; i++) {
-        io->rights->files[i] = linux_file_keep(linux_descriptor_file(thread->process, control.fds[i]));
-        if (!io->rights->files[i]) {
+    io->rights = sim_resize(io->rights, sizeof *io->rights + (before + added) * sizeof io->rights->files[0]);
+    io->rights->next = NULL;
+    io->rights->count = before;
+    for (size_t i = 0; i < added; i++) {
+        int fd;
+        memcpy(&fd, fds.data + i * sizeof fd, sizeof fd);
+        struct linux_file *file = linux_descriptor_file(thread->process, fd);
+        if (!file) {
             return -EBADF;
         }
+        io->rights->files[io->rights->count++] = linux_file_keep(file);
     }
     return 0;
 }
 
-int linux_rights_out(struct linux_thread *thread, struct linux_span span, const struct linux_io *io,
-                     int *flags)
+bool linux_rights_out(struct linux_thread *thread, const struct linux_io *io, int fds[LINUX_RIGHTS_MAX],
+                      size_t *count)
 {
-    struct control control = {HEADER_BYTES, SOL_SOCKET, SCM_RIGHTS, {0}};
-    for (size_t i = 0; io->rights && i < io->rights->count; i++) {
-        control.fds[i] = control.size + sizeof(int) > span.size
-                             ? -1
-                             : linux_descriptor_add(thread->process, linux_file_keep(io->rights->files[i]),
-                                                    io->flags & MSG_CMSG_CLOEXEC ? O_CLOEXEC : 0);
-        if (control.fds[i] < 0) {
-            *flags |= MSG_CTRUNC;
+    size_t total = io->rights ? io->rights->count : 0;
+    size_t wanted = linux_min(*count, total);
+    for (*count = 0; io->rights && *count < wanted; ++*count) {
+        fds[*count] = linux_descriptor_add(thread->process, linux_file_keep(io->rights->files[*count]),
+                                           io->flags & MSG_CMSG_CLOEXEC ? O_CLOEXEC : 0);
+        if (fds[*count] < 0) {
             break;
         }
-        control.size += sizeof(int);
     }
-    size_t size = control.size == HEADER_BYTES ? 0 : linux_min(CMSG_ALIGN(control.size), span.size);
-    return (int)linux_return_bytes(thread, span.address, &control, size);
+    return *count == total;
 }
 
 void linux_rights_attach(struct linux_socket *receiver, struct linux_io *io, size_t size)

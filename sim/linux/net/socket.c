@@ -8,14 +8,16 @@ enum { TYPE_MASK = 0xf, BACKLOG_MAX = 4096 };
 
 struct linux_socket *linux_socket_new(struct linux_kernel *kernel, int family, int type, int flags)
 {
-    const struct linux_protocol *stream = family == AF_INET ? &linux_tcp : &linux_unix_stream;
+    const struct linux_protocol *stream = linux_is_ip_family(family) ? &linux_tcp : &linux_unix_stream;
     const struct linux_protocol *protocol = type == SOCK_STREAM ? stream : &linux_datagram;
     struct linux_socket *socket =
         linux_file_new(kernel, &protocol->file, protocol->size, O_RDWR | (flags & O_NONBLOCK));
     socket->protocol = protocol;
     socket->type = type;
     socket->local.family = family;
+    socket->local.ip = linux_ip_any(family);
     STAILQ_INIT(&socket->backlog);
+    LIST_INSERT_HEAD(&kernel->network.sockets, socket, in_all);
     linux_options_init(socket);
     return socket;
 }
@@ -71,7 +73,17 @@ void linux_socket_release(struct linux_socket *socket)
         socket->is_bound = false;
     }
     linux_rights_discard(socket->file.kernel, socket);
+    linux_multicast_leave_all(socket);
     linux_queue_release(&socket->received);
+    linux_queue_release(&socket->errors);
+    linux_queue_release(&socket->writers);
+}
+
+void linux_socket_free(struct linux_socket *socket)
+{
+    assert(!socket->is_bound);
+    LIST_REMOVE(socket, in_all);
+    free(socket);
 }
 
 int linux_socket_take_error(struct linux_socket *socket, int otherwise)
@@ -100,7 +112,7 @@ uint32_t linux_socket_poll(const struct linux_socket *socket, bool is_writable)
     events |= socket->type == SOCK_STREAM && socket->peer.family == AF_UNSPEC && !socket->is_listening
                   ? POLLHUP
                   : 0;
-    return events | (socket->error != 0 ? POLLERR : 0);
+    return events | (socket->error != 0 || socket->errors.size > 0 ? POLLERR : 0);
 }
 
 size_t linux_socket_available(struct linux_file *file)
@@ -108,7 +120,41 @@ size_t linux_socket_available(struct linux_file *file)
     return ((struct linux_socket *)file)->received.size;
 }
 
+size_t linux_socket_queued(const struct linux_socket *socket, bool only_unsent)
+{
+    if (socket->protocol == &linux_tcp) {
+        return linux_tcp_queued(socket, only_unsent);
+    }
+    return socket->partner ? socket->partner->received.size : 0;
+}
+
 /* --- calls --- */
+
+/* Linux may lack every netlink protocol but two, and programs that ask for auditing expect that. */
+static int check_netlink(struct linux_kernel *kernel, int type, int protocol)
+{
+    if (type != SOCK_RAW && type != SOCK_DGRAM) {
+        return -ESOCKTNOSUPPORT;
+    }
+    if (protocol == NETLINK_GENERIC || protocol == NETLINK_KOBJECT_UEVENT) {
+        return linux_unsupported(kernel, EPROTONOSUPPORT, "socket family %d", AF_NETLINK);
+    }
+    return protocol == NETLINK_ROUTE || protocol == NETLINK_SOCK_DIAG ? 0 : -EPROTONOSUPPORT;
+}
+
+/* Raw sockets and ping sockets need privileges. SCTP and MPTCP are optional. */
+static int check_ip(int family, int type, int protocol)
+{
+    if (type == SOCK_RAW ||
+        (type == SOCK_DGRAM && protocol == (family == AF_INET ? IPPROTO_ICMP : IPPROTO_ICMPV6))) {
+        return type == SOCK_RAW ? -EPERM : -EACCES;
+    }
+    if (type != SOCK_STREAM && type != SOCK_DGRAM) {
+        return -ESOCKTNOSUPPORT;
+    }
+    return protocol == 0 || protocol == (type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP) ? 0
+                                                                                          : -EPROTONOSUPPORT;
+}
 
 static int check_kind(struct linux_thread *thread)
 {
@@ -118,23 +164,20 @@ static int check_kind(struct linux_thread *thread)
     if (thread->arg[1].i32 & ~(TYPE_MASK | O_NONBLOCK | O_CLOEXEC)) {
         return -EINVAL;
     }
-    if (family == AF_INET6) {
-        return -EAFNOSUPPORT; /* Every runtime probes for it. */
+    switch (family) {
+    case AF_INET:
+    case AF_INET6:
+        return check_ip(family, type, protocol);
+    case AF_NETLINK:
+        return check_netlink(thread->kernel, type, protocol);
+    case AF_UNIX:
+        if (protocol != 0 && protocol != PF_UNIX) {
+            return -EPROTONOSUPPORT;
+        }
+        return type == SOCK_STREAM || type == SOCK_DGRAM || type == SOCK_SEQPACKET ? 0 : -ESOCKTNOSUPPORT;
+    default:
+        return family == AF_PACKET ? -EPERM : -EAFNOSUPPORT; /* The others are modules. */
     }
-    if (family == AF_NETLINK && protocol == NETLINK_ROUTE && (type == SOCK_RAW || type == SOCK_DGRAM)) {
-        return 0;
-    }
-    if (family != AF_INET && family != AF_UNIX) {
-        return linux_unsupported(thread->kernel, EAFNOSUPPORT, "socket family %d", family);
-    }
-    if (type != SOCK_STREAM && type != SOCK_DGRAM &&
-        !(type == SOCK_SEQPACKET && thread->call == SYS_socketpair)) {
-        return linux_unsupported(thread->kernel, ESOCKTNOSUPPORT, "socket type %d", type);
-    }
-    return protocol == 0 ||
-                   (family == AF_INET && protocol == (type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP))
-               ? 0
-               : -EPROTONOSUPPORT;
 }
 
 static struct linux_socket *new_of_kind(struct linux_thread *thread)
@@ -142,6 +185,9 @@ static struct linux_socket *new_of_kind(struct linux_thread *thread)
     struct linux_socket *socket = linux_socket_new(thread->kernel, thread->arg[0].i32,
                                                    thread->arg[1].i32 & TYPE_MASK, thread->arg[1].i32);
     socket->pid = thread->process->pid;
+    if (socket->local.family == AF_NETLINK) {
+        socket->options[LINUX_SO_PROTOCOL] = thread->arg[2].i32;
+    }
     return socket;
 }
 
@@ -181,7 +227,7 @@ int64_t linux_sys_bind(struct linux_thread *thread)
 int64_t linux_sys_listen(struct linux_thread *thread)
 {
     struct linux_socket *socket = subject_of(thread);
-    if (socket->type != SOCK_STREAM) {
+    if (socket->type != SOCK_STREAM && socket->type != SOCK_SEQPACKET) {
         return -EOPNOTSUPP;
     }
     if (socket->peer.family != AF_UNSPEC || (!socket->is_bound && socket->local.family == AF_UNIX)) {
@@ -190,8 +236,7 @@ int64_t linux_sys_listen(struct linux_thread *thread)
     if (!socket->is_bound && linux_network_bind(socket, &socket->local) < 0) {
         return -EADDRINUSE;
     }
-    if (!socket->is_listening && !socket->options[LINUX_REUSE_PORT] &&
-        linux_network_find(thread->kernel, SOCK_STREAM, &socket->local)) {
+    if (!socket->is_listening && linux_network_is_taken(socket, &socket->local)) {
         return -EADDRINUSE;
     }
     socket->is_listening = true;

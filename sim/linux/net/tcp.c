@@ -4,6 +4,8 @@
 
 #include "sim/linux/kernel.h"
 
+#include <netinet/tcp.h>
+
 enum { HOLD_MIN_NS = 100000, HOLD_MAX_NS = 2000000 };
 
 static struct base_bytes make_key(uint8_t key[8], uint64_t initiator_id, bool is_initiator)
@@ -50,7 +52,7 @@ void linux_tcp_tap(struct linux_stream *stream, enum linux_tap_kind kind, struct
     if (host->tap) {
         host->tap(host->context,
                   &(struct linux_tap){kind, stream->initiator_id, stream->is_initiator, socket->local.port,
-                                      socket->peer.port, socket->peer.ip, bytes});
+                                      socket->peer.port, (uint32_t)socket->peer.ip.low, bytes});
     }
 }
 
@@ -69,7 +71,7 @@ void linux_tcp_end(struct linux_stream *stream, int error)
     }
     linux_queue_release(&stream->outgoing);
     if (socket->file.reference_count == 0) {
-        free(stream);
+        linux_socket_free(socket);
         return;
     }
     stream->state = LINUX_TCP_CLOSED;
@@ -117,15 +119,15 @@ static int tcp_connect(struct linux_socket *socket, const struct linux_address *
     if (stream->state != LINUX_TCP_FRESH || socket->is_listening) {
         return -EISCONN;
     }
+    struct linux_ip source;
+    int error = linux_network_route(socket, address->ip, &source);
+    if (error < 0) {
+        return error;
+    }
     if (!socket->is_bound) {
-        socket->local.ip = INADDR_ANY;
         socket->local.port = linux_network_free_port(socket->file.kernel);
     }
-    socket->local.ip = linux_network_source(socket, address->ip);
-    if (socket->local.ip >> 24 == IN_LOOPBACKNET &&
-        !linux_network_is_local(socket->file.kernel, address->ip)) {
-        return -EINVAL;
-    }
+    socket->local.ip = source;
     socket->peer = *address;
     stream->is_connecting = true;
     linux_tcp_open(stream, LINUX_TCP_SYN_SENT);
@@ -163,6 +165,41 @@ static void maybe_hold(struct linux_stream *stream, size_t size)
     }
 }
 
+static uint8_t state_of(const struct linux_stream *stream)
+{
+    bool has_sent_fin = stream->socket.is_write_shut;
+    switch (stream->state) {
+    case LINUX_TCP_SYN_SENT:
+        return TCP_SYN_SENT;
+    case LINUX_TCP_SYN_RECEIVED:
+        return TCP_SYN_RECV;
+    case LINUX_TCP_ESTABLISHED:
+        if (stream->has_fin) {
+            return has_sent_fin ? TCP_LAST_ACK : TCP_CLOSE_WAIT;
+        }
+        return !has_sent_fin                            ? TCP_ESTABLISHED
+               : stream->acknowledged > stream->written ? TCP_FIN_WAIT2
+                                                        : TCP_FIN_WAIT1;
+    case LINUX_TCP_FRESH:
+    case LINUX_TCP_CLOSED:
+        break;
+    }
+    return stream->socket.is_listening ? TCP_LISTEN : TCP_CLOSE;
+}
+
+/* For a listener, Linux reports the backlog in the fields for unacknowledged segments. */
+void linux_tcp_inspect(const struct linux_socket *socket, struct tcp_info *info)
+{
+    const struct linux_stream *stream = (const struct linux_stream *)socket;
+    memset(info, 0, sizeof *info);
+    info->tcpi_state = state_of(stream);
+    info->tcpi_snd_mss = LINUX_MSS_BYTES;
+    info->tcpi_rcv_mss = LINUX_MSS_BYTES;
+    info->tcpi_rtt = (uint32_t)(stream->round_trip_ns / LINUX_US);
+    info->tcpi_unacked = socket->backlog_count;
+    info->tcpi_sacked = socket->is_listening ? socket->backlog_max - 1 : 0;
+}
+
 size_t linux_tcp_queued(const struct linux_socket *socket, bool only_unsent)
 {
     const struct linux_stream *stream = (const struct linux_stream *)socket;
@@ -187,7 +224,7 @@ static int64_t tcp_write(struct linux_file *file, struct linux_io *io)
     if (stream->state == LINUX_TCP_FRESH || stream->socket.is_write_shut) {
         return linux_socket_take_error(&stream->socket, -EPIPE);
     }
-    size_t capacity = (size_t)stream->socket.options[LINUX_SEND_BUFFER];
+    size_t capacity = (size_t)stream->socket.options[LINUX_SO_SNDBUF];
     size_t room =
         stream->state == LINUX_TCP_ESTABLISHED ? capacity - linux_min(capacity, stream->outgoing.size) : 0;
     size_t size = linux_min(io->size, room);
@@ -234,7 +271,7 @@ static void tcp_describe(struct linux_file *file, struct linux_hint *hint)
         return;
     }
     size_t most = stream->outgoing.size + (size_t)LINUX_PREDICTION_COUNT_MAX * LINUX_RECORD_BYTES;
-    hint->has_room = most <= (size_t)socket->options[LINUX_SEND_BUFFER];
+    hint->has_room = most <= (size_t)socket->options[LINUX_SO_SNDBUF];
     hint->is_loopback = linux_network_is_local(file->kernel, socket->peer.ip);
     hint->knows_unread = (file->flags & O_NONBLOCK) && socket->received.size <= sizeof hint->unread;
     hint->unread_size = (uint32_t)linux_queue_peek(&socket->received, hint->unread, sizeof hint->unread);

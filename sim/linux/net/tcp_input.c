@@ -8,20 +8,19 @@
 
 static void answer_syn(struct linux_kernel *kernel, const struct linux_packet *packet)
 {
-    struct linux_address local = {.family = AF_INET,
-                                  .ip = packet->destination,
-                                  .port = packet->destination_port};
-    struct linux_address peer = {.family = AF_INET, .ip = packet->source, .port = packet->source_port};
-    const struct linux_socket *listener = linux_network_choose(kernel, SOCK_STREAM, &local, &peer);
+    const struct linux_socket *listener = linux_network_choose(kernel, SOCK_STREAM, packet);
     if (!listener || packet->flags != (LINUX_SYN | LINUX_FROM_INITIATOR)) {
         linux_network_refuse(kernel, packet);
     } else if (listener->backlog_count < listener->backlog_max) {
-        struct linux_stream *stream =
-            (struct linux_stream *)linux_socket_new(kernel, AF_INET, SOCK_STREAM, 0);
+        int family = listener->local.family;
+        struct linux_stream *stream = (struct linux_stream *)linux_socket_new(kernel, family, SOCK_STREAM, 0);
         stream->socket.file.reference_count = 0; /* Until a listener takes it. */
-        stream->socket.local = local;
-        stream->socket.peer = peer;
-        stream->socket.options[LINUX_RECEIVE_BUFFER] = listener->options[LINUX_RECEIVE_BUFFER];
+        stream->socket.local = (struct linux_address){.family = family,
+                                                      .ip = packet->destination,
+                                                      .port = packet->destination_port};
+        stream->socket.peer =
+            (struct linux_address){.family = family, .ip = packet->source, .port = packet->source_port};
+        stream->socket.options[LINUX_SO_RCVBUF] = listener->options[LINUX_SO_RCVBUF];
         stream->initiator_id = packet->initiator_id;
         linux_tcp_open(stream, LINUX_TCP_SYN_RECEIVED);
     }
@@ -32,9 +31,8 @@ static bool establish(struct linux_stream *stream, const struct linux_packet *pa
 {
     struct linux_kernel *kernel = stream->socket.file.kernel;
     if (!stream->is_initiator) {
-        struct linux_socket *listener =
-            linux_network_choose(kernel, SOCK_STREAM, &stream->socket.local, &stream->socket.peer);
-        if (!listener) {
+        struct linux_socket *listener = linux_network_choose(kernel, SOCK_STREAM, packet);
+        if (!listener || listener->local.family != stream->socket.local.family) {
             linux_network_refuse(kernel, packet);
             linux_tcp_end(stream, 0);
             return false;
@@ -75,7 +73,7 @@ static void take_acknowledgement(struct linux_stream *stream, const struct linux
         stream->round_trip_ns = (7 * stream->round_trip_ns + now - stream->timed_ns) / 8;
         stream->timed_end = 0;
     }
-    if (stream->was_full && stream->outgoing.size <= (size_t)stream->socket.options[LINUX_SEND_BUFFER] / 2) {
+    if (stream->was_full && stream->outgoing.size <= (size_t)stream->socket.options[LINUX_SO_SNDBUF] / 2) {
         stream->was_full = false;
         linux_tcp_notify(stream, LINUX_WRITABLE);
     }

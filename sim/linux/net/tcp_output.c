@@ -5,7 +5,7 @@
 #include "sim/linux/kernel.h"
 
 /* Linux's defaults. A connect fails after 127 s, and a transfer after about 925 s. */
-enum { SYN_RETRIES = 6, SYNACK_RETRIES = 5, DATA_RETRIES = 15, ORPHAN_RETRIES = 8, ARP_RETRIES = 1 };
+enum { SYNACK_RETRIES = 5, DATA_RETRIES = 15, ORPHAN_RETRIES = 8, ARP_RETRIES = 1 };
 #define TIMEOUT_MIN_NS (200 * LINUX_MS)
 #define TIMEOUT_MAX_NS (120 * LINUX_SECOND)
 #define FIN_TIMEOUT_NS (60 * LINUX_SECOND)
@@ -13,7 +13,7 @@ enum { SYN_RETRIES = 6, SYNACK_RETRIES = 5, DATA_RETRIES = 15, ORPHAN_RETRIES = 
 
 static uint64_t receive_buffer(const struct linux_stream *stream)
 {
-    return (uint64_t)stream->socket.options[LINUX_RECEIVE_BUFFER];
+    return (uint64_t)stream->socket.options[LINUX_SO_RCVBUF];
 }
 
 /* A window that has been offered never shrinks. */
@@ -48,17 +48,17 @@ static void send_packet(struct linux_stream *stream, uint32_t flags, uint64_t se
     stream->delivered_told = stream->delivered;
     stream->window_end_told = window_end(stream);
     stream->acknowledge_ns = 0;
-    struct linux_packet packet = {flags,
-                                  socket->local.ip,
-                                  socket->peer.ip,
-                                  socket->local.port,
-                                  socket->peer.port,
-                                  stream->initiator_id,
-                                  stream->acceptor_id,
-                                  sequence,
-                                  stream->delivered,
-                                  stream->window_end_told,
-                                  data};
+    struct linux_packet packet = {.flags = flags,
+                                  .source = socket->local.ip,
+                                  .destination = socket->peer.ip,
+                                  .source_port = socket->local.port,
+                                  .destination_port = socket->peer.port,
+                                  .initiator_id = stream->initiator_id,
+                                  .acceptor_id = stream->acceptor_id,
+                                  .sequence = sequence,
+                                  .acknowledged = stream->delivered,
+                                  .window_end = stream->window_end_told,
+                                  .data = data};
     linux_network_send(socket->file.kernel, &packet);
 }
 
@@ -99,7 +99,7 @@ static bool is_orphan(const struct linux_stream *stream)
 
 static uint64_t user_timeout(const struct linux_stream *stream)
 {
-    return (uint64_t)stream->socket.options[LINUX_USER_TIMEOUT] * LINUX_MS;
+    return (uint64_t)stream->socket.options[LINUX_TCP_USER_TIMEOUT] * LINUX_MS;
 }
 
 static void set_retransmission(struct linux_stream *stream, uint64_t now)
@@ -119,9 +119,9 @@ static uint64_t idle_deadline(const struct linux_stream *stream)
     if (is_orphan(stream)) {
         return stream->progress_ns + FIN_TIMEOUT_NS;
     }
-    uint64_t seconds = (uint64_t)options[LINUX_KEEP_IDLE] +
-                       stream->unanswered_count * (uint64_t)options[LINUX_KEEP_INTERVAL];
-    return options[LINUX_KEEPALIVE] ? stream->heard_ns + seconds * LINUX_SECOND : LINUX_NEVER;
+    uint64_t seconds = (uint64_t)options[LINUX_TCP_KEEPIDLE] +
+                       stream->unanswered_count * (uint64_t)options[LINUX_TCP_KEEPINTVL];
+    return options[LINUX_SO_KEEPALIVE] ? stream->heard_ns + seconds * LINUX_SECOND : LINUX_NEVER;
 }
 
 static uint64_t expiry(const struct linux_stream *stream)
@@ -143,7 +143,7 @@ static bool is_unreachable(const struct linux_stream *stream)
     if (!kernel->host.route || linux_network_is_local(kernel, stream->socket.peer.ip)) {
         return false;
     }
-    enum linux_route route = kernel->host.route(kernel->host.context, stream->socket.peer.ip);
+    enum linux_route route = kernel->host.route(kernel->host.context, (uint32_t)stream->socket.peer.ip.low);
     return route == LINUX_ROUTE_ABSENT || (route == LINUX_ROUTE_CUT && stream->sees_cuts);
 }
 
@@ -186,7 +186,8 @@ void linux_tcp_flush(struct linux_stream *stream)
 static bool retransmit(struct linux_stream *stream, uint64_t now)
 {
     bool is_established = stream->state == LINUX_TCP_ESTABLISHED;
-    uint32_t opening_retries = stream->is_initiator ? SYN_RETRIES : SYNACK_RETRIES;
+    uint32_t opening_retries =
+        stream->is_initiator ? (uint32_t)stream->socket.options[LINUX_TCP_SYNCNT] : SYNACK_RETRIES;
     uint32_t retries = !is_established ? opening_retries : is_orphan(stream) ? ORPHAN_RETRIES : DATA_RETRIES;
     uint32_t count = stream->sent_max > stream->acknowledged ? stream->backoff : stream->unanswered_count;
     if (user_timeout(stream) > 0 ? now >= stream->progress_ns + user_timeout(stream) : count >= retries) {
@@ -209,7 +210,7 @@ static bool keep_alive(struct linux_stream *stream, uint64_t now)
 {
     bool is_dead = user_timeout(stream) > 0
                        ? stream->unanswered_count > 0 && now >= stream->heard_ns + user_timeout(stream)
-                       : stream->unanswered_count >= (uint32_t)stream->socket.options[LINUX_KEEP_COUNT];
+                       : stream->unanswered_count >= (uint32_t)stream->socket.options[LINUX_TCP_KEEPCNT];
     if (is_orphan(stream)) {
         return false;
     }

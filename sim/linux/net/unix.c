@@ -2,6 +2,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
+/* Consecutive received bytes from one process. */
+struct run {
+    size_t size;
+    int pid;
+};
+
 void linux_unix_pair(struct linux_socket *a, struct linux_socket *b)
 {
     a->partner = b;
@@ -14,16 +20,16 @@ void linux_unix_pair(struct linux_socket *a, struct linux_socket *b)
     b->is_connected = true;
 }
 
-static int unix_connect(struct linux_socket *socket, const struct linux_address *address)
+int linux_unix_connect(struct linux_socket *socket, const struct linux_address *address)
 {
-    struct linux_socket *listener = linux_network_find(socket->file.kernel, SOCK_STREAM, address);
+    struct linux_socket *listener = linux_network_find(socket->file.kernel, socket->type, address);
     if (!listener || socket->is_connected || socket->is_listening) {
         return !listener ? -ECONNREFUSED : socket->is_connected ? -EISCONN : -EINVAL;
     }
     if (listener->backlog_count >= listener->backlog_max) {
         return -EAGAIN;
     }
-    struct linux_socket *accepted = linux_socket_new(socket->file.kernel, AF_UNIX, SOCK_STREAM, 0);
+    struct linux_socket *accepted = linux_socket_new(socket->file.kernel, AF_UNIX, socket->type, 0);
     accepted->pid = listener->pid;
     accepted->local = listener->local;
     linux_unix_pair(socket, accepted);
@@ -32,10 +38,45 @@ static int unix_connect(struct linux_socket *socket, const struct linux_address 
     return 0;
 }
 
+static void add_run(struct linux_queue *runs, struct run run)
+{
+    struct run last = {0};
+    if (runs->size > 0) {
+        memcpy(&last, runs->front + runs->size - sizeof last, sizeof last);
+    }
+    if (runs->size > 0 && last.pid == run.pid) {
+        last.size += run.size;
+        memcpy(runs->front + runs->size - sizeof last, &last, sizeof last);
+    } else {
+        linux_queue_push(runs, &run, sizeof run);
+    }
+}
+
+static void shorten_runs(struct linux_queue *runs, size_t size)
+{
+    for (struct run first; size > 0 && linux_queue_peek(runs, &first, sizeof first) > 0;) {
+        size_t part = linux_min(size, first.size);
+        size -= part;
+        first.size -= part;
+        memcpy(runs->front, &first, sizeof first);
+        linux_queue_pop(runs, first.size == 0 ? sizeof first : 0);
+    }
+    assert(size == 0);
+}
+
+/* A reader that asks for credentials never gets the bytes of two processes together. */
 static int64_t unix_read(struct linux_file *file, struct linux_io *io)
 {
     struct linux_socket *socket = (struct linux_socket *)file;
+    struct run first = {0};
+    if (linux_queue_peek(&socket->writers, &first, sizeof first) > 0 && socket->options[LINUX_SO_PASSCRED]) {
+        io->size = linux_min(io->size, first.size);
+    }
     int64_t count = socket->is_connected ? linux_socket_read_stream(socket, io) : -EINVAL;
+    if (count > 0 && io->ancillary) {
+        *io->ancillary = (struct linux_ancillary){.has_arrived = true, .pid = first.pid};
+    }
+    shorten_runs(&socket->writers, count > 0 && !(io->flags & MSG_PEEK) ? (size_t)count : 0);
     if (count > 0 && socket->partner) {
         linux_file_notify(&socket->partner->file, LINUX_WRITABLE);
     }
@@ -48,12 +89,13 @@ static int64_t unix_write(struct linux_file *file, struct linux_io *io)
     if (!socket->partner || socket->is_write_shut) {
         return socket->is_connected ? -EPIPE : -ENOTCONN;
     }
-    size_t capacity = (size_t)socket->options[LINUX_SEND_BUFFER];
+    size_t capacity = (size_t)socket->options[LINUX_SO_SNDBUF];
     size_t size = linux_min(io->size, capacity - linux_min(capacity, socket->partner->received.size));
     if (size == 0) {
         return io->size == 0 ? 0 : -EAGAIN;
     }
     linux_queue_push(&socket->partner->received, io->bytes, size);
+    add_run(&socket->partner->writers, (struct run){size, io->thread->process->pid});
     linux_rights_attach(socket->partner, io, size);
     linux_file_notify(&socket->partner->file, LINUX_READABLE);
     return (int64_t)size;
@@ -63,7 +105,7 @@ static uint32_t unix_poll(struct linux_file *file)
 {
     const struct linux_socket *socket = (struct linux_socket *)file;
     return linux_socket_poll(socket, !socket->partner || socket->partner->received.size <=
-                                                             (size_t)socket->options[LINUX_SEND_BUFFER] / 4);
+                                                             (size_t)socket->options[LINUX_SO_SNDBUF] / 4);
 }
 
 void linux_unix_shutdown(struct linux_socket *socket)
@@ -88,12 +130,12 @@ void linux_unix_close(struct linux_file *file)
     }
     linux_wake_waiters(file->kernel, NULL); /* Senders may wait for room here. */
     linux_socket_release(socket);
-    free(socket);
+    linux_socket_free(socket);
 }
 
 const struct linux_protocol linux_unix_stream = {
     .file = {S_IFSOCK, unix_read, unix_write, unix_poll, linux_socket_available, linux_unix_close, NULL},
     .size = sizeof(struct linux_socket),
-    .connect = unix_connect,
+    .connect = linux_unix_connect,
     .shutdown = linux_unix_shutdown,
 };

@@ -50,10 +50,17 @@ void linux_proc_print(const struct linux_proc_request *request, const char *form
  * request if Linux would have the file. */
 void linux_proc_note_missing(const struct linux_node *node, const char *path);
 
-/* --- machine.c, maps.c --- */
+/* --- machine.c, maps.c, network.c --- */
 
 void linux_proc_mounts(const struct linux_proc_request *request);
 void linux_proc_maps(const struct linux_proc_request *request);
 void linux_proc_smaps(const struct linux_proc_request *request);
+void linux_proc_tcp(const struct linux_proc_request *request);
+void linux_proc_tcp6(const struct linux_proc_request *request);
+void linux_proc_udp(const struct linux_proc_request *request);
+void linux_proc_udp6(const struct linux_proc_request *request);
+void linux_proc_unix(const struct linux_proc_request *request);
+void linux_proc_ipv6_addresses(const struct linux_proc_request *request);
+void linux_proc_routes(const struct linux_proc_request *request);
 
 #endif

@@ -96,8 +96,9 @@ static void status(const struct linux_proc_request *request)
     for (size_t i = 0; i < sizeof capabilities / sizeof capabilities[0]; i++) {
         linux_proc_print(request, "Cap%s:\t0000000000000000\n", capabilities[i]);
     }
-    linux_proc_print(request, "NoNewPrivs:\t%d\nSeccomp:\t0\nCpus_allowed:\t%" PRIx64 "\n",
-                     process->settings.has_no_new_privileges, UINT64_MAX >> (64 - cpu_count));
+    linux_proc_print(request, "NoNewPrivs:\t%d\nSeccomp:\t%d\nCpus_allowed:\t%" PRIx64 "\n",
+                     process->settings.has_no_new_privileges, 2 * process->settings.has_filter,
+                     UINT64_MAX >> (64 - cpu_count));
     linux_proc_print(request, cpu_count == 1 ? "Cpus_allowed_list:\t%u\n" : "Cpus_allowed_list:\t0-%u\n",
                      cpu_count - 1);
     linux_proc_print(request, "Mems_allowed:\t1\nMems_allowed_list:\t0\nvoluntary_ctxt_switches:\t0\n"
@@ -180,14 +181,6 @@ static void limits(const struct linux_proc_request *request)
     }
 }
 
-static void routes(const struct linux_proc_request *request)
-{
-    linux_proc_print(request,
-                     "Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT\n"
-                     "eth0\t%08X\t00000000\t0001\t0\t0\t0\t000000FF\t0\t0\t0\n",
-                     request->kernel->options.address >> 24);
-}
-
 /* clang-format off */
 const struct linux_proc_file linux_proc_process_files[] = {
     {.path = "/auxv", .generate = auxv},
@@ -206,14 +199,28 @@ const struct linux_proc_file linux_proc_process_files[] = {
      .text = "1 1 0:1 / / rw - ext4 /dev/vda rw\n2 1 0:3 / /proc rw - proc proc rw\n3 1 0:4 / /sys ro - sysfs sysfs ro\n"
              "4 1 0:2 / " LINUX_DISK_PATH " rw - ext4 /dev/vdb rw\n"},
     {.path = "/mounts", .generate = linux_proc_mounts},
+    {.path = "/net/arp", .text = "IP address       HW type     Flags       HW address            Mask     Device\n"},
     {.path = "/net/dev",
      .text = "Inter-|   Receive                                                |  Transmit\n"
              " face |bytes    packets errs drop fifo frame compressed multicast|bytes    packets errs drop fifo colls carrier compressed\n"
              "    lo: 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n  eth0: 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n"},
+    {.path = "/net/if_inet6", .generate = linux_proc_ipv6_addresses},
+    {.path = "/net/ipv6_route",
+     .text = "fd000000000000000000000000000000 40 00000000000000000000000000000000 00 00000000000000000000000000000000 "
+             "00000100 00000001 00000000 00000001     eth0\n"},
+    {.path = "/net/netlink", .text = "sk               Eth Pid        Groups   Rmem     Wmem     Dump  Locks    Drops    Inode\n"},
     {.path = "/net/netstat", .text = "TcpExt: ListenOverflows ListenDrops\nTcpExt: 0 0\nIpExt: InOctets OutOctets\nIpExt: 0 0\n"},
-    {.path = "/net/route", .generate = routes},
+    {.path = "/net/packet", .text = "sk               RefCnt Type Proto  Iface R Rmem   User   Inode\n"},
+    {.path = "/net/raw", .text = "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode ref pointer drops\n"},
+    {.path = "/net/raw6", .text = "  sl  local_address remote_address st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode ref pointer drops\n"},
+    {.path = "/net/route", .generate = linux_proc_routes},
     {.path = "/net/snmp", .text = "Ip: Forwarding DefaultTTL\nIp: 2 64\nTcp: RtoAlgorithm RtoMin RtoMax\nTcp: 1 200 120000\n"},
     {.path = "/net/sockstat", .text = "sockets: used 0\nTCP: inuse 0 orphan 0 tw 0 alloc 0 mem 0\nUDP: inuse 0 mem 0\n"},
+    {.path = "/net/tcp", .generate = linux_proc_tcp},
+    {.path = "/net/tcp6", .generate = linux_proc_tcp6},
+    {.path = "/net/udp", .generate = linux_proc_udp},
+    {.path = "/net/udp6", .generate = linux_proc_udp6},
+    {.path = "/net/unix", .generate = linux_proc_unix},
     {.path = "/oom_score", .text = "0\n"},
     {.path = "/oom_score_adj", .text = "0\n", .mode = S_IFREG | 0644},
     {.path = "/root", .text = "/", .mode = S_IFLNK | 0777},

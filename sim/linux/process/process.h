@@ -171,6 +171,7 @@ struct linux_settings {
     bool is_undumpable;
     bool keeps_capabilities;
     bool has_no_new_privileges;
+    bool has_filter; /* Of seccomp. */
     bool has_no_huge_pages;
 };
 

@@ -4,6 +4,8 @@
 #include "sim/linux/kernel.h"
 
 #include <linux/capability.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <sched.h>
 #include <sys/prctl.h>
 
@@ -34,6 +36,42 @@ static int control_ambient(const struct linux_thread *thread)
         return -EINVAL;
     }
     return command == PR_CAP_AMBIENT_RAISE ? -EPERM : 0;
+}
+
+/* seccomp(2). A filter only takes calls away, which a working server does not make, so it is not run. */
+static int install_filter(struct linux_thread *thread, uint64_t address)
+{
+    struct sock_fprog program;
+    if (linux_copy_struct(thread, address, &program, sizeof program) < 0) {
+        return -EFAULT;
+    }
+    if (program.len == 0 || program.len > BPF_MAXINSNS) {
+        return -EINVAL;
+    }
+    if (!thread->process->settings.has_no_new_privileges) {
+        return -EACCES;
+    }
+    thread->process->settings.has_filter = true;
+    return 0;
+}
+
+int64_t linux_sys_seccomp(struct linux_thread *thread)
+{
+    uint32_t operation = thread->arg[0].u32;
+    uint32_t flags = thread->arg[1].u32;
+    uint32_t known = SECCOMP_FILTER_FLAG_TSYNC | SECCOMP_FILTER_FLAG_LOG | SECCOMP_FILTER_FLAG_SPEC_ALLOW |
+                     SECCOMP_FILTER_FLAG_TSYNC_ESRCH;
+    if (operation == SECCOMP_SET_MODE_FILTER && !(flags & ~known)) {
+        return install_filter(thread, thread->arg[2].u64);
+    }
+    if (operation == SECCOMP_GET_ACTION_AVAIL && flags == 0) {
+        uint32_t action = 0;
+        int error = linux_copy_in(thread, thread->arg[2].u64, &action, sizeof action);
+        return error == 0 && action == SECCOMP_RET_USER_NOTIF ? -EOPNOTSUPP : error;
+    }
+    return operation == SECCOMP_SET_MODE_STRICT && flags == 0 && thread->arg[2].u64 == 0
+               ? linux_unsupported(thread->kernel, EINVAL, "seccomp")
+               : -EINVAL;
 }
 
 int64_t linux_sys_prctl(struct linux_thread *thread)
@@ -86,7 +124,13 @@ int64_t linux_sys_prctl(struct linux_thread *thread)
     case PR_SET_SECUREBITS:
     case PR_SET_MM:
         return -EPERM;
+    case PR_SET_SECCOMP:
+        return value == SECCOMP_MODE_FILTER ? install_filter(thread, thread->arg[2].u64)
+               : value == SECCOMP_MODE_STRICT
+                   ? linux_unsupported(thread->kernel, EINVAL, "prctl %d", PR_SET_SECCOMP)
+                   : -EINVAL;
     case PR_GET_SECCOMP:
+        return settings->has_filter ? SECCOMP_MODE_FILTER : SECCOMP_MODE_DISABLED;
     case PR_GET_TIMING:
     case PR_SET_PTRACER:
         return 0;
