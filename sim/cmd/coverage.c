@@ -18,6 +18,9 @@ static bool check_symbols(const struct server_code *code, const char *command)
     const char *warning = NULL;
     if (own_count == 0) {
         warning = "has no symbols; use a build that is not stripped, or one of Go 1.18 or later";
+    } else if (code->symbols->hides_inlining) {
+        warning = "was built with a version of Go whose inlined functions cannot be read, so they count as "
+                  "never reached";
     } else if (code->symbols->source == SYMBOLS_EXPORTED) {
         warning = "has no symbols but those that it exports, so its other functions are left out";
     } else if (code->symbols->source == SYMBOLS_TABLE) {

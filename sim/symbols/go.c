@@ -19,7 +19,8 @@ enum {
     HEADER_VALUES,
     HEADER_RECORDS
 };
-enum { MODULE_TEXT = 22, MODULE_DATA_1_18 = 38, MODULE_DATA_1_20 = 40 };
+/* `gofunc` is word 38 in Go 1.18, 40 from 1.20 and 43 from 1.27, which kept the magic number. */
+enum { MODULE_TEXT = 22, MODULE_DATA_FIRST = 38, MODULE_DATA_LAST = 50, PROBED_TREES = 64 };
 enum {
     FUNC_NAME = 4,
     FUNC_FILES = 20,
@@ -194,17 +195,30 @@ static uint64_t find_stack_check(const struct table *table, uint64_t entry, uint
     return 0;
 }
 
+/* The offset of its inlining tree from `func_data`, or UINT32_MAX. */
+static uint32_t tree_offset(const struct table *table, uint64_t record)
+{
+    uint64_t offsets = id_offset(table, record) + 4;
+    uint64_t table_count = u32(table, record + FUNC_TABLE_COUNT);
+    return table_count <= TABLE_OF_INLINING || load(table->bytes, offsets - 1, 1) <= DATA_OF_INLINING
+               ? UINT32_MAX
+               : u32(table, offsets + 4 * (table_count + DATA_OF_INLINING));
+}
+
+static uint32_t node_name(const struct table *table, struct base_bytes tree, uint64_t node)
+{
+    return (uint32_t)load(tree, node + (table->is_1_20 ? 4 : 12), 4);
+}
+
 /* Adds a site for the first instruction of each inlined call. */
 static void add_inlined(struct table *table, uint64_t record, uint64_t entry, const char *host)
 {
     uint64_t offsets = id_offset(table, record) + 4;
-    uint64_t table_count = u32(table, record + FUNC_TABLE_COUNT);
-    uint32_t tree_offset = u32(table, offsets + 4 * (table_count + DATA_OF_INLINING));
-    if (table->func_data == 0 || table_count <= TABLE_OF_INLINING ||
-        load(table->bytes, offsets - 1, 1) <= DATA_OF_INLINING || tree_offset == UINT32_MAX) {
+    if (table->func_data == 0 || tree_offset(table, record) == UINT32_MAX) {
         return;
     }
-    struct base_bytes tree = symbols_bytes_at(table->reading, table->func_data + tree_offset, PF_R);
+    struct base_bytes tree =
+        symbols_bytes_at(table->reading, table->func_data + tree_offset(table, record), PF_R);
     uint8_t seen[INLINED_MAX / 8] = {0};
     host = symbols_keep(table->reading, host, strlen(host));
     for (struct cursor call = cursor_of(table, u32(table, offsets + UINT64_C(4) * TABLE_OF_INLINING));
@@ -214,8 +228,7 @@ static void add_inlined(struct table *table, uint64_t record, uint64_t entry, co
         }
         seen[call.value / 8] |= (uint8_t)(1 << call.value % 8);
         uint64_t node = (uint64_t)call.value * (table->is_1_20 ? 16 : 20);
-        const char *name =
-            text_at(table, HEADER_NAMES, (uint32_t)load(tree, node + (table->is_1_20 ? 4 : 12), 4));
+        const char *name = text_at(table, HEADER_NAMES, node_name(table, tree, node));
         uint32_t line = table->is_1_20 ? (uint32_t)load(tree, node + 12, 4)
                                        : value_at(table, u32(table, record + FUNC_LINES), call.start);
         add(table, name, file_at(table, record, call.start), line,
@@ -239,6 +252,23 @@ static void add_function(struct table *table, uint64_t slot)
 
 /* --- finding the table --- */
 
+/* With the right address, the first node of every inlining tree points to the start of a name. */
+static bool has_trees_at(const struct table *table, uint64_t func_data)
+{
+    for (uint64_t slot = 0, count = 0; slot < header(table, HEADER_COUNT) && count < PROBED_TREES; slot++) {
+        uint32_t offset = tree_offset(table, record_at(table, slot));
+        if (offset == UINT32_MAX) {
+            continue;
+        }
+        uint32_t name = node_name(table, symbols_bytes_at(table->reading, func_data + offset, PF_R), 0);
+        if (name == 0 || text_at(table, HEADER_NAMES, name)[0] == '\0') {
+            return false;
+        }
+        count++;
+    }
+    return true;
+}
+
 /* The runtime's moduledata starts with the addresses of the table and of its names. */
 static void read_module(struct table *table, uint64_t address)
 {
@@ -247,8 +277,13 @@ static void read_module(struct table *table, uint64_t address)
     const uint8_t *found = memmem(file.data, file.size, start, sizeof start);
     uint64_t offset = found ? (uint64_t)(found - file.data) : file.size;
     table->text = found ? load(file, offset + UINT64_C(8) * MODULE_TEXT, 8) : header(table, HEADER_TEXT);
-    table->func_data =
-        load(file, offset + UINT64_C(8) * (table->is_1_20 ? MODULE_DATA_1_20 : MODULE_DATA_1_18), 8);
+    for (uint64_t word = MODULE_DATA_FIRST; word <= MODULE_DATA_LAST; word++) {
+        if (has_trees_at(table, load(file, offset + 8 * word, 8))) {
+            table->func_data = load(file, offset + 8 * word, 8);
+            table->reading->symbols->hides_inlining = false;
+            return;
+        }
+    }
 }
 
 static bool is_header(const struct table *table)
@@ -280,6 +315,20 @@ static bool find_table(struct table *table)
     return false;
 }
 
+static bool is_go_program(Elf *elf)
+{
+    size_t names = 0;
+    GElf_Shdr section;
+    (void)elf_getshdrstrndx(elf, &names);
+    for (Elf_Scn *next = NULL; (next = elf_nextscn(elf, next)) && gelf_getshdr(next, &section);) {
+        const char *name = elf_strptr(elf, names, section.sh_name);
+        if (name && (strstr(name, ".gopclntab") || strcmp(name, ".go.buildinfo") == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void find_wrapper_id(struct table *table)
 {
     uint32_t counts[UINT8_MAX + 1] = {0};
@@ -297,6 +346,7 @@ static void find_wrapper_id(struct table *table)
 enum symbols_source symbols_read_go(struct symbols_reading *reading)
 {
     struct table table = {.reading = reading, .wrapper_id = -1};
+    reading->symbols->hides_inlining = is_go_program(reading->elf);
     if (!find_table(&table)) {
         return SYMBOLS_NONE;
     }

@@ -88,7 +88,12 @@ const struct symbols_function *symbols_find(const struct symbols *symbols, const
         }
     }
     char list[512] = "";
-    if (!found) {
+    if (symbols->hides_inlining) {
+        (void)snprintf(error, size,
+                       "cannot read which functions this Go program has inlined, so calls of '%.150s' could "
+                       "pass unseen. Faultline reads the tables of Go 1.18 to 1.27.",
+                       name);
+    } else if (!found) {
         suggest(symbols, name, error, size);
     } else if (count > 1) {
         (void)list_matches(symbols, name, list, sizeof list);

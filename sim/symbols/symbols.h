@@ -28,6 +28,7 @@ struct symbols_function {
 
 struct symbols {
     enum symbols_source source;
+    bool hides_inlining; /* A Go program whose inlining trees have a layout that is not known here. */
     struct symbols_function *functions; /* By name, then file. */
     uint32_t count;
     struct symbols_site *sites;
@@ -45,7 +46,7 @@ void symbols_free(struct symbols *symbols);
 /* NULL unless the function is inlined somewhere, so that its entries cannot all be seen. */
 const char *symbols_first_host(const struct symbols_function *function);
 /* Finds a function by its name, or by an end of it that starts after "/", "." or "::". Returns NULL with
- * a cause and suggestions in `error` if there are none, several, or it is inlined. */
+ * a cause and suggestions in `error` if there are none, several, or it is or may be inlined. */
 const struct symbols_function *symbols_find(const struct symbols *symbols, const char *name, char *error,
                                             size_t size);
 

@@ -59,6 +59,17 @@ for binary in go-stripped dwarf; do
     on "$binary" 2 'did you mean .*step' run case.lua
     on "$binary" 0 '^before:func .*never$' list --points NEVER
 done
+# Go 1.27 moved the inlining trees, and a later version may hide them.
+GOCACHE=$work/go CGO_ENABLED=0 go build -o go-full server.go
+python3 "$here/functions/move_trees.py" go-full go-moved 43
+python3 "$here/functions/move_trees.py" go-full go-unknown 0
+chmod +x go-moved go-unknown
+write_case 'at("before:func inlined", function() end)'
+on go-moved 2 'is inlined.*such as .*step' run case.lua
+write_case 'at("before:func step", function() end)'
+on go-unknown 2 'cannot read which functions this Go program has inlined' run case.lua
+write_case 'sleep(1)'
+on go-unknown 2 'inlined functions cannot be read' run case.lua --coverage unknown.info # Its runtime fails too.
 write_case 'sleep(0.05); at("before:func step", { nth = 1, hold = 1*s }, function() note("entered") end); sleep(2)'
 on go-stripped 0 'held for 1000 ms before main' replay case.lua --seed 1 -v
 # For that second, only the other goroutine prints.
