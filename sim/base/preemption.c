@@ -23,7 +23,8 @@ bool sim_marks_add(struct sim_marks *marks, struct sim_mark mark)
 {
     for (uint32_t i = 0; i < marks->count; i++) {
         struct sim_mark *old = &marks->items[i];
-        if (old->address == mark.address && strcmp(old->program, mark.program) == 0) {
+        if (old->address == mark.address && old->is_long == mark.is_long &&
+            strcmp(old->program, mark.program) == 0) {
             bool is_earlier = mark.time_ns < old->time_ns;
             old->time_ns = is_earlier ? mark.time_ns : old->time_ns;
             return is_earlier;
@@ -42,8 +43,9 @@ void sim_marks_print(const struct sim_marks *marks, char text[SIM_MARKS_TEXT_BYT
     for (uint32_t i = 0; i < marks->count; i++) {
         const struct sim_mark *mark = &marks->items[i];
         size_t size = strlen(text);
-        (void)snprintf(text + size, SIM_MARKS_TEXT_BYTES - size, "%s%s:0x%" PRIx64 "@%" PRIu64,
-                       i == 0 ? "" : ",", mark->program, mark->address, mark->time_ns);
+        (void)snprintf(text + size, SIM_MARKS_TEXT_BYTES - size, "%s%s:0x%" PRIx64 "@%" PRIu64 "%s",
+                       i == 0 ? "" : ",", mark->program, mark->address, mark->time_ns,
+                       mark->is_long ? "+" : "");
     }
 }
 
@@ -72,7 +74,12 @@ bool sim_marks_parse(struct sim_marks *marks, const char *text)
         memcpy(mark.program, text, length);
         text += length;
         if (!take_number(&text, ":0x", 16, 12, &mark.address) ||
-            !take_number(&text, "@", 10, 19, &mark.time_ns) || !sim_marks_add(marks, mark)) {
+            !take_number(&text, "@", 10, 19, &mark.time_ns)) {
+            return false;
+        }
+        mark.is_long = *text == '+';
+        text += mark.is_long;
+        if (!sim_marks_add(marks, mark)) {
             return false;
         }
     } while (*text++ == ',');

@@ -2,7 +2,9 @@
  *
  * Such a loop shows only once it has run for seconds, by when the thread's state depends on the host. So
  * the loop is marked and the run starts again. From the mark's time on, every thread of the program that
- * passes the marked instruction often enough between two calls is preempted there. */
+ * passes the marked instruction often enough between two calls is preempted there, for 20 ms in all.
+ * After that it runs on, since the loop may be a computation. If it again does not end, a second mark says
+ * that the program has long waits, and the run starts once more. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_BASE_PREEMPTION_H
 #define SIM_BASE_PREEMPTION_H
@@ -16,6 +18,8 @@ struct sim_mark {
     char program[SIM_MARK_PROGRAM_BYTES];
     uint64_t address;
     uint64_t time_ns;
+    bool is_long;              /* The second mark. */
+    uint64_t longest_delay_ns; /* Of one thread, between two calls. */
 };
 
 struct sim_marks {
@@ -27,7 +31,7 @@ struct sim_marks {
 struct sim_preemption {
     struct sim_marks given;   /* By --preempt; every run starts with them. */
     struct sim_marks current; /* Of this run. */
-    struct sim_marks known;   /* Of earlier runs. They only shorten the search. */
+    struct sim_marks known;   /* Deprecated: unused, because a run must not depend on earlier ones. */
     bool must_repeat;         /* The run has found a new mark, and is void. */
 };
 
@@ -35,7 +39,7 @@ struct sim_preemption {
 struct sim_mark sim_mark_of(const char *path, uint64_t address, uint64_t time_ns);
 /* Returns false if there is no room, or if the loop is marked already. */
 bool sim_marks_add(struct sim_marks *marks, struct sim_mark mark);
-/* "PROGRAM:0xADDRESS@NANOSECONDS", separated by commas. */
+/* "PROGRAM:0xADDRESS@NANOSECONDS", with a "+" if it is long, separated by commas. */
 void sim_marks_print(const struct sim_marks *marks, char text[SIM_MARKS_TEXT_BYTES]);
 bool sim_marks_parse(struct sim_marks *marks, const char *text);
 

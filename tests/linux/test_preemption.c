@@ -34,7 +34,7 @@ static uint64_t digest_of(const char *line, struct sim_preemption *preemption, b
     return digest;
 }
 
-/* One test, because the first search takes five CPU-seconds. */
+/* One test, because each search takes five CPU-seconds. */
 Test(linux_preemption, one_mark_ends_every_wait_in_a_loop_repeatably)
 {
     struct sim_preemption preemption = {0};
@@ -44,12 +44,16 @@ Test(linux_preemption, one_mark_ends_every_wait_in_a_loop_repeatably)
     cr_assert_eq(digest_of("guest busy 0", &preemption, false), digest);
     cr_assert_eq(digest_of("guest busy 0", &preemption, true), digest);
 
-    preemption.known.count = support_is_deep() ? 0 : 1;
-    find_mark(&preemption);
-    cr_assert_eq(preemption.current.items[0].address, first.address);
-    cr_assert_eq(preemption.current.items[0].time_ns, first.time_ns);
+    cr_assert_gt(preemption.current.items[0].longest_delay_ns, 0);
+    (void)digest_of("guest busy_then_compute 100000", &preemption, false);
+    (void)digest_of("guest busy_then_compute 100000000", &preemption, false);
 
     struct rig_machine *machine = start("guest busy 6000", &preemption, false);
+    cr_assert_not(rig_run(machine->rig, &machine->has_exited, RIG_SECOND));
+    cr_assert(preemption.must_repeat && preemption.current.count == 2 && preemption.current.items[1].is_long);
+    rig_free(machine->rig);
+    (void)digest_of("guest busy_then_compute 100000", &preemption, false);
+    machine = start("guest busy 6000", &preemption, false);
     rig_run(machine->rig, NULL, 5 * RIG_SECOND);
     cr_assert(strstr(linux_kernel_busy_thread(machine->kernel), "poll_and_count"),
               "a failure now would name it");
@@ -62,6 +66,10 @@ Test(linux_preemption, one_mark_ends_every_wait_in_a_loop_repeatably)
     rig_free(machine->rig);
 
     if (support_is_deep()) {
+        struct sim_preemption again = {0};
+        find_mark(&again);
+        cr_assert_eq(again.current.items[0].address, first.address);
+        cr_assert_eq(again.current.items[0].time_ns, first.time_ns);
         machine = start("guest busy forever", &preemption, false);
         cr_assert_not(rig_run(machine->rig, &machine->has_exited, 5 * RIG_SECOND));
         cr_assert(!preemption.must_repeat && strstr(machine->rig->abandoned, "poll_and_count < work"));
@@ -80,11 +88,15 @@ Test(linux_preemption, marks_survive_printing_and_damaged_text_is_refused_or_val
         cr_assert(sim_marks_add(&marks, sim_mark_of("/opt/a server's very long name, with commas",
                                                     0x6effffffffff - i, INT64_MAX)));
     }
+    marks.items[1].is_long = true;
     cr_assert_not(sim_marks_add(&marks, sim_mark_of("one_more", 1, 1)));
     sim_marks_print(&marks, text);
     cr_assert(sim_marks_parse(&read, text));
     cr_assert_eq(read.count, marks.count);
-    cr_assert_arr_eq(read.items, marks.items, sizeof marks.items);
+    sim_marks_print(&read, again);
+    cr_assert_str_eq(again, text);
+    cr_assert(read.items[1].is_long && !read.items[2].is_long &&
+              read.items[2].address == marks.items[2].address);
     sim_random_init(&random, 1, 0, 0, SIM_FOR_WORLD);
     int refused_count = 0;
     for (int i = 0; i < 2000; i++) {

@@ -53,7 +53,6 @@ struct linux_tracee {
     enum linux_stop stop; /* the real stop. */
     uint64_t stop_clock_ns;
     struct linux_loops marked; /* What the debug registers hold. */
-    struct linux_loops known;
     uint32_t
         pass_count; /* Through marked loops, since the stretch with this number of predicted calls began. */
     uint32_t pass_stretch;
@@ -115,8 +114,7 @@ bool linux_spin_step(struct linux_tracee *tracee, struct user_regs_struct *regis
 bool linux_loop_is_marked(const struct linux_tracee *tracee, uint64_t address);
 /* Call at each stop in a marked loop. Returns true if the thread's turn is over. */
 bool linux_loop_count_pass(struct linux_tracee *tracee);
-/* Both single-step and set `loop_address`; the first only if it meets a known loop. */
-bool linux_loop_recognize(struct linux_tracee *tracee);
+/* Single-steps, and sets `loop_address`. */
 void linux_loop_identify(struct linux_tracee *tracee);
 
 #endif

@@ -10,7 +10,7 @@
 #include <stddef.h>
 #include <stdlib.h>
 
-enum { SAMPLE_STEPS = 16384, RECOGNITION_STEPS = 4096, PASSES_PER_TURN = 256, DEBUG_CONTROL = 7 };
+enum { SAMPLE_STEPS = 16384, PASSES_PER_TURN = 256, DEBUG_CONTROL = 7 };
 
 static bool has(const struct linux_loops *loops, uint64_t address)
 {
@@ -33,10 +33,8 @@ static bool set_debug_register(const struct linux_tracee *tracee, size_t slot, u
     return ptrace(PTRACE_POKEUSER, tracee->pid, (void *)offset, (void *)value) == 0;
 }
 
-bool linux_tracee_watch(struct linux_tracee *tracee, const struct linux_loops *marked,
-                        const struct linux_loops *known)
+bool linux_tracee_watch(struct linux_tracee *tracee, const struct linux_loops *marked)
 {
-    tracee->known = *known;
     if (marked->count == tracee->marked.count && memcmp(marked->addresses, tracee->marked.addresses,
                                                         marked->count * sizeof marked->addresses[0]) == 0) {
         return true;
@@ -58,20 +56,6 @@ bool linux_loop_count_pass(struct linux_tracee *tracee)
     tracee->pass_count = stretch == tracee->pass_stretch ? tracee->pass_count + 1 : 1;
     tracee->pass_stretch = stretch;
     return tracee->pass_count > PASSES_PER_TURN;
-}
-
-bool linux_loop_recognize(struct linux_tracee *tracee)
-{
-    struct user_regs_struct registers = {0};
-    linux_control_get_registers(tracee, &registers);
-    for (int i = 0; i < RECOGNITION_STEPS && tracee->known.count > 0 && linux_spin_step(tracee, &registers);
-         i++) {
-        if (has(&tracee->known, registers.rip)) {
-            tracee->loop_address = registers.rip;
-            return true;
-        }
-    }
-    return false;
 }
 
 static int compare_addresses(const void *a, const void *b)

@@ -6,7 +6,7 @@
 
 #include <assert.h>
 
-enum { SPIN_LENGTH_MAX = 4096, RECOGNITION_TICKS = 25 };
+enum { SPIN_LENGTH_MAX = 4096 };
 
 /* PTRACE_SYSEMU stops before any seccomp filter. A container's filter would otherwise answer some calls. */
 static enum linux_stop run_until_stop(struct linux_tracee *tracee)
@@ -37,10 +37,6 @@ static enum linux_stop run_until_stop(struct linux_tracee *tracee)
         uint32_t length = ticks * 32 < SPIN_LENGTH_MAX ? ticks * 32 : SPIN_LENGTH_MAX;
         if (ticks > 1 && (ticks & (ticks - 1)) == 0 && linux_spin_park(tracee, length)) {
             return LINUX_STOP_SPIN;
-        }
-        if (ticks % RECOGNITION_TICKS == 0 && __builtin_popcount(ticks / RECOGNITION_TICKS) == 1 &&
-            linux_loop_recognize(tracee)) {
-            return LINUX_STOP_ENDLESS;
         }
     }
     linux_loop_identify(tracee);

@@ -40,12 +40,12 @@ struct linux_context {
 };
 
 enum linux_stop {
-    LINUX_STOP_CALL,  /* At a system call; orig_rax is its number. */
-    LINUX_STOP_FAULT, /* An instruction raised a signal. */
-    LINUX_STOP_SPIN,  /* In a loop that only another thread can end. */
-    LINUX_STOP_MARK,  /* In a marked loop, after many passes. */
-    LINUX_STOP_ENDLESS, /* No system call in LINUX_COMPUTE_SECONDS_MAX of host processor time; sooner in a known loop. */
-    LINUX_STOP_LOST /* The host process is gone. */
+    LINUX_STOP_CALL,    /* At a system call; orig_rax is its number. */
+    LINUX_STOP_FAULT,   /* An instruction raised a signal. */
+    LINUX_STOP_SPIN,    /* In a loop that only another thread can end. */
+    LINUX_STOP_MARK,    /* In a marked loop, after many passes. */
+    LINUX_STOP_ENDLESS, /* No system call in LINUX_COMPUTE_SECONDS_MAX of host processor time. */
+    LINUX_STOP_LOST     /* The host process is gone. */
 };
 
 enum { LINUX_COMPUTE_SECONDS_MAX = 5, LINUX_LOOP_COUNT_MAX = 4 /* The processor's debug registers. */ };
@@ -77,9 +77,8 @@ void linux_tracee_free(struct linux_tracee *tracee);
 
 enum linux_stop linux_tracee_run(struct linux_tracee *tracee, struct linux_context *context,
                                  siginfo_t *fault);
-/* Sets the loops for the following runs. Returns false if the host has no breakpoints for the marked ones. */
-bool linux_tracee_watch(struct linux_tracee *tracee, const struct linux_loops *marked,
-                        const struct linux_loops *known);
+/* Sets the loops for the following runs. Returns false if the host has no breakpoints for them. */
+bool linux_tracee_watch(struct linux_tracee *tracee, const struct linux_loops *marked);
 /* After LINUX_STOP_ENDLESS: an instruction to mark. */
 uint64_t linux_tracee_loop_address(const struct linux_tracee *tracee);
 /* Has the thread already continued past its current call, with a predicted result? Then nothing

@@ -4,7 +4,8 @@
  *   running --its state repeats (host/spin.c)------------------> paused --> running
  *           --it passes a marked loop often (host/loop.c)------> paused --> running
  *           --5 CPU-seconds go by--> the loop is marked, and the run starts again (sim/base/preemption.h)
- *   paused  --the pauses add up to the limit--> unrestrained --5 CPU-seconds go by--> reported */
+ *   paused  --the pauses add up to 20 ms--> running without them --5 CPU-seconds--> a long mark, and again
+ *           --with a long mark, to the limit--> unrestrained --5 CPU-seconds go by--> reported */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
@@ -16,31 +17,48 @@
 /* From here on, the pauses of a marked loop may be what makes a run fail. */
 #define SUSPECT_NS (250 * LINUX_MS)
 
-static void select_loops(const struct sim_marks *marks, const char *program, uint64_t time_ns,
+/* Most waits end within this, and a computation in the same loop is delayed no further. */
+#define SHORT_WAIT_NS (20 * LINUX_MS)
+#define FIRST_PAUSE_NS (50 * LINUX_US)
+
+/* The program's marks that apply at this time. Returns whether a long one does. */
+static bool select_loops(const struct sim_marks *marks, const char *program, uint64_t time_ns,
                          struct linux_loops *loops)
 {
     struct sim_mark own = marks->count > 0 ? sim_mark_of(program, 0, 0) : (struct sim_mark){0};
-    for (uint32_t i = 0; i < marks->count && loops->count < LINUX_LOOP_COUNT_MAX; i++) {
-        if (marks->items[i].time_ns <= time_ns && strcmp(marks->items[i].program, own.program) == 0) {
-            loops->addresses[loops->count++] = marks->items[i].address;
+    bool has_long_waits = false;
+    for (const struct sim_mark *mark = marks->items; mark < marks->items + marks->count; mark++) {
+        if (mark->time_ns > time_ns || strcmp(mark->program, own.program) != 0) {
+            continue;
+        }
+        has_long_waits |= mark->is_long;
+        if (!mark->is_long && loops->count < LINUX_LOOP_COUNT_MAX) {
+            loops->addresses[loops->count++] = mark->address;
         }
     }
+    return has_long_waits;
+}
+
+/* Fills in the program's loops, and returns whether the thread has used up the time of a short wait in them. */
+static bool is_past_short_wait(const struct linux_thread *thread, struct linux_loops *loops)
+{
+    const struct linux_kernel *kernel = thread->kernel;
+    return !select_loops(&kernel->options.preemption->current, thread->process->program, linux_now(kernel),
+                         loops) &&
+           loops->count > 0 && thread->busy.paused_ns >= SHORT_WAIT_NS;
 }
 
 bool linux_busy_prepare(struct linux_thread *thread)
 {
     struct linux_kernel *kernel = thread->kernel;
-    const struct sim_preemption *preemption = kernel->options.preemption;
     struct linux_loops marked = {0};
-    struct linux_loops known = {0};
-    if (!preemption || preemption->current.count + preemption->known.count == 0) {
+    if (!kernel->options.preemption || kernel->options.preemption->current.count == 0) {
         return true;
     }
-    if (!thread->busy.is_unrestrained) {
-        select_loops(&preemption->current, thread->process->program, linux_now(kernel), &marked);
-        select_loops(&preemption->known, thread->process->program, LINUX_NEVER, &known);
+    if (thread->busy.is_unrestrained || is_past_short_wait(thread, &marked)) {
+        marked.count = 0;
     }
-    if (!linux_tracee_watch(linux_tracee_of(thread), &marked, &known)) {
+    if (!linux_tracee_watch(linux_tracee_of(thread), &marked)) {
         linux_abandon(kernel, "cannot preempt a busy thread of %s: this host refuses a hardware breakpoint",
                       thread->process->program);
     }
@@ -96,7 +114,6 @@ static bool pause_for(struct linux_thread *thread, uint64_t duration_ns)
     if (busy->paused_ns >= WAITING_NS || (busy->paused_ns >= ALONE_NS && !has_company(thread))) {
         return false;
     }
-    duration_ns = linux_max(duration_ns, LINUX_MS);
     busy->paused_ns += duration_ns;
     linux_deschedule(thread, duration_ns);
     return true;
@@ -110,7 +127,7 @@ void linux_busy_spins(struct linux_thread *thread)
         linux_busy_reset(thread);
         thread->busy.state = state;
     }
-    if (!pause_for(thread, linux_min(thread->busy.paused_ns, LINUX_SECOND))) {
+    if (!pause_for(thread, linux_min(linux_max(thread->busy.paused_ns, LINUX_MS), LINUX_SECOND))) {
         linux_abandon(thread->kernel, "%s", thread->busy.report);
     }
 }
@@ -120,7 +137,16 @@ void linux_busy_passes(struct linux_thread *thread)
     if (thread->busy.paused_ns >= SUSPECT_NS && !thread->busy.report) {
         write_report(thread);
     }
-    thread->busy.is_unrestrained = !pause_for(thread, thread->busy.paused_ns / 16);
+    /* A long wait's pauses grow slowly, so that a computation of 100,000 turns costs less than 0.1 s. */
+    uint64_t paused_ns = thread->busy.paused_ns;
+    thread->busy.is_unrestrained =
+        !pause_for(thread, linux_max(paused_ns / (paused_ns < SHORT_WAIT_NS ? 4 : 256), FIRST_PAUSE_NS));
+    struct sim_marks *marks = &thread->kernel->options.preemption->current;
+    for (struct sim_mark *mark = marks->items; mark < marks->items + marks->count; mark++) {
+        if (mark->address == thread->context.registers.rip) {
+            mark->longest_delay_ns = linux_max(mark->longest_delay_ns, thread->busy.paused_ns);
+        }
+    }
 }
 
 void linux_busy_is_endless(struct linux_thread *thread)
@@ -132,10 +158,11 @@ void linux_busy_is_endless(struct linux_thread *thread)
         struct sim_mark mark =
             sim_mark_of(program, linux_tracee_loop_address(linux_tracee_of(thread)), linux_now(kernel));
         struct linux_loops loops = {0};
-        select_loops(&preemption->current, program, LINUX_NEVER, &loops);
+        mark.is_long = is_past_short_wait(thread, &loops);
+        loops.count = 0;
+        (void)select_loops(&preemption->current, program, LINUX_NEVER, &loops);
         preemption->must_repeat |=
-            loops.count < LINUX_LOOP_COUNT_MAX && sim_marks_add(&preemption->current, mark);
-        (void)sim_marks_add(&preemption->known, mark);
+            (mark.is_long || loops.count < LINUX_LOOP_COUNT_MAX) && sim_marks_add(&preemption->current, mark);
     }
     if (!thread->busy.report) {
         write_report(thread);

@@ -13,9 +13,11 @@ __attribute__((noinline)) static void count_turn(void)
     turns++;
 }
 
+static volatile unsigned long last_turn = ~0ul;
+
 __attribute__((noinline)) static void poll_and_count(void)
 {
-    for (is_polling = 1; !is_done;) {
+    for (is_polling = 1; !is_done && turns != last_turn;) {
         count_turn();
     }
 }
@@ -45,4 +47,22 @@ CASE(busy)
         pthread_join(thread, NULL);
     }
     SHOW(turns);
+}
+
+/* The marked loop of `busy` also serves a computation of so many turns, which must not be delayed for long. */
+CASE(busy_then_compute)
+{
+    struct timespec before;
+    struct timespec after;
+    usleep(200000);
+    last_turn = strtoul(guest_argument, NULL, 10);
+    clock_gettime(CLOCK_MONOTONIC, &before);
+    poll_and_count();
+    getppid();
+    clock_gettime(CLOCK_MONOTONIC, &after);
+    long delay_ms = (after.tv_sec - before.tv_sec) * 1000 + (after.tv_nsec - before.tv_nsec) / 1000000;
+    if (delay_ms < 10 || delay_ms > 100) {
+        printf("delayed for %ld ms\n", delay_ms);
+        exit(1);
+    }
 }
