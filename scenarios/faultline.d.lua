@@ -171,6 +171,25 @@
 ---@field entry? faultline.duration `entry = 5*us`: CPU time per entry
 ---@field request? faultline.duration `request = 20*us`: CPU time per client request
 
+---@class faultline.transact_options
+---@field isolation? string `isolation = nil`: one of c:isolation_levels(); nil: "serializable", or else the first
+---@field consistency? string `consistency = nil`: the model to check, such as "strict-serializable"; nil: the level's
+
+---@class faultline.workload_options
+---@field clients? integer `clients = nil`: number of clients, each with one member; nil: one per member, and at least 5
+---@field endpoints? faultline.any_member|faultline.any_member[] `endpoints = nil`: members to use; nil: all that serve clients
+---@field during? faultline.duration `during = 10*s`: how long to run; unlimited if only count is given
+---@field count? integer `count = nil`: the most operations
+---@field think? faultline.duration `think = 10*ms`: the longest gap between a client's operations
+---@field timeout? faultline.duration `timeout = 5*s`: after this time an outcome is unknown
+---@field keys? integer `keys = nil`: keys in use at once; nil: 4 for transactions, else 1
+---@field reads? number `reads = nil`: share of reads or dequeues; nil: 0.5, 0.2, 0.1 and 0.45 for the four workloads
+---@field length? integer `length = 4`: the most operations in a transaction
+---@field writes? integer `writes = 16`: appends after which a transaction's key retires
+---@field pause? faultline.duration `pause = 0`: the longest pause after each operation of a transaction
+---@field isolation? string `isolation = nil`: as for cli:transact
+---@field consistency? string `consistency = nil`: as for cli:transact
+
 ---@class faultline.load_options
 ---@field clients? integer `clients = 1`: number of clients
 ---@field rate? number `rate = nil`: total requests per second, evenly spaced; nil: closed loop
@@ -425,13 +444,17 @@
 ---@field [integer] faultline.member
 local cluster = {}
 
----`c:members()`: return all members; c[i] and #c also work
+---`c:members(role)`: return all members, or those with one of a driver's roles; c[i] and #c also work
 ---@return faultline.member[]
-function cluster:members() end
+function cluster:members(role) end
 
 ---`c:leader()`: return the live, unpaused leader whose term no live member exceeds, or nil
 ---@return faultline.member?
 function cluster:leader() end
+
+---`c:leaders()`: return all live, unpaused leaders, of which a driver may have several
+---@return faultline.member[]
+function cluster:leaders() end
 
 ---`c:followers()`: return the live voters except the leader, in order
 ---@return faultline.member[]
@@ -513,6 +536,15 @@ function cluster:client(options) end
 ---@param options? faultline.load_options
 ---@return faultline.load
 function cluster:load(options) end
+
+---`c:workload(name, {clients=, during=, count=, isolation=, …})`: generate "transactions", "logs", "sets" or "queues" in the background; return {stop(), await(), clients=, offered=, ok=, failed=, unknown=}
+---@param options? faultline.workload_options
+---@return table
+function cluster:workload(name, options) end
+
+---`c:isolation_levels()`: return a table from each isolation level to the consistency model that it is checked against
+---@return table<string, string>
+function cluster:isolation_levels() end
 
 ---`c:add_member{learner=, on=m, start=true, within=}`: add a member and return it once it serves
 ---@param options? faultline.add_member_options
@@ -828,6 +860,39 @@ function client:grant_permission(role, access, key, end_) end
 ---@return boolean, faultline.error?
 function client:revoke_permission(role, key, end_) end
 
+---`cli:transact(ops, {isolation=, consistency=})`: run {"append", key, value} and {"read", key}, each with an optional pause=, in one transaction; return a list for each read
+---@param options? faultline.transact_options
+---@return integer[][]|false, faultline.error?
+function client:transact(ops, options) end
+
+---`cli:append(key, value)`: append a message to a log; return its offset, or true
+---@return integer|boolean, faultline.error?
+function client:append(key, value) end
+
+---`cli:read_log(key, from)`: return a log's {offset, value} pairs, from an offset to the end
+---@return integer[][]|false, faultline.error?
+function client:read_log(key, from) end
+
+---`cli:add(key, value)`: add an element to a set; return true
+---@return boolean, faultline.error?
+function client:add(key, value) end
+
+---`cli:read_set(key)`: return a set's elements
+---@return integer[]|false, faultline.error?
+function client:read_set(key) end
+
+---`cli:enqueue(key, value)`: put a message in a queue; return true
+---@return boolean, faultline.error?
+function client:enqueue(key, value) end
+
+---`cli:dequeue(key)`: take a message from a queue; return it, or nil if there is none
+---@return integer|false|nil, faultline.error?
+function client:dequeue(key) end
+
+---`cli:invoke(name, value)`: call one of the driver's own operations; return true and its result
+---@return boolean, any
+function client:invoke(name, value) end
+
 ---`cli:async(name, …)`: start a request without blocking; return a handle
 ---@return faultline.handle
 function client:async(name, ...) end
@@ -1038,6 +1103,10 @@ ppm = 0
 ---@type number
 E = 0
 
+---json.encode(value) and json.decode(text), as in drivers
+---@type { encode: (fun(value: any): string), decode: fun(text: string): any }
+json = {}
+
 ---`now()`: return the true simulated time since the start
 ---@return faultline.duration
 function now() end
@@ -1066,7 +1135,7 @@ function sometimes(name, cond) end
 ---`record(name, number)`: record a metric
 function record(name, number) end
 
----`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "backup", "discovery", "internals" (timer stalls, stages), "model" (the built-in model; "server" is its older name), "processes" (--server), "tls", "auth", "revisions" (etcd's data model), a driver's "delete", "cas", "leases", "replication", "failover", "power_loss" and "clock_jumps", "etcd" (etcd's timing and Raft extensions)
+---`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "backup", "discovery", "internals" (timer stalls, stages), "model" (the built-in model; "server" is its older name), "processes" (--server), "tls", "auth", "revisions" (etcd's data model), "registers" (get and put), "transactions", "logs", "sets", "queues", "operations" (cli:invoke), "several_leaders", a driver's "delete", "cas", "leases", "replication", "failover", "power_loss" and "clock_jumps", "etcd" (etcd's timing and Raft extensions)
 function offers(name) end
 
 ---`system_name()`: return the system under test as reports name it, such as "etcd 3.5.30"

@@ -4,12 +4,13 @@
 
 # What is written in Lua, as arrays of bytes.
 set(script_prelude ${CMAKE_CURRENT_BINARY_DIR}/prelude_text.c)
-foreach(name prelude tape fuzz)
+foreach(name prelude tape fuzz workloads)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS script/${name}.lua)
     file(READ script/${name}.lua hex HEX)
     string(REGEX REPLACE "(..)" "0x\\1," ${name}_bytes "${hex}")
 endforeach()
 file(CONFIGURE OUTPUT ${script_prelude} @ONLY CONTENT [=[
+#include "sim/script/bindings/operation.h"
 #include "sim/script/prelude.h"
 const unsigned char script_prelude[] = {@prelude_bytes@};
 const size_t script_prelude_size = sizeof script_prelude;
@@ -17,6 +18,8 @@ const unsigned char script_tape_text[] = {@tape_bytes@};
 const size_t script_tape_text_size = sizeof script_tape_text;
 const unsigned char script_fuzz_text[] = {@fuzz_bytes@};
 const size_t script_fuzz_text_size = sizeof script_fuzz_text;
+const unsigned char script_workloads_text[] = {@workloads_bytes@};
+const size_t script_workloads_text_size = sizeof script_workloads_text;
 ]=])
 
 pkg_check_modules(FAULTLINE_SECCOMP REQUIRED IMPORTED_TARGET GLOBAL libseccomp)
@@ -31,12 +34,14 @@ faultline_library(sim
         world/coverage.def
         world/options.def
     NEEDS faultline::core PkgConfig::FAULTLINE_LUA
-    USES PkgConfig::FAULTLINE_SECCOMP PkgConfig::FAULTLINE_ZLIB PkgConfig::FAULTLINE_ZSTD ${CMAKE_DL_LIBS})
+    USES PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_SECCOMP PkgConfig::FAULTLINE_ZLIB
+        PkgConfig::FAULTLINE_ZSTD ${CMAKE_DL_LIBS})
 
 add_subdirectory(base)
 add_subdirectory(bench)
 add_subdirectory(campaign)
 add_subdirectory(check)
+add_subdirectory(check/workloads)
 add_subdirectory(disk)
 add_subdirectory(explain)
 add_subdirectory(guest)

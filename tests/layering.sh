@@ -42,7 +42,7 @@ BEGIN {
     allow("sim/symbols", "core/base/ sim/base/")
     allow("sim/guest", "core/ sim/base/")
     allow("sim/trace", "core/ sim/base/ sim/check/utf8.h sim/world/options.h")
-    allow("sim/world", "core/ sim/check/models/ sim/base/ sim/check/check.h sim/check/client/final_reads.h sim/disk/disk.h sim/disk/chosen_files.h sim/guest/ sim/trace/ sim/target/target.h")
+    allow("sim/world", "core/ sim/check/workloads/operations.h sim/check/models/ sim/base/ sim/check/check.h sim/check/client/final_reads.h sim/disk/disk.h sim/disk/chosen_files.h sim/guest/ sim/trace/ sim/target/target.h")
     allow("sim/target", "core/ sim/check/models/ sim/base/ sim/check/selection.h sim/guest/ sim/world/")
     allow("sim/server", "core/ sim/check/models/ sim/base/ sim/disk/chosen_files.h sim/check/check.h sim/check/signature.h sim/check/utf8.h sim/image/image.h sim/symbols/symbols.h sim/linux/linux.h sim/script/ sim/target/ sim/world/")
     allow("sim/compat", "core/ sim/ reports/")

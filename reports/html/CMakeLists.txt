@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 faultline_sources(reports
     SOURCES
+        anomaly.c
         divergence.c
         html.c
         html_claims.c

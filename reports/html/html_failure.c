@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/html/anomaly.h"
 #include "reports/html/html.h"
 #include "reports/html/html_runs.h"
 #include "reports/html/svg.h"
@@ -62,6 +63,11 @@ void report_html_failure(const struct campaign *campaign, const struct campaign_
     if (failure->event_count > 0) {
         write_timeline(failure, out);
         report_svg_timeline(failure, out);
+    }
+    char *anomaly = has_checker(failure) ? report_anomaly_svg(failure) : NULL;
+    if (anomaly) {
+        fprintf(out, "<div class=\"anomaly\" tabindex=\"0\">%s</div>\n", anomaly);
+        free(anomaly);
     }
     if (diagram > 0) {
         fprintf(out,

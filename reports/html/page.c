@@ -13,6 +13,7 @@
 #include "reports/explanation.h"
 #include "reports/flight.h"
 #include "reports/origin.h"
+#include "reports/html/anomaly.h"
 #include "reports/html/page_text.h"
 #include "reports/report.h"
 #include "reports/text.h"
@@ -256,6 +257,10 @@ static json_t *failure(const struct report_run *run)
         json_object_set_new(one, "promise", json_string(check_info(run->failure->judge)->promise));
         json_object_set_new(one, "time", json_integer((json_int_t)run->failure->time_ns));
         json_object_set_new(one, "machine", json_integer(run->outcome->violation.machine));
+        char *anomaly = report_anomaly_svg(run->failure);
+        if (anomaly) {
+            json_object_set_new(one, "anomaly", own_text(anomaly));
+        }
     }
     return one;
 }

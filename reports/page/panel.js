@@ -39,6 +39,11 @@ function sayVerdict() {
     element("sentence").textContent = failure.sentence;
     element("promise").textContent = failure.time === undefined ? ""
       : `property: ${failure.promise} · violated at ${timeText(failure.time)}`;
+    if (failure.anomaly) {
+      const drawing = new DOMParser().parseFromString(failure.anomaly, "image/svg+xml").documentElement;
+      element("anomaly").hidden = false;
+      element("anomaly").lastChild.replaceChildren(drawing);
+    }
   }
   sayGap();
   sayParted();

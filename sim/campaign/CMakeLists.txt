@@ -30,6 +30,7 @@ faultline_sources(sim
         statistics/student.c
         statistics/tally.c
         text.c
+        timeline/anomaly.c
         timeline/causes.c
         timeline/cluster_state.c
         timeline/commits.c

@@ -17,7 +17,7 @@ bool campaign_checkers_are_known(struct check_plan plan)
 
 uint64_t campaign_checkers_disabled(struct check_plan plan)
 {
-    return CHECK_ALL & ~plan.running & ~plan.unsupported;
+    return CHECK_ALL & ~plan.running & ~plan.unsupported & ~CHECK_WORKLOAD_CHECKERS;
 }
 
 uint64_t campaign_checkers_absent(struct check_plan plan)

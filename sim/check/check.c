@@ -6,6 +6,7 @@
 #include "sim/check/raft/peer_traffic.h"
 #include "sim/check/signature.h"
 #include "sim/check/state.h"
+#include "sim/check/workloads/operations.h"
 
 #include <assert.h>
 #include <stdarg.h>
@@ -52,6 +53,7 @@ void check_free(struct check *check)
     check_lock_release(&check->lock);
     check_watch_release(&check->watch);
     reset_black_box(check, 0);
+    check_operations_free(check);
     free(check->limits);
     free(check);
 }
@@ -68,6 +70,7 @@ void check_reset(struct check *check, const struct check_options *options)
     check->muted = 0;
     check->limit_count = 0;
     check->blinded = 0;
+    check_operations_free(check);
     check->damage[0] = '\0';
     check->subject = (struct check_subject){0};
     check->frozen_ns = 0;
@@ -112,6 +115,9 @@ struct check_plan check_plan_of(const struct check *check)
         plan.black_box &= ~bit;
         plan.unsupported |= bit;
     }
+    uint64_t unused = CHECK_WORKLOAD_CHECKERS & ~check_operations_checkers(check);
+    plan.running &= ~unused;
+    plan.unsupported &= ~unused;
     return plan;
 }
 

@@ -23,6 +23,8 @@ enum check_judge {
 /* Sets of checkers are bit masks. */
 #define CHECK_BIT(name) (UINT64_C(1) << CHECK_##name)
 #define CHECK_ALL (CHECK_BIT(COUNT) - 1)
+/* A run lists these only if it has used their operations. */
+#define CHECK_WORKLOAD_CHECKERS (CHECK_BIT(ISOLATION) | CHECK_BIT(LOG))
 
 enum check_class {
     CHECK_CLASS_SAFETY,

@@ -80,6 +80,8 @@ const char *check_evidence_name(enum check_judge checker)
         [CHECK_CONFIGURATION] = "member lists or changes",
         [CHECK_SURVIVAL] = "exits",
         [CHECK_PERMISSION] = "decisions on access",
+        [CHECK_ISOLATION] = "committed transactions",
+        [CHECK_LOG] = "acknowledged operations",
     };
     assert(checker < CHECK_COUNT);
     return names[checker] ? names[checker] : "events";

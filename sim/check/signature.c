@@ -91,6 +91,10 @@ static const char *symptom(enum check_judge checker, char *text)
     if (checker == CHECK_EXPECT) {
         return expectation(text);
     }
+    if (checker == CHECK_ISOLATION || checker == CHECK_LOG) {
+        cut_at(text, ": "); /* The anomaly class keeps its digits. */
+        return text;
+    }
     /* The system's own message tells crashes apart. Other checkers start with a label. */
     bool is_crash = checker == CHECK_ASSERTION || checker == CHECK_SURVIVAL || checker == CHECK_ADAPTER;
     char *excuse = checker == CHECK_SURVIVAL ? strstr(text, ", although ") : NULL;
@@ -230,6 +234,9 @@ uint64_t check_consequences(enum check_judge checker)
     }
     if (own & (leases | BIT(WATCH))) {
         return own | BIT(LOCK) | BIT(EXPECT);
+    }
+    if (own & (BIT(ISOLATION) | BIT(LOG))) {
+        return BIT(EXPECT); /* They go on looking for other classes. */
     }
     if (checker == CHECK_HISTORY) {
         return own | leases | BIT(WATCH) | BIT(MONOTONE) | BIT(DURABILITY) | BIT(STORE) | BIT(REFUSAL) |

@@ -203,6 +203,7 @@ struct check {
     uint64_t blinded;
     char damage[160]; /* The latest, or "". */
     struct check_subject subject;
+    struct check_workloads *workloads; /* NULL until the first general operation that they know. */
 };
 
 static inline const struct check_options *check_options_of(const struct check *check,

@@ -16,7 +16,9 @@
 #include "sim/campaign/timeline/timeline.h"
 #include "sim/campaign/workers/watchdog.h"
 #include "sim/cmd/branch.h"
+#include "sim/check/workloads/operations.h"
 #include "sim/cmd/cmd.h"
+#include "sim/script/last_check.h"
 #include "sim/cmd/file.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/plan.h"
@@ -349,12 +351,32 @@ static bool compare(struct replay *replay, const struct campaign_unit *unit, str
     return true;
 }
 
+/* A Jepsen history has one workload. Registers are that one unless the run has general operations. */
+static bool is_of_operations(const struct replay *replay, const char *path)
+{
+    const struct check *check = script_last_check(replay->worlds);
+    if (!check || check_operations_used(check) == 0 || strcmp(strrchr(path, '.'), ".edn") != 0) {
+        return false;
+    }
+    const struct check_violation *violation = check_first(check);
+    return !violation || (violation->judge != CHECK_HISTORY && violation->judge != CHECK_DURABILITY &&
+                          violation->judge != CHECK_STORE);
+}
+
 static bool write_export(struct replay *replay, const struct campaign_unit *unit, const struct report_run *about,
                          const char *path)
 {
     FILE *file = fopen(path, "w");
     if (!file) {
         return false;
+    }
+    if (is_of_operations(replay, path)) {
+        if (check_operations_used(script_last_check(replay->worlds)) > 1) {
+            fprintf(stderr, "faultline replay: %s: warning: the run has several workloads, and this is one\n", path);
+        }
+        check_operations_export(script_last_check(replay->worlds), file);
+        bool is_written = ferror(file) == 0;
+        return fclose(file) == 0 && is_written;
     }
     struct report_export *export = report_export_new(about, path, file);
     struct script_outcome outcome;

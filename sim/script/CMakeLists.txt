@@ -21,6 +21,7 @@ faultline_sources(sim
         bindings/lock.c
         bindings/member.c
         bindings/network.c
+        bindings/operation.c
         bindings/point.c
         bindings/reconfigure.c
         bindings/watch.c
@@ -42,6 +43,7 @@ faultline_sources(sim
         globals.c
         handle.c
         intercept.c
+        json.c
         needs.c
         object.c
         options.c

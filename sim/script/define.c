@@ -97,6 +97,9 @@ static const struct {
     {"", "scenario", "fun(options: scenario_options)"},
     {"", "experiment", "fun(options: scenario_options)"},
     {"cluster", "members", "member[]"},
+    {"cluster", "leaders", "member[]"},
+    {"cluster", "workload", "table"},
+    {"cluster", "isolation_levels", "table<string, string>"},
     {"cluster", "followers", "member[]"},
     {"cluster", "minority", "member[]"},
     {"cluster", "majority", "member[]"},
@@ -158,6 +161,14 @@ static const struct {
     {"client", "revoke_role", "boolean, error?"},
     {"client", "grant_permission", "boolean, error?"},
     {"client", "revoke_permission", "boolean, error?"},
+    {"client", "transact", "integer[][]|false, error?"},
+    {"client", "append", "integer|boolean, error?"},
+    {"client", "read_log", "integer[][]|false, error?"},
+    {"client", "add", "boolean, error?"},
+    {"client", "read_set", "integer[]|false, error?"},
+    {"client", "enqueue", "boolean, error?"},
+    {"client", "dequeue", "integer|false|nil, error?"},
+    {"client", "invoke", "boolean, any"},
     {"client", "async", "handle"},
     {"lease", "alive", "boolean"},
     {"lease", "ttl", "integer|false|nil, error?"},
@@ -336,7 +347,10 @@ static void print_globals(const struct script_api_line *lines, uint32_t count, F
         if (lines[i].of[0] != '\0') {
             continue;
         }
-        if (is_field(&lines[i]) && strcmp(lines[i].name, "scenario") != 0) {
+        if (strcmp(lines[i].name, "json") == 0) {
+            fprintf(out, "\n---%s\n---@type { encode: (fun(value: any): string), decode: fun(text: string): any }\njson = {}\n",
+                    lines[i].text);
+        } else if (is_field(&lines[i]) && strcmp(lines[i].name, "scenario") != 0) {
             fprintf(out, "\n---%s\n---@type number\n%s = 0\n", lines[i].text, lines[i].name);
         } else {
             print_function(&lines[i], "", out);

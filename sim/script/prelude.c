@@ -9,13 +9,14 @@
 #include "sim/script/dist.h"
 #include "sim/script/fuzz.h"
 #include "sim/script/bindings/lock.h"
+#include "sim/script/bindings/operation.h"
 #include "sim/script/bindings/reconfigure.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 /* Compiled once in a process; never given back. */
-static struct base_buffer prelude_code;
+static struct base_buffer prelude_code, workloads_code;
 
 static int write_code(lua_State *lua, const void *data, size_t size, void *context)
 {
@@ -26,17 +27,16 @@ static int write_code(lua_State *lua, const void *data, size_t size, void *conte
     return 0;
 }
 
-static void load_prelude(lua_State *lua)
+static void load_module(lua_State *lua, const char *name, struct base_bytes text, struct base_buffer *code)
 {
-    bool is_compiled = prelude_code.size > 0;
-    const char *data = is_compiled ? (const char *)prelude_code.data : (const char *)script_prelude;
-    size_t size = is_compiled ? prelude_code.size : script_prelude_size;
-    if (luaL_loadbufferx(lua, data, size, "=prelude", is_compiled ? "b" : "t") != LUA_OK) {
+    bool is_compiled = code->size > 0;
+    struct base_bytes chunk = is_compiled ? base_buffer_view(code) : text;
+    if (luaL_loadbufferx(lua, (const char *)chunk.data, chunk.size, name, is_compiled ? "b" : "t") != LUA_OK) {
         (void)lua_error(lua);
     }
     if (!is_compiled) {
-        base_buffer_init(&prelude_code, &script_memory);
-        (void)lua_dump(lua, write_code, &prelude_code, 0);
+        base_buffer_init(code, &script_memory);
+        (void)lua_dump(lua, write_code, code, 0);
     }
 }
 
@@ -237,11 +237,17 @@ void script_prelude_open(lua_State *lua)
 #include "sim/script/api.def"
         NULL};
     int top = lua_gettop(lua);
-    load_prelude(lua);
+    load_module(lua, "=prelude", (struct base_bytes){script_prelude, script_prelude_size}, &prelude_code);
     lua_newtable(lua);
     luaL_setfuncs(lua, native, 0);
     lua_call(lua, 1, 3);
     script_fuzz_open(lua);
+    load_module(lua, "=workloads", (struct base_bytes){script_workloads_text, script_workloads_text_size},
+                &workloads_code);
+    script_operation_push_natives(lua);
+    lua_pushvalue(lua, top + 1);
+    lua_pushvalue(lua, top + 2);
+    lua_call(lua, 3, 0);
     add_methods(lua, top + 1, &script_client_class, client_names);
     add_methods(lua, top + 2, &script_cluster_class, cluster_names);
     lua_settop(lua, top);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/run.h"
 
+#include "sim/script/last_check.h"
 #include "sim/script/needs.h"
 
 #include "sim/script/file.h"
@@ -753,6 +754,11 @@ void script_run(const struct script_file *file, uint32_t number, const struct sc
         }
     }
     sim_marks_print(&preemption->current, out->marks);
+}
+
+const struct check *script_last_check(const struct script_worlds *worlds)
+{
+    return worlds && worlds->world ? sim_world_check(worlds->world) : NULL;
 }
 
 void script_worlds_free(struct script_worlds *worlds)

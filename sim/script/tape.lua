@@ -184,7 +184,7 @@ local modes = {
     act = "pause resume disconnect clock lease certificate",
     call = [[put get range delete txn watch compact grant lock unlock elect proclaim resign elected sync members
       status leases alarms disarm add_user remove_user set_password add_role remove_role grant_role revoke_role
-      grant_permission revoke_permission]],
+      grant_permission revoke_permission transact append read_log add read_set enqueue dequeue invoke]],
   },
   app = { act = "crash power_off stop restart signal pause resume wipe image slow disk clock", demand = "await" },
   lease = { act = "auto", call = "ttl keepalive revoke" },

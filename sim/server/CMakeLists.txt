@@ -14,7 +14,7 @@ set_source_files_properties(${generated} PROPERTIES COMPILE_OPTIONS -w)
 
 set(modules ${CMAKE_CURRENT_BINARY_DIR}/driver_modules.c)
 set(rows "")
-foreach(name check declaration globals network runtime tasks)
+foreach(name check declaration globals network operations program runtime tasks)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS lua/${name}.lua)
     file(READ lua/${name}.lua hex HEX)
     string(REGEX REPLACE "(..)" "0x\\1," bytes "${hex}")
@@ -71,7 +71,6 @@ add_library(faultline_server STATIC
     lifecycle.c
     lua/events.c
     lua/host_files.c
-    lua/json.c
     lua/natives.c
     lua/open.c
     lua/requests.c

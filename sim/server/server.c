@@ -8,6 +8,7 @@
 #include "sim/server/cache.h"
 #include "sim/server/functions.h"
 #include "sim/server/images.h"
+#include "sim/target/guarded.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -136,6 +137,8 @@ static bool open_etcd(struct server *server, char error[SERVER_ERROR_MAX])
 {
     char name[sizeof server->name];
     server->driver = &etcd_driver;
+    server->target.perform = sim_guarded_perform;
+    server->target.rules = SIM_GUARDED_RULES;
     if (!server_binaries_init(&server->binaries, server->driver, &server->options, error)) {
         return false;
     }

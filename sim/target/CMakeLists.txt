@@ -3,6 +3,7 @@ faultline_sources(sim
     SOURCES
         ../compat/default_core.c
         builtin.c
+        guarded.c
         guest.c
         member_config.c
         target.c

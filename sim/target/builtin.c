@@ -1,5 +1,6 @@
 /* The built-in core as a target. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/target/guarded.h"
 #include "sim/target/member_config.h"
 #include "sim/target/target.h"
 
@@ -98,7 +99,8 @@ static bool enable_point(struct sim_world *world, const struct sim_point_match *
 
 const struct sim_target sim_target_builtin = {
     .name = "the built-in core",
-    .capabilities = ~(SIM_CAN(PROCESSES) | SIM_CAN(TLS) | SIM_CAN(AUTH)),
+    .capabilities = ~(SIM_CAN(PROCESSES) | SIM_CAN(TLS) | SIM_CAN(AUTH) | SIM_CAN(LOGS) | SIM_CAN(SETS) |
+                      SIM_CAN(QUEUES) | SIM_CAN(OPERATIONS) | SIM_CAN(SEVERAL_LEADERS)),
     .observations = CHECK_SEES_BUILT_IN,
     .snapshot_directory = "snap",
     .start = start,
@@ -117,4 +119,6 @@ const struct sim_target sim_target_builtin = {
     .hash = hash,
     .read_backup = read_backup,
     .enable_point = enable_point,
+    .perform = sim_guarded_perform,
+    .rules = SIM_GUARDED_RULES,
 };

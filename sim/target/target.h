@@ -27,7 +27,8 @@ enum sim_capability {
 /* What every target with etcd's API has. A driver declares its own subset. */
 #define SIM_ETCD_SERVICE                                                                                     \
     (SIM_CAN(REVISIONS) | SIM_CAN(DELETE) | SIM_CAN(CAS) | SIM_CAN(LEASES) | SIM_CAN(REPLICATION) |          \
-     SIM_CAN(FAILOVER) | SIM_CAN(POWER_LOSS) | SIM_CAN(CLOCK_JUMPS))
+     SIM_CAN(FAILOVER) | SIM_CAN(POWER_LOSS) | SIM_CAN(CLOCK_JUMPS) | SIM_CAN(REGISTERS) |                   \
+     SIM_CAN(TRANSACTIONS))
 
 /* A fault has changed this part of a machine's state. */
 enum sim_change {
@@ -115,6 +116,16 @@ struct sim_target {
     /* Optional, between steps: forks the simulation with its processes. Returns 0 in the copy, which must end
      * with sim_children_exit; 1 in the original, once the copy has ended; and -1 if no copy is possible. */
     int (*fork)(void);
+
+    /* General operations (struct wire_operation) reach a member through client_send, unless this optional entry
+     * takes them. It then makes other calls, at `member` unless that is 0, and ends with sim_operation_complete. */
+    bool (*perform)(struct sim_machine *client, uint32_t member, uint64_t call,
+                    const struct wire_operation *operation);
+    /* JSON, or NULL: "isolation" maps each level to its consistency model; "at_least_once" and "fifo" describe
+     * the delivery of messages. */
+    const char *rules;
+    const char *const *roles;  /* Of each possible member, from m1; or NULL. */
+    uint64_t internal_members; /* Bits: those whose role serves no clients. */
 };
 
 static inline bool sim_target_can(const struct sim_target *target, enum sim_capability capability)

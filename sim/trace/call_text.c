@@ -7,8 +7,9 @@
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
-enum { KEY_MAX = 40, VALUE_MAX = 24, QUOTED_MAX = 64 };
+enum { KEY_MAX = 40, VALUE_MAX = 24, QUOTED_MAX = 64, JSON_MAX = 130 };
 
 /* An output buffer that truncates on overflow. */
 struct line {
@@ -166,6 +167,34 @@ static void put_auth(struct line *line, const struct wire_auth_change *change)
     }
 }
 
+/* Shows the first element of a JSON array, or all of any other JSON, with less punctuation. */
+static void put_json(struct line *line, struct base_bytes json, bool is_first_only, size_t max)
+{
+    char text[SIM_CALL_TEXT] = "";
+    char shown[SIM_CALL_TEXT];
+    size_t size = 0;
+    size_t at = is_first_only;
+    int depth = 0;
+    for (bool is_quoted = false; at < json.size && size < max; at++) {
+        char byte = (char)json.data[at];
+        if (!is_quoted && byte == ',' && depth == 0) {
+            break;
+        }
+        if (!is_quoted && json.size - at >= 6 && memcmp(json.data + at, ",null]", 6) == 0) {
+            at += 4;
+        } else if (byte == '\\' && at + 1 < json.size) {
+            text[size++] = (char)json.data[++at];
+        } else if (byte == '"') {
+            is_quoted = !is_quoted;
+        } else {
+            depth += is_quoted ? 0 : (byte == '[' || byte == '{') - (byte == ']' || byte == '}');
+            text[size++] = (char)(byte == ',' && !is_quoted ? ' ' : byte);
+        }
+    }
+    (void)check_utf8_print(shown, sizeof shown, (const unsigned char *)text, size);
+    put(line, "%s%s", shown, size == max && depth > 0 ? "…" : "");
+}
+
 void sim_call_text(const struct wire_request *request, char out[SIM_CALL_TEXT])
 {
     struct line line = {.out = out};
@@ -173,12 +202,27 @@ void sim_call_text(const struct wire_request *request, char out[SIM_CALL_TEXT])
     out[0] = '\0';
     if (wire_auth_read(request, &change)) {
         put_auth(&line, &change);
+    } else if (request->kind == WIRE_OPERATION) {
+        put(&line, "%.*s ", (int)request->operation.function.size,
+            (const char *)request->operation.function.data);
+        put_json(&line, request->operation.arguments, true, JSON_MAX);
     } else if (request->kind != WIRE_KV) {
         put_request(&line, request);
     } else if (request->op.kind == KV_TXN && request->op.txn) {
         put_transaction(&line, request->op.txn);
     } else {
         put_operation(&line, &request->op);
+    }
+}
+
+void sim_call_name(const struct wire_request *request, uint64_t call, char text[SIM_CALL_TEXT])
+{
+    struct wire_auth_change change;
+    if (request->kind == WIRE_OPERATION && !wire_auth_read(request, &change)) {
+        char rest[SIM_CALL_TEXT];
+        struct line line = {.out = text};
+        memcpy(rest, text, strlen(text) + 1);
+        put(&line, "T%" PRIu64 " %s", call, rest);
     }
 }
 
@@ -216,6 +260,15 @@ void sim_answer_text(const struct wire_request *request, const struct wire_respo
         put_found(&line, request, response);
         if (response->revision > 0) {
             put(&line, ", revision %" PRId64, response->revision);
+        }
+    }
+    if (request->kind == WIRE_OPERATION && response->data.size > 0 &&
+        !base_bytes_equal(response->data, base_bytes_of("null"))) {
+        put(&line, ", ");
+        if (response->status == BASE_OK) {
+            put_json(&line, response->data, false, JSON_MAX);
+        } else {
+            put_quoted(&line, response->data, 2 * KEY_MAX);
         }
     }
     if (is_unknown) {

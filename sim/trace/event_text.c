@@ -424,10 +424,12 @@ struct base_bytes sim_event_text(const struct sim_recorder *recorder, const stru
     }
     if (event->kind == SIM_EVENT_INVOKE && recorder->asked) {
         sim_call_text(recorder->asked, room);
+        sim_call_name(recorder->asked, event->fields[0], room);
         return base_bytes_of(room);
     }
     if (event->kind == SIM_EVENT_RETURN && recorder->asked && recorder->answer) {
         sim_answer_text(recorder->asked, recorder->answer, event->fields[2] != 0, recorder->took_ns, room);
+        sim_call_name(recorder->asked, event->fields[0], room);
         return base_bytes_of(room);
     }
     return recorder->words ? base_bytes_of(recorder->words) : event->text;

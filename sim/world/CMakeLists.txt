@@ -7,6 +7,7 @@ faultline_sources(sim
         client/final_reads.c
         client/hold.c
         client/load.c
+        client/operation.c
         client/session.c
         clock.c
         coverage.c

@@ -9,7 +9,6 @@
 #include "sim/world/exit_messages.h"
 #include "sim/world/world.h"
 
-struct lua_State;
 struct sim_machine;
 
 struct sim_app_file {
@@ -81,9 +80,6 @@ struct sim_app_host {
     /* Where an application reaches this member. */
     void (*endpoint)(struct sim_world *world, sim_machine_number member, char out[64]);
     const char *(*request)(struct sim_world *world, const struct sim_http_request *request);
-    /* Lua functions; the installed library itself links no JSON parser. */
-    int (*encode_json)(struct lua_State *lua);
-    int (*decode_json)(struct lua_State *lua);
 };
 
 /* Creates the machine and starts the program. Returns NULL, or why it cannot. */

@@ -7,6 +7,7 @@
 #include "core/raft/id_set.h"
 #include "sim/world/application.h"
 #include "sim/world/client/final_reads.h"
+#include "sim/world/client/operation.h"
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
 
@@ -255,10 +256,8 @@ static uint32_t views_of(struct sim_world *world, struct cluster_view *views, ui
 static uint32_t find_detached(struct sim_world *world, const struct cluster_view *view)
 {
     for (uint32_t i = 0; i < view->live && !sim_world_can(world, SIM_CAN_REVISIONS); i++) {
-        struct sim_member_view member;
-        sim_member_view(world, view->members[i], false, &member);
-        if (member.leader == 0 || member.leader != sim_leader(world)) {
-            return member.number;
+        if (!sim_member_has_leader(world, view->members[i])) {
+            return view->members[i];
         }
     }
     return 0;
@@ -324,7 +323,9 @@ static void probe(struct sim_world *world, const struct cluster_view *view)
         .kind = WIRE_KV,
         .op = {.kind = KV_PUT, .key = base_bytes_of("faultline/probe"), .value = base_bytes_of("healed")},
     };
-    if (world->is_out_of_space) {
+    if (!sim_has_registers(world)) {
+        request = sim_operation_probe(world);
+    } else if (world->is_out_of_space) {
         request.op = (struct kv_op){.kind = KV_DELETE_RANGE, .key = request.op.key};
     }
     if (world->has_probed_write) {

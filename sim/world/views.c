@@ -115,3 +115,20 @@ sim_machine_number sim_leader(struct sim_world *world)
     }
     return term == highest ? leader : 0;
 }
+
+bool sim_member_has_leader(struct sim_world *world, sim_machine_number member)
+{
+    struct sim_member_view view;
+    sim_member_view(world, member, false, &view);
+    sim_machine_number leader = view.leader;
+    if (leader == 0 || !sim_world_can(world, SIM_CAN_SEVERAL_LEADERS)) {
+        return leader != 0 && leader == sim_leader(world);
+    }
+    sim_member_view(world, leader, false, &view);
+    return view.alive && !view.paused && view.leader == leader;
+}
+
+uint64_t sim_members_serving(const struct sim_world *world)
+{
+    return ~world->target->internal_members;
+}

@@ -1,5 +1,6 @@
 /* The world: the queue, the machines, and nothing that happens beside them. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/world/client/operation.h"
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
 
@@ -675,6 +676,7 @@ enum sim_halt sim_world_halted(const struct sim_world *world, const char **reaso
 
 void sim_world_conclude(struct sim_world *world)
 {
+    sim_operations_explain(world);
     if (world->target->conclude) {
         world->target->conclude(world);
     }

@@ -155,6 +155,10 @@ bool sim_member_term_at(struct sim_world *world, sim_machine_number member, uint
 /* The live, unpaused leader whose term no live member exceeds; 0 none. Where there
  * are several clusters, of the one that was last to have its first leader. */
 sim_machine_number sim_leader(struct sim_world *world);
+/* Whether it knows a leader that still leads: sim_leader, or any one if the target has several. */
+bool sim_member_has_leader(struct sim_world *world, sim_machine_number member);
+/* Bits of the members whose role serves clients, including those that do not exist. */
+uint64_t sim_members_serving(const struct sim_world *world);
 /* Is it not of a cluster that led before that one did? */
 bool sim_member_is_current(const struct sim_world *world, sim_machine_number member);
 

@@ -9,11 +9,12 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 . "$root/tests/helpers.sh"
 cd "$root"
 
-# Whether a lease is alive is known without asking anybody.
+# Whether a lease is alive is known without asking anybody. General operations come from c:workload or a driver.
 "$program" help api | awk '
     /^a client cli$|^a lease$|^a watch$/ { is_on = 1; next }
     /^$/ { is_on = 0 }
-    is_on && match($1, /:[a-z_]+/) { print substr($1, RSTART + 1, RLENGTH - 1) }' | grep -vx alive >"$work/calls"
+    is_on && match($1, /:[a-z_]+/) { print substr($1, RSTART + 1, RLENGTH - 1) }' |
+    grep -vxE 'alive|transact|append|read_log|add|read_set|enqueue|dequeue|invoke' >"$work/calls"
 while read -r call; do
     grep -q "[:\"]$call\\b" scenarios/swarm/*.lua scenarios/swarm/*/*.lua ||
         fail "found no call of $call in scenarios/swarm, expected one, such as in workloads/api_calls.lua"

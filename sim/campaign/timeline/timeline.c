@@ -2,6 +2,7 @@
 #include "sim/campaign/timeline/timeline.h"
 
 #include "sim/campaign/memory.h"
+#include "sim/campaign/timeline/anomaly.h"
 #include "sim/campaign/timeline/causes.h"
 #include "sim/campaign/timeline/cluster_state.h"
 #include "sim/campaign/timeline/commits.h"
@@ -331,7 +332,16 @@ static void take(void *context, const struct sim_event *event)
         return;
     }
     campaign_commits_learn(timeline, event);
-    if (event->kind == SIM_EVENT_INVOKE || event->kind == SIM_EVENT_RETURN) {
+    bool is_call = event->kind == SIM_EVENT_INVOKE || event->kind == SIM_EVENT_RETURN;
+    if (event->kind == SIM_EVENT_ANOMALY || (timeline->anomaly && is_call)) {
+        /* Other calls would only distract from the anomaly's own. */
+        if (timeline->anomaly &&
+            (!is_call || (recorder && recorder->asked && recorder->asked->kind == WIRE_OPERATION))) {
+            campaign_anomaly_learn(timeline->anomaly, event);
+        }
+        return;
+    }
+    if (is_call) {
         if (recorder && recorder->answer) {
             end_call(timeline, event, recorder);
         } else if (recorder && recorder->asked) {
@@ -383,7 +393,11 @@ void campaign_story_init(struct campaign_story *timeline, const struct campaign_
     timeline->open = campaign_alloc(OPEN_MAX * sizeof timeline->open[0]);
     timeline->standing = campaign_alloc(sizeof *timeline->standing);
     timeline->commits = campaign_commits_new();
-    campaign_subject_read(&timeline->subject, failure->sentence);
+    if (failure->judge == CHECK_ISOLATION || failure->judge == CHECK_LOG) {
+        timeline->anomaly = campaign_anomaly_new();
+    } else {
+        campaign_subject_read(&timeline->subject, failure->sentence);
+    }
     /* A scenario's own assertion quotes values as well as keys. */
     timeline->has_object =
         failure->judge != CHECK_EXPECT &&
@@ -407,6 +421,7 @@ void campaign_story_release(struct campaign_story *timeline)
     free(timeline->received.text);
     free(timeline->standing);
     free(timeline->commits);
+    campaign_anomaly_free(timeline->anomaly);
     campaign_names_release(&timeline->names);
     *timeline = (struct campaign_story){0};
 }
@@ -452,12 +467,13 @@ static void describe_state(const struct campaign_story *timeline, char text[STAT
 
 struct campaign_event *campaign_story_take(struct campaign_story *timeline, size_t *count)
 {
-    struct campaign_event *events =
-        campaign_alloc((CAMPAIGN_STORY_ROWS + CAMPAIGN_LOG_ROWS + 1) * sizeof events[0]);
+    struct campaign_event *events = campaign_alloc(
+        (CAMPAIGN_STORY_ROWS + CAMPAIGN_LOG_ROWS + CAMPAIGN_ANOMALY_ROWS + 1) * sizeof events[0]);
     format_message(timeline, &timeline->heard);
     format_message(timeline, &timeline->received);
     size_t taken = campaign_causes_find(timeline, events, CAMPAIGN_STORY_ROWS - 1);
     taken = merge_commit(timeline, events, merge_log(timeline, events, taken));
+    taken = timeline->anomaly ? campaign_anomaly_merge(timeline->anomaly, events, taken) : taken;
     if (taken > 0) {
         char text[STATE_MAX];
         describe_state(timeline, text);

@@ -4,6 +4,7 @@
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/text.h"
 #include "sim/world/client/load.h"
+#include "sim/world/client/operation.h"
 #include "sim/script/needs.h"
 
 #include <stdio.h>
@@ -251,9 +252,7 @@ static bool follows_one_leader(struct script_run *run, struct script_wait *wait)
     sim_machine_number leader = sim_leader(run->world);
     (void)wait;
     for (sim_machine_number member = 1; leader != 0 && member <= sim_member_count(run->world); member++) {
-        struct sim_member_view view;
-        sim_member_view(run->world, member, false, &view);
-        if ((live & script_member_bit(member)) && view.leader != leader) {
+        if ((live & script_member_bit(member)) && !sim_member_has_leader(run->world, member)) {
             return false;
         }
     }
@@ -314,7 +313,9 @@ static int ask_next(lua_State *lua, int status, lua_KContext context)
         healthy->asked++;
     }
     struct wire_request request = {.kind = WIRE_KV, .op = {.kind = KV_RANGE, .key = base_bytes_of("health")}};
-    if ((sim_voters(run->world) & script_member_bit(healthy->asked)) == 0) {
+    if (!sim_has_registers(run->world)) {
+        request = (struct wire_request){.kind = WIRE_STATUS};
+    } else if ((sim_voters(run->world) & script_member_bit(healthy->asked)) == 0) {
         request.op.flags = KV_SERIALIZABLE; /* All that a learner serves. */
     }
     return script_wait_call(lua, "c:await_healthy", script_cluster_admin(lua, run), healthy->asked, &request,

@@ -3,6 +3,7 @@
 #include "sim/script/bindings/cluster.h"
 
 #include "sim/script/api.h"
+#include "sim/script/needs.h"
 #include "sim/script/object.h"
 #include "sim/script/text.h"
 #include "sim/world/member_options.h"
@@ -69,11 +70,43 @@ sim_machine_number script_cluster_admin(lua_State *lua, struct script_run *run)
 
 /* --- who is who --- */
 
+static uint64_t members_with_role(lua_State *lua, const char *role)
+{
+    const char *const *roles = script_target(lua)->roles;
+    uint64_t members = 0;
+    for (sim_machine_number member = 1; roles && member <= SIM_MEMBERS_MAX; member++) {
+        members |= strcmp(roles[member - 1], role) == 0 ? script_member_bit(member) : 0;
+    }
+    if (members == 0) {
+        script_argument_error(lua, 2, "c:members(role)", "one of the driver's roles");
+    }
+    return members;
+}
+
 int script_cluster_members(lua_State *lua)
 {
     const struct script_run *run = script_cluster_self(lua, "members");
     uint32_t count = sim_member_count(run->world);
-    script_push_members(lua, count == 64 ? UINT64_MAX : (UINT64_C(1) << count) - 1);
+    uint64_t members = count == 64 ? UINT64_MAX : (UINT64_C(1) << count) - 1;
+    if (lua_type(lua, 2) == LUA_TSTRING) {
+        members &= members_with_role(lua, lua_tostring(lua, 2));
+    }
+    script_push_members(lua, members);
+    return 1;
+}
+
+int script_cluster_leaders(lua_State *lua)
+{
+    const struct script_run *run = script_cluster_self(lua, "leaders");
+    uint64_t leaders = 0;
+    for (sim_machine_number member = 1; member <= sim_member_count(run->world); member++) {
+        struct sim_member_view view;
+        sim_member_view(run->world, member, false, &view);
+        if (view.alive && view.leader == member && sim_member_has_leader(run->world, member)) {
+            leaders |= script_member_bit(member);
+        }
+    }
+    script_push_members(lua, leaders);
     return 1;
 }
 

@@ -1,6 +1,7 @@
 /* c:http: one HTTP request over the simulated network. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/bindings/application.h"
+#include "sim/script/json.h"
 #include "sim/script/needs.h"
 
 #include <stdlib.h>
@@ -59,7 +60,7 @@ static int push_response(lua_State *lua, int status, lua_KContext context)
     lua_setfield(lua, -2, "headers");
     (void)lua_pushlstring(lua, (const char *)parts[PART_BODY].data, parts[PART_BODY].size);
     lua_setfield(lua, -2, "body");
-    lua_pushcfunction(lua, script_target(lua)->apps->decode_json);
+    lua_pushcfunction(lua, script_json_decode);
     (void)lua_getfield(lua, -2, "body");
     if (lua_pcall(lua, 1, 1, 0) == LUA_OK) {
         lua_setfield(lua, -2, "json");
@@ -131,7 +132,7 @@ int script_cluster_http(lua_State *lua)
         if (lua_getfield(lua, OPTIONS, "on") != LUA_TNIL) {
             request.machine = script_check_machine(lua, -1, "c:http: on");
         }
-        lua_pushcfunction(lua, script_target(lua)->apps->encode_json);
+        lua_pushcfunction(lua, script_json_encode);
         bool is_json = lua_getfield(lua, OPTIONS, "json") != LUA_TNIL;
         if (is_json) {
             lua_call(lua, 1, 1);

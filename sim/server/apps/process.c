@@ -3,8 +3,6 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/server/apps/apps.h"
 
-#include "sim/server/lua/lua_driver.h"
-
 #include <assert.h>
 #include <stdio.h>
 
@@ -206,6 +204,4 @@ const struct sim_app_host server_app_host = {.check = check,
                                              .kill = kill_all,
                                              .address = address_of,
                                              .endpoint = endpoint,
-                                             .request = server_http_request,
-                                             .encode_json = driver_json_encode,
-                                             .decode_json = driver_json_decode};
+                                             .request = server_http_request};

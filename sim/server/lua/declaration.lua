@@ -5,13 +5,23 @@ local native, check, driver = shared.native, shared.check, shared.driver
 
 local FIELDS = {
   name = "string", programs = "table", mounts = "table", version = "table", guarantees = "table", tolerates = "table",
-  cluster = "table", poll = "number", optional_calls = "table", setup = "string",
+  cluster = "table", poll = "number", optional_calls = "table", setup = "function or string",
+  install = "string", roles = "table", serves = "table", several_leaders = "boolean", client = "table",
+  isolation = "table", delivery = "table", operations = "table",
   tls = "boolean", image = "string", exits = "table",
   start = "function", ready = "function or number", leader = "function", connect = "function",
   get = "function", put = "function", delete = "function", cas = "function",
   grant = "function", renew = "function", revoke = "function",
+  transact = "function", append = "function", read_log = "function", add = "function", read_set = "function",
+  enqueue = "function", dequeue = "function", serve_from = "function",
 }
-local GUARANTEES = { "history", "durability", "store", "lease", "progress", "failover" }
+-- The functions that each capability needs.
+local NEEDS = {
+  registers = { "get", "put" }, delete = { "delete" }, cas = { "cas" }, leases = { "grant", "renew", "revoke" },
+  transactions = { "transact" }, logs = { "append", "read_log" }, sets = { "add", "read_set" },
+  queues = { "enqueue", "dequeue" },
+}
+local GUARANTEES = { "history", "durability", "store", "lease", "progress", "failover", "isolation", "log" }
 local FAULTS = { "power_loss", "clock_jumps" }
 local DAMAGE = { "disk_error", "bad_data", "lost_data" } -- In the order of enum sim_damage_kind.
 local MEMBERS_MAX = 16
@@ -38,7 +48,8 @@ end
 ---@param key string
 ---@param path string
 local function missing(key, path)
-  local remedy = driver.setup and "Set it up with: " .. driver.setup
+  local install = driver.install or type(driver.setup) == "string" and driver.setup -- Its older name.
+  local remedy = install and "Set it up with: " .. install
     or 'Install it, or give its path; "./NAME" is relative to the driver'
   error(('%s: cannot find "%s". %s'):format(at(key), path, remedy), 0)
 end
@@ -51,9 +62,7 @@ local function check_fields()
     check.one_of(at(key) .. ": unknown field", key, names)
     check.that(FIELDS[key]:find(type(value)), at(key), value, "a " .. FIELDS[key])
   end
-  local has_leases = driver.grant or driver.renew or driver.revoke
-  local required = "name programs guarantees start ready get put" .. (has_leases and " grant renew revoke" or "")
-  for key in required:gmatch("%S+") do
+  for key in ("name programs guarantees start ready"):gmatch("%S+") do
     check.that(driver[key], shared.path .. ":1: " .. key, nil, "a " .. FIELDS[key])
   end
   check.that(driver.name:find("^%w[%w._-]*$") and #driver.name < 32, at("name"), driver.name,
@@ -63,10 +72,75 @@ local function check_fields()
   if type(driver.ready) == "number" then check.count(at("ready"), driver.ready, 65535) end
 end
 
+---@param name string
+---@return boolean
+local function has(name) return driver[name] ~= nil or shared.program.performs(name) end
+
+local function declare_operations()
+  local own = driver.client and driver.client.operations
+  check.that(not driver.client or type(own) == "table" and #own > 0, at("client") .. ".operations", own,
+    'what the program performs, such as { "get", "put" }')
+  if driver.client then shared.program.command(at("client")) end
+  local has_any, has_custom = false, next(driver.operations or {}) ~= nil
+  for _, name in ipairs(own or {}) do
+    check.that(type(name) == "string", at("client") .. ".operations", name, "a list of names")
+    has_custom = has_custom or not FIELDS[name]
+  end
+  for name, fn in pairs(driver.operations or {}) do
+    check.that(type(name) == "string" and not FIELDS[name] and not shared.operations.functions[name],
+      at("operations"), name, "a name that is not one of a driver's fields")
+    check.that(type(fn) == "function", at("operations") .. "." .. name, fn, "a function")
+  end
+  for capability, names in pairs(NEEDS) do
+    local is_offered = false
+    for _, name in ipairs(names) do is_offered = is_offered or has(name) end
+    for _, name in ipairs(is_offered and names or {}) do
+      check.that(has(name), shared.path .. ":1: " .. name, nil, "a function")
+    end
+    if is_offered then native.declare(capability) end
+    has_any = has_any or is_offered
+  end
+  if has_custom then native.declare("operations") end
+  local needs_registers = not (has_any or has_custom) or has("delete") or has("cas") or has("grant")
+  check.that(has("get") or not needs_registers, shared.path .. ":1: get", nil, "a function")
+end
+
+local function declare_rules()
+  local levels = {}
+  check.that(not has("transact") or next(driver.isolation or {}), at("isolation"), driver.isolation,
+    'each level of transact with its consistency model, such as { serializable = "serializable" }')
+  for level, model in pairs(driver.isolation or {}) do
+    check.that(type(level) == "string", at("isolation"), model, "{ LEVEL = MODEL }")
+    levels[level] = native.level(at("isolation"), model)
+  end
+  local delivery = check.options(at("delivery"), driver.delivery, { "at_least_once", "fifo" })
+  for _, value in pairs(delivery) do check.that(type(value) == "boolean", at("delivery"), value, "true or false") end
+  native.set_rules(native.json_encode { isolation = levels, at_least_once = delivery.at_least_once,
+    fifo = delivery.fifo })
+end
+
+local function declare_roles()
+  local roles, serving = list("roles"), {}
+  check.that(not driver.roles or #roles > 0, at("roles"), roles, "the role of each member")
+  check.that(not driver.serves or #roles > 0 and #list("serves") > 0, at("serves"), driver.serves, "some of `roles`")
+  for _, name in ipairs(list("serves")) do check.one_of(at("serves"), name, roles) end
+  for id, role in ipairs(roles) do
+    serving[id] = not driver.serves
+    for _, name in ipairs(list("serves")) do serving[id] = serving[id] or name == role end
+  end
+  if driver.roles then native.set_roles(roles, serving) end
+  if driver.several_leaders then native.declare("several_leaders") end
+end
+
 local function declare()
   for _, name in ipairs(list("guarantees")) do
     check.one_of(at("guarantees"), name, GUARANTEES)
-    check.that(name ~= "lease" or driver.grant, at("guarantees"), name, "it only with grant, renew and revoke")
+    check.that(name ~= "lease" or has("grant"), at("guarantees"), name, "it only with grant, renew and revoke")
+    check.that(name ~= "isolation" or has("transact"), at("guarantees"), name, "it only with transact")
+    check.that(name ~= "log" or has("append") or has("add") or has("enqueue"), at("guarantees"), name,
+      "it only with append, add or enqueue")
+    check.that(name ~= "durability" and name ~= "store" or has("get"), at("guarantees"), name,
+      'it only with get and put; "isolation" and "log" include lost writes and replicas that differ')
     native.declare(name)
   end
   local tolerates = check.options(at("tolerates"), driver.tolerates, FAULTS)
@@ -74,9 +148,7 @@ local function declare()
     check.that(type(tolerates[name] or false) == "boolean", at("tolerates"), tolerates[name], "true or false")
     if tolerates[name] ~= false then native.declare(name) end
   end
-  for name in pairs { delete = driver.delete, cas = driver.cas, leases = driver.grant, tls = driver.tls or nil } do
-    native.declare(name)
-  end
+  if driver.tls then native.declare("tls") end
   for _, name in ipairs(list("optional_calls")) do native.add_optional_call(name) end
 end
 
@@ -122,6 +194,9 @@ local function add_program(path)
 end
 
 check_fields()
+declare_operations()
+declare_rules()
+declare_roles()
 declare()
 declare_exits()
 local cluster = check.options(at("cluster"), driver.cluster, { "members", "election" })

@@ -15,7 +15,9 @@ struct driver_file {
     struct script_sources sources;
     char name[32];
     char program[64];
-    struct base_sha256 sha;              /* Of the sources, tools and mounted files. */
+    struct base_sha256 sha;        /* Of the sources, tools and mounted files. */
+    struct server_arguments rules; /* One item, like the next for each possible member. */
+    struct server_arguments roles;
     struct server_arguments search_path; /* Folders, for PATH. */
     struct server_arguments exit_messages[SIM_DAMAGE_KIND_COUNT];
 };
@@ -66,10 +68,6 @@ void driver_push_bytes(lua_State *lua, struct base_bytes bytes);
 /* Reads a checked {arguments=, environment=, directory=}, whose program must exist. */
 void driver_read_command(lua_State *lua, int index, const struct driver_file *file,
                          struct server_command *out);
-
-/* json.c */
-int driver_json_encode(lua_State *lua);
-int driver_json_decode(lua_State *lua);
 
 /* host_files.c: natives that run once, when the driver is opened. */
 bool driver_open_image(struct driver_file *file, const char *name, char error[SERVER_ERROR_MAX]);

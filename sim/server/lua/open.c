@@ -4,6 +4,7 @@
 
 #include "core/base/hash.h"
 #include "sim/base/memory.h"
+#include "sim/script/bindings/operation.h"
 #include "sim/script/needs.h"
 #include "sim/server/inputs.h"
 
@@ -50,6 +51,31 @@ static int declare(lua_State *lua)
     for (int i = 0; script_offers[i]; i++) {
         file->table.capabilities |= (uint64_t)(strcmp(script_offers[i], name) == 0) << i;
     }
+    return 0;
+}
+
+/* native.set_rules(JSON), as sim_target.rules */
+static int set_rules(lua_State *lua)
+{
+    struct driver_file *file = driver_context(lua);
+    server_arguments_add(&file->rules, "%s", luaL_checkstring(lua, 1));
+    file->server->target.rules = file->rules.items[0];
+    return 0;
+}
+
+/* native.set_roles(names, whether each serves clients). The last one is also that of all further members. */
+static int set_roles(lua_State *lua)
+{
+    struct driver_file *file = driver_context(lua);
+    lua_Integer count = (lua_Integer)lua_rawlen(lua, 1);
+    for (lua_Integer id = 1; id <= SIM_MEMBERS_MAX; id++) {
+        (void)lua_rawgeti(lua, 1, id < count ? id : count);
+        (void)lua_rawgeti(lua, 2, id < count ? id : count);
+        server_arguments_add(&file->roles, "%s", lua_tostring(lua, -2));
+        file->server->target.internal_members |= (uint64_t)!lua_toboolean(lua, -1) << (id - 1);
+        lua_pop(lua, 2);
+    }
+    file->server->target.roles = (const char *const *)file->roles.items;
     return 0;
 }
 
@@ -138,6 +164,8 @@ static void free_file(struct server *server)
     struct driver_file *file = server->driver_state;
     script_sources_release(&file->sources);
     server_arguments_release(&file->search_path);
+    server_arguments_release(&file->rules);
+    server_arguments_release(&file->roles);
     for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
         server_arguments_release(&file->exit_messages[kind]);
     }
@@ -148,6 +176,9 @@ bool server_open_lua_driver(struct server *server, char error[SERVER_ERROR_MAX])
 {
     static const luaL_Reg natives[] = {{"begin", begin},
                                        {"declare", declare},
+                                       {"set_rules", set_rules},
+                                       {"set_roles", set_roles},
+                                       {"level", script_check_level},
                                        {"add_mount", driver_add_mount},
                                        {"add_program", driver_add_program},
                                        {"add_optional_call", add_optional_call},

@@ -61,6 +61,11 @@ void driver_push_request(lua_State *lua, const struct wire_request *request)
     set_integer(lua, "id", (int64_t)request->id);
     set_integer(lua, "lease", request->lease);
     set_integer(lua, "ttl", request->ttl_s);
+    if (request->kind == WIRE_OPERATION) {
+        set_bytes(lua, "name", request->operation.function);
+        set_bytes(lua, "arguments", request->operation.arguments);
+        return;
+    }
     const char *name = request->kind == WIRE_KV ? describe_op(lua, &request->op) : names[request->kind];
     set_bytes(lua, "name", base_bytes_of(name ? name : wire_request_text(request->kind)));
 }
@@ -72,7 +77,8 @@ static int field(lua_State *lua, const char *name)
     return lua_gettop(lua);
 }
 
-/* native.reply(request, status, result). The request has the granted lease and TTL. */
+/* native.reply(request, status, result). The request has the granted lease and TTL. For a general operation,
+ * it has the member that performed it, and the result is JSON or the reason of a failure. */
 int driver_reply(lua_State *lua)
 {
     static const struct kv_result written = {.kind = KV_PUT};
@@ -101,7 +107,10 @@ int driver_reply(lua_State *lua)
                     SERVER_OFFLINE_OPERATION);
     }
     bool has_result = response->status == BASE_OK && lua_toboolean(lua, 3);
-    if (strcmp(name, "get") == 0 && has_result) {
+    if (lua_toboolean(lua, field(lua, "arguments"))) {
+        response->data = driver_bytes(lua, 3);
+        response->member_id = (raft_id)lua_tointeger(lua, field(lua, "member"));
+    } else if (strcmp(name, "get") == 0 && has_result) {
         record.key = driver_bytes(lua, field(lua, "key"));
         record.value = driver_bytes(lua, 3);
         response->result = (struct kv_result){.count = 1, .record_count = 1, .records = &record};

@@ -2,6 +2,7 @@
 -- Calls a driver's functions during a run. Returns the handler of the events that events.c posts.
 local shared = ...
 local native, check, tasks, network, driver = shared.native, shared.check, shared.tasks, shared.network, shared.driver
+local operations, program = shared.operations, shared.program
 
 local POLL = driver.poll or 0.2
 local POLL_TIMEOUT, START_TIMEOUT = 5, 60
@@ -16,22 +17,39 @@ local scopes, running = {}, {}
 ---@type table<integer, { value: any, ttl: integer }>
 local leases = {}
 local term, lease_count = 0, 0
+local is_set_up = type(driver.setup) ~= "function"
+---@type driver.scope? the member that is running `setup`
+local setting_up
 
 ---@param name string
 ---@return string
-local function at(name) return native.place(driver[name]) .. ": " .. name end
+local function at(name)
+  local own = driver[name] or driver.operations and driver.operations[name]
+  return (type(own) == "function" and not program.performs(name) and native.place(own) or shared.path .. ": client")
+    .. ": " .. name
+end
+
+---@param id integer
+---@return boolean
+local function serves(id)
+  for _, role in ipairs(driver.serves or {}) do
+    if members[id].role == role then return true end
+  end
+  return not driver.serves
+end
 
 ---Calls a function of the driver, then closes what it opened.
 ---@param task driver.task
----@param name string
+---@param fn function
 ---@param deadline number
 ---@return boolean ok
 ---@return any ... the results, or the failure
-local function call(task, name, deadline, ...)
+local function call(task, fn, deadline, ...)
   task.deadline, task.owned = deadline, {}
-  local results = table.pack(tasks.try(driver[name], ...))
+  local results = table.pack(tasks.try(fn, ...))
   task.deadline = nil
-  if name ~= "connect" or not results[1] then tasks.close(task.owned) end
+  if not task.is_connecting or not results[1] then tasks.close(task.owned) end
+  task.is_connecting = false
   return table.unpack(results, 1, results.n)
 end
 
@@ -46,7 +64,7 @@ end
 ---@param task driver.task
 ---@param m table
 local function start(task, m)
-  local commands = table.pack(call(task, "start", native.now() + START_TIMEOUT, m))
+  local commands = table.pack(call(task, driver.start, native.now() + START_TIMEOUT, m))
   if not commands[1] then error(at("start") .. ": " .. commands[2].reason, 0) end
   check.that(commands.n - 1 <= PROCESSES_MAX, at("start"), commands.n - 1, "at most " .. PROCESSES_MAX .. " commands")
   for i = 2, math.max(commands.n, 2) do
@@ -63,9 +81,21 @@ local function poll_ready(task, m)
   if type(driver.ready) == "number" then
     return not native.is_listening(driver.ready) and "ready: nothing listens on port " .. driver.ready or nil
   end
-  local ok, result = call(task, "ready", native.now() + POLL_TIMEOUT, m)
+  local ok, result = call(task, driver.ready, native.now() + POLL_TIMEOUT, m)
   if ok and result then return nil end
   return "ready: " .. (ok and "returned " .. tostring(result) or result.reason)
+end
+
+---Ready members take turns until one attempt succeeds.
+---@param task driver.task
+---@param m table
+---@return string? problem
+local function poll_setup(task, m)
+  if is_set_up or setting_up then return not is_set_up and (task.scope.problem or "setup: in progress") or nil end
+  setting_up = task.scope
+  local ok, failure = call(task, driver.setup, native.now() + START_TIMEOUT, m)
+  is_set_up, setting_up = ok, nil
+  return not ok and "setup: " .. failure.reason or nil
 end
 
 ---@return integer id of the member that most recently began to lead, or 0
@@ -83,7 +113,7 @@ end
 local function poll_leader(task, m)
   local scope = task.scope
   if not driver.leader then return newest_leader() ~= 0 and newest_leader() or scope.member end
-  local ok, result = call(task, "leader", native.now() + POLL_TIMEOUT, m)
+  local ok, result = call(task, driver.leader, native.now() + POLL_TIMEOUT, m)
   log_problem(scope, not ok and "leader: " .. result.reason or nil)
   if not ok or result == nil or result == "" or result == 0 then return 0 end
   if result == false then
@@ -111,7 +141,7 @@ local function run_member(task)
   start(task, m)
   repeat
     tasks.sleep(POLL)
-    log_problem(scope, poll_ready(task, m))
+    log_problem(scope, poll_ready(task, m) or poll_setup(task, m))
     native.report_ready(scope.problem)
   until not scope.problem
   scope.is_ready = true
@@ -123,23 +153,26 @@ end
 
 ---@param task driver.task
 ---@param id integer
----@param deadline number
+---@param request table
 ---@return { value: any, handles: driver.handle[] }? connection
 ---@return driver.failure?
-local function take_connection(task, id, deadline)
-  local idle = task.scope.idle[id] or {}
-  task.scope.idle[id] = idle
+local function take_connection(task, id, request)
+  local pool = request.uses_program and -id or id
+  local idle = task.scope.idle[pool] or {}
+  task.scope.idle[pool] = idle
   while #idle > 0 do
     local connection, is_open = table.remove(idle), true
     for _, handle in ipairs(connection.live) do is_open = is_open and not handle.result end
-    if is_open and connection.server == running[id] then return connection end
+    if is_open and (request.uses_program or connection.server == running[id]) then return connection end
     tasks.close(connection.handles)
   end
-  local connection = { value = members[id], handles = {}, live = {}, server = running[id] }
-  if not driver.connect then return connection end
-  local ok, result = call(task, "connect", deadline, members[id])
+  local connection = { value = members[id], handles = {}, live = {}, server = running[id], pool = idle }
+  local connect = request.uses_program and program.connect or driver.connect
+  if not connect then return connection end
+  task.is_connecting = true
+  local ok, result = call(task, connect, request.deadline, members[id])
   if not ok then return nil, result end
-  check.that(result, at("connect"), result, "it to return a connection")
+  if not result then check.that(false, at("connect"), result, "it to return a connection") end
   -- A socket that the server has already closed stays valid, so that its use is a failure, not a mistake.
   connection.value, connection.handles = result, task.owned
   for _, handle in ipairs(task.owned) do
@@ -151,6 +184,7 @@ end
 ---@param request table
 ---@return any ...
 local function operands(request)
+  if request.operands then return table.unpack(request.operands, 1, request.operands.n) end
   local name, lease = request.name, leases[request.lease] and leases[request.lease].value
   if name == "put" then return request.key, request.value, lease end
   if name == "cas" then return request.key, request.expected, request.value end
@@ -182,24 +216,40 @@ local function accept(request, result, extra)
   if name == "renew" then request.ttl = result and leases[request.lease].ttl or 0 end
 end
 
+---@param request table
+---@return function?
+local function function_for(request)
+  if request.uses_program then return program.operation(request) end
+  if request.is_custom then return driver.operations and driver.operations[request.name] end
+  return driver[request.name]
+end
+
 ---@param task driver.task
 ---@param request table
 ---@param id integer
 ---@return driver.failure? failure
 ---@return any result
 local function attempt(task, request, id)
-  local connection, failure = take_connection(task, id, request.deadline)
+  if request.is_final and driver.serve_from and id == task.scope.member then
+    local ok, failure = call(task, driver.serve_from, request.deadline, members[id])
+    task.has_sent = false
+    if not ok then return failure end
+  end
+  local connection, failure = take_connection(task, id, request)
   task.has_sent = false
   if not connection then return failure end
-  local ok, result, extra = call(task, request.name, request.deadline, connection.value, operands(request))
-  request.is_offline = ok and not task.has_sent
+  local ok, result, extra = call(task, function_for(request), request.deadline, connection.value, operands(request))
+  request.is_offline, request.member = ok and not task.has_sent, id
   if ok or result.kind == "reject" or result.kind == "redirect" then
-    table.insert(task.scope.idle[id], connection)
+    table.insert(connection.pool, connection)
     task.has_sent = false
+  elseif result.kind == "info" then -- The client program has answered, and so can go on.
+    table.insert(connection.pool, connection)
   else
     tasks.close(connection.handles)
   end
   if not ok then return result end
+  if request.arguments then return nil, operations.accept(at(request.name), request, result, extra) end
   accept(request, result, extra)
   return nil, result
 end
@@ -207,9 +257,10 @@ end
 ---@param tried table<integer, boolean>
 ---@return integer? id
 local function next_candidate(tried)
-  if running[newest_leader()] and not tried[newest_leader()] then return newest_leader() end
+  local leader = newest_leader()
+  if running[leader] and not tried[leader] and serves(leader) then return leader end
   for id in pairs(running) do
-    if not tried[id] then return id end
+    if not tried[id] and serves(id) then return id end
   end
 end
 
@@ -225,14 +276,16 @@ local function perform(task, request)
   if request.name == "ttl" then return "invalid argument" end
   if request.key == "" then return "key is not provided" end
   if request.name ~= "grant" and request.lease ~= 0 and not leases[request.lease] then return "lease not found" end
-  for _ = 0, #members do
+  if not serves(id) then id, is_searching = next_candidate(tried), true end
+  for _ = 0, id and #members or -1 do
     local failure, result = attempt(task, request, id)
     if not failure then return "ok", result end
     if failure.kind == "redirect" then
       is_searching = not failure.target
     else
       native.log(("driver: %s on m%d: %s"):format(request.name, id, failure.reason))
-      if task.has_sent then return failure.kind == "timeout" and "timeout" or "unavailable" end
+      if task.has_sent then return failure.kind == "timeout" and "timeout" or "unavailable", failure.reason end
+      if request.arguments and failure.kind == "reject" then return "aborted", failure.reason end
       if failure.reason == "lease not found" then return failure.reason end
       if not is_searching then break end
     end
@@ -264,6 +317,7 @@ function events.start(scope, id)
   while native.options(#members + 1) do
     local number = #members + 1
     members[number] = { id = number, name = "m" .. number, address = "10.0.0." .. number, members = members }
+    members[number].role = driver.roles and driver.roles[math.min(number, #driver.roles)]
   end
   for _, m in ipairs(members) do
     m.incarnation, m.election, m.heartbeat, m.snapshot_entries, m.client_tls, m.peer_tls = native.options(m.id)
@@ -282,8 +336,9 @@ function events.session(scope, id)
 end
 
 -- Replies that the member sent before it ended get time to arrive: they are the writes most likely to be lost.
+-- A client program has to find out by itself, so that its reconnection is tested.
 function events.member_ended(scope)
-  if not scope.is_open then return end
+  if not scope.is_open or driver.client then return end
   scope.is_open = false
   tasks.spawn(scope, function()
     local limit = native.now() + 0.5
@@ -294,8 +349,10 @@ function events.member_ended(scope)
 end
 
 function events.request(scope, timeout_ns, request)
+  if request.arguments then operations.prepare(request) end
   local name = request.name
-  if not (driver[name] or name == "status" or name == "ttl") then
+  request.uses_program = program.performs(name)
+  if not (function_for(request) or name == "status" or name == "ttl") then
     return native.skip(name == "grant" and "leases" or name)
   end
   request.deadline = native.now() + timeout_ns / 1e9
@@ -317,6 +374,7 @@ end
 
 events["end"] = function(scope)
   scopes[scope.id] = nil
+  if setting_up == scope then setting_up = nil end
   if running[scope.member] == scope then running[scope.member] = nil end
 end
 

@@ -3,6 +3,7 @@
 #include "sim/server/lua/lua_driver.h"
 
 #include "sim/base/nearest.h"
+#include "sim/script/json.h"
 #include "sim/script/value.h"
 
 enum { NAMES_MAX = 128 };
@@ -123,11 +124,11 @@ static int load(lua_State *lua)
                                       {"place", place},
                                       {"describe", describe},
                                       {"nearest", nearest},
-                                      {"json_encode", driver_json_encode},
+                                      {"json_encode", script_json_encode},
                                       {"sha256", sha256},
-                                      {"json_decode", driver_json_decode},
+                                      {"json_decode", script_json_decode},
                                       {NULL, NULL}};
-    static const char *const libraries[] = {"check", "tasks", "network", "globals"};
+    static const char *const libraries[] = {"check", "tasks", "network", "operations", "program", "globals"};
     const struct loading *loading = lua_touserdata(lua, 1);
     struct script_source *source = &loading->file->sources.items[0];
     lua_newtable(lua);

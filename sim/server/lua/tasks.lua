@@ -20,10 +20,11 @@ local tasks = {}
 ---@field thread thread
 ---@field owned driver.handle[] closed when the current call of the driver ends
 ---@field deadline? number
+---@field is_connecting? boolean what the current call opens outlasts it
 ---@field has_sent? boolean a request may have reached a server
 
 ---@class driver.failure an expected error, unlike a mistake in the driver
----@field kind "fail"|"timeout"|"reject"|"redirect"
+---@field kind "fail"|"info"|"timeout"|"reject"|"redirect"
 ---@field reason string
 ---@field target? integer
 local Failure = { __tostring = function(failure) return failure.reason end }

@@ -7,12 +7,17 @@
 #include "sim/world/inside.h"
 
 #include "sim/base/memory.h"
+#include "sim/check/workloads/operations.h"
 #include "sim/world/client/final_reads.h"
+#include "sim/world/client/operation.h"
 
 #include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+
+/* Marks the number of a call that the target performs, and which the client never sees. */
+#define PERFORMED_CALL (UINT64_C(1) << 63)
 
 static uint64_t client_random(void *context)
 {
@@ -148,14 +153,19 @@ static void complete_call(struct sim_world *world, struct sim_machine *machine,
     world->recorder.asked = NULL;
     world->recorder.answer = NULL;
     world->recorder.took_ns = 0;
+    bool is_operation = call.request->request.kind == WIRE_OPERATION;
     /* That a member was begun anew long ago it may only find by the call. */
-    if (response->status != BASE_OK && !call.is_for_one &&
+    if (response->status != BASE_OK && !call.is_for_one && !is_operation &&
         sim_hearing_had_way(machine, machine->as_client.made_ns)) {
         check_unserved(world->check, world->now_ns, machine->number, &call.request->request, response->status,
                        call.began_ns);
     }
-    check_return(world->check, world->now_ns, machine->number, call.number, &call.request->request, response,
-                 completion->is_unknown);
+    if (is_operation) {
+        sim_operation_returned(machine, call.number, response, completion->is_unknown);
+    } else {
+        check_return(world->check, world->now_ns, machine->number, call.number, &call.request->request,
+                     response, completion->is_unknown);
+    }
     world->has_changed = true;
     if (call.done) {
         call.done(call.context, response, completion->is_unknown);
@@ -248,7 +258,11 @@ static uint64_t call_note(struct sim_machine *machine, const struct wire_request
     sim_emit(world, SIM_EVENT_INVOKE, machine->number,
              (uint64_t[]){call->number, request->kind, key_digest(request), sim_machine_now(machine)});
     world->recorder.asked = NULL;
-    check_invoke(world->check, world->now_ns, machine->number, call->number, request);
+    if (request->kind == WIRE_OPERATION) {
+        check_operation_invoked(world->check, world->now_ns, machine->number, call->number, &request->operation);
+    } else {
+        check_invoke(world->check, world->now_ns, machine->number, call->number, request);
+    }
     world->is_reconfigured |= request->kind == WIRE_MEMBER_CHANGE || request->kind == WIRE_MEMBER_ADD ||
                               request->kind == WIRE_MEMBER_REMOVE || request->kind == WIRE_MEMBER_PROMOTE ||
                               request->kind == WIRE_MEMBER_UPDATE;
@@ -399,11 +413,32 @@ void sim_client_endpoints(struct sim_world *world, sim_machine_number client, ui
     settle(machine);
 }
 
+void sim_operation_complete(struct sim_machine *client, uint64_t call, const struct wire_response *response,
+                            bool is_unknown)
+{
+    client_done(client, PERFORMED_CALL | call, response, is_unknown);
+}
+
+/* Offers the call that was noted last to the target. */
+static bool is_performed(struct sim_machine *machine, uint32_t member, const struct wire_request *request)
+{
+    const struct sim_target *target = machine->world->target;
+    if (request->kind != WIRE_OPERATION || !target->perform) {
+        return false;
+    }
+    struct sim_call *call = &machine->as_client.calls[machine->as_client.call_count - 1];
+    call->call = PERFORMED_CALL | call->number;
+    return target->perform(machine, member, call->number, &request->operation);
+}
+
 uint64_t sim_client_call(struct sim_world *world, sim_machine_number client,
                          const struct wire_request *request, sim_call_done done, void *context)
 {
     struct sim_machine *machine = sim_machine_at(world, client);
     uint64_t number = call_note(machine, request, done, context);
+    if (is_performed(machine, 0, request)) {
+        return number;
+    }
     machine->as_client.calls[machine->as_client.call_count - 1].call =
         client_call(enter(machine), sim_machine_now(machine), request);
     settle(machine);
@@ -420,6 +455,9 @@ uint64_t sim_client_call_at(struct sim_world *world, sim_machine_number client, 
         return 0;
     }
     uint64_t number = call_note(machine, request, done, context);
+    if (is_performed(machine, member, request)) {
+        return number;
+    }
     machine->as_client.calls[machine->as_client.call_count - 1].call =
         client_call_at(enter(machine), sim_machine_now(machine), endpoint, request);
     machine->as_client.calls[machine->as_client.call_count - 1].is_for_one = true;

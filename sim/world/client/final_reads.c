@@ -2,6 +2,8 @@
 #include "sim/world/client/final_reads.h"
 
 #include "sim/check/client/final_reads.h"
+#include "sim/check/workloads/operations.h"
+#include "sim/world/client/operation.h"
 #include "sim/world/inside.h"
 
 #define ROUND_NS UINT64_C(1000000000)
@@ -20,6 +22,15 @@ static void on_reply(void *context, const struct wire_response *response, bool i
         const struct check_final_reader reader = reader_of(world, world->final_reads.members);
         check_final_continue(world->check, world->now_ns, &reader);
     }
+}
+
+/* The checkers of general operations keep track of their outcomes themselves. */
+static void on_outcome(void *context, const struct wire_response *response, bool is_unknown)
+{
+    const struct sim_machine *member = context;
+    (void)response;
+    (void)is_unknown;
+    member->world->final_reads.in_flight--;
 }
 
 static void create_client(struct sim_world *world)
@@ -44,7 +55,8 @@ static void send_read(void *context, uint32_t client, uint32_t member, const str
         create_client(world);
     }
     world->final_reads.in_flight++;
-    if (sim_client_call_at(world, world->final_reads.client, member, request, on_reply,
+    if (sim_client_call_at(world, world->final_reads.client, member, request,
+                           request->kind == WIRE_OPERATION ? on_outcome : on_reply,
                            world->machines[member]) == 0) {
         world->final_reads.in_flight--;
     }
@@ -81,5 +93,9 @@ bool sim_final_reads_done(struct sim_world *world, uint64_t members)
         world->final_reads.next_round_ns = world->now_ns + ROUND_NS;
         world->final_reads.failed = 0;
     }
-    return !check_final_round(world->check, world->now_ns, &reader, may_send);
+    struct check_final_reader replicas = reader;
+    replicas.members &= sim_members_serving(world);
+    bool is_reading = check_operations_read(world->check, world->now_ns, &replicas, may_send);
+    sim_operations_explain(world);
+    return !is_reading && !check_final_round(world->check, world->now_ns, &reader, may_send);
 }

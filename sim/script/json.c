@@ -1,6 +1,5 @@
-/* json.encode and json.decode for drivers. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/server/lua/lua_driver.h"
+#include "sim/script/json.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -60,7 +59,7 @@ static json_t *from_lua(lua_State *lua, int depth)
     }
 }
 
-int driver_json_encode(lua_State *lua)
+int script_json_encode(lua_State *lua)
 {
     lua_settop(lua, 1);
     json_t *value = from_lua(lua, 0);
@@ -105,7 +104,7 @@ static void push(lua_State *lua, json_t *value)
     }
 }
 
-int driver_json_decode(lua_State *lua)
+int script_json_decode(lua_State *lua)
 {
     const size_t flags = JSON_DECODE_ANY | JSON_ALLOW_NUL;
     size_t size = 0;
@@ -121,4 +120,13 @@ int driver_json_decode(lua_State *lua)
     push(lua, value);
     json_decref(value);
     return 1;
+}
+
+void script_json_open(lua_State *lua)
+{
+    static const luaL_Reg functions[] = {{"encode", script_json_encode},
+                                         {"decode", script_json_decode},
+                                         {NULL, NULL}};
+    luaL_newlib(lua, functions);
+    lua_setglobal(lua, "json");
 }

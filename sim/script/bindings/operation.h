@@ -1,0 +1,16 @@
+/* General operations and workloads. Their methods are in workloads.lua. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SCRIPT_BINDINGS_OPERATION_H
+#define SIM_SCRIPT_BINDINGS_OPERATION_H
+
+#include "sim/script/state.h"
+
+extern const unsigned char script_workloads_text[];
+extern const size_t script_workloads_text_size;
+
+/* level(call, name) returns the usual name of that consistency model, or raises an error. */
+int script_check_level(lua_State *lua);
+/* Pushes the table of native functions that workloads.lua takes. */
+void script_operation_push_natives(lua_State *lua);
+
+#endif
