@@ -34,12 +34,17 @@ faultline_sources(sim
         histories/moment.c
         histories/order.c
         histories/outcomes.c
+        histories/output.c
         histories/page.c
         histories/recording.c
         histories/revisions.c
         histories/search.c
         histories/sheet.c
         histories/show.c
+        histories/steps.c
+        histories/txn_file.c
+        histories/txn_import.c
+        histories/txn_show.c
         histories/unpack.c
         histories/value.c
         limits.c

@@ -2,11 +2,11 @@
 #include "sim/check/histories/file.h"
 
 #include "sim/check/histories/import.h"
+#include "sim/check/histories/output.h"
 #include "sim/check/histories/page.h"
 #include "sim/check/histories/show.h"
 #include "sim/check/histories/unpack.h"
 #include "sim/check/histories/value.h"
-#include "sim/check/utf8.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -96,6 +96,18 @@ static bool has_success(const struct check_recording *recording, const struct ch
     return false;
 }
 
+/* Reads alone may as well be those of a counter, a set or a bank. */
+static bool has_only_reads(const struct check_recording *recording)
+{
+    for (uint32_t i = 0; i < recording->count; i++) {
+        const struct check_operation *operation = &recording->operations[i];
+        if (operation->action != CHECK_READ && !(operation->is_refused && operation->value == CHECK_VALUE_NONE)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static struct verdict judge_recording(struct check_recording *recording, uint64_t effort)
 {
     struct check_linear_result result = check_linear_within(recording, effort ? effort : CHECK_EFFORT);
@@ -176,19 +188,6 @@ static void print_verdict(const struct check_request *request, const struct verd
     }
 }
 
-/* What a path is called in a message. */
-static void complain(const char *path, uint32_t line, const char *error)
-{
-    char name[512];
-    struct base_bytes text = base_bytes_of(path);
-    (void)check_utf8_print(name, sizeof name, text.data, text.size);
-    if (line > 0) {
-        (void)fprintf(stderr, "%s:%" PRIu32 ": %s\n", name, line, error);
-    } else {
-        (void)fprintf(stderr, "%s: %s\n", name, error);
-    }
-}
-
 static bool write_page(const struct check_request *request, const struct verdict *verdict, uint32_t keys)
 {
     char heading[200];
@@ -197,7 +196,7 @@ static bool write_page(const struct check_request *request, const struct verdict
     bool is_written = check_page_write(request->page, heading, &verdict->show,
                                        request->path_count > 1 ? request->paths : NULL);
     if (!is_written) {
-        complain(request->page, 0, "cannot be written");
+        check_complain(request->page, 0, "cannot be written");
     }
     return is_written;
 }
@@ -217,18 +216,26 @@ static int judge(const struct check_request *request, struct check_import *impor
             verdict.why = "no operation succeeded";
         }
         if (!has_success(&recording, &revised)) {
-            complain(request->paths[0], 0, "warning: no operation succeeded, so the history proves nothing");
+            check_complain(request->paths[0], 0, "warning: no operation succeeded, so the history proves nothing");
         }
         if (verdict.show.count > 0) {
             check_show_read(&verdict.show, import);
         }
-        print_verdict(request, &verdict, recording.key_count);
-        if (request->page && !write_page(request, &verdict, recording.key_count)) {
+        if (verdict.is_from_nowhere && !request->initial && !import->told.data && has_only_reads(&recording)) {
+            const struct check_shown_event *read = &verdict.show.calls[verdict.show.count - 1].asked;
+            check_complain(request->paths[read->text], read->line,
+                           "found a read of a value in a history without writes, expected --initial VALUE, "
+                           "or --model counter, set or bank");
             verdict.status = UNREADABLE;
+        } else {
+            print_verdict(request, &verdict, recording.key_count);
+            if (request->page && !write_page(request, &verdict, recording.key_count)) {
+                verdict.status = UNREADABLE;
+            }
         }
     } else {
         const struct check_text *wrong = &import->texts[import->wrong];
-        complain(request->paths[import->wrong], wrong->line, wrong->error);
+        check_complain(request->paths[import->wrong], wrong->line, wrong->error);
     }
     check_show_release(&verdict.show);
     check_recording_release(&recording);
@@ -253,7 +260,7 @@ int check_files(const struct check_request *request)
     for (; count < request->path_count; count++) {
         struct check_file_text text;
         if (!check_unpack(request->paths[count], &text)) {
-            complain(request->paths[count], text.line, text.error);
+            check_complain(request->paths[count], text.line, text.error);
             break;
         }
         has_table |= text.is_table;

@@ -5,6 +5,7 @@
 #include "sim/check/histories/etcd_report.h"
 #include "sim/check/histories/event.h"
 #include "sim/check/histories/order.h"
+#include "sim/check/histories/steps.h"
 #include "sim/check/histories/value.h"
 
 #include <assert.h>
@@ -240,6 +241,11 @@ static bool begin_operation(struct reader *reader, const struct check_event *eve
     enum function function = function_of(event->function, reader->import->model);
     if (event->request) {
         return refuse(reader, event, base_bytes_of("a request to etcd"), "--model etcd for those");
+    }
+    const char *other_model = check_steps_advice(reader->data, event, function == OTHER);
+    if (other_model) {
+        return refuse(reader, event, function == OTHER && event->function.size > 0 ? event->function : event->value->text,
+                      other_model);
     }
     if (function == OTHER) {
         return refuse(reader, event, event->function, "read, get, write, put, cas, append or delete");

@@ -29,12 +29,17 @@ static int compare(const void *a, const void *b)
     return order != 0 ? order : left->call < right->call ? -1 : left->call > right->call;
 }
 
-uint32_t check_order_settle(struct check_order *order, struct check_recording *recording,
-                            struct check_revisions *revised)
+void check_order_sort(struct check_order *order)
 {
     if (order->count > 0) {
         qsort(order->instants, order->count, sizeof order->instants[0], compare);
     }
+}
+
+uint32_t check_order_settle(struct check_order *order, struct check_recording *recording,
+                            struct check_revisions *revised)
+{
+    check_order_sort(order);
     for (uint32_t place = 0; place < order->count; place++) {
         const struct check_instant *instant = &order->instants[place];
         uint32_t *invoked = revised->count > 0 ? &revised->calls[instant->call].invoked

@@ -22,8 +22,10 @@ struct check_order {
 
 void check_order_release(struct check_order *order);
 void check_order_add(struct check_order *order, struct check_moment time, uint32_t call, bool is_return);
-/* Assigns event positions to the operations of whichever history is not empty, and returns their number.
- * At equal times invocations come first, so such operations count as concurrent. */
+/* Sorts by time. At equal times invocations come first, so such operations count as concurrent. */
+void check_order_sort(struct check_order *order);
+/* Sorts, assigns event positions to the operations of whichever history is not empty, and returns their
+ * number. */
 uint32_t check_order_settle(struct check_order *order, struct check_recording *recording,
                             struct check_revisions *revised);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/histories/page.h"
 
+#include "sim/check/histories/output.h"
 #include "sim/check/utf8.h"
 
 #include <inttypes.h>
@@ -9,31 +10,6 @@
 #include <string.h>
 
 enum { STEP = 90, LANE = 34, LEFT = 120 }; /* Pixels per event, per process, and of the left margin. */
-
-static const char head[] =
-    "<!doctype html>\n<html lang=\"en\"><meta charset=\"utf-8\"><title>faultline check</title>\n"
-    "<style>body{font:15px/1.5 system-ui,sans-serif;margin:2em;color:#222;background:#fff}\n"
-    "h1{font-size:1.2em}td,th{padding:.15em .8em .15em "
-    "0;text-align:left;font-family:ui-monospace,monospace}\n"
-    "svg{display:block;margin:1em 0;font:12px ui-monospace,monospace}rect{fill:#dbe7f5;stroke:#5b84b1}\n"
-    ".wrong{color:#b00020;font-weight:bold}rect.wrong{fill:#fbdadf;stroke:#b00020}\n"
-    ".scroll{overflow-x:auto}</style>\n";
-
-static void put_text(FILE *file, const char *text)
-{
-    for (; *text != '\0'; text++) {
-        const char *name = *text == '<'   ? "&lt;"
-                           : *text == '>' ? "&gt;"
-                           : *text == '&' ? "&amp;"
-                           : *text == '"' ? "&quot;"
-                                          : NULL;
-        if (name) {
-            (void)fputs(name, file);
-        } else {
-            (void)fputc(*text, file);
-        }
-    }
-}
 
 static int compare(const void *a, const void *b)
 {
@@ -100,14 +76,14 @@ static void draw(FILE *file, const struct check_show *show)
         uint32_t to = call->answered.source ? place_of(events, count, call->answered.event) : count;
         uint32_t y = lanes[i] * LANE + 2;
         (void)fprintf(file, "<text x=\"0\" y=\"%" PRIu32 "\">", y + 19);
-        put_text(file, process_of(call, text));
+        check_put_html(file, process_of(call, text));
         check_shown_text(call, text, sizeof text);
         (void)fprintf(file,
                       "</text><rect%s x=\"%" PRIu32 "\" y=\"%" PRIu32 "\" width=\"%" PRIu32
                       "\" height=\"28\" rx=\"3\"/><text x=\"%" PRIu32 "\" y=\"%" PRIu32 "\">",
                       class, LEFT + from * STEP, y, (to > from ? to - from : 1) * STEP - 4,
                       LEFT + from * STEP + 6, y + 19);
-        put_text(file, text);
+        check_put_html(file, text);
         (void)fprintf(file, "</text>\n");
     }
     (void)fprintf(file, "</svg></div>\n");
@@ -118,14 +94,10 @@ static void draw(FILE *file, const struct check_show *show)
 bool check_page_write(const char *path, const char *heading, const struct check_show *show,
                       const char *const *names)
 {
-    FILE *file = fopen(path, "w");
+    FILE *file = check_page_open(path, heading);
     if (!file) {
         return false;
     }
-    (void)fputs(head, file);
-    (void)fputs("<h1>", file);
-    put_text(file, heading);
-    (void)fputs("</h1>\n", file);
     if (show->count > 0) {
         draw(file, show);
         (void)fputs("<table><tr><th>lines<th>process<th>call\n", file);
@@ -134,15 +106,14 @@ bool check_page_write(const char *path, const char *heading, const struct check_
         char text[CHECK_SHOWN_SIZE];
         check_shown_lines(&show->calls[i], names, text, sizeof text);
         (void)fprintf(file, "<tr%s><td>", i + 1 == show->count ? " class=\"wrong\"" : "");
-        put_text(file, text);
+        check_put_html(file, text);
         (void)fputs("<td>", file);
-        put_text(file, process_of(&show->calls[i], text));
+        check_put_html(file, process_of(&show->calls[i], text));
         (void)fputs("<td>", file);
         check_shown_text(&show->calls[i], text, sizeof text);
-        put_text(file, text);
+        check_put_html(file, text);
         (void)fputs(i + 1 == show->count ? " (cannot be explained)\n" : "\n", file);
     }
-    (void)fputs(show->count > 0 ? "</table>\n</html>\n" : "</html>\n", file);
-    bool is_whole = !ferror(file);
-    return fclose(file) == 0 && is_whole;
+    (void)fputs(show->count > 0 ? "</table>\n" : "", file);
+    return check_page_close(file);
 }

@@ -2,6 +2,7 @@
 #include "sim/check/histories/show.h"
 
 #include "sim/check/histories/event.h"
+#include "sim/check/histories/output.h"
 #include "sim/check/histories/value.h"
 #include "sim/check/utf8.h"
 
@@ -260,40 +261,16 @@ void check_show_print(const struct check_show *show, const char *const *names)
     }
 }
 
-static void print_json_text(const char *text)
-{
-    (void)putchar('"');
-    const unsigned char *bytes = (const unsigned char *)text;
-    size_t size = strlen(text);
-    size_t step = 1;
-    for (size_t at = 0; at < size; at += step) {
-        size_t sequence = check_utf8_size(bytes + at, size - at);
-        unsigned char c = bytes[at];
-        step = sequence > 0 ? sequence : 1;
-        if (c == '"' || c == '\\') {
-            (void)putchar('\\');
-            (void)putchar(c);
-        } else if (c < ' ' || c == 0x7f) {
-            (void)printf("\\u%04x", (unsigned)c);
-        } else if (sequence == 0) {
-            (void)fputs(CHECK_UTF8_REPLACEMENT, stdout);
-        } else {
-            (void)fwrite(bytes + at, 1, sequence, stdout);
-        }
-    }
-    (void)putchar('"');
-}
-
 static void print_json_event(const struct check_shown_event *event, const char *const *names)
 {
     (void)printf("{");
     if (names) {
         (void)printf("\"file\":");
-        print_json_text(names[event->text]);
+        check_print_json(names[event->text]);
         (void)putchar(',');
     }
     (void)printf("\"line\":%" PRIu32 ",\"text\":", event->line);
-    print_json_text(event->source);
+    check_print_json(event->source);
     (void)putchar('}');
 }
 
@@ -317,7 +294,7 @@ void check_show_print_json(const struct check_show *show, const char *const *nam
         for (size_t i = 0; i < sizeof fields / sizeof fields[0]; i++) {
             if (fields[i][1]) {
                 (void)printf(",\"%s\":", fields[i][0]);
-                print_json_text(fields[i][1]);
+                check_print_json(fields[i][1]);
             }
         }
         (void)putchar('}');

@@ -36,7 +36,7 @@ void check_consumers_init(struct check_consumers *consumers, const struct check_
     for (uint32_t slot = 0; slot < txns->count; slot++) {
         const struct check_txn *txn = &txns->all[slot];
         uint32_t before = latest[txn->session];
-        bool is_reset = txn->step_count == 0; /* An empty assignment. */
+        bool is_reset = false;
         consumers->is_subscribed[slot] = before != CHECK_TXN_NONE && consumers->is_subscribed[before];
         for (uint32_t i = txn->first_step; i < txn->first_step + txn->step_count; i++) {
             const struct check_txn_step *step = &txns->steps[i];

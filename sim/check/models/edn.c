@@ -1,4 +1,4 @@
-/* Writes a history as Jepsen's EDN. Beyond Jepsen's fields, :txn-id, :client and :key identify what messages name,
+/* Writes a history as Jepsen's EDN. Beyond Jepsen's fields, :txn-id, :client-name and :key identify what messages name,
  * and a log's whole read is the step [:read KEY FROM MESSAGES]. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/models/inside.h"
@@ -149,7 +149,7 @@ void check_txns_write_edn(const struct check_txns *txns, FILE *file)
         put(&writer, ", :process ", txns->sessions[txn->session], "");
         put_operation(&writer, txn);
         (void)fprintf(file, ", :txn-id %" PRIu64, txn->id);
-        put_name(&writer, "client", txn->client);
+        put_name(&writer, "client-name", txn->client);
         put_name(&writer, "node", txn->member);
         /* A reader takes a history without this field for a finished one. */
         if (txn->is_final || event == 0) {

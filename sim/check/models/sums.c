@@ -88,7 +88,8 @@ static int64_t total_of(struct check_analysis *analysis, uint32_t read)
     const struct check_txn_step *step = &analysis->txns->steps[read];
     int64_t total = 0;
     for (uint32_t i = 0; i < step->count; i++) {
-        total = sum(analysis, read, total, check_step_values(analysis->txns, step)[i]);
+        int64_t balance = check_step_values(analysis->txns, step)[i];
+        total = sum(analysis, read, total, balance < CHECK_TXN_NUMBER_MIN ? 0 : balance);
     }
     return total;
 }
@@ -115,9 +116,18 @@ static void check_balances(struct check_analysis *analysis, uint32_t read)
 {
     const struct check_txns *txns = analysis->txns;
     const struct check_txn_step *step = &txns->steps[read];
-    for (uint32_t i = 0; i < step->count && !analysis->options->allows_negative_balances; i++) {
+    for (uint32_t i = 0; i < step->count; i++) {
         int64_t balance = check_step_values(txns, step)[i];
-        if (balance < 0 && check_anomaly_count(analysis, CHECK_ANOMALY_NEGATIVE_BALANCE)) {
+        if (balance < CHECK_TXN_NUMBER_MIN) {
+            if (check_anomaly_count(analysis, CHECK_ANOMALY_UNEXPECTED)) {
+                check_anomaly_describe(analysis, CHECK_ANOMALY_UNEXPECTED, read, CHECK_TXN_NONE,
+                                       "%s read %s as the balance of account %s",
+                                       check_phrase_txn(txns, read).text,
+                                       check_phrase_value(txns, balance).text,
+                                       check_phrase_value(txns, check_step_offset(txns, step, i)).text);
+            }
+        } else if (balance < 0 && !analysis->options->allows_negative_balances &&
+                   check_anomaly_count(analysis, CHECK_ANOMALY_NEGATIVE_BALANCE)) {
             check_anomaly_describe(analysis, CHECK_ANOMALY_NEGATIVE_BALANCE, read, CHECK_TXN_NONE,
                                    "%s read a balance of %" PRId64 " in account %s",
                                    check_phrase_txn(txns, read).text, balance,

@@ -235,3 +235,44 @@ uint32_t check_txns_count(const struct check_txns *txns)
 {
     return txns->count;
 }
+
+void check_txns_finish(struct check_txns *txns)
+{
+    uint32_t *is_done = check_numbers_new(txns->key_count, 0);
+    for (uint32_t slot = txns->count; slot-- > 0;) {
+        struct check_txn *txn = &txns->all[slot];
+        for (uint32_t i = txn->first_step; i < txn->first_step + txn->step_count; i++) {
+            const struct check_txn_step *step = &txns->steps[i];
+            if (step->kind == CHECK_STEP_READ && step->has_result && !is_done[step->key]) {
+                txn->is_final = true;
+                is_done[step->key] = true;
+            }
+        }
+    }
+    free(is_done);
+}
+
+void check_txns_reorder(struct check_txns *txns, const uint32_t *events, uint32_t count)
+{
+    assert(count == txns->event_count);
+    struct check_txn *all = check_resize(NULL, txns->capacity, sizeof *all);
+    uint32_t *slots = check_numbers_new(txns->count, 0xff);
+    for (uint32_t event = 0, next = 0; event < count; event++) {
+        uint32_t *slot = &slots[events[event]];
+        if (*slot == CHECK_TXN_NONE) {
+            *slot = next++;
+            all[*slot] = txns->all[events[event]];
+            all[*slot].invoked = event;
+            for (uint32_t i = 0; i < all[*slot].step_count; i++) {
+                txns->steps[all[*slot].first_step + i].txn = *slot;
+            }
+        } else {
+            assert(all[*slot].completed != CHECK_TXN_NONE);
+            all[*slot].completed = event;
+        }
+        txns->events[event] = *slot;
+    }
+    free(slots);
+    free(txns->all);
+    txns->all = all;
+}

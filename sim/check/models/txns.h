@@ -91,4 +91,10 @@ void check_txns_complete(struct check_txns *txns, uint32_t slot, enum check_txn_
 void check_txns_set_member(struct check_txns *txns, uint32_t slot, const char *member);
 uint32_t check_txns_count(const struct check_txns *txns);
 
+/* Marks the acknowledged read of each key that began last as final. */
+void check_txns_finish(struct check_txns *txns);
+/* Puts the events in another order. `events` has a slot for each; its first occurrence is the invocation. Slots
+ * are then numbered anew, in the order of invocation. */
+void check_txns_reorder(struct check_txns *txns, const uint32_t *events, uint32_t count);
+
 #endif
