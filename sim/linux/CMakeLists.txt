@@ -21,6 +21,7 @@ add_custom_target(faultline_stub DEPENDS ${stub}.c)
 add_dependencies(faultline_sim faultline_stub)
 
 set(sources
+    contacts.c
     dispatch.c
     files/aio.c
     files/attributes.c

@@ -180,7 +180,9 @@ bool linux_call_continue(struct linux_thread *thread)
     if (thread->file) {
         linux_hints_note_call(thread);
     }
+    kernel->caller_pid = thread->process->spawned_pid;
     int64_t result = handle(thread);
+    kernel->caller_pid = 0;
     if (result == LINUX_BLOCKED) {
         thread->is_retry = true;
         return false;

@@ -4,6 +4,7 @@
 #define SIM_LINUX_KERNEL_H
 
 #include "sim/base/memory.h"
+#include "sim/linux/contacts.h"
 #include "sim/linux/files/files.h"
 #include "sim/linux/ipc/ipc.h"
 #include "sim/linux/net/net.h"
@@ -44,6 +45,8 @@ struct linux_kernel {
 
     struct linux_arena arena;
     struct linux_scheduler scheduler;
+    int caller_pid; /* The spawned_pid of the process whose system call is being handled; otherwise 0. */
+    struct linux_contact_watcher contacts;
     struct linux_hints hints;
     struct linux_process *processes; /* Ascending by pid. */
     int last_id;
@@ -88,6 +91,12 @@ int linux_unsupported(struct linux_kernel *kernel, int error, const char *format
     __attribute__((format(printf, 3, 4)));
 void linux_abandon(struct linux_kernel *kernel, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
+
+/* contacts.c: the calling thread does this. */
+void linux_contact_path(const struct linux_kernel *kernel, const char *path);
+void linux_contact_file(struct linux_file *file);
+void linux_contact_unix(const struct linux_socket *receiver);
+void linux_contact_datagram(const struct linux_kernel *kernel, const struct linux_address *to);
 
 /* A handler returns a result, -errno, or one of enum linux_outcome. */
 #define LINUX_CALL(name, subject) int64_t linux_sys_##name(struct linux_thread *thread);

@@ -63,6 +63,7 @@ struct linux_tap {
     uint16_t peer_port;
     uint32_t peer_address; /* For IPv6, its last 32 bits, which are the machine's IPv4 address. */
     struct base_bytes bytes;
+    int pid; /* With LINUX_TAP_SENT: the spawned process that wrote, or whose descendant did; 0 for the simulator. */
 };
 
 enum linux_route {

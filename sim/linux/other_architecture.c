@@ -1,6 +1,7 @@
 /* Replaces this library on hosts other than x86-64 Linux. The preflight checks fail there, so no
  * kernel is ever created, and the other functions exist only for the linker. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/contacts.h"
 #include "sim/linux/linux.h"
 
 #include <stdio.h>
@@ -89,4 +90,7 @@ UNREACHABLE(struct linux_usage linux_kernel_usage(const struct linux_kernel *ker
 UNREACHABLE(void linux_kernel_hook_call(struct linux_kernel *kernel, const char *name, bool with_sockets))
 UNREACHABLE(uint32_t linux_packet_flow(struct base_bytes packet))
 UNREACHABLE(void linux_kernel_add_report_file(struct linux_kernel *kernel))
+UNREACHABLE(void linux_kernel_watch_contacts(struct linux_kernel *kernel,
+                                             const struct linux_contact_watcher *watcher))
+UNREACHABLE(int linux_kernel_listener(struct linux_kernel *kernel, uint16_t port, bool is_udp))
 /* NOLINTEND(misc-unused-parameters) */

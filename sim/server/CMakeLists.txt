@@ -50,14 +50,17 @@ add_library(faultline_server STATIC
     etcd/log_line.c
     etcd/login.c
     etcd/monitor.c
+    etcd/observed_calls.c
+    etcd/observed_watches.c
+    etcd/observer.c
     etcd/protobuf.c
     etcd/rafthttp.c
     etcd/renewals.c
     etcd/reply.c
     etcd/request.c
+    etcd/request_decoder.c
     etcd/security.c
     etcd/session.c
-    etcd/tool_effects.c
     etcd/traffic.c
     etcd/version.c
     evidence.c
@@ -66,6 +69,7 @@ add_library(faultline_server STATIC
     exits/table.c
     functions.c
     grpc.c
+    grpc_tap.c
     images.c
     inputs.c
     lifecycle.c
@@ -77,6 +81,7 @@ add_library(faultline_server STATIC
     lua/sandbox.c
     mounts.c
     node.c
+    others.c
     points.c
     probe.c
     server.c

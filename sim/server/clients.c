@@ -5,6 +5,8 @@
 
 #include "core/base/crc32c.h"
 #include "sim/base/memory.h"
+#include "sim/check/client/other_clients.h"
+#include "sim/server/others.h"
 
 #include <stdlib.h>
 
@@ -77,6 +79,10 @@ static void deliver(void *context, const struct wire_message *message)
     if (!message) {
         mark_lost(connection);
     } else if (message->kind == WIRE_WELCOME) {
+        uint16_t port = connection->client->machine->as_client.ports[connection->member->number - 1];
+        if (port != 0 && server_others_listen(server_node_of(connection->member), port)) {
+            check_client_proxy(world->check, client, connection->member->number, port);
+        }
         connection->incarnation = connection->member->life;
         connection->member->as_member.connection_count += is_accepted(connection);
     } else if (message->kind == WIRE_RESPONSE) {

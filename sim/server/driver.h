@@ -10,6 +10,7 @@
 
 struct server;
 struct server_binary;
+struct server_flow;
 struct server_node;
 
 /* One client connection. A driver's own session type starts with this. */
@@ -36,8 +37,9 @@ struct server_command {
 /* `output`, `traffic`, `random`, `replied`, `refresh`, `pause` and those from `conclude` on may be NULL. */
 struct server_driver {
     const char *name;
-    const char *program;      /* The server binary's file name. */
-    const char *const *tools; /* Other programs that a scenario may run; NULL-terminated. */
+    const char *program;        /* The server binary's file name. */
+    const char *const *tools;   /* Other programs that a scenario may run; NULL-terminated. */
+    const char *data_directory; /* NULL: the whole disk holds the member's files. */
     const char *snapshot_directory;
     uint64_t capabilities;
     uint32_t observations; /* For check_options. */
@@ -54,8 +56,11 @@ struct server_driver {
     /* Completes the environment of a tool that a scenario runs. */
     void (*tool)(struct server_node *node, struct server_command *command);
 
-    /* Tells the checkers what such a tool may change. Returns false, or is NULL, if that is unknown. */
-    bool (*declare_tool)(struct sim_world *world, const struct server_command *command);
+    /* These three may be NULL; see others.h. Whether such a tool must keep the contents of a store that it rewrites. */
+    bool (*keeps_data)(const struct server_command *command);
+    /* Takes the bytes that a member exchanges with another client, and passes the requests to the checkers. */
+    void (*observe)(struct server_node *node, struct server_flow *flow, const struct linux_tap *event);
+    void (*forget_flow)(struct server_flow *flow);
 
     void (*started)(struct server_node *node);
     void (*output)(struct server_node *node, const char *line);

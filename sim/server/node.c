@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/server/apps/apps.h"
 #include "sim/server/functions.h"
+#include "sim/server/others.h"
 #include "sim/server/tls/certificates.h"
 
 #include <inttypes.h>
@@ -35,6 +36,12 @@ uint32_t server_machine_at(const struct sim_world *world, uint32_t address)
     uint32_t number = address & 0xffff;
     const struct sim_machine *machine = sim_machine_find(world, number);
     return machine && server_address_of(machine) == address ? number : 0;
+}
+
+bool server_is_local(const struct server_node *node, uint32_t address)
+{
+    enum { IPV6_LOOPBACK = 1 }; /* Its last 32 bits. */
+    return address <= IPV6_LOOPBACK || address >> 24 == SERVER_LOOPBACK >> 24 || address == node->address;
 }
 
 struct sim_machine *server_operator_or(struct sim_world *world, sim_machine_number number)
@@ -84,6 +91,7 @@ static void arm(void *context, uint64_t time_ns)
 static void send_to(const struct server_node *node, uint32_t to, struct base_bytes packet)
 {
     if (to != 0 && sim_has_link(node->world, node->machine->number, to)) {
+        server_others_packet(node, to);
         sim_packet_send(node->world, node->machine->number, to, linux_packet_flow(packet), packet);
     }
 }
@@ -187,7 +195,10 @@ static bool call(void *context, const struct linux_call *system_call)
 static void tap(void *context, const struct linux_tap *event)
 {
     struct server_node *node = context;
-    node->server->driver->traffic(node, event);
+    if (sim_is_member(node->machine) && node->server->driver->traffic) {
+        node->server->driver->traffic(node, event);
+    }
+    server_others_tap(node, event);
 }
 
 static void drew(void *context, struct base_bytes bytes)
@@ -274,8 +285,7 @@ static void create_kernel(struct server_node *node)
                                     .fatal = fatal,
                                     .child_exited = child_exited,
                                     .call = call,
-                                    .tap =
-                                        sim_is_member(machine) && node->server->driver->traffic ? tap : NULL,
+                                    .tap = tap,
                                     .random = drew,
                                     .abandon = abandon,
                                     .route = server_route};

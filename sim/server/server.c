@@ -8,6 +8,7 @@
 #include "sim/server/cache.h"
 #include "sim/server/functions.h"
 #include "sim/server/images.h"
+#include "sim/server/others.h"
 #include "sim/target/guarded.h"
 
 #include <stdio.h>
@@ -54,6 +55,7 @@ static void end_run(struct sim_world *world)
     struct server_run *run = world->target_state;
     world->reach = NULL; /* The script and the sinks may be gone. */
     world->recorder.sinks = NULL;
+    server_others_end_flows(world);
     for (uint32_t number = SIM_NUMBER_MAX; number > 0; number--) {
         struct server_node *node = node_at(world, number);
         if (node) {
@@ -66,6 +68,7 @@ static void end_run(struct sim_world *world)
     if (driver_of(world)->end_run) {
         driver_of(world)->end_run(world);
     }
+    server_others_free(world);
     server_removals_release(&run->exits);
     while (run->backups) {
         struct server_backup *backup = run->backups;

@@ -48,7 +48,9 @@ struct server_run {
     uint32_t tool_count;
     uint64_t handshake_step_count;
     bool has_run_tool;
-    bool was_ready; /* Any member, ever. */
+    struct server_others *others; /* NULL until there is one. */
+    uint64_t observed_count;      /* Their requests that were decoded. */
+    bool was_ready;               /* Any member, ever. */
     struct server_exit_ledger exits;
     struct server_backup *backups;
     void *driver_state;
@@ -84,7 +86,9 @@ struct server_node {
     struct server_connection *connections;
     struct server_tool *tools;
     struct server_exchange *exchanges; /* The scenario's HTTP requests. */
-    bool has_programs;                 /* Those of applications are mounted. */
+    struct server_other *sender;       /* While an HTTP request is being sent. */
+    int first_other_pid; /* The oldest program of the scenario since the last kill; 0 if none. */
+    bool has_programs;   /* Those of applications are mounted. */
 
     /* The process of a member or of an application. */
     int pid;
@@ -132,6 +136,8 @@ int64_t server_wall_ns(const struct server_node *node);
 struct sim_machine *server_operator_or(struct sim_world *world, sim_machine_number number);
 /* The machine that has this address now, or 0. */
 uint32_t server_machine_at(const struct sim_world *world, uint32_t address);
+/* Whether a packet that the machine sends to this address stays on it. */
+bool server_is_local(const struct server_node *node, uint32_t address);
 struct server_node *server_node_of(struct sim_machine *machine);
 /* Prepares the kernel for a new incarnation of the member. */
 void server_node_boot(struct server_node *node);

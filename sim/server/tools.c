@@ -4,6 +4,7 @@
 #include "sim/server/apps/apps.h"
 
 #include "sim/base/memory.h"
+#include "sim/server/others.h"
 
 #include <signal.h>
 #include <stdlib.h>
@@ -15,8 +16,7 @@ struct server_tool {
     struct server_node *node;
     struct sim_command command; /* Only the callback outlives server_execute. */
     int pid;
-    bool is_from_scenario;
-    bool is_opaque; /* It may change anything. */
+    struct server_other *other; /* NULL if a driver has started it. */
     uint64_t timer;
     struct base_buffer streams[2];
 };
@@ -37,9 +37,7 @@ static void end_scenario_tool(const struct server_tool *tool)
     const struct server_driver *driver = tool->node->server->driver;
     sim_world_cancel(world, tool->timer);
     run->tool_count--;
-    if (tool->is_opaque) {
-        check_unobserved_client(world->check, world->now_ns, false);
-    }
+    server_other_end(tool->other);
     for (uint32_t number = 1; driver->refresh && number <= world->member_count; number++) {
         driver->refresh(server_node_of(world->machines[number]));
     }
@@ -51,7 +49,7 @@ static void finish(struct server_tool **at, int status, bool tells)
     *at = tool->next;
     if (tells && tool->command.done) {
         server_node_record_digest(tool->node);
-        if (tool->is_from_scenario) {
+        if (tool->other) {
             end_scenario_tool(tool);
         }
         tool->command.done(tool->command.context, status, base_buffer_view(&tool->streams[0]),
@@ -119,19 +117,15 @@ const char *server_execute(struct sim_world *world, const struct sim_command *co
         server_arguments_add(&start.arguments, "%s", *argument);
     }
     server->driver->tool(node, &start);
-    bool is_opaque = !server->driver->declare_tool || !server->driver->declare_tool(world, &start);
+    bool keeps_data = server->driver->keeps_data && server->driver->keeps_data(&start);
     run->tool_count++;
-    if (is_opaque) {
-        check_unobserved_client(world->check, world->now_ns, true);
-    }
     run->has_run_tool = true;
-    check_unobserved_compactions(world->check, world->now_ns);
     sim_announce(world);
     sim_operator_acted(world);
     (void)server_tool_start(node, &start, command);
     struct server_tool *tool = node->tools;
-    tool->is_from_scenario = true;
-    tool->is_opaque = is_opaque;
+    tool->other = server_other_program(node, tool->pid, command->arguments[0]);
+    tool->other->keeps_data = keeps_data;
     tool->timer = sim_world_at(world, world->now_ns + command->within_ns, on_deadline, tool);
     return NULL;
 }
@@ -163,6 +157,7 @@ bool server_tool_exited(struct server_node *node, int pid, int status)
 
 void server_tools_end(struct server_node *node, bool tells)
 {
+    server_others_forget_processes(node);
     while (node->tools) {
         finish(&node->tools, 128 + SIGKILL, tells);
     }

@@ -17,7 +17,7 @@ verdict 0 '1 excused exit: .*already been bootstrapped' 'a follower returns with
 verdict 3 'final reads are impossible' 'a member becomes unreachable' --checks safety
 verdict 3 'not judged: .*authentication' 'a tool enables authentication'
 verdict 1 '^lease: ' 'tools run beside a lease bug'
-has 'limited: an unobserved client may have changed the key "other"'
+! grep -q 'unobserved' out || fail 'etcdctl weakened a checker'
 verdict 0 '1 held' 'tools change what they name'
 verdict 0 '1 held' 'a large store converges'
 for level in --log-level=info '--logger=zap --log-level=error'; do

@@ -28,6 +28,8 @@ void check_unobserved_because(struct check *check, const char *evidence);
 /* Fragments must have been joined. */
 void check_watches_batch(struct check *check, uint64_t now, uint32_t client, uint64_t id,
                          const struct wire_watch *batch);
+/* The watch has ended, or its client no longer wants it. */
+void check_watch_closed(struct check *check, uint32_t client, uint64_t id);
 /* The client has let flow control stop this watch, so a delay is not the member's fault. */
 void check_watch_throttled(struct check *check, uint32_t client, uint64_t id);
 

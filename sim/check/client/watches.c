@@ -401,6 +401,14 @@ static void end_silence(struct check_clients *clients, struct seen_watch *watch)
     }
 }
 
+void check_watch_closed(struct check *check, uint32_t client, uint64_t id)
+{
+    struct seen_watch *watch = check->clients ? find(check->clients, client, id) : NULL;
+    if (watch) {
+        close_watch(check->clients, watch);
+    }
+}
+
 void check_watch_throttled(struct check *check, uint32_t client, uint64_t id)
 {
     struct seen_watch *watch = check->clients ? find(check->clients, client, id) : NULL;

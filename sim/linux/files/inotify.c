@@ -76,6 +76,9 @@ void linux_event_in_parent(const struct linux_node *node, uint32_t event)
     struct linux_node parent;
     const char *name = basename(node->path);
     bool changes_entries = event & (IN_CREATE | IN_DELETE | IN_MOVE);
+    if (changes_entries) {
+        linux_contact_path(kernel, node->path);
+    }
     if (name[0] == '\0' || !(changes_entries || kernel->files->watches)) {
         return;
     }
@@ -105,6 +108,9 @@ void linux_event_on_node(const struct linux_node *node, uint32_t event)
 void linux_event_on_handle(struct linux_handle *handle, uint32_t event)
 {
     struct linux_kernel *kernel = handle->file.kernel;
+    if (event == IN_MODIFY) {
+        linux_contact_file(&handle->file);
+    }
     if (kernel->files->watches) { /* Finding the path is slow. */
         struct linux_node node;
         linux_node_of_file(&handle->file, &node);

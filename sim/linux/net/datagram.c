@@ -46,6 +46,7 @@ static int send_unix(struct linux_socket *socket, const struct linux_address *to
     if (!receiver || !has_room(receiver)) {
         return receiver ? -EAGAIN : -ECONNREFUSED;
     }
+    linux_contact_unix(receiver);
     linux_datagram_enqueue(receiver, socket->is_bound ? &socket->local : &(struct linux_address){0},
                            (struct linux_ancillary){.pid = io->thread->process->pid}, bytes);
     linux_rights_attach(receiver, io, sizeof(struct envelope) + bytes.size);
@@ -62,6 +63,9 @@ static int64_t datagram_write(struct linux_file *file, struct linux_io *io)
         return -EPIPE;
     }
     int error = socket->local.family == AF_UNIX ? send_unix(socket, to, io) : ensure_port(socket);
+    if (error == 0 && (socket->local.family == AF_INET || socket->local.family == AF_INET6)) {
+        linux_contact_datagram(file->kernel, to);
+    }
     if (error == 0 && socket->local.family == AF_NETLINK) {
         linux_netlink_answer(socket, (struct base_bytes){io->bytes, io->size});
     } else if (error == 0 && socket->local.family != AF_UNIX) {

@@ -201,6 +201,7 @@ static int allow_stores(struct linux_handle *handle)
     if ((handle->file.flags & O_ACCMODE) != O_RDWR || !handle->inode) {
         return -EACCES;
     }
+    linux_contact_file(&handle->file);
     handle->inode->has_stores = !handle->inode->is_only_mapped;
     return 0;
 }

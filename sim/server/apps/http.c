@@ -5,6 +5,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/server/apps/http_response.h"
+#include "sim/server/others.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -20,6 +21,7 @@ struct server_exchange {
     struct linux_connection *connection; /* NULL once the kernel has freed it. */
     void (*done)(void *context, const struct sim_http_response *response);
     void *context;
+    struct server_other *other; /* NULL if the checkers need not know of it. */
     uint64_t timer;
     bool is_head;
     bool is_connected;
@@ -42,6 +44,9 @@ static void finish(struct server_exchange *exchange, const char *error)
     }
     *at = exchange->next;
     sim_world_cancel(exchange->node->world, exchange->timer);
+    if (!error) { /* Without a response, it may take effect at any time. */
+        server_other_end(exchange->other);
+    }
     if (exchange->connection) {
         linux_connection_close(exchange->connection);
     }
@@ -200,11 +205,9 @@ const char *server_http_request(struct sim_world *world, const struct sim_http_r
                                          .received = empty,
                                          .response = {.headers = empty, .body = empty}};
     node->exchanges = exchange;
-    /* A member's HTTP API can write as well, and the checkers do not see that. */
-    if (strcmp(request->method, "GET") != 0 && !exchange->is_head &&
-        !sim_is_app_number(server_machine_at(world, location.address)) &&
-        !(location.address == SERVER_LOOPBACK && machine->role == SIM_ROLE_APPLICATION)) {
-        check_unobserved_client(world->check, world->now_ns, true);
+    /* These two methods change nothing (RFC 9110 §9.2.1), so they matter only if the driver can check the reply. */
+    if (node->server->driver->observe || (strcmp(request->method, "GET") != 0 && !exchange->is_head)) {
+        exchange->other = server_other_new(node, "an HTTP request");
     }
     const struct linux_connection_events events = {.context = exchange,
                                                    .connected = on_connected,
@@ -212,7 +215,9 @@ const char *server_http_request(struct sim_world *world, const struct sim_http_r
                                                    .closed = on_closed};
     exchange->connection = linux_connect(node->kernel, location.address, location.port, &events);
     exchange->timer = sim_world_at(world, world->now_ns + request->timeout_ns, on_deadline, exchange);
+    node->sender = exchange->other;
     send_request(exchange->connection, request, &location);
+    node->sender = NULL;
     return NULL;
 }
 

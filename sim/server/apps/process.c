@@ -3,6 +3,8 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/server/apps/apps.h"
 
+#include "sim/server/others.h"
+
 #include <assert.h>
 #include <stdio.h>
 
@@ -70,19 +72,15 @@ static void write_files(const struct server_node *node)
     node->machine->as_app.needs_files = false;
 }
 
-/* The checkers do not see an application's requests, so they must allow for its writes. */
-static void declare_writes(const struct server_node *node)
+static void watch_as_client(struct server_node *node)
 {
-    struct sim_world *world = node->world;
-    struct server_run *run = world->target_state;
-    const char *const *keys = options_of(node)->keys;
-    run->has_run_tool = true;
-    check_unobserved_compactions(world->check, world->now_ns);
-    if (!keys) {
-        check_unobserved_client(world->check, world->now_ns, true);
-    }
-    for (; keys && *keys; keys++) {
-        check_unobserved_prefix(world->check, world->now_ns, base_bytes_of(*keys));
+    const struct sim_app_options *options = options_of(node);
+    struct server_other *other = server_other_program(node, node->pid, options->arguments[0]);
+    ((struct server_run *)node->world->target_state)->has_run_tool = true;
+    (void)snprintf(other->name, sizeof other->name, "%s", node->machine->name);
+    other->has_keys = options->keys != NULL;
+    for (const char *const *key = options->keys; key && *key; key++) {
+        server_arguments_add(&other->keys, "%s", *key);
     }
 }
 
@@ -114,13 +112,13 @@ static void start(struct sim_machine *machine)
         introduce(node);
     }
     write_files(node);
-    declare_writes(node);
     for (const char *const *argument = options->arguments; *argument; argument++) {
         server_arguments_add(&command.arguments, "%s", *argument);
     }
     add_environment(node, &command);
     server_exits_start(node);
     node->pid = server_node_spawn(node, &command, (struct base_bytes){0});
+    watch_as_client(node);
 }
 
 static void send_signal(struct sim_machine *machine, int signal)
@@ -133,9 +131,6 @@ static void kill_all(struct sim_machine *machine)
 {
     struct server_node *node = server_node_of(machine);
     struct sim_world *world = node->world;
-    if (node->pid != 0 && !options_of(node)->keys) {
-        check_unobserved_client(world->check, world->now_ns, false);
-    }
     server_exits_before_kill(node);
     node->pid = 0;
     linux_kernel_kill_all(node->kernel);

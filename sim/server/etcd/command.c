@@ -42,8 +42,10 @@ static void add_identity(const struct sim_world *world, struct server_arguments 
  * follow only a key exchange without a post-quantum part. */
 static void configure_go(const struct server_node *node, struct server_command *command)
 {
+    const struct sim_cluster_options *cluster = &node->world->options.cluster;
+    bool has_tls = sim_has_peer_tls(cluster) || sim_has_client_tls(cluster) || cluster->auth;
     server_arguments_add(&command->environment, "GODEBUG=netdns=go%s",
-                         sim_has_peer_tls(&node->world->options.cluster) ? ",tlsmlkem=0,tlskyber=0" : "");
+                         has_tls ? ",tlsmlkem=0,tlskyber=0" : "");
 }
 
 static void restore_command(struct server_node *node, const struct member_config *config,

@@ -49,6 +49,8 @@ struct etcd_member {
     struct etcd_heard heard;
     struct etcd_tap *taps;
     struct tls_draws draws;
+    struct server_other *gateway; /* NULL until it has connected. */
+    bool has_http_client;
     bool awaits_auth; /* It started without data, and has not yet been seen to demand a login. */
 };
 
@@ -74,14 +76,20 @@ bool etcd_has_flag(const struct server_command *command, const char *flag);
 /* Scenarios write peer URLs with "http", so that they run unchanged under TLS. Translates either way. */
 struct base_bytes etcd_peer_urls(const struct sim_world *world, struct base_bytes urls, bool is_for_etcd,
                                  struct base_arena *arena);
+/* Does that for a reply's member list. */
+void etcd_plain_urls(const struct sim_world *world, struct wire_response *response, struct base_arena *arena);
 
 /* command.c */
 void etcd_command(struct server_node *node, struct server_command *before, struct server_command *server);
 void etcd_endpoint(struct sim_world *world, uint32_t member, char out[64]);
 void etcd_tool(struct server_node *node, struct server_command *command);
 
-/* tool_effects.c */
-bool etcd_declare_tool(struct sim_world *world, const struct server_command *command);
+/* observer.c */
+void etcd_observe(struct server_node *node, struct server_flow *flow, const struct linux_tap *event);
+void etcd_forget_flow(struct server_flow *flow);
+/* Registers the member's connections to its own client ports. */
+void etcd_find_gateway(struct server_node *node, const struct linux_tap *event);
+bool etcd_keeps_data(const struct server_command *command);
 
 /* log.c */
 void etcd_output(struct server_node *node, const char *line);

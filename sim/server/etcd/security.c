@@ -170,3 +170,13 @@ struct base_bytes etcd_peer_urls(const struct sim_world *world, struct base_byte
     }
     return (struct base_bytes){out, size};
 }
+
+void etcd_plain_urls(const struct sim_world *world, struct wire_response *response, struct base_arena *arena)
+{
+    struct wire_member *members = etcd_array(arena, response->member_count, sizeof *members);
+    for (uint32_t i = 0; i < response->member_count; i++) {
+        members[i] = response->members[i];
+        members[i].peer_url = etcd_peer_urls(world, members[i].peer_url, false, arena);
+    }
+    response->members = members;
+}

@@ -200,17 +200,6 @@ static void continue_disarm(struct etcd_call *call, const struct wire_response *
     }
 }
 
-static void list_plain_urls(struct etcd_session *session, struct wire_response *response)
-{
-    struct wire_member *members = etcd_array(&session->arena, response->member_count, sizeof *members);
-    for (uint32_t i = 0; i < response->member_count; i++) {
-        members[i] = response->members[i];
-        members[i].peer_url =
-            etcd_peer_urls(session->member->world, members[i].peer_url, false, &session->arena);
-    }
-    response->members = members;
-}
-
 static void halt_if_newer(const struct etcd_call *call, const char *what)
 {
     char reason[160];
@@ -237,7 +226,7 @@ static void on_call_finished(struct etcd_receiver *receiver, int code, const cha
     } else if (call->disarm != DISARM_NONE) {
         continue_disarm(call, &response);
     } else {
-        list_plain_urls(receiver->session, &response);
+        etcd_plain_urls(receiver->session->member->world, &response, &receiver->session->arena);
         finish(call, &response);
     }
 }

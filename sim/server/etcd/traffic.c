@@ -209,6 +209,7 @@ void etcd_traffic(struct server_node *node, const struct linux_tap *event)
 {
     struct etcd_tap **at = &((struct etcd_member *)node->driver_state)->taps;
     if ((event->is_initiator ? event->peer_port : event->port) != ETCD_PEER_PORT) {
+        etcd_find_gateway(node, event);
         return;
     }
     while (*at && (*at)->connection != event->connection) {

@@ -1,0 +1,241 @@
+/* Passes other clients' gRPC calls to the checkers, as if the built-in client had made them. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/etcd/observer.h"
+
+#include "sim/base/memory.h"
+#include "sim/check/client/other_clients.h"
+#include "sim/server/etcd/codec.h"
+#include "sim/server/etcd/protobuf.h"
+#include "sim/server/grpc.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+static struct sim_world *world_of(const struct etcd_observed_call *call)
+{
+    return call->observer->member->world;
+}
+
+/* "KV/Put", or "an unknown method". */
+static const char *name_of(const struct etcd_method *method)
+{
+    const char *name = strchr(method->name, '.') + 1;
+    return *name != '\0' ? name : "an unknown method";
+}
+
+struct etcd_observed_request *etcd_observed_send(struct etcd_observed_call *call,
+                                                 struct wire_request *request)
+{
+    struct etcd_observer *observer = call->observer;
+    struct sim_world *world = world_of(call);
+    if (observer->client == 0) {
+        observer->client = check_observed_client(world->check, observer->flow->other->name);
+    }
+    request->id = ++((struct server_run *)world->target_state)->observed_count;
+    request->watch = request->kind == WIRE_WATCH_CREATE ? request->id : request->watch;
+    request->member.peer_url = etcd_peer_urls(world, request->member.peer_url, false, &observer->arena);
+    server_saw_request(observer->flow->other->node, request);
+    check_client_sent(world->check, world->now_ns, observer->client, observer->member->machine->number,
+                      observer->flow->connection,
+                      &(struct wire_message){.kind = WIRE_REQUEST, .request = *request});
+    call->requests = sim_grow(call->requests, &call->capacity, call->count + 1, sizeof *call->requests);
+    call->requests[call->count] =
+        (struct etcd_observed_request){.id = request->id, .subject = request->lease};
+    return &call->requests[call->count++];
+}
+
+void etcd_observed_reply(const struct etcd_observed_call *call, uint64_t id, struct wire_response *response)
+{
+    struct etcd_observer *observer = call->observer;
+    struct sim_world *world = world_of(call);
+    response->id = id;
+    etcd_plain_urls(world, response, &observer->arena);
+    server_saw_reply(observer->flow->other->node, response);
+    check_client_received(world->check, world->now_ns, observer->client,
+                          &(struct wire_message){.kind = WIRE_RESPONSE, .response = *response});
+}
+
+void etcd_observed_remove(struct etcd_observed_call *call, uint32_t slot)
+{
+    memmove(&call->requests[slot], &call->requests[slot + 1],
+            (--call->count - slot) * sizeof *call->requests);
+}
+
+void etcd_observed_skip(const struct etcd_observed_call *call)
+{
+    enum wire_request_kind kind = call->method->kind;
+    check_limit(world_of(call)->check, CHECK_LIMIT_EVIDENCE,
+                kind == WIRE_WATCH_CREATE ? CHECK_BIT(WATCH) : CHECK_BIT(HISTORY),
+                "a call of %s by %s could not be decoded, and its reply is unchecked", name_of(call->method),
+                call->observer->flow->other->program);
+}
+
+/* The key is "NAME/LEASE", and without a lease the service grants one. The allowance covers the whole queue,
+ * so that its text is the same for every seed. */
+static void allow_queue(const struct etcd_observed_call *call, struct base_bytes name, int64_t lease)
+{
+    struct sim_world *world = world_of(call);
+    uint8_t *prefix = etcd_array(&call->observer->arena, name.size + 1, 1);
+    if (name.size > 0) {
+        memcpy(prefix, name.data, name.size);
+    }
+    prefix[name.size] = '/';
+    check_unobserved_prefix(world->check, world->now_ns, (struct base_bytes){prefix, name.size + 1});
+    check_unobserved_lease(world->check, world->now_ns, lease);
+}
+
+static void allow_place(const struct etcd_observed_call *call, struct base_bytes key, int64_t lease)
+{
+    size_t size = key.size;
+    while (size > 0 && key.data[size - 1] != '/') {
+        size--;
+    }
+    if (size > 0) {
+        allow_queue(call, (struct base_bytes){key.data, size - 1}, lease);
+    } else {
+        check_unobserved_keys(world_of(call)->check, world_of(call)->now_ns, key, (struct base_bytes){0});
+        check_unobserved_lease(world_of(call)->check, world_of(call)->now_ns, lease);
+    }
+}
+
+/* The lock and election services use a client inside the server, whose requests cross no socket. */
+static bool allow_service(const struct etcd_observed_call *call, struct base_bytes bytes)
+{
+    struct base_arena *arena = &call->observer->arena;
+    if (call->method->effect == ETCD_PROCLAIMS) {
+        const Pb__PlaceRequest *request = etcd_unpack(arena, &pb__place_request__descriptor, bytes);
+        if (request && request->place) {
+            allow_place(call, etcd_bytes(request->place->key), request->place->lease);
+        }
+        return request != NULL;
+    }
+    const Pb__Queue *request = etcd_unpack(arena, &pb__queue__descriptor, bytes);
+    if (request) {
+        (call->method->effect == ETCD_QUEUES ? allow_queue : allow_place)(call, etcd_bytes(request->name),
+                                                                          request->lease);
+    }
+    return request != NULL;
+}
+
+/* The request is not checked, so the checkers must allow for what it can change. */
+static void allow(const struct etcd_observed_call *call, struct base_bytes bytes, bool is_compressed)
+{
+    struct server_other *other = call->observer->flow->other;
+    struct check *check = world_of(call)->check;
+    uint64_t now_ns = world_of(call)->now_ns;
+    enum etcd_effect effect = call->method->effect;
+    char deed[100];
+    char evidence[160];
+    (void)snprintf(deed, sizeof deed, "called %s%s", name_of(call->method),
+                   is_compressed                                   ? " with compression"
+                   : call->method->kind != WIRE_REQUEST_KIND_COUNT ? " in a form that is not decoded"
+                                                                   : "");
+    (void)snprintf(evidence, sizeof evidence, "%s %s", other->program, deed);
+    check_unobserved_because(check, evidence);
+    if (effect == ETCD_READS) {
+        etcd_observed_skip(call);
+    } else if (effect == ETCD_COMPACTS) {
+        check_unobserved_compactions(check, now_ns);
+    } else if (effect == ETCD_CHANGES_MEMBERS) {
+        check_unobserved_membership(check, now_ns);
+    } else if (effect == ETCD_CHANGES_USERS) {
+        check_unobserved_permissions(check, now_ns);
+    } else if (effect == ETCD_WRITES && !other->has_keys) {
+        check_unobserved_prefix(check, now_ns, (struct base_bytes){0});
+    } else if (effect == ETCD_WRITES || effect == ETCD_CHANGES_ANYTHING || is_compressed ||
+               !allow_service(call, bytes)) {
+        server_other_unobserved(other, deed);
+    }
+}
+
+static void on_request(struct etcd_observed_call *call, struct base_bytes bytes, bool is_compressed)
+{
+    struct wire_request request;
+    bool is_decoded =
+        !is_compressed && etcd_decode_request(call->method, bytes, &call->observer->arena, &request);
+    if (call->method->kind == WIRE_WATCH_CREATE) {
+        etcd_observed_watch_request(call, is_decoded ? &request : NULL);
+    } else if (is_decoded) {
+        (void)etcd_observed_send(call, &request);
+    } else {
+        allow(call, bytes, is_compressed);
+    }
+}
+
+static void on_reply(struct etcd_observed_call *call, struct base_bytes bytes, bool is_compressed)
+{
+    const struct etcd_method *method = call->method;
+    struct wire_response response;
+    if (call->count == 0) {
+        return;
+    }
+    if (method->kind == WIRE_WATCH_CREATE) {
+        etcd_observed_watch_reply(call, is_compressed ? NULL : &bytes);
+        return;
+    }
+    if (is_compressed || !etcd_decode(method->kind, (enum kv_op_kind)method->variant, bytes,
+                                      &call->observer->arena, &response)) {
+        etcd_observed_skip(call);
+        call->count = 0;
+        return;
+    }
+    for (uint32_t slot = 0; slot < call->count; slot++) {
+        if (method->kind != WIRE_LEASE_KEEPALIVE || call->requests[slot].subject == response.lease) {
+            etcd_observed_reply(call, call->requests[slot].id, &response);
+            etcd_observed_remove(call, slot);
+            return;
+        }
+    }
+}
+
+static void on_message(void *context, bool is_request, struct base_bytes bytes, bool is_compressed)
+{
+    struct etcd_observed_call *call = context;
+    base_arena_reset(&call->observer->arena);
+    (is_request ? on_request : on_reply)(call, bytes, is_compressed);
+}
+
+static void *on_begun(void *context, const char *path)
+{
+    const struct etcd_method *method = etcd_method_of(path);
+    if (!method) {
+        etcd_observer_saw_http(context, base_bytes_of(path));
+    }
+    if (!method || method->effect == ETCD_IGNORED) {
+        return NULL;
+    }
+    struct etcd_observed_call *call = sim_allocate(sizeof *call);
+    *call = (struct etcd_observed_call){.observer = context,
+                                        .method = method,
+                                        .fragments.allocator = &server_memory};
+    return call;
+}
+
+static void on_throttled(void *context)
+{
+    const struct etcd_observed_call *call = context;
+    for (uint32_t slot = 0; call->method->kind == WIRE_WATCH_CREATE && slot < call->count; slot++) {
+        check_watch_throttled(world_of(call)->check, call->observer->client, call->requests[slot].id);
+    }
+}
+
+/* The error that ends a stream of renewals need not belong to any of them. */
+static void on_ended(void *context, int code, const char *text)
+{
+    struct etcd_observed_call *call = context;
+    enum wire_request_kind kind = call->method->kind;
+    if (kind == WIRE_WATCH_CREATE) {
+        etcd_observed_watches_end(call);
+    } else if (call->count == 1 && kind != WIRE_LEASE_KEEPALIVE && code > GRPC_OK) {
+        etcd_observed_reply(call, call->requests[0].id,
+                            &(struct wire_response){.status = etcd_status(code, text)});
+    }
+    base_buffer_release(&call->fragments);
+    free(call->requests);
+    free(call);
+}
+
+struct grpc_tap_events etcd_observed_events(struct etcd_observer *observer)
+{
+    return (struct grpc_tap_events){observer, on_begun, on_message, on_throttled, on_ended};
+}

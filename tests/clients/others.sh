@@ -1,0 +1,28 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# others.sh PROGRAM: tools, applications, HTTP requests and proxies are checked clients of real etcd.
+set -eu
+# shellcheck source=tests/clients/common.sh
+. "$(dirname "$0")/common.sh"
+
+strict 'programs that change nothing' --program sleep
+strict 'etcdctl is a checked workload'
+strict 'etcdctl is a checked workload' --param tls=true --param auth=true
+for tls in false true; do
+    verdict 1 '^durability: acknowledged write lost' 'a write of etcdctl is lost' --param tls=$tls
+done
+verdict 1 '^durability: acknowledged write lost' 'a write through the gateway is lost'
+strict 'etcdctl changes members and users' -v
+has '3 decisions on access'
+
+verdict 0 "may have changed any key.*: sh changed a member's files" "a tool changes a member's files" --program sh
+strict "a tool changes a member's files" --program sh --param path=/data/note
+verdict 0 "an HTTP request wrote to a member's peer port" 'a tool writes to the peer port'
+
+verdict 1 'one successor' "a waiter's lease expires during an election"
+has 'may have changed the keys under "job/": the JSON gateway called Election/Campaign'
+strict "a waiter's lease expires during an election" --param service=false
+
+strict 'a proxy caches a key that does not change'
+verdict 1 '^monotone: stale value from a proxy: .* through the proxy on m1:23790' "a proxy's cache never learns of a write"
+finish
