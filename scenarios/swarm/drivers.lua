@@ -3,6 +3,7 @@
 
 if offers("revisions") then return end
 
+local check_effective = require "effective"
 local fault_loop = require "fault_loop"
 local faults = require "faults"
 local names = require "names"
@@ -154,6 +155,7 @@ scenario "swarm: server with a driver" {
     c:await_healthy { within = 60*E }
     c:end_boot()
     world.kinds, world.ambushes = subset("faults", FAULTS, 7, faults.kinds), param("triggered", random(2) == 1)
+    check_effective(#c, {})
     world.cluster.members, world.cluster.election, world.fault_scale = #c, E, E
     local swarm = faults.begin(c, world, {})
     for _, name in ipairs((subset("workloads", WORKLOADS, 3, workloads))) do

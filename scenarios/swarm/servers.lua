@@ -3,6 +3,7 @@
 
 if not (offers("processes") and offers("revisions")) then return end
 
+local check_effective = require "effective"
 local endings = require "etcd.endings"
 local fault_loop = require "fault_loop"
 local faults = require "faults"
@@ -17,6 +18,7 @@ local election = param("election", choose { 0.5, 1 })
 local batch = param("compaction_batch", choose { 0, 2, 10 }) -- 0: the server's default.
 local upgrade = param("upgrade", "") -- The NAME of a --server-binary to move to during the faults.
 local downgrade = param("downgrade", false) -- Then go back.
+if downgrade and upgrade == "" then error("--param downgrade: found no --param upgrade to go back from", 0) end
 local world = {
   cluster = {
     members = param("members", choose { 1, 3, 3, 3, 3, 5 }),
@@ -61,6 +63,12 @@ local function draw_activities()
   local drawn
   world.kinds, drawn = subset("faults", FAULTS, 7, faults.kinds)
   world.has_pinned_faults = not drawn
+  local members = param("members", 0)
+  local needs_three = members > 0 and members < 3 and "needs at least three members" or nil
+  check_effective(members, {
+    disk_full = needs_three, disk_error = needs_three,
+    certificate = not (param("features", "tls"):find "tls") and "needs the feature tls" or nil,
+  })
   table.move(needs.faults, 1, #needs.faults, #world.kinds + 1, world.kinds)
   world.ambushes = param("triggered", random(2) == 1)
   local chosen = subset("workloads", WORKLOADS, 4, workloads)
@@ -112,7 +120,7 @@ scenario "swarm: server processes" {
     if world.ambushes then overlaps.arm_rare_points(swarm) end
     fault_loop(swarm, 1*s)
     faults.await_answer(swarm, faults.prober(swarm))
-    if downgrade and upgrade ~= "" then go_back(swarm) end
+    if downgrade then go_back(swarm) end
     swarm.has_recovered = ending ~= "restart"
     if swarm.operators == 0 or ending == "restart" then
       endings[ending](swarm)

@@ -32,7 +32,7 @@ end
 function endings.restore(swarm)
   local c = swarm.c
   local backup = c:backup(c:await_leader())
-  if not backup then return end
+  if not backup then return record("skipped_endings", 1) end
   for _, m in ipairs(running(c)) do m:crash() end
   expect(c:restore(backup, { within = 60*s }))
 end

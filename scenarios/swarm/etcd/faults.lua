@@ -32,7 +32,7 @@ end
 local function fail_disk(swarm, m, length, fault)
   m = swarm.doomed[1] or m
   if not (m and m.alive) or swarm.is_disk_failing then return end
-  if swarm.world.cluster.members < 3 or swarm.newcomers > 0 then return end
+  if swarm.world.cluster.members < 3 or swarm.newcomers > 0 then return record("skipped_disk_faults", 1) end
   swarm.doomed[1], swarm.is_ruined, swarm.is_disk_failing = m, true, true
   if fault.full then fault.full = m.disk_used end
   m:disk(fault)
@@ -40,7 +40,7 @@ local function fail_disk(swarm, m, length, fault)
     local stop = now() + length
     while m.alive and now() < stop and not swarm.is_over do sleep(10*ms) end
     m:disk { full = 0, error = { sync = 0, write = 0 } }
-    if m.alive then m:power_off() end
+    if m.exit ~= "powered off" then m:power_off() end
     m:restart()
     swarm.is_disk_failing = false
   end)
@@ -54,7 +54,9 @@ function kinds.disk_full(swarm, m, length) fail_disk(swarm, m, length, { full = 
 ---@param swarm swarm.state
 ---@param m? faultline.member
 ---@param length number
-function kinds.disk_error(swarm, m, length) fail_disk(swarm, m, length, { error = { write = 0.1 } }) end
+function kinds.disk_error(swarm, m, length)
+  fail_disk(swarm, m, length, { error = { [choose { "write", "sync" }] = 0.1 } })
+end
 
 -- A rotation, or a certificate that has expired.
 ---@param m? faultline.member

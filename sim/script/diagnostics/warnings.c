@@ -256,13 +256,29 @@ bool script_may_ask(const struct script_file *file, const char *param)
         for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;) {
             struct script_token next = script_scan(&scanner);
             bool is_text = token.kind == SCRIPT_TOKEN_STRING;
-            if (((is_text || token.kind == SCRIPT_TOKEN_NAME) && base_bytes_equal(token.text, name)) ||
+            bool is_key = token.kind == SCRIPT_TOKEN_NAME && script_token_is(&next, "=") &&
+                          (script_token_is(&before, "{") || script_token_is(&before, ","));
+            if (((is_text || is_key) && base_bytes_equal(token.text, name)) ||
                 (is_text && script_token_is(&next, "..") && has_end(name, token.text, true)) ||
                 (is_text && script_token_is(&before, "..") && has_end(name, token.text, false))) {
                 return true;
             }
             before = token;
             token = next;
+        }
+    }
+    return false;
+}
+
+bool script_mentions(const struct script_file *file, const char *identifier)
+{
+    for (uint32_t i = 0; i < file->sources->count; i++) {
+        struct script_scanner scanner;
+        script_scanner_init(&scanner, base_buffer_view(&file->sources->items[i].text));
+        for (struct script_token token; (token = script_scan(&scanner)).kind != SCRIPT_TOKEN_END;) {
+            if (token.kind == SCRIPT_TOKEN_NAME && script_token_is(&token, identifier)) {
+                return true;
+            }
         }
     }
     return false;

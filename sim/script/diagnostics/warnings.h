@@ -11,5 +11,7 @@
 void script_doubt(const struct script_file *file, FILE *out);
 /* True if the file might read this parameter. Conservative, since names can be computed. */
 bool script_may_ask(const struct script_file *file, const char *param);
+/* Does the file or one that it requires have this identifier? */
+bool script_mentions(const struct script_file *file, const char *identifier);
 
 #endif
