@@ -19,6 +19,9 @@
  *     armed         by judge: how often its premise was true
  *     checkers      {ran black_box unsupported disabled}: lists of names; absent if not recorded
  *     evidence      by checker that ran: {examined unit limits: [text]}
+ *     faults        {KIND: n} that took effect
+ *     assertions_read   of the Antithesis SDKs, if an application ran or a program made any
+ *     planted       with --plant: {KIND: {planted detected}}
  *     limits        [{kind checkers text count runs first_seed}]
  *     excused_exits a count
  *     events simulated_ns cost digest lease_margin_ns (null: none measured)
@@ -36,7 +39,9 @@
 #include "reports/report.h"
 #include "reports/text.h"
 #include "sim/campaign/checkers.h"
+#include "sim/campaign/counts.h"
 #include "sim/campaign/limits.h"
+#include "sim/world/plant/kinds.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/print.h"
@@ -240,6 +245,34 @@ static json_t *seeds(const struct campaign_tally *tally)
     return all;
 }
 
+static void add_counts(json_t *one, const struct campaign_tally *tally)
+{
+    struct campaign_fault_count kinds[CAMPAIGN_FAULT_KINDS_MAX];
+    json_t *faults = json_object();
+    json_t *plants = json_object();
+    bool is_known = false;
+    for (size_t i = 0, count = campaign_fault_counts(tally, 1, kinds); i < count; i++) {
+        json_object_set_new(faults, kinds[i].kind, number(kinds[i].count));
+    }
+    json_object_set_new(one, "faults", faults);
+    uint64_t assertions = campaign_count(tally, 1, CHECK_ASSERTIONS_READ, &is_known);
+    if (is_known) {
+        json_object_set_new(one, "assertions_read", number(assertions));
+    }
+    for (const struct plant_kind_names *kind = plant_kinds; kind < plant_kinds + PLANT_KIND_COUNT; kind++) {
+        uint64_t planted = campaign_count(tally, 1, kind->planted, &is_known);
+        if (is_known) {
+            json_object_set_new(plants, kind->name,
+                                json_pack("{s:o, s:o}", "planted", number(planted), "detected",
+                                          number(campaign_count(tally, 1, kind->detected, NULL))));
+        }
+    }
+    if (json_object_size(plants) > 0) {
+        json_object_set(one, "planted", plants);
+    }
+    json_decref(plants);
+}
+
 static json_t *limits(const struct campaign_tally *tally)
 {
     json_t *all = json_array();
@@ -310,6 +343,7 @@ static json_t *scenario(const struct campaign *campaign, const struct campaign_t
         json_object_set_new(one, "limits", limits(tally));
         json_object_set_new(one, "excused_exits", number(campaign_excused_exits(tally)));
     }
+    add_counts(one, tally);
     json_object_set_new(one, "coverage", coverage(tally));
     json_object_set_new(one, "events", number(tally->events));
     json_object_set_new(one, "simulated_ns", number(tally->time_ns));

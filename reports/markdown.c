@@ -23,8 +23,10 @@ static void put_what(const struct report_run *run, FILE *out)
         for (uint32_t i = 0; i < run->outcome->limit_count; i++) {
             char text[SCRIPT_TEXT_MAX];
             const struct campaign_limit limit = {run->outcome->limits[i], 1, run->seed};
-            report_text_markdown(out, campaign_limit_text(&limit, text));
-            fputs("\n\n", out);
+            if (limit.limit.kind != CHECK_LIMIT_TALLY) {
+                report_text_markdown(out, campaign_limit_text(&limit, text));
+                fputs("\n\n", out);
+            }
         }
         return;
     }

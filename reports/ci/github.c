@@ -4,6 +4,7 @@
 #include "reports/ci/github.h"
 
 #include "reports/text.h"
+#include "sim/campaign/counts.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/verdict.h"
@@ -136,6 +137,13 @@ static void put_summary(const struct campaign *campaign, FILE *out)
     }
     if (campaign_known_runs(campaign) > 0) {
         fprintf(out, "\n- %" PRIu64 " runs had known findings\n", campaign_known_runs(campaign));
+    }
+    struct campaign_count_lines lines;
+    campaign_count_lines(campaign->tallies, campaign->tally_count, &lines);
+    for (size_t i = 0; i < lines.count; i++) {
+        fputs("\n- ", out);
+        report_text_markdown(out, lines.items[i]);
+        fputc('\n', out);
     }
     size_t limit_count = 0;
     struct campaign_limit *limits = campaign_limits(campaign->tallies, campaign->tally_count, &limit_count);

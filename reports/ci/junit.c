@@ -4,6 +4,7 @@
 #include "reports/text.h"
 #include "reports/xml.h"
 #include "sim/campaign/checkers.h"
+#include "sim/campaign/counts.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/verdict.h"
@@ -114,6 +115,11 @@ static bool is_cut_short(const struct campaign_tally *tally)
     return tally->is_incomplete && (verdict == CAMPAIGN_VERDICT_HELD || verdict == CAMPAIGN_VERDICT_KNOWN);
 }
 
+static bool is_empty(const struct campaign_tally *tally)
+{
+    return campaign_lacks_faults(tally) || campaign_lacks_plants(tally->all, tally->all_count);
+}
+
 static void write_case(struct report_xml *writer, const struct campaign *campaign,
                        const struct campaign_tally *tally)
 {
@@ -131,9 +137,12 @@ static void write_case(struct report_xml *writer, const struct campaign *campaig
         }
     }
     write_unmet(writer, tally);
-    if (is_cut_short(tally)) {
+    if (is_cut_short(tally) || is_empty(tally)) {
         report_xml_open(writer, "error");
-        report_xml_attribute(writer, "message", "the campaign ended before all seeds had run");
+        report_xml_attribute(writer, "message",
+                             is_cut_short(tally)            ? "the campaign ended before all seeds had run"
+                             : campaign_lacks_faults(tally) ? CAMPAIGN_NO_FAULT
+                                                            : "no failure could be planted");
         report_xml_attribute(writer, "type", "not judged");
         report_xml_close(writer);
     }
@@ -148,7 +157,7 @@ static bool is_failed(const struct campaign_tally *tally)
 
 static bool is_error(const struct campaign_tally *tally)
 {
-    return !is_failed(tally) && tally->wrong + tally->unjudged + tally->parted > 0;
+    return !is_failed(tally) && (tally->wrong + tally->unjudged + tally->parted > 0 || is_empty(tally));
 }
 
 /* What the runs were made with. */

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/html/html.h"
 #include "reports/text.h"
+#include "sim/campaign/counts.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
 
@@ -43,6 +44,12 @@ void report_html_limits(const struct campaign *campaign, FILE *out)
     const char *heading = "<h2 id=\"limits\">Limits of the checks</h2>\n";
     size_t count = 0;
     struct campaign_limit *limits = campaign_limits(campaign->tallies, campaign->tally_count, &count);
+    const char *counts_heading = "<h2 id=\"counts\">What the runs did</h2>\n";
+    struct campaign_count_lines lines;
+    campaign_count_lines(campaign->tallies, campaign->tally_count, &lines);
+    for (size_t i = 0; i < lines.count; i++) {
+        write_note(&counts_heading, lines.items[i], out);
+    }
     write_known(campaign, out);
     for (size_t i = 0; i < count; i++) {
         char text[SCRIPT_TEXT_MAX];

@@ -8,6 +8,7 @@ faultline_sources(sim
         claims.c
         command_line.c
         confirm.c
+        counts.c
         coverage.c
         demand.c
         files.c

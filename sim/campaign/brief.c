@@ -168,7 +168,7 @@ static void print_limits(FILE *out, const struct campaign *campaign)
     uint64_t exits = 0;
     struct campaign_limit *all = campaign_limits(campaign->tallies, campaign->tally_count, &count);
     for (size_t i = 0; i < count; i++) {
-        weakened += all[i].limit.kind != CHECK_LIMIT_EXIT;
+        weakened += all[i].limit.kind != CHECK_LIMIT_EXIT && all[i].limit.kind != CHECK_LIMIT_NOTE;
         exits += all[i].limit.kind == CHECK_LIMIT_EXIT ? all[i].limit.count : 0;
     }
     if (count > 0) {

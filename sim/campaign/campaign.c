@@ -2,6 +2,7 @@
 #include "sim/campaign/campaign.h"
 
 #include "sim/campaign/confirm.h"
+#include "sim/campaign/counts.h"
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/workers/load_watchdog.h"
@@ -403,9 +404,10 @@ int campaign_exit_status(const struct campaign *campaign)
         is_violated = is_violated || tally->violated > 0 || campaign_demand_fails(tally);
         is_wrong = is_wrong || tally->wrong > 0;
         inapplicable += tally->inapplicable;
-        is_unjudged = is_unjudged || tally->unjudged > 0 || tally->parted > 0;
+        is_unjudged = is_unjudged || tally->unjudged > 0 || tally->parted > 0 || campaign_lacks_faults(tally);
     }
     /* Nothing is no proof of anything. */
-    is_unjudged = is_unjudged || campaign->tallied == inapplicable;
+    is_unjudged = is_unjudged || campaign->tallied == inapplicable ||
+                  campaign_lacks_plants(campaign->tallies, campaign->tally_count);
     return is_violated ? 1 : is_wrong ? 2 : is_unjudged ? 3 : 0;
 }

@@ -41,14 +41,18 @@ static void merge(struct campaign_limit **all, size_t *count, struct campaign_li
 void campaign_limits_add(struct campaign_tally *tally, uint64_t seed, const struct script_outcome *outcome)
 {
     for (uint32_t i = 0; i < outcome->limit_count; i++) {
-        merge(&tally->limits, &tally->limit_count, (struct campaign_limit){outcome->limits[i], 1, seed});
+        bool is_count = outcome->limits[i].kind == CHECK_LIMIT_TALLY;
+        merge(is_count ? &tally->counts : &tally->limits,
+              is_count ? &tally->count_count : &tally->limit_count,
+              (struct campaign_limit){outcome->limits[i], 1, seed});
     }
 }
 
 struct campaign_limit *campaign_limits(const struct campaign_tally *tallies, size_t tally_count,
                                        size_t *count)
 {
-    static const enum check_limit_kind order[] = {CHECK_LIMIT_EXIT, CHECK_LIMIT_EVIDENCE, CHECK_LIMIT_KNOWN};
+    static const enum check_limit_kind order[] = {CHECK_LIMIT_EXIT, CHECK_LIMIT_EVIDENCE, CHECK_LIMIT_NOTE,
+                                                  CHECK_LIMIT_KNOWN};
     struct campaign_limit *all = NULL;
     *count = 0;
     for (size_t kind = 0; kind < sizeof order / sizeof order[0]; kind++) {
@@ -76,7 +80,9 @@ const char *campaign_limit_kind(enum check_limit_kind kind)
 {
     static const char *const names[CHECK_LIMIT_KIND_COUNT] = {[CHECK_LIMIT_EVIDENCE] = "evidence",
                                                               [CHECK_LIMIT_EXIT] = "excused exit",
-                                                              [CHECK_LIMIT_KNOWN] = "known finding"};
+                                                              [CHECK_LIMIT_KNOWN] = "known finding",
+                                                              [CHECK_LIMIT_NOTE] = "note",
+                                                              [CHECK_LIMIT_TALLY] = "count"};
     assert(kind < CHECK_LIMIT_KIND_COUNT);
     return names[kind];
 }
@@ -88,6 +94,8 @@ const char *campaign_limit_text(const struct campaign_limit *limit, char out[SCR
     uint64_t count = limit->limit.count;
     if (limit->limit.kind == CHECK_LIMIT_EXIT) {
         (void)snprintf(lead, sizeof lead, "%" PRIu64 " excused exit%s", count, count == 1 ? "" : "s");
+    } else if (limit->limit.kind == CHECK_LIMIT_NOTE) {
+        (void)snprintf(lead, sizeof lead, "note");
     } else {
         (void)snprintf(lead, sizeof lead, "%s %s", campaign_checkers_names(limit->limit.checkers, names),
                        limit->limit.kind == CHECK_LIMIT_KNOWN ? "disabled after a known finding" : "limited");

@@ -60,6 +60,7 @@ struct campaign_plan_options {
     const char *faults;
     const char *app_image;
     const char *image; /* The argument of --image, or NULL. */
+    const char *plant; /* The argument of --plant, or NULL. It takes effect through `target`. */
 };
 
 /* One scenario and its seeds, both ends included. */

@@ -5,6 +5,7 @@
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/command_line.h"
+#include "sim/campaign/counts.h"
 #include "sim/campaign/coverage.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
@@ -85,7 +86,7 @@ void campaign_print_failure(const struct campaign_printer *printer, const struct
         campaign_events_print(failure->events, failure->event_count, failure->event_count, out);
     }
     bool is_violation = failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN;
-    if (is_violation && !printer->is_explaining && !plan->branch && !plan->without) {
+    if (is_violation && !printer->is_explaining && !plan->branch && !plan->without && !plan->plant) {
         fprintf(out, "find its cause with\n  ");
         campaign_print_command(out, "explain", plan, tally->scenario, failure->seed);
         fprintf(out, "\n");
@@ -255,6 +256,9 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
         (void)fflush(out);
         return; /* Of nothing there is nothing to say. */
     }
+    if (campaign_lacks_faults(tally)) {
+        fprintf(out, "              %s\n", CAMPAIGN_NO_FAULT);
+    }
     print_demands(printer, tally);
     if (printer->volume != CAMPAIGN_QUIET) {
         print_metrics(printer, tally);
@@ -364,6 +368,9 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
     }
     if (printer->volume == CAMPAIGN_LOUD && campaign->tallied > 0) {
         print_unarmed(out, campaign, campaign_checkers_absent(checkers));
+    }
+    if ((printer->volume != CAMPAIGN_QUIET && !printer->is_brief) || campaign->options->plan.plant) {
+        campaign_counts_print(out, campaign->tallies, campaign->tally_count);
     }
     if (printer->volume != CAMPAIGN_QUIET) {
         campaign_checkers_print_as(out, checkers, printer->volume == CAMPAIGN_LOUD);

@@ -19,6 +19,7 @@ const struct campaign_run_option campaign_run_options[] = {
     {"--mount", CAMPAIGN_OPTION_TRUSTED, FIELD(mounts), 16},
     {"--app-image", CAMPAIGN_OPTION_TRUSTED, FIELD(app_image), 1},
     {"--faults", CAMPAIGN_OPTION_TEXT, FIELD(faults), 1},
+    {"--plant", CAMPAIGN_OPTION_TEXT, FIELD(plant), 1},
     {"--known", CAMPAIGN_OPTION_TEXT, FIELD(known), 1},
     {.name = NULL},
 };

@@ -116,6 +116,8 @@ enum check_limit_kind {
     CHECK_LIMIT_EVIDENCE, /* Evidence was missing, or had an innocent explanation. */
     CHECK_LIMIT_EXIT,     /* An exit was excused. */
     CHECK_LIMIT_KNOWN,    /* The run continued past the known finding whose signature is the text. */
+    CHECK_LIMIT_NOTE,     /* The run differed from what the scenario asked for, as by a fault without effect. */
+    CHECK_LIMIT_TALLY,    /* No limit, but a count that travels with them: see check_tally. */
     CHECK_LIMIT_KIND_COUNT
 };
 
@@ -158,6 +160,9 @@ void check_violate(struct check *check, enum check_judge judge, uint64_t time_ns
 /* Records a limit on those of `checkers` that run. */
 void check_limit(struct check *check, enum check_limit_kind kind, uint64_t checkers, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
+/* Adds to a named count of the run. Reports show their sums, also of 0. */
+void check_tally(struct check *check, const char *name, uint64_t count);
+#define CHECK_ASSERTIONS_READ "SDK assertions read"
 /* The evidence of `checkers` is unreadable. One that sees nothing at all is not listed as having run. */
 void check_blind(struct check *check, uint64_t checkers, const char *why);
 const struct check_limit *check_limits(const struct check *check, uint32_t *count);

@@ -7,7 +7,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-enum { LIMITS_MAX = 32 }; /* Further ones are counted under one text. */
+enum { LIMITS_MAX = 48 }; /* Further ones are counted under one text. */
 
 static struct check_limit *find(const struct check *check, const struct check_limit *limit)
 {
@@ -17,6 +17,24 @@ static struct check_limit *find(const struct check *check, const struct check_li
         }
     }
     return NULL;
+}
+
+static struct check_limit *find_or_add(struct check *check, const struct check_limit *limit)
+{
+    struct check_limit *entry = find(check, limit);
+    if (!entry) {
+        check->limits = check_resize(check->limits, check->limit_count + 1, sizeof *limit);
+        entry = &check->limits[check->limit_count++];
+        *entry = *limit;
+    }
+    return entry;
+}
+
+void check_tally(struct check *check, const char *name, uint64_t count)
+{
+    struct check_limit limit = {.kind = CHECK_LIMIT_TALLY};
+    (void)snprintf(limit.text, sizeof limit.text, "%s", name);
+    find_or_add(check, &limit)->count += count;
 }
 
 void check_limit(struct check *check, enum check_limit_kind kind, uint64_t checkers, const char *format, ...)
@@ -34,13 +52,8 @@ void check_limit(struct check *check, enum check_limit_kind kind, uint64_t check
     if (check->limit_count >= LIMITS_MAX && !find(check, &limit)) {
         (void)snprintf(limit.text, sizeof limit.text, "other causes");
     }
-    struct check_limit *entry = find(check, &limit);
-    if (!entry) {
-        check->limits = check_resize(check->limits, check->limit_count + 1, sizeof limit);
-        entry = &check->limits[check->limit_count++];
-        *entry = limit;
-    }
-    entry->checkers |= limit.checkers;
+    struct check_limit *entry = find_or_add(check, &limit);
+    entry->checkers = kind == CHECK_LIMIT_NOTE ? 0 : entry->checkers | limit.checkers;
     entry->count++;
 }
 

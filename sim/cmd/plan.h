@@ -8,6 +8,7 @@
 #include "sim/campaign/plan.h"
 #include "sim/script/fuzz.h"
 #include "sim/target/target.h"
+#include "sim/world/plant/kinds.h"
 
 enum { CMD_PARAMS_MAX = 64, CMD_FOLDER_MAX = 1024 };
 
@@ -21,10 +22,14 @@ struct cmd_plan {
     const char *recorded_digest;    /* --digest and --inputs, or NULL. */
     const char *recorded_inputs;
     struct sim_marks marks; /* --preempt */
+    bool is_fuzzing;
     struct report_costs costs;
     struct sim_target checked_target; /* A copy of the target that carries the choice of --checks. */
 };
 
+/* Returns false, with the cause, if an option cannot take effect on any of the plan's scenarios. */
+bool cmd_plan_check_effect(const struct cmd_plan *own, const struct campaign_plan *plan,
+                           char error[SCRIPT_TEXT_MAX]);
 /* Say to standard error what in the files of a plan, and in parameters for them, may not be meant. */
 void cmd_plan_doubt(const struct cmd_plan *own, const struct campaign_plan *plan);
 
@@ -68,6 +73,12 @@ void cmd_plan_doubt(const struct cmd_plan *own, const struct campaign_plan *plan
             cmd_plan_set_core_options, "a string"                                                            \
     }
 
+#define CMD_PLAN_PLANT                                                                                       \
+    {                                                                                                        \
+        "--plant", "KINDS", "plant one failure in each run, and fail unless all are detected: all, or kinds", \
+            cmd_plan_set_plant, "all or a comma-separated list of " PLANT_KIND_LIST                          \
+    }
+
 /* And those that choose a part of a campaign. */
 #define CMD_PLAN_SHARD                                                                                       \
     {"--shard", "I/N|auto", "run shard I of N; auto and auto/N take I from the CI system or scheduler",      \
@@ -97,6 +108,7 @@ bool cmd_plan_set_program(void *target, const char *value);
 bool cmd_plan_set_mount(void *target, const char *value);
 bool cmd_plan_set_app_image(void *target, const char *value);
 bool cmd_plan_set_faults(void *target, const char *value);
+bool cmd_plan_set_plant(void *target, const char *value);
 bool cmd_plan_set_server_args(void *target, const char *value);
 bool cmd_plan_set_server_build(void *target, const char *value);
 /* Turns --faults on, unless it was given, if a scenario under these paths has applications. */

@@ -170,6 +170,7 @@ static const struct campaign_argument known[] = {
      "a scenario name"},
     {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
     CMD_PLAN_CORE,
+    CMD_PLAN_PLANT,
     CMD_RECORDED("the run must have this digest; replay lines set it",
                  "hashes of the recorded run's host files, to name what differs; replay lines set it"),
     {"--branch", "TIME:SEED", "continue from this simulated time with other random choices", set_branch,
@@ -518,6 +519,9 @@ static void print_held(struct replay *replay, const struct campaign_unit *unit,
     }
     char time[32];
     campaign_text_time(outcome->time_ns, time);
+    if (replay->plan.options.plant) {
+        fprintf(out, "%s\n", outcome->error[0] != '\0' ? outcome->error : "nothing was planted");
+    }
     campaign_checkers_print_as(out, outcome->checkers, replay->is_loud);
     campaign_limits_print(out, tally, 1);
     fprintf(out, "held: %s of simulated time, %" PRIu64 " events, digest %s\n", time, overview->total,

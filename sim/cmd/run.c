@@ -270,6 +270,7 @@ static const struct campaign_argument known[] = {
     {"--scenario", "NAME", "only the scenario with this name", cmd_plan_set_scenario, "a scenario name"},
     {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
     CMD_PLAN_CORE,
+    CMD_PLAN_PLANT,
     CMD_PLAN_SHARD,
     {"--verify", NULL, "test determinism: run each seed twice and report the first divergence", set_verify,
      NULL},
@@ -409,6 +410,9 @@ static bool must_stop(void *context)
 static bool on_plan(void *context, const struct campaign_plan *plan, char error[SCRIPT_TEXT_MAX])
 {
     struct run *run = context;
+    if (!cmd_plan_check_effect(&run->plan, plan, error)) {
+        return false;
+    }
     cmd_plan_doubt(&run->plan, plan);
     if (run->figures && !run->has_tables_only && !run->has_planned) {
         warn_without_gnuplot(plan);
@@ -808,6 +812,7 @@ static int campaign_command(int argc, char **argv, const struct command *command
 {
     struct run *run = campaign_alloc(sizeof *run);
     run->command = command;
+    run->plan.is_fuzzing = command->adds_faults;
     run->printer.volume = CAMPAIGN_NORMAL;
     struct campaign_arguments arguments = {.command = command->name,
                                            .usage = command->usage,

@@ -274,6 +274,43 @@ static bool accept_known(struct cmd_plan *plan, const char *command)
     return true;
 }
 
+bool cmd_plan_set_plant(void *target, const char *value)
+{
+    uint32_t kinds = 0;
+    ((struct cmd_plan *)target)->options.plant = value;
+    return plant_kinds_parse(value, &kinds);
+}
+
+/* `all` stands for the kinds that the target can have. */
+static bool select_plants(struct cmd_plan *plan, const char *command)
+{
+    static const enum sim_capability needs[PLANT_KIND_COUNT] = {[PLANT_EXIT] = SIM_CAN_PROCESSES,
+                                                                [PLANT_LOST_WRITE] = SIM_CAPABILITY_COUNT,
+                                                                [PLANT_STALE_READ] = SIM_CAPABILITY_COUNT,
+                                                                [PLANT_LOST_EVENT] = SIM_CAN_REVISIONS,
+                                                                [PLANT_EARLY_EXPIRY] = SIM_CAN_LEASES};
+    struct sim_target *target = &plan->checked_target;
+    *target = *sim_target_or_default(plan->options.target);
+    plan->options.target = target;
+    target->is_fuzzing = plan->is_fuzzing;
+    if (!plan->options.plant || !plant_kinds_parse(plan->options.plant, &target->plants)) {
+        return true;
+    }
+    for (int kind = 0; kind < PLANT_KIND_COUNT; kind++) {
+        if (!(target->plants >> kind & 1) || needs[kind] == SIM_CAPABILITY_COUNT ||
+            sim_target_can(target, needs[kind])) {
+            continue;
+        }
+        target->plants &= ~(UINT32_C(1) << kind);
+        if (strcmp(plan->options.plant, "all") != 0) {
+            fprintf(stderr, "faultline %s: --plant: %s cannot occur on %s\n", command, plant_kinds[kind].name,
+                    target->name);
+            return false;
+        }
+    }
+    return true;
+}
+
 bool cmd_plan_use_core(struct cmd_plan *plan, const char *command)
 {
     if (!open_target(plan, command)) {
@@ -284,5 +321,6 @@ bool cmd_plan_use_core(struct cmd_plan *plan, const char *command)
         preemption->given = plan->marks;
     }
     return (!plan->options.checks || select_checks(plan, command)) &&
-           (!plan->options.known || accept_known(plan, command));
+           (!plan->options.known || accept_known(plan, command)) &&
+           ((!plan->options.plant && !plan->is_fuzzing) || select_plants(plan, command));
 }

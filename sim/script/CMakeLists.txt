@@ -48,6 +48,7 @@ faultline_sources(sim
         object.c
         options.c
         params.c
+        planted_run.c
         prelude.c
         random.c
         record.c

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/run.h"
 
+#include "sim/script/bindings/application.h"
 #include "sim/script/last_check.h"
 #include "sim/script/needs.h"
 
@@ -8,6 +9,7 @@
 #include "sim/script/intercept.h"
 #include "sim/script/object.h"
 #include "sim/script/params.h"
+#include "sim/script/planted_run.h"
 #include "sim/script/taping.h"
 #include "sim/script/text.h"
 #include "sim/script/relay.h"
@@ -15,6 +17,7 @@
 #include "sim/world/export.h"
 #include "sim/world/client/load.h"
 #include "sim/world/impairments.h"
+#include "sim/world/plant/plant.h"
 #include "sim/world/trap.h"
 
 #include <assert.h>
@@ -490,6 +493,12 @@ static int set_up(lua_State *lua)
     }
     base_arena_reset(&worlds->arena);
     run->world = worlds->world;
+    if (setup->options->plant) {
+        plant_begin(setup->options->plant, run->world);
+    }
+    if (sim_target_can(script_target(lua), SIM_CAN_PROCESSES)) {
+        script_app_listen(run); /* Members and tools make assertions too. */
+    }
     const struct script_scenario *scenario = run->scenario;
     check_set_subject(sim_world_check(run->world),
                       (struct check_subject){scenario->name, scenario->file, script_target(lua)->name});
@@ -727,8 +736,8 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
 }
 
 /* A run that finds a busy loop starts again with a mark for it: see sim/base/preemption.h. */
-void script_run(const struct script_file *file, uint32_t number, const struct script_run_options *options,
-                struct script_worlds **worlds, struct script_outcome *out)
+static void run_marked(const struct script_file *file, uint32_t number, const struct script_run_options *options,
+                       struct script_worlds **worlds, struct script_outcome *out)
 {
     struct sim_preemption *preemption = sim_target_or_default(script_file_target(file))->preemption;
     if (!preemption) {
@@ -759,6 +768,16 @@ void script_run(const struct script_file *file, uint32_t number, const struct sc
 const struct check *script_last_check(const struct script_worlds *worlds)
 {
     return worlds && worlds->world ? sim_world_check(worlds->world) : NULL;
+}
+
+void script_run(const struct script_file *file, uint32_t number, const struct script_run_options *options,
+                struct script_worlds **worlds, struct script_outcome *out)
+{
+    if (sim_target_or_default(script_file_target(file))->plants != 0) {
+        script_run_planted(run_marked, file, number, options, worlds, out);
+    } else {
+        run_marked(file, number, options, worlds, out);
+    }
 }
 
 void script_worlds_free(struct script_worlds *worlds)

@@ -229,6 +229,7 @@ struct script_outcome {
     const char *inputs; /* Of a violation on a real server: see sim_target.inputs. Otherwise NULL. */
 };
 
+struct plant;
 struct script_tape;
 
 struct script_run_options {
@@ -247,6 +248,7 @@ struct script_run_options {
     uint64_t (*at_boot_end)(void *context);
     uint64_t (*at_branch_point)(void *context, uint64_t *until_ns);
     void *context;
+    struct plant *plant; /* Set by script_run itself, under --plant. */
 };
 
 /* Run one scenario on one seed. `worlds` keeps a world's memory from run to run:

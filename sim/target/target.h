@@ -117,6 +117,9 @@ struct sim_target {
      * with sim_children_exit; 1 in the original, once the copy has ended; and -1 if no copy is possible. */
     int (*fork)(void);
 
+    uint32_t plants; /* The user's --plant: a bit for each enum plant_kind. */
+    bool is_fuzzing; /* A campaign in which no fault takes effect is not judged. */
+
     /* General operations (struct wire_operation) reach a member through client_send, unless this optional entry
      * takes them. It then makes other calls, at `member` unless that is 0, and ends with sim_operation_complete. */
     bool (*perform)(struct sim_machine *client, uint32_t member, uint64_t call,

@@ -15,6 +15,7 @@ faultline_sources(sim
         deployment.c
         disaster.c
         export.c
+        fault_counts.c
         fault_text.c
         faults.c
         flow_control.c
@@ -27,6 +28,12 @@ faultline_sources(sim
         observer.c
         options.c
         platter.c
+        plant/events.c
+        plant/keys.c
+        plant/kinds.c
+        plant/leases.c
+        plant/plant.c
+        plant/replies.c
         point.c
         probes/client_paths.c
         probes/fault_free.c

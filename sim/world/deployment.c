@@ -2,6 +2,7 @@
 #include "sim/world/deployment.h"
 
 #include "sim/disk/chosen_files.h"
+#include "sim/world/fault_counts.h"
 #include "sim/world/inside.h"
 
 #include <inttypes.h>
@@ -19,6 +20,9 @@ void sim_member_resolve(struct sim_world *world, sim_machine_number member, bool
     if (machine->is_unresolvable == resolves) {
         machine->is_unresolvable = !resolves;
         announce(machine, resolves ? "name resolves again" : "name stops resolving");
+        if (!resolves) {
+            sim_count_fault(world, "name failure");
+        }
         sim_machine_changed(machine, SIM_CHANGE_NAME);
     }
 }
@@ -31,6 +35,7 @@ const char *sim_member_readdress(struct sim_world *world, sim_machine_number mem
         return refusal;
     }
     machine->readdress_count++;
+    sim_count_fault(world, "new address");
     announce(machine, "new address under the same name");
     return sim_member_start(world, member, NULL);
 }
@@ -55,6 +60,9 @@ void sim_machine_certify(struct sim_world *world, sim_machine_number number,
     (void)snprintf(text, sizeof text, "new certificate%s%s%s",
                    certificate->is_untrusted ? " from an unknown authority" : "", start, expiry);
     announce(machine, text);
+    if (certificate->has_start || certificate->has_expiry || certificate->is_untrusted) {
+        sim_count_fault(world, "certificate");
+    }
     sim_machine_changed(machine, SIM_CHANGE_CERTIFICATE);
 }
 
@@ -90,14 +98,22 @@ const char *sim_member_damage(struct sim_world *world, sim_machine_number member
     if (refusal) {
         return refusal;
     }
-    (void)snprintf(text, sizeof text, "%s files \"%.100s\"", verbs[damage], part);
-    announce(machine, text);
-    (void)snprintf(text, sizeof text, "%s files \"%.100s\" on %s", verbs[damage], part, machine->name);
-    check_damaged(world->check, text);
-    sim_cover(machine, SIM_FAULT_ROT);
-    machine->is_harmed = true;
+    bool has_effect = true;
     if (damage == SIM_DAMAGE_ROT) {
         sim_disk_rot_files(machine->disk, &machine->random_power, (uint32_t)amount, part);
+        has_effect = sim_disk_damage(machine->disk)->places[0] != '\0';
+    }
+    (void)snprintf(text, sizeof text, "%s files \"%.100s\"%s", verbs[damage], part,
+                   has_effect ? "" : ", but they have no synced data");
+    announce(machine, text);
+    sim_count_rot(machine, has_effect);
+    if (!has_effect) {
+        return NULL;
+    }
+    (void)snprintf(text, sizeof text, "%s files \"%.100s\" on %s", verbs[damage], part, machine->name);
+    check_damaged(world->check, text);
+    machine->is_harmed = true;
+    if (damage == SIM_DAMAGE_ROT) {
         sim_machine_changed(machine, SIM_CHANGE_FILES);
         return NULL;
     }

@@ -5,6 +5,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/world/application.h"
+#include "sim/world/fault_counts.h"
 #include "sim/world/fault_text.h"
 
 #include <inttypes.h>
@@ -291,7 +292,13 @@ void sim_member_set_disk(struct sim_world *world, sim_machine_number member,
     char words[SIM_FAULT_WORDS];
     sim_disk_words(sim_disk_behaviour(machine->disk), behaviour, words);
     sim_emit_words(world, SIM_EVENT_FAULT, member, NULL, "disk behaves differently", words);
-    sim_cover(machine, SIM_FAULT_DISK);
+    const struct sim_disk_behaviour *before = sim_disk_behaviour(machine->disk);
+    if (is_harmful(behaviour) || (!is_harmful(before) && !strstr(words, "is unchanged"))) {
+        sim_cover(machine, SIM_FAULT_DISK);
+    } else { /* It ends a fault, or changes nothing. */
+        sim_note_disk_fault_end(machine);
+        sim_disturb(machine, world->now_ns);
+    }
     machine->is_harmed |= is_harmful(behaviour);
     if (behaviour->is_lying && sim_is_member(machine)) {
         check_lie(world->check, world->now_ns, member);
@@ -308,10 +315,10 @@ uint32_t sim_member_rot(struct sim_world *world, sim_machine_number member, uint
     struct sim_disk_files snapshots = {.directory = world->target->snapshot_directory,
                                        .ending = ".snap",
                                        .is_each = where == SIM_ROT_EACH_SNAPSHOT};
-    sim_cover(machine, SIM_FAULT_ROT);
     machine->is_harmed = true;
     uint32_t flipped = sim_disk_rot(machine->disk, &machine->random_power, bit_count,
                                     where == SIM_ROT_ANYWHERE ? NULL : &snapshots);
+    sim_count_rot(machine, flipped > 0);
     const char *places = sim_disk_damage(machine->disk)->places;
     char words[256];
     (void)snprintf(words, sizeof words, "bits rot%s%s",

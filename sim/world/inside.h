@@ -367,6 +367,7 @@ struct sim_world {
         uint32_t in_flight;
         uint64_t next_round_ns;
     } final_reads;
+    struct plant *plant; /* NULL without --plant. */
 };
 
 /* NULL if no machine has this number. */

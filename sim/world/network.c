@@ -25,6 +25,7 @@
  * options: switching a fault off moves nothing else. Corruption has a stream of its
  * own and draws while it is on. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/world/fault_counts.h"
 #include "sim/world/fault_text.h"
 #include "sim/world/flow_control.h"
 
@@ -132,6 +133,8 @@ static void befall(struct sim_world *world, enum sim_frame_fault fault, const st
 {
     if (frame->message) {
         world->coverage.frames[fault][sim_coverage_message(frame->message)]++;
+    } else if (frame->is_packet && sim_is_injected(SIM_FAULT_COUNT + fault)) {
+        sim_count_fault(world, sim_frame_fault_text(fault));
     }
 }
 
@@ -541,6 +544,9 @@ void sim_link(struct sim_world *world, sim_machine_number a, sim_machine_number 
     sim_disturb(sim_machine_at(world, a), world->now_ns);
     sim_disturb(sim_machine_at(world, b), world->now_ns);
     sim_emit_words(world, SIM_EVENT_LINK, 0, (uint64_t[]){a, b}, "", words);
+    if (words[0] != '\0') {
+        sim_count_fault(world, "link change");
+    }
 }
 
 void sim_network(struct sim_world *world, const struct sim_link_options *options)
@@ -551,6 +557,9 @@ void sim_network(struct sim_world *world, const struct sim_link_options *options
     world->disturbed_ns = world->now_ns;
     check_disturbed(world->check);
     sim_emit_words(world, SIM_EVENT_LINK, 0, (uint64_t[]){0, 0}, "", words);
+    if (words[0] != '\0') {
+        sim_count_fault(world, "link change");
+    }
 }
 
 void sim_link_options(struct sim_world *world, sim_machine_number a, sim_machine_number b,

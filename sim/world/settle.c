@@ -8,6 +8,7 @@
 #include "sim/world/application.h"
 #include "sim/world/client/final_reads.h"
 #include "sim/world/client/operation.h"
+#include "sim/world/fault_counts.h"
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
 
@@ -35,6 +36,7 @@ static bool comes_back(const struct sim_machine *machine)
 static void heal_disk(struct sim_world *world, uint32_t number)
 {
     struct sim_disk_behaviour behaviour = *sim_member_disk(world, number);
+    sim_note_disk_fault_end(world->machines[number]);
     behaviour.read_error_ppm = 0;
     behaviour.write_error_ppm = 0;
     behaviour.sync_error_ppm = 0;

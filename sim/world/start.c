@@ -1,8 +1,10 @@
 /* Creates and starts members. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/application.h"
+#include "sim/world/fault_counts.h"
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
+#include "sim/world/plant/plant.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -165,6 +167,9 @@ static void begin(struct sim_machine *machine)
     if (machine->options.pre_vote && sim_world_can(world, SIM_CAN_RAFT_OPTIONS)) {
         check_asks_first(world->check, machine->number);
     }
+    if (world->plant && (machine->as_member.restore || machine->as_member.is_forced)) {
+        plant_forget(world->plant);
+    }
     machine->is_in_step = true;
     world->target->start(machine);
     machine->is_in_step = false;
@@ -220,6 +225,7 @@ const char *sim_member_move(struct sim_world *world, sim_machine_number member)
     const char *refusal = sim_member_leave_address(machine);
     if (!refusal) {
         machine->address++;
+        sim_count_fault(world, "new address");
         refusal = sim_member_start(world, member, NULL);
     }
     return refusal;

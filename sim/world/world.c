@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/client/operation.h"
 #include "sim/world/inside.h"
+#include "sim/world/fault_counts.h"
 #include "sim/world/member_options.h"
 
 #include "sim/base/memory.h"
@@ -60,6 +61,7 @@ void sim_cover_asked(struct sim_machine *machine, const struct wire_request *req
     if (!sim_ask_of(request, &ask)) {
         return;
     }
+    sim_count_operation(world, ask);
     for (int fault = 0; fault < SIM_FAULT_COUNT; fault++) {
         about |= (uint32_t)(world->now_ns < world->about_until_ns[fault]) << fault;
     }
@@ -677,6 +679,7 @@ enum sim_halt sim_world_halted(const struct sim_world *world, const char **reaso
 void sim_world_conclude(struct sim_world *world)
 {
     sim_operations_explain(world);
+    sim_fault_counts_conclude(world);
     if (world->target->conclude) {
         world->target->conclude(world);
     }

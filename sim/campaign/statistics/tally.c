@@ -53,6 +53,7 @@ void campaign_tally_release(struct campaign_tally *tally)
     }
     free(tally->findings);
     free(tally->limits);
+    free(tally->counts);
     free(tally->needs);
     free(tally->metrics);
     free(tally->sometimes);

@@ -154,6 +154,8 @@ struct campaign_tally {
     struct campaign_limit *limits;
     size_t limit_count;
     const char *system; /* The name of the system under test; borrowed, NULL if unknown. */
+    struct campaign_limit *counts; /* Those of check_tally. */
+    size_t count_count;
 };
 
 void campaign_tally_init(struct campaign_tally *tally, const struct campaign_unit *unit);

@@ -10,6 +10,7 @@
 #include "sim/check/workloads/operations.h"
 #include "sim/world/client/final_reads.h"
 #include "sim/world/client/operation.h"
+#include "sim/world/plant/plant.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -54,6 +55,9 @@ static void client_send(void *context, uint32_t endpoint, uint64_t connection,
                        world->now_ns - machine->as_client.notice_ns);
     }
     check_client_sent(world->check, world->now_ns, machine->number, member, connection, message);
+    if (world->plant) {
+        plant_sent(world->plant, machine->number, connection, message);
+    }
     world->target->client_send(machine, member, connection, message);
 }
 
@@ -619,9 +623,15 @@ void sim_client_arrive(struct sim_machine *machine, const struct sim_frame *fram
     uint64_t local_ns = sim_machine_now(machine);
     if (frame->is_reset) {
         client_reset(machine->as_client.client, local_ns, endpoint, frame->connection);
-    } else {
-        check_client_received(machine->world->check, machine->world->now_ns, machine->number, frame->message);
-        client_receive(machine->as_client.client, local_ns, endpoint, frame->connection, frame->message);
+        return;
+    }
+    struct plant *plant = machine->world->plant;
+    const struct wire_message *message =
+        plant ? plant_received(plant, machine->number, frame->from, frame->connection, frame->message)
+              : frame->message;
+    if (message) {
+        check_client_received(machine->world->check, machine->world->now_ns, machine->number, message);
+        client_receive(machine->as_client.client, local_ns, endpoint, frame->connection, message);
     }
 }
 

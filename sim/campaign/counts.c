@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/campaign/counts.h"
+
+#include "sim/campaign/coverage.h"
+#include "sim/world/fault_counts.h"
+#include "sim/world/plant/kinds.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdarg.h>
+#include <string.h>
+
+uint64_t campaign_count(const struct campaign_tally *tallies, size_t tally_count, const char *name,
+                        bool *is_known)
+{
+    uint64_t sum = 0;
+    bool is_found = false;
+    for (const struct campaign_tally *tally = tallies; tally < tallies + tally_count; tally++) {
+        for (size_t i = 0; i < tally->count_count; i++) {
+            if (strcmp(tally->counts[i].limit.text, name) == 0) {
+                sum += tally->counts[i].limit.count;
+                is_found = true;
+            }
+        }
+    }
+    if (is_known) {
+        *is_known = is_found;
+    }
+    return sum;
+}
+
+static void add_fault(struct campaign_fault_count *all, size_t *count, struct campaign_fault_count one)
+{
+    size_t slot = 0;
+    while (slot < *count && strcmp(all[slot].kind, one.kind) != 0) {
+        slot++;
+    }
+    if (slot < *count) {
+        all[slot].count += one.count;
+    } else if (one.count > 0 && slot < CAMPAIGN_FAULT_KINDS_MAX) {
+        all[(*count)++] = one;
+    }
+}
+
+size_t campaign_fault_counts(const struct campaign_tally *tallies, size_t tally_count,
+                             struct campaign_fault_count out[CAMPAIGN_FAULT_KINDS_MAX])
+{
+    const size_t prefix = strlen(SIM_FAULT_PREFIX);
+    size_t count = 0;
+    for (uint32_t fault = 0; sim_coverage_name(fault); fault++) {
+        for (size_t i = 0; i < tally_count && sim_is_injected(fault); i++) {
+            add_fault(out, &count,
+                      (struct campaign_fault_count){sim_coverage_name(fault),
+                                                    campaign_fault_total(&tallies[i], fault)});
+        }
+    }
+    for (const struct campaign_tally *tally = tallies; tally < tallies + tally_count; tally++) {
+        for (size_t i = 0; i < tally->count_count; i++) {
+            const struct check_limit *one = &tally->counts[i].limit;
+            if (strncmp(one->text, SIM_FAULT_PREFIX, prefix) == 0) {
+                add_fault(out, &count, (struct campaign_fault_count){one->text + prefix, one->count});
+            }
+        }
+    }
+    return count;
+}
+
+bool campaign_lacks_faults(const struct campaign_tally *tally)
+{
+    uint64_t judged = tally->runs - tally->inapplicable;
+    return judged > 0 && tally->held + tally->known + tally->shown == judged &&
+           campaign_count(tally, 1, SIM_RUNS_WITHOUT_FAULT, NULL) >= judged;
+}
+
+bool campaign_lacks_plants(const struct campaign_tally *tallies, size_t tally_count)
+{
+    bool was_asked = false;
+    uint64_t planted = 0;
+    for (int kind = 0; kind < PLANT_KIND_COUNT; kind++) {
+        bool is_known = false;
+        planted += campaign_count(tallies, tally_count, plant_kinds[kind].planted, &is_known);
+        was_asked |= is_known;
+    }
+    return was_asked && planted == 0;
+}
+
+/* --- sentences --- */
+
+static void append(char line[SCRIPT_TEXT_MAX], const char *format, ...) __attribute__((format(printf, 2, 3)));
+
+static void append(char line[SCRIPT_TEXT_MAX], const char *format, ...)
+{
+    size_t used = strlen(line);
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(line + used, SCRIPT_TEXT_MAX - used, format, arguments);
+    va_end(arguments);
+}
+
+static char *new_line(struct campaign_count_lines *lines)
+{
+    assert(lines->count < CAMPAIGN_COUNT_LINES_MAX);
+    lines->items[lines->count][0] = '\0';
+    return lines->items[lines->count++];
+}
+
+static void add_faults(const struct campaign_tally *tallies, size_t tally_count,
+                       struct campaign_count_lines *lines)
+{
+    struct campaign_fault_count faults[CAMPAIGN_FAULT_KINDS_MAX];
+    size_t count = campaign_fault_counts(tallies, tally_count, faults);
+    uint64_t idle = campaign_count(tallies, tally_count, SIM_RUNS_WITHOUT_FAULT, NULL);
+    if (count == 0 && idle == 0) {
+        return;
+    }
+    char *line = new_line(lines);
+    append(line, "faults injected:%s", count == 0 ? " none" : "");
+    for (size_t i = 0; i < count; i++) {
+        append(line, "%s %" PRIu64 " %s", i > 0 ? "," : "", faults[i].count, faults[i].kind);
+    }
+    if (count > 0 && idle > 0) {
+        append(line, "; %" PRIu64 " run%s had none", idle, idle == 1 ? "" : "s");
+    }
+}
+
+static void add_plants(const struct campaign_tally *tallies, size_t tally_count,
+                       struct campaign_count_lines *lines)
+{
+    for (int kind = 0; kind < PLANT_KIND_COUNT; kind++) {
+        bool was_asked = false;
+        uint64_t planted = campaign_count(tallies, tally_count, plant_kinds[kind].planted, &was_asked);
+        if (was_asked) {
+            append(new_line(lines), "%s: %" PRIu64 " planted, %" PRIu64 " detected", plant_kinds[kind].name,
+                   planted, campaign_count(tallies, tally_count, plant_kinds[kind].detected, NULL));
+        }
+    }
+    if (campaign_lacks_plants(tallies, tally_count)) {
+        append(new_line(lines),
+               "not judged: no run offered a place for such a failure, or none held without it");
+    }
+}
+
+void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_count,
+                          struct campaign_count_lines *out)
+{
+    bool has_assertions = false;
+    uint64_t assertions = campaign_count(tallies, tally_count, CHECK_ASSERTIONS_READ, &has_assertions);
+    out->count = 0;
+    add_faults(tallies, tally_count, out);
+    if (has_assertions) {
+        append(new_line(out), CHECK_ASSERTIONS_READ ": %" PRIu64, assertions);
+    }
+    add_plants(tallies, tally_count, out);
+}
+
+void campaign_counts_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count)
+{
+    struct campaign_count_lines lines;
+    campaign_count_lines(tallies, tally_count, &lines);
+    for (size_t i = 0; i < lines.count; i++) {
+        fprintf(out, "%s\n", lines.items[i]);
+    }
+}

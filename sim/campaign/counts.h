@@ -1,0 +1,39 @@
+/* What a campaign's runs did, as opposed to what they found: faults by kind, and the counts of check_tally. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CAMPAIGN_COUNTS_H
+#define SIM_CAMPAIGN_COUNTS_H
+
+#include "sim/campaign/statistics/tally.h"
+
+#include <stdio.h>
+
+#define CAMPAIGN_NO_FAULT "no fault took effect in any run, so nothing was fuzzed"
+
+enum { CAMPAIGN_FAULT_KINDS_MAX = 48, CAMPAIGN_COUNT_LINES_MAX = 16 };
+
+struct campaign_fault_count {
+    const char *kind; /* Borrowed from the tallies. */
+    uint64_t count;
+};
+
+struct campaign_count_lines {
+    size_t count;
+    char items[CAMPAIGN_COUNT_LINES_MAX][SCRIPT_TEXT_MAX];
+};
+
+/* The sum of the count with this name. `is_known`, which may be NULL, says whether any run had it. */
+uint64_t campaign_count(const struct campaign_tally *tallies, size_t tally_count, const char *name,
+                        bool *is_known);
+/* The kinds that took effect. Returns how many there are. */
+size_t campaign_fault_counts(const struct campaign_tally *tallies, size_t tally_count,
+                             struct campaign_fault_count out[CAMPAIGN_FAULT_KINDS_MAX]);
+/* Was it fuzzed, and did no run have a fault? */
+bool campaign_lacks_faults(const struct campaign_tally *tally);
+/* Was --plant given, and did no run plant a failure? */
+bool campaign_lacks_plants(const struct campaign_tally *tallies, size_t tally_count);
+/* The sentences that reports show. */
+void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_count,
+                          struct campaign_count_lines *out);
+void campaign_counts_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count);
+
+#endif

@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/world/fault_counts.h"
+
+#include "sim/world/inside.h"
+
+#include <stdio.h>
+
+bool sim_is_injected(uint32_t number)
+{
+    return number != SIM_FAULT_COUNT + SIM_FRAME_SEVER && number != SIM_FAULT_COUNT + SIM_FRAME_OVERFLOW;
+}
+
+void sim_count_fault(struct sim_world *world, const char *kind)
+{
+    char name[64];
+    if (!world->is_healed) {
+        (void)snprintf(name, sizeof name, SIM_FAULT_PREFIX "%s", kind);
+        check_tally(world->check, name, 1);
+    }
+}
+
+void sim_count_operation(struct sim_world *world, enum sim_ask ask)
+{
+    static const char *const kinds[SIM_ASK_COUNT] = {
+        [SIM_ASK_ADD] = "membership change",    [SIM_ASK_REMOVE] = "membership change",
+        [SIM_ASK_UPDATE] = "membership change", [SIM_ASK_PROMOTE] = "membership change",
+        [SIM_ASK_CHANGE] = "membership change", [SIM_ASK_MOVE_LEADER] = "leader transfer",
+        [SIM_ASK_DEFRAG] = "defragmentation"};
+    if (kinds[ask]) {
+        sim_count_fault(world, kinds[ask]);
+    }
+}
+
+static void note_idle_fault(struct sim_world *world, const char *what)
+{
+    check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "%s", what);
+}
+
+void sim_count_rot(struct sim_machine *machine, bool has_flipped)
+{
+    if (has_flipped) {
+        sim_cover(machine, SIM_FAULT_ROT);
+    } else {
+        sim_disturb(machine, machine->world->now_ns);
+        note_idle_fault(machine->world, "bit rot flipped nothing, because its files had no synced data");
+    }
+}
+
+void sim_note_disk_fault_end(const struct sim_machine *machine)
+{
+    const struct sim_disk_behaviour *behaviour = sim_disk_behaviour(machine->disk);
+    bool may_fail = behaviour->read_error_ppm != 0 || behaviour->write_error_ppm != 0 ||
+                    behaviour->sync_error_ppm != 0 || behaviour->full_bytes != 0;
+    if (may_fail && sim_disk_damage(machine->disk)->error_count == 0) {
+        note_idle_fault(machine->world, "a disk was set to fail or be full, but no operation failed");
+    }
+}
+
+static bool has_fault(const struct sim_world *world)
+{
+    for (uint32_t number = 0; sim_coverage_name(number); number++) {
+        if (sim_is_injected(number) && sim_coverage_total(&world->coverage, number) > 0) {
+            return true;
+        }
+    }
+    uint32_t count = 0;
+    const struct check_limit *all = check_limits(world->check, &count);
+    for (uint32_t i = 0; i < count; i++) {
+        if (all[i].kind == CHECK_LIMIT_TALLY &&
+            strncmp(all[i].text, SIM_FAULT_PREFIX, strlen(SIM_FAULT_PREFIX)) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void sim_fault_counts_conclude(struct sim_world *world)
+{
+    for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
+        if (machine->disk) {
+            sim_note_disk_fault_end(machine);
+        }
+    }
+    if (world->target->is_fuzzing && !has_fault(world)) {
+        check_tally(world->check, SIM_RUNS_WITHOUT_FAULT, 1);
+    }
+}

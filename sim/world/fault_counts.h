@@ -1,0 +1,27 @@
+/* Counts the faults that took effect, and notes those that did not. The kinds of coverage.def are counted
+ * there; all others become counts of the run (check_tally). */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_WORLD_FAULT_COUNTS_H
+#define SIM_WORLD_FAULT_COUNTS_H
+
+#include "sim/world/coverage.h"
+
+struct sim_machine;
+struct sim_world;
+
+#define SIM_FAULT_PREFIX "fault: "
+#define SIM_RUNS_WITHOUT_FAULT "fuzz runs without a fault"
+
+/* For the numbers of sim_coverage_name: is it a fault, rather than the consequence of one? */
+bool sim_is_injected(uint32_t number);
+/* For a kind that coverage.def lacks. The final healing counts nothing. */
+void sim_count_fault(struct sim_world *world, const char *kind);
+/* Counts a request that changes the membership, the leader or a member's files. */
+void sim_count_operation(struct sim_world *world, enum sim_ask ask);
+/* Bit rot affects only synced data, so it may find nothing to flip. */
+void sim_count_rot(struct sim_machine *machine, bool has_flipped);
+/* The machine's disk is about to stop returning errors. */
+void sim_note_disk_fault_end(const struct sim_machine *machine);
+void sim_fault_counts_conclude(struct sim_world *world);
+
+#endif
