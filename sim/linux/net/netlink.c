@@ -155,17 +155,13 @@ static void describe_route(const struct request *request, struct linux_ip to, ui
     struct rtmsg route = {.rtm_family = is_v4 ? AF_INET : AF_INET6,
                           .rtm_dst_len = bit_count,
                           .rtm_table = RT_TABLE_MAIN,
-                          .rtm_protocol = !request->is_dump ? RTPROT_UNSPEC
-                                          : bit_count > 0   ? RTPROT_KERNEL
-                                                            : RTPROT_BOOT,
+                          .rtm_protocol = request->is_dump ? RTPROT_KERNEL : RTPROT_UNSPEC,
                           .rtm_scope = request->is_dump && is_v4 ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE,
                           .rtm_type = is_local ? RTN_LOCAL : RTN_UNICAST,
                           .rtm_flags = request->is_dump || !is_v4 ? 0 : RTM_F_CLONED};
     struct message message = begin(request, RTM_NEWROUTE, &route, sizeof route);
     append_number(&message, RTA_TABLE, RT_TABLE_MAIN);
-    if (bit_count > 0) {
-        append_ip(&message, RTA_DST, to);
-    }
+    append_ip(&message, RTA_DST, to);
     append_ip(&message, RTA_PREFSRC,
               linux_interface_ip(kernel, linux_ip_is_loopback(to) ? LINUX_LO : LINUX_ETH0, is_v4));
     append_number(&message, RTA_OIF, is_local ? LINUX_LO : LINUX_ETH0);
@@ -184,6 +180,7 @@ static int find_route(const struct request *request)
     return 0;
 }
 
+/* No default route is listed: etcd would advertise its address instead of localhost, which drivers rely on. */
 static void dump(const struct request *request)
 {
     int type = request->header.nlmsg_type;
@@ -200,7 +197,6 @@ static void dump(const struct request *request)
         describe_address(request, index, false);
     }
     if (type == RTM_GETROUTE && wants_v4) {
-        describe_route(request, linux_ipv4(INADDR_ANY), 0);
         describe_route(request, linux_ipv4(request->socket->file.kernel->options.address & LINUX_IPV4_MASK),
                        8);
     }

@@ -105,7 +105,6 @@ void linux_proc_routes(const struct linux_proc_request *request)
 {
     linux_proc_print(request,
                      "Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT\n"
-                     "eth0\t00000000\t00000000\t0001\t0\t0\t0\t00000000\t0\t0\t0\n"
                      "eth0\t%08X\t00000000\t0001\t0\t0\t0\t000000FF\t0\t0\t0\n",
                      request->kernel->options.address >> 24);
 }

@@ -23,7 +23,7 @@ scenario "ip shows links, addresses and routes" {
     has(ip("addr"), "inet 127.0.0.1/8 scope host lo", "inet6 ::1/128", "state UP", "inet6 fd00::a00:2/64")
     has(ip("-4", "-o", "addr", "show", "dev", "eth0"), "2: eth0 inet 10.0.0.2/8 brd 10.255.255.255 scope global eth0")
     has(ip("link", "show", "lo"), "<LOOPBACK,UP,LOWER_UP> mtu 65536")
-    has(ip("route"), "default dev eth0", "10.0.0.0/8 dev eth0 proto kernel scope link src 10.0.0.2")
+    has(ip("route"), "10.0.0.0/8 dev eth0 proto kernel scope link src 10.0.0.2")
     has(ip("route", "get", "10.0.0.3"), "10.0.0.3 dev eth0 src 10.0.0.2")
     has(c:exec({ "ip", "addr", "add", "10.9.9.9/8", "dev", "eth0" }, { on = c[2] }).stderr, "Operation not permitted")
   end,
