@@ -268,12 +268,13 @@ static void tcp_describe(struct linux_file *file, struct linux_hint *hint)
 {
     const struct linux_stream *stream = (struct linux_stream *)file;
     const struct linux_socket *socket = &stream->socket;
+    hint->is_tcp = true;
+    hint->is_loopback = linux_network_is_local(file->kernel, socket->peer.ip);
     if (stream->state != LINUX_TCP_ESTABLISHED || socket->is_read_shut || socket->is_write_shut) {
         return;
     }
-    size_t most = stream->outgoing.size + (size_t)LINUX_PREDICTION_COUNT_MAX * LINUX_RECORD_BYTES;
-    hint->has_room = most <= (size_t)socket->options[LINUX_SO_SNDBUF];
-    hint->is_loopback = linux_network_is_local(file->kernel, socket->peer.ip);
+    size_t capacity = (size_t)socket->options[LINUX_SO_SNDBUF];
+    hint->room_bytes = (uint32_t)(capacity - linux_min(capacity, stream->outgoing.size));
     hint->knows_unread = (file->flags & O_NONBLOCK) && socket->received.size <= sizeof hint->unread;
     hint->unread_size = (uint32_t)linux_queue_peek(&socket->received, hint->unread, sizeof hint->unread);
 }

@@ -36,13 +36,14 @@ static inline bool linux_call_set_has(const struct linux_call_set *set, uint64_t
 /* What the stub may assume about a descriptor. Zeros allow no prediction. */
 struct linux_hint {
     bool is_quiet_epoll;
-    bool has_room; /* For all writes that can be recorded before the next stop. */
+    bool is_tcp;
     bool is_loopback;
     bool knows_position;
     bool knows_unread; /* A read returns `unread`, and the next one EAGAIN. */
     uint32_t unread_size;
+    uint32_t room_bytes; /* Writes of up to this much in all succeed in full. */
     int64_t position;
-    uint8_t unread[488];
+    uint8_t unread[480];
 };
 
 /* A system call that entered the stub, with up to two ranges of the memory that it reads. */

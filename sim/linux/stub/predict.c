@@ -13,6 +13,14 @@
 #include <stddef.h>
 
 enum { UNKNOWN = -5000, TIMESPEC_BYTES = 16 };
+enum {
+    LEVEL_SOCKET = 1,
+    OPTION_KEEPALIVE = 9,
+    LEVEL_TCP = 6,
+    OPTION_NODELAY = 1,
+    OPTION_KEEPIDLE = 4,
+    OPTION_KEEPCNT = 6
+};
 
 static void copy(void *to, const void *from, size_t size)
 {
@@ -56,15 +64,41 @@ static int64_t predict_read(struct linux_hint *hint, uint64_t address, uint64_t 
     return count == 0 ? -EAGAIN : (int64_t)count;
 }
 
-static int64_t predict_write(struct linux_page *page, struct linux_hint *hint, uint64_t size)
+/* What a call sends to the same machine arrives at once, which outdates other hints. */
+static void note_output(struct linux_page *page, const struct linux_hint *hint)
 {
-    if (!hint->has_room) {
-        return UNKNOWN;
-    }
-    if (hint->is_loopback) { /* The bytes arrive at once, which outdates other hints. */
+    if (hint->is_loopback) {
         page->prediction_limit = 0;
     }
+}
+
+static int64_t predict_write(struct linux_page *page, struct linux_hint *hint, uint64_t size)
+{
+    if (size == 0 || size > hint->room_bytes) {
+        return UNKNOWN;
+    }
+    hint->room_bytes -= (uint32_t)size;
+    note_output(page, hint);
     return (int64_t)size;
+}
+
+/* The options that Go sets on every connection, with values that net/options.def accepts. */
+static int64_t predict_option(struct linux_page *page, const struct linux_hint *hint,
+                              const struct linux_record *record)
+{
+    int level = (int)record->registers.rsi;
+    int name = (int)record->registers.rdx;
+    int value = 0;
+    copy(&value, record->bytes, sizeof value);
+    bool is_known = level == LEVEL_SOCKET
+                        ? name == OPTION_KEEPALIVE
+                        : level == LEVEL_TCP &&
+                              (name == OPTION_NODELAY || (name >= OPTION_KEEPIDLE && name <= OPTION_KEEPCNT));
+    if (!hint->is_tcp || !is_known || value < 1 || value > (name == OPTION_KEEPCNT ? INT8_MAX : INT16_MAX)) {
+        return UNKNOWN;
+    }
+    note_output(page, hint);
+    return 0;
 }
 
 static int64_t examine(struct linux_page *page, struct linux_record *record, bool may_predict)
@@ -78,6 +112,10 @@ static int64_t examine(struct linux_page *page, struct linux_record *record, boo
     case __NR_write:
         return capture(record, 0, call->rsi, call->rdx) && hint ? predict_write(page, hint, call->rdx)
                                                                 : UNKNOWN;
+    case __NR_setsockopt:
+        return (uint32_t)call->r8 == sizeof(int) && capture(record, 0, call->r10, sizeof(int)) && hint
+                   ? predict_option(page, hint, record)
+                   : UNKNOWN;
     case __NR_lseek:
         return hint && hint->knows_position && call->rsi == 0 && call->rdx == SEEK_CUR ? hint->position
                                                                                        : UNKNOWN;

@@ -288,6 +288,9 @@ static long random_call(unsigned draw, const int ends[2], int epoll, int file)
         return hot(SYS_lseek, file, NULL, SEEK_CUR);
     case 3:
         return hot(SYS_futex, (long)guest_text + size, (void *)FUTEX_WAKE_PRIVATE, 1);
+    case 6:
+        return setsockopt(size % 5 ? fd : file, SOL_TCP, TCP_KEEPIDLE + size % 3,
+                          &(int){size % 7 ? size % 2 * size : 100}, 4);
     case 4:
     case 5:
         return hot(SYS_epoll_pwait, epoll, guest_text + 1000, size % 4);
