@@ -5,6 +5,7 @@
 
 #include "sim/linux/host/breakpoint.h"
 
+#include <linux/limits.h>
 #include <sys/ptrace.h>
 
 /* A tracee gets this signal after each tick of its own processor time. Ticks trigger the search
@@ -20,7 +21,12 @@ enum {
     LINUX_EVENT_CALL = SIGTRAP | 0x80    /* One that the host skips, after PTRACE_SYSEMU. */
 };
 
-enum { LINUX_SYSCALL_OPCODE = 0x050f, LINUX_XSAVE_BYTES_MAX = 1 << 15, LINUX_TRAMPOLINE_AREA_COUNT = 3 };
+enum {
+    LINUX_GADGET_CODE = 0xcc050f,
+    LINUX_SYSCALL_OPCODE = 0x050f,
+    LINUX_XSAVE_BYTES_MAX = 1 << 15,
+    LINUX_TRAMPOLINE_AREA_COUNT = 3
+};
 
 enum {
     LINUX_PTRACE_OPTIONS = PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACEFORK |
@@ -30,7 +36,7 @@ enum {
 extern const unsigned char linux_stub[];
 extern const size_t linux_stub_size;
 
-/* The stub ends with a syscall instruction. */
+/* The stub ends with a syscall instruction and a breakpoint. The filter lets only that call pass. */
 #define LINUX_GADGET_ADDRESS (LINUX_STUB_ADDRESS + LINUX_STUB_BYTES - 16)
 
 struct linux_tracee {
@@ -38,7 +44,9 @@ struct linux_tracee {
     struct linux_tracee *next; /* In its arena. */
     pid_t pid;                 /* 0 once reaped. */
     int status;
-    int memory_fd; /* -1 unless the host refuses process_vm_readv. */
+    int memory_fd;            /* -1 unless the host refuses process_vm_readv. */
+    int file_fd;              /* In the tracee: the host file that it opened last, */
+    char file_path[PATH_MAX]; /* unless this is empty. */
     const struct linux_layout *layout;
     int event;                      /* Where it is stopped. */
     struct user_regs_struct gadget; /* Registers that lead to a syscall instruction. */

@@ -1,8 +1,10 @@
 /* Starts a tracee with an empty address space. It executes Faultline's own file, of which no
- * instruction runs, and then loses its mappings. */
+ * instruction runs, and then loses its mappings. That takes a fork of the whole supervisor, so a
+ * machine that starts many programs keeps one such tracee blank, and forks it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/host/control.h"
 
+#include "sim/base/child_wait.h"
 #include "sim/base/memory.h"
 #include "sim/linux/host/addresses.h"
 
@@ -11,7 +13,8 @@
 #include <elf.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <seccomp.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/auxv.h>
@@ -23,6 +26,8 @@
 #include <unistd.h>
 
 static_assert(sizeof(struct linux_page) + PAGE_SIZE <= LINUX_PAGE_BYTES, "the stub's stack follows");
+
+enum { DIRECT_LAUNCH_COUNT = 2, TITLE_BYTES = 1024 };
 
 static struct linux_arena *arenas;
 
@@ -48,7 +53,7 @@ bool linux_arena_open(struct linux_arena *arena, bool is_ptrace_only, struct lin
     }
     assert(LINUX_STUB_ADDRESS + linux_stub_size <= LINUX_GADGET_ADDRESS);
     memcpy(shared + LINUX_PAGE_BYTES, linux_stub, linux_stub_size);
-    base_store_u32(shared + (LINUX_GADGET_ADDRESS - LINUX_PAGE_ADDRESS), LINUX_SYSCALL_OPCODE);
+    base_store_u32(shared + (LINUX_GADGET_ADDRESS - LINUX_PAGE_ADDRESS), LINUX_GADGET_CODE);
     arena->has_fast_path = !is_ptrace_only && (getauxval(AT_HWCAP2) & HWCAP2_FSGSBASE);
     arena->vector_bytes = linux_control_vector_bytes();
     arena->fd = fd;
@@ -61,6 +66,9 @@ bool linux_arena_open(struct linux_arena *arena, bool is_ptrace_only, struct lin
 
 void linux_arena_close(struct linux_arena *arena)
 {
+    if (arena->blank) {
+        linux_tracee_free(arena->blank);
+    }
     if (arena->page) {
         (void)munmap(arena->page, LINUX_PAGE_BYTES + LINUX_STUB_BYTES);
         (void)close(arena->fd);
@@ -86,6 +94,11 @@ void linux_arena_inherit(pid_t parent)
 {
     for (struct linux_arena *arena = arenas; arena; arena = arena->next) {
         arena->owner = arena->owner == parent ? getpid() : arena->owner;
+        if (arena->blank) { /* It has no twin. */
+            sim_children_remove(arena->blank->pid);
+            arena->blank->pid = 0;
+            linux_tracee_free(arena->blank);
+        }
     }
 }
 
@@ -116,17 +129,23 @@ static bool arrange_descriptors(int arena_fd)
     return true;
 }
 
-/* No call reaches the host without a stop for the supervisor. */
+/* No call reaches the host without a stop for the supervisor, except from the gadget. A program cannot use that,
+ * because it runs under PTRACE_SYSEMU. */
 static bool install_filter(void)
 {
-    scmp_filter_ctx filter = seccomp_init(SCMP_ACT_TRACE(0));
-    if (!filter) {
-        return false;
-    }
-    (void)seccomp_attr_set(filter, SCMP_FLTATR_API_SYSRAWRC, 1);
-    (void)seccomp_attr_set(filter, SCMP_FLTATR_CTL_SSB, 1); /* Older kernels slow filtered processes down. */
-    errno = -seccomp_load(filter);
-    return errno == 0;
+    enum { ADDRESS = offsetof(struct seccomp_data, instruction_pointer) };
+    struct sock_filter code[] = {
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, ADDRESS),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, (uint32_t)(LINUX_GADGET_ADDRESS + 2), 0, 3),
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, ADDRESS + 4),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, LINUX_GADGET_ADDRESS >> 32, 0, 1),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE),
+    };
+    /* Without the flag, older kernels slow filtered processes down. */
+    return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
+           syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW,
+                   &(struct sock_fprog){sizeof code / sizeof code[0], code}) == 0;
 }
 
 static _Noreturn void become_tracee(struct linux_arena *arena, const char *const *arguments, pid_t parent)
@@ -171,7 +190,7 @@ static bool map_stub(struct linux_tracee *tracee)
 {
     void *entry = (void *)tracee->gadget.rip;
     long text = ptrace(PTRACE_PEEKTEXT, tracee->pid, entry, NULL);
-    bool is_mapped = ptrace(PTRACE_POKETEXT, tracee->pid, entry, (void *)LINUX_SYSCALL_OPCODE) == 0 &&
+    bool is_mapped = ptrace(PTRACE_POKETEXT, tracee->pid, entry, (void *)LINUX_GADGET_CODE) == 0 &&
                      map_shared(tracee, LINUX_STUB_ADDRESS, LINUX_STUB_BYTES, PROT_READ | PROT_EXEC) &&
                      ptrace(PTRACE_POKETEXT, tracee->pid, entry, (void *)text) == 0;
     tracee->gadget.rip = LINUX_GADGET_ADDRESS;
@@ -215,8 +234,10 @@ static bool take_over(struct linux_tracee *tracee, const char *name, struct linu
     return tracee->xsave_size > 0 && map_stub(tracee) && clear_memory(tracee) && set_name(tracee, name);
 }
 
-struct linux_tracee *linux_tracee_launch(struct linux_arena *arena, const char *const *arguments,
-                                         struct linux_context *context, struct linux_error *error)
+/* The tracee is put at the front of `list`. */
+static struct linux_tracee *launch(struct linux_arena *arena, struct linux_tracee **list,
+                                   const char *const *arguments, struct linux_context *context,
+                                   struct linux_error *error)
 {
     char *report = arena->page->argument;
     report[0] = '\0';
@@ -234,8 +255,8 @@ struct linux_tracee *linux_tracee_launch(struct linux_arena *arena, const char *
     tracee->arena = arena;
     tracee->pid = pid;
     tracee->memory_fd = -1;
-    tracee->next = arena->tracees;
-    arena->tracees = tracee;
+    tracee->next = *list;
+    *list = tracee;
     if (!take_over(tracee, arguments[0], context)) {
         (void)linux_fail(error, "%s",
                          report[0] != '\0'
@@ -245,7 +266,52 @@ struct linux_tracee *linux_tracee_launch(struct linux_arena *arena, const char *
         linux_tracee_free(tracee);
         return NULL;
     }
-    linux_cpuid_trap(tracee);
-    linux_control_start_ticks(tracee);
+    return tracee;
+}
+
+/* Overwrites the command line of a fork of the blank tracee. */
+static bool set_title(struct linux_tracee *tracee, const char *const *arguments)
+{
+    char title[TITLE_BYTES] = {0};
+    uint64_t address = 0;
+    for (size_t at = 0; *arguments && at < sizeof title; arguments++) {
+        at += (size_t)snprintf(title + at, sizeof title - at, "%s", *arguments) + 1;
+    }
+    return linux_tracee_read(tracee, tracee->gadget.rsp + sizeof address, &address, sizeof address) ==
+               sizeof address &&
+           linux_tracee_write(tracee, address, title, sizeof title) == sizeof title;
+}
+
+/* NULL on failure, after which a direct launch can name the cause. */
+static struct linux_tracee *fork_blank(struct linux_arena *arena, const char *const *arguments,
+                                       struct linux_context *context)
+{
+    char title[TITLE_BYTES];
+    (void)snprintf(title, sizeof title, "%-*s", TITLE_BYTES - 1, "faultline-blank");
+    if (!arena->blank &&
+        launch(arena, &arena->blank, (const char *[]){title, NULL}, context, &(struct linux_error){0})) {
+        sim_children_add(arena->blank->pid);
+    }
+    struct linux_tracee *tracee = arena->blank ? linux_tracee_fork(arena->blank) : NULL;
+    if (tracee && !(set_title(tracee, arguments) && set_name(tracee, arguments[0]))) {
+        linux_tracee_free(tracee);
+        return NULL;
+    }
+    if (tracee) {
+        context->registers = tracee->gadget;
+        linux_context_reset_vectors(context);
+    }
+    return tracee;
+}
+
+struct linux_tracee *linux_tracee_launch(struct linux_arena *arena, const char *const *arguments,
+                                         struct linux_context *context, struct linux_error *error)
+{
+    struct linux_tracee *tracee =
+        arena->launch_count++ < DIRECT_LAUNCH_COUNT ? NULL : fork_blank(arena, arguments, context);
+    if (!tracee && (tracee = launch(arena, &arena->tracees, arguments, context, error))) {
+        linux_cpuid_trap(tracee);
+        linux_control_start_ticks(tracee);
+    }
     return tracee;
 }

@@ -14,7 +14,7 @@
 #include <sys/mman.h>
 #include <sys/syscall.h>
 
-enum { HITS_BEFORE_PATCH = 4, TRAMPOLINE_BYTES = 32, JUMP_BYTES = 5, SYSCALL_BYTES = 2 };
+enum { HITS_BEFORE_PATCH = 16, TRAMPOLINE_BYTES = 32, JUMP_BYTES = 5, SYSCALL_BYTES = 2 };
 
 static const uint64_t areas[LINUX_TRAMPOLINE_AREA_COUNT] = {LINUX_TRAMPOLINE_LOW, LINUX_TRAMPOLINE_MIDDLE,
                                                             LINUX_TRAMPOLINE_HIGH};

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/host/processor.h"
 
+#include <assert.h>
 #include <cpuid.h>
 #include <string.h>
 
@@ -12,6 +13,8 @@
         (type) | (level) << 5 | 1 << 8, ((ways)-1u) << 22 | (LINUX_PROCESSOR_LINE_BYTES - 1),                \
             (kib)*1024 / (ways) / LINUX_PROCESSOR_LINE_BYTES - 1, 0                                          \
     }
+
+static_assert(LINUX_PROCESSOR_CACHE_KIB == 8192, "leaf 2 has its descriptor");
 
 enum {
     ANY = -1,
@@ -30,7 +33,8 @@ static const struct {
 } leaves[] = {
     {0, ANY, {LINUX_PROCESSOR_LEAF_MAX, signature_INTEL_ebx, signature_INTEL_ecx, signature_INTEL_edx}},
     {1, ANY, {SIGNATURE, 1 << 16 | LINUX_PROCESSOR_LINE_BYTES / 8 << 8, FEATURES, LINUX_PROCESSOR_HWCAP}},
-    {2, ANY, {0xff01, 0, 0, 0}}, /* Refers to leaf 4. */
+    /* The caches of leaf 4. A reference to that leaf would make glibc ask 30 times more in each process. */
+    {2, ANY, {0x21302c01, 0xe4, 0, 0}},
     {4, 0, CACHE(1, 1, 8, 32)},
     {4, 1, CACHE(2, 1, 8, 32)},
     {4, 2, CACHE(3, 2, 8, 256)},

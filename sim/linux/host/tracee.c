@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sched.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
@@ -17,7 +18,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { FLAG_RESUME = 1 << 16, ERESTARTNOINTR = 513 };
+enum { FLAG_RESUME = 1 << 16, ERESTARTNOINTR = 513, GADGET_BYTES = 3 };
 
 int linux_control_wait_with(struct linux_tracee *tracee, int options)
 {
@@ -109,20 +110,33 @@ int64_t linux_tracee_call(struct linux_tracee *tracee, uint64_t number, const ui
     registers.r10 = arguments[3];
     registers.r8 = arguments[4];
     registers.r9 = arguments[5];
-    if (ptrace(PTRACE_SETREGS, tracee->pid, NULL, &registers) != 0 ||
-        !linux_control_reach(tracee, PTRACE_CONT, LINUX_EVENT_ENTRY) ||
-        !linux_control_reach(tracee, PTRACE_SYSCALL, LINUX_EVENT_RETURN)) {
+    if (ptrace(PTRACE_SETREGS, tracee->pid, NULL, &registers) != 0) {
         return -ESRCH;
     }
-    linux_control_get_registers(tracee, &registers);
+    /* The breakpoint after the call stops it. A SIGTRAP from outside may come before that. */
+    for (uint64_t end = registers.rip + GADGET_BYTES; registers.rip != end;) {
+        if (!linux_control_reach(tracee, PTRACE_CONT, SIGTRAP)) {
+            return -ESRCH;
+        }
+        linux_control_get_registers(tracee, &registers);
+    }
     return (int64_t)registers.rax;
 }
 
+/* A loader maps several parts of one file in a row. */
 int64_t linux_tracee_open(struct linux_tracee *tracee, const char *host_path)
 {
+    if (tracee->file_path[0] != '\0' && strcmp(tracee->file_path, host_path) == 0) {
+        return tracee->file_fd;
+    }
+    if (tracee->file_path[0] != '\0') {
+        (void)linux_tracee_call(tracee, SYS_close, (uint64_t[6]){(uint64_t)tracee->file_fd});
+    }
     memcpy(tracee->arena->page->argument, host_path, strlen(host_path) + 1);
     uint64_t address = LINUX_PAGE_ADDRESS + offsetof(struct linux_page, argument);
-    return linux_tracee_call(tracee, SYS_open, (uint64_t[6]){address, O_RDONLY});
+    tracee->file_fd = (int)linux_tracee_call(tracee, SYS_open, (uint64_t[6]){address, O_RDONLY});
+    (void)snprintf(tracee->file_path, sizeof tracee->file_path, "%s", tracee->file_fd < 0 ? "" : host_path);
+    return tracee->file_fd;
 }
 
 void linux_control_start_ticks(struct linux_tracee *tracee)
@@ -179,7 +193,8 @@ void linux_tracee_free(struct linux_tracee *tracee)
     tracee->arena->ended_cpu_ns += linux_tracee_cpu_ns(tracee);
     sim_children_remove(tracee->pid);
     linux_control_kill(tracee);
-    struct linux_tracee **link = &tracee->arena->tracees;
+    struct linux_tracee **link =
+        tracee == tracee->arena->blank ? &tracee->arena->blank : &tracee->arena->tracees;
     while (*link != tracee) {
         link = &(*link)->next;
     }

@@ -29,6 +29,8 @@ struct linux_arena {
     uint64_t stop_count;
     uint64_t ended_cpu_ns;
     struct linux_tracee *tracees;
+    struct linux_tracee *blank; /* Not among them: it never runs, and new ones are forked from it. */
+    uint32_t launch_count;
     struct linux_arena *next; /* Among the open ones. */
     pid_t owner;              /* The process that opened it. */
 };
@@ -93,7 +95,7 @@ void linux_context_sanitize_vectors(struct linux_context *context);
 
 /* Executes a system call on the host kernel. Returns its result or -errno. */
 int64_t linux_tracee_call(struct linux_tracee *tracee, uint64_t number, const uint64_t arguments[6]);
-/* Opens a host file for reading. Returns the tracee's descriptor or -errno. */
+/* Opens a host file for reading. Returns the tracee's descriptor, which is valid until the next call, or -errno. */
 int64_t linux_tracee_open(struct linux_tracee *tracee, const char *host_path);
 /* The layout is borrowed. It says which pages a program may access. */
 void linux_tracee_set_layout(struct linux_tracee *tracee, const struct linux_layout *layout);

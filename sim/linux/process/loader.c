@@ -104,9 +104,6 @@ static bool map_object(struct linux_memory *memory, struct linux_object *object,
                              segment->p_offset - lead, object->node.path);
         }
     }
-    if (fd >= 0) {
-        (void)linux_tracee_call(memory->tracee, SYS_close, (uint64_t[6]){(uint64_t)fd});
-    }
     return result >= 0 || linux_fail(error,
                                      "cannot map %s: %s; check `ulimit -v`, and that its file system "
                                      "is not mounted noexec",

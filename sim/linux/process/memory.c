@@ -189,7 +189,6 @@ static int64_t map_host_file(struct linux_thread *thread, const char *host_path)
         return thread->arg[4].i64;
     }
     int64_t result = map(thread);
-    (void)linux_tracee_call(tracee, SYS_close, (uint64_t[6]){thread->arg[4].u64});
     if (result > 0 && (thread->arg[2].i32 & PROT_EXEC)) {
         linux_instructions_hide(thread, host_path, (struct linux_span){(uint64_t)result, thread->arg[1].u64});
     }

@@ -4,11 +4,10 @@
 
 #include <elf.h>
 
-static uint64_t word_at(struct linux_tracee *tracee, uint64_t address)
+static uint64_t word_at(const uint8_t *top, uint64_t address)
 {
-    uint64_t word = 0;
-    (void)linux_tracee_read(tracee, address, &word, sizeof word);
-    return word;
+    assert(address + sizeof address <= LINUX_STACK_END);
+    return base_load_u64(top - (LINUX_STACK_END - address));
 }
 
 static uint64_t total_size(char *const *list)
@@ -23,18 +22,20 @@ static uint64_t total_size(char *const *list)
 /* The System V ABI, "Initial Stack and Register State". */
 void linux_startup_note(struct linux_thread *thread, char *const *arguments, char *const *environment)
 {
-    struct linux_tracee *tracee = linux_tracee_of(thread);
     struct linux_startup *startup = &thread->process->startup;
     startup->stack = thread->context.registers.rsp;
-    startup->arguments = word_at(tracee, startup->stack + 8);
+    size_t size = LINUX_STACK_END - startup->stack;
+    uint8_t *top = (uint8_t *)memset(linux_buffer(thread->kernel, size), 0, size) + size;
+    (void)linux_tracee_read(linux_tracee_of(thread), startup->stack, top - size, size);
+    startup->arguments = word_at(top, startup->stack + 8);
     startup->environment = startup->arguments + total_size(arguments);
     startup->end = startup->environment + total_size(environment);
     startup->vector = startup->stack + 8;
     for (int lists = 0; lists < 2; startup->vector += 8) {
-        lists += word_at(tracee, startup->vector) == 0;
+        lists += word_at(top, startup->vector) == 0;
     }
     startup->vector_end = startup->vector + sizeof(Elf64_auxv_t);
-    while (word_at(tracee, startup->vector_end - sizeof(Elf64_auxv_t)) != AT_NULL) {
+    while (word_at(top, startup->vector_end - sizeof(Elf64_auxv_t)) != AT_NULL) {
         startup->vector_end += sizeof(Elf64_auxv_t);
     }
 }
