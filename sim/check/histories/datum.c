@@ -71,24 +71,24 @@ void check_data_skip(struct check_data *data)
     }
 }
 
-/* A word ends at the first delimiter. */
-static bool is_word(int c)
+/* Most values are followed by one space or none, so this avoids a call. */
+static inline void skip(struct check_data *data)
 {
-    switch (c) {
-    case ',':
-    case ';':
-    case '"':
-    case '(':
-    case ')':
-    case '[':
-    case ']':
-    case '{':
-    case '}':
-    case ':':
-        return false;
-    default:
-        return c > ' ';
+    data->at += check_data_peek(data) == ',';
+    data->at += check_data_peek(data) == ' ';
+    int c = check_data_peek(data);
+    if (c <= ' ' || c == ',' || c == ';' || c == 0xef) {
+        check_data_skip(data);
     }
+}
+
+/* A word ends at the first delimiter. */
+static inline bool is_word(int c)
+{
+    static const bool is_delimiter[256] = {
+        [','] = true, [';'] = true, ['"'] = true, ['('] = true, [')'] = true,
+        ['['] = true, [']'] = true, ['{'] = true, ['}'] = true, [':'] = true};
+    return c > ' ' && !is_delimiter[c];
 }
 
 static struct base_bytes slice(const struct check_data *data, size_t from)
@@ -96,7 +96,7 @@ static struct base_bytes slice(const struct check_data *data, size_t from)
     return (struct base_bytes){.data = (const uint8_t *)data->bytes + from, .size = data->at - from};
 }
 
-static uint32_t add(struct check_data *data, enum check_datum_kind kind, uint32_t line)
+static inline uint32_t add(struct check_data *data, enum check_datum_kind kind, uint32_t line)
 {
     if (data->count == data->capacity) {
         data->capacity = check_grown(data->capacity, data->count + 1);
@@ -153,9 +153,12 @@ static uint32_t read_word(struct check_data *data)
     if (check_data_peek(data) == '\\' && data->at + 1 < data->end) {
         data->at += 2; /* An EDN character literal may contain a delimiter. */
     }
-    while (is_word(check_data_peek(data))) {
-        data->at++;
+    const unsigned char *bytes = (const unsigned char *)data->bytes;
+    size_t at = data->at;
+    for (size_t end = data->end; at < end && is_word(bytes[at]);) {
+        at++;
     }
+    data->at = at;
     struct base_bytes text = slice(data, from);
     if (text.size == 0) {
         (void)check_data_refuse_here(data, "a value");
@@ -176,7 +179,7 @@ void check_data_skip_colon(struct check_data *data)
 {
     size_t from = data->at;
     uint32_t line = data->line;
-    check_data_skip(data);
+    skip(data);
     if (check_data_peek(data) == ':' && (data->at == from || !is_word(peek_next(data)))) {
         data->at++;
     } else {
@@ -196,8 +199,9 @@ static uint32_t read_list(struct check_data *data, bool is_set, uint32_t depth)
     size_t from = data->at++;
     uint32_t last = CHECK_DATUM_NONE;
     for (;;) {
-        check_data_skip(data);
-        if (check_data_peek(data) == close) {
+        skip(data);
+        int c = check_data_peek(data);
+        if (c == close) {
             if (is_map && data->all[list].count % 2 != 0) {
                 (void)check_data_refuse_here(data, "a value");
                 return CHECK_DATUM_NONE;
@@ -206,7 +210,9 @@ static uint32_t read_list(struct check_data *data, bool is_set, uint32_t depth)
             data->all[list].text = slice(data, from);
             return list;
         }
-        uint32_t part = read_value(data, depth + 1);
+        bool is_plain =
+            (c == ':' || (c >= '0' && c <= '9')) && depth < CHECK_DEPTH_MAX && data->count < CHECK_DATA_MAX;
+        uint32_t part = is_plain ? read_word(data) : read_value(data, depth + 1);
         if (part == CHECK_DATUM_NONE) {
             return part;
         }
@@ -251,7 +257,7 @@ static uint32_t read_tagged(struct check_data *data, uint32_t depth)
 
 static uint32_t read_value(struct check_data *data, uint32_t depth)
 {
-    check_data_skip(data);
+    skip(data);
     if (depth > CHECK_DEPTH_MAX) {
         (void)check_data_refuse_here(data, "at most 200 levels of nesting");
         return CHECK_DATUM_NONE;

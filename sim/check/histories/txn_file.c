@@ -95,7 +95,7 @@ static bool set_options(const struct check_txn_request *request, const struct mo
 {
     const char *total = request->total ? request->total : request->common.initial;
     *options = model->options;
-    options->effort = request->common.effort;
+    options->effort = request->common.effort ? request->common.effort : CHECK_EFFORT;
     options->is_at_least_once |= request->allows_duplicates;
     options->allows_negative_balances = request->allows_negative_balances;
     options->has_total = total != NULL;

@@ -273,6 +273,10 @@ static bool take_event(struct check_txn_import *import, struct check_events *eve
     if (event->is_nemesis || (!event->process.data && !event->is_whole)) {
         return true;
     }
+    if (check_txns_is_full(import->txns)) {
+        return refuse(data, event, "another event",
+                      "at most 100 million steps and a billion values in reads");
+    }
     if (import->text_count > 1 && !event->has_time) {
         return refuse(data, event, "an event without a time",
                       "a time on every event, to merge several files");

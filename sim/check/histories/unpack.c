@@ -64,9 +64,12 @@ static bool make_room(struct source *source, bool is_packed)
 static bool read_plain(struct source *source)
 {
     struct stat status;
-    if (fstat(fileno(source->file), &status) == 0 &&
-        !is_within_limit(source->text, (uint64_t)status.st_size)) {
-        return false;
+    if (fstat(fileno(source->file), &status) == 0) {
+        if (!is_within_limit(source->text, (uint64_t)status.st_size)) {
+            return false;
+        }
+        source->capacity = (size_t)status.st_size + PIECE; /* Growing would copy it several times. */
+        source->text->bytes = check_resize(NULL, source->capacity, 1);
     }
     do {
         if (!make_room(source, false)) {

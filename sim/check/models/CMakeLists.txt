@@ -15,5 +15,6 @@ faultline_sources(sim
         sums.c
         svg.c
         txns.c
+        unread.c
         versions.c
 )

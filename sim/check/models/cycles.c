@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { EFFORT_DEFAULT = 2000000, STEPS_PER_EDGE = 8 };
+enum { EFFORT_DEFAULT = 32000000, SEARCHES_MAX = 16, STEPS_PER_EDGE = 8 };
 
 static const enum check_anomaly_kind classes[][CHECK_SHAPE_ANY + 1] = {
     {CHECK_ANOMALY_G0, CHECK_ANOMALY_G1C, CHECK_ANOMALY_G_SINGLE, CHECK_ANOMALY_G_NONADJACENT,
@@ -47,6 +47,11 @@ struct search {
     uint32_t start;
     uint32_t queue_count;
 };
+
+uint64_t check_effort(const struct check_analysis *analysis)
+{
+    return analysis->options->effort ? analysis->options->effort : EFFORT_DEFAULT;
+}
 
 static struct check_graph_view view_of(const struct check_graph *graph, enum check_cycle_shape shape,
                                        enum check_cycle_order order)
@@ -222,7 +227,7 @@ static void search_from(struct search *search, uint32_t node, uint32_t length_ma
  * and the nodes before it cost less than the linear part of the effort. Returns false if the effort ran out. */
 static bool search_class(struct search *search, enum check_cycle_shape shape, enum check_cycle_order order)
 {
-    uint64_t effort = search->analysis->options->effort ? search->analysis->options->effort : EFFORT_DEFAULT;
+    uint64_t effort = check_effort(search->analysis) / SEARCHES_MAX;
     uint64_t linear = (uint64_t)STEPS_PER_EDGE * search->graph.edge_count;
     const struct check_cycle *best = &search->cycles[classes[order][shape]];
     uint32_t length_min = shape == CHECK_SHAPE_NONADJACENT        ? 4
@@ -309,24 +314,15 @@ static void search_classes(struct search *search)
     free(search->positions);
 }
 
-void check_cycles_find(struct check_analysis *analysis, struct check_graph *graph, const bool *is_committed,
+bool check_cycles_find(struct check_analysis *analysis, const struct check_graph *graph, uint32_t order_relay,
                        struct check_cycle cycles[CHECK_ANOMALY_COUNT])
 {
     const struct check_level *level = analysis->options->level;
-    uint32_t order_relay = graph->node_count;
-    if (level->order != CHECK_ORDER_NONE) { /* Real-time order includes session order. */
-        uint32_t *nodes = check_numbers_new(graph->txn_count, 0);
-        for (uint32_t slot = 0; slot < graph->txn_count; slot++) {
-            nodes[slot] = is_committed[slot] ? slot : CHECK_TXN_NONE;
-        }
-        check_graph_add_order(graph, analysis->txns, nodes, level->order);
-        free(nodes);
-    }
+    struct search search = {.analysis = analysis, .cycles = cycles};
     struct check_graph_view view = view_of(graph, level->shape, level->order);
     view.is_split = false;
     struct check_components components = check_components_find(&view);
     if (components.has_cycle) {
-        struct search search = {.analysis = analysis, .cycles = cycles};
         extract(&search, graph, order_relay, &components);
         check_components_release(&components);
         view = view_of(&search.graph, level->shape, level->order);
@@ -338,4 +334,5 @@ void check_cycles_find(struct check_analysis *analysis, struct check_graph *grap
         free(search.slots);
     }
     check_components_release(&components);
+    return search.has_cycle;
 }

@@ -79,10 +79,12 @@ struct check_cycle {
     uint32_t count;
 };
 
-/* Finds the shortest cycle that it can of each class that the level forbids. `graph` has the dependencies, with
- * transactions numbered by slot; this function adds the order. If a forbidden cycle exists, at least one is found
- * whatever the effort, except for CHECK_SHAPE_SINGLE, where an exhausted search abstains. */
-void check_cycles_find(struct check_analysis *analysis, struct check_graph *graph, const bool *is_committed,
+/* The steps that searching may take beyond a linear number. */
+uint64_t check_effort(const struct check_analysis *analysis);
+/* Finds the shortest cycle that it can of each class that the level forbids, and returns whether there is any.
+ * Transactions are numbered by slot, and the relays of the level's order begin at `order_relay`. If a forbidden
+ * cycle exists, one is found whatever the effort, except for CHECK_SHAPE_SINGLE, where the search may abstain. */
+bool check_cycles_find(struct check_analysis *analysis, const struct check_graph *graph, uint32_t order_relay,
                        struct check_cycle cycles[CHECK_ANOMALY_COUNT]);
 
 #endif

@@ -69,7 +69,7 @@ static void precede_tail(struct check_lists *lists, struct tail *tail, uint32_t 
     }
 }
 
-static void find_tail(const struct check_lists *lists, uint32_t key, struct tail *tail)
+static void find_tail(struct check_lists *lists, uint32_t key, struct tail *tail)
 {
     const struct check_analysis *analysis = lists->analysis;
     tail->count = 0;
@@ -81,8 +81,12 @@ static void find_tail(const struct check_lists *lists, uint32_t key, struct tail
             (tail->count == 0 || tail->writers[tail->count - 1] != step->txn)) {
             tail->writers = check_reserve(tail->writers, &tail->capacity, tail->count + 1, sizeof(uint32_t));
             tail->writers[tail->count++] = step->txn;
+            lists->unread = check_reserve(lists->unread, &lists->unread_capacity, lists->unread_count + 1,
+                                          sizeof(uint32_t));
+            lists->unread[lists->unread_count++] = analysis->steps[i];
         }
     }
+    lists->unread_count -= tail->count == 1;
 }
 
 static void read_from(struct check_lists *lists, uint32_t append, uint32_t read)
@@ -170,7 +174,13 @@ static void explain(struct check_lists *lists, enum check_anomaly_kind kind, con
     uint32_t append = link->kind == CHECK_EDGE_WR ? append_from(lists, link->txn, step->key, place - 1)
                                                   : append_from(lists, next, step->key, place);
     struct check_phrase value = check_phrase_value(txns, txns->steps[append].value);
-    if (link->kind == CHECK_EDGE_WW) {
+    if (link->kind == CHECK_EDGE_WW && place == CHECK_PLACE_UNSEEN) {
+        (void)
+            snprintf(reason, sizeof reason,
+                     "T%" PRIu64 " and T%" PRIu64
+                     " both appended to %s, unread; any other order of the unread appends closes a cycle too",
+                     from, to, key.text);
+    } else if (link->kind == CHECK_EDGE_WW) {
         (void)snprintf(reason, sizeof reason, "T%" PRIu64 " appended %s to %s after T%" PRIu64 "'s %s", to,
                        value.text, key.text, from, check_phrase_value(txns, step->value).text);
     } else {
@@ -247,7 +257,23 @@ static void find_fractured_read(struct check_lists *lists)
 static void find_cycles(struct check_lists *lists)
 {
     struct check_cycle cycles[CHECK_ANOMALY_COUNT] = {0};
-    check_cycles_find(lists->analysis, &lists->graph, lists->is_committed, cycles);
+    struct check_anomalies *result = lists->analysis->result;
+    uint32_t order_relay = lists->graph.node_count;
+    if (lists->level->order != CHECK_ORDER_NONE) { /* Real-time order includes session order. */
+        uint32_t *nodes = check_numbers_new(lists->txns->count, 0);
+        for (uint32_t slot = 0; slot < lists->txns->count; slot++) {
+            nodes[slot] = lists->is_committed[slot] ? slot : CHECK_TXN_NONE;
+        }
+        check_graph_add_order(&lists->graph, lists->txns, nodes, lists->level->order);
+        free(nodes);
+    }
+    enum check_cycle_shape shape = lists->level->shape;
+    if (!check_cycles_find(lists->analysis, &lists->graph, order_relay, cycles) && lists->unread_count > 0 &&
+        (shape == CHECK_SHAPE_SINGLE || shape == CHECK_SHAPE_NONADJACENT) &&
+        !check_lists_order_unread(lists)) {
+        bool is_found = check_cycles_find(lists->analysis, &lists->graph, order_relay, cycles);
+        assert(is_found || result->verdict == CHECK_TXN_NOT_JUDGED);
+    }
     for (enum check_anomaly_kind kind = 0; kind < CHECK_ANOMALY_COUNT; kind++) {
         report_cycle(lists, kind, &cycles[kind]);
         free(cycles[kind].links);
@@ -294,6 +320,7 @@ void check_list_append(struct check_analysis *analysis)
     }
     check_graph_release(&lists.graph);
     free(tail.writers);
+    free(lists.unread);
     free(lists.is_committed);
     free(lists.order);
     free(lists.order_counts);

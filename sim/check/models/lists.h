@@ -24,10 +24,17 @@ struct check_lists {
      * own transaction's appends. */
     uint32_t *places;
     bool *is_intermediate; /* By step: its transaction appends to the key again. */
+    /* An append that nobody read, for each committed writer of a key that has several; grouped by key. */
+    uint32_t *unread;
+    uint32_t unread_count;
+    uint32_t unread_capacity;
     struct check_graph graph;
 };
 
 /* Fills in all but the graph, and reports the anomalies that need none. */
 void check_lists_find_versions(struct check_lists *lists);
+/* For levels that forbid G-single but permit some cycles, if the graph has no forbidden cycle. Returns false if every order of the unread appends
+ * closes one; the graph then has the further edges of an example. Abstains if the effort runs out. */
+bool check_lists_order_unread(struct check_lists *lists);
 
 #endif

@@ -236,6 +236,11 @@ uint32_t check_txns_count(const struct check_txns *txns)
     return txns->count;
 }
 
+bool check_txns_is_full(const struct check_txns *txns)
+{
+    return txns->count >= 100000000 || txns->step_count >= 100000000 || txns->pool_count >= 1000000000;
+}
+
 void check_txns_finish(struct check_txns *txns)
 {
     uint32_t *is_done = check_numbers_new(txns->key_count, 0);

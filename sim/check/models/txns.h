@@ -90,6 +90,8 @@ void check_txns_complete(struct check_txns *txns, uint32_t slot, enum check_txn_
 /* Names the member that served a transaction, if that was not known at its invocation. */
 void check_txns_set_member(struct check_txns *txns, uint32_t slot, const char *member);
 uint32_t check_txns_count(const struct check_txns *txns);
+/* Whether it has reached 100 million transactions or steps, or a billion stored values. Add no more then. */
+bool check_txns_is_full(const struct check_txns *txns);
 
 /* Marks the acknowledged read of each key that began last as final. */
 void check_txns_finish(struct check_txns *txns);
