@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# cli.sh PROGRAM: the options, formats, messages and rules of faultline check for models other than registers.
+# cli.sh PROGRAM GENERATOR: the options, formats, messages and rules of faultline check for models other than registers.
 set -eu
+generator=$(realpath -e "$2")
 # shellcheck source=tests/helpers.sh
 . "$(dirname "$0")/../helpers.sh"
 
@@ -46,6 +47,10 @@ model 2 '^h.edn:1: .*--model list-append' kv
 model 2 '^h.edn:1: .*add or read' set
 gzip <h.edn >h.gz
 gives 1 '^G2-item' check - --model list-append --consistency serializable <h.gz
+
+"$generator" 5000 snapshot >h.edn
+level 0 '^valid: .* 5000 operations' strong-snapshot-isolation
+level 1 '^G2-item' serializable
 
 # Write skew is a lost update if both transactions also append to a key, although nobody reads it.
 { txn 0 ok '[[:r 1 []] [:append 2 1] [:append 3 1]]' && txn 1 ok '[[:r 2 []] [:append 1 1] [:append 3 2]]'; } >h.edn

@@ -2,6 +2,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # published.sh PROGRAM FOLDER: faultline check against the verdicts of Elle, elle-cli and Jepsen in
 # FOLDER/EXPECTED.tsv. The manual explains each of the differences below.
+#
+# After a header, the columns are: file; workload; Elle's levels; Elle's options; valid, invalid or unknown, or
+# for Kafka whether the class is present or absent; anomaly classes. An empty column is -.
 set -eu
 if [ ! -f "$2/EXPECTED.tsv" ]; then
     echo "skipped: $2/EXPECTED.tsv is missing"
