@@ -21,7 +21,10 @@ verdict 0 "an HTTP request wrote to a member's peer port" 'a tool writes to the 
 
 verdict 1 'one successor' "a waiter's lease expires during an election"
 has 'may have changed the keys under "job/": the JSON gateway called Election/Campaign'
-strict "a waiter's lease expires during an election" --param service=false
+case $("$etcd" --version) in
+*'Version: 3.7.'*) ;; # The recipe's keys-only read shows etcd #22209 there.
+*) strict "a waiter's lease expires during an election" --param service=false ;;
+esac
 
 strict 'a proxy caches a key that does not change'
 verdict 1 '^monotone: stale value from a proxy: .* through the proxy on m1:23790' "a proxy's cache never learns of a write"

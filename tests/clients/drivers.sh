@@ -1,0 +1,37 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# drivers.sh PROGRAM COMPILER: other clients and the final reads of each replica, with a driver in Lua.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/../server/common.sh"
+"$2" -O0 -pthread -o replica "$here/replica.c"
+cp "$here/replica_driver.lua" .
+
+# on_replicas STATUS PATTERN BODY [ARGUMENT…]: the body follows a write of "k".
+on_replicas() {
+    echo "scenario 'case' { seeds = 1, run = function(c)
+        c:await_healthy(); if param('drop', false) then c[2]:crash(); c[2]:restart { args = '--drop-k' }; c:await_healthy() end
+        expect(c:client():put('k', 'v')); $3 end }" >case.lua
+    want=$1 text=$2
+    shift 3
+    gives "$want" "$text" run case.lua --server replica_driver.lua --jobs 1 --program sh --program sleep "$@"
+}
+
+strict() {
+    on_replicas 0 '1 held' "$@"
+    ! grep -q limited out || fail "$*: $(grep limited out)"
+}
+
+strict 'c:app { "sleep", "100" }; c:exec({ "sh", "-c", "echo >/tmp/note" }, { on = c[1] }); c:http("POST", "http://m1:80/")'
+on_replicas 0 'any key, lease or member: replica sent a member requests' 'c:exec { "replica", "tcp" }'
+on_replicas 0 'replica sent a datagram to a member' 'c:exec { "replica", "udp" }'
+on_replicas 0 "replica used a member's Unix socket" 'c:exec({ "replica", "unix" }, { on = c[1] })'
+on_replicas 0 'the keys under "k": replica sent' 'c:app { "replica", "tcp", keys = "k", may_exit = true }; sleep(2*s)'
+on_replicas 0 "sh changed a member's files" 'c:exec({ "sh", "-c", "echo >/data/note" }, { on = c[1] })'
+# An application that stays away from the members hides nothing.
+on_replicas 1 '^store: members disagree' 'c:app { "sleep", "1000" }' --param drop=true
+
+strict '' --server-args=--any
+on_replicas 1 '^store: members disagree: key "k" has no value on m2, but "v" on m' '' --server-args=--any --param drop=true
+on_replicas 0 'store limited: the final reads may have missed the copy on m2, m3' '' --server-args=--first --param drop=true
+finish
