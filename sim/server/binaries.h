@@ -22,7 +22,8 @@ struct server_binary {
     bool is_in_image;
     bool is_tool;
     char version[48];
-    char *help; /* Owned: its usage text, or NULL. */
+    uint32_t go_minor; /* 23 for Go 1.23; 0 if unknown. */
+    char *help;        /* Owned: its usage text, or NULL. */
 };
 
 struct server_binaries {

@@ -38,14 +38,17 @@ static void add_identity(const struct sim_world *world, struct server_arguments 
     base_arena_release(&arena);
 }
 
-/* Go's own resolver reads only the simulated /etc/hosts, whatever the host's C library is. The tap can
- * follow only a key exchange without a post-quantum part. */
-static void configure_go(const struct server_node *node, struct server_command *command)
+/* Go's own resolver reads only the simulated /etc/hosts, whatever the host's C library is. The taps can follow
+ * only a key exchange without a post-quantum part, which the server decides. Go 1.23 has another name for that
+ * setting, and Go 1.27 refuses to start with it. */
+static void configure_go(const struct server_node *node, struct server_command *command, bool is_server)
 {
     const struct sim_cluster_options *cluster = &node->world->options.cluster;
-    bool has_tls = sim_has_peer_tls(cluster) || sim_has_client_tls(cluster) || cluster->auth;
+    bool has_tls = is_server && (sim_has_peer_tls(cluster) || sim_has_client_tls(cluster) || cluster->auth);
     server_arguments_add(&command->environment, "GODEBUG=netdns=go%s",
-                         has_tls ? ",tlsmlkem=0,tlskyber=0" : "");
+                         !has_tls                          ? ""
+                         : command->binary->go_minor == 23 ? ",tlskyber=0"
+                                                           : ",tlsmlkem=0");
 }
 
 static void restore_command(struct server_node *node, const struct member_config *config,
@@ -108,7 +111,7 @@ void etcd_command(struct server_node *node, struct server_command *before, struc
         server_arguments_add(arguments, "--force-new-cluster");
     }
     etcd_add_options(node, server);
-    configure_go(node, server);
+    configure_go(node, server, true);
 }
 
 void etcd_endpoint(struct sim_world *world, uint32_t member, char out[64])
@@ -120,7 +123,7 @@ void etcd_tool(struct server_node *node, struct server_command *command)
 {
     char endpoints[SIM_MEMBERS_MAX * 40] = "";
     size_t used = 0;
-    configure_go(node, command);
+    configure_go(node, command, false);
     if (command->binary->is_tool) {
         command->binary = etcd_tool_named(node, command->binary->name);
     }

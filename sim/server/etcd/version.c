@@ -8,6 +8,7 @@
 void etcd_inspect(struct server_binary *binary)
 {
     static const char marker[] = "etcd Version: ";
+    static const char go_marker[] = "Go Version: go1.";
     char *text = server_probe(binary, "--version");
     const char *version = strstr(text, marker);
     if (version) {
@@ -16,6 +17,8 @@ void etcd_inspect(struct server_binary *binary)
                        version);
         binary->help = server_probe(binary, "--help");
     }
+    const char *go = strstr(text, go_marker);
+    binary->go_minor = go ? (uint32_t)strtoul(go + strlen(go_marker), NULL, 10) : 0;
     free(text);
 }
 
