@@ -292,7 +292,8 @@ static bool select_plants(struct cmd_plan *plan, const char *command)
     struct sim_target *target = &plan->checked_target;
     *target = *sim_target_or_default(plan->options.target);
     plan->options.target = target;
-    target->is_fuzzing = plan->is_fuzzing;
+    target->is_fuzzing =
+        plan->is_fuzzing && !(plan->options.faults && strcmp(plan->options.faults, "none") == 0);
     if (!plan->options.plant || !plant_kinds_parse(plan->options.plant, &target->plants)) {
         return true;
     }

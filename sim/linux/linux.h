@@ -206,8 +206,14 @@ int linux_kernel_write_file(struct linux_kernel *kernel, const char *path, struc
 int linux_kernel_make_directory(struct linux_kernel *kernel, const char *path);
 int linux_kernel_remove_tree(struct linux_kernel *kernel, const char *path);
 /* Creates LINUX_REPORT_PATH. Programs may open, truncate and sync it like a log file, and each line
- * written to it reaches `output` as LINUX_REPORT_STREAM of pid 0. */
+ * written to it reaches `output` as LINUX_REPORT_STREAM of pid 0. It is a terminal, so that C and Python
+ * flush each line. */
 void linux_kernel_add_report_file(struct linux_kernel *kernel);
+void linux_kernel_link_report_file(struct linux_kernel *kernel, const char *path);
+/* Installs a shared object at `path`, which is borrowed. It also stands in for every mounted file of its name. */
+void linux_kernel_replace_library(struct linux_kernel *kernel, const char *path, struct base_bytes bytes);
+/* A folder, other than those for temporary files, in which a program has written outside LINUX_DISK_PATH; or NULL. */
+const char *linux_kernel_spared_folder(const struct linux_kernel *kernel);
 /* The caller frees `*bytes`, which has a terminator after `*size` bytes. */
 int linux_kernel_read_file(struct linux_kernel *kernel, const char *path, uint8_t **bytes, size_t *size);
 

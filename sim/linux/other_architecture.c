@@ -90,6 +90,10 @@ UNREACHABLE(struct linux_usage linux_kernel_usage(const struct linux_kernel *ker
 UNREACHABLE(void linux_kernel_hook_call(struct linux_kernel *kernel, const char *name, bool with_sockets))
 UNREACHABLE(uint32_t linux_packet_flow(struct base_bytes packet))
 UNREACHABLE(void linux_kernel_add_report_file(struct linux_kernel *kernel))
+UNREACHABLE(void linux_kernel_link_report_file(struct linux_kernel *kernel, const char *path))
+UNREACHABLE(void linux_kernel_replace_library(struct linux_kernel *kernel, const char *path,
+                                              struct base_bytes bytes))
+UNREACHABLE(const char *linux_kernel_spared_folder(const struct linux_kernel *kernel))
 UNREACHABLE(void linux_kernel_watch_contacts(struct linux_kernel *kernel,
                                              const struct linux_contact_watcher *watcher))
 UNREACHABLE(int linux_kernel_listener(struct linux_kernel *kernel, uint16_t port, bool is_udp))

@@ -61,12 +61,14 @@ static void turn_verdict(const struct plant_record *record, bool is_detected, bo
         (void)snprintf(out->error, sizeof out->error, "%s", tells ? text : "");
         out->verdict = SCRIPT_HELD;
         out->violation = (struct check_violation){0};
-    } else if (out->verdict == SCRIPT_HELD || out->verdict == SCRIPT_VIOLATED) {
-        out->verdict = SCRIPT_VIOLATED;
-        out->violation = (struct check_violation){CHECK_EXPECT, record->time_ns, record->machine, ""};
-        (void)snprintf(out->violation.sentence, sizeof out->violation.sentence,
-                       "the test did not notice a %s", record->text);
+        return;
     }
+    out->violation = (struct check_violation){CHECK_EXPECT, record->time_ns, record->machine, ""};
+    (void)snprintf(out->violation.sentence, sizeof out->violation.sentence,
+                   "the test did not notice a %s%s%.120s", record->text,
+                   out->error[0] != '\0' ? "; note: the run was not judged: " : "", out->error);
+    out->verdict = SCRIPT_VIOLATED;
+    out->error[0] = '\0';
 }
 
 void script_run_planted(script_runner *run, const struct script_file *file, uint32_t number,

@@ -26,10 +26,26 @@ const struct driver_module driver_modules[] = {
 @rows@};
 ]=])
 
+# libvoidstar.so runs inside supervised programs, which exist only on x86-64.
+set(voidstar ${CMAKE_CURRENT_BINARY_DIR}/voidstar)
+if(FAULTLINE_HAS_SUPERVISOR)
+    set(make_voidstar ${CMAKE_C_COMPILER} -std=c17 -O2 -Wall -Wextra -I${PROJECT_SOURCE_DIR} -fPIC -shared -nostdlib -s
+        -ffreestanding -fno-stack-protector -fcf-protection=none
+        -Wl,--hash-style=both,--build-id=none,--no-undefined,-soname,libvoidstar.so -o ${voidstar}.so sdk/voidstar.c)
+else()
+    set(make_voidstar ${CMAKE_COMMAND} -E copy sdk/voidstar.h ${voidstar}.so)
+endif()
+add_custom_command(OUTPUT ${voidstar}.c
+    COMMAND ${make_voidstar}
+    COMMAND ${CMAKE_COMMAND} -D NAME=server_voidstar -D INPUT=${voidstar}.so -D OUTPUT=${voidstar}.c
+        -P ../linux/stub/embed.cmake
+    DEPENDS sdk/voidstar.c sdk/voidstar.h ../linux/stub/embed.cmake
+    WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} VERBATIM)
+
 add_library(faultline_server STATIC
+    ${voidstar}.c
     ${generated}
     ${modules}
-    apps/antithesis.c
     apps/http.c
     apps/http_response.c
     apps/process.c
@@ -65,6 +81,7 @@ add_library(faultline_server STATIC
     etcd/version.c
     evidence.c
     exits/damage.c
+    exits/planted.c
     exits/removals.c
     exits/table.c
     functions.c
@@ -84,6 +101,9 @@ add_library(faultline_server STATIC
     others.c
     points.c
     probe.c
+    sdk/assertions.c
+    sdk/lenient_json.c
+    sdk/outputs.c
     server.c
     status.c
     tls/certificates.c

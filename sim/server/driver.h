@@ -31,7 +31,8 @@ struct server_command {
     const struct server_binary *binary;
     struct server_arguments arguments;
     struct server_arguments environment;
-    const char *directory; /* Borrowed; NULL means "/". */
+    const char *directory;    /* Borrowed; NULL means "/". */
+    bool has_sdk_environment; /* Or the scenario has removed those variables. */
 };
 
 /* `output`, `traffic`, `random`, `replied`, `refresh`, `pause` and those from `conclude` on may be NULL. */

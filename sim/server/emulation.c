@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/apps/apps.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 enum { LIST_BYTES = 760 };
@@ -41,6 +42,35 @@ static bool is_listed(const struct server_node *node, const char *request)
 }
 
 /* A request such as "SO_TXTIME (socket option 61 at level 1)" also goes by either part. */
+void server_note_spared_file(const struct server_node *node)
+{
+    const char *folder = linux_kernel_spared_folder(node->kernel);
+    if (folder) {
+        check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
+                    "a power loss spared the files that a program wrote in %s, because only " LINUX_DISK_PATH
+                    " has disk faults",
+                    folder);
+    }
+}
+
+/* Delays are rounded up to a power of ten, so that runs can be grouped. */
+void server_note_preemption(struct sim_world *world)
+{
+    const struct sim_marks *marks = &((const struct server *)world->target->context)->preemption.current;
+    for (const struct sim_mark *mark = marks->items; mark < marks->items + marks->count; mark++) {
+        uint64_t bound_ms = 1;
+        while (bound_ms * SERVER_MS < mark->longest_delay_ns) {
+            bound_ms *= 10;
+        }
+        if (!mark->is_long) {
+            check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
+                        "a busy loop was marked at %s:0x%" PRIx64
+                        ", and preemption delayed a thread there by up to %" PRIu64 " ms",
+                        mark->program, mark->address, bound_ms);
+        }
+    }
+}
+
 static bool is_optional(const struct server_node *node, const char *request)
 {
     char name[64];

@@ -6,6 +6,7 @@
 #include "sim/server/apps/apps.h"
 #include "sim/server/functions.h"
 #include "sim/server/others.h"
+#include "sim/server/sdk/sdk.h"
 #include "sim/server/tls/certificates.h"
 
 #include <inttypes.h>
@@ -139,12 +140,16 @@ static void output(void *context, int pid, int stream, struct base_bytes line)
     struct server_node *node = context;
     char text[SERVER_LINE_MAX];
     server_node_log(node, line, text);
+    if (stream == LINUX_REPORT_STREAM) {
+        server_sdk_line(node, line);
+        return;
+    }
     char *last_line = node->has_exited ? NULL : last_line_of(node, pid);
     if (server_tool_output(node, pid, stream, line)) {
         return;
     }
     if (node->machine->role == SIM_ROLE_APPLICATION) {
-        server_app_output(node, pid, stream, line, text);
+        server_app_output(node, pid, line, text);
     } else if (last_line && line.size > 0) {
         (void)snprintf(last_line, sizeof node->last_line, "%.255s", text);
         server_crash_see(&node->crash, text, node->world->now_ns);
@@ -343,6 +348,7 @@ void server_node_boot(struct server_node *node)
         server_tools_end(node, true);
         server_http_end(node, true);
         node->has_programs = false;
+        node->has_sdk = false;
         node->has_certificate = false;
         free_kernel(node);
         create_kernel(node);
@@ -386,6 +392,10 @@ struct linux_command server_kernel_command(const struct server_command *command)
 
 int server_node_spawn(struct server_node *node, struct server_command *command, struct base_bytes input)
 {
+    if (!command->has_sdk_environment) {
+        server_sdk_add_environment(&command->environment);
+    }
+    server_sdk_install(node);
     struct linux_command start = server_kernel_command(command);
     start.input = input;
     struct base_buffer line = {.allocator = &server_memory};
@@ -461,6 +471,7 @@ void server_changed(struct sim_machine *machine, enum sim_change change)
         install_certificate(node);
         break;
     case SIM_CHANGE_POWER_OFF:
+        server_note_spared_file(node);
         linux_kernel_power_off(node->kernel);
         server_tools_end(node, true);
         break;
@@ -508,6 +519,11 @@ void server_wake(struct sim_machine *machine)
     }
     node->due_ns = UINT64_MAX;
     (void)linux_kernel_run(enter(machine)->kernel);
+    const char *planted = machine->doom == SIM_DOOM_NONE ? server_exits_planted_line(node) : NULL;
+    if (planted) {
+        output(node, node->pid, 2, base_bytes_of(planted));
+        exited(node, node->pid, 1, 0);
+    }
     leave(node);
     /* Regular digests locate a divergence in time. */
     if (node->pid != 0 && now_ns - node->digest_ns >= SERVER_SECOND) {

@@ -43,6 +43,7 @@ static void conclude(struct sim_world *world)
         }
     }
     server_exits_conclude(world);
+    server_note_preemption(world);
     server_check_unsupported(world);
     if (driver_of(world)->conclude) {
         driver_of(world)->conclude(world);

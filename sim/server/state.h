@@ -88,6 +88,7 @@ struct server_node {
     struct server_exchange *exchanges; /* The scenario's HTTP requests. */
     struct server_other *sender;       /* While an HTTP request is being sent. */
     int first_other_pid; /* The oldest program of the scenario since the last kill; 0 if none. */
+    bool has_sdk;        /* Its outputs are installed. */
     bool has_programs;   /* Those of applications are mounted. */
 
     /* The process of a member or of an application. */
@@ -161,6 +162,9 @@ void server_changed(struct sim_machine *machine, enum sim_change change);
 enum linux_route server_route(void *context, uint32_t address);
 /* Passes the scenario's options on to a new kernel. */
 void server_node_behave(const struct server_node *node);
+/* The machine is about to lose power, which spares what programs have written outside its disk. */
+void server_note_spared_file(const struct server_node *node);
+void server_note_preemption(struct sim_world *world);
 /* Has the machine made an unsupported request that may have mattered? */
 bool server_has_unsupported(const struct server_node *node);
 /* Halts a failed run whose machines have made any. */

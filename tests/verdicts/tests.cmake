@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-faultline_test(verdicts . SOURCES test_crash.c test_members.c test_unobserved.c ../check/client_rig.c
-    NEEDS faultline_server)
+faultline_test(verdicts . SOURCES sdk/test_lenient_json.c test_crash.c test_members.c test_unobserved.c ../check/client_rig.c
+    NEEDS faultline_server PkgConfig::FAULTLINE_JANSSON)
 faultline_test_script(verdicts_known "campaign" verdicts/known.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_drivers "server" verdicts/drivers.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(verdicts_exit_table "server" verdicts/exits/table.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(verdicts_assertions "server" verdicts/sdk/assertions.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(verdicts_faults "server;unsanitized" verdicts/faults.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(verdicts_plants "server" verdicts/plants.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(verdicts_removal "server;unsanitized" verdicts/exits/removal.sh $<TARGET_FILE:faultline>)
 foreach(name brief etcd first_run limits runtimes)
     faultline_test_script(verdicts_${name} "server;unsanitized" verdicts/${name}.sh $<TARGET_FILE:faultline>

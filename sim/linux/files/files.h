@@ -48,7 +48,9 @@ struct linux_files {
     struct linux_watch *watches;
     uint32_t last_cookie;
     uint64_t last_window;
-    uint64_t write_back_ns; /* True time. */
+    uint64_t write_back_ns;       /* True time. */
+    const char *replaced_library; /* Its path, or NULL. */
+    char spared_folder[128];      /* See linux_kernel_spared_folder. */
 };
 
 /* What the open handles of one simulated file share. */
@@ -114,6 +116,8 @@ void linux_files_free(struct linux_kernel *kernel);
 void linux_files_power_off(struct linux_kernel *kernel);
 void linux_files_run(struct linux_kernel *kernel);
 uint64_t linux_files_next(const struct linux_kernel *kernel);
+/* A program has written to the file. */
+void linux_volume_note_write(struct linux_handle *handle);
 void linux_volume_changed(struct linux_volume *volume);
 /* Call after each sim_disk operation other than a sync, for its result. */
 int linux_volume_result(struct linux_volume *volume);

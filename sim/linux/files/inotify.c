@@ -110,6 +110,7 @@ void linux_event_on_handle(struct linux_handle *handle, uint32_t event)
     struct linux_kernel *kernel = handle->file.kernel;
     if (event == IN_MODIFY) {
         linux_contact_file(&handle->file);
+        linux_volume_note_write(handle);
     }
     if (kernel->files->watches) { /* Finding the path is slow. */
         struct linux_node node;

@@ -227,6 +227,11 @@ int linux_resolve(struct linux_kernel *kernel, const struct linux_process *proce
             return error;
         }
     }
+    const char *library = kernel->files->replaced_library;
+    if (library && S_ISREG(node->mode) && node->host_path[0] != '\0' && strcmp(node->path, library) != 0 &&
+        strcmp(basename(node->path), basename(library)) == 0) {
+        return linux_resolve(kernel, process, "/", library, how, node);
+    }
     return node->mode != 0 || (how & LINUX_MAY_BE_NEW) ? 0 : -ENOENT;
 }
 

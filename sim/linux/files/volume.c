@@ -139,6 +139,32 @@ void linux_volume_changed(struct linux_volume *volume)
     (void)sim_disk_write_back(volume->disk);
 }
 
+void linux_volume_note_write(struct linux_handle *handle)
+{
+    static const char *const temporary[] = {"/tmp", "/var/tmp", "/run", "/var/run", "/dev"};
+    struct linux_files *files = handle->file.kernel->files;
+    char path[PATH_MAX];
+    if (handle->volume != &files->root || files->spared_folder[0] != '\0') {
+        return;
+    }
+    linux_file_path(&handle->file, path);
+    for (size_t i = 0; i < sizeof temporary / sizeof temporary[0]; i++) {
+        if (linux_path_after(path, temporary[i])) {
+            return;
+        }
+    }
+    const char *slash = strrchr(path, '/');
+    if (slash) {
+        (void)snprintf(files->spared_folder, sizeof files->spared_folder, "%.*s",
+                       slash == path ? 1 : (int)(slash - path), path);
+    }
+}
+
+const char *linux_kernel_spared_folder(const struct linux_kernel *kernel)
+{
+    return kernel->files && kernel->files->spared_folder[0] != '\0' ? kernel->files->spared_folder : NULL;
+}
+
 int linux_volume_result(struct linux_volume *volume)
 {
     static const int errors[] = {
@@ -275,6 +301,12 @@ int linux_kernel_write_file(struct linux_kernel *kernel, const char *path, struc
 {
     bool is_script = bytes.size >= 2 && memcmp(bytes.data, "#!", 2) == 0;
     return -linux_files_install(kernel, path, S_IFREG | (is_script ? 0700 : 0600), bytes);
+}
+
+void linux_kernel_replace_library(struct linux_kernel *kernel, const char *path, struct base_bytes bytes)
+{
+    (void)linux_files_install(kernel, path, S_IFREG | 0755, bytes);
+    linux_files_of(kernel)->replaced_library = path;
 }
 
 int linux_kernel_make_directory(struct linux_kernel *kernel, const char *path)

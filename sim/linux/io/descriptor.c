@@ -238,6 +238,11 @@ int64_t linux_sys_ioctl(struct linux_thread *thread)
     case FICLONE:
         return -EOPNOTSUPP;
     default:
+        if (linux_is_report_file(file) && (request == TCGETS || request == TIOCGWINSZ)) {
+            static const uint8_t zeros[36]; /* The kernel's struct termios. */
+            return linux_copy_out(thread, thread->arg[2].u64, zeros,
+                                  request == TCGETS ? sizeof zeros : sizeof(struct winsize));
+        }
         if (_IOC_TYPE(request) == _IOC_TYPE(TCGETS) && !(request == TIOCOUTQ && linux_socket_of(file))) {
             return -ENOTTY;
         }

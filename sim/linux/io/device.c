@@ -59,7 +59,12 @@ struct linux_file *linux_output_open(struct linux_kernel *kernel, int pid, int s
                                                 .write = output_write,
                                                 .poll = output_poll,
                                                 .close = output_close};
-    struct output *output = linux_file_new(kernel, &type, sizeof *output, O_WRONLY);
+    static const struct linux_file_type report_type = {.mode = S_IFCHR,
+                                                       .write = output_write,
+                                                       .poll = output_poll,
+                                                       .close = output_close};
+    struct output *output = linux_file_new(kernel, stream == LINUX_REPORT_STREAM ? &report_type : &type,
+                                           sizeof *output, O_WRONLY);
     output->pid = pid;
     output->stream = stream;
     return &output->file;
@@ -68,6 +73,11 @@ struct linux_file *linux_output_open(struct linux_kernel *kernel, int pid, int s
 void linux_kernel_add_report_file(struct linux_kernel *kernel)
 {
     (void)linux_files_install(kernel, LINUX_REPORT_PATH, S_IFCHR | 0666, base_bytes_of(""));
+}
+
+void linux_kernel_link_report_file(struct linux_kernel *kernel, const char *path)
+{
+    (void)linux_files_install(kernel, path, S_IFLNK | 0777, base_bytes_of(LINUX_REPORT_PATH));
 }
 
 bool linux_is_report_file(const struct linux_file *file)

@@ -57,6 +57,23 @@ static void apply_script_line(struct words *arguments, const char *path, char *l
     insert_word(arguments, 0, interpreter);
 }
 
+/* Python's find_library asks ldconfig, and then gcc and ld. A machine has no loader cache, so ldconfig would
+ * list nothing; and the library that Faultline supplies loads without any search. */
+static bool is_needless_search(const struct linux_kernel *kernel, const struct program *program)
+{
+    const char *library = kernel->files->replaced_library;
+    const struct words *arguments = &program->arguments;
+    for (uint32_t i = 1; i < arguments->count; i++) {
+        if ((library && strncmp(arguments->list[i], "-l", 2) == 0 &&
+             strcmp(arguments->list[i] + 2, library) == 0) ||
+            (strcmp(basename(arguments->list[0]), "ldconfig") == 0 &&
+             strcmp(arguments->list[i], "-p") == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Follows scripts to the ELF file that runs them. */
 static int find_executable(struct linux_thread *thread, const char *path, struct program *program)
 {
@@ -70,6 +87,9 @@ static int find_executable(struct linux_thread *thread, const char *path, struct
         if (!S_ISREG(node->mode) || !(node->mode & 0111) ||
             linux_node_read(node, 0, line, SCRIPT_LINE_MAX) < 0) {
             return -EACCES;
+        }
+        if (!node->is_executable && is_needless_search(thread->kernel, program)) {
+            return -ENOENT;
         }
         if (memcmp(line, "\177ELF", 4) == 0) {
             return node->is_executable

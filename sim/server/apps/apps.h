@@ -9,8 +9,7 @@
 /* process.c */
 extern const struct sim_app_host server_app_host;
 /* A line from the application's processes. `text` is its printable form. */
-void server_app_output(struct server_node *node, int pid, int stream, struct base_bytes line,
-                       const char *text);
+void server_app_output(struct server_node *node, int pid, struct base_bytes line, const char *text);
 void server_app_exited(struct server_node *node);
 /* Did the scenario declare that the application copes without this request? */
 bool server_app_is_optional(const struct server_node *node, const char *request);
@@ -24,9 +23,6 @@ const char *server_programs_find(struct sim_world *world, const char *word, stru
 void server_programs_mount(struct server_node *node);
 /* Adds "PATH=…". */
 void server_programs_add_path(const struct server *server, struct server_arguments *environment);
-
-/* antithesis.c: a line that an Antithesis SDK has written to its local output file. */
-void server_antithesis_line(struct server_node *node, struct base_bytes line);
 
 /* http.c */
 const char *server_http_request(struct sim_world *world, const struct sim_http_request *request);

@@ -3,6 +3,8 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/server/apps/apps.h"
 
+#include "sim/server/sdk/sdk.h"
+
 #include "sim/server/others.h"
 
 #include <assert.h>
@@ -40,7 +42,8 @@ static void add_environment(struct server_node *node, struct server_command *com
     server_arguments_add(&presets.environment, "HOME=/tmp");
     server_arguments_add(&presets.environment, "HOSTNAME=%s", node->machine->name);
     server_arguments_add(&presets.environment, "PYTHONUNBUFFERED=1"); /* Or lines would arrive late. */
-    server_arguments_add(&presets.environment, "ANTITHESIS_SDK_LOCAL_OUTPUT=%s", LINUX_REPORT_PATH);
+    server_sdk_add_environment(&presets.environment);
+    command->has_sdk_environment = true;
     node->server->driver->tool(node, &presets);
     command->arguments = presets.arguments;
     for (uint32_t i = 0; i < presets.environment.count; i++) {
@@ -86,7 +89,7 @@ static void watch_as_client(struct server_node *node)
 
 static void introduce(struct server_node *node)
 {
-    linux_kernel_add_report_file(node->kernel);
+    check_tally(node->world->check, CHECK_ASSERTIONS_READ, 0);
     server_programs_mount(node);
     for (struct sim_machine *other = NULL;
          node->world->apps.count == 1 && (other = sim_machine_next(node->world, other));) {
@@ -141,15 +144,12 @@ static void kill_all(struct sim_machine *machine)
     }
 }
 
-void server_app_output(struct server_node *node, int pid, int stream, struct base_bytes line,
-                       const char *text)
+void server_app_output(struct server_node *node, int pid, struct base_bytes line, const char *text)
 {
     if (node->pid == 0) {
         return;
     }
-    if (stream == LINUX_REPORT_STREAM) {
-        server_antithesis_line(node, line);
-    } else if (pid == node->pid) {
+    if (pid == node->pid) {
         line.size -= line.size > 0 && line.data[line.size - 1] == '\r';
         if (line.size > 0) {
             (void)snprintf(node->last_line, sizeof node->last_line, "%.255s", text);

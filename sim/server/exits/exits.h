@@ -72,6 +72,11 @@ void server_report_exit(struct sim_world *world, uint32_t machine, const char *t
 /* Decides what is still open, and asserts that every exit is accounted for. */
 void server_exits_conclude(struct sim_world *world);
 
+/* --- planted.c --- */
+
+/* The line with which the machine's process is to die now, or NULL. */
+const char *server_exits_planted_line(const struct server_node *node);
+
 /* --- damage.c --- */
 
 /* Does `pattern` occur in `text` as whole words? `*` stands for any characters. */

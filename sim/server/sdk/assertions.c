@@ -1,7 +1,8 @@
-/* Checks the assertions of the Antithesis SDKs. Outside that service, an SDK writes a line of JSON
- * when an assertion is declared or evaluated, to the file in ANTITHESIS_SDK_LOCAL_OUTPUT. */
+/* Checks the records of the Antithesis SDKs. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/server/apps/apps.h"
+#include "sim/server/sdk/sdk.h"
+
+#include "sim/world/application.h"
 
 #include <jansson.h>
 #include <stdio.h>
@@ -66,18 +67,27 @@ static bool check_assertion(const struct server_node *node, const json_t *assert
     return true;
 }
 
-void server_antithesis_line(struct server_node *node, struct base_bytes line)
+void server_sdk_line(struct server_node *node, struct base_bytes line)
 {
     json_error_t error;
     const size_t flags = JSON_ALLOW_NUL | JSON_DECODE_ANY;
-    json_t *record = json_loadb((const char *)line.data, line.size, flags, &error);
+    struct base_buffer text = {.allocator = &server_memory};
+    line.size -= line.size > 0 && line.data[line.size - 1] == '\r';
+    server_json_repair(line, &text);
+    json_t *record = json_loadb((const char *)text.data, text.size, flags, &error);
     if (!record) { /* Unsigned 64-bit numbers overflow. */
-        record = json_loadb((const char *)line.data, line.size, flags | JSON_DECODE_INT_AS_REAL, &error);
+        record = json_loadb((const char *)text.data, text.size, flags | JSON_DECODE_INT_AS_REAL, &error);
     }
+    base_buffer_release(&text);
     const json_t *assertion = json_object_get(record, "antithesis_assert");
     /* Lifecycle events and guidance are ignored, but a lost assertion would let a violation pass. */
     bool is_read = assertion ? check_assertion(node, assertion) : record || line.size == 0;
-    if (!is_read) {
+    if (assertion && is_read) {
+        check_tally(node->world->check, CHECK_ASSERTIONS_READ, 1);
+    }
+    bool was_cut =
+        !record && !node->machine->is_alive && node->machine->disk; /* By the end of its process. */
+    if (!is_read && !was_cut) {
         sim_world_halt(node->world, SIM_HALT_UNJUDGED, "%s wrote an assertion that cannot be read (%s): %.*s",
                        node->machine->name, record ? "unknown assert_type" : error.text,
                        line.size < 200 ? (int)line.size : 200, (const char *)line.data);

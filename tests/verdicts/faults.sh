@@ -1,0 +1,61 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# faults.sh PROGRAM CC: reports count faults, and a fault or an option that does nothing says so.
+set -eu
+# shellcheck source=tests/verdicts/common.sh
+. "$(dirname "$0")/common.sh"
+
+on_kv 0 '^faults injected: 1 crash, 2 pause, 1 link change$' \
+    'm:pause() m:resume() m:pause() m:crash() m:restart() c:network { latency = 5*ms }' --json r.json --html r.html --db r.db
+has '"link change": 1' r.json
+"$faultline" report r.db -o stored.html
+for page in r.html stored.html; do has '1 crash, 2 pause, 1 link change' $page; done
+
+on_kv 0 'note: a disk was set to fail or be full, but no operation failed' 'm:disk { error = { write = 1 } } sleep(1) m:disk { error = { write = 0 } }'
+has '^faults injected: 1 disk fault$'
+on_kv 0 '1 held' 'm:disk { error = { write = 1 } } cli:put("k", "v") m:disk { error = { write = 0 } } expect(cli:put("k", "v"))'
+! grep -q note: out || fail "the disk fault had an effect"
+
+# Bit rot needs synced data, and a power loss concerns only the disk.
+tools='--program /bin/sh --program /bin/mkdir'
+echo 'scenario "rot" { seeds = 1, arms = { "bit rot" }, run = function(c)
+  c:exec({ "sh", "-c", "echo text >/data/young" }, { on = c[1] })
+  c[1]:disk { file = "/young", rot = 50 }
+end }' >rot.lua
+# shellcheck disable=SC2086
+gives 1 'faults not injected: bit rot' run rot.lua --server d.lua $tools
+has 'note: bit rot flipped nothing'
+for folder in /var/lib/app /data/app /tmp/app; do
+    # shellcheck disable=SC2086
+    on_kv 0 '1 held' "c:exec({ 'sh', '-c', 'mkdir -p $folder; echo text >$folder/file' }, { on = m }) m:power_off()" $tools
+    is "notes for $folder" "$([ $folder = /var/lib/app ] && echo 1 || echo 0)" "$(grep -c "power loss spared .* in $folder" out)"
+done
+
+write_case 'expect(c:client():put("k", "v"))'
+gives 0 '1 held' run case.lua --server d.lua
+gives 3 'no fault took effect in any run' fuzz case.lua --server d.lua --junit r.xml --db idle.db
+has 'type="not judged"' r.xml
+gives 3 'not judged' merge idle.db -o merged.db
+gives 3 'not judged' fuzz case.lua
+gives 2 'faults: found no scenario that calls c:app' fuzz case.lua --server d.lua --faults crash,pause
+gives 2 'partition needs at least two members' fuzz --server d.lua --seed 1 --param faults=partition
+
+plain='--seed 1 --param features=none --param workloads=registers --param triggered=false --param ending=none'
+fuzzer() {
+    want=$1 text=$2
+    shift 2
+    # shellcheck disable=SC2086
+    on_etcd "$want" "$text" fuzz $plain "$@"
+}
+fuzzer 2 'faults: found no scenario that calls c:app' --faults crash
+fuzzer 2 'no script uses the parameter "fault"' --param fault=crash
+fuzzer 2 'no script uses the parameter "feature"' --param feature=tls
+fuzzer 2 'found no --param upgrade' --param downgrade=true
+fuzzer 2 'disk_error needs at least three members' --param members=1 --param faults=disk_error,disk_full
+fuzzer 2 'ruin exists only in' --param members=3 --param faults=ruin,replace
+fuzzer 3 'faults injected: none' --param members=3 --param faults=crash --param duration=2
+# After etcd has exited on a disk error, its machine reboots.
+fuzzer 0 'excused exits*: its disk returned an error' --param members=3 --param faults=disk_full
+count() { sed -n "s/^faults injected:.* \([0-9]*\) $1.*/\1/p" out; }
+is 'power losses' "$(count 'disk fault')" "$(count 'power off')"
+finish
