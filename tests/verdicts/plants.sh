@@ -35,7 +35,7 @@ detected lost-event early-expiry
 gives 0 '1 held' run work.lua --checks +client --plant all --seeds 40
 detected lost-write stale-read lost-event early-expiry
 
-gives 1 '^exit: 2 planted, 0 detected' run work.lua --server d.lua --plant exit --checks -assertion --seeds 2
+gives 1 '^exit: 2 planted, 0 detected' run work.lua --server d.lua --plant exit --checks expect,-assertion --seeds 2
 has 'the test did not notice a planted exit: m1 dies'
 sed -n 's/^ *[^ ]* \(replay work.lua .*\)/\1/p' out | head -n 1 >line
 eval "gives 1 'did not notice' $(cat line)"

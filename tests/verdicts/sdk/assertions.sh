@@ -30,7 +30,7 @@ done
 for place in /usr/lib /opt/vendor; do
     asserts 1 "$failed" "c:app { 'program', '$place/libvoidstar.so' }" --mount $place/libvoidstar.so=./placeholder.so
 done
-for value in Infinity -Infinity NaN '"\092ud800"' '"\255"'; do
+for value in Infinity -Infinity NaN "\"' .. string.char(92) .. 'ud800\"" "\"' .. string.char(255) .. '\""; do
     asserts 1 "$failed" "c:app { 'program', 'file', '$value' }"
     asserts 0 '^SDK assertions read: 1$' "c:app { 'program', 'file', '$value', 'true' }"
 done
