@@ -146,6 +146,7 @@
 ---@field auth_token? "simple"|"jwt" `auth_token = "simple"`: with auth: the kind of token
 ---@field auth_ttl? faultline.duration `auth_ttl = 5*min`: with auth: a token's lifetime; each use extends that of a simple token
 ---@field start? "bootstrap"|"none" `start = "bootstrap"`: "none" leaves all members stopped
+---@field memory? faultline.size `memory = 4096*MiB`: with --server: each machine's memory; a process that uses more is killed, which is a finding
 ---@field member? table<integer, faultline.cluster_options> `member = {}`: per-member overrides: { [3] = {…} }
 
 ---@class faultline.network_options
@@ -517,8 +518,8 @@ function cluster:release(a, b) end
 ---`c:link(a, b, {latency=, loss=, …})`: change one direction of one link
 function cluster:link(a, b, options) end
 
----`c:dns(m, resolves)`: with --server: false stops the member's host name from resolving, and true restores it
-function cluster:dns(m, resolves) end
+---`c:dns(m, how)`: with --server: false removes the member's host name, {latency=, silent=, fails=, address=} impairs its lookups, and true restores it; without m, a table or true applies to all names
+function cluster:dns(m, how) end
 
 ---`c:heal()`: end cuts and partitions, and release buffered traffic
 function cluster:heal() end

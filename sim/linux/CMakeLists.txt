@@ -45,6 +45,7 @@ set(sources
     host/patch.c
     host/preflight.c
     host/processor.c
+    host/resident.c
     host/run.c
     host/spin.c
     host/symbols.c
@@ -71,6 +72,7 @@ set(sources
     net/interface.c
     net/message.c
     net/multicast.c
+    net/name_server.c
     net/netlink.c
     net/network.c
     net/options.c
@@ -102,6 +104,7 @@ set(sources
     process/layout.c
     process/loader.c
     process/memory.c
+    process/memory_limit.c
     process/origin.c
     process/process.c
     process/scheduler.c

@@ -171,6 +171,7 @@ void linux_kernel_power_off(struct linux_kernel *kernel)
 {
     kernel->is_off = true;
     linux_network_abort(kernel);
+    linux_name_server_run(kernel, LINUX_NEVER); /* Without power, that discards the replies. */
     linux_kernel_kill_all(kernel);
     linux_ipc_remove_all(kernel);
     linux_files_power_off(kernel);

@@ -18,6 +18,9 @@
 #define LINUX_DISK_PATH "/data"
 #define LINUX_REPORT_PATH "/dev/report"
 
+/* The address in /etc/resolv.conf, 10.0.255.53, and the usual time for an answer from there. */
+enum { LINUX_NAME_SERVER = 0x0a00ff35, LINUX_NAME_SERVER_LATENCY_NS = 200000 };
+
 enum { LINUX_REPORT_STREAM = 3 };
 
 struct linux_kernel;
@@ -81,6 +84,17 @@ struct linux_child_exit {
     int signal; /* 0 if it exited. */
 };
 
+enum linux_name_outcome { LINUX_NAME_UNKNOWN, LINUX_NAME_FOUND, LINUX_NAME_FAILS, LINUX_NAME_SILENT };
+
+/* A question to the name server has a name or an address, or neither if no machine can be meant. The answer
+ * has both if it is LINUX_NAME_FOUND. */
+struct linux_lookup {
+    char name[64];
+    uint32_t address;
+    enum linux_name_outcome outcome;
+    uint64_t delay_ns;
+};
+
 /* Callbacks must not call the kernel, except where noted. Those from `output` on may be NULL. */
 struct linux_host {
     void *context;
@@ -108,6 +122,9 @@ struct linux_host {
     void (*abandon)(void *context, const char *reason);
     /* Would an ARP request for the address be answered now? */
     enum linux_route (*route)(void *context, uint32_t address);
+    void (*resolve)(void *context, struct linux_lookup *lookup);
+    /* A process is about to get SIGKILL because it uses more than the machine's memory. */
+    void (*out_of_memory)(void *context, int pid, const char *program, uint64_t limit_bytes);
     /* A process is about to die of a signal that it caused at this place, outside the C library:
      * "serve (kv+0x1a2b)". May be NULL. */
     void (*fatal)(void *context, int pid, const char *place);
@@ -166,6 +183,7 @@ void linux_kernel_set_thread_delays(struct linux_kernel *kernel, uint32_t ppm, u
 struct linux_behaviour {
     uint32_t split_ppm;     /* How often the end of a TCP write to another machine is held back briefly. */
     uint32_t buffer_bytes;  /* Of a new TCP socket, in each direction; 0 means 1 MiB, which is the most. */
+    uint64_t memory_bytes;  /* Of the machine, and the most that a process may use; 0 means 4 GiB. */
     bool has_ordered_names; /* See sim_disk_set_ordered. */
 };
 void linux_kernel_behave(struct linux_kernel *kernel, const struct linux_behaviour *behaviour);

@@ -97,7 +97,8 @@ add_library(faultline_server STATIC
     lua/requests.c
     lua/sandbox.c
     mounts.c
-    node.c
+    names.c
+        node.c
     others.c
     points.c
     probe.c

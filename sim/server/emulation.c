@@ -27,6 +27,7 @@ void server_node_behave(const struct server_node *node)
     linux_kernel_behave(node->kernel,
                         &(struct linux_behaviour){.split_ppm = options->tcp_split_ppm,
                                                   .buffer_bytes = (uint32_t)options->socket_buffer_bytes,
+                                                  .memory_bytes = options->memory_bytes,
                                                   .has_ordered_names = options->has_ordered_names});
 }
 

@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/server/apps/apps.h"
 #include "sim/server/functions.h"
+#include "sim/server/names.h"
 #include "sim/server/others.h"
 #include "sim/server/sdk/sdk.h"
 #include "sim/server/tls/certificates.h"
@@ -183,6 +184,11 @@ static void child_exited(void *context, const struct linux_child_exit *child)
     server_exits_child(context, child);
 }
 
+static void out_of_memory(void *context, int pid, const char *program, uint64_t limit_bytes)
+{
+    server_exits_out_of_memory(context, pid, program, limit_bytes);
+}
+
 static bool call(void *context, const struct linux_call *system_call)
 {
     struct server_node *node = context;
@@ -218,34 +224,6 @@ static void abandon(void *context, const char *reason)
 {
     const struct server_node *node = context;
     sim_world_halt(node->world, SIM_HALT_UNJUDGED, "%s: %s", node->machine->name, reason);
-}
-
-/* Lists each member's next address and the applications still to come, because resolvers cache this file. */
-void server_node_write_hosts(const struct server_node *node)
-{
-    struct base_buffer text = {.allocator = &server_memory};
-    server_buffer_add(&text, base_bytes_of("127.0.0.1 localhost\n"));
-    for (uint32_t number = 1; number <= SIM_MEMBERS_MAX; number++) {
-        const struct sim_machine *member = node->world->machines[number];
-        for (uint32_t move = 0; move <= (member ? member->address + 1 : 0); move++) {
-            char line[80];
-            bool is_in_use = member && move >= member->address; /* Earlier names keep a dead address. */
-            (void)snprintf(line, sizeof line,
-                           move == 0 ? "%d.%" PRIu32 ".0.%" PRIu32 " m%" PRIu32 "\n"
-                                     : "%d.%" PRIu32 ".0.%" PRIu32 " m%" PRIu32 "-%" PRIu32 "\n",
-                           NETWORK, move + (is_in_use ? member->readdress_count : 0), number, number, move);
-            server_buffer_add(&text, base_bytes_of(member && member->is_unresolvable ? "" : line));
-        }
-    }
-    for (uint32_t i = 1; node->world->apps.count > 0 && i <= SIM_APPS_MAX; i++) {
-        char line[80];
-        uint32_t number = SIM_MACHINES_MAX + i;
-        (void)snprintf(line, sizeof line, "%d.0.%" PRIu32 ".%" PRIu32 " a%" PRIu32 "\n", NETWORK, number >> 8,
-                       number & 255, i);
-        server_buffer_add(&text, base_bytes_of(line));
-    }
-    (void)linux_kernel_write_file(node->kernel, "/etc/hosts", base_buffer_view(&text));
-    base_buffer_release(&text);
 }
 
 static void update_all_hosts(const struct sim_world *world)
@@ -293,6 +271,8 @@ static void create_kernel(struct server_node *node)
                                     .tap = tap,
                                     .random = drew,
                                     .abandon = abandon,
+                                    .resolve = server_resolve,
+                                    .out_of_memory = out_of_memory,
                                     .route = server_route};
     const struct linux_options options = {.seed = node->world->seed,
                                           .machine = machine->number,

@@ -27,6 +27,39 @@ void sim_member_resolve(struct sim_world *world, sim_machine_number member, bool
     }
 }
 
+void sim_name_server_fail(struct sim_world *world, sim_machine_number member,
+                          const struct sim_name_fault *fault)
+{
+    struct sim_machine *machine = sim_machine_at(world, member != 0 ? member : 1);
+    struct sim_name_fault *current = member != 0 ? &machine->name_fault : &world->name_fault;
+    if (!sim_is_name_fault(current) && !sim_is_name_fault(fault)) {
+        return;
+    }
+    *current = *fault;
+    char text[160];
+    char delay[48] = "";
+    if (fault->latency_ns != 0) {
+        (void)snprintf(delay, sizeof delay, " after %" PRIu64 " ms", fault->latency_ns / 1000000);
+    }
+    const char *what = fault->is_silent                             ? "get no answer"
+                       : fault->fails                               ? "fail"
+                       : fault->machine != 0 || fault->address != 0 ? "get a wrong address"
+                       : fault->latency_ns != 0                     ? "are answered"
+                                                                    : "work again";
+    (void)snprintf(text, sizeof text, "lookups of %s %s%s", member != 0 ? "its name" : "all names", what,
+                   delay);
+    sim_emit_text(world, SIM_EVENT_FAULT, member, NULL, base_bytes_of(text));
+    if (sim_is_name_fault(fault)) {
+        sim_count_fault(world, "name failure");
+    }
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        if (world->machines[number] && (member == 0 || member == number)) {
+            sim_disturb(world->machines[number], world->now_ns);
+        }
+    }
+    sim_machine_changed(machine, SIM_CHANGE_NAME);
+}
+
 const char *sim_member_readdress(struct sim_world *world, sim_machine_number member)
 {
     struct sim_machine *machine = sim_machine_at(world, member);
@@ -134,6 +167,8 @@ void sim_deployment_heal(struct sim_world *world, sim_machine_number number)
 {
     const struct sim_certificate *certificate = &sim_machine_at(world, number)->certificate;
     sim_member_resolve(world, number, true);
+    sim_name_server_fail(world, number, &(struct sim_name_fault){0});
+    sim_name_server_fail(world, 0, &(struct sim_name_fault){0});
     if (certificate->has_start || certificate->has_expiry || certificate->is_untrusted) {
         sim_machine_certify(world, number, &(struct sim_certificate){0});
     }

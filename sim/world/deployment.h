@@ -16,6 +16,21 @@ struct sim_certificate {
     int64_t expiry_ns;
 };
 
+/* What the name server does wrong about a name. All zero is nothing. */
+struct sim_name_fault {
+    uint64_t latency_ns;
+    bool is_silent;
+    bool fails;                 /* SERVFAIL */
+    sim_machine_number machine; /* It answers with this one's address, */
+    uint32_t address;           /* or with this. */
+};
+
+static inline bool sim_is_name_fault(const struct sim_name_fault *fault)
+{
+    return fault->latency_ns != 0 || fault->is_silent || fault->fails || fault->machine != 0 ||
+           fault->address != 0;
+}
+
 enum sim_damage { SIM_DAMAGE_ROT, SIM_DAMAGE_TRUNCATE, SIM_DAMAGE_REMOVE };
 
 static inline bool sim_has_client_tls(const struct sim_cluster_options *options)
@@ -29,6 +44,9 @@ static inline bool sim_has_peer_tls(const struct sim_cluster_options *options)
 }
 
 void sim_member_resolve(struct sim_world *world, sim_machine_number member, bool resolves);
+/* Replaces the fault of a member's name or, for member 0, that of all names without their own. */
+void sim_name_server_fail(struct sim_world *world, sim_machine_number member,
+                          const struct sim_name_fault *fault);
 /* Restarts the member at another IP address, to which its name then resolves. */
 const char *sim_member_readdress(struct sim_world *world, sim_machine_number member);
 /* Replaces the machine's key and certificate. Open connections continue. */
@@ -37,7 +55,7 @@ void sim_machine_certify(struct sim_world *world, sim_machine_number number,
 /* `amount` is a number of bits to flip, or a size as for sim_disk_truncate_files. */
 const char *sim_member_damage(struct sim_world *world, sim_machine_number member, const char *part,
                               enum sim_damage damage, int64_t amount);
-/* Restores the machine's name, and replaces a certificate that may be invalid. */
+/* Restores the machine's name and the name server, and replaces a certificate that may be invalid. */
 void sim_deployment_heal(struct sim_world *world, sim_machine_number number);
 
 #endif

@@ -232,6 +232,7 @@ struct sim_machine {
     struct sim_link *in;  /* From the same machines; NULL on a member. */
     uint32_t readdress_count; /* How often its address has changed and its name has not. */
     bool is_unresolvable;
+    struct sim_name_fault name_fault;
     struct sim_certificate certificate;
     struct sim_random random_network;
     struct sim_random random_corrupt;
@@ -330,6 +331,7 @@ struct sim_world {
     struct sim_heap *client_heap;
     uint64_t call_number;
     struct sim_load *loads;
+    struct sim_name_fault name_fault; /* Of all names. */
     uint32_t registry; /* The machine of the discovery service; 0: there is none. */
 
     uint64_t *led; /* Clusters that have had a leader, the newest last. */

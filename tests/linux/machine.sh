@@ -11,8 +11,11 @@ done
 . "$here/../../helpers.sh"
 cp "$here"/* .
 
-# A request that is not emulated would turn the final failure into "not judged".
 gives 0 '5 held' run sockets.lua --server driver.lua --seeds 1 --jobs 1
+questions=$([ "${FAULTLINE_DEEP:-}" = 1 ] && echo 200000 || echo 2000)
+gives 0 '4 held' run names.lua --server driver.lua --seeds 1 --jobs 1 --param "questions=$questions"
+
+# A request that is not emulated would turn the final failure into "not judged".
 fails() {
     echo "scenario 'case' { run = function(c) $1 expect(false, 'the end') end }" >case.lua
     shift
@@ -20,6 +23,11 @@ fails() {
 }
 fails "c:exec{'python3', '/probe.py', 'with_sockets', 'sh', '-c', 'ss -anp; ip addr; ip route'}" 1
 says 'the end'
+
+fails 'c:dns(c[1], { silent = true, fails = true })' 2
+says 'exclude each other'
+fails 'c:dns(c[1], { address = "nowhere" })' 2
+says 'expected a machine or an IPv4 address'
 
 missing="c:exec{'python3', '/probe.py', 'ask_too_much'}"
 fails "$missing" 3

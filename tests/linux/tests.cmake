@@ -22,6 +22,7 @@ faultline_test_script(linux_call_table "linux" linux/call_table.sh)
 faultline_test_script(linux_mistakes "linux;unsanitized" linux/mistakes.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(linux_marks "linux;unsanitized" linux/preemption.sh $<TARGET_FILE:faultline> $<TARGET_FILE:linux_guest>)
 faultline_test_script(linux_machine "linux;unsanitized" linux/machine.sh $<TARGET_FILE:faultline>)
+faultline_test_script(linux_memory "linux;unsanitized" linux/memory.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 # It takes minutes.
 add_test(NAME linux_cpython COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/linux/cpython.sh $<TARGET_FILE:faultline>)
 set_tests_properties(linux_cpython PROPERTIES LABELS "linux;unsanitized" TIMEOUT 3600)

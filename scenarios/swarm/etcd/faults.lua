@@ -70,15 +70,13 @@ function kinds.certificate(_, m)
   end)
 end
 
--- Simulated machines resolve names only from files. The Go 1.19 of Debian's etcd 3.4 then returns neither an address
--- nor an error for a missing name, and a joining member panics, which it would not with a name server.
 ---@param swarm swarm.state
 ---@param m? faultline.member
 ---@param length number
 function kinds.dns(swarm, m, length)
   if not m then return end
-  if system_name():find "^etcd 3%.4%." then return record("skipped_dns_faults", 1) end
-  swarm.c:dns(m, false)
+  local others = { address = swarm.c[m.id % #swarm.c + 1] }
+  swarm.c:dns(m, choose { false, { silent = true }, { fails = true }, { latency = length / 4 }, others })
   spawn(function()
     sleep(length)
     swarm.c:dns(m, true)

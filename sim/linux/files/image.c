@@ -49,6 +49,11 @@ void linux_kernel_use_image(struct linux_kernel *kernel, const struct linux_imag
     files->image = *image;
     linux_kernel_mount(kernel, "/", image->root, true);
     files->mounts->is_image = true;
+    struct linux_node node;
+    (void)linux_kernel_remove_tree(kernel, "/var/run");
+    if (linux_resolve(kernel, NULL, "/", "/var/run", 0, &node) < 0) {
+        (void)linux_files_install(kernel, "/var/run", S_IFLNK | 0777, base_bytes_of("/run"));
+    }
     adopt_accounts(kernel, "/etc/passwd", "server:x:1000:1000::/tmp:/bin/sh\n");
     adopt_accounts(kernel, "/etc/group", "server:x:1000:\n");
 }

@@ -37,12 +37,14 @@ static void populate(struct linux_kernel *kernel)
         {"/dev/shm", S_IFDIR | 0777, ""},
         {"/etc/passwd", S_IFREG | 0644, "root:x:0:0::/:/bin/sh\nserver:x:1000:1000::/tmp:/bin/sh\n"},
         {"/etc/group", S_IFREG | 0644, "root:x:0:\nserver:x:1000:\n"},
-        {"/etc/nsswitch.conf", S_IFREG | 0644, "passwd: files\ngroup: files\nhosts: files\n"},
+        {"/etc/nsswitch.conf", S_IFREG | 0644, "passwd: files\ngroup: files\nhosts: files dns\n"},
+        {"/etc/resolv.conf", S_IFREG | 0644, "nameserver 10.0.255.53\n"},
 
         {"/proc", S_IFDIR | 0555, ""},
         {"/sys", S_IFDIR | 0555, ""},
         {"/var/tmp", S_IFDIR | 0777, ""},
         {"/run", S_IFDIR | 0777, ""},
+        {"/var/run", S_IFLNK | 0777, "/run"},
         {"/tmp", S_IFDIR | 0777, ""},
         {LINUX_DISK_PATH, S_IFDIR | 0700, ""},
     };

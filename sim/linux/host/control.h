@@ -60,6 +60,7 @@ struct linux_tracee {
     uint32_t record_slot; /* The next to hand out. After the last comes */
     enum linux_stop stop; /* the real stop. */
     uint64_t stop_clock_ns;
+    uint64_t resident_bytes_max;
     struct linux_loops marked; /* What the debug registers hold. */
     uint32_t
         pass_count; /* Through marked loops, since the stretch with this number of predicted calls began. */

@@ -4,6 +4,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/host/control.h"
 
+#include "sim/linux/host/resident.h"
+
 #include <assert.h>
 
 enum { SPIN_LENGTH_MAX = 4096 };
@@ -31,6 +33,9 @@ static enum linux_stop run_until_stop(struct linux_tracee *tracee)
         }
         if (event != LINUX_TICK_SIGNAL) {
             continue;
+        }
+        if (tracee->resident_bytes_max != 0 && linux_resident_bytes(tracee) > tracee->resident_bytes_max) {
+            return LINUX_STOP_MEMORY;
         }
         /* Searches get rarer and longer, so they cost a fixed share of an honest computation. */
         ticks++;

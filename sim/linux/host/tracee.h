@@ -47,6 +47,7 @@ enum linux_stop {
     LINUX_STOP_SPIN,    /* In a loop that only another thread can end. */
     LINUX_STOP_MARK,    /* In a marked loop, after many passes. */
     LINUX_STOP_ENDLESS, /* No system call in LINUX_COMPUTE_SECONDS_MAX of host processor time. */
+    LINUX_STOP_MEMORY,  /* See linux_resident_guard. */
     LINUX_STOP_LOST     /* The host process is gone. */
 };
 

@@ -48,6 +48,11 @@ void linux_file_notify(struct linux_file *file, uint32_t events)
     linux_hints_outdate(file);
     linux_epoll_notify(file, events);
     linux_wake_waiters(file->kernel, file);
+    struct linux_process *owner =
+        (file->flags & O_ASYNC) ? linux_process_find(file->kernel, file->owner) : NULL;
+    if (owner && (events & linux_file_poll(file) & POLLIN)) {
+        linux_signal_send(owner, NULL, SIGIO, (struct linux_signal_origin){.code = SI_KERNEL});
+    }
 }
 
 /* --- the table --- */
@@ -176,6 +181,20 @@ static int set_flags(struct linux_file *file, int mask, int flags)
     return 0;
 }
 
+/* A write to TCP may be predicted, and must then not raise a signal. */
+static int set_owner(struct linux_file *file, int pid)
+{
+    const struct linux_socket *socket = linux_socket_of(file);
+    if (pid < 0 || (pid > 0 && socket && socket->protocol == &linux_tcp)) {
+        return linux_unsupported(file->kernel, EINVAL, "fcntl %d", F_SETOWN);
+    }
+    if (pid != 0 && !linux_process_find(file->kernel, pid)) {
+        return -ESRCH;
+    }
+    file->owner = pid;
+    return 0;
+}
+
 int64_t linux_sys_fcntl(struct linux_thread *thread)
 {
     struct linux_descriptor *descriptor = &thread->process->descriptors[thread->arg[0].i32];
@@ -196,7 +215,18 @@ int64_t linux_sys_fcntl(struct linux_thread *thread)
     case F_GETFL:
         return thread->file->flags;
     case F_SETFL:
-        return set_flags(thread->file, O_NONBLOCK | O_APPEND | O_DIRECT | O_NOATIME, value);
+        return set_flags(thread->file,
+                         O_NONBLOCK | O_APPEND | O_DIRECT | O_NOATIME |
+                             (thread->file->type->poll ? O_ASYNC : 0),
+                         value);
+    case F_GETOWN:
+        return thread->file->owner;
+    case F_GETOWN_EX:
+        return linux_copy_out(thread, thread->arg[2].u64,
+                              &(struct f_owner_ex){F_OWNER_PID, thread->file->owner},
+                              sizeof(struct f_owner_ex));
+    case F_SETOWN:
+        return set_owner(thread->file, value);
     case F_GETLK:
     case F_SETLK:
     case F_SETLKW:
@@ -227,10 +257,11 @@ int64_t linux_sys_ioctl(struct linux_thread *thread)
         value = (int)file->type->available(file);
         return linux_copy_out(thread, thread->arg[2].u64, &value, sizeof value);
     case FIONBIO:
+    case FIOASYNC:
         if (linux_copy_in(thread, thread->arg[2].u64, &value, sizeof value) < 0) {
             return -EFAULT;
         }
-        return set_flags(file, O_NONBLOCK, value ? O_NONBLOCK : 0);
+        return set_flags(file, request == FIONBIO ? O_NONBLOCK : O_ASYNC, value ? ~0 : 0);
     case FIOCLEX:
     case FIONCLEX:
         thread->process->descriptors[thread->arg[0].i32].closes_on_exec = request == FIOCLEX;

@@ -60,6 +60,7 @@ struct linux_file {
     uint32_t reference_count;
     uint32_t number; /* Its inode number, unless it has a path. */
     int flags;
+    int owner; /* The process that gets SIGIO with O_ASYNC, or 0. */
     bool has_hint;
     uint32_t hint_fd;
     struct linux_interest *interests; /* Of the epoll instances that watch it. */

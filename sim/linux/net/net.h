@@ -144,8 +144,9 @@ struct linux_network {
     LIST_HEAD(, linux_socket) sockets;
     LIST_HEAD(, linux_socket) bound;
     struct linux_membership *memberships;
-    struct base_map streams; /* TCP connections, by identifier. */
-    uint64_t timer_ns;       /* No TCP timer is due before this true time. */
+    struct linux_name_reply *name_replies; /* On their way to this machine. */
+    struct base_map streams;               /* TCP connections, by identifier. */
+    uint64_t timer_ns;                     /* No TCP timer is due before this true time. */
     struct sim_random random;
     uint64_t id_count;
     uint32_t port_count;
@@ -180,7 +181,8 @@ uint64_t linux_network_next(const struct linux_kernel *kernel);
 /* Delivers the packets that the machine has sent to itself. */
 void linux_network_loop_back(struct linux_kernel *kernel);
 void linux_network_send(struct linux_kernel *kernel, const struct linux_packet *packet);
-/* Answers a packet that no socket wants. */
+/* The answer to a packet that no socket wants; and sending it. */
+struct linux_packet linux_network_refusal(const struct linux_packet *packet);
 void linux_network_refuse(struct linux_kernel *kernel, const struct linux_packet *packet);
 bool linux_network_is_local(const struct linux_kernel *kernel, struct linux_ip ip);
 bool linux_network_is_broadcast(const struct linux_kernel *kernel, struct linux_ip ip);
@@ -205,6 +207,14 @@ struct linux_socket *linux_network_choose(const struct linux_kernel *kernel, int
 bool linux_network_is_taken(const struct linux_socket *socket, const struct linux_address *address);
 /* Returns 0 or -errno. */
 int linux_network_bind(struct linux_socket *socket, const struct linux_address *address);
+
+/* --- name_server.c --- */
+
+void linux_name_server_receive(struct linux_kernel *kernel, const struct linux_packet *packet);
+/* The true time of the next reply. */
+uint64_t linux_name_server_next(const struct linux_kernel *kernel);
+/* Sends those that are due by then. */
+void linux_name_server_run(struct linux_kernel *kernel, uint64_t until_ns);
 
 /* --- multicast.c; interfaces are indexes --- */
 

@@ -31,6 +31,7 @@ void linux_network_release(struct linux_kernel *kernel)
     assert(LIST_EMPTY(&kernel->network.sockets));
     assert(LIST_EMPTY(&kernel->network.bound));
     assert(!kernel->network.memberships);
+    assert(!kernel->network.name_replies);
     assert(kernel->network.streams.count == 0);
     base_map_release(&kernel->network.streams);
     base_buffer_release(&kernel->network.packet);
@@ -99,6 +100,10 @@ void linux_network_send(struct linux_kernel *kernel, const struct linux_packet *
     if (kernel->is_off) {
         return;
     }
+    if (linux_ip_equals(packet->destination, linux_ipv4(LINUX_NAME_SERVER))) {
+        linux_name_server_receive(kernel, packet);
+        return;
+    }
     base_buffer_reset(buffer);
     bool is_v4 = linux_ip_is_v4(packet->destination);
     assert(linux_ip_is_v4(packet->source) == is_v4);
@@ -140,7 +145,7 @@ uint32_t linux_packet_flow(struct base_bytes packet)
     return ports;
 }
 
-void linux_network_refuse(struct linux_kernel *kernel, const struct linux_packet *packet)
+struct linux_packet linux_network_refusal(const struct linux_packet *packet)
 {
     struct linux_packet reset = {
         .flags = LINUX_RST | (packet->flags & LINUX_UDP) | (~packet->flags & LINUX_FROM_INITIATOR),
@@ -154,7 +159,13 @@ void linux_network_refuse(struct linux_kernel *kernel, const struct linux_packet
     if (packet->flags & LINUX_UDP) { /* ICMP quotes the datagram. */
         reset.data = (struct base_bytes){packet->data.data, linux_min(packet->data.size, QUOTE_BYTES)};
     }
+    return reset;
+}
+
+void linux_network_refuse(struct linux_kernel *kernel, const struct linux_packet *packet)
+{
     if (!(packet->flags & LINUX_RST)) {
+        struct linux_packet reset = linux_network_refusal(packet);
         linux_network_send(kernel, &reset);
     }
 }
@@ -218,10 +229,13 @@ void linux_network_loop_back(struct linux_kernel *kernel)
 void linux_network_run(struct linux_kernel *kernel)
 {
     linux_tcp_fire_timers(kernel);
+    linux_name_server_run(kernel, linux_now(kernel));
     linux_network_loop_back(kernel);
 }
 
 uint64_t linux_network_next(const struct linux_kernel *kernel)
 {
-    return kernel->network.loopback.size > 0 || kernel->network.has_news ? 0 : kernel->network.timer_ns;
+    return kernel->network.loopback.size > 0 || kernel->network.has_news
+               ? 0
+               : linux_min(kernel->network.timer_ns, linux_name_server_next(kernel));
 }

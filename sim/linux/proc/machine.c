@@ -52,6 +52,24 @@ static void statistics(const struct linux_proc_request *request)
                      kernel->wall_offset_ns / (int64_t)LINUX_SECOND, kernel->last_id);
 }
 
+/* Half of the memory is always free. */
+static void meminfo(const struct linux_proc_request *request)
+{
+    static const struct {
+        const char *name;
+        uint64_t half_count;
+    } lines[] = {{"MemTotal:", 2},  {"MemFree:", 1},      {"MemAvailable:", 1}, {"Buffers:", 0},
+                 {"Cached:", 0},    {"SwapCached:", 0},   {"Active:", 1},       {"Inactive:", 0},
+                 {"SwapTotal:", 0}, {"SwapFree:", 0},     {"Dirty:", 0},        {"Shmem:", 0},
+                 {"Slab:", 0},      {"SReclaimable:", 0}, {"CommitLimit:", 1},  {"Committed_AS:", 1}};
+    for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++) {
+        linux_proc_print(request, "%-15s %8" PRIu64 " kB\n", lines[i].name,
+                         linux_memory_limit(request->kernel) / 1024 * lines[i].half_count / 2);
+    }
+    linux_proc_print(request,
+                     "HugePages_Total:       0\nHugePages_Free:        0\nHugepagesize:       2048 kB\n");
+}
+
 static void uptime(const struct linux_proc_request *request)
 {
     uint64_t ticks = request->kernel->clock_ns / LINUX_CLOCK_TICK_NS;
@@ -117,14 +135,7 @@ const struct linux_proc_file linux_proc_machine_files[] = {
     FIXED("/proc/diskstats", " 254 0 vda 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n 254 16 vdb 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n"),
     FIXED("/proc/filesystems", "nodev\tsysfs\nnodev\tproc\nnodev\ttmpfs\n\text4\n"),
     MADE("/proc/loadavg", loadavg),
-    FIXED("/proc/meminfo",
-          "MemTotal:        4194304 kB\nMemFree:         2097152 kB\nMemAvailable:    2097152 kB\n"
-          "Buffers:               0 kB\nCached:                0 kB\nSwapCached:            0 kB\n"
-          "Active:          2097152 kB\nInactive:              0 kB\nSwapTotal:             0 kB\n"
-          "SwapFree:              0 kB\nDirty:                 0 kB\nShmem:                 0 kB\n"
-          "Slab:                  0 kB\nSReclaimable:          0 kB\nCommitLimit:     2097152 kB\n"
-          "Committed_AS:    2097152 kB\nHugePages_Total:       0\nHugePages_Free:        0\n"
-          "Hugepagesize:       2048 kB\n"),
+    MADE("/proc/meminfo", meminfo),
     MADE("/proc/mounts", linux_proc_mounts),
     {.path = "/proc/net", .text = "self/net", .mode = S_IFLNK | 0777},
     MADE("/proc/stat", statistics),

@@ -123,14 +123,14 @@ uint64_t linux_timeout_left(const struct linux_thread *thread)
 
 /* --- calls --- */
 
-static bool is_cpu_clock(int id)
+bool linux_is_cpu_clock(int id)
 {
     return id < 0 || id == CLOCK_PROCESS_CPUTIME_ID || id == CLOCK_THREAD_CPUTIME_ID;
 }
 
 static bool is_clock(int id)
 {
-    return is_cpu_clock(id) || linux_is_wall_clock(id) || linux_is_monotonic_clock(id);
+    return linux_is_cpu_clock(id) || linux_is_wall_clock(id) || linux_is_monotonic_clock(id);
 }
 
 int64_t linux_sys_clock_gettime(struct linux_thread *thread)
@@ -141,7 +141,8 @@ int64_t linux_sys_clock_gettime(struct linux_thread *thread)
     }
     uint64_t ns =
         linux_is_wall_clock(id) ? (uint64_t)linux_clock_wall(thread->kernel) : thread->kernel->clock_ns;
-    return linux_time_out(thread, thread->arg[1].u64, 1, is_cpu_clock(id) ? thread->process->cpu_ns : ns);
+    return linux_time_out(thread, thread->arg[1].u64, 1,
+                          linux_is_cpu_clock(id) ? thread->process->cpu_ns : ns);
 }
 
 int64_t linux_sys_clock_getres(struct linux_thread *thread)
@@ -194,7 +195,7 @@ int64_t linux_sys_nanosleep(struct linux_thread *thread)
 int64_t linux_sys_clock_nanosleep(struct linux_thread *thread)
 {
     int id = thread->arg[0].i32;
-    if (!is_clock(id) || is_cpu_clock(id)) {
+    if (!is_clock(id) || linux_is_cpu_clock(id)) {
         return -EINVAL;
     }
     if (!(thread->arg[1].i32 & TIMER_ABSTIME) || thread->arg[2].u64 == 0) {

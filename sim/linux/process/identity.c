@@ -100,8 +100,8 @@ int64_t linux_sys_sysinfo(struct linux_thread *thread)
     struct sysinfo info;
     memset(&info, 0, sizeof info);
     info.uptime = (long)(thread->kernel->clock_ns / LINUX_SECOND);
-    info.totalram = UINT64_C(4) << 30;
-    info.freeram = UINT64_C(2) << 30;
+    info.totalram = linux_memory_limit(thread->kernel);
+    info.freeram = info.totalram / 2;
     info.procs = (unsigned short)thread->kernel->scheduler.thread_count;
     info.mem_unit = 1;
     return linux_copy_out(thread, thread->arg[0].u64, &info, sizeof info);

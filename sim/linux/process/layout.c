@@ -92,6 +92,7 @@ static void maybe_merge_down(struct linux_layout *layout, uint32_t slot)
 void linux_layout_remove(struct linux_layout *layout, uint64_t start, uint64_t end)
 {
     if (start < end) {
+        layout->change_count++;
         uint32_t first = split(layout, start);
         erase(layout, first, split(layout, end));
     }

@@ -20,6 +20,7 @@ struct linux_layout {
     struct linux_region *regions; /* Ascending and disjoint; equal neighbours are merged. */
     uint32_t count;
     uint32_t capacity;
+    uint64_t change_count;
     uint64_t heap_start;
     uint64_t heap_end; /* The program break. */
 };

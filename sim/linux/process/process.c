@@ -330,10 +330,17 @@ static int check_clone(struct linux_kernel *kernel, uint32_t flags)
         return linux_unsupported(kernel, EINVAL, "clone with flags %#x", flags);
     }
     uint32_t count = 0;
+    uint32_t unreaped_count = 0;
     for (const struct linux_process *process = kernel->processes; process; process = process->next) {
-        count += !process->has_ended;
+        count += !process->has_ended || process->parent;
+        unreaped_count += process->has_ended && process->parent;
     }
-    if (count >= PROCESS_COUNT_MAX || kernel->scheduler.thread_count >= LINUX_THREAD_COUNT_MAX) {
+    if (count >= PROCESS_COUNT_MAX && unreaped_count > 0 && !(flags & CLONE_THREAD)) {
+        return linux_unsupported(kernel, EAGAIN, "more than %d processes including unreaped children",
+                                 PROCESS_COUNT_MAX);
+    }
+    if (count - unreaped_count >= PROCESS_COUNT_MAX ||
+        kernel->scheduler.thread_count >= LINUX_THREAD_COUNT_MAX) {
         return linux_unsupported(kernel, EAGAIN, "more than %d processes or %d threads", PROCESS_COUNT_MAX,
                                  LINUX_THREAD_COUNT_MAX);
     }

@@ -126,6 +126,16 @@ struct linux_origin {
     char path[]; /* When it was mapped. */
 };
 
+/* See memory_limit.c. */
+struct linux_memory_use {
+    uint64_t change_count; /* Of the layout, when it had these private writable bytes. */
+    uint64_t mapped_bytes;
+    uint64_t least_mapped_bytes; /* Since it was last examined, */
+    uint64_t examined_ns;        /* at this monotonic time. */
+    uint32_t due_count;          /* Of the next stretches, to be examined. */
+    uint64_t counted_bytes;      /* By all examinations that found it within the limit. Not deterministic. */
+};
+
 /* An address space. A vfork child borrows its parent's. */
 struct linux_memory {
     struct linux_tracee *tracee;
@@ -134,12 +144,13 @@ struct linux_memory {
     struct linux_aio *aio;
     struct linux_layout layout;
     struct linux_origin *origins;
+    struct linux_memory_use use;
 };
 
 /* An interval timer, POSIX timer or timerfd. It is in the kernel's list while it is set. */
 struct linux_timer {
     struct linux_timer *next;
-    uint64_t deadline_ns; /* Monotonic; 0 if not set. */
+    uint64_t deadline_ns; /* Monotonic, or the process's processor time; 0 if not set. */
     uint64_t interval_ns;
     uint64_t expired_count;
     bool is_wall;
@@ -278,6 +289,15 @@ void linux_backtrace(const struct linux_thread *thread, char *text, size_t capac
 /* The thread is about to die of a signal that it caused: tells the host where. */
 void linux_backtrace_fatal(const struct linux_thread *thread, int signal);
 
+/* --- memory_limit.c --- */
+
+uint64_t linux_memory_limit(const struct linux_kernel *kernel);
+/* Call before a thread runs. Returns true if its process is due for an examination at the next stop; no call may
+ * then be predicted. */
+bool linux_memory_limit_prepare(struct linux_thread *thread);
+/* Call at that stop. Returns true after killing the process or abandoning the run. */
+bool linux_memory_limit_enforce(struct linux_thread *thread, bool is_due, bool was_cut);
+
 /* --- go_monitor.c --- */
 
 /* Call when any thread begins a sleep, or a system call. */
@@ -330,6 +350,7 @@ void linux_hints_publish(struct linux_thread *thread);
 
 /* --- clock.c, timer.c, futex.c --- */
 
+bool linux_is_cpu_clock(int id);
 void linux_clock_update(struct linux_kernel *kernel);
 uint64_t linux_clock_true_time(struct linux_kernel *kernel, uint64_t deadline_ns);
 int64_t linux_clock_wall(const struct linux_kernel *kernel);

@@ -144,12 +144,16 @@ static bool execute(struct linux_thread *thread)
     page->call_cost_ns = scheduler->call_cost_ns + scheduler->busy_cost_ns;
     /* The thread may run ahead only past calls after which it would continue anyway. */
     page->hooked = kernel->hooked;
-    page->prediction_limit = (uint32_t)scheduler->slice_calls - 1;
+    bool is_due = linux_memory_limit_prepare(thread);
+    page->prediction_limit = is_due ? 0 : (uint32_t)scheduler->slice_calls - 1;
     if (kernel->arena.has_fast_path && !linux_tracee_is_ahead(linux_tracee_of(thread))) {
         linux_hints_publish(thread);
     }
     siginfo_t fault;
     enum linux_stop stop = linux_stretch_run(thread, &fault);
+    if (linux_memory_limit_enforce(thread, is_due, stop == LINUX_STOP_MEMORY)) {
+        return false;
+    }
     uint64_t spent_ns = page->clock_ns - kernel->clock_ns + page->call_cost_ns;
     scheduler->busy_calls++;
     kernel->clock_ns += spent_ns;
@@ -173,6 +177,7 @@ static bool execute(struct linux_thread *thread)
     case LINUX_STOP_ENDLESS:
         linux_busy_is_endless(thread);
         break;
+    case LINUX_STOP_MEMORY:
     case LINUX_STOP_LOST:
         linux_process_lost(thread->process);
         break;
@@ -252,7 +257,7 @@ uint64_t linux_scheduler_next(struct linux_kernel *kernel)
         deadline = linux_min(deadline, punctual);
     }
     for (const struct linux_timer *timer = kernel->timers; timer; timer = timer->next) {
-        deadline = linux_min(deadline, timer->deadline_ns);
+        deadline = linux_is_cpu_clock(timer->clock_id) ? deadline : linux_min(deadline, timer->deadline_ns);
     }
     return linux_max(kernel->scheduler.busy_until_ns,
                      linux_min(resume, linux_clock_true_time(kernel, deadline)));

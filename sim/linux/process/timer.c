@@ -26,15 +26,20 @@ void linux_timer_set(struct linux_kernel *kernel, struct linux_timer *timer, uin
     }
 }
 
+static uint64_t clock_of(const struct linux_kernel *kernel, const struct linux_timer *timer)
+{
+    return linux_is_cpu_clock(timer->clock_id) ? timer->process->cpu_ns : kernel->clock_ns;
+}
+
 void linux_timers_fire(struct linux_kernel *kernel)
 {
     for (struct linux_timer *timer = kernel->timers, *next; timer; timer = next) {
         next = timer->next;
-        if (timer->deadline_ns > kernel->clock_ns) {
+        if (timer->deadline_ns > clock_of(kernel, timer)) {
             continue;
         }
         uint64_t interval = timer->interval_ns;
-        uint64_t count = interval == 0 ? 1 : (kernel->clock_ns - timer->deadline_ns) / interval + 1;
+        uint64_t count = interval == 0 ? 1 : (clock_of(kernel, timer) - timer->deadline_ns) / interval + 1;
         timer->expired_count += count;
         linux_timer_set(kernel, timer, interval == 0 ? 0 : timer->deadline_ns + count * interval);
         if (timer->file) {
@@ -50,7 +55,7 @@ void linux_timers_fire(struct linux_kernel *kernel)
 static uint64_t time_left(struct linux_kernel *kernel, const struct linux_timer *timer)
 {
     linux_timers_fire(kernel);
-    return timer->deadline_ns == 0 ? 0 : timer->deadline_ns - kernel->clock_ns;
+    return timer->deadline_ns == 0 ? 0 : timer->deadline_ns - clock_of(kernel, timer);
 }
 
 /* Reports the setting at `old` and takes the one at `new`; each is an interval and a value, or null. */
@@ -75,7 +80,7 @@ static int exchange(struct linux_thread *thread, struct linux_timer *timer, uint
     timer->interval_ns = setting[0];
     timer->expired_count = 0;
     uint64_t deadline = timer->is_wall ? linux_clock_from_wall(kernel, setting[1])
-                                       : setting[1] + (is_absolute ? 0 : kernel->clock_ns);
+                                       : setting[1] + (is_absolute ? 0 : clock_of(kernel, timer));
     linux_timer_set(kernel, timer, setting[1] == 0 ? 0 : deadline);
     linux_timers_fire(kernel);
     return 0;
@@ -118,7 +123,8 @@ int64_t linux_sys_timer_create(struct linux_thread *thread)
         return -EINVAL;
     }
     if (id == LINUX_TIMER_COUNT_MAX || signal == SIGKILL ||
-        !(linux_is_wall_clock(clock_id) || linux_is_monotonic_clock(clock_id))) {
+        !(linux_is_wall_clock(clock_id) || linux_is_monotonic_clock(clock_id) ||
+          linux_is_cpu_clock(clock_id))) {
         return linux_unsupported(thread->kernel, EINVAL,
                                  "timer_create on processor time, for SIGKILL, or beyond %d timers",
                                  LINUX_TIMER_COUNT_MAX);

@@ -6,16 +6,59 @@
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/needs.h"
 
+#include <arpa/inet.h>
+
+static struct sim_name_fault read_name_fault(lua_State *lua, int index, const char *call)
+{
+    static const struct script_key keys[] = {
+        {"latency", SCRIPT_NS, offsetof(struct sim_name_fault, latency_ns), 0, 0, NULL},
+        {"silent", SCRIPT_BOOL, offsetof(struct sim_name_fault, is_silent), 0, 0, NULL},
+        {"fails", SCRIPT_BOOL, offsetof(struct sim_name_fault, fails), 0, 0, NULL},
+        {"address", SCRIPT_ANY, 0, 0, 0, NULL},
+    };
+    struct sim_name_fault fault = {0};
+    struct in_addr literal = {0};
+    script_read_table(lua, index, &(struct script_path){.call = call}, keys, sizeof keys / sizeof keys[0],
+                      &fault);
+    int type = lua_getfield(lua, index, "address");
+    if (type == LUA_TSTRING) {
+        if (inet_pton(AF_INET, lua_tostring(lua, -1), &literal) != 1 || literal.s_addr == 0) {
+            script_error(lua, "%s: address: found \"%s\", expected a machine or an IPv4 address", call,
+                         lua_tostring(lua, -1));
+        }
+        fault.address = ntohl(literal.s_addr);
+    } else if (type != LUA_TNIL) {
+        fault.machine = script_check_machine(lua, lua_gettop(lua), call);
+    }
+    if (fault.is_silent + (fault.fails || type != LUA_TNIL || fault.latency_ns != 0) > 1 ||
+        (fault.fails && type != LUA_TNIL)) {
+        script_error(
+            lua,
+            "%s: found options that exclude each other, expected silent alone, or one of fails and address",
+            call);
+    }
+    return fault;
+}
+
 int script_cluster_dns(lua_State *lua)
 {
-    static const char call[] = "c:dns(m, resolves)";
+    static const char call[] = "c:dns(m, how)";
     struct script_run *run = script_cluster_self(lua, "dns");
-    sim_machine_number member = script_check_member(lua, 2, call);
+    bool is_for_all =
+        lua_gettop(lua) == 2 && (lua_istable(lua, 2) || (lua_isboolean(lua, 2) && lua_toboolean(lua, 2)));
+    sim_machine_number member = is_for_all ? 0 : script_check_member(lua, 2, call);
+    int index = is_for_all ? 2 : 3;
     script_need(lua, SIM_CAN_PROCESSES);
-    if (!lua_isboolean(lua, 3)) {
-        script_argument_error(lua, 3, call, "true or false");
+    if (!lua_isboolean(lua, index) && !lua_istable(lua, index)) {
+        script_argument_error(lua, index, call,
+                              "true, false or a table: {latency=, silent=, fails=, address=}");
     }
-    sim_member_resolve(run->world, member, lua_toboolean(lua, 3));
+    struct sim_name_fault fault =
+        lua_istable(lua, index) ? read_name_fault(lua, index, call) : (struct sim_name_fault){0};
+    if (member != 0) {
+        sim_member_resolve(run->world, member, lua_toboolean(lua, index));
+    }
+    sim_name_server_fail(run->world, member, &fault);
     return 0;
 }
 

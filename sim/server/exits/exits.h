@@ -33,7 +33,8 @@ struct server_exit_evidence {
     uint64_t resumed_ns;                              /* and the end. */
     int fatal_pid;                                    /* The last process that caused its own fatal signal, */
     char fatal_place[160];                            /* and where. */
-    uint64_t child_report_ns;                         /* The crash report that a child's exit has used. */
+    int starved_pid;          /* The last process that was killed for its use of memory. */
+    uint64_t child_report_ns; /* The crash report that a child's exit has used. */
 };
 
 /* A member that exited as a removed one does, until a member list decides. */
@@ -66,6 +67,8 @@ void server_exits_accept_step(struct server_node *node);
 /* Call before the machine's processes are killed. An exit of the same burst is still decided. */
 void server_exits_before_kill(struct server_node *node);
 void server_exits_child(struct server_node *node, const struct linux_child_exit *child);
+/* Reports the kill at once, whichever process of the machine it hits. */
+void server_exits_out_of_memory(struct server_node *node, int pid, const char *program, uint64_t limit_bytes);
 /* Counts an exit that `cause` excuses. */
 void server_excuse_exit(const struct server_node *node, const char *cause, const char *text);
 void server_report_exit(struct sim_world *world, uint32_t machine, const char *text);

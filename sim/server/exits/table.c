@@ -32,6 +32,12 @@ void server_report_exit(struct sim_world *world, uint32_t machine, const char *t
 
 /* --- the rows; each returns whether it has accounted for the exit --- */
 
+/* server_exits_out_of_memory has reported it. */
+static bool starved(struct server_exit *exit)
+{
+    return !exit->child && exit->node->exited_pid == exit->node->evidence.starved_pid;
+}
+
 static bool requested(struct server_exit *exit)
 {
     return exit->is_requested;
@@ -100,8 +106,8 @@ static bool finding(struct server_exit *exit)
     return true;
 }
 
-static bool (*const table[])(struct server_exit *exit) = {requested,     declared, damaged,
-                                                          misconfigured, removed,  finding};
+static bool (*const table[])(struct server_exit *exit) = {starved,       requested, declared, damaged,
+                                                          misconfigured, removed,   finding};
 
 static void decide(struct server_exit *exit)
 {
@@ -275,6 +281,18 @@ void server_exits_child(struct server_node *node, const struct linux_child_exit 
         ledger_of(world)->seen++;
         decide(&exit);
     }
+}
+
+void server_exits_out_of_memory(struct server_node *node, int pid, const char *program, uint64_t limit_bytes)
+{
+    char text[SERVER_EXIT_TEXT_MAX];
+    const char *slash = strrchr(program, '/');
+    (void)snprintf(text, sizeof text,
+                   "out of memory: %.40s was killed for using more than the machine's %u MiB",
+                   slash ? slash + 1 : program, (unsigned)(limit_bytes >> 20));
+    node->evidence.starved_pid = pid;
+    sim_emit_text(node->world, SIM_EVENT_NOTE, node->machine->number, NULL, base_bytes_of(text));
+    server_report_exit(node->world, node->machine->number, text);
 }
 
 void server_exits_conclude(struct sim_world *world)

@@ -9,6 +9,7 @@
 #include <netinet/tcp.h>
 #include <netinet/udp.h>
 #include <stdbool.h>
+#include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/un.h>
 
@@ -204,4 +205,34 @@ CASE(seccomp)
     CALL(seccomp, SECCOMP_SET_MODE_FILTER, 0, &(struct sock_fprog){0, filter.filter});
     CALL(seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_TSYNC, &filter);
     SHOW(prctl(PR_GET_SECCOMP, 0, 0, 0, 0));
+}
+
+/* nginx's master asks for SIGIO from its workers, and HAProxy's watchdog counts processor time. */
+CASE(notices)
+{
+    int ends[2];
+    sigset_t set;
+    sigemptyset(&set);
+    sigaddset(&set, SIGIO);
+    sigaddset(&set, SIGALRM);
+    sigprocmask(SIG_BLOCK, &set, NULL);
+    socketpair(AF_UNIX, SOCK_STREAM, 0, ends);
+    SHOW(ioctl(ends[0], FIOASYNC, &(int){1}));
+    SHOW(fcntl(ends[0], F_GETFL) & O_ASYNC);
+    SHOW(fcntl(ends[0], F_SETOWN, getpid()));
+    SHOW(fcntl(ends[0], F_GETOWN) == getpid());
+    SHOW(write(ends[0], "x", 1));
+    SHOW(sigtimedwait(&set, NULL, MILLISECONDS(0)));
+    SHOW(write(ends[1], "x", 1));
+    SHOW(sigtimedwait(&set, NULL, MILLISECONDS(0)));
+
+    timer_t timer;
+    SHOW(timer_create(CLOCK_THREAD_CPUTIME_ID, NULL, &timer));
+    SHOW(timer_settime(timer, 0, &(struct itimerspec){.it_value = {0, 10000000}}, NULL));
+    SHOW(sigtimedwait(&set, NULL, MILLISECONDS(30)));
+    int signal = -1;
+    while (signal < 0) {
+        signal = sigtimedwait(&set, NULL, MILLISECONDS(0));
+    }
+    SHOW(signal);
 }

@@ -1,4 +1,5 @@
 """probe.py CASE [ARGUMENT...]: one use of sockets, for the scenarios of this folder."""
+import random
 import socket
 import struct
 import subprocess
@@ -85,6 +86,46 @@ def ask_too_much():
     udp.setsockopt(SOL_SOCKET, 42, 0)  # SO_PEEK_OFF
     udp.setsockopt(socket.IPPROTO_UDP, 1, 1)  # UDP_CORK
     udp.sendmsg([b"x"], [(SOL_SOCKET, 61, struct.pack("Q", 0))], 0, ("127.0.0.1", 9000))  # SCM_TXTIME
+
+
+def question(name, kind):
+    labels = b"".join(bytes([len(label)]) + label.encode() for label in name.split("."))
+    return struct.pack(">6H", 7, 0x100, 1, 0, 0, 0) + labels + struct.pack(">BHH", 0, int(kind), 1)
+
+
+def name_server():
+    udp = socket.socket(AF_INET, SOCK_DGRAM)
+    with open("/etc/resolv.conf") as file:
+        udp.connect((file.read().split()[1], 53))
+    return udp
+
+
+def query(name, kind):
+    """Prints the response code and the answer."""
+    udp = name_server()
+    size = udp.send(question(name, kind))
+    reply = udp.recv(512)
+    data = reply[size + 12:]
+    print(reply[3] & 15, *([] if reply[7] == 0 else [socket.inet_ntoa(data) if kind == "1" else data[1:-1].decode()]))
+
+
+def garble(count):
+    """Prints the response codes that damaged questions get."""
+    udp = name_server()
+    udp.settimeout(0.01)
+    codes = set()
+    for _ in range(int(count)):
+        name = random.choice(["m1", "m2.ipv6", "1.0.0.10.in-addr.arpa", ".".join(["x" * 63] * random.randint(1, 9))])
+        message = bytearray(question(name, random.choice([1, 12, 28, 255])))
+        for _ in range(random.randrange(3)):
+            message[random.randrange(len(message))] = random.randrange(256)
+        message = message[:random.choice([len(message), random.randrange(len(message))])]
+        udp.send(message)
+        if len(message) >= 12 and message[2] < 0x80:
+            reply = udp.recv(1000)
+            assert reply[:2] == message[:2] and reply[2] >= 0x80 and len(reply) <= 512
+            codes.add(reply[3] & 15)
+    print(*sorted(codes))
 
 
 globals()[sys.argv[1]](*sys.argv[2:])
