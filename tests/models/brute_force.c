@@ -172,6 +172,23 @@ static void make_blind_history(struct history *history)
     make_times(history);
 }
 
+/* Three pairs each share a key and miss the appends of other pairs, so that the choices for them interact. */
+static void make_paired_history(struct history *history)
+{
+    *history = (struct history){.count = 6};
+    for (uint32_t slot = 0; slot < history->count; slot++) {
+        struct txn *txn = &history->txns[slot];
+        *txn = (struct txn){.outcome = CHECK_TXN_OK, .count = STEPS};
+        txn->steps[0] = (struct check_step){.key = 10 + slot, .value = slot * STEPS};
+        txn->steps[1] = (struct check_step){.key = slot % 3, .value = slot * STEPS + 1};
+        for (uint32_t i = 2; i < STEPS; i++) {
+            uint32_t pair = (slot + 1 + below(2)) % 3;
+            txn->steps[i] = (struct check_step){.kind = CHECK_STEP_READ, .key = 10 + pair + 3 * below(2)};
+        }
+    }
+    make_times(history);
+}
+
 static struct check_txns *record(struct history *history)
 {
     struct check_txns *txns = check_txns_new(CHECK_TXN_LIST_APPEND);
@@ -495,7 +512,7 @@ int main(int argc, char **argv)
     for (uint64_t seed = 1; seed <= count; seed++) {
         struct history history;
         sim_random_init(&random_numbers, seed, 0, 0, SIM_FOR_SCRIPT);
-        (seed % 8 == 0 ? make_blind_history : make_history)(&history);
+        (seed % 8 == 0 ? make_blind_history : seed % 16 == 1 ? make_paired_history : make_history)(&history);
         struct check_txns *txns = record(&history);
         bool is_same = true;
         for (uint32_t slot = 0; is_same && !check_level_at(slot)->checked_as; slot++) {

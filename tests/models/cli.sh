@@ -55,6 +55,15 @@ level 1 '^G2-item' serializable
 # Write skew is a lost update if both transactions also append to a key, although nobody reads it.
 { txn 0 ok '[[:r 1 []] [:append 2 1] [:append 3 1]]' && txn 1 ok '[[:r 2 []] [:append 1 1] [:append 3 2]]'; } >h.edn
 level 1 'ww: .* both appended to key 3, unread' snapshot-isolation
+# With a long fork, a level that permits it must try every pair of unread appends.
+{
+    txn 0 ok '[[:append :x 1]]' && txn 1 ok '[[:r :x [1]] [:r :y []]]'
+    txn 2 ok '[[:append :y 1]]' && txn 3 ok '[[:r :y [1]] [:r :x []]]'
+    for value in $(seq 100); do txn 4 ok "[[:append :z $value]]"; done
+} >h.edn
+level 1 '^G-nonadjacent' snapshot-isolation
+level 0 '^valid' parallel-snapshot-isolation
+model 3 '^not judged.*a higher --effort' list-append --consistency parallel-snapshot-isolation --effort 1ms
 # An unknown outcome may commit late, and counts only once it was read.
 { txn 0 info '[[:append 1 1]]' && txn 0 ok '[[:r 1 []]]' && txn 0 ok '[[:r 1 [1]]]'; } >h.edn
 level 0 '^valid' strict-serializable

@@ -75,6 +75,39 @@ static struct text make_text(const struct store_options *options, bool is_json)
     return text;
 }
 
+/* Forms that the writer does not produce. Each holds. */
+static struct text make_sample(enum check_txn_model model)
+{
+    static const char *const samples[] = {
+        [CHECK_TXN_LIST_APPEND] =
+            "0\t:invoke\t:txn\t[[:append :x 1]]\n0\t:invoke\t:txn\t[[:r :x nil] [:append :x 2]]\n"
+            "0\t:ok\t:txn\t[[:append :x 1]]\n0\t:ok\t:txn\t[[:r :x [1]] [:append :x 2]]\n",
+        [CHECK_TXN_LOG] =
+            "{:process 0, :type :invoke, :f :txn, :value [[:send 1 1] [:send 1 2] [:poll]]}\n"
+            "{:process 0, :type :ok, :f :txn, :value [[:send 1 [0 1]] [:send 1 [2 2]] [:poll {}]]}\n"
+            "{:process 1, :type :invoke, :f :subscribe, :value [1 2]}\n"
+            "{:process 1, :type :ok, :f :subscribe, :value [1 2]}\n"
+            "{:process 1, :type :invoke, :f :poll, :value [[:poll]]}\n"
+            "{:process 1, :type :ok, :f :poll, :value [[:poll {1 [[0 1]]}]], :rebalance-log [1]}\n"
+            "{:process 1, :type :invoke, :f :assign, :value [1], :seek-to-beginning? true}\n"
+            "{:process 1, :type :ok, :f :assign, :value [1], :seek-to-beginning? true}\n"
+            "{:process 1, :type :invoke, :f :poll, :value [[:poll] [:poll]]}\n"
+            "{:process 1, :type :ok, :f :poll, :value [[:poll {1 [[0 1]]}] [:poll {1 [[2 2]]}]]}\n"
+            "{:process 1, :type :invoke, :f :crash}\n{:process 1, :type :info, :f :crash}\n",
+        [CHECK_TXN_SET] = "[[0 :invoke :add [:a 1]]\n [0 :ok :add [:a 1]]\n [1 :invoke :read [:a nil]]\n"
+                          " [1 :ok :read [:a #{1}]]]\n",
+        [CHECK_TXN_QUEUE] = "{:client 0, :op :enqueue, :value \"a\", :start 1, :end 2}\n"
+                            "{:client 0, :op :enqueue, :value \"a\", :start 3, :end nil}\n"
+                            "{:op :drain, :result [\"a\" \"a\"], :start 5, :end 6}\n",
+        [CHECK_TXN_COUNTER] = "{:history [{:client 0, :op :read, :key 1, :result 2, :start 3, :end 4}\n"
+                              " {:client 1, :op :add, :key 1, :value 2, :start 1, :end 2}]}\n",
+        [CHECK_TXN_BANK] = "{:process 0, :type :ok, :f :read, :value {:a 1, :b 2}}\n"
+                           "{:process 0, :type :ok, :f :read, :value {:a 3, :b 0}}\n",
+    };
+    size_t size = strlen(samples[model]);
+    return (struct text){.bytes = memcpy(sim_allocate(size + ROOM), samples[model], size), .size = size};
+}
+
 static void splice(struct text *text, size_t at, size_t size, const char *bytes, size_t added)
 {
     memmove(text->bytes + at + added, text->bytes + at + size, text->size - at - size + 1);
@@ -222,8 +255,10 @@ int main(int argc, char **argv)
                                         .count = 60,
                                         .unknown_percent = 10};
         options.has_final_reads = below(2);
-        struct text text = make_text(&options, below(2));
-        enum check_txn_verdict whole = check(&text, options.model, 1 + (uint32_t)below(2), sink);
+        bool is_sample = below(3) > 0;
+        struct text text = is_sample ? make_sample(options.model) : make_text(&options, below(2));
+        enum check_txn_verdict whole =
+            check(&text, options.model, is_sample ? 1 : 1 + (uint32_t)below(2), sink);
         if (whole != CHECK_TXN_HELD && whole != CHECK_TXN_NOT_JUDGED) {
             printf("seed %" PRIu64 ": verdict %d for\n%s", seed, whole, text.bytes);
             return 1;

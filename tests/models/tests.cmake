@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 faultline_test(models . SOURCES store.c test_stores.c)
 faultline_test_program(txn_brute_force check SOURCES models/brute_force.c ARGUMENTS 10000)
-faultline_test_program(txn_fuzz check SOURCES models/fuzz.c models/store.c ARGUMENTS 3000)
+faultline_test_program(txn_fuzz check SOURCES models/fuzz.c models/store.c ARGUMENTS 6000)
 add_executable(txn_generate models/generate.c models/store.c)
 target_link_libraries(txn_generate PRIVATE faultline_flags faultline::reports)
 target_include_directories(txn_generate PRIVATE ${PROJECT_SOURCE_DIR})

@@ -208,19 +208,61 @@ static void report_cycle(struct check_lists *lists, enum check_anomaly_kind kind
     }
 }
 
-/* Whether the writer of the version that `read` saw has an append that one of `oldest` missed. */
-static bool is_fractured(struct check_lists *lists, uint32_t read, const uint32_t *oldest)
+/* The slot in `analysis->steps` at which a transaction's steps on a key begin, if it has any. */
+static uint32_t find_run(const struct check_analysis *analysis, uint32_t key, uint32_t txn)
 {
+    uint32_t low = analysis->starts[key];
+    for (uint32_t high = analysis->starts[key + 1]; low < high;) {
+        uint32_t middle = low + (high - low) / 2;
+        if (analysis->txns->steps[analysis->steps[middle]].txn < txn) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
+/* A read of the key, by the transaction of `from` and not before that step, that lacks an append of `writer`. */
+static uint32_t find_miss(const struct check_lists *lists, uint32_t key, uint32_t writer, uint32_t from)
+{
+    const struct check_analysis *analysis = lists->analysis;
     const struct check_txn_step *steps = lists->txns->steps;
-    uint32_t version = lists->order[lists->analysis->write_starts[steps[read].key] + lists->places[read] - 1];
-    const struct check_txn *writer = check_txn_of(lists->txns, version);
-    for (uint32_t i = writer->first_step; i < writer->first_step + writer->step_count; i++) {
-        uint32_t other = oldest[steps[i].key];
-        if (steps[i].kind == CHECK_STEP_APPEND && other != CHECK_TXN_NONE &&
-            steps[other].txn == steps[read].txn && steps[i].txn != steps[read].txn &&
-            lists->places[i] >= lists->places[other] && lists->places[i] != CHECK_PLACE_STRAY) {
-            struct check_link links[] = {{steps[i].txn, CHECK_EDGE_WR, read},
-                                         {steps[read].txn, CHECK_EDGE_RW, other}};
+    uint32_t end = analysis->starts[key + 1];
+    uint64_t needed = 0; /* The length of a read that has all its appends. */
+    for (uint32_t i = find_run(analysis, key, writer); i < end && steps[analysis->steps[i]].txn == writer;
+         i++) {
+        uint32_t place = lists->places[analysis->steps[i]];
+        if (steps[analysis->steps[i]].kind == CHECK_STEP_APPEND && place != CHECK_PLACE_STRAY &&
+            place >= needed) {
+            needed = (uint64_t)place + 1;
+        }
+    }
+    uint32_t reader = steps[from].txn;
+    for (uint32_t i = find_run(analysis, key, reader); i < end && steps[analysis->steps[i]].txn == reader;
+         i++) {
+        uint32_t read = analysis->steps[i];
+        if (read >= from && steps[read].kind == CHECK_STEP_READ && lists->places[read] < CHECK_PLACE_STRAY &&
+            lists->places[read] < needed) {
+            return read;
+        }
+    }
+    return CHECK_TXN_NONE;
+}
+
+static bool is_fractured(struct check_lists *lists, uint32_t read, uint32_t writer)
+{
+    const struct check_txns *txns = lists->txns;
+    const struct check_txn *reader = check_txn_of(txns, read);
+    /* Both have the key, and either may be a bulk operation. */
+    const struct check_txn *smaller =
+        reader->step_count < txns->all[writer].step_count ? reader : &txns->all[writer];
+    uint32_t from = lists->level->has_repeatable_reads ? reader->first_step : read;
+    for (uint32_t i = smaller->first_step; i < smaller->first_step + smaller->step_count; i++) {
+        uint32_t miss = find_miss(lists, txns->steps[i].key, writer, from);
+        if (miss != CHECK_TXN_NONE) {
+            struct check_link links[] = {{writer, CHECK_EDGE_WR, read},
+                                         {txns->steps[read].txn, CHECK_EDGE_RW, miss}};
             report_cycle(lists, CHECK_ANOMALY_G_SINGLE, &(struct check_cycle){links, 2});
             return true;
         }
@@ -232,26 +274,23 @@ static bool is_fractured(struct check_lists *lists, uint32_t read, const uint32_
 static void find_fractured_read(struct check_lists *lists)
 {
     const struct check_txns *txns = lists->txns;
-    uint32_t *oldest = check_numbers_new(txns->key_count, 0xff); /* By key: the reader's shortest read. */
+    uint32_t *readers = check_numbers_new(txns->count, 0xff); /* By writer: the last one compared with it. */
     bool is_found = false;
-    for (const struct check_txn *txn = txns->all; txn != txns->all + txns->count && !is_found; txn++) {
-        /* Going backwards compares a read with later ones; a second pass, with earlier ones too. */
-        for (uint32_t pass = 0; pass <= lists->level->has_repeatable_reads; pass++) {
-            for (uint32_t read = txn->first_step + txn->step_count; read-- > txn->first_step && !is_found;) {
-                const struct check_txn_step *step = &txns->steps[read];
-                uint32_t *known = &oldest[step->key];
-                if (step->kind != CHECK_STEP_READ || lists->places[read] >= CHECK_PLACE_STRAY) {
-                    continue;
-                }
-                if (*known == CHECK_TXN_NONE || txns->steps[*known].txn != step->txn ||
-                    lists->places[read] < lists->places[*known]) {
-                    *known = read;
-                }
-                is_found = lists->places[read] > 0 && is_fractured(lists, read, oldest);
+    for (uint32_t slot = 0; slot < txns->count && !is_found; slot++) {
+        const struct check_txn *txn = &txns->all[slot];
+        readers[slot] = slot;
+        for (uint32_t read = txn->first_step; read < txn->first_step + txn->step_count && !is_found; read++) {
+            const struct check_txn_step *step = &txns->steps[read];
+            uint32_t place = lists->places[read];
+            if (step->kind == CHECK_STEP_READ && place > 0 && place < CHECK_PLACE_STRAY) {
+                uint32_t writer =
+                    txns->steps[lists->order[lists->analysis->write_starts[step->key] + place - 1]].txn;
+                is_found = readers[writer] != slot && is_fractured(lists, read, writer);
+                readers[writer] = slot;
             }
         }
     }
-    free(oldest);
+    free(readers);
 }
 
 static void find_cycles(struct check_lists *lists)

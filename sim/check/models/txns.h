@@ -36,6 +36,8 @@ enum check_txn_outcome {
  * bank         move `value` from account   balances in `values`, their    -
  *              `key` to account `offset`   accounts in `offsets`; key 0
  *
+ * A dequeue of unknown outcome is taken to have removed at most one message, unless it is a final drain.
+ *
  * ASSIGN and SUBSCRIBE are for logs. The consecutive steps of a transaction name all keys that its session
  * consumes from now on, and its position in other keys is forgotten. SEEK forgets the position in one key. */
 enum check_step_kind {
