@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/histories/steps.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -124,6 +125,7 @@ bool check_steps_integer(struct base_bytes text, int64_t *value)
 int64_t check_steps_number(struct check_steps *steps, const struct check_data *data,
                            const struct check_datum *datum)
 {
+    assert(datum);
     int64_t value;
     if (datum->kind == CHECK_DATUM_NUMBER && check_steps_integer(datum->text, &value)) {
         return value;
