@@ -79,6 +79,7 @@ add_library(faultline_server STATIC
     etcd/session.c
     etcd/traffic.c
     etcd/version.c
+    etcd/watches.c
     evidence.c
     exits/damage.c
     exits/planted.c

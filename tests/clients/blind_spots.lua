@@ -76,3 +76,21 @@ scenario "a watch is cancelled without a connection" {
     expect(c:client():put("k", "v"))
   end,
 }
+
+-- Like Go's client, the built-in one puts its watches on one stream, which keeps its first token.
+-- https://github.com/etcd-io/etcd/issues/12385
+scenario "a second watch follows the expiry of a token" {
+  seeds = 1, cluster = { members = 1, auth = true, auth_ttl = 3*s },
+  run = function(c)
+    local client = c:client()
+    local first, cancelled = client:watch("a"), client:watch("c")
+    expect(client:put("a", "value") and first:next { within = 2*s })
+    cancelled:cancel()
+    if not param("keep", true) then first:cancel() end
+    sleep(6*s)
+    local second = client:watch("b")
+    sleep(100*ms)
+    expect(client:put("b", "value"))
+    expect(second:next { within = 2*s }, "the second watch works")
+  end,
+}

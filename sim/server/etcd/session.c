@@ -1,4 +1,4 @@
-/* A client connection to etcd. Every request and watch is one gRPC stream. */
+/* A client connection to etcd. Every request is one gRPC stream, except renewals and watches. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/session.h"
 
@@ -8,8 +8,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-
-enum { TOKENS_MAX = 3 }; /* Tried for one request. */
 
 struct etcd_call {
     struct etcd_receiver receiver;
@@ -23,7 +21,6 @@ struct etcd_call {
     uint64_t id;
     enum wire_request_kind kind;
     enum kv_op_kind operation;
-    uint64_t watch;
     enum { DISARM_NONE, DISARM_LISTING, DISARM_CLEARING } disarm;
     bool has_reply;
     struct base_buffer reply; /* The message, or a backup's bytes so far. */
@@ -69,11 +66,9 @@ static void fail(struct etcd_call *call, enum base_status status)
 static void transmit(struct etcd_call *call)
 {
     struct etcd_session *session = call->receiver.session;
-    bool is_watch = call->kind == WIRE_WATCH_CREATE;
     struct grpc_request request = {.path = call->path,
                                    .flag = call->needs_leader ? "hasleader" : NULL,
-                                   .timeout_ns = is_watch ? 0 : session->base.timeout_ns,
-                                   .is_streaming = is_watch,
+                                   .timeout_ns = session->base.timeout_ns,
                                    .message = base_buffer_view(&call->message),
                                    .call = call};
     call->stream = NULL;
@@ -133,39 +128,14 @@ void etcd_session_resume(struct etcd_session *session, enum base_status status)
         call = newer;
     }
     etcd_renewals_resume(session, status);
+    etcd_watches_resume(session, status);
 }
 
-/* A refused token means that the request had no effect. Older versions deny a watch in that case. */
+/* A refused token means that the request had no effect. */
 static bool needs_new_token(struct etcd_call *call, enum base_status status)
 {
-    bool may_be_token =
-        call->kind == WIRE_WATCH_CREATE && status == BASE_PERMISSION_DENIED && call->token_count == 0;
-    return (status == BASE_AUTH_TOKEN || may_be_token) &&
-           etcd_login_refused(call->receiver.session, call->token_number) && ++call->token_count < TOKENS_MAX;
-}
-
-static void on_watch_message(struct etcd_call *call, struct base_bytes bytes)
-{
-    struct wire_message message;
-    if (!etcd_decode_watch(bytes, &call->receiver.session->arena, &message)) {
-        message = (struct wire_message){.kind = WIRE_RESPONSE, .response.status = BASE_UNAVAILABLE};
-    }
-    bool is_batch = message.kind == WIRE_WATCH;
-    if (!is_batch && needs_new_token(call, message.response.status)) {
-        grpc_stream_cancel(call->stream);
-        transmit(call);
-        return;
-    }
-    if (is_batch) {
-        message.watch.watch = call->watch;
-    } else {
-        message.response.id = call->id;
-    }
-    etcd_session_deliver(call->receiver.session, &message);
-    if (is_batch ? message.watch.compact_revision != 0 : message.response.status != BASE_OK) {
-        grpc_stream_cancel(call->stream);
-        free_call(call);
-    }
+    return status == BASE_AUTH_TOKEN && etcd_login_refused(call->receiver.session, call->token_number) &&
+           ++call->token_count < ETCD_TOKENS_MAX;
 }
 
 static void on_call_message(struct etcd_receiver *receiver, struct base_bytes bytes)
@@ -174,9 +144,7 @@ static void on_call_message(struct etcd_receiver *receiver, struct base_bytes by
     struct base_arena *arena = &call->receiver.session->arena;
     struct wire_response piece;
     call->has_reply = true;
-    if (call->kind == WIRE_WATCH_CREATE) {
-        on_watch_message(call, bytes);
-    } else if (call->kind != WIRE_BACKUP) {
+    if (call->kind != WIRE_BACKUP) {
         server_buffer_add(&call->reply, bytes);
     } else if (etcd_decode(WIRE_BACKUP, KV_RANGE, bytes, arena, &piece)) {
         server_buffer_add(&call->reply, piece.data); /* The backup's checksum exposes a skipped piece. */
@@ -217,7 +185,7 @@ static void on_call_finished(struct etcd_receiver *receiver, int code, const cha
     }
     if (needs_new_token(call, etcd_status(code, text))) {
         transmit(call);
-    } else if (code != GRPC_OK || !call->has_reply || call->kind == WIRE_WATCH_CREATE) {
+    } else if (code != GRPC_OK || !call->has_reply) {
         fail(call, etcd_status(code, text));
     } else if (call->kind != WIRE_BACKUP &&
                !etcd_decode(call->kind, call->operation, bytes, &receiver->session->arena, &response)) {
@@ -291,24 +259,6 @@ struct server_session *etcd_session_open(const struct server_session *settings)
     return &session->base;
 }
 
-static void control_watch(struct etcd_session *session, const struct wire_request *request)
-{
-    struct etcd_call *call = session->calls;
-    while (call && !(call->kind == WIRE_WATCH_CREATE && call->watch == request->watch)) {
-        call = call->next;
-    }
-    if (call && request->kind == WIRE_WATCH_CANCEL) {
-        if (call->stream) {
-            grpc_stream_cancel(call->stream);
-        }
-        free_call(call);
-    } else if (call && call->stream) {
-        struct base_bytes message;
-        (void)etcd_encode(request, &session->arena, &message);
-        grpc_stream_write(call->stream, message);
-    }
-}
-
 static void begin_call(struct etcd_session *session, const struct wire_request *request)
 {
     struct etcd_call *call = sim_allocate(sizeof *call);
@@ -319,7 +269,6 @@ static void begin_call(struct etcd_session *session, const struct wire_request *
                                .id = request->id,
                                .kind = request->kind,
                                .operation = request->op.kind,
-                               .watch = request->watch,
                                .disarm = disarms ? DISARM_LISTING : DISARM_NONE,
                                .message.allocator = &server_memory,
                                .reply.allocator = &server_memory};
@@ -337,8 +286,9 @@ void etcd_session_send(struct server_session *base, const struct wire_message *m
     base_arena_reset(&session->arena);
     if (message->kind == WIRE_PING) {
         grpc_channel_ping(session->channel);
-    } else if (request->kind == WIRE_WATCH_CANCEL || request->kind == WIRE_WATCH_PROGRESS) {
-        control_watch(session, request);
+    } else if (request->kind == WIRE_WATCH_CREATE || request->kind == WIRE_WATCH_CANCEL ||
+               request->kind == WIRE_WATCH_PROGRESS) {
+        etcd_watches_send(session, request);
     } else if (request->is_streamed) {
         etcd_renewals_send(session, request);
     } else {
@@ -358,6 +308,7 @@ void etcd_session_close(struct server_session *base)
     sim_world_cancel(session->base.node->world, session->login.timer);
     grpc_channel_free(session->channel);
     free(session->renewals.pending);
+    etcd_watches_release(session);
     for (struct etcd_call *call = session->calls, *next = NULL; call; call = next) {
         next = call->next;
         free_call(call);

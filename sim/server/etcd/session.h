@@ -1,10 +1,12 @@
-/* The inside of a client connection to etcd, shared by session.c, login.c and renewals.c. */
+/* The inside of a client connection to etcd, shared by session.c, login.c, renewals.c and watches.c. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SERVER_ETCD_SESSION_H
 #define SIM_SERVER_ETCD_SESSION_H
 
 #include "sim/server/etcd/etcd.h"
 #include "sim/server/grpc.h"
+
+enum { ETCD_TOKENS_MAX = 3 }; /* Tried for one request. */
 
 /* Starts the `call` of every gRPC stream. */
 struct etcd_receiver {
@@ -34,6 +36,16 @@ struct etcd_renewals {
     uint64_t last_id;
 };
 
+struct etcd_watches {
+    struct etcd_receiver receiver;
+    struct grpc_stream *stream; /* NULL without watches, and while a login is awaited. */
+    uint32_t token_number;
+    uint32_t token_count;
+    bool has_served;          /* The server has accepted the stream's token. */
+    struct etcd_watch *items; /* In the order of their creation. */
+    uint32_t count, capacity;
+};
+
 struct etcd_session {
     struct server_session base;
     struct server_node *member;
@@ -41,6 +53,7 @@ struct etcd_session {
     struct etcd_call *calls;
     struct etcd_login login;
     struct etcd_renewals renewals;
+    struct etcd_watches watches[2]; /* By whether they require a leader. */
     struct base_arena arena;
 };
 
@@ -62,6 +75,11 @@ bool etcd_login_refused(struct etcd_session *session, uint32_t token_number);
 /* renewals.c */
 void etcd_renewals_send(struct etcd_session *session, const struct wire_request *request);
 void etcd_renewals_resume(struct etcd_session *session, enum base_status status);
+
+/* watches.c: takes creations, cancellations and requests for progress. */
+void etcd_watches_send(struct etcd_session *session, const struct wire_request *request);
+void etcd_watches_resume(struct etcd_session *session, enum base_status status);
+void etcd_watches_release(struct etcd_session *session);
 
 /* security.c: how to connect to the session's member. */
 struct tls_options etcd_session_security(const struct etcd_session *session, uint16_t *port);
