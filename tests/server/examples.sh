@@ -5,15 +5,14 @@ set -eu
 # shellcheck source=tests/server/common.sh
 . "$(dirname "$0")/common.sh"
 
-# The checkers stay strict outside the declared keys.
+# An application's writes are checked, whatever `keys` says.
 overwrite='c:await_healthy(); local cli = c:client(); expect(cli:put("b/k", "1"))
 c:app { "etcdctl", "put", "b/k", "2", keys = KEYS, may_exit = true }:await("OK"); cli:get("b/k")'
-write_case "local KEYS = 'a/'; $overwrite"
-on_etcd 1 'violated' run case.lua
-write_case "local KEYS = { 'a/', 'b/' }; $overwrite"
-on_etcd 0 'may have changed the keys under "b/"' run case.lua
-write_case "local KEYS; $overwrite"
-on_etcd 0 'may have changed any key' run case.lua
+for keys in "'a/'" "{ 'a/', 'b/' }" nil; do
+    write_case "local KEYS = $keys; $overwrite"
+    on_etcd 0 '1 held' run case.lua
+    ! grep -q limited out || fail "keys = $keys: a checker was limited"
+done
 
 write_case 'c:await_healthy(); expect(c:endpoints() == "http://m1:2379")
 expect(c:http("GET", c:endpoints() .. "/health").json.health == "true")

@@ -12,8 +12,8 @@ local OUTAGE, TTL = 20*s, 10
 local clients = {}
 
 function clients.etcdctl(c, _, others, lease, seen)
-  local keeper = c:app { "etcdctl", "lease", "keep-alive", lease, keys = "service", may_exit = true }
-  local watcher = c:app { "etcdctl", "watch", "tick", keys = {}, may_exit = true }
+  local keeper = c:app { "etcdctl", "lease", "keep-alive", lease, may_exit = true }
+  local watcher = c:app { "etcdctl", "watch", "tick", may_exit = true }
   c:cut({ keeper, watcher }, others) -- Until both streams are open.
   keeper:await("keepalived")
   sleep(100*ms)
@@ -30,8 +30,7 @@ end
 
 function clients.python(c, victim, others, lease, seen)
   local function address(m) return "10.0.0." .. m.id end
-  local app = c:app { "python3", "/app/client.py", lease, address(victim), address(others[1]), address(others[2]),
-    keys = "service" }
+  local app = c:app { "python3", "/app/client.py", lease, address(victim), address(others[1]), address(others[2]) }
   app:on("^read failed", function() seen.failed_reads = seen.failed_reads + 1 end)
   app:await("^watching")
   return app

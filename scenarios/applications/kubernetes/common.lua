@@ -28,8 +28,8 @@ done]]
 ---@return kubernetes.cluster
 function common.start(c)
   local server = c:app { "sh", "-c", START, "sh", "--etcd-servers=" .. c:endpoints(),
-    files = { ["/etc/tokens.csv"] = "test,admin,1,system:masters\n" }, keys = { "/registry/", "compact_rev_key" } }
-  local client = c:app { "python3", "/app/client.py", "work", server.name, keys = {}, fuzz = false }
+    files = { ["/etc/tokens.csv"] = "test,admin,1,system:masters\n" } }
+  local client = c:app { "python3", "/app/client.py", "work", server.name, fuzz = false }
   local cluster = { server = server, client = client, created = {}, watched = {}, skipped = {}, version = 0,
     longest_gap = 0 }
 
@@ -68,7 +68,7 @@ function common.check(c, cluster)
   for _ = 1, 5 do cluster.client:await("^created", { within = 90*s }) end
   cluster.client:await("^watched", { within = 90*s })
   cluster.client:crash()
-  local reader = c:app { "python3", "/app/client.py", "list", cluster.server.name, keys = {}, fuzz = false }
+  local reader = c:app { "python3", "/app/client.py", "list", cluster.server.name, fuzz = false }
   local present = {}
   for name in reader:await("^names(.*)", { within = 60*s }):gmatch("%S+") do present[name] = true end
   for name, version in pairs(cluster.created) do

@@ -56,7 +56,7 @@ function common.start(c, mode, command)
   for i = 1, 2 do
     local settings = { NAME = "a" .. i, ETCD = c:endpoints():gsub("http://", ""), TTL = ("%d"):format(common.TTL),
       SYNCHRONOUS = tostring(mode == "synchronous") }
-    nodes[i] = c:app { keys = "/service/", files = { ["/etc/patroni.yml"] = CONFIGURATION:gsub("%$(%u+)", settings) },
+    nodes[i] = c:app { files = { ["/etc/patroni.yml"] = CONFIGURATION:gsub("%$(%u+)", settings) },
       optional_calls = "/proc/PID/smaps_rollup", -- psutil probes for it.
       table.unpack(command or { "patroni", "/etc/patroni.yml" }) }
   end
@@ -68,7 +68,7 @@ function common.start(c, mode, command)
     return primary
   end, { within = 90*s, every = 1*s })
 
-  local writer = c:app { "python3", "/app/writer.py", "write", "a1", "a2", keys = {}, fuzz = false }
+  local writer = c:app { "python3", "/app/writer.py", "write", "a1", "a2", fuzz = false }
   writer:on("^sending (%d+)", function(_, id) newest_when_sent[id] = newest end)
   -- Each promotion starts a timeline. An older one must not commit what was sent after a newer one had committed.
   writer:on("^committed (%d+) on (%w+) in timeline (%d+)", function(_, id, host, timeline)
@@ -86,7 +86,7 @@ end
 function common.count_lost(c, cluster)
   local host = cluster.writer:await("^committed %d+ on (%w+)", { within = 120*s })
   cluster.writer:crash()
-  local reader = c:app { "python3", "/app/writer.py", "list", host, keys = {}, may_exit = true, fuzz = false }
+  local reader = c:app { "python3", "/app/writer.py", "list", host, may_exit = true, fuzz = false }
   local present, lost = {}, 0
   for id in reader:await("^rows(.*)"):gmatch("%d+") do present[id] = true end
   for id in pairs(cluster.committed) do

@@ -9,7 +9,7 @@ local function start_workers(c)
   local workers, issued = {}, {}
   c:await_healthy()
   for i = 1, 2 do
-    workers[i] = c:app { "python3", "/app/worker.py", lock, env = { ETCD = c:endpoints() }, keys = "numbers/" }
+    workers[i] = c:app { "python3", "/app/worker.py", lock, env = { ETCD = c:endpoints() } }
     workers[i]:on("^issued (%d+)", function(worker, number)
       expect(not issued[number], "each number is issued once")
       issued[number] = worker.name
