@@ -136,6 +136,7 @@ add_subdirectory(sim/image)
 add_subdirectory(sim/linux/inspect)
 add_subdirectory(sim/symbols)
 add_subdirectory(sim/server)
+add_subdirectory(sim/server/debug)
 add_subdirectory(reports)
 include(sim/compat/compat.cmake)
 

@@ -12,6 +12,7 @@ target_sources(faultline PRIVATE
     core.c
     core_checks.c
     coverage.c
+    debug.c
     explain.c
     explain_functions.c
     file.c
@@ -19,6 +20,7 @@ target_sources(faultline PRIVATE
     folder.c
     help.c
     init.c
+    inspect.c
     list.c
     main.c
     manual.c

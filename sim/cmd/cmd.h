@@ -24,6 +24,7 @@ extern const unsigned cmd_count;
 
 int cmd_run(int argc, char **argv);
 int cmd_replay(int argc, char **argv);
+int cmd_debug(int argc, char **argv);
 int cmd_explain(int argc, char **argv);
 int cmd_shrink(int argc, char **argv);
 int cmd_list(int argc, char **argv);

@@ -18,6 +18,7 @@ const struct cmd cmd_all[] = {
     {"fuzz", "test random configurations under random faults", cmd_fuzz},
     {"sweep", "run experiments over parameter grids and plot the results", cmd_sweep},
     {"replay", "rerun one seed and show its events", cmd_replay},
+    {"debug", "start gdb on one seed, just before its violation", cmd_debug},
     {"trace", "print a trace written by replay --trace, or compare two", cmd_trace},
     {"explain", "find which faults a failure needs, and when it became inevitable", cmd_explain},
     {"shrink", "reduce a failing run to a minimal scenario", cmd_shrink},

@@ -21,6 +21,7 @@
 #include "sim/script/last_check.h"
 #include "sim/cmd/file.h"
 #include "sim/cmd/find.h"
+#include "sim/cmd/inspect.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/recorded.h"
 #include "sim/trace/format.h"
@@ -52,6 +53,7 @@ struct replay {
     struct script_variation variation;
     struct script_faults faults; /* Of the original run, for --without. */
     struct check_violation violation;
+    bool is_inspected; /* The next run may be. */
 };
 
 /* Every event on a line of its own, as it happens. */
@@ -194,6 +196,7 @@ static const struct campaign_argument known[] = {
      "export by file extension: .csv, .edn (Jepsen), .mmd (Mermaid), .ndjson (etcd's TLA+ trace validation), "
      ".shiviz; repeatable",
      set_export, "a name that ends in .csv, .edn, .mmd, .ndjson or .shiviz"},
+    CMD_INSPECT_OPTIONS,
     {"--md", NULL, "print a bug report in Markdown", set_markdown, NULL},
     {"-v", NULL, "print every event", set_loud, NULL},
 };
@@ -231,7 +234,11 @@ static void run(struct replay *replay, const struct campaign_unit *unit, struct 
     options.variation = plan->branch || plan->without ? &replay->variation : NULL;
     options.steps = &campaign_worker_steps;
     *outcome = (struct script_outcome){0};
-    campaign_watch_begin();
+    if (!replay->is_inspected || !cmd_inspect_may_stop()) {
+        campaign_watch_begin();
+    }
+    options.observer = replay->is_inspected ? cmd_inspect_observe(&replay->plan, &replay->worlds) : NULL;
+    replay->is_inspected = false;
     script_run(unit->file, unit->scenario->number, &options, &replay->worlds, outcome);
     campaign_watch_end();
 }
@@ -567,12 +574,14 @@ static struct overview run_for_verdict(struct replay *replay, const struct campa
 {
     struct overview overview = {0};
     if (replay->plan.options.server) {
+        replay->is_inspected = true;
         return (replay->is_loud ? run_printing_events : run_keeping_last_events)(replay, unit, outcome);
     }
     struct script_outcome shown = {0};
     if (replay->is_loud) {
         overview = run_printing_events(replay, unit, &shown);
     }
+    replay->is_inspected = true;
     run(replay, unit, NULL, outcome);
     if (!replay->is_loud && outcome->verdict == SCRIPT_HELD) {
         overview = run_keeping_last_events(replay, unit, &shown);
@@ -603,7 +612,8 @@ static int replay_unit(struct replay *replay, const struct campaign_unit *unit)
         print_held(replay, unit, &outcome, &tally, &overview);
     } else {
         struct campaign_failure *failure = &tally.failures[0];
-        if (outcome.verdict == SCRIPT_VIOLATED) {
+        if (outcome.verdict == SCRIPT_VIOLATED || cmd_inspect_is_pending()) {
+            replay->is_inspected = true;
             look_at_failure(replay, unit, failure);
         }
         if (replay->is_markdown) {
@@ -674,7 +684,7 @@ static int replay_all(struct replay *replay)
         return CMD_WRONG;
     }
     cmd_plan_doubt(&replay->plan, &plan);
-    bool is_ready = !replay->plan.options.without || omit_faults(replay, &plan);
+    bool is_ready = cmd_inspect_check(&plan) && (!replay->plan.options.without || omit_faults(replay, &plan));
     int status = is_ready ? write_files(replay, &plan) : CMD_WRONG;
     for (size_t i = 0; status != CMD_WRONG && i < plan.unit_count; i++) {
         status = graver(status, replay_unit(replay, &plan.units[i]));
@@ -711,7 +721,7 @@ int cmd_replay(int argc, char **argv)
         fprintf(stderr, "faultline replay: --from must be earlier than --until\n");
     } else if (replay->is_markdown && replay->is_loud) {
         fprintf(stderr, "faultline replay: --md and -v cannot be combined\n");
-    } else {
+    } else if (cmd_inspect_open(&replay->plan, replay->is_loud)) {
         cmd_find_words(&arguments);
         replay->plan.options.paths = arguments.words;
         replay->plan.options.path_count = arguments.word_count;
@@ -719,6 +729,7 @@ int cmd_replay(int argc, char **argv)
         replay->printer =
             (struct campaign_printer){.out = stdout, .has_colour = campaign_wants_colour(stdout)};
         status = cmd_plan_use_core(&replay->plan, "replay") ? replay_all(replay) : CMD_WRONG;
+        status = cmd_inspect_close(status);
     }
     free(arguments.words);
     free(replay->faults.items);

@@ -64,6 +64,8 @@ int linux_inspect_file(struct linux_kernel *kernel, const char *path, struct lin
 /* Sets `*size` to the count of bytes read. */
 int linux_inspect_read(struct linux_kernel *kernel, const char *path, uint64_t offset, void *bytes,
                        size_t *size);
+/* The host's folder with the machine's image, or NULL. */
+const char *linux_inspect_root(const struct linux_kernel *kernel);
 /* Visits the names that the machine itself stores in a directory, in no particular order. */
 int linux_inspect_list(struct linux_kernel *kernel, const char *path,
                        void (*visit)(void *context, const char *name), void *context);

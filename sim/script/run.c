@@ -418,6 +418,9 @@ static void loop(struct script_run *run, const struct script_run_options *option
         if (options->variation) {
             branch_if_due(run, options->variation, sim_world_next_ns(run->world));
         }
+        if (options->observer) {
+            options->observer->before_step(options->observer->context, run->world);
+        }
         bool has_stepped = sim_world_step(run->world);
         if (is_violated(run) || (!has_stepped && sim_world_halted(run->world, NULL))) {
             return;
@@ -713,6 +716,9 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
         script_tape_open(run.state, options->tape);
     }
     run_trapped(&setup, out);
+    if (options->observer && out->digest[0] != '\0') {
+        options->observer->at_end(options->observer->context, run.world, out);
+    }
     sim_random_branch(0, NULL);
     sim_random_diverge(0);
     out->impairments = run.impairments;

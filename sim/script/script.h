@@ -232,6 +232,15 @@ struct script_outcome {
 struct plant;
 struct script_tape;
 
+/* Looks at a run from outside, and must leave it as it is. */
+struct script_observer {
+    void *context;
+    void (*before_step)(void *context, struct sim_world *world);
+    /* The outcome has its verdict, and the machines are as the run left them. If the run has found a busy loop,
+     * it starts again afterwards. */
+    void (*at_end)(void *context, struct sim_world *world, const struct script_outcome *outcome);
+};
+
 struct script_run_options {
     uint64_t seed;
     uint32_t point; /* Of an experiment's grid. */
@@ -249,6 +258,7 @@ struct script_run_options {
     uint64_t (*at_branch_point)(void *context, uint64_t *until_ns);
     void *context;
     struct plant *plant; /* Set by script_run itself, under --plant. */
+    const struct script_observer *observer; /* May be NULL. */
 };
 
 /* Run one scenario on one seed. `worlds` keeps a world's memory from run to run:

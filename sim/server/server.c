@@ -6,6 +6,7 @@
 #include "sim/base/memory.h"
 #include "sim/server/apps/apps.h"
 #include "sim/server/cache.h"
+#include "sim/server/debug/debug.h"
 #include "sim/server/functions.h"
 #include "sim/server/images.h"
 #include "sim/server/others.h"
@@ -182,6 +183,9 @@ struct sim_target *server_open(const struct server_options *options, char error[
         .enable_point = server_enable_point,
         .apps = &server_app_host,
         .fork = linux_checkpoint_fork,
+        .read_file = debug_read_file,
+        .list_files = debug_list_files,
+        .stacks = debug_brief_stacks,
     };
     server_status_bind(&server->target);
     bool is_etcd = strcmp(options->name, etcd_driver.name) == 0 || server_is_release(options->name);

@@ -10,6 +10,7 @@
 #include "sim/check/selection.h"
 
 struct guest_core;
+struct script_outcome;
 struct script_sources;
 struct sim_app_host;
 struct sim_command;
@@ -41,6 +42,8 @@ enum sim_change {
     SIM_CHANGE_CERTIFICATE,
     SIM_CHANGE_POWER_OFF /* Reported before the process is killed and before the disk loses data. */
 };
+
+enum { SIM_READ_BYTES_MAX = 64 << 20 }; /* Of a file that a scenario reads. */
 
 enum sim_removal { SIM_NOT_REMOVED, SIM_MAYBE_REMOVED, SIM_REMOVED };
 
@@ -129,6 +132,13 @@ struct sim_target {
     const char *rules;
     const char *const *roles;  /* Of each possible member, from m1; or NULL. */
     uint64_t internal_members; /* Bits: those whose role serves no clients. */
+
+    /* With SIM_CAN_PROCESSES. These change nothing. The first two append a file's bytes, or a directory's sorted
+     * names with a zero byte after each, and return 0 or an errno value. */
+    int (*read_file)(struct sim_world *world, uint32_t machine, const char *path, struct base_buffer *bytes);
+    int (*list_files)(struct sim_world *world, uint32_t machine, const char *path, struct base_buffer *names);
+    /* At the end of a run: lines about the threads of the machine at fault, for free(); or NULL. */
+    char *(*stacks)(struct sim_world *world, const struct script_outcome *outcome);
 };
 
 static inline bool sim_target_can(const struct sim_target *target, enum sim_capability capability)

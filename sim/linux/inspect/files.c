@@ -64,6 +64,11 @@ int linux_inspect_read(struct linux_kernel *kernel, const char *path, uint64_t o
     return count < 0 ? (int)-count : 0;
 }
 
+const char *linux_inspect_root(const struct linux_kernel *kernel)
+{
+    return kernel->files ? kernel->files->image.root : NULL;
+}
+
 int linux_inspect_list(struct linux_kernel *kernel, const char *path,
                        void (*visit)(void *context, const char *name), void *context)
 {

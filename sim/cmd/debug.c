@@ -1,0 +1,176 @@
+/* faultline debug: starts gdb on a replay. For a server, gdb runs `replay --gdb` as its remote target. For a
+ * core, which runs inside this program, gdb runs `replay --trap` itself. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _GNU_SOURCE
+#include "sim/campaign/arguments.h"
+#include "sim/campaign/command_line.h"
+#include "sim/campaign/print.h"
+#include "sim/cmd/cmd.h"
+#include "sim/cmd/inspect.h"
+#include "sim/cmd/recorded.h"
+#include "sim/server/arguments.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+enum { SHELL_FD_MAX = 9 };
+
+struct debug {
+    struct cmd_plan plan; /* First: shared setters take it. */
+    const char *moment;
+};
+
+static const char for_server[] =
+    "set remotetimeout unlimited\n"
+    "set debuginfod enabled off\n"
+    "set print thread-events off\n"
+    "set print symbol-loading off\n"
+    "define at\n"
+    "  monitor at $arg0\n"
+    "  maintenance flush register-cache\n"
+    "  continue\n"
+    "end\n"
+    "document at\n"
+    "Go to another process, machine or simulated time: at m2, at m2:105, at @9.5s, at m2@9.5s.\n"
+    "end\n";
+
+static const char after_server[] =
+    "echo The run can go forward and back. `at MOMENT` moves in it, and `monitor help` lists more.\\n\n";
+
+static const char for_core[] =
+    "run\n"
+    "tbreak sim_world_step\n"
+    "continue\n"
+    "break check_violate\n"
+    "echo This is the step of the simulation. `continue` runs to a violation.\\n\n";
+
+/* An error ends a script but not gdb, which would then wait at its prompt with nothing to debug. */
+static const char last_script[] = "if $_thread == 0\n  quit 2\nend\n";
+
+static bool set_moment(void *target, const char *value)
+{
+    ((struct debug *)target)->moment = value;
+    return cmd_inspect_set_moment(target, value);
+}
+
+static bool pass_on(void *target, const char *value)
+{
+    (void)target;
+    (void)value;
+    return true;
+}
+
+static const struct campaign_argument known[] = {
+    {"--seed", "N", "the seed to debug", cmd_plan_set_seed, "a number"},
+    {"--at", "MACHINE@TIME", "where and when to stop (default: just before the violation)", set_moment,
+     CMD_MOMENT_EXPECTED},
+    {"--scenario", "NAME", "the scenario with this name, if PATH has several", cmd_plan_set_scenario,
+     "a scenario name"},
+    {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
+    CMD_PLAN_CORE,
+    CMD_RECORDED("the run must have this digest; replay lines set it",
+                 "hashes of the recorded run's host files; replay lines set it"),
+    {"--branch", "TIME:SEED", "as for replay", pass_on, NULL},
+    {"--without", "LIST", "as for replay", pass_on, NULL},
+};
+
+/* A file without a name, which gdb and its children inherit. */
+static FILE *open_script(char path[32])
+{
+    int fd = memfd_create("faultline-debug", 0);
+    (void)snprintf(path, 32, "/proc/self/fd/%d", fd);
+    return fd < 0 ? NULL : fdopen(fd, "w");
+}
+
+/* gdb would pass the command line to the user's shell, whose quoting is unknown. */
+static bool write_target(FILE *commands, const struct server_arguments *replay)
+{
+    char path[32];
+    FILE *file = open_script(path);
+    for (uint32_t i = 0; file && i < replay->count; i++) {
+        fputs(i == 0 ? "exec " : " ", file);
+        campaign_print_quoted(file, replay->items[i]);
+    }
+    int errors = dup(STDERR_FILENO); /* gdb would close its own pipe for them at `detach`. */
+    if (file && errors >= 0 && errors <= SHELL_FD_MAX) {
+        fprintf(file, " 2>&%d", errors);
+    }
+    fprintf(commands, "%starget remote | exec /bin/sh %s\n%s", for_server, path, after_server);
+    return file && fflush(file) == 0;
+}
+
+static int start_gdb(const struct debug *debug, char **words, int own_count, int count)
+{
+    struct server_arguments replay = {0};
+    struct server_arguments gdb = {0};
+    char self[PATH_MAX] = "";
+    char paths[2][32];
+    FILE *scripts[2] = {open_script(paths[0]), open_script(paths[1])};
+    bool is_server = debug->plan.options.server != NULL;
+    bool is_ready = readlink("/proc/self/exe", self, sizeof self - 1) > 0 && scripts[0] && scripts[1];
+    server_arguments_add(&replay, "%s", self);
+    server_arguments_add(&replay, "replay");
+    server_arguments_add(&replay, is_server ? "--gdb" : "--trap");
+    if (is_server) {
+        server_arguments_add(&replay, "%s", debug->moment);
+    }
+    for (int i = 0; i < own_count; i++) {
+        server_arguments_add(&replay, "%s", words[i]);
+    }
+    is_ready = is_ready &&
+               (is_server ? write_target(scripts[0], &replay) : fputs(for_core, scripts[0]) >= 0) &&
+               fputs(last_script, scripts[1]) >= 0 && fflush(NULL) == 0;
+    (void)server_arguments_split(&gdb, "gdb -q");
+    for (int i = 0; i < 2; i++) {
+        server_arguments_add(&gdb, "-x");
+        server_arguments_add(&gdb, "%s", paths[i]);
+    }
+    for (int i = own_count + 1; i < count; i++) {
+        server_arguments_add(&gdb, "%s", words[i]);
+    }
+    for (uint32_t i = 0; !is_server && i <= replay.count; i++) {
+        server_arguments_add(&gdb, "%s", i == 0 ? "--args" : replay.items[i - 1]);
+    }
+    if (is_ready) {
+        (void)execvp(gdb.items[0], gdb.items);
+    }
+    fprintf(stderr, "faultline debug: cannot start gdb: %s%s\n", strerror(errno),
+            is_ready && errno == ENOENT ? "; install the package gdb" : "");
+    server_arguments_release(&replay);
+    server_arguments_release(&gdb);
+    return CMD_UNJUDGED;
+}
+
+int cmd_debug(int argc, char **argv)
+{
+    static struct debug debug = {.moment = "violation"};
+    struct campaign_arguments arguments = {.command = "debug",
+                                           .usage = "PATH --seed N [options] [-- GDB-OPTIONS]",
+                                           .known = known,
+                                           .known_count = sizeof known / sizeof known[0],
+                                           .target = &debug,
+                                           .words = calloc((size_t)argc, sizeof(char *))};
+    int own_count = 0;
+    while (own_count < argc - 1 && strcmp(argv[1 + own_count], "--") != 0) {
+        own_count++;
+    }
+    int status = CMD_WRONG;
+    if (!arguments.words || !campaign_arguments_read(&arguments, own_count, argv + 1, stderr)) {
+        status = CMD_WRONG;
+    } else if (arguments.wants_help) {
+        campaign_arguments_help(&arguments, stdout);
+        status = CMD_HELD;
+    } else if (arguments.word_count == 0) {
+        fputs("faultline debug: found no PATH, expected a scenario file\n", stderr);
+    } else if (!debug.plan.options.has_seeds) {
+        fputs("faultline debug: found no --seed, expected the seed to debug\n", stderr);
+    } else {
+        status = start_gdb(&debug, argv + 1, own_count, argc - 1);
+    }
+    free(arguments.words);
+    return status;
+}
