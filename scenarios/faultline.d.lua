@@ -182,6 +182,8 @@
 ---@field during? faultline.duration `during = 10*s`: how long to run; unlimited if only count is given
 ---@field count? integer `count = nil`: the most operations
 ---@field think? faultline.duration `think = 10*ms`: the longest gap between a client's operations
+---@field burst? integer `burst = nil`: operations per period, after which the clients wait; nil: no limit
+---@field period? faultline.duration `period = 1*s`: see burst
 ---@field timeout? faultline.duration `timeout = 5*s`: after this time an outcome is unknown
 ---@field keys? integer `keys = nil`: keys in use at once; nil: 4 for transactions, else 1
 ---@field reads? number `reads = nil`: share of reads or dequeues; nil: 0.5, 0.2, 0.1 and 0.45 for the four workloads
@@ -1136,7 +1138,7 @@ function sometimes(name, cond) end
 ---`record(name, number)`: record a metric
 function record(name, number) end
 
----`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "backup", "discovery", "internals" (timer stalls, stages), "model" (the built-in model; "server" is its older name), "processes" (--server), "tls", "auth", "revisions" (etcd's data model), "registers" (get and put), "transactions", "logs", "sets", "queues", "operations" (cli:invoke), "several_leaders", a driver's "delete", "cas", "leases", "replication", "failover", "power_loss" and "clock_jumps", "etcd" (etcd's timing and Raft extensions)
+---`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "backup", "discovery", "internals" (timer stalls, stages), "model" (the built-in model; "server" is its older name), "processes" (--server), "tls", "auth", "revisions" (etcd's data model), "registers" (get and put), "transactions", "logs", "sets", "queues", "operations" (cli:invoke), "several_leaders", a driver's "delete", "cas", "leases", "replication", "failover", "power_loss", "clock_jumps" and "file_damage", "etcd" (etcd's timing and Raft extensions)
 function offers(name) end
 
 ---`system_name()`: return the system under test as reports name it, such as "etcd 3.5.30"

@@ -160,6 +160,7 @@ include(server/tests.cmake)
 include(verdicts/tests.cmake)
 include(clients/tests.cmake)
 include(models/tests.cmake)
+include(workloads/tests.cmake)
 
 faultline_test_script(cli "campaign;script" campaign/cli.sh $<TARGET_FILE:faultline>)
 faultline_test_script(check_selection "check;campaign" check/selection.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)

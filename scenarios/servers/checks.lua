@@ -31,13 +31,13 @@ scenario "members start, name one leader and serve" {
   seeds = 1,
   run = function(c)
     c:await_healthy()
-    expect(c:client { endpoints = c:leader() }:put("k", "v"))
+    if offers("registers") then expect(c:client { endpoints = c:leader() }:put("k", "v")) end
   end,
 }
 
 scenario "every member performs each operation" {
   note = "a member that cannot perform an operation itself must call redirect()",
-  seeds = 1,
+  needs = { "registers" }, seeds = 1,
   run = function(c)
     c:await_healthy()
     local previous
@@ -62,6 +62,27 @@ scenario "every member performs each operation" {
     end
   end,
 }
+
+local workloads = {}
+for _, name in ipairs { "transactions", "logs", "sets", "queues" } do
+  workloads[#workloads + 1] = offers(name) and name or nil
+end
+
+if #workloads > 0 then
+  scenario("every member performs " .. table.concat(workloads, ", ")) {
+    note = "check the results of these operations; a member that cannot perform one itself must call redirect()",
+    seeds = 1,
+    run = function(c)
+      c:await_healthy()
+      for _, name in ipairs(workloads) do
+        -- The operations do not overlap, so none may conflict.
+        local workload = c:workload(name, { count = 30, burst = 1, period = 200*ms, think = 100*ms })
+        workload:await()
+        expect(workload.ok == workload.offered, "all operations of the workload succeed: " .. name)
+      end
+    end,
+  }
+end
 
 scenario "leases are renewed, expire and are revoked" {
   note = "check grant, renew, revoke and the lease argument of put",
@@ -89,7 +110,7 @@ scenario "members restart after SIGTERM and after a crash" {
   seeds = 1,
   run = function(c)
     c:await_healthy()
-    expect(c:client {}:put("kept", "v"))
+    if offers("registers") then expect(c:client {}:put("kept", "v")) end
     sleep(1*s)
     local m = c:followers()[1] or c[1]
     m:stop()

@@ -6,6 +6,7 @@ if offers("revisions") then return end
 local check_effective = require "effective"
 local fault_loop = require "fault_loop"
 local faults = require "faults"
+local general = require "workloads.general"
 local names = require "names"
 local subset = require "subset"
 
@@ -57,16 +58,33 @@ local function offered(list, optional)
   return list
 end
 
+---@param kind string a fault of one member
+---@return fun(swarm: swarm.state): function
+local function on_all(kind)
+  return function(swarm)
+    local restarts = {}
+    for _, m in ipairs(swarm.c:members()) do
+      if m.alive then restarts[#restarts + 1] = faults.kinds[kind](swarm, m) end
+    end
+    return function()
+      for _, restart in ipairs(restarts) do restart() end
+    end
+  end
+end
+
+faults.kinds.blackout, faults.kinds.crash_all = on_all("power_off"), on_all("crash")
+
+local damaged -- Only one member, so that a majority keeps its data.
+
 ---@param swarm swarm.state
----@return function undo
-function faults.kinds.blackout(swarm)
-  local restarts = {}
-  for _, m in ipairs(swarm.c:members()) do
-    if m.alive then restarts[#restarts + 1] = faults.kinds.power_off(swarm, m) end
-  end
-  return function()
-    for _, restart in ipairs(restarts) do restart() end
-  end
+---@param m faultline.member?
+---@return function? undo
+function faults.kinds.bit_flip(swarm, m)
+  damaged = damaged or m
+  if #swarm.c < 3 or not damaged or not damaged.alive then return end
+  local restart = faults.kinds.crash(swarm, damaged)
+  damaged:disk { rot = choose { 1, 1, 4 } }
+  return restart
 end
 
 local is_failing = {} -- By member name.
@@ -106,6 +124,8 @@ function faults.kinds.stop(_, m, length)
 end
 
 local members = param("members", 0) -- 0: the driver's.
+-- Computation takes no time, so only a fast network lets a client overtake a delayed thread.
+local latency = param("latency", choose { 200*us, 1*ms, 10*ms })
 local world = {
   cluster = {
     members = members > 0 and members or nil,
@@ -115,7 +135,7 @@ local world = {
     socket_buffer = param("socket_buffer", choose { 4*KiB, 64*KiB, 1*MiB }),
     ordered_names = param("ordered_names", random(4) == 1),
   },
-  network = { latency = { 0.1*ms, param("latency", choose { 1*ms, 10*ms }) }, loss = 0, reorder = 0 },
+  network = { latency = { math.min(0.1*ms, latency / 4), latency }, loss = 0, reorder = 0 },
   points = {
     { "before:sync", 10 }, { "after:sync", 10 }, { "after:append", 10 }, { "after:write", 10 }, { "before:rename", 2 },
     { "after:rename", 2 }, { "after:remove", 2 }, { "role:leader", 1 },
@@ -123,9 +143,13 @@ local world = {
 }
 local FAULTS = offered({ "crash", "stop", "pause", "disk_stall", "slow", "storm", "client" }, {
   power_off = "power_loss", blackout = "power_loss", sync_error = "power_loss", skew = "clock_jumps",
+  bit_flip = "file_damage", crash_all = "replication",
   partition = "replication", isolate = "replication", cut = "replication", hold = "replication", late = "replication",
 })
-local WORKLOADS = offered({ "registers", "inserts" }, { swaps = "cas", leases = "leases" })
+local WORKLOADS = offered(offers("registers") and { "registers", "inserts" } or {}, {
+  swaps = "cas", leases = "leases", transactions = "transactions", logs = "logs", sets = "sets", queues = "queues",
+})
+for name, start in pairs(general) do workloads[name] = start end
 declare_param("faults", { values = names.keys(faults.kinds), list = true })
 declare_param("workloads", { values = names.keys(workloads), list = true })
 
@@ -153,13 +177,15 @@ scenario "swarm: server with a driver" {
   cluster = world.cluster, network = world.network,
   run = function(c)
     c:await_healthy { within = 60*E }
+    if offers("file_damage") then sleep(65*s) end -- Write-back makes the first files durable, and so worth damaging.
     c:end_boot()
     world.kinds, world.ambushes = subset("faults", FAULTS, 7, faults.kinds), param("triggered", random(2) == 1)
-    check_effective(#c, {})
+    check_effective(#c, { bit_flip = #c < 3 and "needs at least three members" or nil })
     world.cluster.members, world.cluster.election, world.fault_scale = #c, E, E
     local swarm = faults.begin(c, world, {})
-    for _, name in ipairs((subset("workloads", WORKLOADS, 3, workloads))) do
-      for i = 0, math.max(#c, 3) - 1 do start_client(swarm, name, c[i % #c + 1]) end
+    for _, name in ipairs(#WORKLOADS > 0 and subset("workloads", WORKLOADS, 3, workloads) or {}) do
+      if general[name] then general[name](swarm) end
+      for i = 0, general[name] and -1 or math.max(#c, 3) - 1 do start_client(swarm, name, c[i % #c + 1]) end
     end
     fault_loop(swarm, E)
   end,

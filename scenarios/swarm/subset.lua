@@ -10,7 +10,7 @@ local names = require "names"
 ---@return boolean is_drawn false if the parameter has replaced the draw
 return function(name, all, most, defined)
   declare_param(name, { values = names.keys(defined), list = true })
-  local chosen, drawn = {}, table.concat(shuffle(all), ",", 1, random(2, math.min(most, #all)))
+  local chosen, drawn = {}, table.concat(shuffle(all), ",", 1, random(math.min(2, #all), math.min(most, #all)))
   local list = param(name, drawn)
   for word in list:gmatch("[^,]+") do chosen[#chosen + 1] = word end
   return chosen, list == drawn

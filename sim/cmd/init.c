@@ -47,7 +47,8 @@ static const struct campaign_argument known[] = {
     {"--ci", "NAME", "CI system to configure: github or gitlab (default: github)", set_ci,
      "github or gitlab"},
     {"--server", "NAME|DRIVER.lua", "make CI download this server and run the scenarios on it", set_server,
-     "etcd, etcd@VERSION, dqlite, nats, postgres, redis, valkey, zookeeper, or a driver's path in the "
+     "etcd, etcd@VERSION, dqlite, galera, mariadb, nats, postgres, redis, valkey, zookeeper, or a driver's "
+     "path in the "
      "project, without spaces"},
 };
 

@@ -169,11 +169,12 @@ static const struct sim_target *open_server(struct campaign_plan_options *option
                                     .mounts = options->mounts,
                                     .mount_count = count_values(options, "--mount")};
     if (!server.name) {
-        fprintf(stderr,
-                "faultline %s: --server: found \"%s\", expected etcd, dqlite, nats, postgres, redis, valkey, "
-                "zookeeper or the path of a "
-                "driver, such as ./driver.lua\n",
-                command, options->server);
+        fprintf(
+            stderr,
+            "faultline %s: --server: found \"%s\", expected etcd, dqlite, galera, mariadb, nats, postgres, "
+            "postgres12, redis, valkey, zookeeper or the path of a "
+            "driver, such as ./driver.lua\n",
+            command, options->server);
         return NULL;
     }
     while (server.binary_count < SERVER_BINARIES_MAX && server.binaries[server.binary_count]) {

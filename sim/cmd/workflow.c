@@ -24,9 +24,8 @@ static bool matches(const char *text, const char *pattern)
 
 bool cmd_workflow_downloads(const char *server)
 {
-    return matches(
-        server,
-        "^(etcd(@[0-9]+\\.[0-9]+\\.[0-9]+[-.0-9a-z]*)?|dqlite|nats|postgres|redis|valkey|zookeeper)$");
+    return matches(server, "^(etcd(@[0-9]+\\.[0-9]+\\.[0-9]+[-.0-9a-z]*)?|dqlite|galera|mariadb|nats|"
+                           "postgres|redis|valkey|zookeeper)$");
 }
 
 bool cmd_workflow_accepts(const char *server)

@@ -250,10 +250,13 @@ bool linux_kernel_check_program(struct linux_kernel *kernel, const char *path, s
 /* Returns the simulated pid, or 0 with `error` set. */
 int linux_kernel_spawn(struct linux_kernel *kernel, const struct linux_command *command,
                        struct linux_error *error);
+/* Called without bytes right after the spawn, it keeps the process's standard input open. Later calls add bytes to it, which
+ * are dropped if nobody has it open any more. */
+void linux_kernel_feed(struct linux_kernel *kernel, int pid, struct base_bytes bytes);
 /* Returns false if there is no such process. */
 bool linux_kernel_signal(struct linux_kernel *kernel, int pid, int signal);
 
-/* --- TCP connections of the simulator's own clients --- */
+/* --- connections of the simulator's own clients --- */
 
 /* Called only at the end of linux_kernel_run. They may connect, send and close. */
 struct linux_connection_events {
@@ -267,6 +270,9 @@ struct linux_connection_events {
 
 struct linux_connection *linux_connect(struct linux_kernel *kernel, uint32_t address, uint16_t port,
                                        const struct linux_connection_events *events);
+/* The same for a Unix stream socket of this machine. A leading "@" makes the name abstract. */
+struct linux_connection *linux_connect_unix(struct linux_kernel *kernel, const char *path,
+                                            const struct linux_connection_events *events);
 /* Queues any amount, also before `connected`. */
 void linux_connection_send(struct linux_connection *connection, struct base_bytes bytes);
 /* TCP_USER_TIMEOUT: the connection ends when data stays unacknowledged for this long. */

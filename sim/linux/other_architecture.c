@@ -79,6 +79,9 @@ UNREACHABLE(bool linux_kernel_signal(struct linux_kernel *kernel, int pid, int s
 UNREACHABLE(struct linux_connection *linux_connect(struct linux_kernel *kernel, uint32_t address,
                                                    uint16_t port,
                                                    const struct linux_connection_events *events))
+UNREACHABLE(struct linux_connection *linux_connect_unix(struct linux_kernel *kernel, const char *path,
+                                                        const struct linux_connection_events *events))
+UNREACHABLE(void linux_kernel_feed(struct linux_kernel *kernel, int pid, struct base_bytes bytes))
 UNREACHABLE(void linux_connection_send(struct linux_connection *connection, struct base_bytes bytes))
 UNREACHABLE(void linux_connection_set_timeout(struct linux_connection *connection, uint64_t timeout_ns))
 UNREACHABLE(void linux_connection_close(struct linux_connection *connection))

@@ -3,7 +3,7 @@
 -- Generators call the same methods as a scenario, so that `shrink` can remove each operation.
 local native, client, cluster = ...
 local decode, encode = json.decode, json.encode
-local concat, format, integer, maximum = table.concat, string.format, math.tointeger, math.max
+local concat, format, integer, maximum, minimum = table.concat, string.format, math.tointeger, math.max, math.min
 local ipairs, now, pairs, random, sleep, spawn, type = ipairs, now, pairs, random, sleep, spawn, type
 
 local NUMBER_MAX, STEPS_MAX, PAUSE_MAX = 999999999, 64, 3600
@@ -229,13 +229,23 @@ function cluster.workload(c, name, options)
   options, members = native.check_workload(options)
   local workload, shared, running = { clients = {}, offered = 0, ok = 0, failed = 0, unknown = 0 }, {}, 0
   local stop = options.during and now() + options.during or not options.count and now() + 10 or 1 / 0
-  local think = options.think or 0.01
+  local think, began, period = options.think or 0.01, now(), options.period or 1
+
+  ---@return boolean may_go_on
+  local function await_turn()
+    while now() < stop and workload.offered < (options.count or 1 / 0) do
+      local wait = options.burst and began + workload.offered // options.burst * period - now() or 0
+      if wait <= 0 then return true end
+      sleep(minimum(wait, maximum(stop - now(), 0)) + 1e-6 + random() * think)
+    end
+    return false
+  end
 
   ---@param cli faultline.client
   local function work(cli)
     local step, backoff = generators[name](options, shared), 0
     sleep(random() * think)
-    while now() < stop and workload.offered < (options.count or 1 / 0) do
+    while await_turn() do
       workload.offered = workload.offered + 1
       local result, err = step(cli)
       local outcome = result ~= false and "ok" or err.unknown and "unknown" or "failed"

@@ -200,6 +200,10 @@ const char *server_execute(struct sim_world *world, const struct sim_command *co
 /* Starts a program for a driver, without a deadline. Returns its pid. */
 int server_tool_start(struct server_node *node, struct server_command *start,
                       const struct sim_command *command);
+/* Keeps the standard input of a program that has just been started open for linux_kernel_feed, and passes each line
+ * of its standard output to `line`, with the command's context. Its output is then not collected. */
+void server_tool_converse(struct server_node *node, int pid,
+                          void (*line)(void *context, struct base_bytes text));
 /* Kills it. Its callback is not called. */
 void server_tool_cancel(struct server_node *node, int pid);
 /* Both return false if `pid` is not a tool's. */

@@ -6,6 +6,7 @@
 #include "sim/base/memory.h"
 #include "sim/server/others.h"
 
+#include <assert.h>
 #include <signal.h>
 #include <stdlib.h>
 
@@ -19,6 +20,7 @@ struct server_tool {
     struct server_other *other; /* NULL if a driver has started it. */
     uint64_t timer;
     struct base_buffer streams[2];
+    void (*line)(void *context, struct base_bytes text); /* NULL unless the driver converses with it. */
 };
 
 static struct server_tool **find(struct server_node *node, int pid)
@@ -80,6 +82,15 @@ int server_tool_start(struct server_node *node, struct server_command *start,
     return tool->pid;
 }
 
+void server_tool_converse(struct server_node *node, int pid,
+                          void (*line)(void *context, struct base_bytes text))
+{
+    struct server_tool *tool = *find(node, pid);
+    assert(tool);
+    tool->line = line;
+    linux_kernel_feed(node->kernel, pid, (struct base_bytes){0});
+}
+
 void server_tool_cancel(struct server_node *node, int pid)
 {
     struct server_tool *tool = *find(node, pid);
@@ -133,7 +144,11 @@ const char *server_execute(struct sim_world *world, const struct sim_command *co
 bool server_tool_output(struct server_node *node, int pid, int stream, struct base_bytes line)
 {
     struct server_tool *tool = *find(node, pid);
-    if (tool) {
+    if (tool && tool->line) {
+        if (stream == 1 && tool->command.done) {
+            tool->line(tool->command.context, line);
+        }
+    } else if (tool) {
         struct base_buffer *buffer = &tool->streams[stream == 2];
         server_buffer_add(buffer, line);
         base_put_u8(buffer, '\n');

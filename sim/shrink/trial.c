@@ -81,7 +81,8 @@ static void put_outcome(const struct round *round, const struct script_outcome *
                         struct base_buffer *result)
 {
     bool fails = campaign_trial_breaks(round->trials, outcome);
-    base_put_u8(result, outcome->verdict == SCRIPT_UNJUDGED ? TRIAL_LOST
+    bool is_lost = outcome->verdict == SCRIPT_UNJUDGED && !strstr(outcome->error, CHECK_NOTHING_TO_CHECK);
+    base_put_u8(result, is_lost ? TRIAL_LOST
                         : fails                             ? TRIAL_FAILED
                                                             : TRIAL_PASSED);
     base_put_u64(result, seed);

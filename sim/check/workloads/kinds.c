@@ -86,7 +86,7 @@ static struct workload_steps decode_write(struct check_txns *txns, const json_t 
     steps.at[0] = (struct check_step){.kind = CHECK_STEP_APPEND,
                                       .key = integer_at(value, 0),
                                       .value = integer_at(value, 1),
-                                      .has_offset = result && json_is_integer(result),
+                                      .has_offset = json_is_integer(result),
                                       .offset = json_integer_value(result)};
     return steps;
 }

@@ -2,6 +2,7 @@
  * signature. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/generations.h"
+#include "sim/check/signature.h"
 #include "sim/check/workloads/state.h"
 
 #include <assert.h>
@@ -93,8 +94,8 @@ static void withhold_verdict(struct check_workloads *workloads, enum check_workl
 {
     struct check *check = workloads->check;
     (void)snprintf(workloads->inconclusive, sizeof workloads->inconclusive,
-                   "the %s checker had nothing to check: %s",
-                   check_info(check_workload_kinds[kind].checker)->name, why);
+                   "the %s" CHECK_NOTHING_TO_CHECK "%s", check_info(check_workload_kinds[kind].checker)->name,
+                   why);
     check->inconclusive = workloads->inconclusive;
 }
 

@@ -178,6 +178,32 @@ struct linux_file *linux_pipe_of(struct linux_kernel *kernel, struct base_bytes 
     return reader;
 }
 
+/* The simulator is a writer without an end. It finds the pipe by a key that no file has. */
+void linux_kernel_feed(struct linux_kernel *kernel, int pid, struct base_bytes bytes)
+{
+    uint64_t key = UINT64_MAX - (uint64_t)pid;
+    struct linux_pipe *pipe = kernel->named_pipes;
+    while (pipe && pipe->key != key) {
+        pipe = pipe->next;
+    }
+    const struct linux_process *process = !pipe && bytes.size == 0 ? linux_process_find(kernel, pid) : NULL;
+    struct linux_file *input = process ? linux_descriptor_file(process, 0) : NULL;
+    if (input) {
+        assert(input->type == &pipe_type);
+        pipe = ((struct pipe_end *)input)->pipe;
+        pipe->key = key;
+        pipe->next = kernel->named_pipes;
+        pipe->counts[true] = 1;
+        kernel->named_pipes = pipe;
+    }
+    if (pipe && bytes.size > 0) {
+        linux_queue_push(&pipe->bytes, bytes.data, bytes.size);
+        pipe->capacity = linux_max(pipe->capacity, pipe->bytes.size);
+        notify(pipe, false, LINUX_READABLE);
+        linux_settle(kernel);
+    }
+}
+
 int64_t linux_sys_pipe2(struct linux_thread *thread)
 {
     int flags = thread->call == SYS_pipe2 ? thread->arg[1].i32 : 0;

@@ -17,6 +17,30 @@ union raw_address {
 
 enum { PATH_OFFSET = offsetof(struct sockaddr_un, sun_path) };
 
+static uint64_t key_of_file(const struct linux_node *node)
+{
+    return base_hash_bytes(linux_node_number(node) << 8, base_bytes_of(node->volume->prefix));
+}
+
+int linux_address_of_path(struct linux_kernel *kernel, const char *path, struct linux_address *address)
+{
+    struct linux_node node;
+    size_t size = strlen(path);
+    *address = (struct linux_address){.family = AF_UNIX, .path_size = (uint32_t)size + (path[0] != '@')};
+    if (size >= sizeof address->path) {
+        return -ENAMETOOLONG;
+    }
+    memcpy(address->path, path, size);
+    if (path[0] == '@') {
+        address->path[0] = '\0';
+        address->key = base_hash_bytes(0, (struct base_bytes){(const uint8_t *)address->path, size});
+        return 0;
+    }
+    int error = linux_resolve(kernel, NULL, "/", path, LINUX_FOLLOW, &node);
+    address->key = error == 0 ? key_of_file(&node) : 0;
+    return error;
+}
+
 static int find_socket_file(struct linux_thread *thread, struct linux_address *address)
 {
     struct linux_node node;
@@ -28,7 +52,7 @@ static int find_socket_file(struct linux_thread *thread, struct linux_address *a
                                : linux_node_create(&node, S_IFSOCK | (0777 & ~thread->process->umask));
     }
     if (error == 0) {
-        address->key = base_hash_bytes(linux_node_number(&node) << 8, base_bytes_of(node.volume->prefix));
+        address->key = key_of_file(&node);
     }
     return error;
 }

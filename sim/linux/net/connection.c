@@ -1,4 +1,4 @@
-/* TCP connections of the simulator's own clients: ordinary streams, read by callbacks. */
+/* Connections of the simulator's own clients: ordinary streams, read by callbacks. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 #include "sim/linux/net/tcp.h"
@@ -7,6 +7,7 @@ struct linux_connection {
     TAILQ_ENTRY(linux_connection) in_all;
     struct linux_kernel *kernel;
     struct linux_stream *stream; /* NULL once closed; the next report frees the rest. */
+    struct linux_socket *local;  /* In its place, for a Unix socket. */
     struct linux_connection_events events;
     bool is_announced;
 };
@@ -30,8 +31,29 @@ struct linux_connection *linux_connect(struct linux_kernel *kernel, uint32_t add
     return connection;
 }
 
+struct linux_connection *linux_connect_unix(struct linux_kernel *kernel, const char *path,
+                                            const struct linux_connection_events *events)
+{
+    struct linux_socket *socket = linux_socket_new(kernel, AF_UNIX, SOCK_STREAM, 0);
+    struct linux_connection *connection = sim_allocate(sizeof *connection);
+    struct linux_address peer;
+    *connection = (struct linux_connection){.kernel = kernel, .local = socket, .events = *events};
+    TAILQ_INSERT_TAIL(&kernel->network.connections, connection, in_all);
+    socket->pid = 1;
+    int error = kernel->is_off ? -ECONNABORTED : linux_address_of_path(kernel, path, &peer);
+    socket->error = -(error < 0 ? error : socket->protocol->connect(socket, &peer));
+    socket->is_read_shut = socket->error != 0;
+    kernel->network.has_news = true;
+    linux_settle(kernel);
+    return connection;
+}
+
 void linux_connection_send(struct linux_connection *connection, struct base_bytes bytes)
 {
+    if (connection->local) {
+        linux_unix_give(connection->local, bytes);
+        linux_settle(connection->kernel);
+    }
     if (connection->stream && connection->stream->state != LINUX_TCP_CLOSED) {
         linux_tcp_queue(connection->stream, bytes);
         linux_settle(connection->kernel);
@@ -48,9 +70,10 @@ void linux_connection_set_timeout(struct linux_connection *connection, uint64_t 
 
 void linux_connection_close(struct linux_connection *connection)
 {
-    if (connection->stream) {
-        linux_file_drop(&connection->stream->socket.file);
+    if (connection->stream || connection->local) {
+        linux_file_drop(connection->local ? &connection->local->file : &connection->stream->socket.file);
         connection->stream = NULL;
+        connection->local = NULL;
         linux_settle(connection->kernel);
     }
 }
@@ -79,13 +102,38 @@ static void report(struct linux_connection *connection)
     }
 }
 
+static void report_local(struct linux_connection *connection)
+{
+    const struct linux_connection_events *events = &connection->events;
+    if (connection->local && connection->local->is_connected && !connection->is_announced) {
+        connection->is_announced = true;
+        events->connected(events->context);
+    }
+    if (connection->local && connection->local->received.size > 0) {
+        struct linux_queue bytes = linux_unix_take(connection->local);
+        events->data(events->context, (struct base_bytes){bytes.front, bytes.size});
+        linux_queue_release(&bytes);
+    }
+    if (connection->local && connection->local->is_read_shut) {
+        int error = connection->local->error;
+        linux_connection_close(connection);
+        events->closed(events->context, error);
+    }
+}
+
+static void report_any(struct linux_connection *connection)
+{
+    report(connection);
+    report_local(connection);
+}
+
 static void visit_all(struct linux_kernel *kernel, void (*visit)(struct linux_connection *connection))
 {
     for (struct linux_connection *connection = TAILQ_FIRST(&kernel->network.connections), *next; connection;
          connection = next) {
         visit(connection);
         next = TAILQ_NEXT(connection, in_all);
-        if (!connection->stream) {
+        if (!connection->stream && !connection->local) {
             TAILQ_REMOVE(&kernel->network.connections, connection, in_all);
             free(connection);
         }
@@ -94,10 +142,9 @@ static void visit_all(struct linux_kernel *kernel, void (*visit)(struct linux_co
 
 void linux_connections_report(struct linux_kernel *kernel)
 {
-    if (kernel->network.has_news) {
-        kernel->network.has_news = false;
-        visit_all(kernel, report);
-    }
+    bool has_news = kernel->network.has_news;
+    kernel->network.has_news = false;
+    visit_all(kernel, has_news ? report_any : report_local); /* Only TCP announces its news. */
 }
 
 void linux_connections_free(struct linux_kernel *kernel)

@@ -243,6 +243,7 @@ size_t linux_socket_queued(const struct linux_socket *socket, bool only_unsent);
 /* Of an IP family; otherwise only the family is set. */
 struct linux_address linux_address_decode(const struct sockaddr_storage *raw);
 /* Returns its size. */
+int linux_address_of_path(struct linux_kernel *kernel, const char *path, struct linux_address *address);
 uint32_t linux_address_encode(const struct linux_address *address, struct sockaddr_storage *raw);
 /* For thread->file. To bind a path creates its file. These return 0 or -errno. */
 int linux_address_in(struct linux_thread *thread, struct linux_span span, struct linux_address *address);
@@ -295,6 +296,9 @@ void linux_datagram_enqueue(struct linux_socket *socket, const struct linux_addr
 void linux_netlink_answer(struct linux_socket *socket, struct base_bytes bytes);
 int linux_unix_connect(struct linux_socket *socket, const struct linux_address *address);
 void linux_unix_pair(struct linux_socket *a, struct linux_socket *b);
+/* For the simulator's own connections, which send without limit and receive all at once. */
+void linux_unix_give(struct linux_socket *socket, struct base_bytes bytes);
+struct linux_queue linux_unix_take(struct linux_socket *socket);
 void linux_unix_shutdown(struct linux_socket *socket);
 void linux_unix_close(struct linux_file *file);
 /* Runs the callbacks of the simulator's connections. */

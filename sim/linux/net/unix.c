@@ -102,6 +102,27 @@ static int64_t unix_write(struct linux_file *file, struct linux_io *io)
     return (int64_t)size;
 }
 
+void linux_unix_give(struct linux_socket *socket, struct base_bytes bytes)
+{
+    if (socket->partner && !socket->is_write_shut && bytes.size > 0) {
+        linux_queue_push(&socket->partner->received, bytes.data, bytes.size);
+        add_run(&socket->partner->writers, (struct run){bytes.size, socket->pid});
+        linux_file_notify(&socket->partner->file, LINUX_READABLE);
+    }
+}
+
+struct linux_queue linux_unix_take(struct linux_socket *socket)
+{
+    struct linux_queue bytes = socket->received;
+    socket->received = (struct linux_queue){0};
+    shorten_runs(&socket->writers, bytes.size);
+    linux_rights_discard(socket->file.kernel, socket);
+    if (socket->partner) {
+        linux_file_notify(&socket->partner->file, LINUX_WRITABLE);
+    }
+    return bytes;
+}
+
 static uint32_t unix_poll(struct linux_file *file)
 {
     const struct linux_socket *socket = (struct linux_socket *)file;

@@ -123,7 +123,8 @@ static int check_workload(lua_State *lua)
         {"keys", SCRIPT_U32, 0, 1, 100000, NULL},    {"reads", SCRIPT_PPM, 0, 0, 0, NULL},
         {"length", SCRIPT_U32, 0, 1, 64, NULL},      {"writes", SCRIPT_U32, 0, 1, 100000, NULL},
         {"pause", SCRIPT_NS, 0, 0, 0, NULL},         {"isolation", SCRIPT_TEXT, 0, 0, 0, NULL},
-        {"consistency", SCRIPT_TEXT, 0, 0, 0, NULL},
+        {"consistency", SCRIPT_TEXT, 0, 0, 0, NULL}, {"burst", SCRIPT_U32, 0, 1, 100000000, NULL},
+        {"period", SCRIPT_NS, 0, 1, 0, NULL},
     };
     check_options(lua, "c:workload", keys, sizeof keys / sizeof keys[0]);
     struct sim_world *world = script_state_of(lua)->run->world;

@@ -22,7 +22,7 @@ local NEEDS = {
   queues = { "enqueue", "dequeue" },
 }
 local GUARANTEES = { "history", "durability", "store", "lease", "progress", "failover", "isolation", "log" }
-local FAULTS = { "power_loss", "clock_jumps" }
+local FAULTS = { "power_loss", "clock_jumps", "file_damage" }
 local DAMAGE = { "disk_error", "bad_data", "lost_data" } -- In the order of enum sim_damage_kind.
 local MEMBERS_MAX = 16
 
@@ -146,7 +146,7 @@ local function declare()
   local tolerates = check.options(at("tolerates"), driver.tolerates, FAULTS)
   for _, name in ipairs(FAULTS) do
     check.that(type(tolerates[name] or false) == "boolean", at("tolerates"), tolerates[name], "true or false")
-    if tolerates[name] ~= false then native.declare(name) end
+    if tolerates[name] or tolerates[name] == nil and name ~= "file_damage" then native.declare(name) end
   end
   if driver.tls then native.declare("tls") end
   for _, name in ipairs(list("optional_calls")) do native.add_optional_call(name) end

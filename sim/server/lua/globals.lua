@@ -5,6 +5,7 @@ local native, check, tasks, network = shared.native, shared.check, shared.tasks,
 
 local api = {
   tcp = network.tcp,
+  unix = network.unix,
   http = network.http,
   json = { encode = native.json_encode, decode = native.json_decode },
   base64 = {},

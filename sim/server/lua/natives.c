@@ -14,6 +14,7 @@ struct driver_handle {
     struct driver_scope *scope;
     lua_Integer id;
     struct tls_stream *connection;
+    struct linux_connection *local; /* A Unix socket. */
     uint64_t timer;
     int pid;
 };
@@ -58,6 +59,8 @@ static void cancel(struct driver_handle **at)
     struct driver_handle *handle = *at;
     if (handle->connection) {
         tls_close(handle->connection);
+    } else if (handle->local) {
+        linux_connection_close(handle->local);
     } else if (handle->timer != 0) {
         sim_world_cancel(handle->scope->run->world, handle->timer);
     } else {
@@ -124,6 +127,23 @@ static int connect_to(lua_State *lua)
     return 1;
 }
 
+static void on_local_closed(void *context, int error)
+{
+    finish(context, error != 0 ? strerror(error) : "");
+}
+
+/* native.connect_unix(path) */
+static int connect_unix(lua_State *lua)
+{
+    const char *path = luaL_checkstring(lua, 1);
+    struct driver_handle *handle = new_handle(lua);
+    if (handle) {
+        const struct linux_connection_events events = {handle, on_connected, on_data, on_local_closed};
+        handle->local = linux_connect_unix(handle->scope->node->kernel, path, &events);
+    }
+    return 1;
+}
+
 /* native.start_tls(socket, TLS) */
 static int start_tls(lua_State *lua)
 {
@@ -138,8 +158,12 @@ static int start_tls(lua_State *lua)
 static int send_bytes(lua_State *lua)
 {
     const struct driver_handle *handle = *find(scope_of(lua), luaL_checkinteger(lua, 1));
-    if (handle) {
+    if (handle && handle->connection) {
         tls_send(handle->connection, driver_bytes(lua, 2));
+    } else if (handle && handle->local) {
+        linux_connection_send(handle->local, driver_bytes(lua, 2));
+    } else if (handle) {
+        linux_kernel_feed(handle->scope->node->kernel, handle->pid, driver_bytes(lua, 2));
     }
     return 0;
 }
@@ -205,6 +229,29 @@ static int execute(lua_State *lua)
     if (handle) {
         const struct sim_command call = {.input = input, .done = on_exited, .context = handle};
         handle->pid = server_tool_start(handle->scope->node, &command, &call);
+    }
+    server_command_release(&command);
+    return 1;
+}
+
+static void on_program_exited(void *context, int status, struct base_bytes output, struct base_bytes errors)
+{
+    char text[16];
+    (void)output;
+    (void)errors;
+    (void)snprintf(text, sizeof text, "%d", status);
+    finish(context, text);
+}
+
+/* native.spawn(command) starts a program that takes `send`. Its events are its lines, then the status. */
+static int spawn(lua_State *lua)
+{
+    struct server_command command = read_command(lua, scope_of(lua));
+    struct driver_handle *handle = new_handle(lua);
+    if (handle) {
+        const struct sim_command call = {.done = on_program_exited, .context = handle};
+        handle->pid = server_tool_start(handle->scope->node, &command, &call);
+        server_tool_converse(handle->scope->node, handle->pid, on_data);
     }
     server_command_release(&command);
     return 1;
@@ -310,6 +357,8 @@ static int skip(lua_State *lua)
 
 const luaL_Reg driver_natives[] = {{"close", close_handle},
                                    {"connect", connect_to},
+                                   {"connect_unix", connect_unix},
+                                   {"spawn", spawn},
                                    {"send", send_bytes},
                                    {"start_tls", start_tls},
                                    {"is_listening", is_listening},

@@ -21,7 +21,7 @@ end
 ---@class driver.socket
 ---@field handle driver.handle
 ---@field name string
----@field host string
+---@field host? string nil for a Unix socket
 ---@field is_secure boolean
 ---@field buffer string
 ---@field timeout? number
@@ -115,6 +115,7 @@ end
 ---@return driver.socket
 function Socket:start_tls(options)
   local handle = handle_of(self, "socket:start_tls")
+  if not self.host then error("socket:start_tls: a Unix socket has no TLS", 0) end
   if self.is_secure then error("socket:start_tls: the socket already uses TLS", 0) end
   if self.buffer ~= "" or #handle.pieces > 0 then tasks.raise("fail", self.name .. ": unread data before TLS") end
   self.is_secure = true
@@ -146,6 +147,24 @@ function network.tcp(host, port, options)
   }, Socket)
   table.insert(task.owned, socket.handle)
   if not fill(socket) then fail_closed(socket) end -- An empty piece announces the connection.
+  return socket
+end
+
+---@param path string
+---@param options? { timeout: number? }
+---@return driver.socket
+function network.unix(path, options)
+  local task, timeout = tasks.current("unix"), check.options("unix", options, { "timeout" }).timeout
+  check.that(type(path) == "string" and path:find("^[/@]%Z*$"), "unix", path, 'an absolute path, or "@NAME"')
+  check.that(not task.scope.is_session, "unix", path, "a call from a member: clients have their own machines")
+  local socket = setmetatable({
+    timeout = timeout and check.duration("unix: timeout", timeout),
+    name = path,
+    handle = tasks.handle(native.connect_unix(path)),
+    buffer = "",
+  }, Socket)
+  table.insert(task.owned, socket.handle)
+  if not fill(socket) then fail_closed(socket) end
   return socket
 end
 

@@ -97,7 +97,9 @@ function operations.prepare(request)
     for name in pairs(levels or {}) do level = level or name end
     request.operands = table.pack(ops, level, request.is_final)
   else
-    request.operands = table.pack(table.unpack(value))
+    request.operands = table.move(value, 1, #value, 1, {})
+    if request.name:find("^read_") then table.insert(request.operands, request.is_final) end
+    request.operands.n = #request.operands
   end
 end
 

@@ -82,9 +82,11 @@ local function request_fields(request, ...)
   if request.name == "transact" then return transaction_fields(...) end
   if request.is_custom then return '"value":' .. native.json_encode((...)) end
   local values = table.pack(...)
-  local count = request.name == "put" and values[3] == nil and 2 or values.n
+  local is_read = request.name:find("^read_") -- Its last argument is a field of its own.
+  local count = (is_read or request.name == "put" and values[3] == nil) and values.n - 1 or values.n
   for i = 1, count do values[i] = native.json_encode(values[i]) end
-  return '"value":[' .. table.concat(values, ",", 1, count) .. "]"
+  return ('"value":[%s]%s'):format(table.concat(values, ",", 1, count),
+    is_read and ',"final":' .. tostring(request.is_final) or "")
 end
 
 local RETURNS_TRUE = { put = true, delete = true, revoke = true, append = true, add = true, enqueue = true }

@@ -1,0 +1,1 @@
+../mariadb/driver.lua
