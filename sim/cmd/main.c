@@ -31,7 +31,7 @@ const struct cmd cmd_all[] = {
     {"merge", "combine the results files of several shards", cmd_merge},
     {"bundle", "archive a sweep's results with its scripts", cmd_bundle},
     {"verify", "rerun a bundle and compare the results", cmd_verify},
-    {"check", "check a recorded client history for linearizability", cmd_check},
+    {"check", "check a recorded client history against a consistency model", cmd_check},
     {"wal", "print and verify a write-ahead log segment", cmd_wal},
     {"help", "show help for a command or topic", cmd_help},
     {"version", "print the version", cmd_version},

@@ -565,7 +565,7 @@ static bool set_row(struct check_events *events, const struct check_datum *row, 
     if (event->type == CHECK_EVENT_NONE || !function) {
         return check_data_refuse(data, row->text, "a map, or a row of process, type, function and value");
     }
-    set_process(event, check_datum_part(data, row, 0)->text);
+    set_process(event, data->all[row->first].text);
     event->function = function->text;
     event->value = check_datum_part(data, row, 3);
     return true;
