@@ -97,6 +97,54 @@ function workloads.compaction(swarm, cli)
   end
 end
 
+-- Each member is asked about a lease whose keys change, and which is renewed, revoked or left to expire.
+function workloads.lookups(swarm, owner)
+  local lease
+  for _, m in ipairs(swarm.c:members()) do
+    local cli = swarm.c:client { endpoints = m, timeout = 1*s, reconnect = 1*s }
+    spawn(function()
+      while not swarm.is_over do
+        if lease and random(6) == 1 then cli:lease(lease.id):keepalive() end
+        if lease then cli:lease(lease.id):ttl { keys = true } end
+        sleep(random() * 600*ms)
+      end
+    end)
+  end
+  while not swarm.is_over do
+    if not lease or random(12) == 1 then lease = owner:grant(random(3, 9)) end
+    owner:put("attached/" .. random(3), now(), { lease = random(3) > 1 and lease or nil })
+    if lease and random(15) == 1 then lease:revoke() end
+    sleep(random() * 500*ms)
+  end
+end
+
+-- etcd lets a transaction put a key and delete it, if the delete is open-ended. No other workload's keys follow "~".
+function workloads.rewrites(swarm, cli)
+  for _, filter in ipairs { false, "noput", "nodelete" } do
+    cli:watch("~", { ["end"] = "\0", prev_kv = true, filter = filter or nil })
+  end
+  while not swarm.is_over do
+    local key = "~" .. random(3)
+    local steps = { { "put", key, now() }, { "delete", "~" .. random(3), "\0" }, { "range", "~", "\0" } }
+    cli:txn { success = shuffle(steps) }
+    sleep(random() * 400*ms)
+  end
+end
+
+-- etcd's own client library competes for a lock, and watches it. Each process costs about 0.2 CPU-seconds.
+function workloads.etcdctl(swarm)
+  local function run(within, ...) swarm.c:exec({ "etcdctl", ... }, { within = within }) end
+  spawn(run, 12*s, "watch", "--prefix", "--prev-kv", "door/")
+  for _ = 1, 2 do
+    spawn(function()
+      while not swarm.is_over do
+        run(random(2, 5), "lock", "--ttl=2", "door")
+        sleep(100*ms)
+      end
+    end)
+  end
+end
+
 function workloads.large_requests(swarm, cli)
   while not swarm.is_over do
     local filler = ("x"):rep(random(400*KiB))
