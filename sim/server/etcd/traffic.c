@@ -222,7 +222,8 @@ void etcd_traffic(struct server_node *node, const struct linux_tap *event)
         return;
     }
     uint32_t peer = server_machine_at(node->world, event->peer_address);
-    if (!*at && peer != 0) {
+    /* A wrong DNS answer can connect a member to itself, and one tap cannot follow both ends. */
+    if (!*at && peer != 0 && peer != node->machine->number) {
         *at = sim_allocate(sizeof **at);
         **at = (struct etcd_tap){.node = node,
                                  .connection = event->connection,
