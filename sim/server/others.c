@@ -188,9 +188,9 @@ void server_others_tap(struct server_node *node, const struct linux_tap *event)
     const struct server_driver *driver = node->server->driver;
     struct server_others *others = others_of(node->world);
     struct server_flow *flow = others ? base_map_get(&others->flows, key_of(&event->connection)) : NULL;
-    if (others && !flow && event->kind == LINUX_TAP_SENT) {
+    if (others && !flow && event->kind == LINUX_TAP_SENT && member_at(node, event->peer_address)) {
         struct server_other *other = event->pid != 0 ? find(node, event->pid) : node->sender;
-        if (other && member_at(node, event->peer_address)) {
+        if (other) {
             server_other_add_connection(other, event);
         }
     }

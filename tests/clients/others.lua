@@ -171,3 +171,27 @@ scenario "a proxy's cache never learns of a write" {
     proxied:get("k", { serializable = true })
   end,
 }
+
+-- https://github.com/etcd-io/etcd/issues/15220
+scenario "etcdctl asks for progress before its watch has caught up" {
+  seeds = 1, cluster = { members = 1 },
+  run = function(c)
+    c:await_healthy()
+    expect(c:client():put("k", "v"))
+    c:app { "sh", "-c", "(echo watch other; sleep 1; echo watch --rev=1 k; sleep 0.01; echo progress; sleep 9) | " ..
+      "etcdctl watch -i" }
+    sleep(2*s)
+  end,
+}
+
+scenario "curl writes under TLS" {
+  seeds = 1, cluster = { members = 1, client_tls = true },
+  run = function(c)
+    c:await_healthy()
+    local command = { "curl", "-sS", "--cacert", "/etc/tls/ca.pem", "--cert", "/etc/tls/cert.pem", "--key",
+      "/etc/tls/key.pem", "https://m1:2379/v3/kv/put", "-d", '{"key":"aw==","value":"dg=="}' }
+    for word in param("flags", ""):gmatch "[^,]+" do command[#command + 1] = word end
+    expect(c:exec(command).stdout:find "revision")
+    expect(c:client():get("k") == "v")
+  end,
+}

@@ -14,6 +14,15 @@ done
 verdict 1 '^durability: acknowledged write lost' 'a write through the gateway is lost'
 strict 'etcdctl changes members and users' -v
 has '3 decisions on access'
+for flags in --http1.1,--curves,X25519 --http2,--curves,P-256 --http1.1,--curves,P-384; do
+    strict 'curl writes under TLS' --program curl --param flags=$flags
+done
+verdict 0 'any key, lease or member: curl used TLS other than' 'curl writes under TLS' --program curl --param flags=--tls-max,1.2
+early='etcdctl asks for progress before its watch has caught up'
+case $("$etcd" --version) in
+*'Version: 3.4.'*) verdict 1 "^watch: progress notification overtook an event: a1's watch" "$early" --program sh --program sleep ;;
+*) strict "$early" --program sh --program sleep ;;
+esac
 
 verdict 0 "may have changed any key.*: sh changed a member's files" "a tool changes a member's files" --program sh
 strict "a tool changes a member's files" --program sh --param path=/data/note

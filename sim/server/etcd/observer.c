@@ -103,7 +103,7 @@ void etcd_observe(struct server_node *node, struct server_flow *flow, const stru
     bool is_readable = observer->protocol != ETCD_UNREADABLE;
     if (is_readable && observer->decrypter &&
         !tls_tap_feed(observer->decrypter, is_request, event->bytes, &plain)) {
-        give_up(observer, "used TLS other than a full handshake of version 1.3 with X25519");
+        give_up(observer, "used TLS other than a full handshake of version 1.3 with X25519, P-256 or P-384");
     } else if (is_readable &&
                !read_plain(observer, event, observer->decrypter ? base_buffer_view(&plain) : event->bytes)) {
         give_up(observer,

@@ -1,5 +1,5 @@
-/* Follows RFC 8446 for a full handshake with X25519 and SHA-256. Resumption, HelloRetryRequest and
- * KeyUpdate make the connection opaque. */
+/* Follows RFC 8446 for a full handshake with SHA-256 and X25519; at the end of a server in Go, also P-256 or
+ * P-384. Resumption, HelloRetryRequest and KeyUpdate make the connection opaque. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/tls/tap.h"
 
@@ -7,21 +7,24 @@
 #include "sim/base/memory.h"
 #include "sim/server/buffer.h"
 
+#include <openssl/ec.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
+#include <openssl/obj_mac.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 enum { RECORD_HANDSHAKE = 22, RECORD_DATA = 23, RECORD_HEAD = 5, TAG_BYTES = 16, NONCE_BYTES = 12 };
 enum { MESSAGE_FINISHED = 20, MESSAGE_HEAD = 4, MESSAGE_BYTES_MAX = 1 << 16 };
-enum { EXTENSION_KEY_SHARE = 51, GROUP_X25519 = 29, SUITE_AES_128 = 0x1301, SUITE_CHACHA = 0x1303 };
+enum { EXTENSION_KEY_SHARE = 51, GROUP_P256 = 23, GROUP_P384 = 24, GROUP_X25519 = 29 };
+enum { SUITE_AES_128 = 0x1301, SUITE_CHACHA = 0x1303 };
 enum { SERVER, CLIENT, SECRET = TLS_SECRET_BYTES };
 
 struct direction {
     enum { AWAITS_HELLO, AWAITS_FINISHED, CARRIES_DATA } phase;
     struct base_buffer records;  /* An incomplete one. */
     struct base_buffer messages; /* Likewise, of the handshake. */
-    uint8_t share[SECRET];
+    struct base_buffer shares;   /* The entries of its key_share extension. */
     uint8_t data_secret[SECRET];
     uint8_t nonce[SECRET];
     uint64_t sequence;
@@ -40,8 +43,9 @@ struct tls_tap {
 
 void tls_draws_add(struct tls_draws *draws, struct base_bytes bytes)
 {
-    if (bytes.size == SECRET) {
-        memcpy(draws->items[draws->count++ % TLS_DRAWS_MAX], bytes.data, SECRET);
+    if (bytes.size == SECRET || bytes.size == TLS_KEY_BYTES_MAX) {
+        draws->sizes[draws->count % TLS_DRAWS_MAX] = (uint8_t)bytes.size;
+        memcpy(draws->items[draws->count++ % TLS_DRAWS_MAX], bytes.data, bytes.size);
     }
 }
 
@@ -106,12 +110,12 @@ static void expand(const uint8_t secret[SECRET], const char *label, const struct
     hmac(secret, info, used, out);
 }
 
-static void advance_schedule(struct tls_tap *tap, const uint8_t input[SECRET])
+static void advance_schedule(struct tls_tap *tap, const uint8_t *input, size_t size)
 {
     struct base_sha256 empty;
     base_sha256_init(&empty);
     expand(tap->secret, "derived", &empty, SECRET, tap->secret);
-    hmac(tap->secret, input, SECRET, tap->secret);
+    hmac(tap->secret, input, size, tap->secret);
 }
 
 static void use_secret(struct tls_tap *tap, int side, const uint8_t secret[SECRET])
@@ -126,41 +130,90 @@ static void use_secret(struct tls_tap *tap, int side, const uint8_t secret[SECRE
     tls_must(direction->cipher && EVP_DecryptInit_ex(direction->cipher, cipher, NULL, key, NULL));
 }
 
-static bool find_private_key(struct tls_tap *tap)
+static struct base_bytes share_of(const struct tls_tap *tap, int side, uint32_t group)
 {
+    return find_entry(base_buffer_view(&tap->from[side].shares), group);
+}
+
+static bool find_x25519_key(struct tls_tap *tap)
+{
+    struct base_bytes own = share_of(tap, tap->own, GROUP_X25519);
     bool is_found = false;
-    for (uint32_t age = 1; !is_found && age <= TLS_DRAWS_MAX && age <= tap->draws->count; age++) {
+    for (uint32_t age = 1;
+         own.size == SECRET && !is_found && age <= TLS_DRAWS_MAX && age <= tap->draws->count; age++) {
         uint8_t share[SECRET];
         memcpy(tap->secret, tap->draws->items[(tap->draws->count - age) % TLS_DRAWS_MAX], SECRET);
         EVP_PKEY *key = EVP_PKEY_new_raw_private_key(EVP_PKEY_X25519, NULL, tap->secret, SECRET);
         tls_must(key && EVP_PKEY_get_raw_public_key(key, share, &(size_t){SECRET}));
-        is_found = memcmp(share, tap->from[tap->own].share, SECRET) == 0;
+        is_found = memcmp(share, own.data, SECRET) == 0;
         EVP_PKEY_free(key);
     }
     return is_found;
 }
 
-static bool derive_handshake_keys(struct tls_tap *tap)
+/* These two return the size of the shared secret, or 0. */
+static size_t agree_x25519(struct tls_tap *tap, uint8_t out[TLS_KEY_BYTES_MAX])
 {
-    static const uint8_t zeros[SECRET];
-    uint8_t secret[SECRET] = {0};
+    struct base_bytes share = share_of(tap, !tap->own, GROUP_X25519);
+    if (share.size != SECRET || (tap->own == SERVER && !find_x25519_key(tap))) {
+        return 0;
+    }
     EVP_PKEY *own = EVP_PKEY_new_raw_private_key(EVP_PKEY_X25519, NULL, tap->secret, SECRET);
-    EVP_PKEY *other = EVP_PKEY_new_raw_public_key(EVP_PKEY_X25519, NULL, tap->from[!tap->own].share, SECRET);
+    EVP_PKEY *other = EVP_PKEY_new_raw_public_key(EVP_PKEY_X25519, NULL, share.data, SECRET);
     EVP_PKEY_CTX *exchange = EVP_PKEY_CTX_new(own, NULL);
     bool is_agreed = EVP_PKEY_derive_init(exchange) > 0 && EVP_PKEY_derive_set_peer(exchange, other) > 0 &&
-                     EVP_PKEY_derive(exchange, secret, &(size_t){SECRET}) > 0;
+                     EVP_PKEY_derive(exchange, out, &(size_t){SECRET}) > 0;
     EVP_PKEY_CTX_free(exchange);
     EVP_PKEY_free(other);
     EVP_PKEY_free(own);
+    return is_agreed ? SECRET : 0;
+}
+
+/* Go's crypto/ecdh flips two bits of the draw. */
+static size_t agree_nist(const struct tls_tap *tap, uint32_t group, uint8_t out[TLS_KEY_BYTES_MAX])
+{
+    int size = group == GROUP_P256 ? SECRET : TLS_KEY_BYTES_MAX;
+    struct base_bytes own = share_of(tap, SERVER, group);
+    struct base_bytes other = share_of(tap, CLIENT, group);
+    EC_GROUP *curve = EC_GROUP_new_by_curve_name(group == GROUP_P256 ? NID_X9_62_prime256v1 : NID_secp384r1);
+    EC_POINT *share = EC_POINT_new(curve);
+    EC_POINT *product = EC_POINT_new(curve);
+    BIGNUM *number = BN_new();
+    tls_must(curve && share && product && number);
+    bool is_valid =
+        own.size > 0 && other.size > 0 && EC_POINT_oct2point(curve, share, own.data, own.size, NULL);
+    bool is_found = false;
+    for (uint32_t age = 1; is_valid && !is_found && age <= TLS_DRAWS_MAX && age <= tap->draws->count; age++) {
+        uint32_t slot = (tap->draws->count - age) % TLS_DRAWS_MAX;
+        memcpy(out, tap->draws->items[slot], TLS_KEY_BYTES_MAX);
+        out[1] ^= 0x42;
+        is_found = tap->draws->sizes[slot] == size && BN_bin2bn(out, size, number) &&
+                   EC_POINT_mul(curve, product, number, NULL, NULL, NULL) &&
+                   EC_POINT_cmp(curve, product, share, NULL) == 0;
+    }
+    bool is_agreed = is_found && EC_POINT_oct2point(curve, share, other.data, other.size, NULL) &&
+                     EC_POINT_mul(curve, product, NULL, share, number, NULL) &&
+                     EC_POINT_get_affine_coordinates(curve, product, number, NULL, NULL) &&
+                     BN_bn2binpad(number, out, size) == size;
+    BN_free(number);
+    EC_POINT_free(product);
+    EC_POINT_free(share);
+    EC_GROUP_free(curve);
+    return is_agreed ? (size_t)size : 0;
+}
+
+static void derive_handshake_keys(struct tls_tap *tap, const uint8_t *shared, size_t size)
+{
+    static const uint8_t zeros[SECRET];
+    uint8_t secret[SECRET];
     hmac(zeros, zeros, SECRET, tap->secret);
-    advance_schedule(tap, secret);
+    advance_schedule(tap, shared, size);
     for (int side = SERVER; side <= CLIENT; side++) {
         expand(tap->secret, side == CLIENT ? "c hs traffic" : "s hs traffic", &tap->transcript, SECRET,
                secret);
         use_secret(tap, side, secret);
     }
-    advance_schedule(tap, zeros);
-    return is_agreed;
+    advance_schedule(tap, zeros, SECRET);
 }
 
 /* §4.1.2, §4.1.3 */
@@ -176,18 +229,23 @@ static bool read_hello(struct tls_tap *tap, int side, struct base_bytes body)
         (void)take(&body, 1);
     }
     struct base_bytes shares = find_entry(take_vector(&body, 2), EXTENSION_KEY_SHARE);
-    struct base_bytes share = find_entry(side == CLIENT ? take_vector(&shares, 2) : shares, GROUP_X25519);
-    if (share.size != SECRET) {
-        return false;
-    }
-    memcpy(tap->from[side].share, share.data, SECRET);
+    server_buffer_add(&tap->from[side].shares, side == CLIENT ? take_vector(&shares, 2) : shares);
     tap->from[side].phase = AWAITS_FINISHED;
-    if (side == tap->own && !find_private_key(tap)) {
+    if (side == CLIENT) { /* Its draw may have left the ring by the time of the answer. */
+        return tap->own == SERVER || find_x25519_key(tap);
+    }
+    uint8_t shared[TLS_KEY_BYTES_MAX];
+    uint32_t group = take_number(&shares, 2);
+    bool is_nist = (group == GROUP_P256 || group == GROUP_P384) && tap->own == SERVER;
+    bool is_known_suite = tap->suite == SUITE_AES_128 || tap->suite == SUITE_CHACHA;
+    size_t size = group == GROUP_X25519 ? agree_x25519(tap, shared)
+                  : is_nist             ? agree_nist(tap, group, shared)
+                                        : 0;
+    if (size == 0 || !is_known_suite) {
         return false;
     }
-    bool is_known_suite = tap->suite == SUITE_AES_128 || tap->suite == SUITE_CHACHA;
-    return side == CLIENT ||
-           (is_known_suite && tap->from[CLIENT].phase == AWAITS_FINISHED && derive_handshake_keys(tap));
+    derive_handshake_keys(tap, shared, size);
+    return true;
 }
 
 static bool read_message(struct tls_tap *tap, int side, struct base_bytes message)
@@ -304,6 +362,7 @@ struct tls_tap *tls_tap_new(const struct tls_draws *draws, bool is_client)
     for (int side = SERVER; side <= CLIENT; side++) {
         base_buffer_init(&tap->from[side].records, &server_memory);
         base_buffer_init(&tap->from[side].messages, &server_memory);
+        base_buffer_init(&tap->from[side].shares, &server_memory);
     }
     return tap;
 }
@@ -313,6 +372,7 @@ void tls_tap_free(struct tls_tap *tap)
     for (int side = SERVER; tap && side <= CLIENT; side++) {
         base_buffer_release(&tap->from[side].records);
         base_buffer_release(&tap->from[side].messages);
+        base_buffer_release(&tap->from[side].shares);
         EVP_CIPHER_CTX_free(tap->from[side].cipher);
     }
     free(tap);

@@ -1,6 +1,6 @@
 /* Decrypts one end's view of a TLS 1.3 connection between two programs, without taking part in it.
  *
- * The simulation supplies a program's randomness. An ephemeral X25519 key is 32 such bytes, so the one
+ * The simulation supplies a program's randomness. An ephemeral key is one draw of such bytes, so the one
  * that matches this end's key share is among the machine's recent draws. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SERVER_TLS_TAP_H
@@ -9,13 +9,14 @@
 #include "core/base/bytes.h"
 #include "sim/server/tls/entropy.h"
 
-enum { TLS_DRAWS_MAX = 256 };
+enum { TLS_DRAWS_MAX = 256, TLS_KEY_BYTES_MAX = 48 };
 
 struct tls_tap;
 
 /* A ring of one machine's draws of a key's size. Zero-initialise. */
 struct tls_draws {
-    uint8_t items[TLS_DRAWS_MAX][TLS_SECRET_BYTES];
+    uint8_t items[TLS_DRAWS_MAX][TLS_KEY_BYTES_MAX];
+    uint8_t sizes[TLS_DRAWS_MAX];
     uint32_t count;
 };
 
