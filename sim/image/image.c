@@ -1,6 +1,7 @@
 /* The cache has a folder for each image, named by its digest:
  *
  *   root/           the files; it appears by a rename, once it is complete
+ *   seal            describes them; if they differ from it, they are unpacked again
  *   partial/        while a process that has locked the folder unpacks
  *   checked-STAMP   these very files of a source were intact, so they need not be read again */
 /* SPDX-License-Identifier: Apache-2.0 */
@@ -22,6 +23,7 @@
 struct place {
     char folder[IMAGE_PATH_MAX / 2];
     char root[IMAGE_PATH_MAX];
+    char seal[IMAGE_PATH_MAX];
     char partial[IMAGE_PATH_MAX];
     char stamp[IMAGE_PATH_MAX];
 };
@@ -38,13 +40,18 @@ bool image_fail(char error[IMAGE_ERROR_MAX], const char *format, ...)
     return false;
 }
 
+void image_digest_text(const uint8_t digest[BASE_SHA256_SIZE], char out[IMAGE_DIGEST_SIZE])
+{
+    for (size_t i = 0; i < BASE_SHA256_SIZE; i++) {
+        (void)snprintf(out + 2 * i, 3, "%02x", digest[i]);
+    }
+}
+
 void image_digest_end(struct base_sha256 *sha, char out[IMAGE_DIGEST_SIZE])
 {
     uint8_t digest[BASE_SHA256_SIZE];
     base_sha256_end(sha, digest);
-    for (size_t i = 0; i < sizeof digest; i++) {
-        (void)snprintf(out + 2 * i, 3, "%02x", digest[i]);
-    }
+    image_digest_text(digest, out);
 }
 
 /* Adds the terminator too, which separates it from the next text. */
@@ -97,6 +104,7 @@ static bool find_place(struct place *place, const char *cache, const char *diges
         return false;
     }
     (void)snprintf(place->root, sizeof place->root, "%s/root", place->folder);
+    (void)snprintf(place->seal, sizeof place->seal, "%s/seal", place->folder);
     (void)snprintf(place->partial, sizeof place->partial, "%s/partial", place->folder);
     (void)snprintf(place->stamp, sizeof place->stamp, "%s/checked-%.16s", place->folder, stamp);
     return true;
@@ -123,7 +131,30 @@ static int lock_folder(char *folder)
     return fd;
 }
 
-static bool unpack(const struct place *place, const struct image_source *source,
+/* The files reach the disk before their seal, so a power loss cannot leave a seal over missing data. */
+static int install(const struct place *place, int folder)
+{
+    if (syncfs(folder) != 0 && errno == EIO) {
+        return errno;
+    }
+    /* The exchange leaves no moment without files to a campaign that is using them. */
+    if (renameat2(AT_FDCWD, place->partial, AT_FDCWD, place->root, RENAME_EXCHANGE) != 0 &&
+        (image_tree_remove(place->root) != 0 || rename(place->partial, place->root) != 0)) {
+        return errno;
+    }
+    return image_seal_write(place->seal, place->root);
+}
+
+/* Releases up to 0.3.0 wrote no seal. A cache of theirs that is read-only cannot be given one. */
+static bool is_intact(const struct place *place)
+{
+    if (access(place->seal, F_OK) != 0) {
+        return access(place->root, F_OK) == 0 && access(place->folder, W_OK) != 0;
+    }
+    return image_seal_is_intact(place->seal, place->root);
+}
+
+static bool unpack(const struct place *place, int folder, const struct image_source *source,
                    const struct image_manifest *manifest, char error[IMAGE_ERROR_MAX])
 {
     (void)image_tree_remove(place->partial);
@@ -131,8 +162,8 @@ static bool unpack(const struct place *place, const struct image_source *source,
     for (uint32_t i = 0; is_done && i < manifest->layer_count; i++) {
         is_done = image_layer_unpack(source, &manifest->layers[i], place->partial, error);
     }
-    is_done =
-        is_done && (rename(place->partial, place->root) == 0 || refuse_cache(place->root, errno, error));
+    int code = is_done ? install(place, folder) : 0;
+    is_done = is_done && (code == 0 || refuse_cache(place->root, code, error));
     (void)image_tree_remove(place->partial);
     return is_done;
 }
@@ -140,7 +171,7 @@ static bool unpack(const struct place *place, const struct image_source *source,
 static bool provide(struct place *place, const struct image_source *source, struct image_manifest *manifest,
                     char error[IMAGE_ERROR_MAX])
 {
-    if (access(place->stamp, F_OK) == 0 && access(place->root, F_OK) == 0) {
+    if (access(place->stamp, F_OK) == 0 && is_intact(place)) {
         return true;
     }
     for (uint32_t i = 0; i < manifest->layer_count; i++) {
@@ -152,7 +183,12 @@ static bool provide(struct place *place, const struct image_source *source, stru
     if (lock < 0) {
         return refuse_cache(place->folder, errno, error);
     }
-    bool is_there = access(place->root, F_OK) == 0 || unpack(place, source, manifest, error);
+    bool is_there = is_intact(place);
+    if (!is_there && access(place->seal, F_OK) == 0) {
+        fprintf(stderr, "faultline: warning: the unpacked image in %s is damaged; unpacking it again\n",
+                place->folder);
+    }
+    is_there = is_there || unpack(place, lock, source, manifest, error);
     int stamp = is_there ? open(place->stamp, O_WRONLY | O_CREAT | O_CLOEXEC, 0666) : -1;
     if (stamp >= 0) {
         (void)close(stamp);

@@ -19,6 +19,7 @@ enum { IMAGE_ENTRY_COUNT_MAX = 1000000, IMAGE_LAYER_COUNT_MAX = 500, IMAGE_BLOCK
 
 /* Returns false. Control characters from the image's own text are replaced. */
 bool image_fail(char error[IMAGE_ERROR_MAX], const char *format, ...) __attribute__((format(printf, 2, 3)));
+void image_digest_text(const uint8_t digest[BASE_SHA256_SIZE], char out[IMAGE_DIGEST_SIZE]);
 void image_digest_end(struct base_sha256 *sha, char out[IMAGE_DIGEST_SIZE]);
 
 /* --- tree.c: paths below a root, which links and ".." cannot leave --- */
@@ -33,6 +34,12 @@ bool image_tree_normalize(const char *path, char out[IMAGE_PATH_MAX]);
 /* These follow no link, accept a missing path, and return 0 or an errno value. */
 int image_tree_remove(const char *host_path);
 int image_tree_empty(const char *host_path);
+
+/* --- seal.c: evidence that an unpacked tree is still what was unpacked --- */
+
+/* Describes the tree `root` in the file `seal`. Returns 0 or an errno value. */
+int image_seal_write(const char *seal, const char *root);
+bool image_seal_is_intact(const char *seal, const char *root);
 
 /* --- source.c: the files of an archive or a folder --- */
 

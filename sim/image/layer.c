@@ -3,23 +3,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/image/inside.h"
 
+#include "sim/base/exhaustion.h"
 #include "sim/base/memory.h"
 
 #include <archive_entry.h>
+#include <openssl/evp.h>
 #include <stdlib.h>
 #include <string.h>
 
 enum { TAR_BLOCK_BYTES = 512 };
 
 struct stage {
-    struct base_sha256 sha;
+    EVP_MD_CTX *sha; /* NULL unless the layer is being checked. */
     uint64_t size_bytes;
     uint8_t block[IMAGE_BLOCK_BYTES];
 };
 
 struct reading {
     const struct image_layer *layer;
-    bool is_hashed;
     bool is_padded;
     bool is_empty;
     struct image_file file;
@@ -43,8 +44,8 @@ static ssize_t pass(struct reading *reading, struct stage *stage, ssize_t count,
         (void)refuse_size(reading->cause);
         return -1;
     }
-    if (count > 0 && reading->is_hashed) {
-        base_sha256_put(&stage->sha, (struct base_bytes){stage->block, (size_t)count});
+    if (count > 0 && stage->sha) {
+        (void)EVP_DigestUpdate(stage->sha, stage->block, (size_t)count);
     }
     return count;
 }
@@ -124,7 +125,9 @@ static bool visit_entries(struct reading *reading, struct archive *tar, image_vi
 static bool check_digest(struct reading *reading, struct stage *stage, const char *expected)
 {
     char found[IMAGE_DIGEST_SIZE];
-    image_digest_end(&stage->sha, found);
+    uint8_t digest[BASE_SHA256_SIZE] = {0};
+    (void)EVP_DigestFinal_ex(stage->sha, digest, NULL);
+    image_digest_text(digest, found);
     return expected[0] == '\0' || strcmp(found, expected) == 0 ||
            image_fail(reading->cause, "the image is damaged: layer %s has the digest %s, expected %s",
                       reading->layer->name, found, expected);
@@ -143,16 +146,24 @@ static bool check_digests(struct reading *reading)
            check_digest(reading, &reading->plain, reading->layer->digest);
 }
 
+static EVP_MD_CTX *new_sha256(void)
+{
+    EVP_MD_CTX *sha = EVP_MD_CTX_new();
+    if (!sha || !EVP_DigestInit_ex(sha, EVP_sha256(), NULL)) {
+        sim_out_of_memory();
+    }
+    return sha;
+}
+
 static bool walk(const struct image_source *source, const struct image_layer *layer, bool is_hashed,
                  image_visit *visit, void *context, char error[IMAGE_ERROR_MAX])
 {
     struct reading *reading = sim_allocate(sizeof *reading);
     struct archive *tar = image_archive_new();
     reading->layer = layer;
-    reading->is_hashed = is_hashed;
     reading->decompressor = image_archive_new();
-    base_sha256_init(&reading->stored.sha);
-    base_sha256_init(&reading->plain.sha);
+    reading->stored.sha = is_hashed ? new_sha256() : NULL;
+    reading->plain.sha = is_hashed ? new_sha256() : NULL;
     (void)archive_read_support_format_raw(reading->decompressor);
     (void)archive_read_support_format_empty(reading->decompressor);
     (void)archive_read_support_format_tar(tar);
@@ -163,6 +174,8 @@ static bool walk(const struct image_source *source, const struct image_layer *la
     (void)archive_read_free(tar);
     (void)archive_read_free(reading->decompressor);
     image_file_close(&reading->file);
+    EVP_MD_CTX_free(reading->stored.sha);
+    EVP_MD_CTX_free(reading->plain.sha);
     free(reading);
     return is_done;
 }

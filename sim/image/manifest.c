@@ -264,6 +264,26 @@ static bool check_configuration(struct image_manifest *manifest, char error[IMAG
                                          "digest for each of its layers");
 }
 
+/* `docker save` lists only its host's platform in manifest.json, but all that it saved in index.json. */
+static bool read_other_platforms(struct image_manifest *manifest, const struct image_source *source,
+                                 const char *tag, char error[IMAGE_ERROR_MAX])
+{
+    char platform[64] = "";
+    char ignored[IMAGE_ERROR_MAX];
+    json_t *index = is_our_platform(manifest->configuration, platform)
+                        ? NULL
+                        : load(source, "index.json", "", NULL, ignored);
+    if (!index) {
+        return true;
+    }
+    image_manifest_release(manifest);
+    memset(manifest, 0, sizeof *manifest);
+    bool is_read = read_layout(manifest, source, index, tag, ignored);
+    json_decref(index);
+    /* The index also lists platforms that were never pulled. */
+    return is_read || refuse_platform(platform, error);
+}
+
 bool image_manifest_read(struct image_manifest *manifest, const struct image_source *source, const char *tag,
                          char error[IMAGE_ERROR_MAX])
 {
@@ -271,7 +291,8 @@ bool image_manifest_read(struct image_manifest *manifest, const struct image_sou
     bool is_read = false;
     json_t *top = load(source, "manifest.json", "", &is_missing, error);
     if (json_is_array(top)) {
-        is_read = read_docker(manifest, source, top, tag, error);
+        is_read = read_docker(manifest, source, top, tag, error) &&
+                  read_other_platforms(manifest, source, tag, error);
     } else if (top) {
         is_read = read_manifest(manifest, source, top, "", error);
     } else if (is_missing && (top = load(source, "index.json", "", &is_missing, error))) {

@@ -85,9 +85,11 @@ add_library(faultline_server STATIC
     exits/planted.c
     exits/removals.c
     exits/table.c
+    file_hash.c
     functions.c
     grpc.c
     grpc_tap.c
+    identity.c
     images.c
     inputs.c
     lifecycle.c

@@ -2,9 +2,9 @@
 #define _XOPEN_SOURCE 700
 #include "sim/server/binaries.h"
 
-#include "core/base/hash.h"
 #include "sim/server/cache.h"
 #include "sim/server/driver.h"
+#include "sim/server/identity.h"
 #include "sim/server/images.h"
 #include "sim/server/inputs.h"
 
@@ -14,8 +14,6 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-
-enum { NAMED_FILES_MAX = 4 };
 
 const struct server_binary *server_binary_named(const struct server_binaries *binaries, const char *name)
 {
@@ -278,57 +276,6 @@ static void add_tools(struct server_binaries *binaries, const struct server_driv
     }
 }
 
-static void end_hash(struct base_sha256 *sha, char out[2 * BASE_SHA256_SIZE + 1])
-{
-    uint8_t digest[BASE_SHA256_SIZE];
-    base_sha256_end(sha, digest);
-    for (size_t i = 0; i < sizeof digest; i++) {
-        (void)snprintf(out + 2 * i, 3, "%02x", digest[i]);
-    }
-}
-
-bool server_hash_file(const char *path, char out[2 * BASE_SHA256_SIZE + 1])
-{
-    uint8_t bytes[65536];
-    struct base_sha256 sha;
-    FILE *file = fopen(path, "rb");
-    if (!file) {
-        return false;
-    }
-    base_sha256_init(&sha);
-    while (!feof(file) && !ferror(file)) {
-        base_sha256_put(&sha, (struct base_bytes){bytes, fread(bytes, 1, sizeof bytes, file)});
-    }
-    bool is_read = !ferror(file);
-    (void)fclose(file);
-    end_hash(&sha, out);
-    return is_read;
-}
-
-static bool identify(struct server_binaries *binaries, const struct server_driver *driver,
-                     struct server_binary *binary, char error[SERVER_ERROR_MAX])
-{
-    char hash[2 * BASE_SHA256_SIZE + 1];
-    char line[160];
-    if (!server_probe_check(binary, error)) {
-        return false;
-    }
-    if (!server_hash_file(binary->host_path, hash)) {
-        (void)snprintf(error, SERVER_ERROR_MAX, "%.800s: %s", binary->host_path, strerror(errno));
-        return false;
-    }
-    (void)snprintf(binary->version, sizeof binary->version, "unknown");
-    driver->inspect(binary);
-    size_t used = strlen(binaries->identity);
-    (void)snprintf(line, sizeof line, "%s%.31s %s sha256:%s", used > 0 ? ", " : "", binary->name,
-                   binary->version, hash);
-    (void)snprintf(binaries->identity + used, sizeof binaries->identity - used, "%s", line);
-    used = strlen(binaries->build);
-    (void)snprintf(line, sizeof line, "%s%s+%.12s", used > 0 ? "," : "", binary->version, hash);
-    (void)snprintf(binaries->build + used, sizeof binaries->build - used, "%s", line);
-    return true;
-}
-
 bool server_binaries_init(struct server_binaries *binaries, const struct server_driver *driver,
                           const struct server_options *options, char error[SERVER_ERROR_MAX])
 {
@@ -343,70 +290,13 @@ bool server_binaries_init(struct server_binaries *binaries, const struct server_
         return false;
     }
     for (uint32_t i = 0; i < binaries->count; i++) {
-        if (!binaries->items[i].is_tool && !identify(binaries, driver, &binaries->items[i], error)) {
+        if (!binaries->items[i].is_tool &&
+            !server_identity_add_server(binaries, driver, &binaries->items[i], error)) {
             return false;
         }
     }
     add_tools(binaries, driver);
     return true;
-}
-
-static void add_identity(struct server_binaries *binaries, const char *description, const char *label,
-                         const char *hash)
-{
-    size_t used = strlen(binaries->identity);
-    (void)snprintf(binaries->identity + used, sizeof binaries->identity - used, ", %s sha256:%s", description,
-                   hash);
-    used = strlen(binaries->build);
-    (void)snprintf(binaries->build + used, sizeof binaries->build - used, ",%s+%.12s", label, hash);
-}
-
-void server_binaries_add_identity(struct server_binaries *binaries, const char *description,
-                                  const char *label, struct base_sha256 *sha)
-{
-    char hash[2 * BASE_SHA256_SIZE + 1];
-    end_hash(sha, hash);
-    add_identity(binaries, description, label, hash);
-}
-
-static bool is_program(const struct server_binaries *binaries, const char *host_path)
-{
-    uint32_t i = 0;
-    while (i < binaries->count && strcmp(binaries->items[i].host_path, host_path) != 0) {
-        i++;
-    }
-    return i < binaries->count;
-}
-
-void server_binaries_identify_root(struct server_binaries *binaries)
-{
-    if (binaries->image && binaries->image->digest[0] != '\0') {
-        add_identity(binaries, "image", "image", binaries->image->digest);
-        server_inputs_set_fact(binaries->inputs, "the image",
-                               base_hash_bytes(0, base_bytes_of(binaries->image->digest)));
-        return;
-    }
-    char names[200] = "host files";
-    uint32_t count = 0;
-    struct base_sha256 sha;
-    base_sha256_init(&sha);
-    for (uint32_t place = 1; place <= binaries->inputs->used_count; place++) {
-        const struct server_input *input = server_input_at(binaries->inputs, place);
-        size_t used = strlen(names);
-        if (input->host_path && !is_program(binaries, input->host_path)) {
-            const char *name = strrchr(input->name, '/') + 1;
-            base_sha256_put(&sha, (struct base_bytes){(const uint8_t *)&input->hash, sizeof input->hash});
-            if (count++ < NAMED_FILES_MAX) {
-                (void)snprintf(names + used, sizeof names - used, " %.40s", name);
-            }
-        }
-    }
-    if (count > NAMED_FILES_MAX) {
-        (void)sprintf(names + strlen(names), " and %u more", count - NAMED_FILES_MAX);
-    }
-    if (count > 0) {
-        server_binaries_add_identity(binaries, names, "libraries", &sha);
-    }
 }
 
 void server_binaries_release(struct server_binaries *binaries)

@@ -49,12 +49,6 @@ const struct server_binary *server_binary_named(const struct server_binaries *bi
 void server_binaries_list(const struct server_binaries *binaries, char *out, size_t size);
 void server_binaries_mount(const struct server_binaries *binaries, struct linux_kernel *kernel);
 
-/* Ends the hash, and appends it to the identity and, with `label`, to the build. */
-void server_binaries_add_identity(struct server_binaries *binaries, const char *description,
-                                  const char *label, struct base_sha256 *sha);
-/* Completes the identity with the image, and with the host files that the programs needed to start. */
-void server_binaries_identify_root(struct server_binaries *binaries);
-
 /* The steps of server_binaries_init, for a driver that finds its programs itself. */
 bool server_binaries_add(struct server_binaries *binaries, const struct server_driver *driver,
                          const char *name, const char *path, char error[SERVER_ERROR_MAX]);
@@ -63,7 +57,6 @@ bool server_binaries_add_option(struct server_binaries *binaries, const struct s
 /* Looks where scenarios/servers/download.sh unpacks a server: under build/servers, then in the cache. */
 bool server_find_unpacked(const char *server, const char *path, char out[SERVER_PATH_MAX]);
 bool server_find_on_path(const char *name, char out[SERVER_PATH_MAX]);
-bool server_hash_file(const char *path, char out[2 * BASE_SHA256_SIZE + 1]);
 /* The first line of a regular file, or "". */
 void server_read_head(const char *path, char out[SERVER_HEAD_MAX]);
 

@@ -26,6 +26,13 @@ bool server_cache_images(char out[SERVER_PATH_MAX])
     return cache_folder("images", "", out);
 }
 
+bool server_cache_hashes(unsigned entry, char out[SERVER_PATH_MAX])
+{
+    char name[16];
+    (void)snprintf(name, sizeof name, "%03x", entry);
+    return cache_folder("hashes/", name, out);
+}
+
 bool server_is_release(const char *word)
 {
     return strncmp(word, "etcd@", strlen("etcd@")) == 0 && !strchr(word, '/');

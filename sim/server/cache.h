@@ -1,4 +1,4 @@
-/* The user's cache of servers, which `faultline server --get` fills. */
+/* The user's cache: servers that `faultline server --get` has fetched, images and hashes. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SERVER_CACHE_H
 #define SIM_SERVER_CACHE_H
@@ -9,6 +9,8 @@
 bool server_cache_folder(const char *name, char out[SERVER_PATH_MAX]);
 /* Likewise, the folder of unpacked images. */
 bool server_cache_images(char out[SERVER_PATH_MAX]);
+/* Likewise, a file that holds a hash. */
+bool server_cache_hashes(unsigned entry, char out[SERVER_PATH_MAX]);
 /* Does the word have the form "etcd@VERSION"? */
 bool server_is_release(const char *word);
 /* Finds the server binary of such a release, or explains how to get it. */

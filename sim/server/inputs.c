@@ -1,15 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#define _POSIX_C_SOURCE 200809L
 #include "sim/server/inputs.h"
 
 #include "core/base/hash.h"
 #include "sim/base/memory.h"
+#include "sim/server/file_hash.h"
 
 #include <assert.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 static const char letters[] = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
@@ -59,29 +57,6 @@ void server_inputs_set_fact(struct server_inputs *inputs, const char *name, uint
     input->place = input->place != 0 ? input->place : ++inputs->used_count;
 }
 
-static uint64_t stamp_of(const char *path)
-{
-    struct stat facts = {0};
-    (void)stat(path, &facts);
-    const uint64_t fields[] = {facts.st_ino, (uint64_t)facts.st_size, (uint64_t)facts.st_ctim.tv_sec,
-                               (uint64_t)facts.st_ctim.tv_nsec};
-    return base_hash_bytes(0, (struct base_bytes){(const uint8_t *)fields, sizeof fields}) | 1;
-}
-
-static uint64_t hash_file(const char *path)
-{
-    uint8_t bytes[1 << 16];
-    uint64_t hash = 0;
-    FILE *file = fopen(path, "rb");
-    while (file && !feof(file) && !ferror(file)) {
-        hash = base_hash_bytes(hash, (struct base_bytes){bytes, fread(bytes, 1, sizeof bytes, file)});
-    }
-    if (file) {
-        (void)fclose(file);
-    }
-    return hash;
-}
-
 void server_inputs_note_file(void *context, const char *path, const char *host_path)
 {
     struct server_inputs *inputs = context;
@@ -89,8 +64,8 @@ void server_inputs_note_file(void *context, const char *path, const char *host_p
     if (input->place != 0) {
         return;
     }
-    uint64_t stamp = stamp_of(host_path);
-    input->hash = stamp == input->stamp ? input->hash : hash_file(host_path);
+    uint64_t stamp = server_file_stamp(host_path);
+    input->hash = stamp == input->stamp ? input->hash : server_short_hash_file(host_path);
     input->stamp = stamp;
     input->place = ++inputs->used_count;
 }

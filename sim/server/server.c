@@ -8,6 +8,7 @@
 #include "sim/server/cache.h"
 #include "sim/server/debug/debug.h"
 #include "sim/server/functions.h"
+#include "sim/server/identity.h"
 #include "sim/server/images.h"
 #include "sim/server/others.h"
 #include "sim/target/guarded.h"
@@ -195,7 +196,7 @@ struct sim_target *server_open(const struct server_options *options, char error[
         close_target(&server->target);
         return NULL;
     }
-    server_binaries_identify_root(&server->binaries);
+    server_identity_add_root(&server->binaries);
     server->target.capabilities = server->driver->capabilities | SIM_CAN(PROCESSES);
     server->target.observations = server->driver->observations;
     server->target.guarantees = server->driver->guarantees;

@@ -60,7 +60,7 @@ def docker(*layers, names=None, **fields):
     return tar(*files, entry("config.json", configuration(layers, **fields)), entry("manifest.json", manifest))
 
 
-def several_platforms(layer, architectures):
+def several_platforms(layer, architectures, default=None):
     blobs = []
 
     def blob(content, **fields):
@@ -71,6 +71,9 @@ def several_platforms(layer, architectures):
     manifests = [blob({"config": blob(configuration([layer], architecture=name)), "layers": [blob(gzip.compress(layer, mtime=0))]},
                       platform={"os": "linux", "architecture": name}) for name in architectures]
     index = json.dumps({"manifests": [blob({"manifests": manifests})]}).encode()
+    if default:  # As `docker save` writes it on a host of that architecture.
+        config = "blobs/sha256/" + digest(configuration([layer], architecture=default))[7:]
+        blobs.append(entry("manifest.json", json.dumps([{"Config": config, "Layers": []}]).encode()))
     return tar(*blobs, entry("index.json", index))
 
 
@@ -115,6 +118,8 @@ def test_layers():
              entry("null", kind=tarfile.CHRTYPE), entry("pipe", kind=tarfile.FIFOTYPE)])
     assert load(docker(b"", tar(entry("a", b"1"))[:513]), UNPACKED) == {"a": "1"}
     assert load(several_platforms(tar(entry("a", b"1")), ["arm64", "amd64", "unknown"]), UNPACKED) == {"a": "1"}
+    assert load(several_platforms(tar(entry("a", b"1")), ["arm64", "amd64"], "arm64"), UNPACKED) == {"a": "1"}
+    load(several_platforms(tar(entry("a", b"1")), ["arm64", "s390x"], "arm64"), "linux/arm64")
 
 
 def test_nothing_leads_outside():

@@ -61,10 +61,19 @@ done
 [ "$(sort -u digests | wc -l)" = 1 ] || fail "the formats give different digests"
 set -- cache/faultline/images/*
 [ $# = 1 ] || fail "expected one image in the cache, found $*"
-: >"$1/root/unpacked-once"
+cached=$1 inode=$(stat -c %i "$1/root")
+chmod 644 "$cached/root/etc/kept" # New times, as in a cache that CI has restored, but the same contents.
 # shellcheck disable=SC2016 # The program expands them.
 sees '. $MODE /etc/passwd' '/app/missing image app:x:1000:1000::/app:/bin/false' --image docker.tar
-[ -e "$1/root/unpacked-once" ] || fail "the image was unpacked again"
+is "the unpacked image" "$inode" "$(stat -c %i "$cached/root")"
+for damage in ': >lib/libc.musl' 'rm etc/kept' 'chmod -x app/bin/show' 'echo lower >etc/removed' ': >../seal' \
+    'cp -p etc/kept ../kept; echo LOWER >etc/kept; touch -r ../kept etc/kept'; do
+    (cd "$cached/root" && eval "$damage")
+    sees '/etc/kept /etc/removed' 'lower none' --image docker.tar
+    has 'is damaged; unpacking it again'
+done
+rm "$cached/seal" "$cached/root/etc/kept" # As 0.3.0 left it.
+sees /etc/kept lower --image docker.tar
 for image in oci root; do
     sees '/etc/absolute /etc/relative /run/secret /lib64/ld-linux-x86-64.so.2 /usr/lib/os-release /bin/sh' \
         'none none none none none none' --image $image --server-binary /app/bin/show

@@ -5,73 +5,22 @@
 #include "sim/server/apps/apps.h"
 
 #include "sim/base/memory.h"
+#include "sim/server/identity.h"
 #include "sim/server/images.h"
 #include "sim/server/mounts.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/stat.h>
 #include <unistd.h>
-
-#define HASHED_BYTES_MAX (UINT64_C(512) << 20) /* Further files count with their name and size. */
 
 struct server_programs {
     const struct image
         *image; /* Their own, in `files`, or the server's; NULL for the host's system folders. */
     struct server_binaries files;
     struct server_arguments folders; /* For PATH. */
-    struct base_sha256 sha;
-    uint64_t hashed_bytes;
+    struct server_tree_hash hash;
 };
-
-/* --- identity --- */
-
-static int is_visible(const struct dirent *entry)
-{
-    return entry->d_name[0] != '.' && strcmp(entry->d_name, "__pycache__") != 0;
-}
-
-static bool is_code(const char *path, const struct stat *facts)
-{
-    char extension[16];
-    const char *dot = strrchr(path, '.');
-    return (facts->st_mode & S_IXUSR) != 0 ||
-           (dot && (size_t)snprintf(extension, sizeof extension, "%s ", dot) < sizeof extension &&
-            strstr(".class .jar .js .pl .py .rb .sh .so ", extension));
-}
-
-/* `root_length` bytes of `path` name the mounted folder, whose place on the host does not count. */
-static void hash_tree(struct server_programs *programs, const char *path, size_t root_length,
-                      bool is_only_code)
-{
-    struct stat facts;
-    struct dirent **entries = NULL;
-    char text[SERVER_PATH_MAX] = "";
-    if (lstat(path, &facts) != 0) {
-        return;
-    }
-    if (!S_ISDIR(facts.st_mode) && (!is_only_code || is_code(path, &facts))) {
-        programs->hashed_bytes += (uint64_t)facts.st_size;
-        if (S_ISLNK(facts.st_mode)) {
-            (void)!readlink(path, text, sizeof text - 1);
-        } else if (!S_ISREG(facts.st_mode) || programs->hashed_bytes > HASHED_BYTES_MAX ||
-                   !server_hash_file(path, text)) {
-            (void)snprintf(text, sizeof text, "%lld", (long long)facts.st_size);
-        }
-        base_sha256_put(&programs->sha, base_bytes_of(path + root_length));
-        base_sha256_put(&programs->sha, base_bytes_of(text));
-    }
-    int count = S_ISDIR(facts.st_mode) ? scandir(path, &entries, is_visible, alphasort) : 0;
-    for (int i = 0; i < count; i++) {
-        if (snprintf(text, sizeof text, "%s/%s", path, entries[i]->d_name) < SERVER_PATH_MAX) {
-            hash_tree(programs, text, root_length, is_only_code);
-        }
-        free(entries[i]);
-    }
-    free(entries);
-}
 
 /* --- the command line --- */
 
@@ -120,10 +69,10 @@ static bool read_mount(struct server_programs *programs, const char *option, cha
         return false;
     }
     server_mounts_add(&programs->files, path, real);
-    base_sha256_put(&programs->sha, base_bytes_of(path));
+    base_sha256_put(&programs->hash.sha, base_bytes_of(path));
     /* Results are written into the current folder, and must not change the campaign's identity. */
-    hash_tree(programs, real, strlen(real),
-              getcwd(current, sizeof current) && server_path_below(current, real));
+    server_hash_tree(&programs->hash, real,
+                     getcwd(current, sizeof current) && server_path_below(current, real));
     return true;
 }
 
@@ -204,9 +153,9 @@ static bool add_program(struct server_programs *programs, const char *name, cons
         server_mounts_place(files, files->mounts.count, &binary, &programs->folders);
     }
     files->items[files->count++] = binary;
-    base_sha256_put(&programs->sha, base_bytes_of(name));
-    programs->hashed_bytes = 0;
-    hash_tree(programs, binary.host_path, strlen(binary.host_path), false);
+    base_sha256_put(&programs->hash.sha, base_bytes_of(name));
+    programs->hash.size_bytes = 0;
+    server_hash_tree(&programs->hash, binary.host_path, false);
     return !is_script || add_interpreter(programs, head, error);
 }
 
@@ -233,10 +182,10 @@ static bool open_root(struct server *server, char error[SERVER_ERROR_MAX])
     }
     programs->image = name ? programs->files.image : server->binaries.image;
     if (name) {
-        base_sha256_put(&programs->sha, base_bytes_of(programs->image->digest));
+        base_sha256_put(&programs->hash.sha, base_bytes_of(programs->image->digest));
     }
     if (name && programs->image->digest[0] == '\0') { /* A root folder. */
-        hash_tree(programs, programs->image->root, strlen(programs->image->root), true);
+        server_hash_tree(&programs->hash, programs->image->root, true);
     }
     if (!programs->image) {
         server_mounts_add_system(&programs->files);
@@ -248,7 +197,7 @@ bool server_programs_open(struct server *server, char error[SERVER_ERROR_MAX])
 {
     const struct server_options *options = &server->options;
     struct server_programs *programs = server->programs = sim_allocate(sizeof *programs);
-    base_sha256_init(&programs->sha);
+    base_sha256_init(&programs->hash.sha);
     bool is_good = open_root(server, error);
     for (uint32_t i = 0; is_good && i < options->mount_count; i++) {
         is_good = read_mount(programs, options->mounts[i], error);
@@ -257,7 +206,7 @@ bool server_programs_open(struct server *server, char error[SERVER_ERROR_MAX])
         is_good = read_program(programs, options->programs[i], error);
     }
     if (options->mount_count + options->program_count > 0 || options->app_image) {
-        server_binaries_add_identity(&server->binaries, "applications", "apps", &programs->sha);
+        server_identity_add(&server->binaries, "applications", "apps", &programs->hash.sha);
     }
     return is_good;
 }

@@ -3,6 +3,7 @@
 #define _XOPEN_SOURCE 700
 #include "sim/server/lua/lua_driver.h"
 
+#include "sim/server/file_hash.h"
 #include "sim/server/images.h"
 #include "sim/server/mounts.h"
 

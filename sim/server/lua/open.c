@@ -6,6 +6,7 @@
 #include "sim/base/memory.h"
 #include "sim/script/bindings/operation.h"
 #include "sim/script/needs.h"
+#include "sim/server/identity.h"
 #include "sim/server/inputs.h"
 
 #include <assert.h>
@@ -134,7 +135,6 @@ static int finish(lua_State *lua)
     struct server_binaries *binaries = &server->binaries;
     const struct server_binary *initial = server_binary_named(binaries, file->program);
     const char *version = luaL_checkstring(lua, 1);
-    uint8_t digest[BASE_SHA256_SIZE];
     char hashes[2][2 * BASE_SHA256_SIZE + 1] = {"", ""};
     server->target.default_members = (uint32_t)luaL_checkinteger(lua, 2);
     server->target.default_election_ns = (uint64_t)(luaL_checknumber(lua, 3) * 1e9 + 0.5);
@@ -144,10 +144,7 @@ static int finish(lua_State *lua)
         base_sha256_put(&file->sha, base_buffer_view(&file->sources.items[i].text));
     }
     server_inputs_set_fact(binaries->inputs, "the driver", source_hash);
-    base_sha256_end(&file->sha, digest);
-    for (size_t i = 0; i < sizeof digest; i++) {
-        (void)snprintf(hashes[1] + 2 * i, 3, "%02x", digest[i]);
-    }
+    server_hash_end(&file->sha, hashes[1]);
     (void)server_hash_file(initial->host_path, hashes[0]);
     binaries->initial = initial;
     (void)snprintf(server->name, sizeof server->name, "%s%s%.40s", file->name, version[0] ? " " : "",
