@@ -37,12 +37,30 @@ etcd@* | kube-apiserver) ;;
 *) die "found '$name', expected etcd, etcd@VERSION, dqlite, nats, postgres, redis, valkey, zookeeper, patroni, python-etcd3 or kube-apiserver" ;;
 esac
 
+die_full() {
+    die "cannot write to $folder: the disk is full, or a quota or size limit is reached; free some space, or set XDG_CACHE_HOME"
+}
+
+# die_writing MESSAGE: for a step that a full disk can end. Each tool has its own words for that, so try a write.
+die_writing() {
+    head -c 1048576 /dev/zero 2>/dev/null >"$work/space" || die_full
+    die "$@"
+}
+
 # download URL FILE. An https URL is never redirected to plain http.
 download() {
     case $1 in https:*) protocols='=https' ;; *) protocols='=http,https' ;; esac
-    curl --fail --silent --show-error --location --proto-redir "$protocols" --connect-timeout 30 \
-        --speed-limit 1 --speed-time 60 --output "$2" --url "$1" ||
-        die "cannot get $1; check the version, or set FAULTLINE_ETCD_MIRROR to a copy of the releases"
+    status=0
+    # --retry covers timeouts and the statuses 408, 429, 500, 502, 503 and 504.
+    code=$(curl --fail --silent --show-error --location --proto-redir "$protocols" --connect-timeout 30 \
+        --retry 3 --retry-max-time 120 --speed-limit 1 --speed-time 60 --write-out '%{http_code}' \
+        --output "$2" --url "$1") || status=$?
+    case $status:$code in
+    0:*) ;;
+    23:*) die_full ;;
+    22:404) die "cannot get $1; check the version, or set FAULTLINE_ETCD_MIRROR to a copy of the releases" ;;
+    *) die "cannot get $1; try again later, or set FAULTLINE_ETCD_MIRROR to a copy of the releases" ;;
+    esac
 }
 
 unpack_release() {
@@ -57,13 +75,13 @@ unpack_release() {
     download "$site/$release.tar.gz" archive
     actual=$(sha256sum <archive | cut -d ' ' -f 1)
     [ "$actual" = "$published" ] || die "$release.tar.gz has the SHA-256 $actual, expected $published"
-    tar -tzf archive >contents || die "$release.tar.gz is not a tar archive"
+    tar -tzf archive >contents || die_writing "$release.tar.gz is not a tar archive"
     grep -qxF "$release/etcd" contents || die "$release.tar.gz does not contain $release/etcd"
     mkdir -p tree/usr/bin
     # Only the programs' bytes are taken, so no path or link in the archive reaches the file system.
     for program in etcd etcdctl etcdutl; do
         grep -qxF "$release/$program" contents || continue
-        tar -xzOf archive "$release/$program" >"tree/usr/bin/$program"
+        tar -xzOf archive "$release/$program" >"tree/usr/bin/$program" || die_full
         chmod 755 "tree/usr/bin/$program"
     done
 }
@@ -91,10 +109,10 @@ unpack_packages() {
     echo "downloading $packages into $folder" >&2
     if ! { fetch apt-get -qq || { with_own_lists update && fetch with_own_lists; }; } >log 2>&1; then
         cat log >&2
-        die "apt-get failed; install $name yourself, or pass --server-binary PATH"
+        die_writing "apt-get failed; install $name yourself, or pass --server-binary PATH"
     fi
     for package in ./*.deb; do
-        dpkg-deb -x "$package" tree
+        dpkg-deb -x "$package" tree || die_writing "cannot unpack $package"
     done
     # The JRE's installation script would create this link.
     if [ -x tree/usr/lib/jvm/default-java/bin/java ]; then
@@ -123,9 +141,9 @@ unpack_kubernetes() {
     command -v micromamba >/dev/null 2>&1 || die "found no micromamba; install it, or pass --program PATH"
     echo "downloading conda-forge's kubernetes-server into $folder" >&2
     micromamba create --quiet --yes --prefix "$work/conda" --channel conda-forge kubernetes-server >&2 ||
-        die "micromamba failed"
+        die_writing "micromamba failed"
     mkdir -p tree/usr/bin
-    cp conda/bin/kube-apiserver tree/usr/bin/
+    cp conda/bin/kube-apiserver tree/usr/bin/ || die_writing "the package has no kube-apiserver"
 }
 
 case $name in *@*)
@@ -134,13 +152,20 @@ case $name in *@*)
     ;;
 esac
 folder=${2:-$(cd "$(dirname "$0")/../.." && pwd)/build/servers/$name}
+# A download that was killed leaves its folder behind. One that is running holds a lock on it.
+for old in "$folder"/download.??????; do
+    if [ -e "$old/locked" ]; then flock --nonblock "$old" rm -rf "$old" 2>/dev/null || true; fi
+done
 [ ! -d "$folder/usr" ] || exit 0
 mkdir -p "$folder" || die "cannot create $folder"
 folder=$(cd "$folder" && pwd)
 work=$(mktemp -d "$folder/download.XXXXXX") || die "cannot write to $folder"
 trap 'rm -rf "$work"; rmdir "$folder" 2>/dev/null || true' EXIT
 trap 'exit 2' HUP INT TERM
+trap '' XFSZ # Writes then fail as on a full disk.
 cd "$work"
+exec 9<.
+if flock 9 2>/dev/null; then touch locked || die_full; fi
 case $name in *@*) unpack_release ;; kube-apiserver) unpack_kubernetes ;; *) unpack_packages ;; esac
 # In one step, so that an interrupted download is repeated. A concurrent one may have finished first.
 mv -T tree/usr "$folder/usr" 2>/dev/null || [ -d "$folder/usr" ] || die "cannot write to $folder"

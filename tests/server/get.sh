@@ -8,7 +8,7 @@ set -eu
 cp "$faultline" faultline # Away from build/servers, like an installed program.
 faultline=$work/faultline
 mkdir site
-python3 -u -m http.server --bind 127.0.0.1 --directory site 0 >address 2>/dev/null &
+python3 -u "$here/release_site.py" site >address 2>/dev/null &
 site=$!
 trap 'kill "$site" 2>/dev/null; rm -rf "$work"' EXIT
 until grep -q port address; do
@@ -53,6 +53,35 @@ done
 gives 2 'only etcd' server --get redis@7.0.0
 gives 2 'expected etcd' server --get nonsense
 [ "$(ls "$cache")" = etcd@1.0.0 ] || fail "a failed download left files behind"
+
+# A status that may pass is retried, and does not blame the version.
+head -c 4000000 /dev/zero >etcd
+publish 1.0.3 "$work/etcd"
+echo 503 >site/next_status
+gives 0 'etcd@1.0.3 is in' server --get etcd@1.0.3
+[ ! -e site/next_status ] || fail "the site never answered with 503"
+rm -r "$cache/etcd@1.0.3"
+echo 403 >site/next_status
+gives 2 'try again later' server --get etcd@1.0.3
+
+# A size limit fails writes as a full disk does: in the download, and in the unpacking.
+for blocks in 4 1000; do
+    (ulimit -f $blocks && gives 2 'cannot write to .*etcd@1.0.3: the disk is full' server --get etcd@1.0.3)
+done
+[ "$(ls "$cache")" = etcd@1.0.0 ] || fail "a full disk left files behind"
+
+# The folder of a running download stays, and that of a killed one goes.
+echo hold >site/next_status
+setsid "$faultline" server --get etcd@1.0.3 >/dev/null 2>&1 &
+held=$!
+while [ -e site/next_status ]; do sleep 0.05; done
+gives 0 'etcd@1.0.3 is in' server --get etcd@1.0.3
+set -- "$cache"/etcd@1.0.3/download.*
+[ -d "$1" ] || fail "a running download lost its folder"
+kill -s KILL -- "-$held"
+flock "$1" true
+gives 0 'etcd@1.0.3 is in' server --get etcd@1.0.3
+is "what a killed download leaves" usr "$(ls "$cache/etcd@1.0.3")"
 
 # Without a version it gets the distribution's packages, here from a stand-in for apt-get.
 mkdir -p bin package/DEBIAN package/usr/bin

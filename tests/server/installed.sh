@@ -10,6 +10,8 @@ faultline=$work/usr/bin/faultline
 PATH=${etcd%/*}:$PATH
 gives 0 ' 1 held' run servers/claims --filter "follower's disk" --seeds 1 --server etcd
 gives 0 'swarm: server processes' list swarm --server etcd
+sed -n '/^shipped=/,/^cp /p' "$here/../../scenarios/manual/applications.md" | PATH=$work/usr/bin:$PATH sh -e
+[ -f src/worker.py ] || fail "the manual's command did not copy the installed tutorial"
 if [ -x /usr/bin/python3 ]; then
     FAULTLINE=$faultline sh "$work/usr/share/faultline/scenarios/applications/run.sh" tutorial --seed 1 \
         --scenario 'paused holder' --param lock=fenced >out 2>&1 || fail "expected the installed tutorial to hold"
