@@ -21,6 +21,8 @@ struct report_function {
 struct report_functions {
     struct report_function *items;
     size_t count;
+    uint64_t run_count;      /* In the results file; 0 if unknown. */
+    uint64_t measured_count; /* Of those. The others ran without --coverage. */
 };
 
 /* A run of functions with one package. */

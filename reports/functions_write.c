@@ -5,6 +5,7 @@
 #include "reports/text.h"
 #include "sim/campaign/memory.h"
 
+#include <inttypes.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
@@ -78,6 +79,17 @@ bool report_functions_write(const struct report_functions *functions, const char
 
 /* --- reports --- */
 
+static void print_unmeasured(const struct report_functions *functions, const char *before, const char *after,
+                             FILE *out)
+{
+    if (functions->measured_count < functions->run_count) {
+        fprintf(out,
+                "%sthis is the coverage of %" PRIu64 " of %" PRIu64
+                " runs; the others ran without --coverage%s\n",
+                before, functions->measured_count, functions->run_count, after);
+    }
+}
+
 void report_functions_print(const struct report_functions *functions, bool with_packages, FILE *out)
 {
     size_t reached_count = report_functions_reached(functions);
@@ -91,6 +103,7 @@ void report_functions_print(const struct report_functions *functions, bool with_
     fprintf(out, "coverage: %zu of %zu functions (%zu %%) in %zu package%s%s\n", reached_count,
             functions->count, percent(reached_count, functions->count), package_count,
             package_count == 1 ? "" : "s", with_packages ? "" : "; -v and --html show each");
+    print_unmeasured(functions, "", "", out);
 }
 
 static void write_package(const struct report_package *package, FILE *out)
@@ -127,6 +140,7 @@ void report_functions_html(const struct report_functions *functions, FILE *out)
         write_package(&package, out);
     }
     fputs("</table></div>\n", out);
+    print_unmeasured(functions, "<p>Note: ", ".</p>", out);
 }
 
 static json_t *text_of(const char *text)

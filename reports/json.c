@@ -41,6 +41,7 @@
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/limits.h"
+#include "sim/campaign/memory.h"
 #include "sim/world/plant/kinds.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/findings.h"
@@ -198,6 +199,18 @@ static json_t *cost(const struct sim_cost *spent)
     return all;
 }
 
+static json_t *lines(const char *all)
+{
+    json_t *list = json_array();
+    char *copy = campaign_text_copy(all);
+    for (char *line = copy, *end; (end = strchr(line, '\n')); line = end + 1) {
+        *end = '\0';
+        json_array_append_new(list, text(line));
+    }
+    free(copy);
+    return list;
+}
+
 static json_t *failures(const struct campaign *campaign, const struct campaign_tally *tally)
 {
     json_t *all = json_array();
@@ -221,6 +234,9 @@ static json_t *failures(const struct campaign *campaign, const struct campaign_t
         json_object_set_new(one, "replay",
                             own_text(report_text_replay(campaign, tally->scenario, failure->seed)));
         json_object_set_new(one, "events", report_json_events(failure->events, failure->event_count));
+        if (failure->log) {
+            json_object_set_new(one, "log", lines(failure->log));
+        }
         json_array_append_new(all, one);
     }
     return all;

@@ -52,7 +52,10 @@ void report_scripts_find(struct report_scripts *scripts, struct campaign *campai
     for (size_t i = 0; i < campaign->tally_count && failed < REPORT_HTML_DIAGRAMS; i++) {
         if (report_html_has_failed(&campaign->tallies[i])) {
             failed++;
-            find(scripts, campaign, &campaign->tallies[i]);
+            /* A server is never started here, so its diagram comes from the results file. */
+            if (!campaign->tallies[i].is_server) {
+                find(scripts, campaign, &campaign->tallies[i]);
+            }
         }
     }
 }

@@ -36,6 +36,9 @@ static const char *const statements[DB_STATEMENTS] = {
     [DB_PUT_MARKS] = "INSERT OR REPLACE INTO marks VALUES(?,?,?)",
     [DB_PUT_COVERAGE] = "INSERT OR REPLACE INTO coverage VALUES(?,?,?)",
     [DB_PUT_LIMIT] = "INSERT OR REPLACE INTO limitation VALUES(?,?,?,?,?,?,?)",
+    [DB_PUT_LOG] = "INSERT OR REPLACE INTO log VALUES(?,?,?)",
+    [DB_PUT_DIAGRAM] = "INSERT OR REPLACE INTO diagram VALUES(?,?,?)",
+    [DB_PUT_MEASURED] = "INSERT OR REPLACE INTO covered VALUES(?,?)",
     [DB_FIND_SCENARIO] = "SELECT id FROM scenario WHERE file = ? AND name = ?",
 };
 
@@ -206,6 +209,7 @@ struct report_db *report_db_open(char *take_path, char *take_target, char error[
     db->path = take_path;
     db->target = take_target;
     report_db_open_file(db);
+    report_db_execute(db, report_db_more_tables); /* An older release may have written it. */
     prepare_all(db);
     if (db->has_failed) {
         (void)report_db_explain(db, error);
@@ -367,6 +371,7 @@ void report_db_put_run(struct report_db *db, const struct script_scenario *scena
     put_lists(db, id, seed, result);
     put_word(db, DB_PUT_INPUTS, id, seed, outcome->inputs);
     put_word(db, DB_PUT_MARKS, id, seed, outcome->marks[0] != '\0' ? outcome->marks : NULL);
+    put_word(db, DB_PUT_LOG, id, seed, outcome->log);
     put_coverage(db, id, seed, outcome->coverage);
 }
 
@@ -376,6 +381,7 @@ void report_db_put_events(struct report_db *db, const struct campaign_tally *tal
     sqlite3_int64 id = tally->failure_count > 0 ? report_db_scenario(db, tally->scenario) : 0;
     for (size_t i = 0; i < tally->failure_count; i++) {
         const struct campaign_failure *failure = &tally->failures[i];
+        put_word(db, DB_PUT_DIAGRAM, id, failure->seed, failure->diagram);
         for (size_t place = 0; place < failure->event_count; place++) {
             const struct campaign_event *row = &failure->events[place];
             (void)sqlite3_bind_int64(event, 1, id);

@@ -22,13 +22,31 @@ void report_db_read_functions(sqlite3 *handle, struct report_functions *function
     }
     (void)sqlite3_finalize(row);
     report_functions_settle(functions);
+    /* Version 0.3.0 did not record which runs it had measured. */
+    (void)sqlite3_prepare_v2(
+        handle,
+        "SELECT count(*), count(covered.seed) FROM run LEFT JOIN covered USING(scenario, seed)"
+        " HAVING count(covered.seed) > 0 OR (SELECT sum(reached) = 0 FROM function)",
+        -1, &row, NULL);
+    if (functions->count > 0 && report_db_next(row)) {
+        functions->run_count = report_db_number(row, 0);
+        functions->measured_count = report_db_number(row, 1);
+    }
+    (void)sqlite3_finalize(row);
 }
 
-void report_db_join_functions(struct report_db *db, struct report_functions *functions)
+void report_db_put_measured(struct report_db *db, const struct script_scenario *scenario, uint64_t seed)
+{
+    sqlite3_stmt *row = db->statements[DB_PUT_MEASURED];
+    (void)sqlite3_bind_int64(row, 1, report_db_scenario(db, scenario));
+    report_db_bind_number(row, 2, seed);
+    report_db_step(db, row);
+}
+
+void report_db_put_functions(struct report_db *db, const struct report_functions *functions)
 {
     report_db_begin(db);
     report_db_execute(db, REPORT_DB_FUNCTION_TABLE);
-    report_db_read_functions(db->handle, functions);
     sqlite3_stmt *row =
         report_db_prepare(db, "INSERT INTO function VALUES(?,?,?,?,?)" REPORT_DB_FUNCTION_CONFLICT);
     for (size_t i = 0; row && i < functions->count; i++) {
@@ -41,4 +59,10 @@ void report_db_join_functions(struct report_db *db, struct report_functions *fun
         report_db_step(db, row);
     }
     (void)sqlite3_finalize(row);
+}
+
+void report_db_join_functions(struct report_db *db, struct report_functions *functions)
+{
+    report_db_put_functions(db, functions);
+    report_db_read_functions(db->handle, functions);
 }

@@ -15,6 +15,10 @@ struct sqlite3;
 
 /* Adds the file's functions to the list, and settles it. */
 void report_db_read_functions(struct sqlite3 *handle, struct report_functions *functions);
+/* Adds them to the file, in the open transaction. A function that was reached stays reached. */
+void report_db_put_functions(struct report_db *db, const struct report_functions *functions);
+/* Records that the file's functions include those of this run. */
+void report_db_put_measured(struct report_db *db, const struct script_scenario *scenario, uint64_t seed);
 /* Afterwards the file and the list both have what either had. */
 void report_db_join_functions(struct report_db *db, struct report_functions *functions);
 

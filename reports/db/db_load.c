@@ -189,6 +189,10 @@ static void load_events(sqlite3 *handle, sqlite3_int64 id, struct campaign_failu
         report_db_copy(row, 3, event->member, sizeof event->member);
     }
     (void)sqlite3_finalize(row);
+    row = report_db_query(handle, "SELECT json FROM diagram WHERE scenario = ? AND seed = ? AND json_valid(json)", id,
+                          failure->seed);
+    failure->diagram = report_db_next(row) ? report_db_text(row, 0) : NULL;
+    (void)sqlite3_finalize(row);
 }
 
 /* Parameters in the order in which they were given, as far as the file knows it. */
@@ -301,6 +305,9 @@ struct report_loaded *report_db_load_known(const char *path, const char *known, 
     }
     report_db_reader_release(&reader);
     report_db_load_settings(all->handle, &all->campaign, &all->options.plan);
+    for (size_t i = 0; i < all->options.plan.by_scenario_count; i++) {
+        all->campaign.tallies[i].is_server = all->options.plan.by_scenario[i].server != NULL;
+    }
     report_db_read_functions(all->handle, &all->functions);
     all->options.functions = all->functions.count > 0 ? &all->functions : NULL;
     report_db_find_gaps(all->handle, &all->campaign);

@@ -33,6 +33,8 @@ static const char superseding[] =
                 "DELETE FROM main.drawn WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.inputs WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.marks WHERE (scenario, seed) IN superseded;"
+                "DELETE FROM main.log WHERE (scenario, seed) IN superseded;"
+                "DELETE FROM main.diagram WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.coverage WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.limitation WHERE (scenario, seed) IN superseded;"
                 "DROP TABLE superseded;";
@@ -69,6 +71,9 @@ static const struct {
                    " FROM other.limitation JOIN same ON scenario = old;"},
     {"marks", "INSERT OR IGNORE INTO marks SELECT new, seed, word FROM other.marks JOIN same ON scenario = old;"},
     {"inputs", "INSERT OR IGNORE INTO inputs SELECT new, seed, word FROM other.inputs JOIN same ON scenario = old;"},
+    {"log", "INSERT OR IGNORE INTO log SELECT new, seed, text FROM other.log JOIN same ON scenario = old;"},
+    {"diagram", "INSERT OR IGNORE INTO diagram SELECT new, seed, json FROM other.diagram JOIN same ON scenario = old;"},
+    {"covered", "INSERT OR IGNORE INTO covered SELECT new, seed FROM other.covered JOIN same ON scenario = old;"},
     {"coverage",
      "INSERT OR IGNORE INTO coverage SELECT new, seed, counts FROM other.coverage"
      " JOIN same ON scenario = old"
@@ -181,6 +186,11 @@ bool report_db_merge(struct report_db *db, const char *path, char error[REPORT_T
                                           NULL, NULL) == SQLITE_OK) {
             report_db_execute(db, merging_more[i].text);
         }
+    }
+    /* Version 0.3.0 did not record which runs it had measured. */
+    if (report_db_has_row(db->handle, "SELECT 1 FROM other.function") &&
+        !report_db_has_row(db->handle, "SELECT 1 FROM other.covered")) {
+        report_db_execute(db, "INSERT OR IGNORE INTO covered SELECT new, seed FROM other.run JOIN same ON scenario = old");
     }
     report_db_execute(db, finishing);
     if (report_is_storage_error(db->cause)) {

@@ -71,6 +71,7 @@ void report_db_reader_init(struct report_db_reader *reader, sqlite3 *handle)
             " AND seed <= ? ORDER BY seed, place",
         [DB_MARKS] =
             "SELECT seed, word FROM marks WHERE scenario = ? AND seed >= ? AND seed <= ? ORDER BY seed",
+        [DB_LOG] = "SELECT seed, text FROM log WHERE scenario = ? AND seed >= ? AND seed <= ? ORDER BY seed",
         [DB_INPUTS] = "SELECT seed, word FROM inputs WHERE scenario = ? AND seed >= ? AND seed <= ?"
                       " ORDER BY seed",
         [DB_COVERAGE] = "SELECT seed, counts FROM coverage WHERE scenario = ? AND seed >= ? AND seed <= ?"
@@ -223,6 +224,10 @@ static void read_lists(struct report_db_reader *reader, sqlite3_int64 seed, stru
         free_text(outcome->inputs);
         outcome->inputs = report_db_text(row, 1);
     }
+    while ((row = take(reader, DB_LOG, seed, &is_taken)) != NULL) {
+        free_text(outcome->log);
+        outcome->log = report_db_text(row, 1);
+    }
     while ((row = take(reader, DB_MARKS, seed, &is_taken)) != NULL) {
         char *marks = report_db_text(row, 1);
         (void)snprintf(outcome->marks, sizeof outcome->marks, "%s", marks ? marks : "");
@@ -262,5 +267,6 @@ void report_db_result_release(struct campaign_result *result)
         free_text(outcome->drawn[i].value);
     }
     free_text(outcome->inputs);
+    free_text(outcome->log);
     campaign_result_release(result);
 }

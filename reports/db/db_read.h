@@ -29,6 +29,7 @@ enum report_db_list {
     DB_LIMITS,
     DB_INPUTS,
     DB_MARKS,
+    DB_LOG,
     DB_LISTS
 };
 

@@ -2,6 +2,7 @@
 faultline_sources(reports
     SOURCES
         anomaly.c
+        diagram.c
         divergence.c
         html.c
         html_claims.c

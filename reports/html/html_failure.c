@@ -69,6 +69,11 @@ void report_html_failure(const struct campaign *campaign, const struct campaign_
         fprintf(out, "<div class=\"anomaly\" tabindex=\"0\">%s</div>\n", anomaly);
         free(anomaly);
     }
+    if (failure->log) {
+        fputs("<details><summary>end of the log</summary><pre class=\"log\" tabindex=\"0\">", out);
+        report_text_escape(out, failure->log);
+        fputs("</pre></details>\n", out);
+    }
     if (diagram > 0) {
         fprintf(out,
                 "<div><button class=\"diagram\" data-run=\"%" PRIu32
@@ -114,6 +119,16 @@ static void write_unmet(const struct campaign_tally *tally, FILE *out)
     }
 }
 
+static const char *why_undrawn(const struct campaign *campaign, const struct campaign_tally *tally,
+                               uint32_t place)
+{
+    return place > REPORT_HTML_DIAGRAMS   ? "only the first failing scenarios have one"
+           : campaign->options->plan.core ? "this page has none for an external core"
+           : campaign->stopped != 0       ? "the campaign was stopped"
+           : tally->file                  ? "the run is too long to repeat for this page"
+                                          : "the results file has none, and the run cannot be repeated here";
+}
+
 void report_html_failures(const struct campaign *campaign, FILE *out)
 {
     uint32_t count = 0;
@@ -136,8 +151,14 @@ void report_html_failures(const struct campaign *campaign, FILE *out)
         }
         fputs("</summary>\n", out);
         if (first) {
-            bool is_drawn = count <= REPORT_HTML_DIAGRAMS && report_html_can_draw(campaign, tally);
+            bool is_drawn = count <= REPORT_HTML_DIAGRAMS && report_html_has_diagram(campaign, tally);
             report_html_failure(campaign, tally, first, is_drawn ? count : 0, out);
+            if (!is_drawn && first->kind == CAMPAIGN_VIOLATED) {
+                fprintf(out,
+                        "<p class=\"soft\">No run diagram: %s. Add <code>--html run.html</code> to the "
+                        "command above to draw it.</p>\n",
+                        why_undrawn(campaign, tally, count));
+            }
             write_seeds(tally, out);
         }
         write_unmet(tally, out);

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/html/html_runs.h"
 
+#include "reports/html/diagram.h"
 #include "reports/html/html.h"
-#include "reports/html/page.h"
 #include "reports/html/page_text.h"
 
-/* Only each run's final events are embedded, to keep the page small. */
-enum { EVENTS_MAX = 6000, OUTLINE_MAX = 1500, LONG_RUN = 2000000 /* Events; too slow to redraw. */ };
+#include <stdlib.h>
+
+enum { LONG_RUN = 2000000 /* Events; too slow to redraw. */ };
 
 const struct campaign_failure *report_html_first_failure(const struct campaign_tally *tally)
 {
@@ -26,26 +27,18 @@ bool report_html_can_draw(const struct campaign *campaign, const struct campaign
            !campaign->options->plan.core && campaign->stopped == 0 && tally->events / tally->runs < LONG_RUN;
 }
 
+bool report_html_has_diagram(const struct campaign *campaign, const struct campaign_tally *tally)
+{
+    const struct campaign_failure *failure = report_html_first_failure(tally);
+    return (failure && failure->diagram) || report_html_can_draw(campaign, tally);
+}
+
 static void write_run(const struct campaign *campaign, const struct campaign_tally *tally,
                       const struct campaign_failure *failure, uint32_t number, FILE *out)
 {
-    struct report_survey survey;
-    struct script_outcome outcome;
-    struct script_outcome again;
-    struct report_run run = {.plan = &campaign->options->plan,
-                             .scenario = tally->scenario,
-                             .outcome = &outcome,
-                             .failure = failure,
-                             .seed = failure->seed};
-    report_survey_init(&survey);
-    survey.events_max = EVENTS_MAX;
-    survey.outline_max = OUTLINE_MAX;
-    report_run_play(&run, tally->file, &survey.sink, &outcome);
-    struct report_page *page = report_page_new_part(&run, &survey, number, out);
-    report_run_play(&run, tally->file, report_page_sink(page), &again);
-    report_page_end(page);
-    script_outcome_release(&again);
-    script_outcome_release(&outcome);
+    char *drawn = failure->diagram ? NULL : report_diagram_draw(campaign, tally, failure);
+    report_diagram_write(drawn ? drawn : failure->diagram, failure, number, out);
+    free(drawn);
 }
 
 static void write_part(const char *id, const unsigned char *part, size_t size, FILE *out)
@@ -62,7 +55,7 @@ void report_html_runs(const struct campaign *campaign, FILE *out)
     for (size_t i = 0; i < campaign->tally_count && failed < REPORT_HTML_DIAGRAMS; i++) {
         const struct campaign_tally *tally = &campaign->tallies[i];
         failed += report_html_has_failed(tally);
-        if (!report_html_has_failed(tally) || !report_html_can_draw(campaign, tally)) {
+        if (!report_html_has_failed(tally) || !report_html_has_diagram(campaign, tally)) {
             continue;
         }
         const struct campaign_failure *failure = report_html_first_failure(tally);

@@ -14,6 +14,8 @@ enum { REPORT_HTML_DIAGRAMS = 3 };
 const struct campaign_failure *report_html_first_failure(const struct campaign_tally *tally);
 /* Can this process rerun the failure? For a results file, the scripts must have been found. */
 bool report_html_can_draw(const struct campaign *campaign, const struct campaign_tally *tally);
+/* It can, or the diagram has been kept. */
+bool report_html_has_diagram(const struct campaign *campaign, const struct campaign_tally *tally);
 void report_html_runs(const struct campaign *campaign, FILE *out);
 
 #endif

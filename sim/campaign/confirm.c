@@ -4,6 +4,7 @@
 
 #include "sim/campaign/workers/worker.h"
 #include "sim/check/signature.h"
+#include "sim/script/unconfirmed.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -73,6 +74,9 @@ void campaign_confirm_failure(const struct campaign_unit *unit, const struct scr
         if (again.verdict == SCRIPT_UNJUDGED) {
             (void)snprintf(outcome->error, sizeof outcome->error,
                            "the replay of a failure was cut short: %.900s", again.error);
+            if (!script_unconfirmed_find(outcome->error, NULL)) {
+                script_unconfirmed_add(outcome, &outcome->violation);
+            }
         } else {
             (void)snprintf(
                 outcome->error, sizeof outcome->error,

@@ -8,6 +8,7 @@
 #include "sim/campaign/timeline/timeline.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/campaign/workers/worker.h"
+#include "sim/script/unconfirmed.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -173,7 +174,8 @@ void campaign_look_again(const struct campaign_look *look, struct campaign_tally
     struct view view = {.look = look, .tally = tally};
     for (size_t i = 0; i < tally->failure_count && view.count < TIMELINES_MAX; i++) {
         struct campaign_failure *failure = &tally->failures[i];
-        bool has_events = failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN;
+        bool has_events = failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN ||
+                          (failure->kind == CAMPAIGN_UNJUDGED && script_unconfirmed_find(failure->sentence, NULL));
         bool is_wanted = failure->is_first || view.count < CAMPAIGN_LOOKS_MAX;
         if (is_wanted && (has_events || failure->kind == CAMPAIGN_PARTED)) {
             view.failures[view.count++] = failure;

@@ -13,6 +13,7 @@
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/verdict.h"
+#include "sim/script/unconfirmed.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -46,6 +47,19 @@ void campaign_print_verdict(const struct campaign_printer *printer, enum campaig
     }
 }
 
+static void print_unjudged(FILE *out, const struct campaign_failure *failure)
+{
+    struct script_unconfirmed found;
+    char when[32];
+    if (!script_unconfirmed_find(failure->sentence, &found)) {
+        fprintf(out, "not judged: %s\n", failure->sentence);
+        return;
+    }
+    campaign_text_time(failure->time_ns, when);
+    fprintf(out, "not judged: %.*s\n" SCRIPT_UNCONFIRMED "%s: %s\nat %s of simulated time\n", (int)found.reason_size,
+            failure->sentence, check_info(found.checker)->name, found.sentence, when);
+}
+
 /* The line that names what was broken, or why nothing was judged. */
 static void print_what(FILE *out, const struct campaign_failure *failure)
 {
@@ -58,7 +72,7 @@ static void print_what(FILE *out, const struct campaign_failure *failure)
         fprintf(out, "script error: %s\n", failure->sentence);
         break;
     case CAMPAIGN_UNJUDGED:
-        fprintf(out, "not judged: %s\n", failure->sentence);
+        print_unjudged(out, failure);
         break;
     case CAMPAIGN_PARTED:
         fprintf(out, "not deterministic: %s\n", failure->sentence);

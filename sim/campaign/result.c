@@ -124,7 +124,11 @@ void campaign_result_put(struct base_buffer *buffer, const struct script_outcome
         put_violation(buffer, &outcome->violation);
         put_text(buffer, outcome->inputs ? outcome->inputs : "");
         put_text(buffer, outcome->marks);
+    } else if (outcome->verdict == SCRIPT_UNJUDGED) {
+        base_put_u64(buffer, outcome->violation.time_ns);
+        base_put_u32(buffer, outcome->violation.machine);
     }
+    put_text(buffer, outcome->log ? outcome->log : "");
     put_text(buffer, outcome->error);
     put_text(buffer, outcome->digest);
     put_text(buffer, digest_again);
@@ -206,7 +210,12 @@ void campaign_result_get(struct campaign_result *result, struct base_bytes bytes
         const char *inputs = get_text(&reader);
         outcome->inputs = inputs[0] != '\0' ? inputs : NULL;
         get_text_into(&reader, outcome->marks, sizeof outcome->marks);
+    } else if (outcome->verdict == SCRIPT_UNJUDGED) {
+        outcome->violation.time_ns = base_get_u64(&reader);
+        outcome->violation.machine = base_get_u32(&reader);
     }
+    const char *log = get_text(&reader);
+    outcome->log = log[0] != '\0' ? log : NULL;
     get_text_into(&reader, outcome->error, sizeof outcome->error);
     get_text_into(&reader, outcome->digest, sizeof outcome->digest);
     get_text_into(&reader, result->digest_again, sizeof result->digest_again);

@@ -2,7 +2,9 @@
 #define _GNU_SOURCE
 #include "sim/cmd/coverage.h"
 
+#include "reports/db/db_functions.h"
 #include "reports/write_error.h"
+#include "sim/campaign/memory.h"
 #include "sim/server/functions.h"
 
 #include <errno.h>
@@ -56,21 +58,52 @@ bool cmd_coverage_begin(const struct campaign_plan_options *plan, const char *pa
     return true;
 }
 
+static void add_function(const struct server_code *code, uint32_t slot, bool is_reached,
+                         struct report_functions *functions)
+{
+    const struct symbols_function *function = &code->symbols->functions[slot];
+    if (function->is_own) {
+        report_functions_add(functions,
+                             (struct report_function){function->package[0] ? function->package : code->name,
+                                                      function->file[0] ? function->file : code->name,
+                                                      function->name, function->line, is_reached});
+    }
+}
+
 void cmd_coverage_collect(const struct sim_target *target, struct report_functions *functions)
 {
     struct server_code code;
     for (uint32_t slot = 0; server_code_at(target, slot, &code); slot++) {
         for (uint32_t i = 0; i < code.symbols->count; i++) {
-            const struct symbols_function *function = &code.symbols->functions[i];
-            if (function->is_own) {
-                report_functions_add(
-                    functions, (struct report_function){function->package[0] ? function->package : code.name,
-                                                        function->file[0] ? function->file : code.name,
-                                                        function->name, function->line, code.reached[i]});
-            }
+            add_function(&code, i, code.reached[i], functions);
         }
     }
     report_functions_settle(functions);
+}
+
+void cmd_coverage_store(const struct sim_target *target, struct report_db *db, bool **stored)
+{
+    struct server_code code;
+    struct report_functions changed = {0};
+    bool is_first = !*stored;
+    size_t count = 0;
+    for (uint32_t slot = 0; server_code_at(target, slot, &code); slot++) {
+        count += code.symbols->count;
+    }
+    bool *flag = *stored = is_first ? campaign_alloc((count + 1) * sizeof *flag) : *stored;
+    for (uint32_t slot = 0; server_code_at(target, slot, &code); slot++) {
+        for (uint32_t i = 0; i < code.symbols->count; i++, flag++) {
+            bool is_reached = code.reached[i]; /* Workers set it meanwhile, so read it once. */
+            if (is_first || is_reached != *flag) {
+                add_function(&code, i, is_reached, &changed);
+            }
+            *flag = is_reached;
+        }
+    }
+    if (changed.count > 0) {
+        report_db_put_functions(db, &changed);
+    }
+    report_functions_release(&changed);
 }
 
 uint32_t cmd_coverage_search(const struct sim_target *target, const char *const *words, uint32_t count)

@@ -24,6 +24,7 @@
 #include "sim/cmd/inspect.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/recorded.h"
+#include "sim/script/unconfirmed.h"
 #include "sim/trace/format.h"
 #include "sim/trace/trace.h"
 
@@ -420,6 +421,12 @@ static bool write_page(struct replay *replay, const struct campaign_unit *unit,
     return fclose(file) == 0 && is_good;
 }
 
+static bool has_violation(const struct script_outcome *outcome)
+{
+    return outcome->verdict == SCRIPT_VIOLATED ||
+           (outcome->verdict == SCRIPT_UNJUDGED && script_unconfirmed_find(outcome->error, NULL));
+}
+
 /* The run once more, for what led to its end. */
 static void look_at_failure(struct replay *replay, const struct campaign_unit *unit,
                             struct campaign_failure *failure)
@@ -457,7 +464,7 @@ static const char *write_views(struct replay *replay, const struct campaign_unit
                                .failure = tally.failure_count > 0 ? &tally.failures[0] : NULL,
                                .seed = replay->plan.options.seed_first,
                                .parted = replay->against ? &parted : NULL};
-    if (tally.failure_count > 0 && outcome.verdict == SCRIPT_VIOLATED) {
+    if (tally.failure_count > 0 && has_violation(&outcome)) {
         look_at_failure(replay, unit, &tally.failures[0]);
     }
     if (replay->perfetto && !write_perfetto(replay, unit, &about)) {
@@ -612,7 +619,7 @@ static int replay_unit(struct replay *replay, const struct campaign_unit *unit)
         print_held(replay, unit, &outcome, &tally, &overview);
     } else {
         struct campaign_failure *failure = &tally.failures[0];
-        if (outcome.verdict == SCRIPT_VIOLATED || cmd_inspect_is_pending()) {
+        if (has_violation(&outcome) || cmd_inspect_is_pending()) {
             replay->is_inspected = true;
             look_at_failure(replay, unit, failure);
         }

@@ -4,6 +4,7 @@
 #include "reports/db/db_functions.h"
 #include "reports/db/db_lock.h"
 #include "reports/db/db_request.h"
+#include "reports/html/diagram.h"
 #include "reports/origin.h"
 #include "reports/plot/figures.h"
 #include "reports/report.h"
@@ -61,6 +62,7 @@ struct run {
     struct report_trend trend; /* Since those. */
     const char *coverage_path;
     struct report_functions functions;
+    bool *stored_functions;
     const char *db_path;
     struct report_db *db;      /* NULL: not asked for, or not yet open. */
     bool resumes;              /* The campaign of that file. */
@@ -351,6 +353,11 @@ static void on_run(void *context, const struct campaign_unit *unit, uint64_t see
     if (run->db && !is_there) {
         report_db_put_run(run->db, unit->scenario, seed, result);
     }
+    if (run->db && !is_there && run->coverage_path) {
+        /* In the run's transaction, so that the file never has a run without its coverage. */
+        cmd_coverage_store(run->plan.options.target, run->db, &run->stored_functions);
+        report_db_put_measured(run->db, unit->scenario, seed);
+    }
     if (run->figures && !run->is_making_sure) {
         report_figures_put_run(run->figures, unit, seed, result);
     }
@@ -550,6 +557,12 @@ static void explain_nothing(const struct run *run)
 static bool write_reports(struct run *run, const struct campaign *campaign)
 {
     const char *failed[REPORT_FILES_MAX];
+    if (run->db && run->plan.options.server && !report_db_has_failed(run->db)) {
+        report_diagrams_keep(campaign);
+        for (size_t i = 0; i < campaign->tally_count; i++) {
+            report_db_put_events(run->db, &campaign->tallies[i]);
+        }
+    }
     uint32_t count = report_write(&run->files, campaign, failed);
     for (uint32_t i = 0; i < count; i++) {
         (void)report_write_error(run->command->name, failed[i], errno);
@@ -850,6 +863,7 @@ static int campaign_command(int argc, char **argv, const struct command *command
     report_words_release(&run->words);
     report_costs_release(&run->plan.costs);
     report_functions_release(&run->functions);
+    free(run->stored_functions);
     free(run->known);
     free(run->made);
     free(run->sure.trials);

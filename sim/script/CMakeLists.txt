@@ -44,6 +44,7 @@ faultline_sources(sim
         handle.c
         intercept.c
         json.c
+        log_tail.c
         needs.c
         object.c
         options.c
@@ -67,6 +68,7 @@ faultline_sources(sim
         tape.c
         tape_function.c
         text.c
+        unconfirmed.c
         value.c
     HEADERS
         api.h

@@ -3,6 +3,7 @@
 
 #include "sim/script/bindings/application.h"
 #include "sim/script/last_check.h"
+#include "sim/script/log_tail.h"
 #include "sim/script/needs.h"
 
 #include "sim/script/file.h"
@@ -14,6 +15,7 @@
 #include "sim/script/text.h"
 #include "sim/script/relay.h"
 #include "sim/script/shared_boot.h"
+#include "sim/script/unconfirmed.h"
 #include "sim/world/export.h"
 #include "sim/world/client/load.h"
 #include "sim/world/impairments.h"
@@ -501,6 +503,7 @@ static int set_up(lua_State *lua)
     }
     if (sim_target_can(script_target(lua), SIM_CAN_PROCESSES)) {
         script_app_listen(run); /* Members and tools make assertions too. */
+        run->log_tail = script_log_tail_new(sim_world_recorder(run->world));
     }
     const struct script_scenario *scenario = run->scenario;
     check_set_subject(sim_world_check(run->world),
@@ -538,7 +541,9 @@ static void take_halt(const struct script_run *run, struct script_outcome *out)
                                                    [SIM_HALT_USAGE] = SCRIPT_WRONG};
     const char *reason = NULL;
     enum sim_halt halt = sim_world_halted(run->world, &reason);
-    if (halt != SIM_HALT_NONE) {
+    /* A run that ran out of CPU time has that as its reason, whatever its unfinished state looks like. */
+    bool is_interrupted = out->verdict == SCRIPT_UNJUDGED && script_interruption();
+    if (halt != SIM_HALT_NONE && !(is_interrupted && halt == SIM_HALT_UNJUDGED)) {
         out->verdict = verdicts[halt];
         (void)snprintf(out->error, sizeof out->error, "%.400s:%u: %s", run->start.source->path,
                        (unsigned)run->start.line, reason);
@@ -564,6 +569,11 @@ static void fill_outcome(const struct script_run *run, struct script_outcome *ou
     } else if (check_inconclusive(check) && out->verdict == SCRIPT_HELD) {
         out->verdict = SCRIPT_UNJUDGED;
         (void)snprintf(out->error, sizeof out->error, "%s", check_inconclusive(check));
+    } else if (violation && out->verdict == SCRIPT_UNJUDGED) {
+        script_unconfirmed_add(out, violation);
+    }
+    if (out->verdict == SCRIPT_VIOLATED || out->verdict == SCRIPT_UNJUDGED) {
+        out->log = script_log_tail_text(run->log_tail, out->violation.machine);
     }
     out->checkers = check_plan_of(check);
     const struct check_limit *limits = check_limits(check, &out->limit_count);
@@ -737,6 +747,7 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
     run.state->drawn_count = 0;
     drop_answers(&run);
     script_state_free(run.state);
+    script_log_tail_free(run.log_tail);
     script_intercept_free(run.intercept);
     script_locale_leave(before);
 }
@@ -819,6 +830,8 @@ void script_outcome_release(struct script_outcome *outcome)
     outcome->limit_count = 0;
     free((void *)(uintptr_t)outcome->inputs);
     outcome->inputs = NULL;
+    free((void *)(uintptr_t)outcome->log);
+    outcome->log = NULL;
     free(outcome->coverage);
     outcome->coverage = NULL;
     free(outcome->metrics);

@@ -88,6 +88,7 @@ struct script_run {
     const struct script_run_options *options;
     uint64_t until_ns; /* That of the options, unless a branch point has changed it. */
     bool has_ended_boot;
+    struct script_log_tail *log_tail; /* NULL unless the target has processes. */
 };
 
 /* The run under way; an error when a file is only read. */

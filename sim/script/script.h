@@ -227,6 +227,7 @@ struct script_outcome {
     struct check_limit *limits;
     uint32_t limit_count;
     const char *inputs; /* Of a violation on a real server: see sim_target.inputs. Otherwise NULL. */
+    const char *log; /* Of a server's failed run: the last lines that its programs wrote. May be NULL. */
 };
 
 struct plant;

@@ -6,6 +6,7 @@
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/memory.h"
+#include "sim/script/unconfirmed.h"
 #include "sim/target/target.h"
 
 #include <assert.h>
@@ -18,6 +19,7 @@ void campaign_tally_init(struct campaign_tally *tally, const struct campaign_uni
     *tally =
         (struct campaign_tally){.scenario = unit->scenario, .file = unit->file, .lease_margin_ns = INT64_MAX};
     tally->system = unit->file ? script_file_target(unit->file)->name : NULL;
+    tally->is_server = unit->file && sim_target_can(script_file_target(unit->file), SIM_CAN_PROCESSES);
 }
 
 static void release_failure(struct campaign_failure *failure)
@@ -30,6 +32,8 @@ static void release_failure(struct campaign_failure *failure)
     free(failure->drawn);
     free(failure->inputs);
     free(failure->marks);
+    free(failure->log);
+    free(failure->diagram);
 }
 
 void campaign_tally_release(struct campaign_tally *tally)
@@ -238,7 +242,13 @@ static void add_failure(struct campaign_tally *tally, enum campaign_failure_kind
         .is_first = is_first,
         .inputs = violation && outcome->inputs ? campaign_text_copy(outcome->inputs) : NULL,
         .marks = violation && outcome->marks[0] != '\0' ? campaign_text_copy(outcome->marks) : NULL,
+        .log = outcome->log ? campaign_text_copy(outcome->log) : NULL,
     };
+    struct script_unconfirmed unconfirmed;
+    if (kind == CAMPAIGN_UNJUDGED && script_unconfirmed_find(sentence, &unconfirmed)) {
+        failure->judge = unconfirmed.checker;
+        failure->time_ns = outcome->violation.time_ns;
+    }
     memcpy(failure->digest, outcome->digest, sizeof failure->digest);
 }
 

@@ -88,6 +88,8 @@ struct campaign_failure {
     bool is_first; /* No earlier failure of the scenario has its signature. */
     char *inputs;  /* As in struct script_outcome; may be NULL. */
     char *marks;   /* Likewise. */
+    char *log;     /* Likewise. */
+    char *diagram; /* For the campaign's page, if it has been drawn ahead or loaded; else NULL. */
 };
 
 /* How much happened in a run. */
@@ -156,6 +158,7 @@ struct campaign_tally {
     const char *system; /* The name of the system under test; borrowed, NULL if unknown. */
     struct campaign_limit *counts; /* Those of check_tally. */
     size_t count_count;
+    bool is_server; /* The system under test is one. */
 };
 
 void campaign_tally_init(struct campaign_tally *tally, const struct campaign_unit *unit);

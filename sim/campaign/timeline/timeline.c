@@ -7,6 +7,7 @@
 #include "sim/campaign/timeline/cluster_state.h"
 #include "sim/campaign/timeline/commits.h"
 #include "sim/campaign/timeline/relevant.h"
+#include "sim/script/unconfirmed.h"
 #include "sim/trace/call_text.h"
 #include "sim/world/impairments.h"
 
@@ -396,7 +397,9 @@ void campaign_story_init(struct campaign_story *timeline, const struct campaign_
     if (failure->judge == CHECK_ISOLATION || failure->judge == CHECK_LOG) {
         timeline->anomaly = campaign_anomaly_new();
     } else {
-        campaign_subject_read(&timeline->subject, failure->sentence);
+        struct script_unconfirmed violation = {.sentence = failure->sentence};
+        (void)script_unconfirmed_find(failure->sentence, &violation);
+        campaign_subject_read(&timeline->subject, violation.sentence);
     }
     /* A scenario's own assertion quotes values as well as keys. */
     timeline->has_object =

@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/error_line.h"
+
+static const struct {
+    const char *word;
+    enum sim_severity severity;
+} words[] = {
+    {"fatal", SIM_LINE_FATAL},         {"panic", SIM_LINE_FATAL},     {"panicked", SIM_LINE_FATAL},
+    {"unrecoverable", SIM_LINE_FATAL}, {"assertion", SIM_LINE_FATAL}, {"ftl", SIM_LINE_FATAL},
+    {"error", SIM_LINE_ERROR},         {"err", SIM_LINE_ERROR},       {"exception", SIM_LINE_ERROR},
+    {"corrupt", SIM_LINE_ERROR},       {"corrupted", SIM_LINE_ERROR}, {"failed", SIM_LINE_FAILURE},
+    {"cannot", SIM_LINE_FAILURE},      {"unable", SIM_LINE_FAILURE},
+};
+
+/* A name such as "total_error_replies" or "--fatal-warnings" is one word. */
+static bool is_in_word(uint8_t byte)
+{
+    return ((byte | 0x20) >= 'a' && (byte | 0x20) <= 'z') || (byte >= '0' && byte <= '9') || byte == '_' ||
+           byte == '-';
+}
+
+static bool is_word(const uint8_t *text, size_t size, const char *word)
+{
+    size_t i = 0;
+    while (i < size && word[i] != '\0' && (text[i] | 0x20) == word[i]) {
+        i++;
+    }
+    return i == size && word[i] == '\0';
+}
+
+enum sim_severity sim_line_severity(struct base_bytes line)
+{
+    enum sim_severity severity = SIM_LINE_PLAIN;
+    for (size_t start = 0, end = 0; start < line.size; start = ++end) {
+        while (end < line.size && is_in_word(line.data[end])) {
+            end++;
+        }
+        for (size_t i = 0; end > start && i < sizeof words / sizeof words[0]; i++) {
+            if (words[i].severity > severity && is_word(line.data + start, end - start, words[i].word)) {
+                severity = words[i].severity;
+            }
+        }
+    }
+    return severity;
+}

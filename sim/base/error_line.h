@@ -1,0 +1,16 @@
+/* Recognises the log lines that may say why a program ends. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_BASE_ERROR_LINE_H
+#define SIM_BASE_ERROR_LINE_H
+
+#include "core/base/bytes.h"
+
+/* Servers log errors that they survive, so a line counts only this shortly before an exit. */
+#define SIM_ERROR_RECENT_NS UINT64_C(5000000000)
+
+enum sim_severity { SIM_LINE_PLAIN, SIM_LINE_FAILURE, SIM_LINE_ERROR, SIM_LINE_FATAL };
+
+/* By its gravest word, such as "cannot", "error" or "fatal", in any case. */
+enum sim_severity sim_line_severity(struct base_bytes line);
+
+#endif

@@ -1,0 +1,4 @@
+# SPDX-License-Identifier: Apache-2.0
+faultline_test_script(results_unjudged "server" results/unjudged.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(results_kept "server" results/kept.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(results_hashes "server" results/hashes.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
