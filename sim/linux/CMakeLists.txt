@@ -22,6 +22,7 @@ add_dependencies(faultline_sim faultline_stub)
 
 set(sources
     contacts.c
+    control.c
     dispatch.c
     files/aio.c
     files/attributes.c

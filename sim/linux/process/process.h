@@ -196,6 +196,7 @@ struct linux_process {
     int session;
     bool is_spawned; /* Its exit is still to be reported to the host. */
     bool is_borrowing;
+    bool is_stopped; /* By the host's SIGSTOP. Its threads keep their states, but none is chosen. */
     bool has_ended;
     int status; /* As wait4 reports it. */
     uint64_t cpu_ns;

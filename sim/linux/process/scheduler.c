@@ -83,6 +83,11 @@ void linux_deschedule(struct linux_thread *thread, uint64_t duration_ns)
 
 /* --- choosing --- */
 
+static bool can_run(const struct linux_thread *thread)
+{
+    return thread->state == LINUX_RUNNABLE && !thread->process->is_stopped;
+}
+
 static uint32_t count_runnable(struct linux_kernel *kernel)
 {
     uint32_t count = 0;
@@ -92,7 +97,7 @@ static uint32_t count_runnable(struct linux_kernel *kernel)
             (thread->state == LINUX_DESCHEDULED && thread->resume_ns <= burst_now(kernel))) {
             thread->state = LINUX_RUNNABLE;
         }
-        count += thread->state == LINUX_RUNNABLE;
+        count += can_run(thread);
     }
     return count;
 }
@@ -100,7 +105,7 @@ static uint32_t count_runnable(struct linux_kernel *kernel)
 static struct linux_thread *choose(struct linux_kernel *kernel)
 {
     struct linux_scheduler *scheduler = &kernel->scheduler;
-    if (scheduler->current && scheduler->current->state == LINUX_RUNNABLE && scheduler->slice_calls > 0) {
+    if (scheduler->current && can_run(scheduler->current) && scheduler->slice_calls > 0) {
         return scheduler->current;
     }
     scheduler->current = NULL;
@@ -112,7 +117,7 @@ static struct linux_thread *choose(struct linux_kernel *kernel)
     uint64_t place = sim_random_below(&scheduler->random, count);
     for (struct linux_thread *thread = scheduler->threads; thread && !scheduler->current;
          thread = thread->next) {
-        if (thread->state == LINUX_RUNNABLE && place-- == 0) {
+        if (can_run(thread) && place-- == 0) {
             scheduler->current = thread;
         }
     }
@@ -241,6 +246,9 @@ uint64_t linux_scheduler_next(struct linux_kernel *kernel)
     uint64_t resume = LINUX_NEVER;
     bool is_idle = true;
     for (const struct linux_thread *thread = kernel->scheduler.threads; thread; thread = thread->next) {
+        if (thread->process->is_stopped) {
+            continue;
+        }
         if (thread->state == LINUX_RUNNABLE) {
             return kernel->scheduler.busy_until_ns;
         }

@@ -31,6 +31,7 @@ void linux_signal_send(struct linux_process *process, struct linux_thread *threa
         linux_process_end(process, SIGKILL);
         return;
     }
+    process->is_stopped &= signal != SIGCONT;
     bool is_blocked = true;
     for (struct linux_thread *other = kernel->scheduler.threads; other; other = other->next) {
         if (other->process == process && other->state != LINUX_ENDED && (!thread || other == thread)) {
