@@ -14,6 +14,7 @@ local driver = {
   mounts = { JAR },
   version = { "java", "-XX:-UsePerfData", "-cp", JAR, "org.apache.zookeeper.version.VersionInfoMain" },
   guarantees = { "history", "durability", "store", "lease", "progress", "failover" },
+  exits = { bad_data = "has invalid magic number" },
   cluster = { election = 2*s },
   poll = 500*ms,
 }

@@ -22,15 +22,16 @@ static bool has_evidence(const struct server_exit *exit)
            (node->removal.open_count > 0 && !node->machine->is_leaving);
 }
 
-/* With a quiet log and a client that cannot be decoded, a clean exit is the only sign. */
+/* With a quiet log and another client that cannot be decoded, a clean exit is the only sign. */
 bool server_looks_removed(const struct server_exit *exit)
 {
     const struct server_node *node = exit->node;
     if (exit->child || !sim_is_member(node->machine) || !sim_world_can(node->world, SIM_CAN_CHANGE)) {
         return false;
     }
+    bool is_only_sign = exit->is_clean && ((const struct server_run *)node->world->target_state)->others;
     return exit->end == MEMBER_END_REMOVED ||
-           (exit->end == MEMBER_END_OTHER && !exit->is_crash && (has_evidence(exit) || exit->is_clean));
+           (exit->end == MEMBER_END_OTHER && !exit->is_crash && (has_evidence(exit) || is_only_sign));
 }
 
 void server_removals_add(const struct server_exit *exit)
