@@ -694,6 +694,14 @@ function member:wipe() end
 ---@return faultline.image
 function member:image() end
 
+---`m:read_file(path)`: with --server: return a file's bytes, or nil and a reason; it changes nothing and takes no time
+---@return string?, string?
+function member:read_file(path) end
+
+---`m:list_files(path)`: likewise the sorted names in a directory
+---@return string[]?, string?
+function member:list_files(path) end
+
 ---`m:stall{timer=d}`: suppress ticks while the clock keeps running
 ---@param options? faultline.member_stall_options
 function member:stall(options) end
@@ -1050,6 +1058,14 @@ function application:wipe() end
 ---`a:image()`: copy /data, for a stale restart
 ---@return faultline.image
 function application:image() end
+
+---`a:read_file(path)`: return a file's bytes, or nil and a reason; it changes nothing and takes no time
+---@return string?, string?
+function application:read_file(path) end
+
+---`a:list_files(path)`: likewise the sorted names in a directory
+---@return string[]?, string?
+function application:list_files(path) end
 
 ---`a:slow(factor)`: slow the CPU
 function application:slow(factor) end

@@ -160,6 +160,16 @@ static int script_app_image(lua_State *lua)
     return script_push_image(lua, script_app_self(lua, "image"));
 }
 
+static int script_app_read_file(lua_State *lua)
+{
+    return script_read_file(lua, script_app_self(lua, "read_file"), "a:read_file(path)");
+}
+
+static int script_app_list_files(lua_State *lua)
+{
+    return script_list_files(lua, script_app_self(lua, "list_files"), "a:list_files(path)");
+}
+
 static int script_app_slow(lua_State *lua)
 {
     static const char call[] = "a:slow(factor)";

@@ -290,6 +290,18 @@ static int call_restart(lua_State *lua)
     return 0;
 }
 
+static int call_read_file(lua_State *lua)
+{
+    struct sim_world *world = NULL;
+    return script_read_file(lua, self(lua, "read_file", &world), "m:read_file(path)");
+}
+
+static int call_list_files(lua_State *lua)
+{
+    struct sim_world *world = NULL;
+    return script_list_files(lua, self(lua, "list_files", &world), "m:list_files(path)");
+}
+
 static int call_image(lua_State *lua)
 {
     struct sim_world *world = NULL;

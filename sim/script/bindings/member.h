@@ -34,5 +34,8 @@ void script_disk(lua_State *lua, sim_machine_number member);
 int script_push_image(lua_State *lua, sim_machine_number member);
 bool script_is_image(lua_State *lua, int index);
 const char *script_restart_image(lua_State *lua, int index, sim_machine_number member);
+/* `x:read_file(path)` and `x:list_files(path)`, the path at 2. */
+int script_read_file(lua_State *lua, sim_machine_number machine, const char *call);
+int script_list_files(lua_State *lua, sim_machine_number machine, const char *call);
 
 #endif

@@ -182,8 +182,10 @@ void debug_stack_list_print(const struct debug_stack_list *list, const char *nou
 static bool is_plumbing(const char *function)
 {
     static const char *const prefixes[] = {
-        "runtime.",      "internal/", "sync.runtime_",        "created by ", "- ",
-        "jdk.internal.", "sun.nio.",  "java.lang.Thread.run", "__GI_"};
+        "runtime.",     "internal/",     "sync.runtime_", "created by ",
+        "- ",           "jdk.internal.", "sun.nio.",      "java.lang.Thread.run",
+        "start_thread", "__libc_start",  "__clone",       "clone3",
+        "_start"};
     for (size_t i = 0; i < sizeof prefixes / sizeof prefixes[0]; i++) {
         if (after(function, prefixes[i])) {
             return true;
@@ -223,7 +225,8 @@ static void print_summary(const struct debug_stack *stack, const char *noun, uin
     } else {
         fprintf(out, "  %" PRIu32 " %ss, %s:", count, noun, stack->state);
     }
-    for (uint32_t i = 0, shown = 0; i < stack->functions.count && shown < SUMMARY_FRAME_COUNT; i++) {
+    for (uint32_t i = stack->entry, shown = 0; i < stack->functions.count && shown < SUMMARY_FRAME_COUNT;
+         i++) {
         const char *function = stack->functions.items[i];
         const char *slash = memrchr(function, '/', strcspn(function, "[(<"));
         if (!is_plumbing(function)) {

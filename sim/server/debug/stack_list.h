@@ -12,6 +12,7 @@ struct debug_stack {
     char state[64];                    /* "select", "in futex" */
     struct server_arguments functions; /* The innermost first. */
     struct server_arguments places;    /* One for each; may be "". */
+    uint32_t entry;                    /* The frames before this one are inside the C library. */
 };
 
 /* Zeros are empty. */

@@ -108,10 +108,18 @@ static bool add_frame(void *context, const struct symbols_frame *frame)
     struct debug_stack *stack = &process->list.items[process->list.count - 1];
     char code[300];
     char line[SERVER_LINE_MAX];
+    char name[SERVER_LINE_MAX];
     (void)snprintf(code, sizeof code, "%.255s%s%#" PRIx64, frame->module ? frame->module : "",
                    frame->module ? "+" : "", frame->module ? frame->offset : frame->address);
     (void)snprintf(line, sizeof line, "%s:%" PRIu32, frame->file ? frame->file : "", frame->line);
-    add_printable(&stack->functions, frame->function ? frame->function : code);
+    (void)snprintf(name, sizeof name, "%s", frame->function ? frame->function : code);
+    name[strcspn(name, frame->module && frame->function && strstr(frame->module, ".so") ? "@" : "")] =
+        '\0'; /* A version. */
+    if (frame->module && strncmp(frame->module, "libc.so", strlen("libc.so")) == 0 &&
+        stack->functions.count <= stack->entry + 1) {
+        stack->entry = stack->functions.count;
+    }
+    add_printable(&stack->functions, name);
     add_printable(&stack->places, frame->file ? line : frame->function ? code : "");
     return stack->functions.count < FRAME_COUNT_MAX;
 }
