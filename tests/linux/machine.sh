@@ -12,6 +12,7 @@ done
 cp "$here"/* .
 
 gives 0 '5 held' run sockets.lua --server driver.lua --seeds 1 --jobs 1
+gives 0 '1 held' run starts.lua --server driver.lua --jobs 1 --param count=20 --verify
 questions=$([ "${FAULTLINE_DEEP:-}" = 1 ] && echo 200000 || echo 2000)
 gives 0 '4 held' run names.lua --server driver.lua --seeds 1 --jobs 1 --param "questions=$questions"
 
@@ -22,6 +23,8 @@ fails() {
     ends "$@" run case.lua --server driver.lua --seeds 1 --jobs 1
 }
 fails "c:exec{'python3', '/probe.py', 'with_sockets', 'sh', '-c', 'ss -anp; ip addr; ip route'}" 1
+says 'the end'
+fails "c:exec{'python3', '/probe.py', 'start_like_servers'}" 1
 says 'the end'
 
 fails 'c:dns(c[1], { silent = true, fails = true })' 2

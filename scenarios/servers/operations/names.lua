@@ -34,3 +34,19 @@ scenario "a member returns at a new address under its old name" {
     expect(client:put("k", "2"))
   end,
 }
+
+-- Without an answer from a name server, the resolver of Go 1.19 would make the newcomer panic.
+scenario "a member joins while another's name does not resolve" {
+  needs = NEEDS, seeds = 3, cluster = CLUSTER,
+  run = function(c)
+    c:await_healthy()
+    sleep(6*s) -- etcd refuses additions until all members have been connected for 5 s.
+    c:dns(c[2], false)
+    local m = c:add_member()
+    sleep(5*s)
+    c:dns(c[2], true)
+    if not m.alive then m:restart() end
+    c:await_healthy { within = 1*min }
+    expect(c:client { endpoints = m }:put("k", "1"))
+  end,
+}

@@ -1,4 +1,5 @@
 """probe.py CASE [ARGUMENT...]: one use of sockets, for the scenarios of this folder."""
+import ctypes
 import random
 import socket
 import struct
@@ -67,13 +68,14 @@ def send(group, broadcasts):
 
 
 def start_like_servers():
-    """What corosync, MariaDB, MongoDB and iproute2 ask for."""
+    """What corosync, MariaDB, MongoDB, Node.js and iproute2 ask for."""
     udp = socket.socket(AF_INET, SOCK_DGRAM)
     udp.setsockopt(socket.IPPROTO_IP, 15, 1)  # IP_FREEBIND
     udp.setsockopt(SOL_SOCKET, 33, 8 << 20)  # SO_RCVBUFFORCE
     socket.socket().setsockopt(socket.IPPROTO_TCP, 30, 1)  # TCP_FASTOPEN_CONNECT
     socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, 4)  # NETLINK_SOCK_DIAG
     socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, 0).setsockopt(270, 11, 1)  # NETLINK_EXT_ACK
+    assert ctypes.CDLL(None).pkey_alloc(0, 0) == -1
     assert len(socket.if_nameindex()) == 2
     udp.sendto(b"x", ("127.0.0.1", 9000))
     udp.sendto(b"x", ("m2", 9000))
