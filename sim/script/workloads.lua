@@ -185,8 +185,11 @@ function generators.transactions(options, active)
         ops[i] = { "append", key, last[key] }
         if last[key] >= (options.writes or 16) then active[slot] = nil end
       end
-      -- Whole microseconds keep a shrunk scenario readable.
-      ops[i].pause = (options.pause or 0) > 0 and integer(random() * options.pause * 1e6 // 1) / 1e6 or nil
+      -- Most pauses are short, so that one transaction can span several others. Whole tenths of a millisecond
+      -- keep a shrunk scenario readable.
+      local share = random()
+      local tenths = integer(share * share * share * share * (options.pause or 0) * 1e4 // 1)
+      ops[i].pause = tenths > 0 and tenths / 1e4 or nil
     end
     return cli:transact(ops, { isolation = options.isolation, consistency = options.consistency })
   end

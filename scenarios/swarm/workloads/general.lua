@@ -24,12 +24,14 @@ end
 
 ---@param swarm swarm.state
 function general.transactions(swarm)
-  local levels = names.keys(swarm.c:isolation_levels())
+  local models = swarm.c:isolation_levels()
+  local levels = names.keys(models)
+  levels[#levels + 1] = models.serializable and "serializable" or nil -- It promises most, so it is drawn more often.
   local consistency = param("consistency", "") -- "": the level's own.
   start(swarm, "transactions", {
     isolation = param("isolation", choose(levels)), consistency = consistency ~= "" and consistency or nil,
     clients = choose { 6, 10 }, keys = choose { 2, 4, 6 }, writes = choose { 4, 4, 16 },
-    pause = choose { 0, 2*ms, 5*ms },
+    pause = choose { 0, 5*ms, 20*ms, 20*ms },
   }, 600)
 end
 
