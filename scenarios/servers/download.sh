@@ -25,6 +25,7 @@ nats) packages="nats-server" is_self_contained=yes ;;
 redis) packages="redis-server redis-tools" ;;
 valkey) packages="valkey-server valkey-tools" ;;
 dqlite) packages="go-dqlite" ;;
+mariadb | galera) packages="mariadb-server mariadb-server-core mariadb-client-core galera-4 rsync iproute2 procps lsof" ;;
 postgres) packages=$(postgresql_packages) ;;
 zookeeper)
     packages="libzookeeper-java libslf4j-java libcommons-cli-java libcommons-io-java"
@@ -32,9 +33,9 @@ zookeeper)
     ;;
 patroni) packages="patroni python3-etcd python3-psycopg2 $(postgresql_packages)" ;;
 python-etcd3) packages="python3-etcd3 python3-grpcio python3-protobuf" ;;
-etcd@* | kube-apiserver) ;;
+etcd@* | kube-apiserver | postgres12) ;;
 *@*) die "found '$name', but only etcd can be chosen by version" ;;
-*) die "found '$name', expected etcd, etcd@VERSION, dqlite, nats, postgres, redis, valkey, zookeeper, patroni, python-etcd3 or kube-apiserver" ;;
+*) die "found '$name', expected etcd, etcd@VERSION, dqlite, galera, mariadb, nats, postgres, postgres12, redis, valkey, zookeeper, patroni, python-etcd3 or kube-apiserver" ;;
 esac
 
 die_full() {
@@ -146,6 +147,19 @@ unpack_kubernetes() {
     cp conda/bin/kube-apiserver tree/usr/bin/ || die_writing "the package has no kube-apiserver"
 }
 
+# Its programs know the folder for which they were installed, so that is their place on the simulated machines.
+unpack_old_postgres() {
+    command -v micromamba >/dev/null 2>&1 || die "found no micromamba; install it"
+    echo "downloading conda-forge's postgresql 12.3 into $folder" >&2
+    micromamba create --quiet --yes --always-copy --prefix "$work/conda" --relocate-prefix /usr/local/postgres \
+        --channel conda-forge postgresql=12.3 >&2 || die_writing "micromamba failed"
+    mkdir -p tree/usr/bin tree/usr/local/postgres
+    mv conda/bin conda/lib conda/share tree/usr/local/postgres/
+    for program in postgres initdb pg_basebackup psql; do
+        ln -sf "../local/postgres/bin/$program" tree/usr/bin/
+    done
+}
+
 case $name in *@*)
     [ "$(expr "$name" : 'etcd@[0-9]\{1,\}\.[0-9]\{1,\}\.[0-9]\{1,\}[-.0-9a-z]*$')" != 0 ] ||
         die "found '$name', expected a full version such as etcd@3.7.1"
@@ -166,6 +180,6 @@ trap '' XFSZ # Writes then fail as on a full disk.
 cd "$work"
 exec 9<.
 if flock 9 2>/dev/null; then touch locked || die_full; fi
-case $name in *@*) unpack_release ;; kube-apiserver) unpack_kubernetes ;; *) unpack_packages ;; esac
+case $name in *@*) unpack_release ;; kube-apiserver) unpack_kubernetes ;; postgres12) unpack_old_postgres ;; *) unpack_packages ;; esac
 # In one step, so that an interrupted download is repeated. A concurrent one may have finished first.
 mv -T tree/usr "$folder/usr" 2>/dev/null || [ -d "$folder/usr" ] || die "cannot write to $folder"
