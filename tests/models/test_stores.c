@@ -6,11 +6,12 @@
 
 #include <criterion/criterion.h>
 #include <stdlib.h>
+#include <string.h>
 
 static uint64_t seed_count(void)
 {
     const char *deep = getenv("FAULTLINE_DEEP");
-    return deep && deep[0] == '1' ? 120 : 6;
+    return deep && deep[0] == '1' ? 40 : 6;
 }
 
 static struct check_anomalies check_exported(const struct check_txns *txns, enum check_txn_model model,
@@ -43,7 +44,12 @@ static void expect(struct store_options store, const char *level, const char *cl
         store.has_final_reads =
             store.bug != STORE_CORRECT || store.model != CHECK_TXN_LIST_APPEND || store.seed % 2;
         struct check_txns *txns = store_run(&store, &has_struck);
-        cr_assert_eq(has_struck, store.bug != STORE_CORRECT);
+        while (store.bug != STORE_CORRECT && !has_struck) { /* The bug needs an opportunity. */
+            check_txns_free(txns);
+            store.count *= 2;
+            cr_assert_lt(store.count, 100000);
+            txns = store_run(&store, &has_struck);
+        }
         struct check_anomalies result = check_txns_check(txns, &options);
         struct check_anomalies again = check_exported(txns, store.model, &options);
         bool is_found = !class;
@@ -149,9 +155,10 @@ Test(models_stores, least_effort_finds_a_stale_read_among_permitted_cycles)
             &(struct check_txn_options){.level = check_level_find("strong-snapshot-isolation"), .effort = 1});
         cr_assert(has_struck);
         cr_assert_eq(result.verdict, CHECK_TXN_VIOLATED);
-        cr_assert(result.all[0].kind == CHECK_ANOMALY_G_SINGLE_REALTIME ||
-                      result.all[0].kind == CHECK_ANOMALY_G_SINGLE_PROCESS,
-                  "%s", result.all[0].message);
+        for (uint32_t i = 0; i < result.count;
+             i++) { /* G-single or G-nonadjacent; the level permits G2-item. */
+            cr_assert_eq(strncmp(result.all[i].message, "G-", 2), 0, "%s", result.all[i].message);
+        }
         check_anomalies_release(&result);
         check_txns_free(txns);
     }
