@@ -133,6 +133,13 @@ static void receive_from(int fd, size_t room, pid_t child)
     }
 }
 
+/* A cmsghdr without its flexible member. */
+struct header {
+    size_t size;
+    int level;
+    int type;
+};
+
 CASE(credentials)
 {
     for (int type = SOCK_STREAM; type <= SOCK_DGRAM; type++) {
@@ -149,11 +156,11 @@ CASE(credentials)
         receive_from(ends[0], 20, child);
 
         struct {
-            struct cmsghdr first;
+            struct header first;
             struct ucred self;
-            struct cmsghdr second;
+            struct header second;
             int fds[2];
-            struct cmsghdr third;
+            struct header third;
             int fd;
         } control = {{CMSG_LEN(sizeof(struct ucred)), SOL_SOCKET, SCM_CREDENTIALS},
                      {getpid(), getuid(), getgid()},
@@ -169,7 +176,7 @@ CASE(credentials)
             SHOW(sendmsg(ends[1], &message, 0));
             receive_from(ends[0], room, child);
         }
-        control.third.cmsg_type = 99;
+        control.third.type = 99;
         SHOW(sendmsg(ends[1], &message, 0));
     }
 }
