@@ -146,6 +146,7 @@
 ---@field auth_token? "simple"|"jwt" `auth_token = "simple"`: with auth: the kind of token
 ---@field auth_ttl? faultline.duration `auth_ttl = 5*min`: with auth: a token's lifetime; each use extends that of a simple token
 ---@field start? "bootstrap"|"none" `start = "bootstrap"`: "none" leaves all members stopped
+---@field date? string `date = ""`: with --server: when the wall clocks start, as "2026-02-28" or "2026-02-28T23:59:50Z"; empty for 2024-01-01
 ---@field memory? faultline.size `memory = 4096*MiB`: with --server: each machine's memory; a process that uses more is killed, which is a finding
 ---@field member? table<integer, faultline.cluster_options> `member = {}`: per-member overrides: { [3] = {…} }
 
@@ -283,7 +284,7 @@
 ---@field within? faultline.duration `within = 30*E`: deadline for electing a leader
 
 ---@class faultline.client_options
----@field endpoints? faultline.any_member|faultline.any_member[] `endpoints = nil`: members to use, round-robin; nil: all. With --server etcd, "m1:23790" is a proxy on m1's machine
+---@field endpoints? faultline.any_member|faultline.any_member[] `endpoints = nil`: members to use, round-robin; nil: all. With --server etcd, "m1:23790" or "a1:23790" is a proxy on that machine
 ---@field timeout? faultline.duration `timeout = 2*(5*s + 2*E)`: request deadline
 ---@field keepalive? faultline.keepalive_options `keepalive = nil`: {every=, timeout=, idle=, least=}: pings that detect dead connections; nil: off
 ---@field reconnect? faultline.duration `reconnect = 120*s`: maximum reconnect backoff; it starts at 1 s and grows by 1.6
@@ -353,10 +354,24 @@
 ---@field env? table<string, string|number|false> `env = {}`: environment variables; false removes a preset one
 ---@field files? table<string, string> `files = {}`: files to create, by absolute path, before the first start and after a wipe
 ---@field cwd? string `cwd = "/"`: working directory
+---@field on? faultline.any_member `on = nil`: the member whose machine it shares; it ends and starts with that member
 ---@field keys? string|string[] `keys = nil`: prefixes of the keys that it writes; the checkers stay strict elsewhere. nil: any key
 ---@field may_exit? boolean `may_exit = false`: an exit is not a finding
+---@field exits? table<string, string|string[]> `exits = {}`: the messages with which it may exit after disk_error, bad_data or lost_data
 ---@field optional_calls? string|string[] `optional_calls = {}`: unsupported system calls that it copes without, as Faultline names them
 ---@field fuzz? boolean `fuzz = true`: false spares it from --faults, as for a workload or an observer
+
+---@class faultline.application_signal_options
+---@field process? string `process = nil`: a part of its command line; nil: the first process
+
+---@class faultline.member_signal_options
+---@field process? string|integer `process = nil`: a part of its command line, or the number of a command from the driver's start; nil: the server
+
+---@class faultline.may_exit_options
+---@field process? string|integer `process = nil`: as for m:signal
+
+---@class faultline.member_await_options
+---@field within? faultline.duration `within = 30*E`: the run fails if no line matches in this time
 
 ---@class faultline.application_await_options
 ---@field within? faultline.duration `within = 30*E`: the run fails if no line matches in this time
@@ -435,6 +450,7 @@
 ---@class faultline.member_certificate_options
 ---@field starts? faultline.duration `starts = nil`: it is valid from this long after now; nil: always
 ---@field expires? faultline.duration `expires = nil`: it expires this long after now, which may be negative; nil: never
+---@field name? string `name = nil`: its common name, which etcd takes for a user's; nil: none
 ---@field trusted? boolean `trusted = true`: false: an unknown authority signs it
 
 ---@class faultline.member_clock_options
@@ -520,6 +536,10 @@ function cluster:release(a, b) end
 ---`c:link(a, b, {latency=, loss=, …})`: change one direction of one link
 function cluster:link(a, b, options) end
 
+---`c:reset(a, b)`: with --server: reset the TCP connections of machine a with b, or with all others; return their number
+---@return integer
+function cluster:reset(a, b) end
+
 ---`c:dns(m, how)`: with --server: false removes the member's host name, {latency=, silent=, fails=, address=} impairs its lookups, and true restores it; without m, a table or true applies to all names
 function cluster:dns(m, how) end
 
@@ -598,7 +618,7 @@ function cluster:force_new_cluster(m) end
 ---@return { status: integer, stdout: string, stderr: string }
 function cluster:exec(options, options) end
 
----`c:app{program, …, env=, files=, cwd=, keys=, may_exit=, optional_calls=, fuzz=}`: with --server: start a program on a machine of its own; return the application
+---`c:app{program, …, env=, files=, cwd=, on=, keys=, may_exit=, exits=, optional_calls=, fuzz=}`: with --server: start a program on a machine of its own, or on a member's; return the application
 ---@param options? faultline.app_options
 ---@return faultline.application
 function cluster:app(options) end
@@ -665,7 +685,7 @@ function member:crash() end
 ---`m:power_off()`: cut the power; unsynced data may be lost
 function member:power_off() end
 
----`m:restart{image=, binary=, args=, …}`: start the process again; any per-member cluster option changes for this and later starts
+---`m:restart{image=, binary=, args=, …}`: start the process again, or those of a running member that have ended; any per-member cluster option changes for this and later starts
 ---@param options? faultline.member_restart_options
 function member:restart(options) end
 
@@ -674,7 +694,7 @@ function member:restart(options) end
 ---@return string
 function member:move(options) end
 
----`m:certificate{starts=, expires=, trusted=}`: with TLS: replace the key and certificate; open connections continue
+---`m:certificate{starts=, expires=, trusted=, name=}`: with TLS: replace the key and certificate; open connections continue
 ---@param options? faultline.member_certificate_options
 function member:certificate(options) end
 
@@ -686,6 +706,26 @@ function member:pause() end
 
 ---`m:resume()`: resume the process
 function member:resume() end
+
+---`m:processes()`: with --server: return the command lines of its processes, oldest first
+---@return string[]
+function member:processes() end
+
+---`m:signal(name, {process=})`: with --server: send "HUP" "INT" "QUIT" "KILL" "USR1" "USR2" "TERM" "STOP" or "CONT" to one process
+---@param options? faultline.member_signal_options
+function member:signal(name, options) end
+
+---`m:may_exit{process=}`: with --server: the next exit of this process is not a finding
+---@param options? faultline.may_exit_options
+function member:may_exit(options) end
+
+---`m:on(pattern, fn)`: with --server: from now on, spawn fn(m, captures…) for each log line that matches the Lua pattern
+function member:on(pattern, fn) end
+
+---`m:await(pattern, {within=})`: with --server: wait for the next log line that matches, and return its captures
+---@param options? faultline.member_await_options
+---@return string
+function member:await(pattern, options) end
 
 ---`m:wipe()`: delete a stopped member's data directory
 function member:wipe() end
@@ -831,7 +871,7 @@ function client:alarms() end
 ---@return boolean, faultline.error?
 function client:disarm() end
 
----`cli:certificate{starts=, expires=, trusted=}`: with TLS: replace the key and certificate; open connections continue
+---`cli:certificate{starts=, expires=, trusted=, name=}`: with TLS: replace the key and certificate; open connections continue
 ---@param options? faultline.member_certificate_options
 function client:certificate(options) end
 
@@ -1043,8 +1083,13 @@ function application:stop() end
 ---`a:restart{program, …, image=, env=, …}`: start it again; a command line or option of c:app replaces the old one
 function application:restart(options) end
 
----`a:signal(name)`: send "HUP" "INT" "QUIT" "KILL" "USR1" "USR2" or "TERM" to its first process
-function application:signal(name) end
+---`a:processes()`: return the command lines of its processes, oldest first
+---@return string[]
+function application:processes() end
+
+---`a:signal(name, {process=})`: send a signal to one process, as m:signal does
+---@param options? faultline.application_signal_options
+function application:signal(name, options) end
 
 ---`a:pause()`: suspend all its processes
 function application:pause() end

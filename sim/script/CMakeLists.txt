@@ -23,6 +23,7 @@ faultline_sources(sim
         bindings/network.c
         bindings/operation.c
         bindings/point.c
+        bindings/processes.c
         bindings/reconfigure.c
         bindings/watch.c
         define.c

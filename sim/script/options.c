@@ -4,6 +4,7 @@
 
 #include "sim/script/needs.h"
 #include "sim/script/taping.h"
+#include "sim/world/date.h"
 
 #include <assert.h>
 
@@ -84,6 +85,10 @@ static void read_keys(lua_State *lua, int index, const struct script_path *path,
     uint64_t spread_ns = out->election_spread_ns;
     out->election_spread_ns = UINT64_MAX; /* Not said. */
     script_read_table(lua, index, path, keys, key_count, out);
+    if (!sim_date_parse(out->date, &(int64_t){0})) {
+        struct script_path inner = script_path_in(path, "date");
+        script_path_error(lua, &inner, "found \"%s\", expected " SIM_DATE_EXPECTED, out->date);
+    }
     if (out->election_spread_ns == UINT64_MAX) {
         out->election_spread_ns = spread_ns;
     } else if (out->election_spread_ns == 0) {

@@ -171,14 +171,15 @@ end
 -- What is not among these only asks, or is made of those that are.
 local modes = {
   cluster = {
-    act = "bootstrap start partition isolate cut hold release link heal dns network client load app end_boot",
+    act = "bootstrap start partition isolate cut hold release link heal dns reset network client load app end_boot",
     call = [[await_healthy await_converged add_member promote remove_member change_members update_member
       move_leader backup restore force_new_cluster exec http]],
     demand = "await_leader await_applied",
   },
   member = {
-    act = "crash power_off restart move stop pause resume wipe image stall slow disk clock certificate",
+    act = "crash power_off restart move stop pause resume wipe image stall slow disk clock certificate signal may_exit",
     call = "defrag",
+    demand = "await",
   },
   client = {
     act = "pause resume disconnect clock lease certificate",
@@ -201,8 +202,8 @@ end
 
 -- --- applications ---
 
-local cluster, app = native.classes.cluster, native.classes.app
-local original_endpoints, original_on = cluster.endpoints, app.on
+local cluster = native.classes.cluster
+local original_endpoints = cluster.endpoints
 
 function cluster.endpoints(c, members)
   local text = original_endpoints(c, members)
@@ -211,16 +212,19 @@ function cluster.endpoints(c, members)
 end
 
 -- An invariant keeps its own state, so the whole callback is recorded and not the expectation that fails.
-function app.on(a, pattern, fn)
-  if type(fn) ~= "function" then return original_on(a, pattern, fn) end
-  original_on(a, pattern, function(...)
-    local task = running()
-    watching[task] = true
-    fn(...)
-    watching[task] = nil
-  end)
-  if watching[running()] then return end
-  native.act(format("%s:on(%s, %s)", write(a), write(pattern), write(fn, 0)), "invariant")
+for _, class in ipairs { native.classes.app, native.classes.member } do
+  local original_on = class.on
+  function class.on(machine, pattern, fn)
+    if type(fn) ~= "function" then return original_on(machine, pattern, fn) end
+    original_on(machine, pattern, function(...)
+      local task = running()
+      watching[task] = true
+      fn(...)
+      watching[task] = nil
+    end)
+    if watching[running()] then return end
+    native.act(format("%s:on(%s, %s)", write(machine), write(pattern), write(fn, 0)), "invariant")
+  end
 end
 
 -- --- points ---

@@ -105,6 +105,7 @@ add_library(faultline_server STATIC
     others.c
     points.c
     probe.c
+        processes.c
     sdk/assertions.c
     sdk/lenient_json.c
     sdk/outputs.c

@@ -40,6 +40,13 @@ enum base_status server_read_backup(const struct sim_world *world, struct base_b
     return status;
 }
 
+/* The member's machine, or that of the proxy that stands in for it. */
+static struct sim_machine *destination(const struct server_node *client, struct sim_machine *member)
+{
+    sim_machine_number proxy = client->machine->as_client.proxies[member->number - 1];
+    return proxy != 0 ? sim_machine_at(client->world, proxy) : member;
+}
+
 static bool is_accepted(const struct server_connection *connection)
 {
     return !connection->is_lost && connection->member->is_alive &&
@@ -80,8 +87,9 @@ static void deliver(void *context, const struct wire_message *message)
         mark_lost(connection);
     } else if (message->kind == WIRE_WELCOME) {
         uint16_t port = connection->client->machine->as_client.ports[connection->member->number - 1];
-        if (port != 0 && server_others_listen(server_node_of(connection->member), port)) {
-            check_client_proxy(world->check, client, connection->member->number, port);
+        struct sim_machine *host = destination(connection->client, connection->member);
+        if (port != 0 && server_others_listen(server_node_of(host), port)) {
+            check_client_proxy(world->check, client, connection->member->number, host->name, port);
         }
         connection->incarnation = connection->member->life;
         connection->member->as_member.connection_count += is_accepted(connection);
@@ -114,7 +122,7 @@ static void open_connection(struct server_node *node, struct sim_machine *member
     struct server_connection *connection = sim_allocate(sizeof *connection);
     const struct server_session settings = {.node = node,
                                             .kernel = node->kernel,
-                                            .address = server_address_of(member),
+                                            .address = server_address_of(destination(node, member)),
                                             .port = node->machine->as_client.ports[member->number - 1],
                                             .timeout_ns = node->machine->as_client.timeout_ns,
                                             .context = connection,
@@ -124,7 +132,7 @@ static void open_connection(struct server_node *node, struct sim_machine *member
                                              .member = member,
                                              .number = number};
     node->connections = connection;
-    if (member->is_unresolvable) {
+    if (destination(node, member)->is_unresolvable) {
         deliver(connection, NULL);
     } else {
         connection->session = node->server->driver->open(&settings);

@@ -2,6 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/apps/apps.h"
 
+#include "sim/world/processes.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -36,6 +38,11 @@ static bool is_listed(const struct server_node *node, const char *request)
     const struct server_arguments *optional = &node->server->optional_calls;
     for (uint32_t i = 0; i < optional->count; i++) {
         if (strcmp(optional->items[i], request) == 0) {
+            return true;
+        }
+    }
+    for (const struct sim_machine *app = NULL; (app = sim_next_colocated(node->machine, app));) {
+        if (app->target_state && server_app_is_optional(app->target_state, request)) {
             return true;
         }
     }

@@ -3,6 +3,7 @@
 #include "sim/server/state.h"
 
 #include "core/base/hash.h"
+#include "sim/server/processes.h"
 
 #include <assert.h>
 #include <signal.h>
@@ -79,9 +80,11 @@ void server_launch(struct server_node *node, struct server_command *command)
 {
     if (node->pid == 0) {
         add_arguments(node, command);
+        server_process_keep(node, 0, command);
         node->pid = server_node_spawn(node, command, (struct base_bytes){0});
     } else {
         assert(node->sidecar_count < SERVER_SIDECARS_MAX);
+        server_process_keep(node, 1 + node->sidecar_count, command);
         int pid = server_node_spawn(node, command, (struct base_bytes){0});
         node->sidecars[node->sidecar_count++] = (struct server_sidecar){.pid = pid};
     }
@@ -146,6 +149,7 @@ void server_kill(struct sim_machine *machine)
     server_exits_before_kill(node);
     node->pid = 0;
     node->sidecar_count = 0;
+    server_processes_free(node);
     node->status.is_ready = false;
     server_command_release(&node->next);
     node->server->driver->ended(node);

@@ -4,6 +4,7 @@
 #include "sim/server/names.h"
 
 #include "sim/server/state.h"
+#include "sim/world/processes.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -34,6 +35,10 @@ static void visit_records(const struct sim_world *world, record_visitor visit, v
     }
     for (uint32_t i = 1; world->apps.count > 0 && i <= SIM_APPS_MAX; i++) {
         struct record record = {.address = server_address(SIM_MACHINES_MAX + i, 0)};
+        if (i <= world->apps.count) {
+            record.address =
+                server_address_of(sim_machine_at(world, sim_host_of(world, SIM_MACHINES_MAX + i)));
+        }
         (void)snprintf(record.name, sizeof record.name, "a%" PRIu32, i);
         visit(world, &record, context);
     }

@@ -1,16 +1,21 @@
 /* Attaches a simulated kernel to the clock, network and disk of a machine. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
 #include "sim/server/state.h"
 
 #include "sim/base/memory.h"
+#include "sim/linux/control.h"
 #include "sim/server/apps/apps.h"
 #include "sim/server/functions.h"
 #include "sim/server/names.h"
 #include "sim/server/others.h"
+#include "sim/server/processes.h"
 #include "sim/server/sdk/sdk.h"
 #include "sim/server/tls/certificates.h"
+#include "sim/world/date.h"
 
 #include <inttypes.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -63,6 +68,13 @@ static uint64_t now(void *context)
 static uint64_t monotonic(void *context)
 {
     return sim_machine_now(((const struct server_node *)context)->machine);
+}
+
+int64_t server_epoch_ns(const struct sim_world *world)
+{
+    int64_t epoch_ns = 0;
+    (void)sim_date_parse(world->options.cluster.date, &epoch_ns); /* The scenario's reader has checked it. */
+    return epoch_ns;
 }
 
 int64_t server_wall_ns(const struct server_node *node)
@@ -125,7 +137,9 @@ static char *last_line_of(struct server_node *node, int pid)
 {
     for (uint32_t i = 0; i < node->sidecar_count; i++) {
         if (node->sidecars[i].pid == pid) {
-            return node->machine->is_leaving ? NULL : node->sidecars[i].last_line;
+            return node->machine->is_leaving && !server_is_first_process_down(node)
+                       ? NULL
+                       : node->sidecars[i].last_line;
         }
     }
     return pid == node->pid ? node->last_line : NULL;
@@ -138,7 +152,7 @@ bool server_node_needs(struct server_node *node, int pid)
 
 static void output(void *context, int pid, int stream, struct base_bytes line)
 {
-    struct server_node *node = context;
+    struct server_node *node = server_owner_of(context, pid);
     char text[SERVER_LINE_MAX];
     server_node_log(node, line, text);
     if (stream == LINUX_REPORT_STREAM) {
@@ -151,28 +165,42 @@ static void output(void *context, int pid, int stream, struct base_bytes line)
     }
     if (node->machine->role == SIM_ROLE_APPLICATION) {
         server_app_output(node, pid, line, text);
-    } else if (last_line && line.size > 0) {
+        return;
+    }
+    if (server_process_of(node, pid)) {
+        server_app_tell_line(node, line);
+    }
+    if (last_line && line.size > 0) {
         (void)snprintf(last_line, sizeof node->last_line, "%.255s", text);
         server_crash_see(&node->crash, text, node->world->now_ns);
-        server_damage_see_line(node, text);
+        server_exits_see_line(node, text);
         if (node->server->driver->output) {
             node->server->driver->output(node, text);
         }
     }
 }
 
-static void fatal(void *context, int pid, const char *place)
+static void note_fatal(struct server_node *node, int pid, const char *place)
 {
-    struct server_node *node = context;
-    if (!node->has_exited) {
+    if (node && !node->has_exited) {
         node->evidence.fatal_pid = pid;
         (void)snprintf(node->evidence.fatal_place, sizeof node->evidence.fatal_place, "%s", place);
     }
 }
 
-static void exited(void *context, int pid, int status, int signal)
+/* The process may be a child, whose owner is unknown until it has ended. */
+static void fatal(void *context, int pid, const char *place)
 {
     struct server_node *node = context;
+    note_fatal(node, pid, place);
+    for (const struct sim_machine *app = NULL; (app = sim_next_colocated(node->machine, app));) {
+        note_fatal(app->target_state, pid, place);
+    }
+}
+
+static void exited(void *context, int pid, int status, int signal)
+{
+    struct server_node *node = server_owner_of(context, pid);
     if (!server_tool_exited(node, pid, signal != 0 ? 128 + signal : status) && server_node_needs(node, pid)) {
         memmove(node->last_line, last_line_of(node, pid), sizeof node->last_line);
         server_exits_see(node, pid, status, signal);
@@ -181,12 +209,12 @@ static void exited(void *context, int pid, int status, int signal)
 
 static void child_exited(void *context, const struct linux_child_exit *child)
 {
-    server_exits_child(context, child);
+    server_exits_child(server_owner_of(context, child->spawned_pid), child);
 }
 
 static void out_of_memory(void *context, int pid, const char *program, uint64_t limit_bytes)
 {
-    server_exits_out_of_memory(context, pid, program, limit_bytes);
+    server_exits_out_of_memory(server_owner_of(context, pid), pid, program, limit_bytes);
 }
 
 static bool call(void *context, const struct linux_call *system_call)
@@ -315,10 +343,17 @@ struct server_node *server_node_of(struct sim_machine *machine)
     struct sim_random random;
     sim_random_init(&random, world->seed, machine->number, 0, SIM_FOR_WORLD);
     uint64_t wall_ns = world->now_ns + sim_random_below(&random, WALL_ERROR_NS);
-    node->wall_base_ns = SERVER_EPOCH_NS + (int64_t)wall_ns - (int64_t)sim_machine_now(machine);
+    node->wall_base_ns = server_epoch_ns(world) + (int64_t)wall_ns - (int64_t)sim_machine_now(machine);
     node->driver_state = sim_is_member(machine) ? sim_allocate(node->server->driver->member_size) : NULL;
     create_kernel(node);
     return node;
+}
+
+static void forget_colocated_files(const struct sim_machine *host)
+{
+    for (struct sim_machine *app = NULL; (app = sim_next_colocated(host, app));) {
+        app->as_app.needs_files = true;
+    }
 }
 
 void server_node_boot(struct server_node *node)
@@ -330,6 +365,7 @@ void server_node_boot(struct server_node *node)
         node->has_programs = false;
         node->has_sdk = false;
         node->has_certificate = false;
+        forget_colocated_files(machine);
         free_kernel(node);
         create_kernel(node);
         update_all_hosts(node->world);
@@ -347,6 +383,7 @@ void server_node_free(struct server_node *node)
     server_tools_end(node, false);
     server_http_end(node, false);
     server_command_release(&node->next);
+    server_processes_free(node);
     free_kernel(node);
     node->machine->target_state = NULL;
     free(node->driver_state);
@@ -424,6 +461,10 @@ void server_changed(struct sim_machine *machine, enum sim_change change)
     case SIM_CHANGE_PAUSE:
         *(machine->is_paused ? &node->evidence.paused_ns : &node->evidence.resumed_ns) = node->world->now_ns;
         linux_kernel_pause(node->kernel, machine->is_paused);
+        if (server_host_of(node) != node) {
+            linux_kernel_control_family(server_host_of(node)->kernel, node->pid,
+                                        machine->is_paused ? SIGSTOP : SIGCONT);
+        }
         server_clients_pause(node);
         break;
     case SIM_CHANGE_CLOCK:
@@ -439,6 +480,7 @@ void server_changed(struct sim_machine *machine, enum sim_change change)
     case SIM_CHANGE_WIPE:
         linux_kernel_kill_all(node->kernel); /* A tool may have files open. */
         server_tools_end(node, true);
+        forget_colocated_files(machine);
         node->term_count = 0;
         node->has_lost_directory = machine->has_started;
         server_forget_cluster(node);
@@ -478,6 +520,11 @@ static void leave(struct server_node *node)
         }
     }
     sim_machine_execute(node->machine);
+    for (const struct sim_machine *app = NULL; (app = sim_next_colocated(node->machine, app));) {
+        if (app->target_state && ((struct server_node *)app->target_state)->has_exited) {
+            server_app_exited(app->target_state);
+        }
+    }
     if (node->has_exited && node->machine->role == SIM_ROLE_APPLICATION) {
         server_app_exited(node);
     } else if (node->has_exited) {

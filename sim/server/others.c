@@ -150,6 +150,11 @@ void server_others_forget_processes(struct server_node *node)
     }
 }
 
+void server_others_forget_process(struct server_node *node, int pid)
+{
+    server_other_end(find(node, pid));
+}
+
 void server_other_add_connection(struct server_other *other, const struct linux_tap *event)
 {
     struct base_map *flows = &others_of(other->node->world)->flows;

@@ -44,6 +44,7 @@ void server_other_unobserved(struct server_other *other, const char *deed);
 
 /* The machine's processes are gone, and their pids may be used again. */
 void server_others_forget_processes(struct server_node *node);
+void server_others_forget_process(struct server_node *node, int pid);
 void server_others_tap(struct server_node *node, const struct linux_tap *event);
 /* Whether a scenario's program, rather than the member, listens on this port of its machine. */
 bool server_others_listen(const struct server_node *node, uint16_t port);

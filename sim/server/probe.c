@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/binaries.h"
 #include "sim/server/state.h"
+#include "sim/world/date.h"
 
 #include <stdio.h>
 
@@ -22,7 +23,9 @@ static uint64_t now(void *context)
 
 static int64_t wall(void *context)
 {
-    return SERVER_EPOCH_NS + (int64_t)now(context);
+    int64_t epoch_ns = 0;
+    (void)sim_date_parse("", &epoch_ns);
+    return epoch_ns + (int64_t)now(context);
 }
 
 static uint64_t true_time(void *context, uint64_t monotonic_ns)

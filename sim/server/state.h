@@ -13,7 +13,6 @@
 
 #define SERVER_MS UINT64_C(1000000)
 #define SERVER_SECOND (1000 * SERVER_MS)
-#define SERVER_EPOCH_NS INT64_C(1704067200000000000) /* Every run starts at 2024-01-01T00:00:00Z. */
 
 enum {
     SERVER_PROCESSES_MAX = 16, /* Members that run at once, and likewise tools: within 1 GiB. */
@@ -95,7 +94,8 @@ struct server_node {
     int pid;
     struct server_sidecar sidecars[SERVER_SIDECARS_MAX];
     uint32_t sidecar_count;
-    struct server_command next; /* Starts when `pid` has exited successfully. */
+    struct server_process *processes; /* Of a member, from its server on. NULL until needed. */
+    struct server_command next;       /* Starts when `pid` has exited successfully. */
     bool has_exited;
     int exited_pid;
     int exit_status;
@@ -132,6 +132,8 @@ bool server_open_lua_driver(struct server *server, char error[SERVER_ERROR_MAX])
 uint32_t server_address(uint32_t machine, uint32_t move_count);
 uint32_t server_address_of(const struct sim_machine *machine);
 void server_host_name(const struct sim_machine *machine, char out[SERVER_HOST_MAX]);
+/* Nanoseconds since 1970 at the start of the run. */
+int64_t server_epoch_ns(const struct sim_world *world);
 int64_t server_wall_ns(const struct server_node *node);
 /* Machine `number`; for 0 the operator's, which is created on first use. */
 struct sim_machine *server_operator_or(struct sim_world *world, sim_machine_number number);

@@ -11,6 +11,7 @@ faultline_sources(sim
         client/session.c
         clock.c
         coverage.c
+        date.c
         delivery.c
         deployment.c
         disaster.c
@@ -40,6 +41,7 @@ faultline_sources(sim
         probes/log_retention.c
         probes/reachability.c
         process_exit.c
+        processes.c
         queue.c
         registry.c
         settle.c

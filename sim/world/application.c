@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/world/inside.h"
+#include "sim/world/processes.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -28,6 +29,12 @@ const char *sim_app_new(struct sim_world *world, const struct sim_app_options *o
         return sim_refuse(world, "found more than %d applications, which is the limit", SIM_APPS_MAX);
     }
     const char *refusal = world->target->apps->check(world, options);
+    if (!refusal && options->host != 0) {
+        const struct sim_machine *host = sim_live_member(world, options->host, &refusal);
+        refusal = host && host->is_in_step
+                      ? sim_refuse(world, "found an injection point of %s; use spawn", host->name)
+                      : refusal;
+    }
     if (refusal) {
         return refusal;
     }
@@ -76,8 +83,8 @@ const char *sim_app_signal(struct sim_world *world, sim_machine_number app, int 
 
 void sim_app_view(const struct sim_world *world, sim_machine_number app, struct sim_app_view *out)
 {
-    const struct sim_machine *machine = app_at(world, app);
-    uint32_t address = world->target->apps->address(machine);
+    const struct sim_machine *machine = sim_machine_at(world, app);
+    uint32_t address = world->target->apps->address(sim_machine_at(world, sim_host_of(world, app)));
     *out = (struct sim_app_view){.name = machine->name,
                                  .exit = machine->exit,
                                  .status = machine->as_app.status,
@@ -94,6 +101,14 @@ void sim_app_listen(struct sim_world *world,
     world->apps.context = context;
 }
 
+bool sim_app_hear_member(struct sim_world *world, sim_machine_number member)
+{
+    struct sim_machine *machine = sim_machine_at(world, member);
+    bool was_heard = machine->as_member.is_heard;
+    machine->as_member.is_heard = true;
+    return !was_heard;
+}
+
 static void deliver_report(void *context)
 {
     struct sim_world *world = context;
@@ -108,7 +123,9 @@ static void deliver_report(void *context)
 void sim_app_tell(struct sim_world *world, const struct sim_app_report *report)
 {
     struct sim_apps *apps = &world->apps;
-    if (!apps->listen) {
+    bool is_unheard = report->kind == SIM_APP_LINE && report->app <= SIM_MEMBERS_MAX &&
+                      !sim_machine_at(world, report->app)->as_member.is_heard;
+    if (!apps->listen || is_unheard) {
         return;
     }
     struct sim_queued_report *queued = sim_allocate(sizeof *queued + report->text.size + 1);
@@ -142,6 +159,9 @@ void sim_apps_drop_reports(struct sim_world *world)
 void sim_apps_end(struct sim_world *world)
 {
     sim_apps_drop_reports(world);
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        world->machines[number]->as_member.ended_apps = 0;
+    }
     for (uint32_t i = 1; i <= world->apps.count; i++) {
         struct sim_machine *machine = app_at(world, SIM_MACHINES_MAX + i);
         if (machine->is_alive) {

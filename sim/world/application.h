@@ -10,6 +10,7 @@
 #include "sim/world/world.h"
 
 struct sim_machine;
+struct sim_process_host;
 
 struct sim_app_file {
     const char *path;
@@ -26,6 +27,7 @@ struct sim_app_options {
     const char *const *keys;           /* The prefixes that it writes; NULL: any key. */
     const char *const *optional_calls; /* Unsupported requests that it copes without. */
     struct sim_exit_messages exits;
+    sim_machine_number host; /* The member whose machine it shares, or 0. */
     bool may_exit;
 };
 
@@ -80,6 +82,7 @@ struct sim_app_host {
     /* Where an application reaches this member. */
     void (*endpoint)(struct sim_world *world, sim_machine_number member, char out[64]);
     const char *(*request)(struct sim_world *world, const struct sim_http_request *request);
+    const struct sim_process_host *processes;
 };
 
 /* Creates the machine and starts the program. Returns NULL, or why it cannot. */
@@ -91,11 +94,14 @@ const struct sim_app_options *sim_app_options_of(const struct sim_world *world, 
 const char *sim_app_configure(struct sim_world *world, sim_machine_number app,
                               const struct sim_app_options *options);
 const char *sim_app_signal(struct sim_world *world, sim_machine_number app, int signal, const char *name);
+/* It also takes a member. */
 void sim_app_view(const struct sim_world *world, sim_machine_number app, struct sim_app_view *out);
 
 /* `listen` gets each report in a step of its own, at the time it was made, so it may inject any fault. */
 void sim_app_listen(struct sim_world *world,
                     void (*listen)(void *context, const struct sim_app_report *report), void *context);
+/* Adds a member's output to the reports. Returns false if it was already among them. */
+bool sim_app_hear_member(struct sim_world *world, sim_machine_number member);
 /* For the target. The text is copied. */
 void sim_app_tell(struct sim_world *world, const struct sim_app_report *report);
 /* Puts a line that the scenario acts on into failure timelines, which omit other output. */

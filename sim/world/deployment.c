@@ -80,7 +80,7 @@ void sim_machine_certify(struct sim_world *world, sim_machine_number number,
     uint32_t rotation_count = machine->certificate.rotation_count + 1;
     char start[48] = "";
     char expiry[48] = "";
-    char text[160];
+    char text[240];
     machine->certificate = *certificate;
     machine->certificate.rotation_count = rotation_count;
     if (certificate->has_start) {
@@ -90,8 +90,9 @@ void sim_machine_certify(struct sim_world *world, sim_machine_number number,
         (void)snprintf(expiry, sizeof expiry, ", expires at %" PRId64 " s",
                        certificate->expiry_ns / 1000000000);
     }
-    (void)snprintf(text, sizeof text, "new certificate%s%s%s",
-                   certificate->is_untrusted ? " from an unknown authority" : "", start, expiry);
+    (void)snprintf(text, sizeof text, "new certificate%s%s%s%s%s", certificate->name[0] ? " for " : "",
+                   certificate->name, certificate->is_untrusted ? " from an unknown authority" : "", start,
+                   expiry);
     announce(machine, text);
     if (certificate->has_start || certificate->has_expiry || certificate->is_untrusted) {
         sim_count_fault(world, "certificate");
@@ -170,6 +171,8 @@ void sim_deployment_heal(struct sim_world *world, sim_machine_number number)
     sim_name_server_fail(world, number, &(struct sim_name_fault){0});
     sim_name_server_fail(world, 0, &(struct sim_name_fault){0});
     if (certificate->has_start || certificate->has_expiry || certificate->is_untrusted) {
-        sim_machine_certify(world, number, &(struct sim_certificate){0});
+        struct sim_certificate valid = {0};
+        memcpy(valid.name, certificate->name, sizeof valid.name);
+        sim_machine_certify(world, number, &valid);
     }
 }

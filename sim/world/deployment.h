@@ -14,6 +14,7 @@ struct sim_certificate {
     bool is_untrusted; /* Signed by an authority that nobody knows. */
     int64_t start_ns;
     int64_t expiry_ns;
+    char name[65]; /* Its common name; empty for none. */
 };
 
 /* What the name server does wrong about a name. All zero is nothing. */

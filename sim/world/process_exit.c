@@ -3,6 +3,7 @@
 #include "sim/world/inside.h"
 
 #include "sim/world/application.h"
+#include "sim/world/processes.h"
 
 #include <assert.h>
 #include <signal.h>
@@ -62,6 +63,7 @@ void sim_machine_end(struct sim_machine *machine, enum sim_doom killed_by, bool 
         sim_disk_crash(machine->disk);
         return;
     }
+    sim_colocated_end(machine);
     sim_machine_drop_work(machine);
     world->target->kill(machine);
     sim_disk_crash(machine->disk);

@@ -11,6 +11,7 @@
 #include "sim/world/fault_counts.h"
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
+#include "sim/world/processes.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -92,6 +93,7 @@ void sim_world_heal_all(struct sim_world *world)
         }
         heal_disk(world, number);
         heal_timer(machine);
+        sim_processes_heal(machine);
         if (machine->is_paused) {
             (void)sim_member_resume(world, number);
         } else if (comes_back(machine)) {

@@ -5,6 +5,7 @@
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
 #include "sim/world/plant/plant.h"
+#include "sim/world/processes.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -176,6 +177,7 @@ static void begin(struct sim_machine *machine)
     machine->as_member.survivor_count = 0;
     world->has_changed = true;
     sim_machine_begin(machine);
+    sim_colocated_start(machine);
 }
 
 const char *sim_world_boot(struct sim_world *world)
@@ -193,6 +195,10 @@ const char *sim_member_start(struct sim_world *world, sim_machine_number member,
     if (machine->is_alive) {
         return sim_refuse(world, "%s is running already", machine->name);
     }
+    const char *why = NULL;
+    if (sim_host_of(world, member) != member && !sim_live_member(world, sim_host_of(world, member), &why)) {
+        return why;
+    }
     if (boot) {
         machine->as_member.boot = *boot;
     }
@@ -203,7 +209,8 @@ const char *sim_member_start(struct sim_world *world, sim_machine_number member,
 
 const char *sim_member_restart(struct sim_world *world, sim_machine_number member)
 {
-    return sim_member_start(world, member, NULL);
+    struct sim_machine *machine = sim_machine_at(world, member);
+    return machine->is_alive && sim_processes_restart(machine) ? NULL : sim_member_start(world, member, NULL);
 }
 
 const char *sim_member_leave_address(struct sim_machine *machine)

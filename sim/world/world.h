@@ -312,6 +312,7 @@ struct sim_client_options {
     bool renews_in_turn;   /* Leases over all endpoints in turn, not over one stream. */
     /* For servers: */
     uint16_t ports[SIM_MEMBERS_MAX];   /* By member, from m1; 0 is the server's own. */
+    sim_machine_number proxies[SIM_MEMBERS_MAX]; /* The application that stands in for that member, or 0. */
     char user[SIM_CREDENTIAL_MAX + 1]; /* Empty: root. */
     char password[SIM_CREDENTIAL_MAX + 1];
 };

@@ -27,3 +27,5 @@ target_link_libraries(copies PRIVATE faultline_flags faultline::reports faultlin
 target_include_directories(copies PRIVATE ${PROJECT_SOURCE_DIR})
 faultline_test_script(server_shared_boots "server;unsanitized" server/shared_boots.sh $<TARGET_FILE:faultline>
     $<TARGET_FILE:copies> ${CMAKE_C_COMPILER})
+faultline_test_script(server_processes "server" server/processes/members.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(server_processes_etcd "server;unsanitized" server/processes/etcd.sh $<TARGET_FILE:faultline>)

@@ -22,20 +22,30 @@ uint32_t check_observed_client(struct check *check, const char *name)
     return CHECK_FIRST_OBSERVED_CLIENT + slot;
 }
 
-uint16_t check_proxy_port(const struct check_clients *clients, uint32_t client, uint32_t member)
+static const struct seen_proxy *find_proxy(const struct check_clients *clients, uint32_t client,
+                                           uint32_t member)
 {
     for (uint32_t slot = 0; slot < clients->proxies.count; slot++) {
         if (clients->proxies.at[slot].client == client && clients->proxies.at[slot].member == member) {
-            return clients->proxies.at[slot].port;
+            return &clients->proxies.at[slot];
         }
     }
-    return 0;
+    return NULL;
 }
 
-void check_client_proxy(struct check *check, uint32_t client, uint32_t member, uint16_t port)
+uint16_t check_proxy_port(const struct check_clients *clients, uint32_t client, uint32_t member)
 {
-    if (check->clients && check_proxy_port(check->clients, client, member) == 0) {
-        *CHECK_PUSH(check->clients->proxies) = (struct seen_proxy){client, member, port};
+    const struct seen_proxy *proxy = find_proxy(clients, client, member);
+    return proxy ? proxy->port : 0;
+}
+
+void check_client_proxy(struct check *check, uint32_t client, uint32_t member, const char *host,
+                        uint16_t port)
+{
+    if (check->clients && !find_proxy(check->clients, client, member)) {
+        struct seen_proxy *proxy = CHECK_PUSH(check->clients->proxies);
+        *proxy = (struct seen_proxy){.client = client, .member = member, .port = port};
+        (void)snprintf(proxy->host, sizeof proxy->host, "%s", host);
     }
 }
 
@@ -49,9 +59,9 @@ const char *check_text_client(struct check_clients *clients, uint32_t client)
 
 const char *check_text_place(struct check_clients *clients, uint32_t client, uint32_t member)
 {
-    uint16_t port = check_proxy_port(clients, client, member);
-    return port != 0 ? check_text(clients, "through the proxy on m%" PRIu32 ":%u", member, port)
-                     : check_text(clients, "on m%" PRIu32, member);
+    const struct seen_proxy *proxy = find_proxy(clients, client, member);
+    return proxy ? check_text(clients, "through the proxy on %s:%u", proxy->host, proxy->port)
+                 : check_text(clients, "on m%" PRIu32, member);
 }
 
 /* A proxy may answer a serializable read from a cache, with the revision at which it stored the reply. Any

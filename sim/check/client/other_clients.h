@@ -21,7 +21,8 @@ struct check_range_filter {
 uint32_t check_observed_client(struct check *check, const char *name);
 /* The client's endpoint for `member` is another process, on this port of the member's machine. That process
  * is a client too, so the writes that it forwards are known from its own requests. */
-void check_client_proxy(struct check *check, uint32_t client, uint32_t member, uint16_t port);
+void check_client_proxy(struct check *check, uint32_t client, uint32_t member, const char *host,
+                        uint16_t port);
 /* The evidence that the report gives for the allowances that follow: "sh changed a member's files". */
 void check_unobserved_because(struct check *check, const char *evidence);
 

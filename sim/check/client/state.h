@@ -203,6 +203,7 @@ struct seen_proxy {
     uint32_t client;
     uint32_t member;
     uint16_t port;
+    char host[16];
 };
 
 /* Keys that an unobserved client may write. */

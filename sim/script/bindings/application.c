@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#define _POSIX_C_SOURCE 200809L
 #include "sim/script/bindings/application.h"
 
 #include "sim/script/api.h"
+#include "sim/script/bindings/processes.h"
 #include "sim/script/fuzz.h"
 #include "sim/script/needs.h"
+#include "sim/world/processes.h"
 
-#include <signal.h>
 #include <stdio.h>
 
 /* Where a state keeps its application objects, by number. */
@@ -83,7 +83,7 @@ int script_cluster_app(lua_State *lua)
     lua_newtable(lua); /* Its rules. */
     (void)lua_setiuservalue(lua, -2, 1);
     lua_rawseti(lua, -2, number);
-    if (is_fuzzed) {
+    if (is_fuzzed && options->host == 0) {
         script_fuzz_add(lua, number);
     }
     script_push_app(lua, number);
@@ -112,24 +112,36 @@ int script_cluster_endpoints(lua_State *lua)
 
 /* --- methods --- */
 
-#define AS_MEMBER(name)                                                                                      \
+/* `needs_machine`: the method acts on the power, the disk or the clock. */
+static sim_machine_number fault_target(lua_State *lua, const char *method, bool needs_machine)
+{
+    sim_machine_number app = script_app_self(lua, method);
+    const char *refusal = sim_colocated_refusal(world_of(lua), app, needs_machine);
+    if (refusal) {
+        script_error(lua, "a:%s: %s", method, refusal);
+    }
+    return app;
+}
+
+#define AS_MEMBER(name, needs_machine)                                                                       \
     static int script_app_##name(lua_State *lua)                                                             \
     {                                                                                                        \
-        sim_machine_number app = script_app_self(lua, #name);                                                \
+        sim_machine_number app = fault_target(lua, #name, needs_machine);                                    \
         script_check_done(lua, "a:" #name "()", sim_member_##name(world_of(lua), app));                      \
         return 0;                                                                                            \
     }
-AS_MEMBER(crash)
-AS_MEMBER(power_off)
-AS_MEMBER(stop)
-AS_MEMBER(pause)
-AS_MEMBER(resume)
-AS_MEMBER(wipe)
+AS_MEMBER(crash, false)
+AS_MEMBER(power_off, true)
+AS_MEMBER(stop, false)
+AS_MEMBER(pause, false)
+AS_MEMBER(resume, false)
+AS_MEMBER(wipe, true)
 #undef AS_MEMBER
 
 static int script_app_restart(lua_State *lua)
 {
-    sim_machine_number app = script_app_self(lua, "restart");
+    sim_machine_number app =
+        fault_target(lua, "restart", lua_istable(lua, 2) && lua_getfield(lua, 2, "image") != LUA_TNIL);
     struct sim_world *world = world_of(lua);
     if (!lua_isnoneornil(lua, 2)) {
         const struct sim_app_options *options = script_app_read(lua, sim_app_options_of(world, app), NULL);
@@ -143,21 +155,27 @@ static int script_app_restart(lua_State *lua)
 
 static int script_app_signal(lua_State *lua)
 {
-    static const char *const names[] = {"HUP", "INT", "QUIT", "KILL", "USR1", "USR2", "TERM", NULL};
-    static const int signals[] = {SIGHUP, SIGINT, SIGQUIT, SIGKILL, SIGUSR1, SIGUSR2, SIGTERM};
-    static const struct script_key key = {.name = "name", .type = SCRIPT_CHOICE, .choices = names};
-    const struct script_path path = {.call = "a:signal(name)"};
-    sim_machine_number app = script_app_self(lua, "signal");
-    uint32_t choice = 0;
-    lua_settop(lua, 2);
-    script_read_value(lua, 2, &path, &key, &choice);
-    script_check_done(lua, path.call, sim_app_signal(world_of(lua), app, signals[choice], names[choice]));
-    return 0;
+    return script_process_signal(lua, script_app_self(lua, "signal"), "a:signal(name)");
+}
+
+static int script_app_processes(lua_State *lua)
+{
+    return script_processes(lua, script_app_self(lua, "processes"));
+}
+
+static int script_app_on(lua_State *lua)
+{
+    return script_output_on(lua, script_app_self(lua, "on"));
+}
+
+static int script_app_await(lua_State *lua)
+{
+    return script_output_await(lua, script_app_self(lua, "await"));
 }
 
 static int script_app_image(lua_State *lua)
 {
-    return script_push_image(lua, script_app_self(lua, "image"));
+    return script_push_image(lua, fault_target(lua, "image", true));
 }
 
 static int script_app_read_file(lua_State *lua)
@@ -173,7 +191,7 @@ static int script_app_list_files(lua_State *lua)
 static int script_app_slow(lua_State *lua)
 {
     static const char call[] = "a:slow(factor)";
-    sim_machine_number app = script_app_self(lua, "slow");
+    sim_machine_number app = fault_target(lua, "slow", true);
     uint32_t thousandths = script_check_slowdown(lua, call);
     script_check_done(lua, call, sim_member_slow(world_of(lua), app, thousandths, HOST_STAGE_COUNT));
     return 0;
@@ -181,13 +199,13 @@ static int script_app_slow(lua_State *lua)
 
 static int script_app_disk(lua_State *lua)
 {
-    script_disk(lua, script_app_self(lua, "disk"));
+    script_disk(lua, fault_target(lua, "disk", true));
     return 0;
 }
 
 static int script_app_clock(lua_State *lua)
 {
-    script_clock(lua, script_app_self(lua, "clock"), "a:clock{drift=, freeze=, skew=, jump=}");
+    script_clock(lua, fault_target(lua, "clock", true), "a:clock{drift=, freeze=, skew=, jump=}");
     return 0;
 }
 
@@ -218,7 +236,7 @@ static void get_app(lua_State *lua, const void *object, size_t field)
         view.is_alive ? lua_pushnil(lua) : lua_pushinteger(lua, view.status);
         break;
     case FIELD_now:
-        script_push_ns(lua, sim_machine_local(world_of(lua), app));
+        script_push_ns(lua, sim_machine_local(world_of(lua), sim_host_of(world_of(lua), app)));
         break;
     case FIELD_COUNT:
         break;

@@ -22,7 +22,8 @@ const struct sim_app_options *script_app_read(lua_State *lua, const struct sim_a
 /* application_output.c */
 void script_app_output_open(lua_State *lua);
 void script_app_listen(struct script_run *run);
-int script_app_on(lua_State *lua);
-int script_app_await(lua_State *lua);
+/* The methods `on` and `await` of an application or a member, which is at index 1. */
+int script_output_on(lua_State *lua, sim_machine_number machine);
+int script_output_await(lua_State *lua, sim_machine_number machine);
 
 #endif

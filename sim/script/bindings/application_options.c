@@ -194,6 +194,7 @@ const struct sim_app_options *script_app_read(lua_State *lua, const struct sim_a
         {"may_exit", SCRIPT_BOOL, offsetof(struct flags, may_exit), 0, 0, NULL},
         is_fuzzed ? (struct script_key){"fuzz", SCRIPT_BOOL, offsetof(struct flags, is_fuzzed), 0, 0, NULL}
                   : (struct script_key){"image", SCRIPT_ANY, 0, 0, 0, NULL},
+        {"on", SCRIPT_ANY, 0, 0, 0, NULL}, /* Last, because a restart lacks it. */
     };
     const struct reading reading = {lua,
                                     script_state_of(lua)->run->arena,
@@ -204,7 +205,7 @@ const struct sim_app_options *script_app_read(lua_State *lua, const struct sim_a
                "a table that starts with the command line, such as { \"python3\", \"main.py\" }");
     }
     push_named_part(lua, TABLE);
-    script_read_table(lua, NAMED, &reading.path, keys, sizeof keys / sizeof keys[0], &flags);
+    script_read_table(lua, NAMED, &reading.path, keys, sizeof keys / sizeof keys[0] - !is_fuzzed, &flags);
     struct sim_app_options *options = base_arena_alloc(reading.arena, sizeof *options);
     *options = *base;
     options->may_exit = flags.may_exit;
@@ -231,6 +232,9 @@ const struct sim_app_options *script_app_read(lua_State *lua, const struct sim_a
     }
     if (lua_getfield(lua, NAMED, "exits") != LUA_TNIL) {
         options->exits = read_exits(&reading, EXITS);
+    }
+    if (lua_getfield(lua, NAMED, "on") != LUA_TNIL) {
+        options->host = script_check_member(lua, lua_gettop(lua), "c:app: on");
     }
     if (is_fuzzed) {
         *is_fuzzed = flags.is_fuzzed;

@@ -1,4 +1,4 @@
-/* a:on and a:await: invariants over the lines that applications print.
+/* `on` and `await`: invariants over the lines that applications and members print.
  *
  * The world delivers one line per step. The line's callbacks start first, in the order of their
  * registration, and then the tasks that waited for it go on. */
@@ -6,6 +6,7 @@
 #include "sim/script/bindings/application.h"
 
 #include "sim/script/api.h"
+#include "sim/script/needs.h"
 #include "sim/script/text.h"
 #include "sim/world/member_options.h"
 
@@ -26,7 +27,13 @@ struct delivery {
 static const char match_key;
 static const char sometimes_key;
 
-static const char await_call[] = "a:await";
+static const char app_await[] = "a:await";
+static const char member_await[] = "m:await";
+
+static const char *await_call(sim_machine_number machine)
+{
+    return sim_is_app_number(machine) ? app_await : member_await;
+}
 
 void script_app_output_open(lua_State *lua)
 {
@@ -57,7 +64,7 @@ static bool start_callbacks(lua_State *lua, struct delivery *delivery)
 {
     const struct sim_app_report *report = delivery->report;
     bool has_matched = false;
-    script_push_app(lua, report->app);
+    (sim_is_app_number(report->app) ? script_push_app : script_push_member)(lua, report->app);
     (void)lua_getiuservalue(lua, -1, 1);
     int rules = lua_gettop(lua);
     for (lua_Integer i = 1; lua_rawgeti(lua, rules, i) != LUA_TNIL; i++) {
@@ -82,7 +89,7 @@ static bool wake_waiting(lua_State *lua, struct delivery *delivery)
     int top = lua_gettop(lua);
     for (struct script_task *task = delivery->run->tasks; task; task = task->next) {
         struct script_wait *wait = &task->wait;
-        if (!wait->is_waiting || wait->what != await_call || wait->number != report->app) {
+        if (!wait->is_waiting || wait->what != await_call(report->app) || wait->number != report->app) {
             continue;
         }
         (void)script_where(task->thread, &delivery->place, NULL);
@@ -137,10 +144,22 @@ void script_app_listen(struct script_run *run)
     sim_app_listen(run->world, on_report, run);
 }
 
-int script_app_on(lua_State *lua)
+/* A member's object outlives the run, so its rules start afresh at the first use. */
+static void listen_to(lua_State *lua, sim_machine_number machine, const char *call)
 {
-    static const char call[] = "a:on(pattern, fn)";
-    (void)script_app_self(lua, "on");
+    struct script_run *run = script_run_check(lua, call);
+    script_need(lua, SIM_CAN_PROCESSES);
+    script_app_listen(run);
+    if (!sim_is_app_number(machine) && sim_app_hear_member(run->world, machine)) {
+        lua_newtable(lua);
+        (void)lua_setiuservalue(lua, 1, 1);
+    }
+}
+
+int script_output_on(lua_State *lua, sim_machine_number machine)
+{
+    const char *call = sim_is_app_number(machine) ? "a:on(pattern, fn)" : "m:on(pattern, fn)";
+    listen_to(lua, machine, call);
     (void)script_check_text(lua, 2, call);
     script_check_function(lua, 3, call);
     (void)lua_getiuservalue(lua, 1, 1);
@@ -160,32 +179,37 @@ static int end_await(lua_State *lua, int status, lua_KContext context)
     const struct script_wait *wait = (const struct script_wait *)context;
     (void)status;
     if (wait->is_late) {
+        struct sim_world *world = script_state_of(lua)->run->world;
+        sim_machine_number machine = (sim_machine_number)wait->number;
         struct sim_app_view view;
         char limit[32];
-        sim_app_view(script_state_of(lua)->run->world, (sim_machine_number)wait->number, &view);
+        sim_app_view(world, machine, &view);
         script_text_duration(wait->within_ns, limit);
         const char *state = view.is_paused ? "; it is paused" : view.is_alive ? "" : "; it is down: ";
-        script_fail(lua, "a:await: %s printed no line that matches \"%.100s\" within %s%s%s", view.name,
-                    lua_tostring(lua, 2), limit, state, view.exit);
+        script_fail(lua, "%s: %s printed no line that matches \"%.100s\" within %s%s%s", wait->what,
+                    view.name, lua_tostring(lua, 2), limit, state, view.exit);
     }
     return push_captures(lua, script_wait_response(wait)->keys[0], *(const struct base_bytes *)wait->object);
 }
 
-int script_app_await(lua_State *lua)
+int script_output_await(lua_State *lua, sim_machine_number machine)
 {
     static const struct script_key keys[] = {{"within", SCRIPT_NS, 0, 0, 0, NULL}};
-    const struct script_path path = {.call = await_call};
-    sim_machine_number app = script_app_self(lua, "await");
-    struct script_run *run = script_run_check(lua, await_call);
+    const char *call = await_call(machine);
+    const struct script_path path = {.call = call};
+    struct script_run *run = script_run_check(lua, call);
+    listen_to(lua, machine, call);
     uint64_t within_ns = sim_default_wait_ns(run->world);
-    (void)script_check_text(lua, 2, "a:await(pattern, {within=})");
+    (void)script_check_text(lua, 2,
+                            call == app_await ? "a:await(pattern, {within=})"
+                                              : "m:await(pattern, {within=})");
     lua_settop(lua, 3);
     script_read_table(lua, 3, &path, keys, 1, &within_ns);
     struct base_bytes *pattern = lua_newuserdatauv(lua, sizeof *pattern, 0);
-    *pattern = script_check_bytes(lua, 2, await_call);
-    struct script_wait *wait = script_wait_begin(lua, await_call);
+    *pattern = script_check_bytes(lua, 2, call);
+    struct script_wait *wait = script_wait_begin(lua, call);
     wait->object = pattern;
-    wait->number = app;
+    wait->number = machine;
     wait->within_ns = within_ns;
     run->expects++;
     return script_wait(lua, wait, sim_world_now(run->world) + within_ns, end_await);

@@ -57,6 +57,19 @@ int script_client_done(lua_State *lua, int status, lua_KContext context)
 
 /* --- the machine --- */
 
+/* A client has one connection per member, so a proxy on an application takes the place of an unused member. */
+static sim_machine_number assign_member(lua_State *lua, const char *call, sim_machine_number app,
+                                        struct sim_client_options *out)
+{
+    for (sim_machine_number member = sim_member_count(script_run_check(lua, call)->world); member > 0; member--) {
+        if (out->ports[member - 1] == 0 || out->proxies[member - 1] == app) {
+            out->proxies[member - 1] = app;
+            return member;
+        }
+    }
+    script_error(lua, "%s: found more endpoints than members, which is the limit", call);
+}
+
 /* Replaces "m1:23790" on top of the stack by "m1", and notes the port. */
 static void take_port(lua_State *lua, const char *call, struct sim_client_options *out)
 {
@@ -74,7 +87,12 @@ static void take_port(lua_State *lua, const char *call, struct sim_client_option
     script_need(lua, SIM_CAN_ETCD);
     (void)lua_pushlstring(lua, text, (size_t)(colon - text));
     lua_replace(lua, -2);
-    uint16_t *own = &out->ports[script_check_member(lua, lua_gettop(lua), call) - 1];
+    sim_machine_number host = text[0] == 'a' ? script_check_machine(lua, lua_gettop(lua), call)
+                                             : script_check_member(lua, lua_gettop(lua), call);
+    sim_machine_number member = sim_is_app_number(host) ? assign_member(lua, call, host, out) : host;
+    (void)lua_pushfstring(lua, "m%d", (int)member);
+    lua_replace(lua, -2);
+    uint16_t *own = &out->ports[member - 1];
     if (*own != 0 && *own != port) {
         script_error(lua, "%s: found two ports of %s, expected one per member", call, lua_tostring(lua, -1));
     }
@@ -102,6 +120,13 @@ void script_client_endpoints(lua_State *lua, int index, const char *call, struct
 {
     push_without_ports(lua, lua_absindex(lua, index), call, out);
     uint64_t members = script_check_members(lua, lua_gettop(lua), call);
+    for (sim_machine_number member = 1; member <= SIM_MEMBERS_MAX; member++) {
+        if (out->proxies[member - 1] != 0 && lua_istable(lua, -1) &&
+            lua_rawlen(lua, -1) > (lua_Unsigned)__builtin_popcountll(members)) {
+            script_error(lua, "%s: found a proxy on an application beside m%d, or twice; leave m%d out", call,
+                         (int)member, (int)member);
+        }
+    }
     lua_pop(lua, 1);
     out->endpoint_count = 0;
     for (sim_machine_number member = 1; member <= SIM_MEMBERS_MAX; member++) {

@@ -62,7 +62,10 @@ int script_cluster_dns(lua_State *lua)
     return 0;
 }
 
+enum { NAME_BYTES_MAX = sizeof((struct sim_certificate *)NULL)->name - 1 };
+
 struct reading {
+    char name[NAME_BYTES_MAX + 1];
     int64_t start_ns;
     int64_t expiry_ns;
     bool is_trusted;
@@ -74,6 +77,7 @@ void script_certificate(lua_State *lua, sim_machine_number machine, const char *
         {"starts", SCRIPT_SIGNED_NS, offsetof(struct reading, start_ns), 0, 0, NULL},
         {"expires", SCRIPT_SIGNED_NS, offsetof(struct reading, expiry_ns), 0, 0, NULL},
         {"trusted", SCRIPT_BOOL, offsetof(struct reading, is_trusted), 0, 0, NULL},
+        {"name", SCRIPT_NAME, offsetof(struct reading, name), 0, NAME_BYTES_MAX, NULL},
     };
     struct sim_world *world = script_run_check(lua, call)->world;
     const struct sim_cluster_options *cluster = &sim_world_options(world)->cluster;
@@ -86,12 +90,18 @@ void script_certificate(lua_State *lua, sim_machine_number machine, const char *
         script_error(lua, "%s: found a cluster without TLS, expected cluster = { tls = true }", call);
     }
     int64_t now_ns = (int64_t)sim_world_now(world);
-    sim_machine_certify(world, machine,
-                        &(struct sim_certificate){.has_start = reading.start_ns != INT64_MIN,
-                                                  .has_expiry = reading.expiry_ns != INT64_MIN,
-                                                  .is_untrusted = !reading.is_trusted,
-                                                  .start_ns = now_ns + reading.start_ns,
-                                                  .expiry_ns = now_ns + reading.expiry_ns});
+    struct sim_certificate certificate = {.has_start = reading.start_ns != INT64_MIN,
+                                          .has_expiry = reading.expiry_ns != INT64_MIN,
+                                          .is_untrusted = !reading.is_trusted,
+                                          .start_ns = now_ns + reading.start_ns,
+                                          .expiry_ns = now_ns + reading.expiry_ns};
+    for (size_t i = 0; reading.name[i] != '\0'; i++) {
+        if (reading.name[i] < ' ' || reading.name[i] > '~') {
+            script_error(lua, "%s: name: found other characters, expected printable ASCII", call);
+        }
+        certificate.name[i] = reading.name[i];
+    }
+    sim_machine_certify(world, machine, &certificate);
 }
 
 int script_client_certificate(lua_State *lua)

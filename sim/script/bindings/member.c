@@ -12,6 +12,9 @@
 #include "sim/world/application.h"
 #include "sim/world/deployment.h"
 #include "sim/world/stage.h"
+#include "sim/script/bindings/processes.h"
+#include "sim/world/processes.h"
+#include "sim/script/bindings/application.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -126,7 +129,7 @@ static sim_machine_number app_named(const struct sim_world *world, const char *n
     for (uint32_t i = 1; i <= sim_app_count(world); i++) {
         sim_app_view(world, SIM_MACHINES_MAX + i, &view);
         if (strcmp(view.name, name) == 0) {
-            return SIM_MACHINES_MAX + i;
+            return sim_host_of(world, SIM_MACHINES_MAX + i);
         }
     }
     return 0;
@@ -137,7 +140,7 @@ sim_machine_number script_check_machine(lua_State *lua, int index, const char *c
     const struct script_numbered *client = script_object_at(lua, index, &script_client_class);
     const struct script_numbered *object = client ? client : script_object_at(lua, index, &script_app_class);
     if (object) {
-        return (sim_machine_number)object->number;
+        return sim_host_of(script_run_check(lua, call)->world, (sim_machine_number)object->number);
     }
     sim_machine_number member = member_at(lua, index, call);
     bool is_text = lua_type(lua, index) == LUA_TSTRING;
@@ -326,6 +329,36 @@ static int call_move(lua_State *lua)
     sim_member_url(world, member, url);
     (void)lua_pushstring(lua, url);
     return 1;
+}
+
+static int call_on(lua_State *lua)
+{
+    struct sim_world *world = NULL;
+    return script_output_on(lua, self(lua, "on", &world));
+}
+
+static int call_await(lua_State *lua)
+{
+    struct sim_world *world = NULL;
+    return script_output_await(lua, self(lua, "await", &world));
+}
+
+static int call_processes(lua_State *lua)
+{
+    struct sim_world *world = NULL;
+    return script_processes(lua, self(lua, "processes", &world));
+}
+
+static int call_signal(lua_State *lua)
+{
+    struct sim_world *world = NULL;
+    return script_process_signal(lua, self(lua, "signal", &world), "m:signal(name)");
+}
+
+static int call_may_exit(lua_State *lua)
+{
+    struct sim_world *world = NULL;
+    return script_process_may_exit(lua, self(lua, "may_exit", &world));
 }
 
 static int call_certificate(lua_State *lua)

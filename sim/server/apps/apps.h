@@ -10,6 +10,8 @@
 extern const struct sim_app_host server_app_host;
 /* A line from the application's processes. `text` is its printable form. */
 void server_app_output(struct server_node *node, int pid, struct base_bytes line, const char *text);
+/* Passes a line of an application or a member on to the scenario. */
+void server_app_tell_line(const struct server_node *node, struct base_bytes line);
 void server_app_exited(struct server_node *node);
 /* Did the scenario declare that the application copes without this request? */
 bool server_app_is_optional(const struct server_node *node, const char *request);

@@ -3,11 +3,13 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/server/apps/apps.h"
 
+#include "sim/linux/control.h"
+#include "sim/server/others.h"
+#include "sim/server/processes.h"
 #include "sim/server/sdk/sdk.h"
 
-#include "sim/server/others.h"
-
 #include <assert.h>
+#include <signal.h>
 #include <stdio.h>
 
 static const struct sim_app_options *options_of(const struct server_node *node)
@@ -40,11 +42,11 @@ static void add_environment(struct server_node *node, struct server_command *com
     struct server_command presets = {.binary = command->binary, .arguments = command->arguments};
     server_programs_add_path(node->server, &presets.environment);
     server_arguments_add(&presets.environment, "HOME=/tmp");
-    server_arguments_add(&presets.environment, "HOSTNAME=%s", node->machine->name);
+    server_arguments_add(&presets.environment, "HOSTNAME=%s", server_host_of(node)->machine->name);
     server_arguments_add(&presets.environment, "PYTHONUNBUFFERED=1"); /* Or lines would arrive late. */
     server_sdk_add_environment(&presets.environment);
     command->has_sdk_environment = true;
-    node->server->driver->tool(node, &presets);
+    node->server->driver->tool(server_host_of(node), &presets);
     command->arguments = presets.arguments;
     for (uint32_t i = 0; i < presets.environment.count; i++) {
         const char *setting = presets.environment.items[i];
@@ -66,7 +68,7 @@ static void write_files(const struct server_node *node)
     const struct sim_app_options *options = options_of(node);
     for (uint32_t i = 0; node->machine->as_app.needs_files && i < options->file_count; i++) {
         const struct sim_app_file *file = &options->files[i];
-        int error = linux_kernel_write_file(node->kernel, file->path, file->bytes);
+        int error = linux_kernel_write_file(server_host_of(node)->kernel, file->path, file->bytes);
         if (error != 0) {
             sim_world_halt(node->world, SIM_HALT_USAGE, "files: cannot write %.200s on %s: %s", file->path,
                            node->machine->name, strerror(error));
@@ -78,7 +80,7 @@ static void write_files(const struct server_node *node)
 static void watch_as_client(struct server_node *node)
 {
     const struct sim_app_options *options = options_of(node);
-    struct server_other *other = server_other_program(node, node->pid, options->arguments[0]);
+    struct server_other *other = server_other_program(server_host_of(node), node->pid, options->arguments[0]);
     ((struct server_run *)node->world->target_state)->has_run_tool = true;
     (void)snprintf(other->name, sizeof other->name, "%s", node->machine->name);
     other->has_keys = options->keys != NULL;
@@ -90,9 +92,8 @@ static void watch_as_client(struct server_node *node)
 static void introduce(struct server_node *node)
 {
     check_tally(node->world->check, CHECK_ASSERTIONS_READ, 0);
-    server_programs_mount(node);
-    for (struct sim_machine *other = NULL;
-         node->world->apps.count == 1 && (other = sim_machine_next(node->world, other));) {
+    bool changes_names = node->world->apps.count == 1 || server_host_of(node) != node;
+    for (struct sim_machine *other = NULL; changes_names && (other = sim_machine_next(node->world, other));) {
         if (other->target_state) {
             server_node_write_hosts(other->target_state);
         }
@@ -110,7 +111,10 @@ static void start(struct sim_machine *machine)
         sim_world_halt(node->world, SIM_HALT_UNJUDGED, "%s", refusal);
         return;
     }
-    server_node_boot(node);
+    if (server_host_of(node) == node) {
+        server_node_boot(node);
+    }
+    server_programs_mount(server_host_of(node));
     if (machine->life == 1) {
         introduce(node);
     }
@@ -120,14 +124,14 @@ static void start(struct sim_machine *machine)
     }
     add_environment(node, &command);
     server_exits_start(node);
-    node->pid = server_node_spawn(node, &command, (struct base_bytes){0});
+    node->pid = server_node_spawn(server_host_of(node), &command, (struct base_bytes){0});
     watch_as_client(node);
 }
 
 static void send_signal(struct sim_machine *machine, int signal)
 {
     const struct server_node *node = server_node_of(machine);
-    (void)linux_kernel_signal(node->kernel, node->pid, signal);
+    (void)linux_kernel_signal(server_host_of(node)->kernel, node->pid, signal);
 }
 
 static void kill_all(struct sim_machine *machine)
@@ -135,6 +139,10 @@ static void kill_all(struct sim_machine *machine)
     struct server_node *node = server_node_of(machine);
     struct sim_world *world = node->world;
     server_exits_before_kill(node);
+    if (server_host_of(node) != node) {
+        linux_kernel_control_family(server_host_of(node)->kernel, node->pid, SIGKILL);
+        server_others_forget_process(server_host_of(node), node->pid);
+    }
     node->pid = 0;
     linux_kernel_kill_all(node->kernel);
     server_tools_end(node, true);
@@ -144,22 +152,24 @@ static void kill_all(struct sim_machine *machine)
     }
 }
 
+void server_app_tell_line(const struct server_node *node, struct base_bytes line)
+{
+    line.size -= line.size > 0 && line.data[line.size - 1] == '\r';
+    sim_app_tell(node->world,
+                 &(struct sim_app_report){.kind = SIM_APP_LINE, .app = node->machine->number, .text = line});
+}
+
 void server_app_output(struct server_node *node, int pid, struct base_bytes line, const char *text)
 {
-    if (node->pid == 0) {
+    if (node->pid == 0 || pid != node->pid) {
         return;
     }
-    if (pid == node->pid) {
-        line.size -= line.size > 0 && line.data[line.size - 1] == '\r';
-        if (line.size > 0) {
-            (void)snprintf(node->last_line, sizeof node->last_line, "%.255s", text);
-            server_crash_see(&node->crash, text, node->world->now_ns);
-            server_damage_see_line(node, text);
-        }
-        sim_app_tell(node->world, &(struct sim_app_report){.kind = SIM_APP_LINE,
-                                                           .app = node->machine->number,
-                                                           .text = line});
+    if (line.size > 1 || (line.size == 1 && line.data[0] != '\r')) {
+        (void)snprintf(node->last_line, sizeof node->last_line, "%.255s", text);
+        server_crash_see(&node->crash, text, node->world->now_ns);
+        server_exits_see_line(node, text);
     }
+    server_app_tell_line(node, line);
 }
 
 void server_app_exited(struct server_node *node)
@@ -199,4 +209,5 @@ const struct sim_app_host server_app_host = {.check = check,
                                              .kill = kill_all,
                                              .address = address_of,
                                              .endpoint = endpoint,
-                                             .request = server_http_request};
+                                             .request = server_http_request,
+                                             .processes = &server_process_host};

@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 
+#include "sim/server/processes.h"
 #include "sim/world/application.h"
 
 #include <assert.h>
@@ -88,9 +89,14 @@ static bool is_recent(const struct server_node *node, uint64_t time_ns)
     return node->world->now_ns - time_ns <= EFFECT_NS + paused_ns;
 }
 
+static const struct sim_disk_damage *damage_of(const struct server_node *node)
+{
+    return sim_disk_damage(server_host_of(node)->machine->disk);
+}
+
 static bool has_recent_error(const struct server_node *node)
 {
-    const struct sim_disk_damage *damage = sim_disk_damage(node->machine->disk);
+    const struct sim_disk_damage *damage = damage_of(node);
     return damage->error_count > node->evidence.error_count_at_start && is_recent(node, damage->error_ns);
 }
 
@@ -102,7 +108,7 @@ static const char *delivered_error(const struct server_exit *exit)
 static const char *delivered_bad_data(const struct server_exit *exit)
 {
     const struct server_node *node = exit->node;
-    const struct sim_disk_damage *damage = sim_disk_damage(node->machine->disk);
+    const struct sim_disk_damage *damage = damage_of(node);
     if (damage->has_bad_data) {
         return "its disk lost or corrupted synced data";
     }
@@ -118,7 +124,7 @@ static const char *delivered_lost_data(const struct server_exit *exit)
     if (exit->is_bad_access) {
         return NULL;
     }
-    if (sim_disk_damage(own->machine->disk)->has_bad_data) {
+    if (damage_of(own)->has_bad_data) {
         return "its disk lost or corrupted synced data";
     }
     /* Only peers remember what a member has forgotten. */
@@ -127,8 +133,7 @@ static const char *delivered_lost_data(const struct server_exit *exit)
     }
     for (uint32_t number = 1; number <= world->member_count; number++) {
         const struct server_node *node = world->machines[number]->target_state;
-        if (node && node != own &&
-            (node->has_lost_directory || sim_disk_damage(node->machine->disk)->has_bad_data)) {
+        if (node && node != own && (node->has_lost_directory || damage_of(node)->has_bad_data)) {
             return "another member lost or corrupted synced data";
         }
     }

@@ -34,6 +34,7 @@ struct server_exit_evidence {
     int fatal_pid;                                    /* The last process that caused its own fatal signal, */
     char fatal_place[160];                            /* and where. */
     int starved_pid;          /* The last process that was killed for its use of memory. */
+    bool has_quit;            /* Go's runtime has answered SIGQUIT with its stacks. */
     uint64_t child_report_ns; /* The crash report that a child's exit has used. */
 };
 
@@ -58,7 +59,10 @@ struct server_exit_ledger {
 
 /* Call when a machine's process starts. */
 void server_exits_start(struct server_node *node);
-/* Call as soon as the kernel reports the end of a process that the machine needs. */
+/* Takes a line of the machine's own processes. */
+void server_exits_see_line(struct server_node *node, const char *line);
+/* Call as soon as the kernel reports the end of a process that the machine needs. If the scenario wanted it, and
+ * other commands of the member run on, it is decided at once; otherwise `has_exited` is set. */
 void server_exits_see(struct server_node *node, int pid, int status, int signal);
 /* Decides that exit, and sets the machine's `exit` and `end`. */
 void server_exits_decide(struct server_node *node);
@@ -84,7 +88,6 @@ const char *server_exits_planted_line(const struct server_node *node);
 
 /* Does `pattern` occur in `text` as whole words? `*` stands for any characters. */
 bool server_message_matches(const char *text, const char *pattern);
-/* Takes a line of the machine's own processes. */
 void server_damage_see_line(struct server_node *node, const char *line);
 /* The delivered damage for which the exit's message is declared, or NULL. */
 const char *server_damage_explaining(const struct server_exit *exit);

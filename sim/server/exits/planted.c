@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 
+#include "sim/server/processes.h"
 #include "sim/world/application.h"
 #include "sim/world/plant/plant.h"
 
@@ -16,7 +17,8 @@ static bool must_stay(const struct server_node *node)
     if (machine->role == SIM_ROLE_APPLICATION) {
         return !machine->as_app.options->may_exit && machine->as_app.signals == 0;
     }
-    return run->was_ready && !node->next.binary && node->removal.open_count == 0 && !server_is_removed(node);
+    return run->was_ready && !server_processes_are_touched(node) && !node->next.binary &&
+           node->removal.open_count == 0 && !server_is_removed(node);
 }
 
 const char *server_exits_planted_line(const struct server_node *node)

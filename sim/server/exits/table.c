@@ -5,6 +5,7 @@
 #include "sim/server/state.h"
 
 #include "sim/check/signature.h"
+#include "sim/server/processes.h"
 #include "sim/world/application.h"
 
 #include <assert.h>
@@ -46,9 +47,13 @@ static bool requested(struct server_exit *exit)
 static bool declared(struct server_exit *exit)
 {
     const struct sim_machine *machine = exit->node->machine;
-    bool may_exit = machine->role == SIM_ROLE_APPLICATION && machine->as_app.options->may_exit;
+    const struct server_process *process =
+        exit->child ? NULL : server_process_of(exit->node, exit->node->exited_pid);
+    bool may_exit = sim_is_member(machine) ? process && process->may_exit : machine->as_app.options->may_exit;
     if (may_exit && exit->is_crash) {
-        server_excuse_exit(exit->node, "the application has may_exit", exit->text);
+        server_excuse_exit(exit->node,
+                           process ? "the scenario called may_exit" : "the application has may_exit",
+                           exit->text);
     }
     return may_exit;
 }
@@ -147,15 +152,25 @@ static void take_crash(struct server_exit *exit, struct server_crash *crash, int
 }
 
 /* Runtimes such as the JVM, and shells, turn a fatal signal into the status 128 + its number. */
-static bool was_signalled(const struct server_node *node)
+static bool was_signalled(struct server_node *node)
 {
+    enum { GO_QUIT_STATUS = 2 };
     const uint64_t stops = UINT64_C(1) << SIGTERM | UINT64_C(1) << SIGINT;
-    uint64_t signals = node->machine->as_app.signals;
+    const struct server_process *process = server_process_of(node, node->exited_pid);
+    uint64_t signals = process ? process->signals : node->machine->as_app.signals;
     int signal = node->exit_signal != 0 ? node->exit_signal : node->exit_status - 128;
     if (node->exit_signal == 0 && node->exit_status == 0) {
         return (signals & stops) != 0;
     }
+    signal = node->evidence.has_quit && node->exit_status == GO_QUIT_STATUS ? SIGQUIT : signal;
     return signal > 0 && signal < 64 && (signals >> signal & 1) != 0;
+}
+
+/* Whether the scenario has asked for, or allowed, the end of this process of a member. */
+static bool is_wanted(struct server_node *node)
+{
+    const struct server_process *process = server_process_of(node, node->exited_pid);
+    return process && (process->may_exit || was_signalled(node));
 }
 
 /* Leaves what a scenario sees as the machine's `exit` in `words`. */
@@ -168,12 +183,13 @@ static struct server_exit describe(struct server_node *node, char *words, size_t
                                                ? node->exit_status == 0
                                                : node->exit_signal == SIGTERM && machine->is_leaving};
     words[0] = '\0';
-    if (is_member && !node->next.binary) {
+    bool is_signalled = was_signalled(node);
+    if (is_member && !node->next.binary && !is_signalled) {
         node->server->driver->explain_exit(node, words, size);
     }
     exit.has_message = words[0] != '\0';
     bool is_stopped =
-        is_member ? machine->is_leaving && exit.is_clean && !server_is_removed(node) : was_signalled(node);
+        is_signalled || (is_member && machine->is_leaving && exit.is_clean && !server_is_removed(node));
     if (!exit.has_message && is_stopped) {
         (void)snprintf(words, size, "stopped");
     } else if (!exit.has_message && node->next.binary) {
@@ -194,8 +210,29 @@ void server_exits_start(struct server_node *node)
     assert(!node->has_exited);
     node->last_line[0] = '\0';
     node->crash = (struct server_crash){0};
-    node->evidence = (struct server_exit_evidence){.error_count_at_start =
-                                                       sim_disk_damage(node->machine->disk)->error_count};
+    node->evidence = (struct server_exit_evidence){
+        .error_count_at_start = sim_disk_damage(server_host_of(node)->machine->disk)->error_count};
+}
+
+void server_exits_see_line(struct server_node *node, const char *line)
+{
+    node->evidence.has_quit |= strcmp(line, "SIGQUIT: quit") == 0;
+    server_damage_see_line(node, line);
+}
+
+static void decide_one_process(struct server_node *node)
+{
+    char words[sizeof node->machine->exit];
+    char text[sizeof words + 40];
+    struct server_process *process = server_process_of(node, node->exited_pid);
+    struct server_exit exit = describe(node, words, sizeof words);
+    node->has_exited = false;
+    decide(&exit);
+    process->is_down = true;
+    node->crash = (struct server_crash){0};
+    (void)snprintf(text, sizeof text, "process %d has ended: %s", (int)(process - node->processes) + 1,
+                   words);
+    sim_emit_text(node->world, SIM_EVENT_FAULT, node->machine->number, NULL, base_bytes_of(text));
 }
 
 void server_exits_see(struct server_node *node, int pid, int status, int signal)
@@ -206,6 +243,9 @@ void server_exits_see(struct server_node *node, int pid, int status, int signal)
     node->exited_pid = pid;
     node->exit_status = status;
     node->exit_signal = signal;
+    if (is_wanted(node) && !node->machine->is_leaving && server_has_other_process(node, pid)) {
+        decide_one_process(node);
+    }
 }
 
 void server_exits_decide(struct server_node *node)
@@ -217,6 +257,10 @@ void server_exits_decide(struct server_node *node)
     struct server_exit exit = describe(node, machine->exit, sizeof machine->exit);
     decide(&exit);
     machine->end = exit.end;
+    if (is_wanted(node)) { /* Healing restarts it, as after m:stop(). */
+        machine->is_leaving = true;
+        machine->end = exit.end == MEMBER_END_REMOVED ? exit.end : MEMBER_END_STOPPED;
+    }
     if (exit.end == MEMBER_END_REMOVED) {
         (void)snprintf(machine->exit, sizeof machine->exit, "removed");
     }

@@ -4,6 +4,7 @@
 #include "sim/server/tls/entropy.h"
 
 #include <inttypes.h>
+#include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
@@ -51,11 +52,12 @@ static void add_key_identifier(X509 *certificate)
 
 /* An unsigned certificate for a new key. Only the name of an organisation is set, because etcd takes a
  * common name for a user's. */
-static struct identity begin(const uint64_t words[4], const char *name, const struct sim_certificate *terms)
+static struct identity begin(int64_t epoch_ns, const uint64_t words[4], const char *name,
+                             const struct sim_certificate *terms)
 {
     uint8_t secret[TLS_SECRET_BYTES];
-    int64_t start_ns = SERVER_EPOCH_NS + (terms->has_start ? terms->start_ns : -VALIDITY_NS);
-    int64_t expiry_ns = SERVER_EPOCH_NS + (terms->has_expiry ? terms->expiry_ns : VALIDITY_NS);
+    int64_t start_ns = epoch_ns + (terms->has_start ? terms->start_ns : -VALIDITY_NS);
+    int64_t expiry_ns = epoch_ns + (terms->has_expiry ? terms->expiry_ns : VALIDITY_NS);
     tls_init();
     tls_derive(words, secret);
     struct identity made = {EVP_PKEY_new_raw_private_key(EVP_PKEY_ED25519, NULL, secret, sizeof secret),
@@ -82,11 +84,11 @@ static void sign(X509 *certificate, const struct identity *authority)
     ASN1_OCTET_STRING_free(identifier.keyid);
 }
 
-static struct identity new_authority(uint64_t seed, enum key_purpose purpose)
+static struct identity new_authority(const struct sim_world *world, enum key_purpose purpose)
 {
     struct identity made =
-        begin((uint64_t[]){seed, purpose, 0, 0}, purpose == KEY_AUTHORITY ? "Faultline" : "Unknown",
-              &(struct sim_certificate){0});
+        begin(server_epoch_ns(world), (uint64_t[]){world->seed, purpose, 0, 0},
+              purpose == KEY_AUTHORITY ? "Faultline" : "Unknown", &(struct sim_certificate){0});
     add_extension(made.certificate, NID_basic_constraints, "critical,CA:TRUE");
     add_extension(made.certificate, NID_key_usage, "critical,keyCertSign");
     sign(made.certificate, &made);
@@ -100,7 +102,7 @@ static struct identity new_leaf(const struct server_node *node, const char *user
     const struct sim_certificate terms = user ? (struct sim_certificate){0} : machine->certificate;
     const uint64_t words[] = {node->world->seed, user ? KEY_USER : KEY_MACHINE, machine->number,
                               terms.rotation_count};
-    struct identity made = begin(words, machine->name, &terms);
+    struct identity made = begin(server_epoch_ns(node->world), words, machine->name, &terms);
     char host[SERVER_HOST_MAX];
     char names[160];
     server_host_name(machine, host);
@@ -108,15 +110,15 @@ static struct identity new_leaf(const struct server_node *node, const char *user
                    "DNS:%s,DNS:localhost,IP:127.0.0.1,IP:%" PRIu32 ".%" PRIu32 ".%" PRIu32 ".%" PRIu32, host,
                    node->address >> 24, node->address >> 16 & 255, node->address >> 8 & 255,
                    node->address & 255);
-    if (user) {
-        add_name(made.certificate, "CN", user);
+    if (user || terms.name[0] != '\0') {
+        add_name(made.certificate, "CN", user ? user : terms.name);
     }
     add_extension(made.certificate, NID_key_usage, "critical,digitalSignature");
     add_extension(made.certificate, NID_ext_key_usage, "serverAuth,clientAuth");
     add_extension(made.certificate, NID_subject_alt_name, names);
     struct identity unknown = {0};
     if (terms.is_untrusted) {
-        unknown = new_authority(node->world->seed, KEY_UNKNOWN_AUTHORITY);
+        unknown = new_authority(node->world, KEY_UNKNOWN_AUTHORITY);
     }
     sign(made.certificate, terms.is_untrusted ? &unknown : authority);
     release(&unknown);
@@ -137,7 +139,7 @@ static void write_pem(const struct server_node *node, const char *path, X509 *ce
 
 void tls_install(const struct server_node *node)
 {
-    struct identity authority = new_authority(node->world->seed, KEY_AUTHORITY);
+    struct identity authority = new_authority(node->world, KEY_AUTHORITY);
     struct identity own = new_leaf(node, NULL, &authority);
     write_pem(node, TLS_AUTHORITY_PATH, authority.certificate, NULL);
     write_pem(node, TLS_CERTIFICATE_PATH, own.certificate, NULL);
@@ -146,14 +148,65 @@ void tls_install(const struct server_node *node)
     release(&authority);
 }
 
+/* Empty if the file is missing. */
+static BIO *read_file(const struct server_node *node, const char *path)
+{
+    uint8_t *bytes = NULL;
+    size_t size = 0;
+    BIO *text = BIO_new(BIO_s_mem());
+    if (linux_kernel_read_file(node->kernel, path, &bytes, &size) == 0) {
+        (void)BIO_write_ex(text, bytes, size, &size);
+        free(bytes);
+    }
+    return text;
+}
+
+/* Keeps OpenSSL from asking on the terminal. */
+static char no_password[] = "";
+
+/* A damaged or missing file leaves the client without a certificate, which the server then refuses. */
+static void present_files(SSL *ssl, const struct server_node *node)
+{
+    BIO *chain = read_file(node, TLS_CERTIFICATE_PATH);
+    BIO *secret = read_file(node, TLS_KEY_PATH);
+    struct identity own = {PEM_read_bio_PrivateKey(secret, NULL, NULL, no_password),
+                           PEM_read_bio_X509(chain, NULL, NULL, no_password)};
+    bool is_usable =
+        own.key && own.certificate && SSL_use_cert_and_key(ssl, own.certificate, own.key, NULL, 1);
+    for (X509 *next; is_usable && (next = PEM_read_bio_X509(chain, NULL, NULL, no_password));
+         X509_free(next)) {
+        (void)SSL_add1_chain_cert(ssl, next);
+    }
+    release(&own);
+    BIO_free(chain);
+    BIO_free(secret);
+}
+
+static void trust_file(X509_STORE *trusted, const struct server_node *node)
+{
+    BIO *bundle = read_file(node, TLS_AUTHORITY_PATH);
+    for (X509 *next; (next = PEM_read_bio_X509(bundle, NULL, NULL, no_password)); X509_free(next)) {
+        (void)X509_STORE_add_cert(trusted, next);
+    }
+    BIO_free(bundle);
+}
+
 void tls_identify(SSL *ssl, const struct server_node *node, const char *user)
 {
-    struct identity authority = new_authority(node->world->seed, KEY_AUTHORITY);
-    struct identity own = new_leaf(node, user, &authority);
     X509_STORE *trusted = X509_STORE_new();
-    tls_must(trusted && X509_STORE_add_cert(trusted, authority.certificate) &&
-             SSL_set0_verify_cert_store(ssl, trusted) && SSL_use_certificate(ssl, own.certificate) &&
-             SSL_use_PrivateKey(ssl, own.key));
-    release(&own);
-    release(&authority);
+    tls_must(trusted && SSL_set0_verify_cert_store(ssl, trusted));
+    if (node->has_certificate) {
+        trust_file(trusted, node);
+    }
+    if (node->has_certificate && !user) {
+        present_files(ssl, node);
+    } else {
+        struct identity authority = new_authority(node->world, KEY_AUTHORITY);
+        struct identity own = new_leaf(node, user, &authority);
+        tls_must((node->has_certificate || X509_STORE_add_cert(trusted, authority.certificate)) &&
+                 SSL_use_certificate(ssl, own.certificate) && SSL_use_PrivateKey(ssl, own.key));
+        release(&own);
+        release(&authority);
+    }
+    ERR_clear_error(); /* Reading to the end of a file leaves one. */
 }

@@ -13,8 +13,8 @@ struct ssl_st;
 
 /* Writes the three files, with the machine's current certificate, name and address. */
 void tls_install(const struct server_node *node);
-/* Makes the connection trust the run's authority and present the machine's certificate. With a `user`, it
- * presents one with that common name instead, which no fault affects. */
+/* Makes the connection use the machine's three files, as its programs do. With a `user`, it presents a
+ * certificate of the run's authority with that common name instead, which no fault affects. */
 void tls_identify(struct ssl_st *ssl, const struct server_node *node, const char *user);
 
 #endif

@@ -30,7 +30,8 @@ static uint64_t client_random(void *context)
 static bool lives_there(const struct sim_machine *machine, uint32_t endpoint)
 {
     uint32_t member = machine->as_client.endpoints[endpoint];
-    return sim_machine_at(machine->world, member)->address == machine->as_client.endpoint_addresses[endpoint];
+    return machine->as_client.proxies[member - 1] != 0 ||
+           sim_machine_at(machine->world, member)->address == machine->as_client.endpoint_addresses[endpoint];
 }
 
 static void client_send(void *context, uint32_t endpoint, uint64_t connection,
@@ -338,6 +339,7 @@ sim_machine_number sim_client_new(struct sim_world *world, const struct sim_clie
         .renews_in_turn = options->renews_in_turn,
     };
     memcpy(machine->as_client.ports, options->ports, sizeof options->ports);
+    memcpy(machine->as_client.proxies, options->proxies, sizeof options->proxies);
     memcpy(machine->as_client.user, options->user, sizeof options->user);
     memcpy(machine->as_client.password, options->password, sizeof options->password);
     if (options->user[0] != '\0') {

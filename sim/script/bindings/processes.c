@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "sim/script/bindings/processes.h"
+
+#include "sim/script/needs.h"
+#include "sim/world/processes.h"
+
+#include <signal.h>
+
+static struct sim_world *world_of(lua_State *lua, const char *call)
+{
+    struct sim_world *world = script_run_check(lua, call)->world;
+    script_need(lua, SIM_CAN_PROCESSES);
+    return world;
+}
+
+/* The text stays valid while the table at `index` does. */
+static struct sim_process_choice read_choice(lua_State *lua, int index, const char *call)
+{
+    enum { PLACE_MAX = 64 };
+    static const struct script_key keys[] = {{"process", SCRIPT_ANY, 0, 0, 0, NULL}};
+    struct sim_process_choice choice = {0};
+    lua_settop(lua, index);
+    script_read_table(lua, index, &(struct script_path){.call = call}, keys, 1, &choice);
+    int type = lua_istable(lua, index) ? lua_getfield(lua, index, "process") : LUA_TNIL;
+    if (type == LUA_TSTRING && lua_tostring(lua, -1)[0] != '\0') {
+        choice.text = lua_tostring(lua, -1);
+    } else if (type == LUA_TNUMBER && lua_tointeger(lua, -1) >= 1 && lua_tointeger(lua, -1) <= PLACE_MAX) {
+        choice.place = (uint32_t)lua_tointeger(lua, -1);
+    } else if (type != LUA_TNIL) {
+        char found[96];
+        script_describe(lua, lua_gettop(lua), found);
+        script_error(lua,
+                     "%s: process: found %s, expected a part of a command line, or the number of a command",
+                     call, found);
+    }
+    return choice;
+}
+
+static void append(void *context, const char *command)
+{
+    lua_State *lua = context;
+    (void)lua_pushstring(lua, command);
+    lua_rawseti(lua, -2, (lua_Integer)lua_rawlen(lua, -2) + 1);
+}
+
+int script_processes(lua_State *lua, sim_machine_number machine)
+{
+    struct sim_world *world = world_of(lua, "processes");
+    lua_newtable(lua);
+    sim_processes_list(world, machine, append, lua);
+    return 1;
+}
+
+int script_process_signal(lua_State *lua, sim_machine_number machine, const char *call)
+{
+    static const char *const names[] = {"HUP",  "INT",  "QUIT", "KILL", "USR1",
+                                        "USR2", "TERM", "STOP", "CONT", NULL};
+    static const int signals[] = {SIGHUP,  SIGINT,  SIGQUIT, SIGKILL, SIGUSR1,
+                                  SIGUSR2, SIGTERM, SIGSTOP, SIGCONT};
+    static const struct script_key key = {.name = "name", .type = SCRIPT_CHOICE, .choices = names};
+    struct sim_world *world = world_of(lua, call);
+    const struct sim_process_choice choice = read_choice(lua, 3, call);
+    uint32_t place = 0;
+    script_read_value(lua, 2, &(struct script_path){.call = call}, &key, &place);
+    script_check_done(lua, call, sim_process_signal(world, machine, &choice, signals[place], names[place]));
+    return 0;
+}
+
+int script_process_may_exit(lua_State *lua, sim_machine_number member)
+{
+    static const char call[] = "m:may_exit{process=}";
+    struct sim_world *world = world_of(lua, call);
+    const struct sim_process_choice choice = read_choice(lua, 2, call);
+    script_check_done(lua, call, sim_process_allow_exit(world, member, &choice));
+    return 0;
+}
+
+int script_cluster_reset(lua_State *lua)
+{
+    static const char call[] = "c:reset(a, b)";
+    (void)script_cluster_self(lua, "reset");
+    struct sim_world *world = world_of(lua, call);
+    sim_machine_number machine = script_check_machine(lua, 2, call);
+    sim_machine_number peer = lua_isnoneornil(lua, 3) ? 0 : script_check_machine(lua, 3, call);
+    uint32_t count = 0;
+    script_check_done(lua, call, sim_connections_reset(world, machine, peer, &count));
+    lua_pushinteger(lua, count);
+    return 1;
+}
