@@ -32,7 +32,7 @@ BEGIN {
     allow("core/wire", "core/base/ " types)
     allow("core/client", "core/base/ core/wire/ " types)
     allow("core/member", "core/base/ core/raft/ core/wal/ core/kv/ core/lease/ core/wire/ core/disk.h core/host.h")
-    allow("sim/base", "")
+    allow("sim/base", "core/base/bytes.h")
     allow("sim/check", "core/ sim/check/models/ sim/base/encoding.h sim/check/histories/linear.h")
     allow("sim/check/histories", "core/base/ sim/base/ sim/check/models/ sim/check/table.h sim/check/utf8.h")
     allow("sim/check/models", "core/base/ sim/check/table.h sim/check/utf8.h")
