@@ -234,6 +234,9 @@ static json_t *failures(const struct campaign *campaign, const struct campaign_t
         json_object_set_new(one, "replay",
                             own_text(report_text_replay(campaign, tally->scenario, failure->seed)));
         json_object_set_new(one, "events", report_json_events(failure->events, failure->event_count));
+        if (failure->stacks) {
+            json_object_set_new(one, "stacks", lines(failure->stacks));
+        }
         if (failure->log) {
             json_object_set_new(one, "log", lines(failure->log));
         }

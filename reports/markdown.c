@@ -83,6 +83,9 @@ void report_markdown(const struct report_run *run, const struct campaign_event *
         campaign_events_print(events, event_count, event_count, out);
         fputs("```\n\n", out);
     }
+    if (run->failure && run->failure->stacks) { /* No line starts with a name of the program's, or a fence. */
+        fprintf(out, "Stacks at the end, in brief:\n\n```text\n%s```\n\n", run->failure->stacks);
+    }
     if (run->explanation) {
         report_explanation_print(run, true, out);
     }

@@ -160,6 +160,7 @@ include(server/tests.cmake)
 include(verdicts/tests.cmake)
 include(results/tests.cmake)
 include(clients/tests.cmake)
+include(debugger/tests.cmake)
 include(models/tests.cmake)
 include(workloads/tests.cmake)
 

@@ -37,6 +37,7 @@ static const char *const statements[DB_STATEMENTS] = {
     [DB_PUT_COVERAGE] = "INSERT OR REPLACE INTO coverage VALUES(?,?,?)",
     [DB_PUT_LIMIT] = "INSERT OR REPLACE INTO limitation VALUES(?,?,?,?,?,?,?)",
     [DB_PUT_LOG] = "INSERT OR REPLACE INTO log VALUES(?,?,?)",
+    [DB_PUT_STACKS] = "INSERT OR REPLACE INTO stacks VALUES(?,?,?)",
     [DB_PUT_DIAGRAM] = "INSERT OR REPLACE INTO diagram VALUES(?,?,?)",
     [DB_PUT_MEASURED] = "INSERT OR REPLACE INTO covered VALUES(?,?)",
     [DB_FIND_SCENARIO] = "SELECT id FROM scenario WHERE file = ? AND name = ?",
@@ -381,6 +382,7 @@ void report_db_put_events(struct report_db *db, const struct campaign_tally *tal
     sqlite3_int64 id = tally->failure_count > 0 ? report_db_scenario(db, tally->scenario) : 0;
     for (size_t i = 0; i < tally->failure_count; i++) {
         const struct campaign_failure *failure = &tally->failures[i];
+        put_word(db, DB_PUT_STACKS, id, failure->seed, failure->stacks);
         put_word(db, DB_PUT_DIAGRAM, id, failure->seed, failure->diagram);
         for (size_t place = 0; place < failure->event_count; place++) {
             const struct campaign_event *row = &failure->events[place];

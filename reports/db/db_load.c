@@ -189,6 +189,9 @@ static void load_events(sqlite3 *handle, sqlite3_int64 id, struct campaign_failu
         report_db_copy(row, 3, event->member, sizeof event->member);
     }
     (void)sqlite3_finalize(row);
+    row = report_db_query(handle, "SELECT text FROM stacks WHERE scenario = ? AND seed = ?", id, failure->seed);
+    failure->stacks = report_db_next(row) ? report_db_text(row, 0) : NULL;
+    (void)sqlite3_finalize(row);
     row = report_db_query(handle, "SELECT json FROM diagram WHERE scenario = ? AND seed = ? AND json_valid(json)", id,
                           failure->seed);
     failure->diagram = report_db_next(row) ? report_db_text(row, 0) : NULL;

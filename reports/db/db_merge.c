@@ -34,6 +34,7 @@ static const char superseding[] =
                 "DELETE FROM main.inputs WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.marks WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.log WHERE (scenario, seed) IN superseded;"
+                "DELETE FROM main.stacks WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.diagram WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.coverage WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.limitation WHERE (scenario, seed) IN superseded;"
@@ -72,6 +73,7 @@ static const struct {
     {"marks", "INSERT OR IGNORE INTO marks SELECT new, seed, word FROM other.marks JOIN same ON scenario = old;"},
     {"inputs", "INSERT OR IGNORE INTO inputs SELECT new, seed, word FROM other.inputs JOIN same ON scenario = old;"},
     {"log", "INSERT OR IGNORE INTO log SELECT new, seed, text FROM other.log JOIN same ON scenario = old;"},
+    {"stacks", "INSERT OR IGNORE INTO stacks SELECT new, seed, text FROM other.stacks JOIN same ON scenario = old;"},
     {"diagram", "INSERT OR IGNORE INTO diagram SELECT new, seed, json FROM other.diagram JOIN same ON scenario = old;"},
     {"covered", "INSERT OR IGNORE INTO covered SELECT new, seed FROM other.covered JOIN same ON scenario = old;"},
     {"coverage",

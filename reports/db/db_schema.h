@@ -46,6 +46,7 @@ static const char report_db_more_tables[] =
     "CREATE TABLE IF NOT EXISTS inputs(scenario INTEGER, seed INTEGER, word TEXT,"
     " PRIMARY KEY(scenario, seed)) WITHOUT ROWID;"
     "CREATE TABLE IF NOT EXISTS log(scenario INTEGER, seed INTEGER, text TEXT, PRIMARY KEY(scenario, seed));"
+    "CREATE TABLE IF NOT EXISTS stacks(scenario INTEGER, seed INTEGER, text TEXT, PRIMARY KEY(scenario, seed));"
     "CREATE TABLE IF NOT EXISTS diagram(scenario INTEGER, seed INTEGER, json TEXT, PRIMARY KEY(scenario, seed));"
     "CREATE TABLE IF NOT EXISTS covered(scenario INTEGER, seed INTEGER, PRIMARY KEY(scenario, seed)) WITHOUT ROWID;"
     "CREATE TABLE IF NOT EXISTS part(id TEXT PRIMARY KEY, campaign TEXT, shard INTEGER, shards INTEGER,"

@@ -25,6 +25,7 @@ enum report_db_statement {
     DB_PUT_LIMIT,
     DB_PUT_LOG,
     DB_PUT_DIAGRAM,
+    DB_PUT_STACKS,
     DB_PUT_MEASURED,
     DB_STATEMENTS
 };

@@ -69,6 +69,11 @@ void report_html_failure(const struct campaign *campaign, const struct campaign_
         fprintf(out, "<div class=\"anomaly\" tabindex=\"0\">%s</div>\n", anomaly);
         free(anomaly);
     }
+    if (failure->stacks) {
+        fputs("<details><summary>stacks at the end</summary><pre class=\"log\" tabindex=\"0\">", out);
+        report_text_escape(out, failure->stacks);
+        fputs("</pre></details>\n", out);
+    }
     if (failure->log) {
         fputs("<details><summary>end of the log</summary><pre class=\"log\" tabindex=\"0\">", out);
         report_text_escape(out, failure->log);

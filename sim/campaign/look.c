@@ -9,6 +9,7 @@
 #include "sim/campaign/workers/stop.h"
 #include "sim/campaign/workers/worker.h"
 #include "sim/script/unconfirmed.h"
+#include "sim/target/target.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -82,6 +83,44 @@ static uint64_t time_of_asking(const struct campaign_tally *tally, const struct 
     return time_ns;
 }
 
+static bool has_timeline(const struct campaign_failure *failure)
+{
+    return failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN ||
+           (failure->kind == CAMPAIGN_UNJUDGED && script_unconfirmed_find(failure->sentence, NULL));
+}
+
+bool campaign_is_hang(const struct campaign_failure *failure)
+{
+    bool is_violation = failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN;
+    if (is_violation && failure->judge == CHECK_EXPECT) {
+        return strstr(failure->sentence, " exceeded the time limit of ") ||
+               strstr(failure->sentence, "deadlock: no events are pending");
+    }
+    return (is_violation && failure->judge == CHECK_PROGRESS) ||
+           strstr(failure->sentence, "spins or computes without a system call");
+}
+
+static void skip_step(void *context, struct sim_world *world)
+{
+    (void)context;
+    (void)world;
+}
+
+static void take_stacks(void *context, struct sim_world *world, const struct script_outcome *outcome)
+{
+    struct campaign_failure *failure = context;
+    const struct sim_target *target = sim_target_or_default(sim_world_options(world)->target);
+    if (target->stacks && !target->preemption->must_repeat && campaign_is_hang(failure)) {
+        free(failure->stacks);
+        failure->stacks = target->stacks(world, outcome);
+    }
+}
+
+struct script_observer campaign_stacks_observer(struct campaign_failure *failure)
+{
+    return (struct script_observer){failure, skip_step, take_stacks};
+}
+
 /* In a worker: the run with its story, or for two that parted both again. */
 static void look_at(void *context, uint64_t task, struct base_buffer *result)
 {
@@ -98,6 +137,7 @@ static void look_at(void *context, uint64_t task, struct base_buffer *result)
         campaign_part(tally->file, tally->scenario->number, &options, &campaign_worker_steps, sentence);
         put_events(result, NULL, 0);
         base_put_bytes(result, base_bytes_of(sentence));
+        base_put_bytes(result, base_bytes_of(""));
         return;
     }
     struct campaign_failure until = *failure;
@@ -107,14 +147,19 @@ static void look_at(void *context, uint64_t task, struct base_buffer *result)
     struct campaign_story story;
     campaign_story_init(&story, &until);
     options.sink = &story.sink;
+    until.stacks = NULL;
+    const struct script_observer observer = campaign_stacks_observer(&until);
+    options.observer = &observer;
     struct script_worlds *worlds = NULL;
     struct script_outcome outcome = {0};
     script_run(tally->file, tally->scenario->number, &options, &worlds, &outcome);
     size_t count = 0;
     story.impairments = outcome.impairments;
     struct campaign_event *events = campaign_story_take(&story, &count);
-    put_events(result, events, count);
+    put_events(result, events, has_timeline(failure) ? count : 0);
     base_put_bytes(result, base_bytes_of(""));
+    base_put_bytes(result, base_bytes_of(until.stacks ? until.stacks : ""));
+    free(until.stacks);
     campaign_events_free(events, count);
     script_outcome_release(&outcome);
     script_worlds_free(worlds);
@@ -135,6 +180,10 @@ static bool seen(void *context, uint64_t task, struct base_bytes result)
     } else {
         free(sentence);
     }
+    char *stacks = get_text(&reader);
+    free(failure->stacks);
+    failure->stacks = stacks[0] != '\0' ? campaign_text_copy(stacks) : NULL;
+    free(stacks);
     return true;
 }
 
@@ -174,10 +223,8 @@ void campaign_look_again(const struct campaign_look *look, struct campaign_tally
     struct view view = {.look = look, .tally = tally};
     for (size_t i = 0; i < tally->failure_count && view.count < TIMELINES_MAX; i++) {
         struct campaign_failure *failure = &tally->failures[i];
-        bool has_events = failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN ||
-                          (failure->kind == CAMPAIGN_UNJUDGED && script_unconfirmed_find(failure->sentence, NULL));
         bool is_wanted = failure->is_first || view.count < CAMPAIGN_LOOKS_MAX;
-        if (is_wanted && (has_events || failure->kind == CAMPAIGN_PARTED)) {
+        if (is_wanted && (has_timeline(failure) || campaign_is_hang(failure) || failure->kind == CAMPAIGN_PARTED)) {
             view.failures[view.count++] = failure;
         }
     }

@@ -21,4 +21,9 @@ struct campaign_look {
  * sentence says at which event. What cannot be repeated stays without. */
 void campaign_look_again(const struct campaign_look *look, struct campaign_tally *tally);
 
+/* Did the run stop making progress, exceed its simulated time, or find a thread in an endless loop? */
+bool campaign_is_hang(const struct campaign_failure *failure);
+/* For a further run of the failure's seed. If that is a server's hang, it sets the failure's stacks. */
+struct script_observer campaign_stacks_observer(struct campaign_failure *failure);
+
 #endif

@@ -9,6 +9,7 @@
 #include "sim/campaign/coverage.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
+#include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/ring.h"
@@ -80,6 +81,21 @@ static void print_what(FILE *out, const struct campaign_failure *failure)
     }
 }
 
+static void print_debug_command(FILE *out, const struct campaign_plan_options *plan,
+                                const struct campaign_tally *tally, const struct campaign_failure *failure)
+{
+    fputs("debug it with\n  ", out);
+    campaign_print_command(out, "debug", plan, tally->scenario, failure->seed);
+    if (plan->without) {
+        fprintf(out, " --without %s", plan->without);
+    }
+    if (plan->branch) {
+        fprintf(out, " --branch %s", plan->branch);
+    }
+    campaign_print_recorded(out, &(struct campaign_failure){.marks = failure->marks});
+    fputc('\n', out);
+}
+
 void campaign_print_failure(const struct campaign_printer *printer, const struct campaign_plan_options *plan,
                             const struct campaign_tally *tally, const struct campaign_failure *failure)
 {
@@ -99,11 +115,17 @@ void campaign_print_failure(const struct campaign_printer *printer, const struct
     if (failure->event_count > 0) {
         campaign_events_print(failure->events, failure->event_count, failure->event_count, out);
     }
+    if (failure->stacks) {
+        fprintf(out, "stacks at the end, in brief; replay --stacks prints them whole\n%s", failure->stacks);
+    }
     bool is_violation = failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN;
     if (is_violation && !printer->is_explaining && !plan->branch && !plan->without && !plan->plant) {
         fprintf(out, "find its cause with\n  ");
         campaign_print_command(out, "explain", plan, tally->scenario, failure->seed);
         fprintf(out, "\n");
+    }
+    if (tally->is_server && !plan->plant && (is_violation || failure->event_count > 0 || campaign_is_hang(failure))) {
+        print_debug_command(out, plan, tally, failure);
     }
     fprintf(out, "replay it with\n  ");
     campaign_print_replay(out, plan, tally->scenario, failure->seed);

@@ -136,8 +136,11 @@ int linux_checkpoint_nest(void);
  * although the interrupted linux_kernel_run never returns. */
 void linux_discard_trace(void);
 /* Lets a new process start and run at once on this machine, also if it is paused or off. Every mounted
- * program may be started, and those of the host's system folders unless the machine has an image. */
+ * program may be started, and those of the host's system folders unless the machine has an image. The old
+ * threads are held. */
 void linux_discard_open(struct linux_kernel *kernel);
+/* Lets them go on if all the new ones wait, unless the machine was paused. */
+void linux_discard_maybe_release(struct linux_kernel *kernel);
 
 struct linux_dump {
     int pid;

@@ -29,4 +29,4 @@ in_order() {
     done
 }
 
-digest() { grep -o 'digest [0-9a-f]\{32\}' "${1:-out}"; }
+digest() { grep -o 'digest [0-9a-f]\{32\}' "$1"; }

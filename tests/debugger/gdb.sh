@@ -17,7 +17,7 @@ session() {
 subject_session() { session puts.lua --seed 1 --server ./driver.lua "$@"; }
 
 on_subject 0 '^held'
-plain=$(digest)
+plain=$(digest out)
 
 # Breakpoints, steps and watchpoints, in both directions and across the restart after the third put.
 subject_session --at m1@1.5s <<'END'
@@ -57,7 +57,7 @@ in_order '^m1:100 /opt/bin/subject at 1\.' 'Thread 102 "subject" \(m1:100, in cl
     'Old value = 2' 'New value = 3' 'New value = 1' 'New value = 2' 'New value = 1' 'put_count\+\+' 'New value = 0' \
     'Hardware watchpoint 3' 'New value' ' in tick ' 'New value' 'No more reverse-execution history' '_start' \
     '^the run ends at .*: held' '^held: ' 'exited normally'
-is 'the digest after a session' "$plain" "$(digest)"
+is 'the digest after a session' "$plain" "$(digest out)"
 has m2 hosts
 
 # Other machines, processes and times. The second process runs another program.
@@ -123,7 +123,7 @@ END
 in_order '^m1:100 /usr/bin/subject' 'Breakpoint 1, put .*"v3"' 'Yes.*target:.*libc\.so'
 ! grep -q 'cannot run' out || fail 'expected a command to run without a shell'
 
-# A stripped Go program that is position-independent: names, lines and inlined calls.
+# A stripped Go program: names, lines and inlined calls.
 if command -v go >/dev/null; then
     cat >main.go <<'END'
 package main
@@ -142,7 +142,8 @@ func main() {
 	}
 }
 END
-    GOCACHE=$work/cache CGO_ENABLED=0 go build -buildmode=pie -ldflags='-s -w' -o squares main.go
+    [ "${FAULTLINE_DEEP:-}" = 1 ] && mode=pie || mode=exe # The first compiles the standard library again.
+    GOCACHE=$work/cache go build -buildmode="$mode" -ldflags='-s -w' -o squares main.go
     echo 'scenario "go" { run = function(c) c:app { "squares" }; sleep(5*s) end }' >go.lua
     session go.lua --seed 1 --server ./driver.lua --program ./squares --at a1@3.5s <<'END'
 rbreak main.leaf

@@ -150,7 +150,7 @@ class Walk:
             assert "cannot" not in self.monitor(self.random.choice(("stacks", "run rm -r /data/*"))), self.console
 
     def is_breakable(self, address):
-        """Not in the vDSO, nor in the loader, where breakpoints work only forwards."""
+        """Not in the vDSO, nor in the loader, where some breakpoints work only forwards."""
         return address >> 32 != 0x6000 and not 0 <= address - self.loader < 0x40000
 
     def learn_program(self):

@@ -33,6 +33,7 @@ static void release_failure(struct campaign_failure *failure)
     free(failure->inputs);
     free(failure->marks);
     free(failure->log);
+    free(failure->stacks);
     free(failure->diagram);
 }
 

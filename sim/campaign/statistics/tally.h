@@ -89,6 +89,7 @@ struct campaign_failure {
     char *inputs;  /* As in struct script_outcome; may be NULL. */
     char *marks;   /* Likewise. */
     char *log;     /* Likewise. */
+    char *stacks;  /* Of a server that hangs, once looked for; else NULL. */
     char *diagram; /* For the campaign's page, if it has been drawn ahead or loaded; else NULL. */
 };
 

@@ -8,12 +8,13 @@
 
 /* Far beyond any run, but sums with it do not overflow. */
 #define FROZEN_NS (LINUX_NEVER / 2)
+#define HELD_NS (FROZEN_NS + 1)
 
-static void freeze(struct linux_thread *thread)
+static void freeze(struct linux_thread *thread, uint64_t until_ns)
 {
     if (thread->state != LINUX_ENDED) {
         thread->state = LINUX_DESCHEDULED;
-        thread->resume_ns = FROZEN_NS;
+        thread->resume_ns = until_ns;
     }
 }
 
@@ -51,15 +52,29 @@ void linux_discard_open(struct linux_kernel *kernel)
 {
     assert(!kernel->is_running);
     for (struct linux_thread *thread = kernel->scheduler.threads; thread; thread = thread->next) {
-        if (kernel->is_paused || kernel->is_abandoned || thread->busy.report) {
-            freeze(thread);
-        }
+        freeze(thread,
+               kernel->is_paused || kernel->is_abandoned || thread->busy.report ? FROZEN_NS : HELD_NS);
     }
     if (kernel->is_off) {
         linux_kernel_power_on(kernel, kernel->options.incarnation);
     }
     revive(kernel);
     allow_programs(kernel);
+    linux_settle(kernel);
+}
+
+void linux_discard_maybe_release(struct linux_kernel *kernel)
+{
+    for (const struct linux_thread *thread = kernel->scheduler.threads; thread; thread = thread->next) {
+        if (thread->state == LINUX_RUNNABLE) {
+            return;
+        }
+    }
+    for (struct linux_thread *thread = kernel->scheduler.threads; thread; thread = thread->next) {
+        if (thread->state == LINUX_DESCHEDULED && thread->resume_ns == HELD_NS) {
+            thread->state = LINUX_RUNNABLE; /* One that was blocked tries its call again. */
+        }
+    }
     linux_settle(kernel);
 }
 
@@ -158,7 +173,7 @@ bool linux_discard_dump(struct linux_kernel *kernel, const struct linux_dump *du
     capture_output(process);
     for (struct linux_thread *thread = kernel->scheduler.threads; thread; thread = thread->next) {
         if (thread != chosen && (dump->runs_alone || thread->process != process)) {
-            freeze(thread);
+            freeze(thread, FROZEN_NS);
         } else if (thread->state == LINUX_DESCHEDULED) {
             thread->state = LINUX_RUNNABLE;
         }

@@ -33,6 +33,7 @@ UNREACHABLE(const char *linux_inspect_root(const struct linux_kernel *kernel))
 UNREACHABLE(void linux_trace(const struct linux_tracer *tracer))
 UNREACHABLE(int linux_checkpoint_nest(void))
 UNREACHABLE(void linux_discard_trace(void))
+UNREACHABLE(void linux_discard_maybe_release(struct linux_kernel *kernel))
 UNREACHABLE(void linux_discard_open(struct linux_kernel *kernel))
 UNREACHABLE(bool linux_discard_dump(struct linux_kernel *kernel, const struct linux_dump *dump))
 /* NOLINTEND(misc-unused-parameters) */

@@ -99,7 +99,8 @@ static const char *choose_program(struct execution *execution, struct server_com
     return server_programs_find(node->world, start->arguments.items[0], binary);
 }
 
-/* The other processes and machines run on, so that a client finds its server. */
+/* The machine's processes stand still until the command waits, so that `cat` sees the moment and a client finds
+ * its server. */
 static int execute(struct sim_world *world, void *context)
 {
     struct execution *execution = context;
@@ -117,6 +118,7 @@ static int execute(struct sim_world *world, void *context)
     }
     uint64_t limit_ns = world->now_ns + COMMAND_SECONDS_MAX * SERVER_SECOND;
     while (!refusal && execution->status < 0 && world->now_ns < limit_ns && sim_world_step(world)) {
+        linux_discard_maybe_release(node->kernel);
     }
     if (!refusal && execution->status < 0) {
         server_tools_end(node, true);

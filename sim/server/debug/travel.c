@@ -559,11 +559,15 @@ static int find_address(const uint64_t *addresses, uint32_t count, uint64_t addr
     return -1;
 }
 
-/* gdb has breakpoints in the loader to learn of libraries. Backwards, they would make it forget them all. */
-static bool is_in_loader(uint64_t address)
+/* gdb learns of libraries from breakpoints in the loader, on a nop or an empty function. Backwards, they
+ * would make it forget the libraries of the earlier incarnation. */
+static bool is_library_event(uint64_t address)
 {
     struct linux_mapping_view mapping;
-    return linux_inspect_mapping(debug_state.kernel, debug_state.thread.pid, address, &mapping) &&
+    uint8_t code[5] = {0};
+    (void)read_running(address, code, sizeof code);
+    return (code[0] == 0x90 || code[0] == 0xc3 || memcmp(code, "\xf3\x0f\x1e\xfa\xc3", sizeof code) == 0) &&
+           linux_inspect_mapping(debug_state.kernel, debug_state.thread.pid, address, &mapping) &&
            mapping.start <= address && strncmp(basename(mapping.path), "ld-", strlen("ld-")) == 0;
 }
 
@@ -581,7 +585,7 @@ static bool find_hit(const struct linux_trap *trap, struct hit *hit)
     if (slot >= 0 && trap->kind == LINUX_TRAP_MOVED) {
         hit->move = break_move(trap->address, ++own.break_counts[slot]);
     }
-    if (slot >= 0 && !(SESSION->mode == DEBUG_SCANS && is_in_loader(trap->address))) {
+    if (slot >= 0 && !(SESSION->mode == DEBUG_SCANS && is_library_event(trap->address))) {
         hit->stop.kind = DEBUG_STOP_BREAK;
     }
     for (uint32_t i = 0; i < SESSION->watch_count; i++) {
