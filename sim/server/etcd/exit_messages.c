@@ -10,6 +10,8 @@ const char *const etcd_bad_data_messages[] = {
     "open wal error", "unexpected EOF", "unexpected block type", "[at wal.",
     "failed to recover * from snapshot", "recovering backend from snapshot error",
     "recovered store from snapshot error",
+    /* A log that has lost its first record, which names the member; 3.7 dereferences that record. */
+    "cannot use none as id", "nil pointer dereference [at etcdserver.bootstrap]",
     /* Records. */
     "proto: ", "unmarshal should never fail", "failed to unmarshal", "cannot unmarshal",
     /* bbolt, whose pages have no checksums. */
