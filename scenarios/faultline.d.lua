@@ -190,7 +190,7 @@
 ---@field reads? number `reads = nil`: share of reads or dequeues; nil: 0.5, 0.2, 0.1 and 0.45 for the four workloads
 ---@field length? integer `length = 4`: the most operations in a transaction
 ---@field writes? integer `writes = 16`: appends after which a transaction's key retires
----@field pause? faultline.duration `pause = 0`: the longest pause after each operation of a transaction
+---@field pause? faultline.duration `pause = 0`: the longest pause after each operation of a transaction; most are much shorter
 ---@field isolation? string `isolation = nil`: as for cli:transact
 ---@field consistency? string `consistency = nil`: as for cli:transact
 
@@ -568,6 +568,10 @@ function cluster:workload(name, options) end
 ---`c:isolation_levels()`: return a table from each isolation level to the consistency model that it is checked against
 ---@return table<string, string>
 function cluster:isolation_levels() end
+
+---`c:data_files()`: return the part of a path by which a driver names its data files, for m:disk{file=}; or nil
+---@return string?
+function cluster:data_files() end
 
 ---`c:add_member{learner=, on=m, start=true, within=}`: add a member and return it once it serves
 ---@param options? faultline.add_member_options

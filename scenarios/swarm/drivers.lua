@@ -74,19 +74,6 @@ end
 
 faults.kinds.blackout, faults.kinds.crash_all = on_all("power_off"), on_all("crash")
 
-local damaged -- Only one member, so that a majority keeps its data.
-
----@param swarm swarm.state
----@param m faultline.member?
----@return function? undo
-function faults.kinds.bit_flip(swarm, m)
-  damaged = damaged or m
-  if #swarm.c < 3 or not damaged or not damaged.alive then return end
-  local restart = faults.kinds.crash(swarm, damaged)
-  damaged:disk { rot = choose { 1, 1, 4 } }
-  return restart
-end
-
 local is_failing = {} -- By member name.
 
 -- Only a power loss shows what a failed sync did not write. A server that exits on the error is right, and
@@ -112,14 +99,34 @@ end
 -- A server may delay or refuse a shutdown, so SIGKILL follows SIGTERM, as under a service manager.
 ---@param m faultline.member
 ---@param length number
-function faults.kinds.stop(_, m, length)
+---@param meanwhile? function called once the member is down
+local function shut_down(m, length, meanwhile)
   local deadline = now() + 10*s
   m:stop()
   spawn(function()
     while m.alive and now() < deadline do sleep(50*ms) end
     if m.alive then m:crash() end
+    if meanwhile then meanwhile() end
     sleep(length)
     if not m.alive then m:restart() end
+  end)
+end
+
+function faults.kinds.stop(_, m, length) shut_down(m, length) end
+
+local damaged -- Only one member, so that a majority keeps its data.
+
+-- Only durable data can rot, and a shutdown makes the newest data durable.
+---@param swarm swarm.state
+---@param m faultline.member?
+---@param length number
+function faults.kinds.bit_flip(swarm, m, length)
+  damaged = damaged or m
+  if #swarm.c < 3 or not damaged or not damaged.alive or damaged.paused then return end
+  local file = random(4) > 1 and swarm.c:data_files() or nil -- Damage elsewhere mostly keeps it from starting.
+  local function flip() pcall(damaged.disk, damaged, { rot = 1, file = file }) end -- No such file may exist yet.
+  spawn(function()
+    if damaged.alive and not damaged.paused then shut_down(damaged, length, flip) end
   end)
 end
 

@@ -41,6 +41,7 @@ local world = {
   },
   answers = { each = 2*s, within = 60*s },
 }
+world.network.latency[1] = math.min(world.network.latency[1], world.network.latency[2] / 4)
 local needs = features.enable(world)
 
 local FAULTS = {

@@ -98,6 +98,7 @@ static const struct {
     {"", "experiment", "fun(options: scenario_options)"},
     {"cluster", "members", "member[]"},
     {"cluster", "leaders", "member[]"},
+    {"cluster", "data_files", "string?"},
     {"cluster", "workload", "table"},
     {"cluster", "isolation_levels", "table<string, string>"},
     {"cluster", "followers", "member[]"},

@@ -9,7 +9,7 @@ local ipairs, now, pairs, random, sleep, spawn, type = ipairs, now, pairs, rando
 local NUMBER_MAX, STEPS_MAX, PAUSE_MAX = 999999999, 64, 3600
 local RESERVED = " txn send read-log add read-set enqueue dequeue auth "
 
----@type table? what the target declares: `isolation`, `at_least_once` and `fifo`
+---@type table? what the target declares: `isolation`, `at_least_once`, `fifo` and `data_files`
 local declared
 ---@type table<string, table<integer, true>> by workload and key, the values that were written
 local written = {}
@@ -160,6 +160,8 @@ function cluster.isolation_levels(c)
   native.begin_cluster(c, "isolation_levels", "transactions")
   return decode(native.rules()).isolation
 end
+
+function cluster.data_files() return rules().data_files end
 
 ---Each returns the step of one client, which returns what its operation did.
 ---@type table<string, fun(options: table, shared: table): fun(cli: faultline.client): any, faultline.error?>

@@ -4,7 +4,7 @@ local PORT = 3306
 local driver = {
   name = "mariadb",
   install = "faultline server --get mariadb",
-  programs = { "mariadbd" },
+  programs = { "mariadbd", "rm", "sync" },
   version = { "mariadbd", "--version" },
   guarantees = { "history", "durability", "progress", "isolation" },
   isolation = {
@@ -33,11 +33,19 @@ aria_pagecache_buffer_size = 1M
 key_buffer_size = 1M
 ]]
 
+---As in an installation, a separate run creates InnoDB's files and shuts down cleanly.
 ---@return table command
 function driver.start()
+  local command = { "mariadbd", "--defaults-file=/etc/mariadb.cnf" }
   write_file("/etc/mariadb.cnf", SETTINGS)
-  make_directory("/data/db/mysql")
-  return { "mariadbd", "--defaults-file=/etc/mariadb.cnf" }
+  if not read_file("/data/installed") then
+    exec { "rm", "-rf", "/data/db" }
+    make_directory("/data/db/mysql")
+    local result = exec { command[1], command[2], "--bootstrap" }
+    if result.status ~= 0 or exec({ "sync" }).status ~= 0 then fail(result.stderr) end
+    write_file("/data/installed", "")
+  end
+  return command
 end
 
 ---@param socket driver.socket

@@ -10,6 +10,7 @@ local driver = {
   -- No "history": any replica may answer a direct get, so reads may be stale.
   guarantees = { "durability", "store", "progress", "failover", "log" },
   tolerates = { file_damage = true },
+  data_files = "/streams/logs/msgs/",
   exits = { bad_data = "[FTL] Can't start JetStream: * corrupt" },
   cluster = { election = 4*s }, -- Fixed in the server.
   ready = CLIENTS,

@@ -1,11 +1,12 @@
 -- The workloads of the etcd fuzzer. Each runs until `swarm.is_over`.
 
+local general = require "workloads.general"
 local kubernetes = require "workloads.kubernetes"
 local overlaps = require "etcd.overlaps"
 local requests = require "workloads.kv_requests"
 
 ---@type table<string, fun(swarm: swarm.state, cli: faultline.client)>
-local workloads = { kubernetes = kubernetes.run }
+local workloads = { kubernetes = kubernetes.run, transactions = general.transactions }
 
 function workloads.registers(swarm)
   swarm.c:load { clients = 2, rate = 8, keys = 4, timeout = 3*s, mix = { put = 3, get = 4, txn = 1, delete = 1 } }

@@ -30,7 +30,7 @@ function general.transactions(swarm)
   local consistency = param("consistency", "") -- "": the level's own.
   start(swarm, "transactions", {
     isolation = param("isolation", choose(levels)), consistency = consistency ~= "" and consistency or nil,
-    clients = choose { 6, 10 }, keys = choose { 2, 4, 6 }, writes = choose { 4, 4, 16 },
+    clients = choose { 6, 10, 10 }, keys = choose { 3, 6, 6 }, writes = choose { 4, 4, 4, 16 },
     pause = choose { 0, 5*ms, 20*ms, 20*ms },
   }, 600)
 end

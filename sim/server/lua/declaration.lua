@@ -6,7 +6,8 @@ local native, check, driver = shared.native, shared.check, shared.driver
 local FIELDS = {
   name = "string", programs = "table", mounts = "table", version = "table", guarantees = "table", tolerates = "table",
   cluster = "table", poll = "number", optional_calls = "table", setup = "function or string",
-  install = "string", roles = "table", serves = "table", several_leaders = "boolean", client = "table",
+  install = "string", data_files = "string",
+  roles = "table", serves = "table", several_leaders = "boolean", client = "table",
   isolation = "table", delivery = "table", operations = "table",
   tls = "boolean", image = "string", exits = "table",
   start = "function", ready = "function or number", leader = "function", connect = "function",
@@ -115,8 +116,9 @@ local function declare_rules()
   end
   local delivery = check.options(at("delivery"), driver.delivery, { "at_least_once", "fifo" })
   for _, value in pairs(delivery) do check.that(type(value) == "boolean", at("delivery"), value, "true or false") end
+  check.that((driver.data_files or "/"):find("/"), at("data_files"), driver.data_files, "part of a path, with a slash")
   native.set_rules(native.json_encode { isolation = levels, at_least_once = delivery.at_least_once,
-    fifo = delivery.fifo })
+    fifo = delivery.fifo, data_files = driver.data_files })
 end
 
 local function declare_roles()
