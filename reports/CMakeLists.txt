@@ -16,7 +16,7 @@ function(faultline_page_bytes variable)
 endfunction()
 faultline_page_bytes(page_style style.css)
 faultline_page_bytes(page_body body.html)
-faultline_page_bytes(page_script data.js spans.js state.js scene.js leases.js causes.js pick.js map.js panel.js moment.js main.js)
+faultline_page_bytes(page_script data.js spans.js state.js scene.js leases.js causes.js timeline.js pick.js map.js panel.js moment.js main.js)
 faultline_page_bytes(campaign_style campaign.css)
 faultline_page_bytes(campaign_script campaign.js)
 file(CONFIGURE OUTPUT ${report_page_parts} @ONLY CONTENT [=[

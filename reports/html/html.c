@@ -109,20 +109,20 @@ static void write_verdict(const struct campaign *campaign, size_t held, size_t f
     if (failed == 0 && campaign->gap_count > 0) {
         fputs("<span class=\"open\">Incomplete campaign</span>", out);
     } else if (failed == 0 && campaign_known_runs(campaign) > 0) {
-        fprintf(out, "<span class=\"open\">Known findings in %" PRIu64 " of %" PRIu64 " runs</span>, and no new one",
-                campaign_known_runs(campaign), campaign->tallied);
+        fprintf(out, "<span class=\"open\">Known findings in %" PRIu64 " of %" PRIu64 " run%s</span>, and no new one",
+                campaign_known_runs(campaign), campaign->tallied, campaign->tallied == 1 ? "" : "s");
     } else if (failed == 0 && held == campaign->tally_count) {
         fprintf(out, "<span class=\"good\">%s held</span>: %zu scenario%s",
                 held == 1 ? "It" : "All", held, held == 1 ? "" : "s");
     } else {
-        fprintf(out, "<span class=\"%s\">%zu of %zu scenarios %s</span>",
+        fprintf(out, "<span class=\"%s\">%zu of %zu scenario%s %s</span>",
                 failed > 0 ? "bad" : "open", failed > 0 ? failed : held, campaign->tally_count,
-                failed > 0 ? "failed" : "held");
+                campaign->tally_count == 1 ? "" : "s", failed > 0 ? "failed" : "held");
     }
     write_system(campaign, " on ", out);
     fputs("</h1>\n", out);
-    fprintf(out, "<p class=\"soft\">%zu held · %" PRIu64 " runs · %.*s s simulated · version %s, %s</p>\n",
-            held, campaign->tallied, (int)strcspn(time, "."), time, report_version(), report_build());
+    fprintf(out, "<p class=\"soft\">%zu held · %" PRIu64 " run%s · %.*s s simulated · version %s, %s</p>\n",
+            held, campaign->tallied, campaign->tallied == 1 ? "" : "s", (int)strcspn(time, "."), time, report_version(), report_build());
     for (size_t i = 0; i < report_text_unfinished_count(campaign); i++) {
         char *line = report_text_unfinished(campaign, i);
         fputs("<p><span class=\"tag bad\">not judged</span> ", out);

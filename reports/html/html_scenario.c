@@ -218,7 +218,7 @@ static void write_faults(const struct campaign_tally *all, FILE *out)
         fprintf(out, "<tr><th scope=\"row\">%s</th>", sim_fault_text((enum sim_fault)fault));
         for (int role = 0; role < SIM_STATION_COUNT; role++) {
             write_cell(all->faults[fault][role],
-                       sim_fault_can_find((enum sim_fault)fault, (enum sim_station)role), out);
+                       campaign_fault_is_possible(all, (uint32_t)fault, (uint32_t)role), out);
         }
         fputs("</tr>\n", out);
     }
@@ -243,7 +243,7 @@ static void write_frames(const struct campaign_tally *all, FILE *out)
         fprintf(out, "<tr><th scope=\"row\">%s</th>", sim_coverage_message_text(message));
         for (int fault = 0; fault < SIM_FRAME_COUNT; fault++) {
             write_cell(all->frames[fault][message],
-                       sim_frame_fault_can_befall((enum sim_frame_fault)fault, message), out);
+                       campaign_frame_fault_is_possible(all, (uint32_t)fault, message), out);
         }
         fprintf(out, "<td>%" PRIu64 "</td></tr>\n", passed);
     }
@@ -259,6 +259,7 @@ void report_html_coverage(const struct campaign *campaign, FILE *out)
     }
     for (size_t i = 0; i < campaign->tally_count; i++) {
         const struct campaign_tally *tally = &campaign->tallies[i];
+        all->is_server = tally->is_server && (i == 0 || all->is_server);
         for (uint32_t j = 0; j < SIM_FAULT_COUNT * SIM_STATION_COUNT; j++) {
             (&all->faults[0][0])[j] += (&tally->faults[0][0])[j];
         }

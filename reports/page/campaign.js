@@ -25,7 +25,8 @@ function sift() {
     }
     file.hidden = !next || !next.matches("details.scenario");
   }
-  count.textContent = shown === scenarios.length ? `${shown} scenarios` : `${shown} of ${scenarios.length} scenarios`;
+  const all = `${scenarios.length} scenario${scenarios.length === 1 ? "" : "s"}`;
+  count.textContent = shown === scenarios.length ? all : `${shown} of ${all}`;
 }
 
 for (const button of tools.querySelectorAll("button")) {

@@ -139,7 +139,7 @@ function reader(slot) {
     text(size) {
       const part = bytes.subarray(at, at + size);
       at += size;
-      return new TextDecoder().decode(part).replace(/[\x00-\x1f\x7f]/g, "\ufffd");
+      return new TextDecoder().decode(part).replace(/[\x00-\x08\x0b-\x1f\x7f]/g, "\ufffd");
     },
   };
 }

@@ -47,14 +47,15 @@ function lookAtWhole() {
   look(-runEnd * 0.01, runEnd * 1.01);
 }
 
-/* From where its story begins, if that is not too long ago. */
+function lookAtTimeline() {
+  const { from, to } = timelineSpan();
+  const margin = (to - from) * 0.05;
+  look(from - margin, to + margin);
+}
+
 function lookAtEnding() {
   const end = about.failure?.time ?? runEnd;
-  const began = about.story?.find(([time]) => time > 0)?.[0] ?? 0;
-  if (about.story && end > began && end - began <= WHOLE_NS) {
-    const margin = (end - began) * 0.05;
-    look(began - margin, end + margin);
-  } else if (runEnd <= WHOLE_NS) {
+  if (runEnd <= WHOLE_NS) {
     lookAtWhole();
   } else {
     look(end - ENDING_NS, end + ENDING_NS * 0.06);
@@ -147,6 +148,7 @@ const keys = {
   "+": () => zoom(0.6), "=": () => zoom(0.6), "-": () => zoom(1 / 0.6), w: () => zoom(0.6), s: () => zoom(1 / 0.6),
   a: () => move(-0.2), d: () => move(0.2), ArrowLeft: () => move(-0.2), ArrowRight: () => move(0.2),
   ArrowUp: () => stepRow(-1), ArrowDown: () => stepRow(1), 0: lookAtWhole, v: lookAtEnding,
+  t: () => timelineSpan() && lookAtTimeline(),
   p: () => showPast(!focus.past), ",": () => step(-1), ".": () => step(1),
   Escape: () => select(-1, false),
 };
@@ -168,6 +170,8 @@ document.addEventListener("keydown", (event) => {
 
 element("whole").onclick = lookAtWhole;
 element("ending").onclick = lookAtEnding;
+element("timeline").onclick = lookAtTimeline;
+element("timeline").hidden = !timelineSpan();
 element("in").onclick = () => zoom(0.6);
 element("out").onclick = () => zoom(1 / 0.6);
 element("copy").onclick = copyReplay;
@@ -202,8 +206,8 @@ setTab(about.story ? "story" : "matters");
 if (explanation) {
   showExplanation();
 }
-if (!followLink() && about.failure && about.failure.time !== undefined) {
-  (explanation?.decisive ? lookAtCauseAndEffect : lookAtEnding)();
+if (!followLink() && (about.failure?.time !== undefined || timelineSpan())) {
+  (explanation?.decisive ? lookAtCauseAndEffect : timelineSpan() ? lookAtTimeline : lookAtEnding)();
 } else if (view.to >= runEnd && view.from <= 0) {
   lookAtWhole();
 }

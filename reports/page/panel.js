@@ -125,7 +125,7 @@ function addFilters() {
     addChip(element("machines"), "leases", "leases", !leaseLane.isHidden, showLeases);
   }
   MESSAGES.forEach((name, number) => {
-    if (name === "client") {
+    if (!isShownAtFirst(name)) {
       shown.messages.delete(number);
     }
     addChip(element("messages"), name, name, shown.messages.has(number),
@@ -221,8 +221,9 @@ function fillOther(list) {
 /* How it came to that: rows of the report, each at its event if that is here. */
 function fillStory(list) {
   list.replaceChildren();
-  for (const [time, number, member, text] of about.story) {
-    const row = child(list, "li", "");
+  for (const [place, [time, number, member, text]] of about.story.entries()) {
+    const row = child(list, "li", "", "step");
+    child(row, "span", place < timelineRows.length ? place + 1 : "", place < timelineRows.length ? "badge" : "");
     const slot = slotOfNumber(number);
     row.role = "option";
     if (slot >= 0 && !text.startsWith("now ")) {
@@ -310,8 +311,8 @@ function sayDetail() {
   const slot = focus.selected;
   detail.replaceChildren();
   if (slot < 0) {
-    child(detail, "p", "Hover over an item for details; click to select it. Drag to pan, scroll to zoom. " +
-      "Keys: + − zoom, ← → pan, 0 whole run, v end, ↑ ↓ move in the list, comma and period step.", "soft");
+    child(detail, "p", "Click to select, drag to pan, scroll to zoom. " +
+      "Keys: + − zoom, ← → pan, t timeline, 0 all, v end, ↑ ↓ list, comma and period step.", "soft help");
     return;
   }
   child(detail, "p", `${machineName(data.machine[slot])}: ${eventText(slot)}`);

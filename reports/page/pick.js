@@ -92,6 +92,10 @@ function pick(x, y) {
   if (!lane) {
     return null;
   }
+  const badge = pickBadge(x, y);
+  if (badge) {
+    return badge;
+  }
   const mark = pickMark(lane, x, y);
   const message = mark < 0 ? pickMessage(x, y) : -1;
   const slot = mark >= 0 ? mark : message;

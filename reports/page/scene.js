@@ -449,8 +449,9 @@ function drawNotes() {
     const own = laneOf.get(data.machine[slot]);
     const lane = own?.isApp ? own : laneOf.get(0);
     const x = xOf(data.time[slot]);
-    if (lane && !lane.isHidden && x >= (free.get(lane) ?? GUTTER) && x < size.width) {
-      const text = eventText(slot).replace(/^note: /, "");
+    const hasBadge = timelineRows.some((row) => row.number === data.number[slot]);
+    if (lane && !lane.isHidden && !hasBadge && x >= (free.get(lane) ?? GUTTER) && x < size.width) {
+      const text = eventText(slot).replace(/^note: /, "").split("\n")[0];
       write(text, x + 7, middleOf(lane) + (lane.isApp ? -11 : 4), palette.ink);
       free.set(lane, x + 14 + context.measureText(text).width);
     }
@@ -631,4 +632,5 @@ function draw() {
   drawProbability();
   drawParted();
   drawVerdict();
+  drawTimeline();
 }

@@ -24,6 +24,17 @@ uint64_t campaign_passed_total(const struct campaign_tally *tally, uint32_t mess
     return total;
 }
 
+bool campaign_fault_is_possible(const struct campaign_tally *tally, uint32_t fault, uint32_t role)
+{
+    return !(tally->is_server && fault == SIM_FAULT_TIMER) && sim_fault_can_find((enum sim_fault)fault, (enum sim_station)role);
+}
+
+/* A server's network faults hit TCP segments. Only a cut is known to affect a certain message. */
+bool campaign_frame_fault_is_possible(const struct campaign_tally *tally, uint32_t fault, uint32_t message)
+{
+    return tally->is_server ? fault == SIM_FRAME_SEVER : sim_frame_fault_can_befall((enum sim_frame_fault)fault, message);
+}
+
 static uint32_t pairs(const struct campaign_tally *tally)
 {
     uint32_t count = 0;
@@ -40,13 +51,13 @@ struct campaign_coverage campaign_coverage(const struct campaign_tally *tally)
         bool has_passed = campaign_passed_total(tally, message) > 0;
         out.kinds += has_passed;
         for (uint32_t fault = 0; has_passed && fault < SIM_FRAME_COUNT; fault++) {
-            out.on_kinds_possible += sim_frame_fault_can_befall((enum sim_frame_fault)fault, message);
+            out.on_kinds_possible += campaign_frame_fault_is_possible(tally, fault, message);
             out.on_kinds += tally->frames[fault][message] > 0;
         }
     }
     for (uint32_t fault = 0; fault < SIM_FAULT_COUNT; fault++) {
         for (uint32_t role = 0; role < SIM_STATION_COUNT; role++) {
-            bool is_possible = sim_fault_can_find((enum sim_fault)fault, (enum sim_station)role);
+            bool is_possible = campaign_fault_is_possible(tally, fault, role);
             out.on_roles_possible += is_possible;
             out.on_roles += is_possible && tally->faults[fault][role] > 0;
         }
@@ -64,7 +75,7 @@ void campaign_coverage_sum(FILE *out, const struct campaign_tally *tally)
             coverage.kinds, coverage.pairs);
     const char *lead = "; never injected:";
     for (uint32_t number = 0; sim_coverage_name(number); number++) {
-        if (campaign_fault_total(tally, number) == 0) {
+        if (campaign_fault_total(tally, number) == 0 && !(tally->is_server && number == SIM_FAULT_TIMER)) {
             fprintf(out, "%s %s", lead, sim_coverage_name(number));
             lead = ",";
         }
@@ -166,7 +177,7 @@ void campaign_coverage_print(FILE *out, const struct campaign_tally *tally)
         fprintf(out, "              %-16s", sim_fault_text((enum sim_fault)fault));
         for (int role = 0; role < SIM_STATION_COUNT; role++) {
             print_cell(out, 13, tally->faults[fault][role],
-                       sim_fault_can_find((enum sim_fault)fault, (enum sim_station)role));
+                       campaign_fault_is_possible(tally, (uint32_t)fault, (uint32_t)role));
         }
         fprintf(out, "\n");
     }
@@ -182,7 +193,7 @@ void campaign_coverage_print(FILE *out, const struct campaign_tally *tally)
         fprintf(out, "              %-16s", sim_coverage_message_text(message));
         for (int fault = 0; fault < SIM_FRAME_COUNT; fault++) {
             print_cell(out, 10, tally->frames[fault][message],
-                       sim_frame_fault_can_befall((enum sim_frame_fault)fault, message));
+                       campaign_frame_fault_is_possible(tally, (uint32_t)fault, message));
         }
         fprintf(out, " %10" PRIu64 "\n", campaign_passed_total(tally, message));
     }

@@ -25,5 +25,8 @@ uint64_t campaign_fault_total(const struct campaign_tally *tally, uint32_t numbe
 void campaign_coverage_sum(FILE *out, const struct campaign_tally *tally);
 /* The tables. */
 void campaign_coverage_print(FILE *out, const struct campaign_tally *tally);
+/* Could the tally's system under test have this fault in this role, or on this type of message? */
+bool campaign_fault_is_possible(const struct campaign_tally *tally, uint32_t fault, uint32_t role);
+bool campaign_frame_fault_is_possible(const struct campaign_tally *tally, uint32_t fault, uint32_t message);
 
 #endif

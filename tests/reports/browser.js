@@ -62,6 +62,16 @@ async function useRun() {
   const text = (id) => document.getElementById(id).textContent;
   await wait(50);
   check("the scenario's name is text", text("scenario").includes("<i>") && !document.querySelector("h1 i"));
+  const steps = about.story.slice(0, -1);
+  const numbers = [...document.querySelectorAll("aside .badge")].map((badge) => Number(badge.textContent));
+  const drawn = new Set(badges.map((badge) => badge.row.place));
+  if (!about.explanation) {
+    check("the page opens on the timeline", steps.every(([time], i) => time === 0 || drawn.has(i + 1)));
+    check("the list has the same numbers", numbers.length === steps.length && numbers.every((n, i) => n === i + 1));
+    check("clients' messages are shown", shown.messages.has(MESSAGES.indexOf("client")));
+    const badge = badges[badges.length - 1];
+    check("a number tells its row", pick(badge.x, badge.y).title.includes(badge.row.text));
+  }
   press(",");
   await wait(50);
   check("a key goes to the event before", text("state-when") !== "" && text("detail").includes("event"));
@@ -84,10 +94,20 @@ async function useRun() {
   check("a failure has its story", document.getElementById("tab-story").hidden === (about.failure === null));
 }
 
+function lineCount(element) {
+  const range = document.createRange();
+  range.selectNodeContents(element);
+  return range.getClientRects().length;
+}
+
 async function useCampaign() {
   const shown = () => document.querySelectorAll("details.scenario:not([hidden])").length;
   const all = shown();
   check("names are text", !document.querySelector("main i"));
+  for (const when of document.querySelectorAll(".story .when")) {
+    when.textContent = "1234.123456789 s";
+    check("a time stays on one line", when.scrollWidth <= when.clientWidth && lineCount(when) === 1);
+  }
   press("/");
   check("a key leads to the search", document.activeElement === document.getElementById("search"));
   document.querySelector('#tools button[data-verdict="bad"]').click();

@@ -148,6 +148,10 @@ static void on_sent(void *context, uint64_t cluster_id, const struct raft_messag
         server_saw_vote(node, message->term, message->type == RAFT_MSG_VOTE ? message->from : message->to);
     }
     infer_log(node, message);
+    if (sim_is_cut(node->world, node->machine->number, tap->peer)) {
+        const struct wire_message wire = {.kind = WIRE_RAFT, .raft = *message};
+        node->world->coverage.frames[SIM_FRAME_SEVER][sim_coverage_message(&wire)]++;
+    }
     record(tap, SIM_VERB_SEND, message);
     check_peer_message(node->world->check, node->world->now_ns, node->machine->number, cluster_id, message);
 }

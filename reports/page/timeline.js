@@ -1,0 +1,137 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The rows of the failure timeline, numbered on the lanes as they are in the list. */
+
+const BADGE = 8.5; /* Radius. */
+const BADGE_FONT = "600 10.5px system-ui, sans-serif";
+const CAPTION_FONT = "11px system-ui, sans-serif";
+const CAPTION_MIN = 56; /* Pixels; a shorter caption would say nothing. */
+
+/* The last row, "now …", is the cluster's state and no event. A row of several machines names them all. */
+const timelineRows = (about.story ?? []).filter(([, , member, text]) => !(member === "world" && text.startsWith("now ")))
+  .map(([time, number, member, text], place) => {
+    const source = text.match(/ ← .*, from (m\d+)/)?.[1];
+    return { time, number, text, place: place + 1, names: member.split(" "), source, caption: captionOf(text, source) };
+  });
+let badges = []; /* As last drawn. */
+
+/* Without long ids and a reply's details, for which the lanes have no room. */
+function captionOf(text, source) {
+  const [call, answer] = text.split("\n")[0].replace(/ [0-9a-f]{12,}\b/g, "").split(" ← ");
+  return answer === undefined ? call : `${call} ← ${answer.split(/[,;]/)[0]}${source ? ` from ${source}` : ""}`;
+}
+
+function laneNamed(name) {
+  return laneList.find((lane) => lane.name === name);
+}
+
+function badgeY(lane) {
+  return middleOf(lane) - (lane.isMember ? Math.min(26, lane.height / 2 - BADGE - 1) : 0);
+}
+
+/* Badges that would overlap move apart, and stay in view. */
+function placeBadges(lane) {
+  const own = timelineRows.filter((row) => row.time >= view.from && row.time <= view.to && row.names.includes(lane.name))
+    .map((row) => ({ row, lane, at: xOf(row.time), x: 0, y: badgeY(lane) }));
+  let free = GUTTER + BADGE + 2;
+  for (const badge of own) {
+    badge.x = Math.max(badge.at, free);
+    free = badge.x + 2 * BADGE + 1;
+  }
+  free = size.width - BADGE - 2;
+  for (const badge of [...own].reverse()) {
+    badge.x = Math.min(badge.x, free);
+    free = badge.x - 2 * BADGE - 1;
+  }
+  return own;
+}
+
+function fitText(text, width) {
+  let length = Math.min(text.length, 80);
+  while (length > 0 && context.measureText(`${text.slice(0, length)}…`).width > width) {
+    length--;
+  }
+  return length >= text.length ? text : `${text.slice(0, length).trimEnd()}…`;
+}
+
+/* To the right of each badge, or to the left where the right has less room. */
+function drawCaptions(own) {
+  let free = GUTTER + 2;
+  context.font = CAPTION_FONT;
+  own.forEach((badge, place) => {
+    const right = (own[place + 1] ? own[place + 1].x - BADGE : size.width) - badge.x - BADGE - 10;
+    const left = badge.x - BADGE - free - 10;
+    const isRight = right >= Math.min(left, context.measureText(badge.row.caption).width + 12);
+    free = badge.x + BADGE;
+    if ((isRight ? right : left) >= CAPTION_MIN) {
+      const text = fitText(badge.row.caption, isRight ? right : left);
+      const width = context.measureText(text).width;
+      const x = isRight ? badge.x + BADGE + 5 : badge.x - BADGE - 5 - width;
+      context.fillStyle = palette.raised;
+      context.fillRect(x - 3, badge.y - 8, width + 6, 16);
+      write(text, x, badge.y + 4, palette.ink, CAPTION_FONT);
+      free = Math.max(free, x + width);
+    }
+  });
+}
+
+/* A line to the event's place on its lane, and an arrow from the member that answered a call. */
+function drawBadgeLines(badge) {
+  const source = laneNamed(badge.row.source);
+  context.strokeStyle = context.fillStyle = palette.select;
+  context.lineWidth = 1.5;
+  context.beginPath();
+  strokeLine({ x1: badge.x, y1: badge.y, x2: badge.at, y2: middleOf(badge.lane) - (badge.lane.isMember ? EDGE : 0) });
+  const reply = source && { x1: badge.at, y1: middleOf(source) + EDGE, x2: badge.at, y2: badge.y - BADGE };
+  if (reply) {
+    strokeLine(reply);
+  }
+  context.stroke();
+  if (reply) {
+    context.beginPath();
+    context.arc(reply.x1, reply.y1, 3, 0, 7);
+    drawHead(reply);
+    context.fill();
+  }
+}
+
+function drawTimeline() {
+  const byLane = laneList.filter((lane) => badgeY(lane) >= AXIS + BADGE).map(placeBadges);
+  badges = byLane.flat();
+  context.save();
+  context.beginPath();
+  context.rect(GUTTER, AXIS, size.width, size.height);
+  context.clip();
+  badges.forEach(drawBadgeLines);
+  byLane.forEach(drawCaptions);
+  context.textAlign = "center";
+  for (const badge of badges) {
+    context.fillStyle = palette.select;
+    context.beginPath();
+    context.arc(badge.x, badge.y, BADGE, 0, 7);
+    context.fill();
+    write(String(badge.row.place), badge.x, badge.y + 4, palette.on, BADGE_FONT);
+  }
+  context.restore();
+}
+
+function pickBadge(x, y) {
+  const row = badges.find((badge) => Math.hypot(badge.x - x, badge.y - y) <= BADGE)?.row;
+  return row && { slot: slotOfNumber(row.number), title: `${row.place}. ${row.text.slice(0, 400)}`, rest: timeText(row.time) };
+}
+
+/* From the first row to the violation. Rows at time 0 only describe the start. */
+function timelineSpan() {
+  const from = timelineRows.find((row) => row.time > 0)?.time;
+  const to = about.failure?.time ?? runEnd;
+  return from < to ? { from, to } : null;
+}
+
+/* Clients' messages matter if their calls do. Over many seconds, heartbeats only hide the rest. */
+function isShownAtFirst(messages) {
+  const span = timelineSpan();
+  if (messages === "client") {
+    return about.failure !== null && (timelineRows.some((row) => row.text.includes(" ← ")) || (about.relevant & GROUPS.calls) !== 0);
+  }
+  return messages !== "heartbeat" || !span || span.to - span.from <= ENDING_NS ||
+    timelineRows.some((row) => row.text.includes("Heartbeat"));
+}
