@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/error_line.h"
 
+#include <stdbool.h>
+
 static const struct {
     const char *word;
     enum sim_severity severity;
@@ -28,15 +30,15 @@ static bool is_word(const uint8_t *text, size_t size, const char *word)
     return i == size && word[i] == '\0';
 }
 
-enum sim_severity sim_line_severity(struct base_bytes line)
+enum sim_severity sim_line_severity(const uint8_t *line, size_t size)
 {
     enum sim_severity severity = SIM_LINE_PLAIN;
-    for (size_t start = 0, end = 0; start < line.size; start = ++end) {
-        while (end < line.size && is_in_word(line.data[end])) {
+    for (size_t start = 0, end = 0; start < size; start = ++end) {
+        while (end < size && is_in_word(line[end])) {
             end++;
         }
         for (size_t i = 0; end > start && i < sizeof words / sizeof words[0]; i++) {
-            if (words[i].severity > severity && is_word(line.data + start, end - start, words[i].word)) {
+            if (words[i].severity > severity && is_word(line + start, end - start, words[i].word)) {
                 severity = words[i].severity;
             }
         }

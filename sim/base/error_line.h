@@ -3,7 +3,8 @@
 #ifndef SIM_BASE_ERROR_LINE_H
 #define SIM_BASE_ERROR_LINE_H
 
-#include "core/base/bytes.h"
+#include <stddef.h>
+#include <stdint.h>
 
 /* Servers log errors that they survive, so a line counts only this shortly before an exit. */
 #define SIM_ERROR_RECENT_NS UINT64_C(5000000000)
@@ -11,6 +12,6 @@
 enum sim_severity { SIM_LINE_PLAIN, SIM_LINE_FAILURE, SIM_LINE_ERROR, SIM_LINE_FATAL };
 
 /* By its gravest word, such as "cannot", "error" or "fatal", in any case. */
-enum sim_severity sim_line_severity(struct base_bytes line);
+enum sim_severity sim_line_severity(const uint8_t *line, size_t size);
 
 #endif

@@ -32,6 +32,7 @@ faultline_sources(sim
         statistics/tally.c
         text.c
         timeline/anomaly.c
+        timeline/calls.c
         timeline/causes.c
         timeline/cluster_state.c
         timeline/commits.c

@@ -2,9 +2,11 @@
 #include "sim/campaign/names.h"
 
 #include "sim/campaign/memory.h"
+#include "sim/check/utf8.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 void campaign_names_release(struct campaign_names *names)
 {
@@ -21,6 +23,12 @@ static uint32_t number_of(void *context, uint64_t id)
         }
     }
     return 0;
+}
+
+uint32_t campaign_names_member(const struct campaign_names *names, uint64_t id)
+{
+    struct campaign_names copy = *names;
+    return id != 0 ? number_of(&copy, id) : 0;
 }
 
 static void learn_id(struct campaign_names *names, uint64_t id, uint32_t machine)
@@ -57,4 +65,42 @@ void campaign_names_text(const struct campaign_names *names, const struct sim_re
     own.number_of = number_of;
     own.number_context = &copy;
     (void)sim_event_print(&own, event, out, size);
+}
+
+static char *whole_note(struct base_bytes note)
+{
+    static const char lead[] = "note: ";
+    size_t size = sizeof lead + strlen("\\x00") * note.size;
+    char *text = memcpy(campaign_alloc(size), lead, sizeof lead);
+    size_t used = strlen(text);
+    note.size -= note.data[note.size - 1] == '\n';
+    for (size_t start = 0, end = 0; start < note.size; start = ++end) {
+        while (end < note.size && note.data[end] != '\n' && note.data[end] != '\t') {
+            end++;
+        }
+        used += check_utf8_print(text + used, size - used, note.data + start, end - start);
+        if (end < note.size) {
+            text[used++] = (char)note.data[end];
+        }
+    }
+    return campaign_resize(text, used + 1);
+}
+
+char *campaign_names_whole_text(const struct campaign_names *names, const struct sim_recorder *recorder,
+                                const struct sim_event *event, size_t size)
+{
+    if (event->kind == SIM_EVENT_NOTE && event->text.size > 0) {
+        return whole_note(event->text);
+    }
+    char *text = campaign_resize(NULL, size);
+    campaign_names_text(names, recorder, event, text, size);
+    return campaign_resize(text, strlen(text) + 1);
+}
+
+void campaign_names_print(const char *text, int indent, FILE *out)
+{
+    for (const char *end; (end = strchr(text, '\n')); text = end + 1) {
+        fprintf(out, "%.*s\n%*s", (int)(end - text), text, indent, "");
+    }
+    fprintf(out, "%s\n", text);
 }

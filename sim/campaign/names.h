@@ -4,6 +4,8 @@
 #define SIM_CAMPAIGN_NAMES_H
 
 #include "sim/trace/record.h"
+
+#include <stdio.h>
 #include "sim/world/options.h"
 
 enum { CAMPAIGN_NAME_MAX = 16 };
@@ -27,5 +29,12 @@ void campaign_names_machine(uint32_t machine, char out[CAMPAIGN_NAME_MAX]);
  * it now, and may know more than the event holds; NULL: it is over. */
 void campaign_names_text(const struct campaign_names *names, const struct sim_recorder *recorder,
                          const struct sim_event *event, char *out, size_t size);
+/* The same for free(). A note is whole, with its tabs and line ends; other events are cut to `size`. */
+char *campaign_names_whole_text(const struct campaign_names *names, const struct sim_recorder *recorder,
+                                const struct sim_event *event, size_t size);
+/* Prints such a text and a line end. Further lines are indented. */
+void campaign_names_print(const char *text, int indent, FILE *out);
+/* The number of the member with this id, or 0. */
+uint32_t campaign_names_member(const struct campaign_names *names, uint64_t id);
 
 #endif

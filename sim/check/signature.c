@@ -149,6 +149,29 @@ static void released_signature(const struct check_violation *violation, char out
     check_signature(violation->judge, text, out);
 }
 
+/* Version 0.3.0 described a signal by its frame alone, and took a panic's frame from the handler that raised it
+ * again. For an exit status, it agreed with 0.2.0. */
+static void signature_of_0_3(const struct check_violation *violation, char out[CHECK_SIGNATURE_MAX])
+{
+    char text[sizeof violation->sentence];
+    const char *sentence = violation->sentence;
+    const char *message = violation->judge == CHECK_ASSERTION ? strstr(sentence, CHECK_CRASH_MESSAGE) : NULL;
+    const char *handler = message ? strstr(message, CHECK_CRASH_HANDLER) : NULL;
+    const char *frame = message ? strstr(message, CHECK_CRASH_FRAME) : NULL;
+    const char *note = message ? strstr(message, CHECK_CRASH_EXIT) : NULL;
+    const char *error = note ? strstr(message, CHECK_CRASH_AFTER) : NULL;
+    (void)snprintf(text, sizeof text, "%s", sentence);
+    if (handler && frame) {
+        handler += strlen(CHECK_CRASH_HANDLER);
+        (void)snprintf(text + (frame - sentence), sizeof text - (size_t)(frame - sentence),
+                       CHECK_CRASH_FRAME "%.*s]", (int)strcspn(handler, ";"), handler);
+    } else if (error && error < note && strncmp(message + strlen(CHECK_CRASH_MESSAGE), "signal ", 7) == 0) {
+        const char *rest = frame && frame > error && frame < note ? frame : note;
+        memcpy(text + (error - sentence), rest, strlen(rest) + 1);
+    }
+    check_signature(violation->judge, text, out);
+}
+
 /* Not fnmatch: signatures contain brackets and backslashes, and must match themselves. */
 bool check_signature_matches(const char *pattern, const char *signature)
 {
@@ -207,10 +230,13 @@ bool check_known_matches(const struct check_known *known, size_t slot,
 {
     char signature[CHECK_SIGNATURE_MAX];
     char released[CHECK_SIGNATURE_MAX];
+    char of_0_3[CHECK_SIGNATURE_MAX];
     check_signature(violation->judge, violation->sentence, signature);
     released_signature(violation, released);
+    signature_of_0_3(violation, of_0_3);
     return check_signature_matches(known->patterns[slot], signature) ||
-           check_signature_matches(known->patterns[slot], released);
+           check_signature_matches(known->patterns[slot], released) ||
+           check_signature_matches(known->patterns[slot], of_0_3);
 }
 
 bool check_known_accepts(const struct check_known *known, const struct check_violation *violation,

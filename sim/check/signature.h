@@ -18,6 +18,10 @@ enum { CHECK_SIGNATURE_MAX = 256 };
 #define CHECK_CRASH_MESSAGE " exited unexpectedly: "
 #define CHECK_CRASH_FRAME " [at "
 #define CHECK_CRASH_EXIT "; note: it ended with "
+/* Within MESSAGE, between a status or signal and a line of the log. */
+#define CHECK_CRASH_AFTER " after: "
+/* Before the other note: the frame of a handler that raised the panic again. */
+#define CHECK_CRASH_HANDLER "; note: raised again at "
 
 /* "lease: lease ended early": the checker and symptom, without what varies by seed. One line of UTF-8. */
 void check_signature(enum check_judge checker, const char *sentence, char out[CHECK_SIGNATURE_MAX]);
@@ -40,7 +44,7 @@ struct check_known {
 
 bool check_signature_matches(const char *pattern, const char *signature);
 bool check_known_covers(const struct check_known *known, size_t slot, const struct check_subject *subject);
-/* Whether its pattern matches the violation's signature, or the one that version 0.2.0 gave it. */
+/* Whether its pattern matches the violation's signature, or the one that an earlier release gave it. */
 bool check_known_matches(const struct check_known *known, size_t slot,
                          const struct check_violation *violation);
 /* Whether any entry does both. `known` may be NULL. */

@@ -206,13 +206,14 @@ static void print_event(void *context, const struct sim_event *event)
 {
     struct loud *loud = context;
     char member[CAMPAIGN_NAME_MAX];
-    char text[TEXT_MAX];
     loud->count++;
     campaign_names_learn(&loud->names, event);
     campaign_names_machine(event->machine, member);
-    campaign_names_text(&loud->names, loud->sink.recorder, event, text, sizeof text);
-    fprintf(loud->out, "  %5" PRIu64 ".%09" PRIu64 "s  %-7s  %-14s  %s\n", event->time_ns / 1000000000,
-            event->time_ns % 1000000000, member, sim_event_info(event->kind)->text, text);
+    char *text = campaign_names_whole_text(&loud->names, loud->sink.recorder, event, TEXT_MAX);
+    int indent = fprintf(loud->out, "  %5" PRIu64 ".%09" PRIu64 "s  %-7s  %-14s  ", event->time_ns / 1000000000,
+            event->time_ns % 1000000000, member, sim_event_info(event->kind)->text);
+    campaign_names_print(text, indent, loud->out);
+    free(text);
 }
 
 static void run(struct replay *replay, const struct campaign_unit *unit, struct sim_sink *sink,

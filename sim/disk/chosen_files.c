@@ -75,3 +75,13 @@ void sim_disk_remove_files(struct sim_disk *disk, const char *part)
     }
     sim_disk_names_commit(disk, disk->name_change_next);
 }
+
+const char *sim_disk_name_of(const struct sim_disk *disk, disk_file file)
+{
+    for (uint32_t i = 0; i < disk->name_count; i++) {
+        if (disk->names[i].inode + 1 == file) {
+            return disk->names[i].text;
+        }
+    }
+    return NULL;
+}

@@ -8,8 +8,6 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Servers log exceptions that they survive, so one counts only shortly before the exit. */
-#define RECENT_NS UINT64_C(5000000000)
 enum { LATER_LINES_MAX = 20 };
 
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.$"
@@ -50,7 +48,8 @@ static void set_frame(struct server_crash *crash, const char *text, size_t size)
 
 static void begin(struct server_crash *crash, enum server_crash_state state, bool is_final, uint64_t now_ns)
 {
-    *crash = (struct server_crash){.state = state, .is_final = is_final, .seen_ns = now_ns};
+    *crash =
+        (struct server_crash){.state = state, .is_final = is_final, .seen_ns = now_ns, .error = crash->error};
 }
 
 /* "go.etcd.io/etcd/server/v3/lease.(*lessor).Renew(0xc0, {0x1, 0x2})". The runtime and loggers only raise
@@ -175,10 +174,25 @@ static bool see_native(struct server_crash *crash, const char *line, uint64_t no
     return true;
 }
 
+/* The top frame of a panic that was raised again is only the handler. The first panic's frames lie below it. */
+static void pass_recovery(struct server_crash *crash, const char *line)
+{
+    if (after_prefix(line, "goroutine ")) {
+        crash->recovery_count = 0;
+    } else if (crash->recovery_count > 0 && after_prefix(line, "panic(")) {
+        crash->recovery_count--;
+        if (crash->last_frame[0] == '\0') {
+            memcpy(crash->last_frame, crash->frame, sizeof crash->frame);
+        }
+        crash->state = SERVER_CRASH_GO_FRAMES;
+    }
+}
+
 static bool continue_report(struct server_crash *crash, const char *line)
 {
     switch (crash->state) {
     case SERVER_CRASH_GO_HEADER:
+        crash->recovery_count += after_prefix(line, " panic: ") != NULL;
         crash->state = after_prefix(line, "goroutine ") ? SERVER_CRASH_GO_FRAMES : crash->state;
         crash->is_final = crash->state == SERVER_CRASH_GO_FRAMES;
         return crash->is_final || (after_prefix(line, "fatal error: ") && crash->is_bad_access);
@@ -200,15 +214,30 @@ static bool continue_report(struct server_crash *crash, const char *line)
         return true;
     case SERVER_CRASH_NONE:
     case SERVER_CRASH_JAVA_FRAMES:
+        break;
     case SERVER_CRASH_COMPLETE:
+        pass_recovery(crash, line);
         break;
     }
     return crash->is_final;
 }
 
+/* Of fatal lines the first is the cause; of others the last. */
+static void see_error(struct server_error_line *error, const char *line, uint64_t now_ns)
+{
+    enum sim_severity severity = sim_line_severity((const uint8_t *)line, strlen(line));
+    bool is_graver =
+        severity > error->severity || (severity == error->severity && severity != SIM_LINE_FATAL);
+    if (severity != SIM_LINE_PLAIN && (is_graver || now_ns - error->seen_ns > SIM_ERROR_RECENT_NS)) {
+        *error = (struct server_error_line){.severity = severity, .seen_ns = now_ns};
+        (void)snprintf(error->text, sizeof error->text, "%s", line + strspn(line, " "));
+    }
+}
+
 void server_crash_see(struct server_crash *crash, const char *line, uint64_t now_ns)
 {
     static const char *const go_starts[] = {"panic: ", "fatal error: ", "unexpected fault address", NULL};
+    see_error(&crash->error, line, now_ns);
     if (continue_report(crash, line) || see_native(crash, line, now_ns)) {
         return;
     }
@@ -216,6 +245,7 @@ void server_crash_see(struct server_crash *crash, const char *line, uint64_t now
     if (starts_with_any(line, go_starts)) {
         begin(crash, SERVER_CRASH_GO_HEADER, false, now_ns);
         set_message(crash, "", line, strlen(line));
+        crash->recovery_count = strstr(line, " [recovered, repanicked]") != NULL;
     } else if (rust) {
         /* Other threads often panic in turn, on a poisoned lock or a closed channel. */
         if (!after_prefix(crash->message, "panic") || !server_crash_is_recent(crash, now_ns)) {
@@ -230,7 +260,7 @@ void server_crash_see(struct server_crash *crash, const char *line, uint64_t now
 
 bool server_crash_is_recent(const struct server_crash *crash, uint64_t now_ns)
 {
-    return crash->message[0] != '\0' && (crash->is_final || (now_ns - crash->seen_ns <= RECENT_NS &&
+    return crash->message[0] != '\0' && (crash->is_final || (now_ns - crash->seen_ns <= SIM_ERROR_RECENT_NS &&
                                                              crash->later_line_count <= LATER_LINES_MAX));
 }
 
@@ -262,8 +292,33 @@ const char *server_crash_text(const struct server_crash *crash, const char *exit
     bool is_same = (after_prefix(exit, crash->message) && !after_prefix(exit, "signal ")) ||
                    (text && found && after_prefix(found, text));
     bool has_note = !is_same && strcmp(exit, crash->message) != 0;
-    (void)snprintf(out, size, "%s%s%s%s%s%s", is_same ? exit : crash->message,
+    (void)snprintf(out, size, "%s%s%s%s%s%s%s%s", is_same ? exit : crash->message,
                    has_frame ? CHECK_CRASH_FRAME : "", crash->frame, has_frame ? "]" : "",
+                   crash->last_frame[0] != '\0' ? CHECK_CRASH_HANDLER : "", crash->last_frame,
                    has_note ? CHECK_CRASH_EXIT : "", has_note ? exit : "");
     return out;
+}
+
+void server_crash_name_error(const struct server_crash *crash, uint64_t now_ns, char *text, size_t size)
+{
+    enum { ERROR_BYTES_MIN = 40 };
+    const struct server_error_line *error = &crash->error;
+    const char *number = after_prefix(text, "exit status ");
+    bool is_signal = !number;
+    number = number ? number : after_prefix(text, "signal ");
+    /* A signal's frame already tells crashes apart, and an error that the server survived would split them. */
+    if (!number || error->severity < (is_signal ? SIM_LINE_FATAL : SIM_LINE_FAILURE) ||
+        now_ns - error->seen_ns > SIM_ERROR_RECENT_NS || strstr(text, error->text)) {
+        return;
+    }
+    const char *rest = number + strspn(number, "0123456789");
+    bool has_note = strstr(rest, CHECK_CRASH_EXIT) != NULL;
+    char old[1024];
+    (void)snprintf(old, sizeof old, "%s%s", has_note ? "" : CHECK_CRASH_EXIT, has_note ? rest : text);
+    size_t used = (size_t)(rest - text);
+    size_t fixed = used + strlen(CHECK_CRASH_AFTER) + strlen(old) + 1;
+    if (fixed + ERROR_BYTES_MIN <= size) {
+        (void)snprintf(text + used, size - used, CHECK_CRASH_AFTER "%.*s%s", (int)(size - fixed), error->text,
+                       old);
+    }
 }

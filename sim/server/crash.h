@@ -4,6 +4,8 @@
 #ifndef SIM_SERVER_CRASH_H
 #define SIM_SERVER_CRASH_H
 
+#include "sim/base/error_line.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -28,7 +30,14 @@ struct server_crash {
     uint32_t later_line_count;
     char message[176];
     char frame[104];
-    char exception[176]; /* The previous line, if it may start a Java stack trace. */
+    char exception[176];     /* The previous line, if it may start a Java stack trace. */
+    uint32_t recovery_count; /* Panics that a Go program has recovered and raised again, still to pass. */
+    char last_frame[104];    /* The handler that raised the last of them, or "". */
+    struct server_error_line {
+        enum sim_severity severity;
+        uint64_t seen_ns;
+        char text[200];
+    } error; /* The gravest recent line. It outlasts the reports above. */
 };
 
 /* Takes the next line, in which control characters have become spaces. */
@@ -41,5 +50,8 @@ bool server_crash_is_recent(const struct server_crash *crash, uint64_t now_ns);
  * crash, it writes `exit`. Returns `out`. */
 const char *server_crash_text(const struct server_crash *crash, const char *exit, uint64_t now_ns, char *out,
                               size_t size);
+/* If `text` has only an exit's status or signal and the last line, and a graver line came shortly before, makes
+ * that line the message. The former text stays in the note. The result has fewer than `size` bytes. */
+void server_crash_name_error(const struct server_crash *crash, uint64_t now_ns, char *text, size_t size);
 
 #endif

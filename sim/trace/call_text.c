@@ -75,7 +75,17 @@ static void put_operation(struct line *line, const struct kv_op *op)
     }
 }
 
-/* Summarize a transaction by its first operation. */
+static const struct kv_op *first_write(const struct kv_op *ops, uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        if (ops[i].kind == KV_PUT || ops[i].kind == KV_DELETE_RANGE) {
+            return &ops[i];
+        }
+    }
+    return NULL;
+}
+
+/* Summarize a transaction by its first operation and its first write. */
 static void put_transaction(struct line *line, const struct kv_txn *txn)
 {
     put(line, "txn");
@@ -93,8 +103,14 @@ static void put_transaction(struct line *line, const struct kv_txn *txn)
     } else {
         put_operation(line, &txn->success[0]);
     }
-    if (txn->success_count > 1) {
-        put(line, ", and %" PRIu32 " more", txn->success_count - 1);
+    const struct kv_op *write = first_write(txn->success, txn->success_count);
+    uint32_t shown = write && write != txn->success ? 2 : 1;
+    if (shown == 2) {
+        put(line, ", ");
+        put_operation(line, write);
+    }
+    if (txn->success_count > shown) {
+        put(line, ", and %" PRIu32 " more", txn->success_count - shown);
     }
 }
 

@@ -85,6 +85,21 @@ struct sim_recovered {
     uint32_t machine;
 };
 
+/* Where a server's latest reply came from. Likewise not an event. */
+struct sim_reply_source {
+    uint64_t time_ns;
+    uint32_t client;
+    uint32_t member;
+    uint16_t port; /* Of a proxy; 0 for the member itself. */
+};
+
+/* The injection point whose callback ran last. Likewise not an event. */
+struct sim_triggering {
+    uint64_t time_ns;
+    uint32_t member;
+    const char *point; /* As the scenario wrote it; NULL if none has run. */
+};
+
 struct sim_recorder {
     uint64_t digest[2];
     uint64_t count;
@@ -104,6 +119,8 @@ struct sim_recorder {
     const char *words;
     const struct raft_entry *entry; /* Of an APPEND; else stale. */
     struct sim_recovered recovered;
+    struct sim_reply_source reply;
+    struct sim_triggering triggering;
 };
 
 void sim_recorder_init(struct sim_recorder *recorder, uint64_t seed);

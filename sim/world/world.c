@@ -1,5 +1,6 @@
 /* The world: the queue, the machines, and nothing that happens beside them. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/disk/chosen_files.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/inside.h"
 #include "sim/world/fault_counts.h"
@@ -158,7 +159,12 @@ static void disk_survived(void *context, const struct disk_tag *tag)
 static void disk_lost(void *context, disk_file file, uint64_t offset, uint64_t size_bytes)
 {
     struct sim_machine *machine = context;
-    sim_emit(machine->world, SIM_EVENT_DISK_LOST, machine->number, (uint64_t[]){file, offset, size_bytes});
+    char path[320] = "a deleted file";
+    const char *name = machine->world->recorder.sinks ? sim_disk_name_of(machine->disk, file) : NULL;
+    if (name) {
+        (void)snprintf(path, sizeof path, "%s%s", sim_world_can(machine->world, SIM_CAN_PROCESSES) ? "/data/" : "", name);
+    }
+    sim_emit_words(machine->world, SIM_EVENT_DISK_LOST, machine->number, (uint64_t[]){file, offset, size_bytes}, "", path);
 }
 
 static void disk_make(struct sim_machine *machine)

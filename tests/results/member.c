@@ -1,6 +1,7 @@
 /* A server that only waits, and the tools that its scenarios run. The argument chooses which. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _GNU_SOURCE
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -47,6 +48,9 @@ int main(int argc, char **argv)
     if (strcmp(mode, "write") == 0) { /* Without a sync. */
         FILE *file = fopen(argv[2], "w");
         return !file || fputs(argv[3], file) < 0 || fclose(file) != 0;
+    }
+    if (strcmp(mode, "sync-names") == 0) {
+        return fsync(open("/data", O_RDONLY)) != 0;
     }
     if (strcmp(mode, "tool") == 0) {
         return 0;

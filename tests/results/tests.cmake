@@ -2,3 +2,5 @@
 faultline_test_script(results_unjudged "server" results/unjudged.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(results_kept "server" results/kept.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(results_hashes "server" results/hashes.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(results_timelines "server" results/timelines.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(results_etcd "server;unsanitized" results/etcd.sh $<TARGET_FILE:faultline>)

@@ -76,6 +76,28 @@ Test(verdicts_crash, an_exception_that_the_server_survived_is_no_cause)
                      "exit status 1");
 }
 
+Test(verdicts_crash, a_panic_that_is_raised_again_has_its_first_frame)
+{
+    struct server_crash crash =
+        feed("panic: no backend\n\tpanic: job failed\ngoroutine 7 [running]:\n"
+             "schedule.execute.func1()\n\ts.go:1\npanic({0x1, 0x2})\n\tpanic.go:7\n"
+             "go.uber.org/zap.(*Logger).Panic(0xc0)\n\tl.go:2\nserver.applySnapshot(0x1)\n"
+             "\ts.go:9\ngoroutine 8 [select]:\npanic({0x1, 0x2})\nother.run()\n");
+    char text[400];
+    char signature[CHECK_SIGNATURE_MAX];
+    struct check_violation violation = {.judge = CHECK_ASSERTION};
+    (void)snprintf(violation.sentence, sizeof violation.sentence, "m1" CHECK_CRASH_MESSAGE "%s",
+                   server_crash_text(&crash, "exit status 2", 1, text, sizeof text));
+    check_signature(CHECK_ASSERTION, violation.sentence, signature);
+    cr_expect_str_eq(signature,
+                     "assertion: mN exited unexpectedly: panic: no backend [at server.applySnapshot]");
+    char released[] = "assertion: mN exited unexpectedly: panic: no backend [at schedule.execute.func1]";
+    char other[] = "assertion: mN exited unexpectedly: panic: no backend [at other.run]";
+    const struct check_known known = {.patterns = (char *[]){released, other}, .count = 2};
+    cr_expect(check_known_matches(&known, 0, &violation));
+    cr_expect(!check_known_matches(&known, 1, &violation));
+}
+
 Test(verdicts_crash, signature_keeps_the_frame_and_released_entries_still_match)
 {
     const struct check_violation violation = {

@@ -5,6 +5,7 @@
 #include "sim/campaign/timeline/causes.h"
 
 #include "sim/campaign/memory.h"
+#include "sim/campaign/timeline/calls.h"
 #include "sim/campaign/timeline/cluster_state.h"
 #include "sim/campaign/timeline/relevant.h"
 
@@ -14,7 +15,7 @@
 #include <stdlib.h>
 
 enum {
-    TEXT_MAX = 560,
+    SUFFIX_MAX = 256, /* What a row adds to its event's text. */
     MACHINES_MAX = 8, /* Named per row; the rest are counted. */
     BACK = 400,       /* How many rows to search back when merging. */
     NEAR = 9,         /* More distant rows only pad a short timeline. */
@@ -30,6 +31,7 @@ struct row {
     uint32_t times; /* Repeats by the same machine; the last is kept. */
     uint32_t distance;
     const struct sim_event *end; /* Of a fault, if it has ended. */
+    bool is_suspect;
 };
 
 struct walk {
@@ -69,7 +71,8 @@ static bool join(struct walk *walk, const struct campaign_kept *kept)
 {
     for (size_t back = 1; back <= BACK && back <= walk->count; back++) {
         struct row *row = &walk->rows[walk->count - back];
-        if (row->kept->event.kind != kept->event.kind || strcmp(row->kept->text, kept->text) != 0) {
+        if (row->kept->event.kind != kept->event.kind || strcmp(row->kept->text, kept->text) != 0 ||
+            row->kept->suspicion != kept->suspicion) {
             continue;
         }
         if (row->kept->event.machine == kept->event.machine && back == 1) {
@@ -358,6 +361,58 @@ static void step_to_the_rest(struct walk *walk)
     }
 }
 
+static const char *driver_error_of(const struct row *row)
+{
+    const char *mark = strstr(row->kept->text, CAMPAIGN_DRIVER_MARK);
+    return mark ? mark + strcspn(mark, ":") : "";
+}
+
+static bool repeats_later_error(const struct walk *walk, size_t slot)
+{
+    for (size_t i = slot + 1; (walk->rows[slot].kept->suspicion & CAMPAIGN_DRIVER_ERROR) && i < walk->count;
+         i++) {
+        if (walk->rows[i].is_suspect &&
+            strcmp(driver_error_of(&walk->rows[i]), driver_error_of(&walk->rows[slot])) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* In a busy run, routine operations on the same key are nearer to the violation than its cause. So the latest
+ * events of a few suspicious kinds get rows beyond the usual number. Returns how many do. */
+static size_t step_to_suspects(struct walk *walk)
+{
+    const struct campaign_story *timeline = walk->timeline;
+    const struct {
+        uint32_t suspicion;
+        uint32_t count;
+    } kinds[] = {{CAMPAIGN_MAINTENANCE, 2},
+                 {CAMPAIGN_MEMBERSHIP, timeline->judge == CHECK_CONFIGURATION ? 3 : 0},
+                 {CAMPAIGN_REJECTED | CAMPAIGN_ON_KEY, 2},
+                 {CAMPAIGN_REJECTED | CAMPAIGN_TRANSACTION, 1},
+                 {CAMPAIGN_TRIGGERED, 2},
+                 {CAMPAIGN_LOST_DATA, 1},
+                 {CAMPAIGN_UNRESOLVED | CAMPAIGN_ON_KEY, 1},
+                 {CAMPAIGN_DRIVER_ERROR, 3},
+                 {CAMPAIGN_REJECTED, 1}};
+    size_t total = 0;
+    for (size_t kind = 0; kind < sizeof kinds / sizeof kinds[0]; kind++) {
+        uint32_t left = kinds[kind].count;
+        for (size_t i = walk->count; i > 0 && left > 0 && total < CAMPAIGN_SUSPECT_ROWS; i--) {
+            struct row *row = &walk->rows[i - 1];
+            if ((row->kept->suspicion & kinds[kind].suspicion) == kinds[kind].suspicion &&
+                !repeats_later_error(walk, i - 1)) {
+                total += !row->is_suspect;
+                row->is_suspect = true;
+                row->distance = 0;
+                left--;
+            }
+        }
+    }
+    return total;
+}
+
 /* --- output --- */
 
 static int compare_distances(const void *a, const void *b)
@@ -410,26 +465,31 @@ static void name_machines(struct row *row, char out[CAMPAIGN_NAME_MAX])
 
 static struct campaign_event event_of_row(struct row *row)
 {
-    char text[TEXT_MAX];
-    int used = snprintf(text, sizeof text, "%s", row->kept->text);
-    assert(used >= 0 && (size_t)used < sizeof text - 40);
-    if (row->kept->more > 0) {
-        (void)snprintf(text + used, sizeof text - (size_t)used, ", and %" PRIu32 " more", row->kept->more);
-    } else if (row->kept->event.kind == SIM_EVENT_INVOKE) {
-        (void)snprintf(text + used, sizeof text - (size_t)used, ": in flight");
+    const struct campaign_kept *kept = row->kept;
+    size_t size = strlen(kept->text) + SUFFIX_MAX;
+    char *text = campaign_alloc(size);
+    size_t used = (size_t)snprintf(text, size, "%s", kept->text);
+    if (kept->more > 0) {
+        used += (size_t)snprintf(text + used, size - used, ", and %" PRIu32 " more", kept->more);
+    } else if (kept->event.kind == SIM_EVENT_INVOKE) {
+        used += (size_t)snprintf(text + used, size - used, ": in flight");
     } else if (row->times > 1) {
-        (void)snprintf(text + used, sizeof text - (size_t)used, " (%" PRIu32 " times)", row->times);
+        used += (size_t)snprintf(text + used, size - used, " (%" PRIu32 " times)", row->times);
     }
+    if (kept->trigger) {
+        used += (size_t)snprintf(text + used, size - used, ", triggered by \"%.120s\" on m%" PRIu32,
+                                 kept->trigger, kept->trigger_member);
+    }
+    assert(used < size);
     if (row->end) {
-        size_t size = strlen(text);
-        (void)snprintf(text + size, sizeof text - size, " (%s at %" PRIu64 ".%03" PRIu64 "s)",
-                       ending(row->kept->event.kind, row->end->kind), row->end->time_ns / 1000000000,
+        (void)snprintf(text + used, size - used, " (%s at %" PRIu64 ".%03" PRIu64 "s)",
+                       ending(kept->event.kind, row->end->kind), row->end->time_ns / 1000000000,
                        row->end->time_ns / 1000000 % 1000);
     }
     struct campaign_event event = {.time_ns = row->kept->event.time_ns,
                                    .number = row->kept->event.number,
                                    .machine = row->kept->event.machine,
-                                   .text = campaign_text_copy(text)};
+                                   .text = text};
     name_machines(row, event.member);
     return event;
 }
@@ -466,6 +526,8 @@ size_t campaign_causes_find(const struct campaign_story *timeline, struct campai
         lower_distance(&walk.rows[walk.count - 1], 1);
     }
     size_t count = 0;
+    size_t wanted = CAMPAIGN_STORY_ROWS - 1 + step_to_suspects(&walk);
+    capacity = wanted < capacity ? wanted : capacity;
     qsort(walk.rows, walk.count, sizeof walk.rows[0], compare_distances);
     while (count < walk.count && count < capacity && (count < LEAST || walk.rows[count].distance <= NEAR)) {
         count++;

@@ -47,14 +47,13 @@ static void keep(void *context, const struct sim_event *event)
     if (join_last(ring, event)) {
         return;
     }
-    char text[TEXT_MAX];
-    campaign_names_text(&ring->names, ring->sink.recorder, event, text, sizeof text);
+    char *text = campaign_names_whole_text(&ring->names, ring->sink.recorder, event, TEXT_MAX);
     struct campaign_event *row = &ring->events[ring->count % ring->capacity];
     free(row->text);
     *row = (struct campaign_event){.time_ns = event->time_ns,
                                    .number = event->number,
                                    .machine = event->machine,
-                                   .text = campaign_text_copy(text)};
+                                   .text = text};
     campaign_names_machine(event->machine, row->member);
     ring->count++;
     ring->last_kind = event->kind;
@@ -127,7 +126,8 @@ void campaign_events_print(const struct campaign_event *events, size_t count, si
     for (size_t i = first; i < count; i++) {
         char time[32];
         campaign_text_time(events[i].time_ns, time);
-        fprintf(out, "  %*.*ss  %-*s  %s\n", 7 + (int)digits, (int)(strlen(time) - 10 + digits), time, width,
-                events[i].member, events[i].text);
+        int indent = fprintf(out, "  %*.*ss  %-*s  ", 7 + (int)digits, (int)(strlen(time) - 10 + digits), time, width,
+                events[i].member);
+        campaign_names_print(events[i].text, indent, out);
     }
 }

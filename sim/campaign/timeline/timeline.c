@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/timeline/timeline.h"
 
+#include "sim/base/error_line.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/timeline/anomaly.h"
+#include "sim/campaign/timeline/calls.h"
 #include "sim/campaign/timeline/causes.h"
 #include "sim/campaign/timeline/cluster_state.h"
 #include "sim/campaign/timeline/commits.h"
@@ -17,7 +19,14 @@
 #include <stdlib.h>
 
 /* At KEPT_MAX events the older half is dropped, except faults that are still in effect. */
-enum { TEXT_MAX = 512, LINKS_SIZE = 60, KEPT_MAX = 1 << 15, OPEN_MAX = 64, STATE_MAX = 2000 };
+enum {
+    TEXT_MAX = 512,
+    LINKS_SIZE = 60,
+    LOSS_SIZE = 200,
+    KEPT_MAX = 1 << 15,
+    OPEN_MAX = 64,
+    STATE_MAX = 2000
+};
 
 static bool is_of_links(enum sim_event_kind kind)
 {
@@ -60,37 +69,82 @@ static void forget_older_half(struct campaign_story *timeline)
             campaign_standing_is_in_force(timeline->standing, row->event.number)) {
             timeline->kept[left++] = *row;
         } else {
+            free(row->trigger);
             free(row->text);
         }
     }
     timeline->kept_count = left;
 }
 
-static void keep(struct campaign_story *timeline, enum campaign_reason reason, const struct sim_event *event,
-                 const char *text)
+/* One row for what a power loss takes from a machine. It names each file, as far as there is room. */
+static void join_loss(struct campaign_kept *row, const char *path)
 {
+    char text[TEXT_MAX];
+    if (!path || strstr(row->text, path) || strlen(row->text) + strlen(path) >= LOSS_SIZE) {
+        row->more++;
+        return;
+    }
+    (void)snprintf(text, sizeof text, "%s, and data of %s", row->text, path);
+    free(row->text);
+    row->text = campaign_text_copy(text);
+}
+
+/* Takes the text. Returns the event's row, which it may share with the event before. */
+static struct campaign_kept *add_row(struct campaign_story *timeline, enum campaign_reason reason,
+                                     const struct sim_event *event, char *take_text)
+{
+    const struct sim_recorder *recorder = timeline->sink.recorder;
     struct campaign_kept *last = timeline->kept_count > 0 ? &timeline->kept[timeline->kept_count - 1] : NULL;
-    char own[TEXT_MAX];
     bool is_same = last && last->event.kind == event->kind && last->event.time_ns == event->time_ns;
     if (is_same && event->kind == SIM_EVENT_DISK_LOST && last->event.machine == event->machine) {
-        last->more++;
-        return;
+        join_loss(last, recorder ? recorder->words : NULL);
+        free(take_text);
+        return last;
     }
-    if (!text) {
-        campaign_names_text(&timeline->names, timeline->sink.recorder, event, own, sizeof own);
-        text = own;
-    }
-    if (is_same && is_of_links(event->kind) && strcmp(change_in(last->text), change_in(text)) == 0) {
+    if (is_same && is_of_links(event->kind) && strcmp(change_in(last->text), change_in(take_text)) == 0) {
         join(last, event);
-        return;
+        free(take_text);
+        return last;
     }
     if (timeline->kept_count == KEPT_MAX) {
         forget_older_half(timeline);
     }
     assert(timeline->kept);
     struct campaign_kept *row = &timeline->kept[timeline->kept_count++];
-    *row = (struct campaign_kept){.event = *event, .reason = reason, .text = campaign_text_copy(text)};
+    *row = (struct campaign_kept){.event = *event, .reason = reason, .text = take_text};
     row->event.text = (struct base_bytes){0};
+    return row;
+}
+
+static struct campaign_kept *keep(struct campaign_story *timeline, enum campaign_reason reason,
+                                  const struct sim_event *event, const char *text)
+{
+    return add_row(timeline, reason, event,
+                   text ? campaign_text_copy(text)
+                        : campaign_names_whole_text(&timeline->names, timeline->sink.recorder, event,
+                                                    TEXT_MAX));
+}
+
+/* The other events of that group end a fault, or are a member's own doing. */
+static bool is_injected(enum sim_event_kind kind)
+{
+    return kind != SIM_EVENT_RESTART && kind != SIM_EVENT_RESUME && kind != SIM_EVENT_HEAL &&
+           kind != SIM_EVENT_RELEASE && kind != SIM_EVENT_STOPPED && kind != SIM_EVENT_REFUSE;
+}
+
+static void keep_fault(struct campaign_story *timeline, const struct sim_event *event)
+{
+    const struct sim_recorder *recorder = timeline->sink.recorder;
+    struct campaign_kept *row = keep(timeline, CAMPAIGN_OF_FAULT, event, NULL);
+    if (event->kind == SIM_EVENT_DISK_LOST) {
+        bool is_named = campaign_subject_has(&timeline->subject.machines, event->machine);
+        row->suspicion |= timeline->has_log && is_named ? CAMPAIGN_LOST_DATA : 0U;
+    } else if (is_injected(event->kind) && recorder && recorder->triggering.point &&
+               recorder->triggering.time_ns == event->time_ns) {
+        row->suspicion |= CAMPAIGN_TRIGGERED;
+        row->trigger_member = recorder->triggering.member;
+        row->trigger = row->trigger ? row->trigger : campaign_text_copy(recorder->triggering.point);
+    }
 }
 
 /* --- calls --- */
@@ -102,9 +156,17 @@ static void begin_call(struct campaign_story *timeline, const struct sim_event *
     sim_call_text(asked, text);
     bool is_of_object = campaign_subject_is_asked(&timeline->subject, asked) ||
                         campaign_subject_is_said(&timeline->subject, text);
-    if (!is_of_object && !campaign_subject_has(&timeline->subject.machines, event->machine)) {
+    bool is_of_client = campaign_subject_has(&timeline->subject.machines, event->machine);
+    uint32_t suspicion =
+        timeline->has_log ? campaign_call_suspicion(&timeline->subject, asked, NULL, false) : 0;
+    suspicion = suspicion & (CAMPAIGN_ON_KEY | CAMPAIGN_MAINTENANCE) ? suspicion : 0;
+    if (!is_of_object && !is_of_client && suspicion == 0) {
         return;
     }
+    if (timeline->has_log) {
+        campaign_call_add_target(timeline, asked, text, sizeof text);
+    }
+    is_of_object |= (suspicion & CAMPAIGN_ON_KEY) != 0;
     if (timeline->open_count == OPEN_MAX) {
         free(timeline->open[0].text);
         timeline->open_count--;
@@ -113,6 +175,7 @@ static void begin_call(struct campaign_story *timeline, const struct sim_event *
     struct campaign_kept *call = &timeline->open[timeline->open_count++];
     *call = (struct campaign_kept){.event = *event,
                                    .reason = is_of_object ? CAMPAIGN_OF_OBJECT : CAMPAIGN_OF_CLIENT,
+                                   .suspicion = suspicion,
                                    .text = campaign_text_copy(text)};
 }
 
@@ -133,12 +196,6 @@ static bool end_open(struct campaign_story *timeline, const struct sim_event *ev
     return false;
 }
 
-static bool is_operation(enum wire_request_kind kind)
-{
-    return kind == WIRE_DEFRAGMENT || kind == WIRE_MOVE_LEADER || kind == WIRE_MEMBER_ADD ||
-           kind == WIRE_MEMBER_REMOVE || kind == WIRE_MEMBER_UPDATE || kind == WIRE_MEMBER_PROMOTE;
-}
-
 /* A request and its response form one row, at the time of the response. */
 static void end_call(struct campaign_story *timeline, const struct sim_event *event,
                      const struct sim_recorder *recorder)
@@ -150,15 +207,24 @@ static void end_call(struct campaign_story *timeline, const struct sim_event *ev
     char text[TEXT_MAX];
     if (campaign_subject_has(&timeline->subject.leases, (uint64_t)recorder->answer->lease)) {
         reason = CAMPAIGN_OF_OBJECT; /* A grant's lease id first appears in the response. */
-    } else if (timeline->has_log && is_operation(recorder->asked->kind)) {
+    } else if (timeline->has_log && campaign_call_is_maintenance(recorder->asked)) {
         reason = CAMPAIGN_OF_OPERATION;
     } else if (!is_open && recorder->answer->status == BASE_OK) {
         return;
     }
     sim_call_text(recorder->asked, call);
     sim_answer_text(recorder->asked, recorder->answer, event->fields[2] != 0, recorder->took_ns, answer);
+    if (timeline->has_log) {
+        campaign_call_add_target(timeline, recorder->asked, call, sizeof call);
+    }
     (void)snprintf(text, sizeof text, "%s ← %s", call, answer);
-    keep(timeline, reason, event, text);
+    uint32_t suspicion = 0;
+    if (timeline->has_log) {
+        suspicion = campaign_call_suspicion(&timeline->subject, recorder->asked, recorder->answer,
+                                            event->fields[2] != 0) |
+                    campaign_call_add_source(timeline, event, text, sizeof text);
+    }
+    keep(timeline, reason, event, text)->suspicion = suspicion;
 }
 
 /* --- events --- */
@@ -266,12 +332,16 @@ static void keep_log(struct campaign_story *timeline, const struct sim_event *ev
         return;
     }
     (void)snprintf(text, sizeof text, "log: %.*s", (int)event->text.size, (const char *)event->text.data);
-    if (strncmp(text, "log: $ ", 7) == 0) {
-        timeline->fatal_count = 0; /* A new process. */
+    bool has_survived = timeline->fatal_count > 0 &&
+                        event->time_ns - timeline->log[timeline->log_count - timeline->fatal_count].time_ns >
+                            SIM_ERROR_RECENT_NS;
+    if (has_survived || strncmp(text, "log: $ ", 7) == 0) {
+        timeline->fatal_count = 0; /* That error is over, or this is a new process. */
     } else if (timeline->fatal_count == CAMPAIGN_LOG_ROWS - 1) {
         return;
     }
-    timeline->fatal_count += timeline->fatal_count > 0 || strstr(text, "panic") || strstr(text, "fatal");
+    timeline->fatal_count +=
+        timeline->fatal_count > 0 || sim_line_severity(event->text.data, event->text.size) == SIM_LINE_FATAL;
     if (timeline->log_count == CAMPAIGN_LOG_ROWS) {
         free(timeline->log[0].text);
         memmove(timeline->log, timeline->log + 1, --timeline->log_count * sizeof timeline->log[0]);
@@ -355,6 +425,7 @@ static void take(void *context, const struct sim_event *event)
         remember_message(timeline, &timeline->heard, event);
     } else if (event->kind == SIM_EVENT_LOG) {
         timeline->has_log = true;
+        campaign_calls_learn(timeline->calls, event);
         keep_log(timeline, event);
     } else if (event->kind == SIM_EVENT_RECEIVE && event->fields[1] == RAFT_MSG_SNAP && timeline->has_log) {
         char text[TEXT_MAX];
@@ -377,7 +448,7 @@ static void take(void *context, const struct sim_event *event)
     } else if (event->kind == SIM_EVENT_NOTE) {
         keep(timeline, CAMPAIGN_OF_NOTE, event, NULL);
     } else if (campaign_group_of(event->kind) == CAMPAIGN_FAULTS && event->kind != SIM_EVENT_WORLD) {
-        keep(timeline, CAMPAIGN_OF_FAULT, event, NULL);
+        keep_fault(timeline, event);
     } else if (concerns_checker(timeline, event)) {
         keep(timeline, CAMPAIGN_OF_JUDGE, event, NULL);
     }
@@ -394,6 +465,7 @@ void campaign_story_init(struct campaign_story *timeline, const struct campaign_
     timeline->open = campaign_alloc(OPEN_MAX * sizeof timeline->open[0]);
     timeline->standing = campaign_alloc(sizeof *timeline->standing);
     timeline->commits = campaign_commits_new();
+    timeline->calls = campaign_calls_new();
     if (failure->judge == CHECK_ISOLATION || failure->judge == CHECK_LOG) {
         timeline->anomaly = campaign_anomaly_new();
     } else {
@@ -410,6 +482,7 @@ void campaign_story_init(struct campaign_story *timeline, const struct campaign_
 void campaign_story_release(struct campaign_story *timeline)
 {
     for (size_t i = 0; i < timeline->kept_count; i++) {
+        free(timeline->kept[i].trigger);
         free(timeline->kept[i].text);
     }
     for (size_t i = 0; i < timeline->open_count; i++) {
@@ -424,6 +497,7 @@ void campaign_story_release(struct campaign_story *timeline)
     free(timeline->received.text);
     free(timeline->standing);
     free(timeline->commits);
+    free(timeline->calls);
     campaign_anomaly_free(timeline->anomaly);
     campaign_names_release(&timeline->names);
     *timeline = (struct campaign_story){0};
@@ -471,10 +545,11 @@ static void describe_state(const struct campaign_story *timeline, char text[STAT
 struct campaign_event *campaign_story_take(struct campaign_story *timeline, size_t *count)
 {
     struct campaign_event *events = campaign_alloc(
-        (CAMPAIGN_STORY_ROWS + CAMPAIGN_LOG_ROWS + CAMPAIGN_ANOMALY_ROWS + 1) * sizeof events[0]);
+        (CAMPAIGN_STORY_ROWS + CAMPAIGN_SUSPECT_ROWS + CAMPAIGN_LOG_ROWS + CAMPAIGN_ANOMALY_ROWS + 1) *
+        sizeof events[0]);
     format_message(timeline, &timeline->heard);
     format_message(timeline, &timeline->received);
-    size_t taken = campaign_causes_find(timeline, events, CAMPAIGN_STORY_ROWS - 1);
+    size_t taken = campaign_causes_find(timeline, events, CAMPAIGN_STORY_ROWS - 1 + CAMPAIGN_SUSPECT_ROWS);
     taken = merge_commit(timeline, events, merge_log(timeline, events, taken));
     taken = timeline->anomaly ? campaign_anomaly_merge(timeline->anomaly, events, taken) : taken;
     if (taken > 0) {

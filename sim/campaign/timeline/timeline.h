@@ -9,7 +9,7 @@
 #include "sim/campaign/statistics/tally.h"
 #include "sim/campaign/timeline/subject.h"
 
-enum { CAMPAIGN_STORY_ROWS = 10, CAMPAIGN_LOG_ROWS = 8 };
+enum { CAMPAIGN_STORY_ROWS = 10, CAMPAIGN_LOG_ROWS = 8, CAMPAIGN_SUSPECT_ROWS = 6 };
 
 /* Why an event was kept. */
 enum campaign_reason {
@@ -29,6 +29,9 @@ struct campaign_kept {
     enum campaign_reason reason;
     uint32_t more; /* Further links that changed at the same time. */
     char *text;
+    uint32_t suspicion;      /* Bits of enum campaign_suspicion. */
+    char *trigger;           /* The injection point of a triggered fault, or NULL, */
+    uint32_t trigger_member; /* and who passed it. */
 };
 
 struct campaign_story {
@@ -58,12 +61,13 @@ struct campaign_story {
     /* Borrowed from the run's outcome. Set it before campaign_story_take to list all faults in force. */
     const struct sim_impairments *impairments;
     struct campaign_anomaly *anomaly; /* NULL unless a checker of general operations has failed. */
+    struct campaign_calls *calls;
 };
 
 /* `failure` is borrowed for the call. */
 void campaign_story_init(struct campaign_story *timeline, const struct campaign_failure *failure);
 void campaign_story_release(struct campaign_story *timeline);
-/* At most CAMPAIGN_STORY_ROWS rows plus log lines, a commit and an anomaly, oldest first, for campaign_events_free. */
+/* At most CAMPAIGN_STORY_ROWS rows plus suspects, log lines, a commit and an anomaly, oldest first, for campaign_events_free. */
 struct campaign_event *campaign_story_take(struct campaign_story *timeline, size_t *count);
 
 #endif

@@ -6,10 +6,13 @@
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/needs.h"
 
+#include <stdio.h>
+
 /* One `at`, in the run's arena. */
 struct script_trigger {
     struct script_trigger *next; /* Of the same verb. */
     struct sim_point_match match;
+    char text[120];          /* Of the point, for timelines. */
     uint64_t members;        /* Bits; 0: any. */
     sim_machine_number peer; /* 0: any. */
     int function;            /* A reference in the registry. */
@@ -132,6 +135,8 @@ static void on_point(void *context, const struct sim_point *point)
                 *point->hold_ns = trigger->hold_ns;
             }
             struct occasion occasion = {.trigger = trigger, .member = point->machine, .point = point};
+            sim_world_recorder(run->world)->triggering =
+                (struct sim_triggering){sim_world_now(run->world), point->machine, trigger->text};
             run_callback(run, call_at_point, &occasion);
         }
     }
@@ -183,6 +188,7 @@ int script_call_at(lua_State *lua)
                                        .nth = options.nth,
                                        .every = options.every,
                                        .hold_ns = options.hold_ns};
+    (void)snprintf(trigger->text, sizeof trigger->text, "%s", point);
     if (lua_istable(lua, 2)) {
         if (lua_getfield(lua, 2, "member") != LUA_TNIL) {
             trigger->members = script_check_members(lua, -1, "at: member");

@@ -125,5 +125,9 @@ int driver_reply(lua_State *lua)
         response->result.kind = KV_DELETE_RANGE;
     }
     session->deliver(session->context, &message);
+    /* After a redirect, another member than the session's has answered. */
+    lua_Integer performer = lua_tointeger(lua, field(lua, "member"));
+    run->world->recorder.reply.member =
+        performer > 0 ? (uint32_t)performer : run->world->recorder.reply.member;
     return 0;
 }
