@@ -7,9 +7,11 @@
 #include "reports/db/db_state.h"
 #include "reports/write_error.h"
 #include "sim/campaign/look.h"
+#include "sim/check/signature.h"
 
 #include <errno.h>
 #include <stdio.h>
+#include <string.h>
 
 static const char matching[] = "DROP TABLE IF EXISTS temp.same;"
                                "CREATE TEMP TABLE same AS SELECT theirs.id AS old, ours.id AS new"
@@ -101,7 +103,9 @@ static const struct {
 static const char settling[] =
     "DELETE FROM event WHERE (scenario, seed) IN (SELECT scenario, seed FROM"
     " (SELECT scenario, seed, row_number() OVER (PARTITION BY scenario ORDER BY seed) AS place"
-    " FROM (SELECT DISTINCT scenario, seed FROM event)) WHERE place > %d);"
+    " FROM (SELECT DISTINCT scenario, seed FROM event)) WHERE place > %d)"
+    " AND (scenario, seed) NOT IN (SELECT scenario, min(seed) FROM run WHERE verdict = 1"
+    " GROUP BY scenario, signature(judge, sentence));"
     "CREATE TEMP TABLE whole AS SELECT campaign, shards, min(id) AS old, substr(campaign, 1, 16) || ' 1/1' "
     "AS new"
     " FROM part GROUP BY campaign, shards HAVING count(*) = shards AND min(state = 'done') AND"
@@ -125,10 +129,26 @@ static const char settling[] =
     "DELETE FROM about WHERE name = 'merged' AND NOT EXISTS (SELECT 1 FROM part WHERE shards > 1);"
     "DROP TABLE whole; DROP TABLE gone;";
 
+static void signature_of(sqlite3_context *context, int count, sqlite3_value **values)
+{
+    char signature[CHECK_SIGNATURE_MAX] = "";
+    const char *checker = (const char *)sqlite3_value_text(values[0]);
+    const char *sentence = (const char *)sqlite3_value_text(values[1]);
+    (void)count;
+    for (int i = 0; checker && sentence && i < CHECK_COUNT; i++) {
+        if (strcmp(check_info((enum check_judge)i)->name, checker) == 0) {
+            check_signature((enum check_judge)i, sentence, signature);
+        }
+    }
+    sqlite3_result_text(context, signature, -1, SQLITE_TRANSIENT);
+}
+
 void report_db_settle(struct report_db *db)
 {
     char text[sizeof settling + 16];
     (void)snprintf(text, sizeof text, settling, (int)CAMPAIGN_LOOKS_MAX);
+    /* The first failure of each signature keeps its timeline, however many others precede it. */
+    report_db_check(db, sqlite3_create_function(db->handle, "signature", 2, SQLITE_UTF8, NULL, signature_of, NULL, NULL));
     report_db_execute(db, "BEGIN");
     report_db_execute(db, text);
     report_db_put_views(db);

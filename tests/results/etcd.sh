@@ -23,12 +23,13 @@ scenario "busy" { seeds = 1, run = function(c)
   spawn(function() c:update_member(c[1], "http://m1:2390") end)
   spawn(function() other:txn { success = { { "get", "x" }, { "put", "k", "pending" } } } end)
   sleep(100*ms)
-  expect(false, 'c3 read a stale "k"')
+  expect(false, 'c3 read a stale "k" after "3"')
 end }
 END
 on_etcd 1 'stale' run busy.lua
 has 'txn: get "x", put "k" = "one", and 1 more ← duplicate key .*, from m2$'
 has 'get "k" ← ok, "12", .*, from m3$'
+has 'put "k" = "3" ← ok'
 has 'update a member (m1): in flight$'
 has 'put "k" = "pending": in flight$'
 

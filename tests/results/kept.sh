@@ -59,6 +59,19 @@ gives 0 '^coverage: ' merge 1.db 2.db -o both.db --coverage both.info
 lacks 'without --coverage'
 both both.info
 
+# A rare failure keeps its timeline behind many common ones.
+cat >rare.lua <<'END'
+scenario "rare" { seeds = 60, run = function()
+  local is_rare = random(1, 30) == 1
+  print(is_rare and "the rare path" or "the usual path")
+  expect(not is_rare, "rare")
+  expect(false, "common")
+end }
+END
+gives 1 'note: the rare path' run rare.lua --db rare.db
+[ "$(query rare.db "SELECT min(seed) FROM run WHERE sentence LIKE '%: rare%'")" -gt 8 ] || fail "the rare failure is among the first"
+gives 1 'note: the rare path' merge rare.db -o all.db
+
 # The merging machine has neither the scenario nor the server.
 diagram() { sed -n '/id="about-1"/,/^<\/script>/p' "$1"; }
 write_case 'sleep(1); expect(false, "</script> on purpose")'

@@ -82,6 +82,15 @@ static bool find_writes(const struct campaign_subject *subject, const struct kv_
     return is_write;
 }
 
+static bool is_quoted(const struct campaign_subject *subject, struct base_bytes text)
+{
+    uint32_t i = 0;
+    while (i < subject->key_count && !base_bytes_equal(text, base_bytes_of(subject->keys[i]))) {
+        i++;
+    }
+    return i < subject->key_count;
+}
+
 /* Every fault produces these, and they say nothing about the request. */
 static bool is_unavailable(enum base_status status)
 {
@@ -98,8 +107,14 @@ uint32_t campaign_call_suspicion(const struct campaign_subject *subject, const s
         return (is_membership(request->kind) ? CAMPAIGN_MEMBERSHIP : 0U) |
                (answer ? 0U : CAMPAIGN_MAINTENANCE);
     }
+    if (answer && answer->status == BASE_OK) {
+        const struct kv_op *op = &request->op;
+        bool is_put = request->kind == WIRE_KV && op->kind == KV_PUT;
+        return is_put && is_quoted(subject, op->key) && is_quoted(subject, op->value) ? CAMPAIGN_NAMED_WRITE
+                                                                                      : 0U;
+    }
     bool is_on_key = false;
-    bool is_rejected = answer && answer->status != BASE_OK && !is_unavailable(answer->status);
+    bool is_rejected = answer && !is_unavailable(answer->status);
     if ((answer && !is_rejected && !is_unknown) || request->kind != WIRE_KV ||
         !find_writes(subject, &request->op, &is_on_key)) {
         return 0;

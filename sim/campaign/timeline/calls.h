@@ -16,7 +16,8 @@ enum campaign_suspicion {
     CAMPAIGN_MEMBERSHIP = 1 << 5,  /* A change of members, whatever its outcome. */
     CAMPAIGN_MAINTENANCE = 1 << 6, /* Such a change or other maintenance, in flight. */
     CAMPAIGN_DRIVER_ERROR = 1 << 7, /* The row ends with CAMPAIGN_DRIVER_MARK and the driver's text. */
-    CAMPAIGN_LOST_DATA = 1 << 8     /* Unsynced data that a machine which the violation names has lost. */
+    CAMPAIGN_LOST_DATA = 1 << 8,    /* Unsynced data that a machine which the violation names has lost. */
+    CAMPAIGN_NAMED_WRITE = 1 << 9   /* An acknowledged put whose key and value the violation names. */
 };
 
 #define CAMPAIGN_DRIVER_MARK "; error on "

@@ -392,6 +392,7 @@ static size_t step_to_suspects(struct walk *walk)
                  {CAMPAIGN_REJECTED | CAMPAIGN_ON_KEY, 2},
                  {CAMPAIGN_REJECTED | CAMPAIGN_TRANSACTION, 1},
                  {CAMPAIGN_TRIGGERED, 2},
+                 {CAMPAIGN_NAMED_WRITE, 2},
                  {CAMPAIGN_LOST_DATA, 1},
                  {CAMPAIGN_UNRESOLVED | CAMPAIGN_ON_KEY, 1},
                  {CAMPAIGN_DRIVER_ERROR, 3},
