@@ -8,6 +8,7 @@
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/limits.h"
+#include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/text.h"
@@ -54,6 +55,7 @@ struct replay {
     struct script_variation variation;
     struct script_faults faults; /* Of the original run, for --without. */
     struct check_violation violation;
+    struct campaign_failure *looked_at; /* The next run takes its stacks, unless it is inspected. */
     bool is_inspected; /* The next run may be. */
 };
 
@@ -240,6 +242,9 @@ static void run(struct replay *replay, const struct campaign_unit *unit, struct 
         campaign_watch_begin();
     }
     options.observer = replay->is_inspected ? cmd_inspect_observe(&replay->plan, &replay->worlds) : NULL;
+    const struct script_observer stacks = campaign_stacks_observer(replay->looked_at);
+    options.observer = options.observer || !replay->looked_at ? options.observer : &stacks;
+    replay->looked_at = NULL;
     replay->is_inspected = false;
     script_run(unit->file, unit->scenario->number, &options, &replay->worlds, outcome);
     campaign_watch_end();
@@ -435,6 +440,7 @@ static void look_at_failure(struct replay *replay, const struct campaign_unit *u
     struct campaign_story story;
     struct script_outcome outcome;
     campaign_story_init(&story, failure);
+    replay->looked_at = failure;
     run(replay, unit, &story.sink, &outcome);
     story.impairments = outcome.impairments;
     failure->events = campaign_story_take(&story, &failure->event_count);
@@ -620,7 +626,7 @@ static int replay_unit(struct replay *replay, const struct campaign_unit *unit)
         print_held(replay, unit, &outcome, &tally, &overview);
     } else {
         struct campaign_failure *failure = &tally.failures[0];
-        if (has_violation(&outcome) || cmd_inspect_is_pending()) {
+        if (has_violation(&outcome) || campaign_is_hang(failure) || cmd_inspect_is_pending()) {
             replay->is_inspected = true;
             look_at_failure(replay, unit, failure);
         }

@@ -15,6 +15,7 @@ faultline_sources(sim
         bindings/discovery.c
         bindings/exec.c
         bindings/fault.c
+        bindings/files.c
         bindings/http.c
         bindings/lease.c
         bindings/load.c

@@ -1,4 +1,4 @@
-/* Turns the function table of a stripped Go program into ELF symbols and DWARF 4, and appends them to a copy
+/* Turns the function table of a stripped Go program into DWARF 4, and appends them to a copy
  * of the program. Debuggers then need no second file, also if the program is position-independent. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/symbols/debugging.h"
@@ -12,13 +12,16 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum part { SYMTAB, STRTAB, FRAME, LINE, INFO, ABBREV, ARANGES, RANGES, NAMES, PART_COUNT };
+/* gdb reads all of this at its start, so size is time. */
+enum part { STRINGS, FRAME, LINE, INFO, ABBREV, ARANGES, RANGES, NAMES, PART_COUNT };
 
-static const char *const titles[PART_COUNT] = {".symtab",        ".strtab",       ".debug_frame",
-                                               ".debug_line",    ".debug_info",   ".debug_abbrev",
-                                               ".debug_aranges", ".debug_ranges", ".shstrtab"};
+static const char *const titles[PART_COUNT] = {".debug_str",    ".debug_frame",  ".debug_line",
+                                               ".debug_info",   ".debug_abbrev", ".debug_aranges",
+                                               ".debug_ranges", ".shstrtab"};
 
-enum { ABBREV_UNIT = 1, ABBREV_FUNCTION, ABBREV_INLINED };
+enum { ABBREV_UNIT = 1, ABBREV_FUNCTION, ABBREV_INLINED, ABBREV_INLINED_WHOLE };
+/* A special opcode of a line program advances both the line and the address. */
+enum { LINE_BASE = -2, LINE_RANGE = 7, OPCODE_BASE = 10 };
 enum { REGISTER_SP = 7, REGISTER_PC = 16, FLAG_TOP_FRAME = 1, FILE_COUNT_MAX = 1 << 16, DEPTH_MAX = 64 };
 
 struct output {
@@ -40,8 +43,8 @@ struct range {
 struct writer {
     struct go_table table;
     struct output parts[PART_COUNT];
-    uint16_t text_section;
     uint64_t unit_start;
+    struct base_bytes names; /* The table's own, with which the strings begin after a zero byte. */
     struct call *calls;
     uint32_t call_count, call_capacity;
     struct range *ranges;
@@ -106,6 +109,13 @@ static void end_length(struct output *out, size_t start)
     base_store_u32(out->data + start - 4, (uint32_t)(out->size - start));
 }
 
+/* Of a name that go_text_at has returned. */
+static uint32_t string_offset(const struct writer *writer, const char *name)
+{
+    uint64_t offset = (uintptr_t)name - (uintptr_t)writer->names.data;
+    return offset < writer->names.size ? (uint32_t)offset + 1 : 0;
+}
+
 static struct function function_at(const struct go_table *table, uint64_t slot)
 {
     uint64_t record = go_record_at(table, slot);
@@ -160,8 +170,9 @@ static void add_frame(struct writer *writer, const struct function *function)
     for (struct go_cursor depth = cursor_in(table, function, GO_FUNC_STACK);
          depth.end < function->size && go_advance(table, &depth);) {
         put_operation(out, DW_CFA_def_cfa_offset, (int64_t)depth.value + 8);
-        put_number(out, DW_CFA_advance_loc4, 1);
-        put_number(out, depth.end - depth.start, 4);
+        uint32_t size = depth.end - depth.start;
+        put_number(out, size < 64 ? DW_CFA_advance_loc | size : DW_CFA_advance_loc4, 1);
+        put_number(out, size, size < 64 ? 0 : 4);
     }
     put_number(out, DW_CFA_nop, -out->size % 8);
     end_length(out, start);
@@ -221,24 +232,35 @@ static uint32_t read_calls(struct writer *writer, const struct function *functio
     return first_root;
 }
 
+static void add_ranges(struct writer *writer, const struct function *function, const struct call *call)
+{
+    uint64_t base = function->entry - writer->unit_start;
+    for (uint32_t next = call->first_range; next != 0; next = writer->ranges[next - 1].next) {
+        const struct range *range = &writer->ranges[next - 1];
+        put(&writer->parts[RANGES], (uint64_t[2]){base + range->start, base + range->end}, 16);
+    }
+    put(&writer->parts[RANGES], (uint64_t[2]){0}, 16);
+}
+
 static void add_calls(struct writer *writer, const struct function *function,
                       const struct go_inlining *inlining, uint32_t link, uint32_t depth)
 {
     const struct go_table *table = &writer->table;
     struct output *info = &writer->parts[INFO];
-    struct output *ranges = &writer->parts[RANGES];
     for (; link != 0 && depth < DEPTH_MAX; link = writer->calls[link - 1].next_sibling) {
         const struct call *call = &writer->calls[link - 1];
-        put_number(info, ABBREV_INLINED, 1);
-        put_text(info, go_inlined_call(table, inlining, link - 1).name);
-        put_number(info, ranges->size, 4);
+        const struct range *first = &writer->ranges[call->first_range - 1];
+        put_number(info, first->next == 0 ? ABBREV_INLINED_WHOLE : ABBREV_INLINED, 1);
+        put_number(info, string_offset(writer, go_inlined_call(table, inlining, link - 1).name), 4);
         put_leb(info, go_value_at(table, go_u32(table, function->record + GO_FUNC_FILES), call->place) + 1);
         put_leb(info, go_value_at(table, go_u32(table, function->record + GO_FUNC_LINES), call->place));
-        for (uint32_t next = call->first_range; next != 0; next = writer->ranges[next - 1].next) {
-            put_number(ranges, function->entry - writer->unit_start + writer->ranges[next - 1].start, 8);
-            put_number(ranges, function->entry - writer->unit_start + writer->ranges[next - 1].end, 8);
+        if (first->next == 0) {
+            put_number(info, function->entry + first->start, 8);
+            put_leb(info, first->end - first->start);
+        } else {
+            put_number(info, writer->parts[RANGES].size, 4);
+            add_ranges(writer, function, call);
         }
-        put(ranges, (uint64_t[2]){0}, 16);
         add_calls(writer, function, inlining, call->first_child, depth + 1);
     }
     put_number(info, 0, 1);
@@ -252,10 +274,13 @@ static void add_abbreviations(struct output *out)
     static const uint8_t table[] = {
         ABBREV_UNIT, DW_TAG_compile_unit, DW_CHILDREN_yes, DW_AT_name, DW_FORM_string, DW_AT_language, DW_FORM_data1,
             DW_AT_low_pc, DW_FORM_addr, DW_AT_high_pc, DW_FORM_addr, DW_AT_stmt_list, DW_FORM_sec_offset, 0, 0,
-        ABBREV_FUNCTION, DW_TAG_subprogram, DW_CHILDREN_yes, DW_AT_name, DW_FORM_string, DW_AT_low_pc, DW_FORM_addr,
+        ABBREV_FUNCTION, DW_TAG_subprogram, DW_CHILDREN_yes, DW_AT_name, DW_FORM_strp, DW_AT_low_pc, DW_FORM_addr,
             DW_AT_high_pc, DW_FORM_data4, DW_AT_decl_file, DW_FORM_udata, DW_AT_external, DW_FORM_flag_present, 0, 0,
-        ABBREV_INLINED, DW_TAG_inlined_subroutine, DW_CHILDREN_yes, DW_AT_name, DW_FORM_string,
-            DW_AT_ranges, DW_FORM_sec_offset, DW_AT_call_file, DW_FORM_udata, DW_AT_call_line, DW_FORM_udata, 0, 0,
+        ABBREV_INLINED, DW_TAG_inlined_subroutine, DW_CHILDREN_yes, DW_AT_name, DW_FORM_strp,
+            DW_AT_call_file, DW_FORM_udata, DW_AT_call_line, DW_FORM_udata, DW_AT_ranges, DW_FORM_sec_offset, 0, 0,
+        ABBREV_INLINED_WHOLE, DW_TAG_inlined_subroutine, DW_CHILDREN_yes, DW_AT_name, DW_FORM_strp,
+            DW_AT_call_file, DW_FORM_udata, DW_AT_call_line, DW_FORM_udata, DW_AT_low_pc, DW_FORM_addr,
+            DW_AT_high_pc, DW_FORM_udata, 0, 0,
         0};
     /* clang-format on */
     put(out, table, sizeof table);
@@ -279,14 +304,14 @@ static void add_info(struct writer *writer, uint64_t first, uint64_t end)
     start = begin_length(out);
     put(out, (uint8_t[]){4, 0, 0, 0, 0, 0, 8, ABBREV_UNIT}, 8); /* Version, abbreviations, address size. */
     put_text(out, "go");
-    put_number(out, DW_LANG_Go, 1);
+    put_number(out, DW_LANG_C, 1); /* With Go, gdb does not find a method in a given file, as rbreak does. */
     put(out, (uint64_t[2]){writer->unit_start, last.entry + last.size}, 16);
     put_number(out, writer->parts[LINE].size, 4);
     for (uint64_t slot = first; slot < end; slot++) {
         struct function function = function_at(table, slot);
         struct go_inlining inlining = go_inlining_of(table, function.record);
         put_number(out, ABBREV_FUNCTION, 1);
-        put_text(out, function.name);
+        put_number(out, string_offset(writer, function.name), 4);
         put_number(out, function.entry, 8);
         put_number(out, function.size, 4);
         put_leb(out, go_value_at(table, go_u32(table, function.record + GO_FUNC_FILES), 0) + 1);
@@ -296,6 +321,19 @@ static void add_info(struct writer *writer, uint64_t first, uint64_t end)
     end_length(out, start);
 }
 
+static void add_row(struct output *out, uint32_t byte_count, int64_t line_count)
+{
+    if (line_count < LINE_BASE || line_count >= LINE_BASE + LINE_RANGE) {
+        put_operation(out, DW_LNS_advance_line, line_count);
+        line_count = 0;
+    }
+    if (byte_count >= (UINT8_MAX - OPCODE_BASE) / LINE_RANGE) {
+        put_operation(out, DW_LNS_advance_pc, byte_count);
+        byte_count = 0;
+    }
+    put_number(out, OPCODE_BASE + (uint64_t)(line_count - LINE_BASE) + (uint64_t)LINE_RANGE * byte_count, 1);
+}
+
 static void add_function_lines(struct writer *writer, const struct function *function)
 {
     const struct go_table *table = &writer->table;
@@ -303,6 +341,7 @@ static void add_function_lines(struct writer *writer, const struct function *fun
     struct go_cursor file = cursor_in(table, function, GO_FUNC_FILES);
     struct go_cursor line = cursor_in(table, function, GO_FUNC_LINES);
     uint32_t last_line = 1;
+    uint32_t last_at = 0;
     put(out, (uint8_t[]){0, 9, DW_LNE_set_address}, 3);
     put_number(out, function->entry, 8);
     for (uint32_t at = 0, next; at < function->size && (at < file.end || go_advance(table, &file)) &&
@@ -312,18 +351,19 @@ static void add_function_lines(struct writer *writer, const struct function *fun
         if (at == file.start) {
             put_operation(out, DW_LNS_set_file, file.value + 1);
         }
-        put_operation(out, DW_LNS_advance_line, (int64_t)line.value - last_line);
-        put_number(out, DW_LNS_copy, 1);
-        put_operation(out, DW_LNS_advance_pc, next - at);
+        add_row(out, at - last_at, (int64_t)line.value - last_line);
         last_line = line.value;
+        last_at = at;
     }
+    put_operation(out, DW_LNS_advance_pc, function->size - last_at);
     put(out, (uint8_t[]){0, 1, DW_LNE_end_sequence}, 3);
 }
 
 static void add_lines(struct writer *writer, uint64_t first, uint64_t end, uint32_t file_count)
 {
-    /* No special opcodes are used. The standard ones are those of DWARF 2; there are no folders. */
-    static const uint8_t settings[] = {1, 1, 0, 1, 10, 0, 1, 1, 1, 1, 0, 0, 0, 1, 0};
+    /* The standard opcodes are those of DWARF 2; there are no folders. */
+    static const uint8_t settings[] = {
+        1, 1, (uint8_t)LINE_BASE, LINE_RANGE, OPCODE_BASE, 0, 1, 1, 1, 1, 0, 0, 0, 1, 0};
     const struct go_table *table = &writer->table;
     struct output *out = &writer->parts[LINE];
     size_t start = begin_length(out);
@@ -350,11 +390,6 @@ static void add_unit(struct writer *writer, uint64_t first, uint64_t end)
     uint32_t file_count = 0;
     for (uint64_t slot = first; slot < end; slot++) {
         struct function function = function_at(table, slot);
-        put(&writer->parts[SYMTAB],
-            &(Elf64_Sym){(uint32_t)writer->parts[STRTAB].size, ELF64_ST_INFO(STB_GLOBAL, STT_FUNC), 0,
-                         writer->text_section, function.entry, function.size},
-            sizeof(Elf64_Sym));
-        put_text(&writer->parts[STRTAB], function.name);
         add_frame(writer, &function);
         for (struct go_cursor file = cursor_in(table, &function, GO_FUNC_FILES);
              file.end < function.size && go_advance(table, &file);) {
@@ -372,8 +407,14 @@ static void add_units(struct writer *writer)
 {
     const struct go_table *table = &writer->table;
     uint64_t count = go_header(table, GO_HEADER_COUNT);
-    put(&writer->parts[SYMTAB], &(Elf64_Sym){0}, sizeof(Elf64_Sym));
-    put_text(&writer->parts[STRTAB], "");
+    uint64_t start = go_header(table, GO_HEADER_NAMES);
+    uint64_t limit = go_header(table, GO_HEADER_UNITS);
+    if (start < limit && limit <= table->bytes.size) {
+        writer->names = (struct base_bytes){table->bytes.data + start, limit - start};
+    }
+    put_text(&writer->parts[STRINGS], "");
+    put(&writer->parts[STRINGS], writer->names.data, writer->names.size);
+    put_text(&writer->parts[STRINGS], "");
     add_common_frame(&writer->parts[FRAME]);
     add_abbreviations(&writer->parts[ABBREV]);
     for (uint64_t first = 0, end = 1; first < count; end++) {
@@ -414,7 +455,7 @@ static int write_all(int fd, const void *bytes, size_t size)
     return 0;
 }
 
-/* The old sections keep their numbers. Those that new ones replace become empty. */
+/* The old sections keep their numbers. Their old names, and remains of DWARF, are dropped. */
 static void add_old_sections(struct writer *writer, Elf *elf, struct output *headers)
 {
     size_t names = 0;
@@ -424,7 +465,7 @@ static void add_old_sections(struct writer *writer, Elf *elf, struct output *hea
     put_text(&writer->parts[NAMES], "");
     for (Elf_Scn *next = NULL; (next = elf_nextscn(elf, next)) && gelf_getshdr(next, &section);) {
         const char *name = elf_strptr(elf, names, section.sh_name);
-        if (name && (section.sh_flags & SHF_ALLOC)) {
+        if (name && elf_ndxscn(next) != names && strncmp(name, ".debug_", strlen(".debug_")) != 0) {
             section.sh_name = (uint32_t)writer->parts[NAMES].size;
             put_text(&writer->parts[NAMES], name);
         } else {
@@ -453,11 +494,7 @@ static int write_file(struct writer *writer, const struct symbols_reading *readi
         offset += -offset % 8;
         if (i < PART_COUNT) {
             Elf64_Shdr section = {title_offsets[i], SHT_PROGBITS, 0, 0, offset, part->size, 0, 0, 1, 0};
-            section.sh_type = i == STRTAB || i == NAMES ? SHT_STRTAB : section.sh_type;
-            if (i == SYMTAB) {
-                section = (Elf64_Shdr){title_offsets[i], SHT_SYMTAB,     0, 0, offset,
-                                       part->size,       first + STRTAB, 1, 8, sizeof(Elf64_Sym)};
-            }
+            section.sh_type = i == NAMES ? SHT_STRTAB : section.sh_type;
             put(&headers, &section, sizeof section);
         }
         error = error != 0 ? error : write_all(fd, part->data, part->size);
@@ -510,8 +547,7 @@ enum symbols_go symbols_go_kind(const char *path)
 /* `value` is the descriptor, and then the error. */
 static void write_program(const struct go_table *table, int *value)
 {
-    struct writer writer = {.table = *table,
-                            .text_section = (uint16_t)find_section(table->reading->elf, ".text")};
+    struct writer writer = {.table = *table};
     add_units(&writer);
     *value = write_file(&writer, table->reading, *value);
     for (int i = 0; i < PART_COUNT; i++) {

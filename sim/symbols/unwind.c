@@ -8,6 +8,7 @@
 #include <dwarf.h>
 #include <elfutils/libdwfl.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 enum { THREAD_ID = 1, REGISTER_PC = 16 };
@@ -70,7 +71,7 @@ static bool find_child(Dwarf_Die *parent, Dwarf_Addr address, Dwarf_Die *child)
     return false;
 }
 
-/* Visits the calls that are inlined in `scope`, and leaves the outermost one's place in the frame. */
+/* Visits the calls that are inlined in `scope`, and leaves their host and its place in the frame. */
 static bool visit_inlined(const struct symbols_thread *thread, Dwarf_Die *unit, Dwarf_Die *scope,
                           Dwarf_Addr address, struct symbols_frame *frame)
 {
@@ -80,6 +81,7 @@ static bool visit_inlined(const struct symbols_thread *thread, Dwarf_Die *unit, 
         return false;
     }
     if (dwarf_tag(scope) != DW_TAG_inlined_subroutine) {
+        frame->function = dwarf_tag(scope) == DW_TAG_subprogram ? dwarf_diename(scope) : frame->function;
         return true;
     }
     frame->function = dwarf_diename(scope);
@@ -116,9 +118,11 @@ static bool visit_address(struct symbols_unwinder *unwinder, uint64_t address, b
     GElf_Sym symbol;
     GElf_Off offset = 0;
     const char *mangled = dwfl_module_addrinfo(module, inside, &offset, &symbol, NULL, NULL, NULL);
-    char *readable = mangled ? symbols_demangle(mangled) : NULL;
+    char *readable = mangled && offset < symbol.st_size && strncmp(mangled, "_Z", 2) == 0
+                         ? symbols_demangle(mangled)
+                         : NULL;
     /* In a stripped file, the nearest symbol may be another function's. */
-    frame.function = readable ? readable : mangled && offset < symbol.st_size ? mangled : NULL;
+    frame.function = readable ? readable : mangled && offset < symbol.st_size ? mangled : frame.function;
     bool goes_on = thread->visit(thread->context, &frame);
     free(readable);
     return goes_on;

@@ -77,6 +77,7 @@ gives 1 '^progress: ' run puts.lua --server ./driver.lua --param last=deadlock -
 in_order '^stacks at the end' '^m1:[0-9]+ /opt/bin/subject' 'in futex: .*fail_if_asked < put < serve' '^replay it with'
 ends 1 report results.db -o results.json -o results.html
 for file in results.json results.html; do has 'fail_if_asked' $file; done
+on_subject 1 'in futex: .*fail_if_asked < put' --param last=deadlock --md
 gives 3 'running: .*fail_if_asked < put' run puts.lua --server ./driver.lua --param last=loop --jobs 1
 on_subject 1 'signal 11' --param last=crash
 ! grep -q '^stacks' out || fail 'expected no stacks for an exit'

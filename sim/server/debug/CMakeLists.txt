@@ -3,4 +3,3 @@ set(sources actions.c checkpoints.c files.c host_files.c link.c machines.c monit
     session.c stack_list.c stacks.c survey.c travel.c visit.c)
 target_sources(faultline_server PRIVATE ${sources})
 set_source_files_properties(${sources} TARGET_DIRECTORY faultline_server PROPERTIES COMPILE_DEFINITIONS _GNU_SOURCE)
-faultline_sources(sim SOURCES ../../script/bindings/files.c)
