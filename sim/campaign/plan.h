@@ -61,6 +61,10 @@ struct campaign_plan_options {
     const char *app_image;
     const char *image; /* The argument of --image, or NULL. */
     const char *plant; /* The argument of --plant, or NULL. It takes effect through `target`. */
+    const char *compose; /* --compose, --images, --allow-bind and --env, for services. */
+    const char *images[16];
+    const char *allowed_binds[16];
+    const char *variables[128];
 };
 
 /* One scenario and its seeds, both ends included. */

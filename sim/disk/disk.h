@@ -59,6 +59,8 @@ struct sim_disk_attributes {
     int64_t modified_ns;
     int64_t accessed_ns;
     int64_t changed_ns;
+    uint32_t user; /* These two count only in a container. */
+    uint32_t group;
 };
 
 /* `host` and its context, `random` (SIM_FOR_DISK) are borrowed and outlive it. */

@@ -26,6 +26,7 @@ set(sources
     dispatch.c
     files/aio.c
     files/attributes.c
+    files/container.c
     files/directory.c
     files/handle.c
     files/image.c
@@ -33,7 +34,9 @@ set(sources
     files/lock.c
     files/mirror.c
     files/name.c
+    files/overlay.c
     files/path.c
+    files/share.c
     files/times.c
     files/volume.c
     host/access.c
@@ -94,6 +97,7 @@ set(sources
     process/busy.c
     process/clock.c
     process/copy.c
+    process/credentials.c
     process/environment.c
     process/exec.c
     process/functions.c

@@ -1,6 +1,7 @@
 /* The life of a machine, and the entry points that concern all of it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
+#include "sim/linux/files/container.h"
 
 #include "core/base/hash.h"
 
@@ -78,7 +79,7 @@ void linux_abandon(struct linux_kernel *kernel, const char *format, ...)
     }
 }
 
-void linux_settle(struct linux_kernel *kernel)
+static void request_run(struct linux_kernel *kernel)
 {
     if (kernel->is_running) {
         return;
@@ -89,6 +90,19 @@ void linux_settle(struct linux_kernel *kernel)
     if (next < kernel->armed_ns) {
         kernel->armed_ns = next;
         kernel->host.arm(kernel->host.context, next);
+    }
+}
+
+/* Through a shared volume, a machine may have woken the threads of others. */
+void linux_settle(struct linux_kernel *kernel)
+{
+    uint32_t slot = 0;
+    request_run(kernel);
+    for (const struct linux_volume *own;
+         !kernel->is_running && (own = linux_share_next(kernel->files, &slot));) {
+        for (const struct linux_volume *view = own->share->views; view; view = view->next_view) {
+            request_run(view->kernel);
+        }
     }
 }
 

@@ -2,6 +2,7 @@
  * kernel is ever created, and the other functions exist only for the linker. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/contacts.h"
+#include "sim/linux/container.h"
 #include "sim/linux/linux.h"
 
 #include <stdio.h>
@@ -100,4 +101,15 @@ UNREACHABLE(const char *linux_kernel_spared_folder(const struct linux_kernel *ke
 UNREACHABLE(void linux_kernel_watch_contacts(struct linux_kernel *kernel,
                                              const struct linux_contact_watcher *watcher))
 UNREACHABLE(int linux_kernel_listener(struct linux_kernel *kernel, uint16_t port, bool is_udp))
+UNREACHABLE(struct linux_share *linux_share_new(uint64_t seed, uint32_t number))
+UNREACHABLE(void linux_share_free(struct linux_share *share))
+UNREACHABLE(bool linux_kernel_use_container(struct linux_kernel *kernel,
+                                            const struct linux_container *container,
+                                            struct linux_error *error))
+UNREACHABLE(bool linux_kernel_start_container(struct linux_kernel *kernel, struct linux_error *error))
+UNREACHABLE(bool linux_kernel_find_program(struct linux_kernel *kernel, const char *name, const char *folders,
+                                           char out[LINUX_PATH_BYTES]))
+UNREACHABLE(int linux_kernel_install_file(struct linux_kernel *kernel, const char *path, uint32_t mode,
+                                          struct base_bytes bytes))
+UNREACHABLE(void linux_kernel_kill_tree(struct linux_kernel *kernel, int pid))
 /* NOLINTEND(misc-unused-parameters) */

@@ -193,7 +193,7 @@ struct sim_machine {
     struct sim_world *world;
     uint32_t number;
     enum sim_role role;
-    char name[16];
+    char name[40];
     struct sim_cluster_options options;
     void *target_state; /* Owned by the target. */
     struct sim_clock clock;

@@ -12,7 +12,7 @@ enum {
     SIM_MEMBERS_MAX = 64,    /* Members, learners and those that join later. */
     SIM_ADDRESSES_MAX = 250, /* Times that one of them can move. */
     SIM_MACHINES_MAX = 4096, /* Members 1 to 64, clients from 65 on. Machine 0 is nobody. */
-    SIM_APPS_MAX = 16,       /* Applications are numbered after SIM_MACHINES_MAX. */
+    SIM_APPS_MAX = 64,       /* Applications are numbered after SIM_MACHINES_MAX. */
     SIM_NUMBER_MAX = SIM_MACHINES_MAX + SIM_APPS_MAX
 };
 

@@ -1,5 +1,6 @@
-/* stat, permissions and times. One user owns everything, and only execute permission is enforced. */
+/* stat, permissions and times. Outside a container, one user owns everything. Only execute permission is enforced. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
 #include <linux/magic.h>
@@ -32,12 +33,15 @@ static int node_of_file(struct linux_file *file, struct linux_node *node)
 
 static dev_t device_of(const struct linux_node *node)
 {
+    if (node->volume->share) {
+        return node->volume->share->device;
+    }
     return node->number != 0 ? 3 : node->volume == &node->volume->kernel->files->root ? 1 : 2;
 }
 
 uint64_t linux_node_key(const struct linux_node *node)
 {
-    return linux_node_number(node) << 2 | device_of(node);
+    return linux_node_number(node) << LINUX_DEVICE_BITS | device_of(node);
 }
 
 static struct timespec timespec_of(int64_t ns)
@@ -106,6 +110,12 @@ int64_t linux_sys_newfstatat(struct linux_thread *thread)
         status.st_mtim = timespec_of(attributes->modified_ns);
         status.st_ctim = timespec_of(attributes->changed_ns);
     }
+    if (thread->kernel->files->container) {
+        struct sim_disk_attributes owner = linux_overlay_describe(&node);
+        bool is_generated = !attributes && node.host_path[0] == '\0';
+        status.st_uid = is_generated ? thread->process->credentials.users[LINUX_EFFECTIVE] : owner.user;
+        status.st_gid = is_generated ? thread->process->credentials.groups[LINUX_EFFECTIVE] : owner.group;
+    }
     if (node.file != 0) {
         status.st_nlink = sim_disk_link_count(node.volume->disk, node.file);
     }
@@ -140,6 +150,9 @@ int64_t linux_sys_statfs(struct linux_thread *thread)
 
 static int check_writable(const struct linux_node *node)
 {
+    if (node->volume->kernel->files->container) {
+        return linux_container_check_writable(node);
+    }
     return node->host_path[0] != '\0' && !S_ISDIR(node->mode) ? -EROFS : 0;
 }
 
@@ -160,6 +173,7 @@ int64_t linux_sys_fchmodat(struct linux_thread *thread)
 {
     struct linux_node node;
     int error = find_subject(thread, 0, &node);
+    error = error < 0 ? error : linux_overlay_prepare(&node, LINUX_CHANGE_ATTRIBUTES);
     struct sim_disk_attributes *attributes =
         error < 0 ? NULL : linux_attributes(node.volume, node.file, node.path);
     if (attributes) {
@@ -167,6 +181,23 @@ int64_t linux_sys_fchmodat(struct linux_thread *thread)
         linux_event_on_node(&node, IN_ATTRIB);
     }
     return error < 0 ? error : check_writable(&node);
+}
+
+static int change_owner(const struct linux_thread *thread, struct linux_node *node, uint32_t user,
+                        uint32_t group)
+{
+    struct sim_disk_attributes old = {.user = LINUX_USER_ID, .group = LINUX_USER_ID};
+    old = thread->kernel->files->container ? linux_overlay_describe(node) : old;
+    int error = linux_overlay_prepare(node, LINUX_CHANGE_ATTRIBUTES);
+    if (error < 0 || !linux_credentials_may_chown(&thread->process->credentials, &old, user, group)) {
+        return error < 0 ? error : -EPERM;
+    }
+    struct sim_disk_attributes *attributes = linux_attributes(node->volume, node->file, node->path);
+    if (attributes) {
+        attributes->user = user == UINT32_MAX ? old.user : user;
+        attributes->group = group == UINT32_MAX ? old.group : group;
+    }
+    return 0;
 }
 
 int64_t linux_sys_fchownat(struct linux_thread *thread)
@@ -177,10 +208,7 @@ int64_t linux_sys_fchownat(struct linux_thread *thread)
                              : thread->call == SYS_lchown ? AT_SYMLINK_NOFOLLOW
                                                           : 0,
                              &node);
-    for (int i = 0; i < 2 && error == 0; i++) {
-        int id = operands(thread)[i].i32;
-        error = id == -1 || id == LINUX_USER_ID ? 0 : -EPERM;
-    }
+    error = error < 0 ? error : change_owner(thread, &node, operands(thread)[0].u32, operands(thread)[1].u32);
     if (error == 0) {
         linux_event_on_node(&node, IN_ATTRIB);
     }
@@ -214,7 +242,9 @@ int64_t linux_sys_utimensat(struct linux_thread *thread)
     if (error < 0 || (times[0].tv_nsec == UTIME_OMIT && times[1].tv_nsec == UTIME_OMIT)) {
         return error;
     }
-    struct sim_disk_attributes *attributes = linux_attributes(node.volume, node.file, node.path);
+    error = linux_overlay_prepare(&node, LINUX_CHANGE_ATTRIBUTES);
+    struct sim_disk_attributes *attributes =
+        error < 0 ? NULL : linux_attributes(node.volume, node.file, node.path);
     if (attributes) {
         set_time(thread->kernel, &attributes->accessed_ns, times[0]);
         set_time(thread->kernel, &attributes->modified_ns, times[1]);

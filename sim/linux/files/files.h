@@ -17,6 +17,8 @@
 
 enum { LINUX_HOST_FILE_SECONDS = 1672531200 }; /* The times of every host file: 2023-01-01. */
 
+enum { LINUX_FIRST_SHARED_DEVICE = 4, LINUX_DEVICE_BITS = 8 };
+
 struct linux_aio;
 
 struct linux_volume {
@@ -25,6 +27,8 @@ struct linux_volume {
     const char *prefix; /* Its path without a final slash. */
     struct linux_inode *inodes;
     struct sim_disk_attributes top; /* Of its top directory, which the disk does not store. */
+    struct linux_share *share;      /* If other machines mount it too. That has `top` then. */
+    struct linux_volume *next_view;
 };
 
 struct linux_mount {
@@ -38,10 +42,10 @@ struct linux_mount {
 struct linux_files {
     struct linux_volume root;
     struct linux_volume data; /* Its disk may be NULL. */
-    struct sim_disk_host root_host;
     struct sim_random root_random;
     struct linux_mount *mounts;
-    struct linux_image image; /* Zeroed if the machine has none. */
+    struct linux_image image;                /* Zeroed if the machine has none. */
+    struct linux_container_files *container; /* NULL unless the machine is one. */
     linux_file_watcher watch;
     void *watch_context;
     struct linux_lock *locks;
@@ -110,6 +114,8 @@ enum { LINUX_FOLLOW = 1, LINUX_MAY_BE_NEW = 2 };
 
 /* --- volume.c --- */
 
+/* For a disk that answers at once. */
+extern const struct sim_disk_host linux_timeless_disk_host;
 struct linux_files *linux_files_of(struct linux_kernel *kernel);
 void linux_mounts_free(struct linux_files *files);
 void linux_files_free(struct linux_kernel *kernel);

@@ -1,6 +1,7 @@
 /* Open files: reading, writing, resizing and syncing. A write returns at once, as into a page
  * cache. It occupies the device, so the next sync pays for it. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
 #include <unistd.h>
@@ -19,6 +20,9 @@ static struct linux_inode *open_inode(const struct linux_node *node)
         enum disk_status status =
             sim_disk_open(volume->disk, linux_node_name(node), &inode->file, &(uint64_t){0});
         assert(status == DISK_OK);
+        for (struct linux_inode *twin = NULL; (twin = linux_share_next_twin(inode, twin));) {
+            linux_mirror_collect(twin, 0, LINUX_FILE_BYTES_MAX);
+        }
     }
     inode->reference_count++;
     return inode;
@@ -31,7 +35,7 @@ static void close_inode(struct linux_inode *inode, uint64_t key)
     }
     linux_mirror_close(inode);
     struct linux_files *files = inode->volume->kernel->files;
-    if (files->watches && sim_disk_link_count(inode->volume->disk, inode->file) == 0) {
+    if (linux_files_are_watched(files) && sim_disk_link_count(inode->volume->disk, inode->file) == 0) {
         linux_event_deleted(files, key);
     }
     sim_disk_close(inode->volume->disk, inode->file);
@@ -158,7 +162,7 @@ static void handle_close(struct linux_file *file)
 {
     struct linux_handle *handle = (struct linux_handle *)file;
     linux_locks_release(handle, handle);
-    if (!(file->flags & O_PATH) && file->kernel->files->watches) {
+    if (!(file->flags & O_PATH) && linux_files_are_watched(file->kernel->files)) {
         linux_event_on_handle(handle, file->flags & O_ACCMODE ? IN_CLOSE_WRITE : IN_CLOSE_NOWRITE);
     }
     close_inode(handle->inode, handle->key);
@@ -259,6 +263,7 @@ int64_t linux_sys_truncate(struct linux_thread *thread)
 {
     struct linux_node node;
     int error = linux_resolve_argument(thread, 0, LINUX_FOLLOW, &node);
+    error = error < 0 || !S_ISREG(node.mode) ? error : linux_overlay_prepare(&node, LINUX_CHANGE_CONTENT);
     return error < 0 ? error : resize_node(thread->kernel, &node, thread->arg[2].u64);
 }
 
@@ -337,7 +342,7 @@ int64_t linux_sys_lseek(struct linux_thread *thread)
 
 /* --- opening --- */
 
-static int prepare_existing(struct linux_kernel *kernel, const struct linux_node *node, int flags)
+static int prepare_existing(struct linux_kernel *kernel, struct linux_node *node, int flags)
 {
     if ((flags & O_CREAT) && (flags & O_EXCL)) {
         return -EEXIST;
@@ -354,8 +359,9 @@ static int prepare_existing(struct linux_kernel *kernel, const struct linux_node
     if (node->file == 0 && node->host_path[0] == '\0') {
         return (flags & O_ACCMODE) && !(node->mode & 0200) ? -EACCES : 0;
     }
-    if (node->file == 0 && (flags & O_ACCMODE)) {
-        return -EROFS;
+    int error = flags & (O_ACCMODE | O_TRUNC) ? linux_overlay_prepare(node, LINUX_CHANGE_CONTENT) : 0;
+    if (error < 0 || (node->file == 0 && (flags & O_ACCMODE))) {
+        return error < 0 ? error : -EROFS;
     }
     return flags & O_TRUNC ? resize_node(kernel, node, 0) : 0;
 }
@@ -407,13 +413,16 @@ int64_t linux_sys_openat(struct linux_thread *thread)
 int64_t linux_handle_sync(struct linux_thread *thread, struct linux_handle *handle)
 {
     struct linux_wait *wait = &thread->wait;
-    struct sim_disk *disk = handle->volume->disk;
-    if (disk != thread->kernel->options.disk) {
+    struct sim_disk *disk = thread->kernel->options.disk;
+    if (handle->volume->disk != disk && !handle->volume->share) {
         return 0;
     }
     if (wait->is_done) {
         wait->is_done = false;
         wait->ticket = 0;
+        if (handle->volume->share && wait->error == 0) {
+            linux_share_sync(handle);
+        }
         if (!handle->inode) {
             return -wait->error;
         }
@@ -425,7 +434,9 @@ int64_t linux_handle_sync(struct linux_thread *thread, struct linux_handle *hand
     }
     if (wait->ticket == 0) {
         wait->ticket = ++thread->kernel->scheduler.last_ticket;
-        if (S_ISDIR(handle->mode)) {
+        if (handle->volume->share) {
+            sim_disk_sync_directory(disk, wait->ticket, "");
+        } else if (S_ISDIR(handle->mode)) {
             sim_disk_sync_directory(disk, wait->ticket,
                                     handle->inode ? sim_disk_name(disk, handle->inode->file) : "");
         } else {

@@ -1,6 +1,7 @@
 /* inotify(7), and the one place where an operation on a file becomes events and new times. A file is
  * reported to the directory of one of its names. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
 enum { QUEUED_EVENTS_MAX = 16384 };
@@ -52,18 +53,36 @@ static void remove_watch(struct linux_watch **link)
     free(watch);
 }
 
-static void publish(struct linux_files *files, uint64_t key, uint32_t mask, const char *name)
+static void publish_here(struct linux_files *files, uint64_t key, uint32_t mask, uint32_t cookie,
+                         const char *name)
 {
     for (struct linux_watch **link = &files->watches; *link;) {
         struct linux_watch *watch = *link;
         bool is_wanted = watch->key == key && (watch->mask & mask & IN_ALL_EVENTS);
         if (is_wanted) {
-            enqueue(watch->instance, watch->descriptor, mask, mask & IN_MOVE ? files->last_cookie : 0, name);
+            enqueue(watch->instance, watch->descriptor, mask, cookie, name);
         }
         if ((is_wanted && (watch->mask & IN_ONESHOT)) || (watch->key == key && mask == IN_DELETE_SELF)) {
             remove_watch(link);
         } else {
             link = &watch->next;
+        }
+    }
+}
+
+/* A key names a file of a shared volume on all its machines. */
+static void publish(struct linux_files *files, uint64_t key, uint32_t mask, const char *name)
+{
+    uint32_t cookie = mask & IN_MOVE ? files->last_cookie : 0;
+    uint32_t slot = 0;
+    const struct linux_volume *view;
+    publish_here(files, key, mask, cookie, name);
+    do {
+        view = linux_share_next(files, &slot);
+    } while (view && view->share->device != key % (1 << LINUX_DEVICE_BITS));
+    for (view = view ? view->share->views : NULL; view; view = view->next_view) {
+        if (view->kernel->files != files) {
+            publish_here(view->kernel->files, key, mask, cookie, name);
         }
     }
 }
@@ -79,7 +98,7 @@ void linux_event_in_parent(const struct linux_node *node, uint32_t event)
     if (changes_entries) {
         linux_contact_path(kernel, node->path);
     }
-    if (name[0] == '\0' || !(changes_entries || kernel->files->watches)) {
+    if (name[0] == '\0' || !(changes_entries || linux_files_are_watched(kernel->files))) {
         return;
     }
     (void)snprintf(parent.path, sizeof parent.path, "%.*s",
@@ -112,7 +131,7 @@ void linux_event_on_handle(struct linux_handle *handle, uint32_t event)
         linux_contact_file(&handle->file);
         linux_volume_note_write(handle);
     }
-    if (kernel->files->watches) { /* Finding the path is slow. */
+    if (linux_files_are_watched(kernel->files)) { /* Finding the path is slow. */
         struct linux_node node;
         linux_node_of_file(&handle->file, &node);
         linux_event_on_node(&node, event);

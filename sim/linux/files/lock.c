@@ -1,5 +1,6 @@
 /* Advisory locks: flock(2), and the byte-range locks of processes and of open files, after fcntl(2). */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
 #include <sys/file.h>
@@ -13,11 +14,32 @@ struct linux_lock {
     struct linux_lock *next;
     uint64_t key; /* Of the file. */
     const void *owner;
-    int pid;
+    int pid;  /* As its own machine counts. */
     int type; /* F_RDLCK, F_WRLCK or F_UNLCK. */
     uint64_t start;
     uint64_t end;
+    const struct linux_kernel *kernel;
 };
+
+static struct linux_lock **locks_of(const struct linux_handle *handle)
+{
+    return handle->volume->share ? &handle->volume->share->locks : &handle->file.kernel->files->locks;
+}
+
+static void wake_waiters(const struct linux_handle *handle)
+{
+    linux_wake_waiters(handle->file.kernel, NULL);
+    for (struct linux_volume *view = handle->volume->share ? handle->volume->share->views : NULL; view;
+         view = view->next_view) {
+        linux_wake_waiters(view->kernel, NULL);
+    }
+}
+
+/* A process in another container has no number here. */
+static int pid_of(const struct linux_lock *lock, const struct linux_thread *caller)
+{
+    return lock->kernel == caller->kernel || lock->pid < 0 ? lock->pid : 0;
+}
 
 static void insert(struct linux_lock **link, struct linux_lock lock, uint64_t start, uint64_t end)
 {
@@ -34,10 +56,10 @@ static bool overlaps(const struct linux_lock *a, const struct linux_lock *b)
     return a->key == b->key && a->start < b->end && b->start < a->end;
 }
 
-static const struct linux_lock *find_conflict(const struct linux_kernel *kernel,
+static const struct linux_lock *find_conflict(const struct linux_handle *handle,
                                               const struct linux_lock *wanted)
 {
-    for (const struct linux_lock *lock = wanted->type != F_UNLCK ? kernel->files->locks : NULL; lock;
+    for (const struct linux_lock *lock = handle && wanted->type != F_UNLCK ? *locks_of(handle) : NULL; lock;
          lock = lock->next) {
         if (lock->owner != wanted->owner && overlaps(lock, wanted) &&
             (lock->type == F_WRLCK || wanted->type == F_WRLCK)) {
@@ -47,9 +69,10 @@ static const struct linux_lock *find_conflict(const struct linux_kernel *kernel,
     return NULL;
 }
 
-static void apply(struct linux_kernel *kernel, struct linux_lock wanted)
+static void apply(const struct linux_handle *handle, struct linux_lock wanted)
 {
-    for (struct linux_lock **link = &kernel->files->locks; *link;) {
+    wanted.kernel = handle->file.kernel;
+    for (struct linux_lock **link = locks_of(handle); *link;) {
         struct linux_lock old = **link;
         if (old.owner != wanted.owner || !overlaps(&old, &wanted)) {
             link = &(*link)->next;
@@ -59,15 +82,15 @@ static void apply(struct linux_kernel *kernel, struct linux_lock wanted)
         *link = old.next;
         insert(link, old, wanted.end, old.end);
         insert(link, old, old.start, wanted.start);
-        linux_wake_waiters(kernel, NULL);
+        wake_waiters(handle);
     }
-    insert(&kernel->files->locks, wanted, wanted.start, wanted.end);
+    insert(locks_of(handle), wanted, wanted.start, wanted.end);
 }
 
 void linux_locks_release(struct linux_handle *handle, const void *owner)
 {
     if (handle) {
-        apply(handle->file.kernel,
+        apply(handle,
               (struct linux_lock){.key = handle->key, .owner = owner, .type = F_UNLCK, .end = UINT64_MAX});
     }
 }
@@ -94,8 +117,8 @@ static int64_t acquire(struct linux_thread *thread, struct linux_lock wanted, bo
         return 0;
     }
     wanted.key = handle->key;
-    const struct linux_lock *conflict = find_conflict(thread->kernel, &wanted);
-    thread->wait.lock_holder = conflict && waits && wanted.pid > 0 ? conflict->pid : 0;
+    const struct linux_lock *conflict = find_conflict(handle, &wanted);
+    thread->wait.lock_holder = conflict && waits && wanted.pid > 0 ? pid_of(conflict, thread) : 0;
     if (would_deadlock(thread, thread->wait.lock_holder)) {
         return -EDEADLK;
     }
@@ -105,7 +128,7 @@ static int64_t acquire(struct linux_thread *thread, struct linux_lock wanted, bo
     if (linux_descriptor_file(thread->process, thread->arg[0].i32) != thread->file) {
         return -EBADF; /* Closed during the wait: nothing would release the lock. */
     }
-    apply(thread->kernel, wanted);
+    apply(handle, wanted);
     return 0;
 }
 
@@ -115,7 +138,7 @@ int64_t linux_sys_flock(struct linux_thread *thread)
     if (operation != LOCK_SH && operation != LOCK_EX && operation != LOCK_UN) {
         return -EINVAL;
     }
-    struct linux_lock wanted = {NULL, 0, thread->file, -1, F_UNLCK, RANGE_END, RANGE_END + 1};
+    struct linux_lock wanted = {NULL, 0, thread->file, -1, F_UNLCK, RANGE_END, RANGE_END + 1, NULL};
     (void)acquire(thread, wanted, false); /* A conversion first gives up the old lock. */
     wanted.type = operation == LOCK_SH ? F_RDLCK : operation == LOCK_EX ? F_WRLCK : F_UNLCK;
     return acquire(thread, wanted, !(thread->arg[1].i32 & LOCK_NB));
@@ -129,7 +152,7 @@ static int report_conflict(struct linux_thread *thread, const struct linux_lock 
     if (lock) {
         report.l_start = (off_t)lock->start;
         report.l_len = lock->end == RANGE_END ? 0 : (off_t)(lock->end - lock->start);
-        report.l_pid = lock->pid;
+        report.l_pid = pid_of(lock, thread);
     }
     return linux_copy_out(thread, thread->arg[2].u64, &report, lock ? sizeof report : sizeof report.l_type);
 }
@@ -150,14 +173,14 @@ int64_t linux_locks_control(struct linux_thread *thread, int command)
         to > RANGE_END) {
         return -EINVAL;
     }
-    struct linux_lock wanted = {NULL,           handle ? handle->key : 0, thread->file,       -1,
-                                request.l_type, linux_min(from, to),      linux_max(from, to)};
+    struct linux_lock wanted = {NULL,           handle ? handle->key : 0, thread->file,        -1,
+                                request.l_type, linux_min(from, to),      linux_max(from, to), NULL};
     if (command < F_OFD_GETLK) {
         wanted.owner = thread->process;
         wanted.pid = thread->process->pid;
     }
     if (command == F_GETLK || command == F_OFD_GETLK) {
-        return report_conflict(thread, find_conflict(thread->kernel, &wanted));
+        return report_conflict(thread, find_conflict(handle, &wanted));
     }
     if (wanted.type != F_UNLCK &&
         (thread->file->flags & O_ACCMODE) == (wanted.type == F_RDLCK ? O_WRONLY : O_RDONLY)) {

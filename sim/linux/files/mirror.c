@@ -2,6 +2,7 @@
  * window of the arena. Writes go to both. Stores through a mapping are found by comparing the two
  * before anything reads or syncs the disk's bytes, and become ordinary unsynced writes. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
 #include <unistd.h>
@@ -26,21 +27,7 @@ static void clear(struct linux_inode *inode, uint64_t from, uint64_t end)
                              (off_t)(inode->window + from), (off_t)(end - from)) == 0);
 }
 
-uint64_t linux_mirror_open(struct linux_inode *inode)
-{
-    struct linux_kernel *kernel = inode->volume->kernel;
-    if (inode->window == 0) {
-        if (++kernel->files->last_window >= LINUX_WINDOW_COUNT) {
-            linux_abandon(kernel, "programs have mapped more than a million files");
-        }
-        inode->window = kernel->files->last_window * LINUX_WINDOW_BYTES;
-        linux_mirror_refresh(inode, 0, LINUX_FILE_BYTES_MAX);
-        linux_volume_changed(inode->volume);
-    }
-    return inode->window;
-}
-
-void linux_mirror_refresh(struct linux_inode *inode, uint64_t from, uint64_t end)
+static void refresh_own(struct linux_inode *inode, uint64_t from, uint64_t end)
 {
     if (inode->window == 0) {
         return;
@@ -57,6 +44,33 @@ void linux_mirror_refresh(struct linux_inode *inode, uint64_t from, uint64_t end
     }
 }
 
+static void refresh_twins(struct linux_inode *inode, uint64_t from, uint64_t end)
+{
+    for (struct linux_inode *twin = NULL; (twin = linux_share_next_twin(inode, twin));) {
+        refresh_own(twin, from, end);
+    }
+}
+
+void linux_mirror_refresh(struct linux_inode *inode, uint64_t from, uint64_t end)
+{
+    refresh_own(inode, from, end);
+    refresh_twins(inode, from, end);
+}
+
+uint64_t linux_mirror_open(struct linux_inode *inode)
+{
+    struct linux_kernel *kernel = inode->volume->kernel;
+    if (inode->window == 0) {
+        if (++kernel->files->last_window >= LINUX_WINDOW_COUNT) {
+            linux_abandon(kernel, "programs have mapped more than a million files");
+        }
+        inode->window = kernel->files->last_window * LINUX_WINDOW_BYTES;
+        refresh_own(inode, 0, LINUX_FILE_BYTES_MAX);
+        linux_volume_changed(inode->volume);
+    }
+    return inode->window;
+}
+
 static void collect_chunk(struct linux_inode *inode, uint64_t from, size_t size)
 {
     uint8_t mapped[CHUNK_BYTES];
@@ -68,6 +82,7 @@ static void collect_chunk(struct linux_inode *inode, uint64_t from, size_t size)
         if (memcmp(page.data, cached + at, page.size) != 0) {
             linux_digest(inode->volume->kernel, page.data, page.size);
             sim_disk_poke(inode->volume->disk, inode->file, from + at, page);
+            refresh_twins(inode, from + at, from + at + page.size);
             linux_times_update(inode->volume->kernel, sim_disk_attributes(inode->volume->disk, inode->file),
                                IN_MODIFY);
             linux_volume_changed(inode->volume);

@@ -1,5 +1,6 @@
 /* Creating, renaming, linking and removing. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
 #include <sys/mman.h>
@@ -15,7 +16,8 @@ static int check_length(const struct linux_node *node, size_t extra)
 
 static int add_name(struct linux_node *node, disk_file file)
 {
-    int error = node->mode != 0 ? -EEXIST : check_length(node, 0);
+    int error = node->mode != 0 ? -EEXIST : linux_container_check_writable(node);
+    error = error < 0 ? error : check_length(node, 0);
     if (error < 0) {
         return error;
     }
@@ -33,7 +35,10 @@ static int create_with(struct linux_node *node, uint32_t mode, const char *conte
     struct sim_disk *disk = node->volume->disk;
     disk_file file = sim_disk_reserve(disk);
     struct sim_disk_attributes *attributes = sim_disk_attributes(disk, file);
+    const struct linux_thread *creator = node->volume->kernel->scheduler.current;
     attributes->mode = mode;
+    attributes->user = creator ? creator->process->credentials.users[LINUX_EFFECTIVE] : 0;
+    attributes->group = creator ? creator->process->credentials.groups[LINUX_EFFECTIVE] : 0;
     attributes->modified_ns = attributes->changed_ns = attributes->accessed_ns =
         linux_clock_wall(node->volume->kernel);
     sim_disk_fill(disk, file, base_bytes_of(content));
@@ -74,10 +79,14 @@ static int check_simulated(const struct linux_node *node)
     return node->file != 0 ? 0 : node->host_path[0] != '\0' ? -EROFS : -EBUSY;
 }
 
-static int check_removable(const struct linux_node *node, bool as_directory)
+static int check_removable(struct linux_node *node, bool as_directory)
 {
     if (as_directory != S_ISDIR(node->mode)) {
         return as_directory ? -ENOTDIR : -EISDIR;
+    }
+    int error = linux_overlay_prepare(node, LINUX_CHANGE_REMOVE);
+    if (error < 0) {
+        return error;
     }
     bool has_entries = as_directory && sim_disk_longest_below(node->volume->disk, linux_node_name(node)) > 0;
     return has_entries ? -ENOTEMPTY : check_simulated(node);
@@ -137,7 +146,17 @@ static int resolve_pair(struct linux_thread *thread, int how, struct linux_node 
     }
     int error = linux_resolve_argument(thread, 0, how, from);
     error = error < 0 ? error : linux_resolve_argument(thread, 2, LINUX_MAY_BE_NEW, to);
-    return error < 0 ? error : from->volume != to->volume ? -EXDEV : check_simulated(from);
+    const struct linux_files *files = thread->kernel->files;
+    bool is_link = thread->call == SYS_link || thread->call == SYS_linkat;
+    if (error == 0 && (from->volume != to->volume ||
+                       linux_mount_point_of(files, from->path) != linux_mount_point_of(files, to->path))) {
+        return -EXDEV;
+    }
+    error = error < 0 ? error : linux_overlay_prepare(from, is_link ? LINUX_CHANGE_LINK : LINUX_CHANGE_MOVE);
+    if (error == 0 && strcmp(from->path, to->path) == 0) {
+        *to = *from;
+    }
+    return error < 0 ? error : check_simulated(from);
 }
 
 static int rename_node(const struct linux_node *from, struct linux_node *to)

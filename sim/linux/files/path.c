@@ -1,6 +1,7 @@
 /* Path resolution. Symbolic links, the host's too, resolve within the simulated machine, so
  * neither they nor ".." lead out of a mount into the host. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
 #include "core/base/hash.h"
@@ -56,8 +57,7 @@ static bool look_on_host(const struct linux_mount *mount, struct linux_node *nod
 void linux_lookup(struct linux_kernel *kernel, struct linux_node *node)
 {
     struct linux_files *files = linux_files_of(kernel);
-    node->volume =
-        files->data.disk && linux_path_after(node->path, LINUX_DISK_PATH) ? &files->data : &files->root;
+    node->volume = linux_volume_of(files, node->path);
     node->mode = 0;
     node->size = 0;
     node->is_executable = false;
@@ -69,15 +69,19 @@ void linux_lookup(struct linux_kernel *kernel, struct linux_node *node)
         node->mode = sim_disk_attributes(node->volume->disk, node->file)->mode;
         node->size = sim_disk_file_size(node->volume->disk, node->file);
     } else if (name[0] == '\0') {
-        node->mode = node->volume->top.mode;
+        node->mode = linux_attributes(node->volume, 0, node->path)->mode;
     } else if (strncmp(node->path, "/dev/fd/", strlen("/dev/fd/")) == 0) {
         node->mode = S_IFCHR | 0666;
     } else if (node->volume == &files->root) {
+        const struct linux_mount_point *point = linux_mount_point_of(files, node->path);
         const struct linux_mount *mount = files->mounts;
-        while (mount && !look_on_host(mount, node)) {
+        /* In a container, a mount hides what lies under it. */
+        while (mount && ((point && strcmp(point->path, mount->path) != 0) || !look_on_host(mount, node))) {
             mount = mount->next;
         }
-        if (!mount) {
+        if (mount) {
+            linux_overlay_adjust(node);
+        } else {
             linux_proc_lookup(kernel, node);
         }
     }
@@ -92,7 +96,7 @@ uint64_t linux_node_number(const struct linux_node *node)
     if (node->number != 0) {
         return node->number;
     }
-    const char *rest = linux_path_after(node->path, "/usr");
+    const char *rest = node->volume->share ? "" : linux_path_after(node->path, "/usr");
     return base_hash_bytes(0, base_bytes_of(rest ? rest : node->path)) >> 12;
 }
 

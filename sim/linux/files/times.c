@@ -2,6 +2,7 @@
  *
  * Host files all show one fixed time, so that a run does not depend on when they were unpacked. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
 #include <unistd.h>
@@ -15,7 +16,10 @@ struct sim_disk_attributes *linux_attributes(struct linux_volume *volume, disk_f
     if (file != 0) {
         return sim_disk_attributes(volume->disk, file);
     }
-    return strcmp(path, volume->prefix[0] == '\0' ? "/" : volume->prefix) == 0 ? &volume->top : NULL;
+    if (strcmp(path, volume->prefix[0] == '\0' ? "/" : volume->prefix) == 0) {
+        return volume->share ? &volume->share->top : &volume->top;
+    }
+    return linux_overlay_attributes(volume->kernel->files, path);
 }
 
 void linux_times_update(struct linux_kernel *kernel, struct sim_disk_attributes *attributes, uint32_t events)

@@ -1,5 +1,6 @@
 /* The two volumes, their initial content, and the simulator's own access to them. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
 /* As vm.dirty_expire_centisecs: unsynced data reaches the medium after one to two such periods. */
@@ -16,6 +17,8 @@ static void no_event(void *context, uint64_t time_ns)
     (void)context;
     (void)time_ns;
 }
+
+const struct sim_disk_host linux_timeless_disk_host = {.now = no_time, .arm = no_event};
 
 static void populate(struct linux_kernel *kernel)
 {
@@ -80,9 +83,8 @@ struct linux_files *linux_files_of(struct linux_kernel *kernel)
         struct linux_files *files = sim_allocate(sizeof *files);
         kernel->files = files;
         files->write_back_ns = LINUX_NEVER;
-        files->root_host = (struct sim_disk_host){.now = no_time, .arm = no_event};
         sim_random_init(&files->root_random, 0, 0, 0, SIM_FOR_DISK);
-        files->root = new_volume(kernel, sim_disk_new(&files->root_host, &files->root_random), "");
+        files->root = new_volume(kernel, sim_disk_new(&linux_timeless_disk_host, &files->root_random), "");
         sim_disk_use_journal(files->root.disk);
         populate(kernel);
         files->data = new_volume(kernel, kernel->options.disk, LINUX_DISK_PATH);
@@ -93,6 +95,7 @@ struct linux_files *linux_files_of(struct linux_kernel *kernel)
 /* POSIX shared memory and named semaphores are in memory. */
 void linux_files_power_off(struct linux_kernel *kernel)
 {
+    linux_shares_power_off(kernel->files);
     if (kernel->files && sim_disk_longest_below(kernel->files->root.disk, "dev/shm") > 0) {
         sim_disk_erase(kernel->files->root.disk, "dev/shm");
         (void)linux_files_install(kernel, "/dev/shm", S_IFDIR | 0777, (struct base_bytes){0});
@@ -120,6 +123,7 @@ void linux_files_free(struct linux_kernel *kernel)
     assert(!files->data.inodes);
     assert(!files->locks);
     assert(!files->watches);
+    linux_container_free(files);
     linux_mounts_free(files);
     sim_disk_free(files->root.disk);
     free(files);
@@ -130,7 +134,10 @@ void linux_files_free(struct linux_kernel *kernel)
 void linux_volume_changed(struct linux_volume *volume)
 {
     struct linux_files *files = volume->kernel->files;
-    if (volume == &files->data) {
+    if (volume->share) {
+        linux_share_changed(volume);
+    }
+    if (volume != &files->root) {
         files->write_back_ns = linux_min(files->write_back_ns, linux_now(volume->kernel) + WRITE_BACK_NS);
         return;
     }
@@ -150,6 +157,10 @@ void linux_volume_note_write(struct linux_handle *handle)
         return;
     }
     linux_file_path(&handle->file, path);
+    const struct linux_mount_point *point = linux_mount_point_of(files, path);
+    if (point && point->mount.kind == LINUX_MOUNT_MEMORY) {
+        return;
+    }
     for (size_t i = 0; i < sizeof temporary / sizeof temporary[0]; i++) {
         if (linux_path_after(path, temporary[i])) {
             return;
@@ -191,14 +202,25 @@ static bool write_back(struct linux_volume *volume)
     return sim_disk_write_back(volume->disk) || has_stores;
 }
 
+static bool write_back_all(struct linux_files *files)
+{
+    bool is_dirty = write_back(&files->data);
+    uint32_t slot = 0;
+    for (struct linux_volume *view; (view = linux_share_next(files, &slot));) {
+        is_dirty |= view->share->writer == view->kernel && write_back(view);
+    }
+    return is_dirty;
+}
+
 void linux_files_run(struct linux_kernel *kernel)
 {
     struct linux_files *files = kernel->files;
     if (!files || !files->data.disk) {
         return;
     }
+    linux_shares_publish(files);
     if (linux_files_next(kernel) <= linux_now(kernel)) {
-        files->write_back_ns = write_back(&files->data) ? linux_now(kernel) + WRITE_BACK_NS : LINUX_NEVER;
+        files->write_back_ns = write_back_all(files) ? linux_now(kernel) + WRITE_BACK_NS : LINUX_NEVER;
     }
     sim_disk_settle(files->data.disk);
 }
@@ -240,6 +262,10 @@ int64_t linux_sys_sync(struct linux_thread *thread)
     int64_t result = linux_handle_sync(thread, &(struct linux_handle){.mode = S_IFDIR, .volume = volume});
     for (int round = 0; round < 2 && result == 0; round++) { /* The first only ages recent changes. */
         (void)write_back(volume);
+        uint32_t slot = 0;
+        for (struct linux_volume *view; (view = linux_share_next(thread->kernel->files, &slot));) {
+            (void)write_back(view);
+        }
     }
     return result == -EIO && thread->call == SYS_sync ? 0 : result;
 }

@@ -81,8 +81,8 @@ int linux_ipc_get(struct linux_thread *thread, enum linux_ipc_kind kind, uint64_
     object->kind = kind;
     object->id = ++kernel->last_ipc_id;
     object->permissions.__key = key;
-    object->permissions.uid = object->permissions.cuid = LINUX_USER_ID;
-    object->permissions.gid = object->permissions.cgid = LINUX_USER_ID;
+    object->permissions.uid = object->permissions.cuid = thread->process->credentials.users[LINUX_EFFECTIVE];
+    object->permissions.gid = object->permissions.cgid = thread->process->credentials.groups[LINUX_EFFECTIVE];
     object->permissions.mode = (mode_t)flags & 0777;
     object->size = size;
     object->changed = linux_ipc_now(kernel);

@@ -17,11 +17,6 @@ union raw_address {
 
 enum { PATH_OFFSET = offsetof(struct sockaddr_un, sun_path) };
 
-static uint64_t key_of_file(const struct linux_node *node)
-{
-    return base_hash_bytes(linux_node_number(node) << 8, base_bytes_of(node->volume->prefix));
-}
-
 int linux_address_of_path(struct linux_kernel *kernel, const char *path, struct linux_address *address)
 {
     struct linux_node node;
@@ -37,7 +32,7 @@ int linux_address_of_path(struct linux_kernel *kernel, const char *path, struct 
         return 0;
     }
     int error = linux_resolve(kernel, NULL, "/", path, LINUX_FOLLOW, &node);
-    address->key = error == 0 ? key_of_file(&node) : 0;
+    address->key = error == 0 ? linux_node_key(&node) : 0;
     return error;
 }
 
@@ -52,7 +47,7 @@ static int find_socket_file(struct linux_thread *thread, struct linux_address *a
                                : linux_node_create(&node, S_IFSOCK | (0777 & ~thread->process->umask));
     }
     if (error == 0) {
-        address->key = key_of_file(&node);
+        address->key = linux_node_key(&node);
     }
     return error;
 }

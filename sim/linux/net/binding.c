@@ -1,5 +1,6 @@
 /* Which socket has which address, and which one gets a packet. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
 #include "core/base/hash.h"
@@ -16,13 +17,30 @@ static bool includes(const struct linux_socket *socket, struct linux_ip bound, s
                                  : !(linux_ip_is_v4(ip) && socket->options[LINUX_IPV6_V6ONLY]);
 }
 
-struct linux_socket *linux_network_find(const struct linux_kernel *kernel, int type,
-                                        const struct linux_address *address)
+static struct linux_socket *find_here(const struct linux_kernel *kernel, int type,
+                                      const struct linux_address *address)
 {
     struct linux_socket *socket = LIST_FIRST(&kernel->network.bound);
     while (socket && !(socket->local.family == AF_UNIX && socket->local.key == address->key &&
                        socket->type == type && (type == SOCK_DGRAM || socket->is_listening))) {
         socket = LIST_NEXT(socket, in_bound);
+    }
+    return socket;
+}
+
+/* A socket file on a shared volume may belong to another machine. */
+struct linux_socket *linux_network_find(const struct linux_kernel *kernel, int type,
+                                        const struct linux_address *address)
+{
+    struct linux_socket *socket = find_here(kernel, type, address);
+    uint32_t slot = 0;
+    for (const struct linux_volume *own;
+         address->path[0] != '\0' && (own = linux_share_next(kernel->files, &slot));) {
+        bool is_here = own->share->device == address->key % (1 << LINUX_DEVICE_BITS);
+        for (const struct linux_volume *view = own->share->views; is_here && view && !socket;
+             view = view->next_view) {
+            socket = find_here(view->kernel, type, address);
+        }
     }
     return socket;
 }

@@ -59,7 +59,9 @@ static int take_unix(struct linux_thread *thread, int type, struct base_bytes da
     if (type != SCM_CREDENTIALS || !unpack(data, &claimed, sizeof claimed)) {
         return -EINVAL;
     }
-    return claimed.pid == thread->process->pid && claimed.uid == LINUX_USER_ID && claimed.gid == LINUX_USER_ID
+    const struct linux_credentials *own = &thread->process->credentials;
+    return claimed.pid == thread->process->pid && claimed.uid == own->users[LINUX_EFFECTIVE] &&
+                   claimed.gid == own->groups[LINUX_EFFECTIVE]
                ? 0
                : -EPERM;
 }
@@ -243,7 +245,8 @@ static void put_refusal(struct writer *writer, const struct linux_io *io)
 
 static void put_unix(struct writer *writer, const struct linux_io *io)
 {
-    struct ucred sender = {io->ancillary->pid, LINUX_USER_ID, LINUX_USER_ID};
+    struct linux_credentials owner = linux_credentials_of(io->thread->kernel, io->ancillary->pid);
+    struct ucred sender = {io->ancillary->pid, owner.users[LINUX_REAL], owner.groups[LINUX_REAL]};
     put_if(writer, LINUX_SO_PASSCRED, SOL_SOCKET, SCM_CREDENTIALS, &sender, sizeof sender);
     int fds[LINUX_RIGHTS_MAX];
     size_t room = writer->span.size - writer->used;

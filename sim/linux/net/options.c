@@ -212,8 +212,12 @@ static int get_peer(struct linux_thread *thread, struct linux_socket *socket, en
     if (slot == LINUX_SO_PEERGROUPS) {
         return socket->peer_pid != 0 ? get_nothing(thread, socket, slot) : -ENODATA;
     }
-    uid_t user = socket->peer_pid != 0 ? LINUX_USER_ID : (uid_t)-1;
-    return write_value(thread, &(struct ucred){socket->peer_pid, user, user}, sizeof(struct ucred));
+    struct linux_kernel *kernel = socket->partner ? socket->partner->file.kernel : thread->kernel;
+    struct linux_credentials owner = linux_credentials_of(kernel, socket->peer_pid);
+    struct ucred peer = {kernel == thread->kernel ? socket->peer_pid : 0, owner.users[LINUX_EFFECTIVE],
+                         owner.groups[LINUX_EFFECTIVE]};
+    return write_value(thread, socket->peer_pid != 0 ? &peer : &(struct ucred){0, (uid_t)-1, (gid_t)-1},
+                       sizeof peer);
 }
 
 static int read_name(struct linux_thread *thread, char *name, size_t capacity)

@@ -62,6 +62,11 @@ void linux_rights_attach(struct linux_socket *receiver, struct linux_io *io, siz
     if (!io->rights) {
         return;
     }
+    if (receiver->file.kernel != io->thread->kernel) {
+        linux_abandon(io->thread->kernel,
+                      "a program passed descriptors to another container, which is unsupported");
+        return;
+    }
     struct linux_rights **link = &receiver->file.kernel->network.rights;
     while (*link) {
         link = &(*link)->next;

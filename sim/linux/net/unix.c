@@ -29,7 +29,7 @@ int linux_unix_connect(struct linux_socket *socket, const struct linux_address *
     if (listener->backlog_count >= listener->backlog_max) {
         return -EAGAIN;
     }
-    struct linux_socket *accepted = linux_socket_new(socket->file.kernel, AF_UNIX, socket->type, 0);
+    struct linux_socket *accepted = linux_socket_new(listener->file.kernel, AF_UNIX, socket->type, 0);
     linux_contact_unix(listener);
     accepted->pid = listener->pid;
     accepted->local = listener->local;

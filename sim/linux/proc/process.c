@@ -80,13 +80,14 @@ static void status(const struct linux_proc_request *request)
     static const char *const capabilities[] = {"Inh", "Prm", "Eff", "Bnd", "Amb"};
     const struct linux_process *process = request->process;
     uint32_t cpu_count = request->kernel->options.cpu_count;
-    int user = LINUX_USER_ID;
+    int user = (int)process->credentials.users[LINUX_EFFECTIVE];
+    int group = (int)process->credentials.groups[LINUX_EFFECTIVE];
     linux_proc_print(request,
                      "Name:\t%.15s\nUmask:\t%04o\nState:\t%s\nTgid:\t%d\nPid:\t%d\nPPid:\t%d\nTracerPid:\t0\n"
                      "Uid:\t%d\t%d\t%d\t%d\nGid:\t%d\t%d\t%d\t%d\nFDSize:\t%u\nGroups:\t\n",
                      name_of(request), process->umask, state_of(request), process->pid, id_of(request),
-                     process->parent ? process->parent->pid : 1, user, user, user, user, user, user, user,
-                     user, process->descriptor_capacity);
+                     process->parent ? process->parent->pid : 1, user, user, user, user, group, group, group,
+                     group, process->descriptor_capacity);
     linux_proc_print(request,
                      "VmPeak:\t%8d kB\nVmSize:\t%8d kB\nVmHWM:\t%8d kB\nVmRSS:\t%8d kB\nVmSwap:\t       0 "
                      "kB\nThreads:\t%d\n",

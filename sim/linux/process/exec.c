@@ -1,5 +1,6 @@
 /* Starting programs. execve launches a new tracee, since nothing of the old one is needed. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
 #include "sim/base/affinity.h"
@@ -92,7 +93,7 @@ static int find_executable(struct linux_thread *thread, const char *path, struct
             return -ENOENT;
         }
         if (memcmp(line, "\177ELF", 4) == 0) {
-            return node->is_executable
+            return node->is_executable || linux_overlay_store_program(node)
                        ? 0
                        : linux_unsupported(thread->kernel, EACCES,
                                            "execve of %s, which is not an allowed program", node->path);
@@ -161,6 +162,8 @@ static int execute(struct linux_thread *thread, const char *path, struct program
         return error;
     }
     struct linux_context context;
+    linux_credentials_exec(thread->process, &program->executable.program.node);
+    program->executable.credentials = &thread->process->credentials;
     struct linux_memory *memory = load(kernel, program, &context);
     if (!memory) {
         return -ENOEXEC;

@@ -20,7 +20,7 @@ int64_t linux_sys_gettid(struct linux_thread *thread)
 
 int64_t linux_sys_getppid(struct linux_thread *thread)
 {
-    return thread->process->parent ? thread->process->parent->pid : 1;
+    return thread->process->parent ? thread->process->parent->pid : thread->process->pid != 1;
 }
 
 static struct linux_process *named_process(struct linux_thread *thread)
@@ -57,28 +57,6 @@ int64_t linux_sys_setsid(struct linux_thread *thread)
     process->group = process->pid;
     process->session = process->pid;
     return process->pid;
-}
-
-int64_t linux_sys_getresuid(struct linux_thread *thread)
-{
-    int error = 0;
-    for (int i = 0; i < 3 && error == 0; i++) {
-        error = linux_copy_out(thread, thread->arg[i].u64, &(int){LINUX_USER_ID}, sizeof(int));
-    }
-    return error;
-}
-
-int64_t linux_sys_setuid(struct linux_thread *thread)
-{
-    int count = thread->call == SYS_setuid || thread->call == SYS_setgid       ? 1
-                : thread->call == SYS_setreuid || thread->call == SYS_setregid ? 2
-                                                                               : 3;
-    for (int i = 0; i < count; i++) {
-        if (thread->arg[i].i32 != -1 && thread->arg[i].i32 != LINUX_USER_ID) {
-            return -EPERM;
-        }
-    }
-    return 0;
 }
 
 int64_t linux_sys_umask(struct linux_thread *thread)

@@ -15,7 +15,8 @@ struct linux_object {
 
 struct linux_executable {
     struct linux_object program;
-    struct linux_object interpreter; /* If the program names one. */
+    const struct linux_credentials *credentials; /* Of the process; needed for loading. */
+    struct linux_object interpreter;             /* If the program names one. */
 };
 
 /* Reads the headers of `program.node`, and finds its interpreter on the simulated machine. Returns 0,

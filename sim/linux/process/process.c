@@ -1,5 +1,6 @@
 /* Creating, ending and waiting for threads and processes. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/container.h"
 #include "sim/linux/kernel.h"
 
 #include <sched.h>
@@ -33,6 +34,7 @@ static void inherit(struct linux_process *process, struct linux_process *parent)
     process->directory = linux_file_keep(parent->directory);
     process->umask = parent->umask;
     process->settings = parent->settings;
+    process->credentials = parent->credentials;
     process->startup = parent->startup;
     memcpy(process->limits, parent->limits, sizeof process->limits);
     memcpy(process->actions, parent->actions, sizeof process->actions);
@@ -62,6 +64,7 @@ struct linux_thread *linux_process_new(struct linux_kernel *kernel, struct linux
     process->group = process->pid;
     process->session = process->pid;
     process->umask = 022;
+    linux_credentials_init(process);
     memset(process->limits, 0xff, sizeof process->limits);
     process->limits[RLIMIT_NOFILE] = (struct rlimit){LINUX_DESCRIPTOR_COUNT_MAX, LINUX_DESCRIPTOR_COUNT_MAX};
     process->limits[RLIMIT_STACK].rlim_cur = 8 << 20;
@@ -266,6 +269,16 @@ void linux_process_kill_all(struct linux_kernel *kernel)
         linux_process_end(process, SIGKILL);
     }
     free_ended(kernel);
+}
+
+void linux_kernel_kill_tree(struct linux_kernel *kernel, int pid)
+{
+    for (struct linux_process *process = kernel->processes; process; process = process->next) {
+        if (process->spawned_pid == pid) {
+            linux_process_end(process, SIGKILL);
+        }
+    }
+    linux_settle(kernel);
 }
 
 int64_t linux_sys_exit_group(struct linux_thread *thread)

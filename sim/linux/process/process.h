@@ -186,6 +186,27 @@ struct linux_settings {
     bool has_no_huge_pages;
 };
 
+enum { LINUX_REAL, LINUX_EFFECTIVE, LINUX_SAVED, LINUX_ID_COUNT };
+
+struct linux_credentials {
+    uint32_t users[LINUX_ID_COUNT];
+    uint32_t groups[LINUX_ID_COUNT];
+    uint32_t extra_groups[32];
+    uint32_t extra_group_count;
+    bool is_privileged; /* It has the capabilities of root in a container. */
+};
+
+struct linux_node;
+struct linux_process;
+
+/* credentials.c */
+void linux_credentials_init(struct linux_process *process);
+void linux_credentials_exec(struct linux_process *process, const struct linux_node *program);
+/* Those of a spawned process if there is no such process. */
+struct linux_credentials linux_credentials_of(struct linux_kernel *kernel, int pid);
+bool linux_credentials_may_chown(const struct linux_credentials *own, const struct sim_disk_attributes *file,
+                                 uint32_t user, uint32_t group);
+
 struct linux_process {
     struct linux_kernel *kernel;
     struct linux_process *next;
@@ -205,6 +226,7 @@ struct linux_process {
     int death_signal; /* Sent when that thread ends. */
     bool is_subreaper;
     struct linux_settings settings;
+    struct linux_credentials credentials;
     struct linux_startup startup;
     uint64_t go_futex_site;       /* Where Go's runtime calls futex. */
     uint32_t monitor_sleep_count; /* Of Go's monitor, since another thread last made a call. */

@@ -28,6 +28,8 @@ static int set_flag(bool *flag, uint64_t value)
     return value > 1 ? -EINVAL : 0;
 }
 
+#define CONTAINER_CAPABILITIES 0xa80425fbu
+
 static int control_ambient(const struct linux_thread *thread)
 {
     uint64_t command = thread->arg[1].u64;
@@ -35,7 +37,7 @@ static int control_ambient(const struct linux_thread *thread)
         thread->arg[2].u64 > CAPABILITY_LAST) {
         return -EINVAL;
     }
-    return command == PR_CAP_AMBIENT_RAISE ? -EPERM : 0;
+    return command == PR_CAP_AMBIENT_RAISE && !thread->process->credentials.is_privileged ? -EPERM : 0;
 }
 
 /* seccomp(2). A filter only takes calls away, which a working server does not make, so it is not run. */
@@ -122,6 +124,7 @@ int64_t linux_sys_prctl(struct linux_thread *thread)
         return control_ambient(thread);
     case PR_CAPBSET_DROP:
     case PR_SET_SECUREBITS:
+        return thread->process->credentials.is_privileged ? 0 : -EPERM;
     case PR_SET_MM:
         return -EPERM;
     case PR_SET_SECCOMP:
@@ -144,12 +147,13 @@ int64_t linux_sys_prctl(struct linux_thread *thread)
     }
 }
 
-/* Also capset. Every set is empty, and stays so. */
+/* Also capset. A privileged process has the default capabilities of a container, and any other has none. */
 int64_t linux_sys_capget(struct linux_thread *thread)
 {
     static const struct __user_cap_data_struct none[2];
     struct __user_cap_data_struct sets[2];
     struct __user_cap_header_struct header;
+    bool is_privileged = thread->process->credentials.is_privileged;
     if (linux_copy_in(thread, thread->arg[0].u64, &header, sizeof header) < 0) {
         return -EFAULT;
     }
@@ -161,12 +165,13 @@ int64_t linux_sys_capget(struct linux_thread *thread)
         return thread->call == SYS_capget && thread->arg[1].u64 == 0 ? 0 : -EINVAL;
     }
     if (thread->call == SYS_capget) {
-        return linux_copy_out_optional(thread, thread->arg[1].u64, none, size);
+        const struct __user_cap_data_struct all[2] = {{CONTAINER_CAPABILITIES, CONTAINER_CAPABILITIES, 0}};
+        return linux_copy_out_optional(thread, thread->arg[1].u64, is_privileged ? all : none, size);
     }
     if (linux_copy_in(thread, thread->arg[1].u64, sets, size) < 0) {
         return -EFAULT;
     }
-    return memcmp(sets, none, size) == 0 ? 0 : -EPERM;
+    return is_privileged || memcmp(sets, none, size) == 0 ? 0 : -EPERM;
 }
 
 /* --- scheduling --- */

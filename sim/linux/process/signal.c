@@ -55,7 +55,7 @@ bool linux_kernel_signal(struct linux_kernel *kernel, int pid, int signal)
     if (!process || signal < 0 || signal > LINUX_SIGNAL_COUNT) {
         return false;
     }
-    linux_signal_send(process, NULL, signal, (struct linux_signal_origin){.code = SI_USER, .pid = 1});
+    linux_signal_send(process, NULL, signal, (struct linux_signal_origin){.code = SI_USER, .pid = pid != 1});
     linux_settle(kernel);
     return true;
 }

@@ -1,0 +1,71 @@
+/* A machine as a container: an image that programs may change, volumes, users, and a process 1. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_LINUX_CONTAINER_H
+#define SIM_LINUX_CONTAINER_H
+
+#include "sim/linux/linux.h"
+
+enum { LINUX_GROUP_COUNT_MAX = 32, LINUX_SHARE_COUNT_MAX = 250, LINUX_PATH_BYTES = 4096 };
+
+/* A volume that several machines mount. */
+struct linux_share;
+
+struct linux_user {
+    uint32_t id;
+    uint32_t group;
+    uint32_t groups[LINUX_GROUP_COUNT_MAX]; /* Supplementary. */
+    uint32_t group_count;
+};
+
+enum linux_mount_kind {
+    LINUX_MOUNT_DISK,   /* On the machine's disk. */
+    LINUX_MOUNT_SHARED, /* On `share`. */
+    LINUX_MOUNT_HOST,   /* `host_path`, under private changes, like the image. */
+    LINUX_MOUNT_MEMORY  /* Empty at every start. */
+};
+
+struct linux_container_mount {
+    enum linux_mount_kind kind;
+    const char *path;
+    const char *host_path; /* The initial content; NULL for what the image has at `path`. */
+    struct linux_share *share;
+    bool is_read_only;
+    bool starts_empty;
+    bool has_other_users; /* Of a LINUX_MOUNT_HOST, who would miss a change. */
+};
+
+/* The pointers are borrowed for the life of the kernel, except `mounts`, which is copied. */
+struct linux_container {
+    const char *root; /* The image, as a folder of the host. */
+    const char *host_name;
+    const char *directory;                      /* For spawned programs; created if necessary. */
+    struct linux_user user;                     /* Of spawned programs. */
+    const struct linux_container_mount *mounts; /* Outer ones first. */
+    uint32_t mount_count;
+    bool is_read_only; /* Outside the mounts. */
+    void *context;
+    /* Sets the owner and permissions of a path in the image, unless they are those of the host's copy and root's. */
+    void (*describe)(void *context, const char *path, struct sim_disk_attributes *attributes);
+    /* Programs run from host files. Stores one that exists only in the simulation, or returns false. */
+    bool (*store_program)(void *context, struct base_bytes bytes, char host_path[LINUX_PATH_BYTES]);
+};
+
+/* `number` is unique in the simulation and below LINUX_SHARE_COUNT_MAX. Free it after its kernels. */
+struct linux_share *linux_share_new(uint64_t seed, uint32_t number);
+void linux_share_free(struct linux_share *share);
+
+/* Call once, before the first spawn, on a kernel with a disk. */
+bool linux_kernel_use_container(struct linux_kernel *kernel, const struct linux_container *container,
+                                struct linux_error *error);
+/* Call before each start: fills new volumes, empties those in memory, and makes the next process number 1. */
+bool linux_kernel_start_container(struct linux_kernel *kernel, struct linux_error *error);
+/* As execvp does, in the container's directory. `folders` is the value of PATH. */
+bool linux_kernel_find_program(struct linux_kernel *kernel, const char *name, const char *folders,
+                               char out[LINUX_PATH_BYTES]);
+/* Like linux_kernel_write_file, with these permissions. */
+int linux_kernel_install_file(struct linux_kernel *kernel, const char *path, uint32_t mode,
+                              struct base_bytes bytes);
+/* SIGKILL for a spawned process and all its descendants. */
+void linux_kernel_kill_tree(struct linux_kernel *kernel, int pid);
+
+#endif

@@ -1,0 +1,164 @@
+/* Volumes that several machines mount. Machines run in turn, so one sim_disk serves as their common page cache.
+ *
+ * Fault model. A sync takes as long as one on the machine's own disk, and fails with it. Only one machine has
+ * unsynced changes at a time: when another one writes, those become durable, as write-back allows. A power loss
+ * of that machine tears them, unless another machine has a file of the volume open; the report notes that. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/files/container.h"
+#include "sim/linux/kernel.h"
+
+struct linux_share *linux_share_new(uint64_t seed, uint32_t number)
+{
+    assert(number < LINUX_SHARE_COUNT_MAX);
+    struct linux_share *share = sim_allocate(sizeof *share);
+    share->host = linux_timeless_disk_host;
+    sim_random_init(&share->random, seed, number, 1, SIM_FOR_POWER);
+    share->disk = sim_disk_new(&share->host, &share->random);
+    sim_disk_use_journal(share->disk);
+    share->device = LINUX_FIRST_SHARED_DEVICE + number;
+    share->top.mode = S_IFDIR | 0755;
+    share->top.modified_ns = share->top.accessed_ns = share->top.changed_ns =
+        LINUX_HOST_FILE_SECONDS * (int64_t)LINUX_SECOND;
+    return share;
+}
+
+void linux_share_free(struct linux_share *share)
+{
+    if (share) {
+        assert(!share->views);
+        assert(!share->locks);
+        sim_disk_free(share->disk);
+        free(share);
+    }
+}
+
+void linux_share_attach(struct linux_share *share, struct linux_volume *view)
+{
+    view->share = share;
+    view->disk = share->disk;
+    view->next_view = share->views;
+    share->views = view;
+}
+
+void linux_share_detach(struct linux_volume *view)
+{
+    assert(!view->inodes);
+    struct linux_volume **link = &view->share->views;
+    while (*link != view) {
+        link = &(*link)->next_view;
+    }
+    *link = view->next_view;
+    view->share->writer = view->share->writer == view->kernel ? NULL : view->share->writer;
+}
+
+struct linux_volume *linux_share_next(const struct linux_files *files, uint32_t *slot)
+{
+    while (files && files->container && *slot < files->container->point_count) {
+        struct linux_volume *view = &files->container->points[(*slot)++].shared;
+        if (view->share) {
+            return view;
+        }
+    }
+    return NULL;
+}
+
+struct linux_inode *linux_share_next_twin(const struct linux_inode *inode, const struct linux_inode *last)
+{
+    const struct linux_share *share = inode->volume->share;
+    for (struct linux_volume *view = !share ? NULL
+                                     : last ? last->volume->next_view
+                                            : share->views;
+         view; view = view->next_view) {
+        for (struct linux_inode *twin = view == inode->volume ? NULL : view->inodes; twin;
+             twin = twin->next) {
+            if (twin->file == inode->file) {
+                return twin;
+            }
+        }
+    }
+    return NULL;
+}
+
+static void complete_operations(struct linux_share *share)
+{
+    struct sim_disk_done done;
+    while (sim_disk_take(share->disk, &done)) {
+        assert(done.token == 0);
+    }
+}
+
+static void write_all_back(struct linux_share *share)
+{
+    for (int round = 0; round < 2; round++) { /* The first only ages recent changes. */
+        (void)sim_disk_write_back(share->disk);
+    }
+}
+
+void linux_share_changed(struct linux_volume *view)
+{
+    struct linux_share *share = view->share;
+    complete_operations(share);
+    if (share->writer && share->writer != view->kernel) {
+        write_all_back(share);
+    }
+    share->writer = view->kernel;
+}
+
+void linux_share_sync(struct linux_handle *handle)
+{
+    struct linux_share *share = handle->volume->share;
+    if (S_ISDIR(handle->mode)) {
+        sim_disk_sync_directory(share->disk, 0,
+                                handle->inode ? sim_disk_name(share->disk, handle->inode->file) : "");
+    } else {
+        linux_mirror_collect(handle->inode, 0, LINUX_FILE_BYTES_MAX);
+        sim_disk_sync(share->disk, 0, handle->inode->file);
+    }
+    complete_operations(share);
+}
+
+void linux_shares_publish(struct linux_files *files)
+{
+    uint32_t slot = 0;
+    for (struct linux_volume *view; (view = linux_share_next(files, &slot));) {
+        for (struct linux_inode *inode = view->inodes; inode; inode = inode->next) {
+            if (inode->has_stores && linux_share_next_twin(inode, NULL)) {
+                linux_mirror_collect(inode, 0, LINUX_FILE_BYTES_MAX);
+            }
+        }
+    }
+}
+
+void linux_shares_power_off(struct linux_files *files)
+{
+    uint32_t slot = 0;
+    for (struct linux_volume *view; (view = linux_share_next(files, &slot));) {
+        struct linux_share *share = view->share;
+        if (share->writer != view->kernel) {
+            continue;
+        }
+        bool is_in_use = false;
+        for (const struct linux_volume *other = share->views; other; other = other->next_view) {
+            is_in_use |= other->inodes != NULL;
+        }
+        if (is_in_use) {
+            write_all_back(share);
+            (void)snprintf(files->spared_folder, sizeof files->spared_folder, "%s", view->prefix);
+        } else {
+            sim_disk_power_loss(share->disk, &share->random);
+        }
+        share->writer = NULL;
+    }
+}
+
+bool linux_files_are_watched(const struct linux_files *files)
+{
+    bool is_watched = files->watches != NULL;
+    uint32_t slot = 0;
+    for (const struct linux_volume *view; !is_watched && (view = linux_share_next(files, &slot));) {
+        for (const struct linux_volume *other = view->share->views; other; other = other->next_view) {
+            is_watched |= other->kernel->files->watches != NULL;
+        }
+    }
+    return is_watched;
+}
