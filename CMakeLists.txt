@@ -132,11 +132,13 @@ endfunction()
 
 add_subdirectory(core)
 add_subdirectory(sim)
+add_subdirectory(sim/compose)
 add_subdirectory(sim/image)
 add_subdirectory(sim/linux/inspect)
 add_subdirectory(sim/symbols)
 add_subdirectory(sim/server)
 add_subdirectory(sim/server/debug)
+add_subdirectory(sim/server/services)
 add_subdirectory(reports)
 include(sim/compat/compat.cmake)
 

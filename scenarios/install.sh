@@ -7,7 +7,7 @@ set -eu
 
 wanted="gcc g++ cmake make pkg-config liblua5.4-dev libpcg-cpp-dev libmimalloc-dev libsqlite3-dev
 libjansson-dev libzstd-dev zlib1g-dev
-libnghttp2-dev libprotobuf-c-dev protobuf-c-compiler libseccomp-dev libarchive-dev libdw-dev libssl-dev"
+libnghttp2-dev libprotobuf-c-dev protobuf-c-compiler libseccomp-dev libarchive-dev libyaml-dev libdw-dev libssl-dev"
 # Debian's gnuplot packages exclude each other, and any of them will do.
 command -v gnuplot >/dev/null 2>&1 || wanted="$wanted gnuplot-nox"
 for_tests="gdb libcriterion-dev libxml2-dev clang libclang-rt-dev llvm ninja-build git patch zstd perl python3

@@ -5,6 +5,7 @@
 #include "sim/campaign/counts.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
+#include "sim/campaign/reached.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -39,6 +40,20 @@ static void write_known(const struct campaign *campaign, FILE *out)
     }
 }
 
+static void write_reached(const struct campaign *campaign, FILE *out)
+{
+    const char *heading = "<h2 id=\"reached\">Assertions, commands and health checks</h2>\n";
+    size_t count = 0;
+    struct campaign_reached *all = campaign_reached(campaign->tallies, campaign->tally_count, &count);
+    for (size_t i = 0; i < count; i++) {
+        char text[SCRIPT_TEXT_MAX];
+        (void)snprintf(text, sizeof text, "%s: reached in %llu run%s", all[i].name,
+                       (unsigned long long)all[i].runs, all[i].runs == 1 ? "" : "s");
+        write_note(&heading, text, out);
+    }
+    free(all);
+}
+
 void report_html_limits(const struct campaign *campaign, FILE *out)
 {
     const char *heading = "<h2 id=\"limits\">Limits of the checks</h2>\n";
@@ -50,6 +65,7 @@ void report_html_limits(const struct campaign *campaign, FILE *out)
     for (size_t i = 0; i < lines.count; i++) {
         write_note(&counts_heading, lines.items[i], out);
     }
+    write_reached(campaign, out);
     write_known(campaign, out);
     for (size_t i = 0; i < count; i++) {
         char text[SCRIPT_TEXT_MAX];

@@ -22,6 +22,7 @@ faultline_sources(sim
         plan.c
         print.c
         progress.c
+        reached.c
         result.c
         run_options.c
         sharding.c

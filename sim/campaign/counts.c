@@ -2,6 +2,7 @@
 #include "sim/campaign/counts.h"
 
 #include "sim/campaign/coverage.h"
+#include "sim/campaign/reached.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/plant/kinds.h"
 
@@ -150,12 +151,17 @@ void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_cou
     if (has_assertions) {
         append(new_line(out), CHECK_ASSERTIONS_READ ": %" PRIu64, assertions);
     }
+    const char *warning = campaign_reached_warning(tallies, tally_count);
+    if (warning) {
+        append(new_line(out), "%s", warning);
+    }
     add_plants(tallies, tally_count, out);
 }
 
 void campaign_counts_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count)
 {
     struct campaign_count_lines lines;
+    campaign_reached_print(out, tallies, tally_count);
     campaign_count_lines(tallies, tally_count, &lines);
     for (size_t i = 0; i < lines.count; i++) {
         fprintf(out, "%s\n", lines.items[i]);

@@ -10,7 +10,7 @@
 #include <string.h>
 
 /* Texts that differ in every run must neither exhaust memory nor flood the console. */
-enum { LIMITS_MAX = 64, PRINTED_MAX = 12 };
+enum { LIMITS_MAX = 64, COUNTS_MAX = 10000, PRINTED_MAX = 12 };
 
 static size_t slot_of(const struct campaign_limit *all, size_t count, const struct check_limit *limit)
 {
@@ -24,7 +24,8 @@ static size_t slot_of(const struct campaign_limit *all, size_t count, const stru
 
 static void merge(struct campaign_limit **all, size_t *count, struct campaign_limit one)
 {
-    if (slot_of(*all, *count, &one.limit) >= LIMITS_MAX) {
+    if (slot_of(*all, *count, &one.limit) >=
+        (one.limit.kind == CHECK_LIMIT_TALLY ? COUNTS_MAX : LIMITS_MAX)) {
         (void)snprintf(one.limit.text, sizeof one.limit.text, "other causes");
     }
     size_t slot = slot_of(*all, *count, &one.limit);

@@ -37,6 +37,15 @@ void check_tally(struct check *check, const char *name, uint64_t count)
     find_or_add(check, &limit)->count += count;
 }
 
+static uint32_t count_causes(const struct check *check)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < check->limit_count; i++) {
+        count += check->limits[i].kind != CHECK_LIMIT_TALLY;
+    }
+    return count;
+}
+
 void check_limit(struct check *check, enum check_limit_kind kind, uint64_t checkers, const char *format, ...)
 {
     struct check_limit limit = {.kind = kind, .checkers = checkers & check->plan.running};
@@ -49,7 +58,7 @@ void check_limit(struct check *check, enum check_limit_kind kind, uint64_t check
     (void)vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
     (void)check_utf8_print(limit.text, sizeof limit.text, (const unsigned char *)text, strlen(text));
-    if (check->limit_count >= LIMITS_MAX && !find(check, &limit)) {
+    if (!find(check, &limit) && count_causes(check) >= LIMITS_MAX) {
         (void)snprintf(limit.text, sizeof limit.text, "other causes");
     }
     struct check_limit *entry = find_or_add(check, &limit);

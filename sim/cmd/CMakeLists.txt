@@ -9,6 +9,7 @@ target_sources(faultline PRIVATE
     claims_table.c
     commit.c
     completion.c
+    compose.c
     core.c
     core_checks.c
     coverage.c

@@ -313,11 +313,11 @@ int cmd_explain(int argc, char **argv)
     } else if (is_read && (arguments.word_count == 0 || !command.plan.options.has_seeds)) {
         fprintf(stderr, "faultline explain: found no %s, expected %s\n",
                 arguments.word_count == 0 ? "PATH" : "--seed", arguments.usage);
-    } else if (is_read && cmd_plan_use_core(&command.plan, "explain")) {
+    } else if (is_read) {
         cmd_find_words(&arguments);
         command.plan.options.paths = arguments.words;
         command.plan.options.path_count = arguments.word_count;
-        status = explain_plan(&command);
+        status = cmd_plan_use_core(&command.plan, "explain") ? explain_plan(&command) : CMD_WRONG;
     }
     free(arguments.words);
     return status;

@@ -54,8 +54,15 @@ void cmd_plan_doubt(const struct cmd_plan *own, const struct campaign_plan *plan
     {"--mount", "/PATH=FOLDER|NAME", "show applications a folder, or a download of server --get; repeatable", \
      cmd_plan_set_mount, "/PATH=FOLDER, at most 16 times"}, \
     CMD_PLAN_APP_IMAGE, \
+    {"--images", "PATH", "the images of a Compose file: an archive, a layout or a folder of them; repeatable", \
+     cmd_plan_set_images, "a file or folder, at most 16 times"}, \
+    {"--env", "NAME[=VALUE]", "set or unset a variable of the Compose file; replay lines set it", \
+     cmd_plan_set_env, "NAME or NAME=VALUE in UTF-8, at most 128 times"}, \
+    {"--allow-bind", "FOLDER", "let a Compose file read this folder besides its own; repeatable", \
+     cmd_plan_set_allow_bind, "a folder, at most 16 times"}, \
+    {"--compose", "FILE", "the Compose file, if no PATH is one or names one", cmd_plan_set_compose, "one file"}, \
     {"--faults", "LIST", "add random faults to scenarios with applications: all (fuzz's default), none or kinds", \
-     cmd_plan_set_faults, "all, none or a comma-separated list of the kinds " SCRIPT_FUZZ_KINDS}
+     cmd_plan_set_faults, "all, none or a comma-separated list of the kinds " SCRIPT_FUZZ_KINDS ",stop"}
 /* clang-format on */
 
 #define CMD_KNOWN_HELP "accepted findings, one signature per line; they do not fail a campaign"
@@ -107,6 +114,10 @@ bool cmd_plan_set_server_binary(void *target, const char *value);
 bool cmd_plan_set_program(void *target, const char *value);
 bool cmd_plan_set_mount(void *target, const char *value);
 bool cmd_plan_set_app_image(void *target, const char *value);
+bool cmd_plan_set_compose(void *target, const char *value);
+bool cmd_plan_set_images(void *target, const char *value);
+bool cmd_plan_set_allow_bind(void *target, const char *value);
+bool cmd_plan_set_env(void *target, const char *value);
 bool cmd_plan_set_faults(void *target, const char *value);
 bool cmd_plan_set_plant(void *target, const char *value);
 bool cmd_plan_set_server_args(void *target, const char *value);

@@ -482,10 +482,8 @@ static const char *default_scenarios(const struct run *run)
     return cmd_find_scenarios(strcmp(server, "etcd") == 0 ? "swarm/servers.lua" : "swarm/drivers.lua");
 }
 
-static void prepare(struct run *run, const struct campaign_arguments *arguments)
+static void prepare(struct run *run)
 {
-    run->plan.options.paths = arguments->words;
-    run->plan.options.path_count = arguments->word_count;
     run->plan.options.is_endless = run->campaign.time_ns > 0;
     run->plan.options.kind = run->command->kind;
     run->campaign.plan = run->plan.options;
@@ -853,8 +851,10 @@ static int campaign_command(int argc, char **argv, const struct command *command
         if (arguments.word_count == 0) {
             arguments.words[arguments.word_count++] = default_scenarios(run);
         }
+        run->plan.options.paths = arguments.words;
+        run->plan.options.path_count = arguments.word_count;
         if (cmd_plan_use_core(&run->plan, command->name)) {
-            prepare(run, &arguments);
+            prepare(run);
             status = run_campaign(run);
         }
     }

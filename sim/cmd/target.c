@@ -7,6 +7,7 @@
 #include "sim/campaign/known.h"
 #include "sim/campaign/run_options.h"
 #include "sim/cmd/commit.h"
+#include "sim/cmd/compose.h"
 #include "sim/cmd/find.h"
 #include "sim/guest/load.h"
 #include "sim/server/cache.h"
@@ -66,7 +67,9 @@ bool cmd_plan_set_faults(void *target, const char *value)
 void cmd_plan_default_faults(struct cmd_plan *plan, const char *const *paths, uint32_t count)
 {
     bool has_apps = false;
-    for (uint32_t i = 0; plan->options.server && !plan->options.faults && i < count; i++) {
+    for (uint32_t i = 0;
+         (plan->options.server || cmd_has_applications(&plan->options)) && !plan->options.faults && i < count;
+         i++) {
         char pattern[CMD_FOLDER_MAX];
         glob_t found = {0};
         (void)snprintf(pattern, sizeof pattern, "%s/*.lua", paths[i]);
@@ -115,7 +118,7 @@ static const struct sim_target *open_core(const struct campaign_plan_options *op
 const char *cmd_find_driver(const char *server)
 {
     static char path[CMD_FOLDER_MAX];
-    if (strcmp(server, "etcd") == 0 || server_is_release(server)) {
+    if (strcmp(server, "etcd") == 0 || strcmp(server, SERVER_NONE) == 0 || server_is_release(server)) {
         return server;
     }
     bool is_path = strpbrk(server, "./") != NULL;
@@ -180,9 +183,15 @@ static const struct sim_target *open_server(struct campaign_plan_options *option
     while (server.binary_count < SERVER_BINARIES_MAX && server.binaries[server.binary_count]) {
         server.binary_count++;
     }
+    cmd_compose_give(options, &server);
     struct sim_target *target = server_open(&server, why);
     if (!target) {
-        fprintf(stderr, "faultline %s: %s%s\n", command, strncmp(why, "--", 2) == 0 ? "" : "--server: ", why);
+        fprintf(stderr, "faultline %s: %s%s\n", command,
+                strncmp(why, "--", 2) == 0 || strcmp(server.name, SERVER_NONE) == 0 ? "" : "--server: ", why);
+        return NULL;
+    }
+    if (!cmd_compose_keep_variables(options, &server, command)) {
+        sim_target_close(target);
         return NULL;
     }
     target->faults = options->faults;
@@ -197,6 +206,9 @@ static bool open_target(struct cmd_plan *plan, const char *command)
 {
     static const struct sim_target *volatile opened; /* Reachable until the process exits. */
     struct campaign_plan_options *options = &plan->options;
+    if (!cmd_compose_find(options, command)) {
+        return false;
+    }
     if (options->core && options->server) {
         fprintf(stderr, "faultline %s: found --core and --server, expected one system under test\n", command);
         return false;
@@ -206,8 +218,8 @@ static bool open_target(struct cmd_plan *plan, const char *command)
                 command);
         return false;
     }
-    if (!options->server &&
-        (options->programs[0] || options->mounts[0] || options->faults || options->app_image)) {
+    if (!options->server && (options->programs[0] || options->mounts[0] || options->faults ||
+                             options->app_image || options->compose)) {
         fprintf(stderr,
                 "faultline %s: found an option for applications without --server; add --server etcd\n",
                 command);

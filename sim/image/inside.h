@@ -82,6 +82,9 @@ struct image_manifest {
     uint64_t entry_count;
 };
 
+/* Reads a JSON file of the source. `digest` may be "", and `is_missing` NULL. */
+json_t *image_json_load(const struct image_source *source, const char *name, const char *digest,
+                        bool *is_missing, char error[IMAGE_ERROR_MAX]);
 /* `manifest` is zeroed; release it after a failure too. `tag` may be NULL. */
 bool image_manifest_read(struct image_manifest *manifest, const struct image_source *source, const char *tag,
                          char error[IMAGE_ERROR_MAX]);

@@ -67,9 +67,8 @@ static json_t *parse(struct image_file *file, const char *name, const char *dige
     return value;
 }
 
-/* `digest` may be "". */
-static json_t *load(const struct image_source *source, const char *name, const char *digest, bool *is_missing,
-                    char error[IMAGE_ERROR_MAX])
+json_t *image_json_load(const struct image_source *source, const char *name, const char *digest,
+                        bool *is_missing, char error[IMAGE_ERROR_MAX])
 {
     struct image_file file;
     json_t *value = image_file_open(&file, source, name, error) ? parse(&file, name, digest, error) : NULL;
@@ -96,7 +95,7 @@ static json_t *load_blob(const struct image_source *source, const json_t *descri
 {
     struct image_layer blob;
     return name_blob(descriptor, folder, &blob, error)
-               ? load(source, blob.name, blob.file_digest, NULL, error)
+               ? image_json_load(source, blob.name, blob.file_digest, NULL, error)
                : NULL;
 }
 
@@ -236,7 +235,7 @@ static bool read_docker(struct image_manifest *manifest, const struct image_sour
     const char *name = text_of(image, "Config");
     char digest[IMAGE_DIGEST_SIZE];
     (void)take_digest(basename(name), "", digest);
-    manifest->configuration = image ? load(source, name, digest, NULL, error) : NULL;
+    manifest->configuration = image ? image_json_load(source, name, digest, NULL, error) : NULL;
     if (!manifest->configuration || !count_layers(manifest, list, error)) {
         return false;
     }
@@ -272,7 +271,7 @@ static bool read_other_platforms(struct image_manifest *manifest, const struct i
     char ignored[IMAGE_ERROR_MAX];
     json_t *index = is_our_platform(manifest->configuration, platform)
                         ? NULL
-                        : load(source, "index.json", "", NULL, ignored);
+                        : image_json_load(source, "index.json", "", NULL, ignored);
     if (!index) {
         return true;
     }
@@ -289,13 +288,13 @@ bool image_manifest_read(struct image_manifest *manifest, const struct image_sou
 {
     bool is_missing = false;
     bool is_read = false;
-    json_t *top = load(source, "manifest.json", "", &is_missing, error);
+    json_t *top = image_json_load(source, "manifest.json", "", &is_missing, error);
     if (json_is_array(top)) {
         is_read = read_docker(manifest, source, top, tag, error) &&
                   read_other_platforms(manifest, source, tag, error);
     } else if (top) {
         is_read = read_manifest(manifest, source, top, "", error);
-    } else if (is_missing && (top = load(source, "index.json", "", &is_missing, error))) {
+    } else if (is_missing && (top = image_json_load(source, "index.json", "", &is_missing, error))) {
         is_read = read_layout(manifest, source, top, tag, error);
     } else if (is_missing) {
         (void)image_fail(error, "not an image: it has neither manifest.json nor index.json. If it is a root "

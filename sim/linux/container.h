@@ -65,7 +65,5 @@ bool linux_kernel_find_program(struct linux_kernel *kernel, const char *name, co
 /* Like linux_kernel_write_file, with these permissions. */
 int linux_kernel_install_file(struct linux_kernel *kernel, const char *path, uint32_t mode,
                               struct base_bytes bytes);
-/* SIGKILL for a spawned process and all its descendants. */
-void linux_kernel_kill_tree(struct linux_kernel *kernel, int pid);
 
 #endif

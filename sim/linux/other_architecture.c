@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/contacts.h"
 #include "sim/linux/container.h"
+#include "sim/linux/control.h"
 #include "sim/linux/linux.h"
 
 #include <stdio.h>
@@ -111,5 +112,8 @@ UNREACHABLE(bool linux_kernel_find_program(struct linux_kernel *kernel, const ch
                                            char out[LINUX_PATH_BYTES]))
 UNREACHABLE(int linux_kernel_install_file(struct linux_kernel *kernel, const char *path, uint32_t mode,
                                           struct base_bytes bytes))
-UNREACHABLE(void linux_kernel_kill_tree(struct linux_kernel *kernel, int pid))
+UNREACHABLE(bool linux_kernel_next_process(struct linux_kernel *kernel, struct linux_listed_process *out))
+UNREACHABLE(void linux_kernel_control(struct linux_kernel *kernel, int pid, int signal))
+UNREACHABLE(void linux_kernel_control_family(struct linux_kernel *kernel, int spawned_pid, int signal))
+UNREACHABLE(uint32_t linux_kernel_reset_connections(struct linux_kernel *kernel, uint32_t address))
 /* NOLINTEND(misc-unused-parameters) */

@@ -15,7 +15,7 @@ static const char fuzzer_key;
 
 static bool is_kind(const char *word, size_t length)
 {
-    for (const char *kind = SCRIPT_FUZZ_KINDS; *kind; kind += *kind == ',') {
+    for (const char *kind = SCRIPT_FUZZ_KINDS ",stop"; *kind; kind += *kind == ',') {
         size_t size = strcspn(kind, ",");
         if (size == length && strncmp(kind, word, length) == 0) {
             return true;

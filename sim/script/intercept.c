@@ -78,6 +78,7 @@ static const struct method operations[] = {
     {&script_cluster_class, "update_member", "peer URL update of 2", NULL},
     {&script_cluster_class, "change_members", "joint membership change", NULL},
     {&script_cluster_class, "move_leader", "leadership transfer to 2", NULL},
+    {&script_app_class, "command", "command 2 on 1", NULL},
     {&script_client_class, "compact", "compactions", NULL},
     {&script_client_class, "disarm", "clearing of alarms", NULL},
 };

@@ -254,5 +254,8 @@ void script_options_read(lua_State *lua, int index, int point, const struct scri
         script_read_value(lua, -1, &inner, &limit, &out->limit_ns);
     }
     check_whole(lua, path, out);
+    if (!script_target(lua)->start) { /* Only applications run. */
+        out->cluster.members = out->cluster.learners = 0;
+    }
     lua_settop(lua, top);
 }

@@ -171,7 +171,7 @@ end
 -- What is not among these only asks, or is made of those that are.
 local modes = {
   cluster = {
-    act = "bootstrap start partition isolate cut hold release link heal dns reset network client load app end_boot",
+    act = "bootstrap start partition isolate cut hold release link heal dns reset network client load app service kill_commands end_boot",
     call = [[await_healthy await_converged add_member promote remove_member change_members update_member
       move_leader backup restore force_new_cluster exec http]],
     demand = "await_leader await_applied",
@@ -187,7 +187,8 @@ local modes = {
       status leases alarms disarm add_user remove_user set_password add_role remove_role grant_role revoke_role
       grant_permission revoke_permission transact append read_log add read_set enqueue dequeue invoke]],
   },
-  app = { act = "crash power_off stop restart signal pause resume wipe image slow disk clock", demand = "await" },
+  app = { act = "crash power_off stop restart signal pause resume wipe image slow disk clock", call = "command health",
+    demand = "await" },
   lease = { act = "auto", call = "ttl keepalive revoke" },
   watch = { act = "progress cancel" },
   load = { act = "stop" },

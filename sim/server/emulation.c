@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/apps/apps.h"
 
+#include "sim/server/services/services.h"
 #include "sim/world/processes.h"
 
 #include <inttypes.h>
@@ -53,7 +54,12 @@ static bool is_listed(const struct server_node *node, const char *request)
 void server_note_spared_file(const struct server_node *node)
 {
     const char *folder = linux_kernel_spared_folder(node->kernel);
-    if (folder) {
+    if (folder && server_service_of(node->machine)) {
+        check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
+                    "a power loss spared what %s wrote in %s, which is on no volume, or on one that another "
+                    "service had open",
+                    node->machine->name, folder);
+    } else if (folder) {
         check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
                     "a power loss spared the files that a program wrote in %s, because only " LINUX_DISK_PATH
                     " has disk faults",
@@ -162,7 +168,7 @@ void server_check_unsupported(struct sim_world *world)
                        suspect->name, machine_count > 1 ? " and others" : "",
                        requests.count > 1 ? "unsupported system calls" : "an unsupported system call", text,
                        machine_count > 1 ? "the" : "its",
-                       suspect->role == SIM_ROLE_APPLICATION
+                       suspect->role == SIM_ROLE_APPLICATION && !server_service_of(suspect)
                            ? ". If it copes without, list the call in the optional_calls of c:app"
                            : "");
     }

@@ -37,7 +37,7 @@ static void check_members(struct sim_world *world, bool has_data)
 void server_check_evidence(struct sim_world *world)
 {
     const struct server_run *run = world->target_state;
-    if (!world->is_settled || check_first(world->check)) {
+    if (world->member_count == 0 || !world->is_settled || check_first(world->check)) {
         return;
     }
     uint64_t acknowledged = 0;

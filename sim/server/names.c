@@ -3,14 +3,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/names.h"
 
+#include "sim/server/services/services.h"
 #include "sim/server/state.h"
 #include "sim/world/processes.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <strings.h>
+
+enum { NAME_BYTES = 64 };
 
 struct record {
-    char name[SERVER_HOST_MAX];
+    char name[NAME_BYTES];
     uint32_t address;
     const struct sim_machine *member; /* NULL if it does not exist, or is an application. */
 };
@@ -33,6 +37,16 @@ static void visit_records(const struct sim_world *world, record_visitor visit, v
             visit(world, &record, context);
         }
     }
+    for (uint32_t i = 1; i <= world->apps.count; i++) {
+        const struct sim_machine *machine = sim_machine_at(world, SIM_MACHINES_MAX + i);
+        const struct server_service *service = server_service_of(machine);
+        const char *name;
+        for (uint32_t slot = 0; service && (name = server_service_name(service, slot)); slot++) {
+            struct record record = {.address = server_address_of(machine)};
+            (void)snprintf(record.name, sizeof record.name, "%s", name);
+            visit(world, &record, context);
+        }
+    }
     for (uint32_t i = 1; world->apps.count > 0 && i <= SIM_APPS_MAX; i++) {
         struct record record = {.address = server_address(SIM_MACHINES_MAX + i, 0)};
         if (i <= world->apps.count) {
@@ -52,7 +66,7 @@ static const struct sim_name_fault *fault_of(const struct sim_world *world, cons
 
 static void add_line(const struct sim_world *world, const struct record *record, void *text)
 {
-    char line[SERVER_HOST_MAX + 20];
+    char line[NAME_BYTES + 20];
     uint32_t ip = record->address;
     if (!(record->member && record->member->is_unresolvable) && !sim_is_name_fault(fault_of(world, record))) {
         (void)snprintf(line, sizeof line, "%" PRIu32 ".%" PRIu32 ".%" PRIu32 ".%" PRIu32 " %s\n", ip >> 24,
@@ -63,6 +77,9 @@ static void add_line(const struct sim_world *world, const struct record *record,
 
 void server_node_write_hosts(const struct server_node *node)
 {
+    if (server_service_of(node->machine)) {
+        return; /* It asks the name server, and may change its own file. */
+    }
     struct base_buffer text = {.allocator = &server_memory};
     server_buffer_add(&text, base_bytes_of("127.0.0.1 localhost\n::1 ip6-localhost ip6-loopback\n"));
     visit_records(node->world, add_line, &text);
@@ -80,7 +97,7 @@ static void match(const struct sim_world *world, const struct record *record, vo
     (void)world;
     struct search *search = context;
     if (search->found.address == 0 &&
-        (record->address == search->lookup->address || strcmp(record->name, search->lookup->name) == 0)) {
+        (record->address == search->lookup->address || strcasecmp(record->name, search->lookup->name) == 0)) {
         search->found = *record;
     }
 }

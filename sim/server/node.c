@@ -11,6 +11,7 @@
 #include "sim/server/others.h"
 #include "sim/server/processes.h"
 #include "sim/server/sdk/sdk.h"
+#include "sim/server/services/services.h"
 #include "sim/server/tls/certificates.h"
 #include "sim/world/date.h"
 
@@ -29,7 +30,8 @@ uint32_t server_address(uint32_t machine, uint32_t move_count)
 
 uint32_t server_address_of(const struct sim_machine *machine)
 {
-    return server_address(machine->number, machine->address + machine->readdress_count);
+    uint32_t fixed = server_service_address(machine);
+    return fixed != 0 ? fixed : server_address(machine->number, machine->address + machine->readdress_count);
 }
 
 void server_host_name(const struct sim_machine *machine, char out[SERVER_HOST_MAX])
@@ -41,6 +43,10 @@ void server_host_name(const struct sim_machine *machine, char out[SERVER_HOST_MA
 uint32_t server_machine_at(const struct sim_world *world, uint32_t address)
 {
     uint32_t number = address & 0xffff;
+    for (uint32_t app = SIM_MACHINES_MAX + 1; address != 0 && app <= SIM_MACHINES_MAX + world->apps.count;
+         app++) {
+        number = server_service_address(sim_machine_at(world, app)) == address ? app : number;
+    }
     const struct sim_machine *machine = sim_machine_find(world, number);
     return machine && server_address_of(machine) == address ? number : 0;
 }
@@ -432,7 +438,9 @@ int server_node_spawn(struct server_node *node, struct server_command *command, 
         linux_kernel_mount(node->kernel, start.program, command->binary->host_path, true);
     }
     int pid = linux_kernel_spawn(node->kernel, &start, &error);
-    if (pid == 0 && (!is_named || node->machine->role == SIM_ROLE_APPLICATION)) {
+    if (pid == 0 && server_service_of(node->machine)) {
+        sim_world_halt(node->world, SIM_HALT_USAGE, "%s: %s", node->machine->name, error.text);
+    } else if (pid == 0 && (!is_named || node->machine->role == SIM_ROLE_APPLICATION)) {
         sim_world_halt(node->world, SIM_HALT_USAGE,
                        "%s: %s. A program, and a script's interpreter, must come from --program or --mount",
                        node->machine->name, error.text);

@@ -11,6 +11,7 @@
 #include "sim/server/identity.h"
 #include "sim/server/images.h"
 #include "sim/server/others.h"
+#include "sim/server/services/services.h"
 #include "sim/target/guarded.h"
 
 #include <stdio.h>
@@ -72,6 +73,7 @@ static void end_run(struct sim_world *world)
         driver_of(world)->end_run(world);
     }
     server_others_free(world);
+    server_services_end_run(world);
     server_removals_release(&run->exits);
     while (run->backups) {
         struct server_backup *backup = run->backups;
@@ -100,6 +102,7 @@ static void close_target(struct sim_target *target)
         server->driver->free(server);
     }
     server_programs_close(server);
+    server_project_close(server);
     server_functions_free(server);
     server_arguments_release(&server->optional_calls);
     server_binaries_release(&server->binaries);
@@ -153,6 +156,24 @@ static bool open_etcd(struct server *server, char error[SERVER_ERROR_MAX])
     return true;
 }
 
+static bool open_system(struct server *server, char error[SERVER_ERROR_MAX])
+{
+    const struct server_options *options = &server->options;
+    if (strcmp(options->name, etcd_driver.name) == 0 || server_is_release(options->name)) {
+        return open_etcd(server, error);
+    }
+    if (strcmp(options->name, SERVER_NONE) != 0) {
+        return server_open_lua_driver(server, error);
+    }
+    server->driver = &server_no_driver;
+    server->target.start = NULL;
+    (void)snprintf(server->name, sizeof server->name, "applications without a server");
+    (void)snprintf(server->binaries.build, sizeof server->binaries.build, SERVER_NONE);
+    (void)snprintf(server->binaries.identity, sizeof server->binaries.identity, "no server");
+    (void)snprintf(error, SERVER_ERROR_MAX, "found --server-binary, --server-args or --image, but no server");
+    return options->binary_count == 0 && options->arguments[0] == '\0' && !options->image;
+}
+
 struct sim_target *server_open(const struct server_options *options, char error[SERVER_ERROR_MAX])
 {
     if (!check_options(options, error)) {
@@ -189,10 +210,8 @@ struct sim_target *server_open(const struct server_options *options, char error[
         .stacks = debug_brief_stacks,
     };
     server_status_bind(&server->target);
-    bool is_etcd = strcmp(options->name, etcd_driver.name) == 0 || server_is_release(options->name);
-    if (!prepare_host(server, error) ||
-        !(is_etcd ? open_etcd(server, error) : server_open_lua_driver(server, error)) ||
-        !server_programs_open(server, error)) {
+    if (!prepare_host(server, error) || !open_system(server, error) || !server_programs_open(server, error) ||
+        !server_project_open(server, error)) {
         close_target(&server->target);
         return NULL;
     }

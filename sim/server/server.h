@@ -5,7 +5,11 @@
 
 #include "sim/target/target.h"
 
+struct json_t;
 struct server_inputs;
+
+/* As a name: no members, only applications. */
+#define SERVER_NONE "none"
 
 enum { SERVER_BINARIES_MAX = 8, SERVER_ERROR_MAX = 1024 };
 
@@ -24,7 +28,11 @@ struct server_options {
     uint32_t mount_count;
     const char *app_image; /* Replaces `image` for applications; may be NULL. */
     const char *image;     /* What machines see instead of the host's files; may be NULL. */
-    const char *faultline; /* Identifies this build; may be NULL. */
+    const char *compose;   /* A Compose file, or NULL. Its lists end with NULL. */
+    const char *const *images;
+    const char *const *allowed_binds;
+    struct json_t *variables; /* See compose_options. */
+    const char *faultline;    /* Identifies this build; may be NULL. */
 };
 
 /* Returns NULL with a cause and a remedy in `error`. Release with sim_target_close. */

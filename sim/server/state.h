@@ -29,6 +29,7 @@ struct server {
     const struct server_driver *driver;
     struct server_binaries binaries;
     struct server_programs *programs; /* Of applications. */
+    struct server_project *project;   /* NULL without a Compose file. */
     void *driver_state;
     struct server_options options;
     struct server_arguments optional_calls; /* Unsupported requests that the server copes without. */
@@ -51,6 +52,7 @@ struct server_run {
     uint64_t observed_count;      /* Their requests that were decoded. */
     bool was_ready;               /* Any member, ever. */
     struct server_exit_ledger exits;
+    struct server_services *services; /* NULL until needed. */
     struct server_backup *backups;
     void *driver_state;
 };

@@ -5,6 +5,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/server/others.h"
+#include "sim/server/services/services.h"
 
 #include <assert.h>
 #include <signal.h>
@@ -100,13 +101,30 @@ void server_tool_cancel(struct server_node *node, int pid)
     }
 }
 
+/* `other` is the program if it is not one of the server's. */
+static void prepare_tool(struct server_node *node, const struct sim_command *command,
+                         const struct server_binary *other, struct server_command *start)
+{
+    if (!start->binary) {
+        start->binary = other;
+        server_programs_mount(node);
+        server_programs_add_path(node->server, &start->environment);
+    }
+    for (const char *const *argument = command->arguments; *argument; argument++) {
+        server_arguments_add(&start->arguments, "%s", *argument);
+    }
+    node->server->driver->tool(node, start);
+}
+
 const char *server_execute(struct sim_world *world, const struct sim_command *command)
 {
     const struct server *server = world->target->context;
     struct server_run *run = world->target_state;
     struct server_binary other;
     struct server_command start = {.binary = server_binary_named(&server->binaries, command->arguments[0])};
-    const char *refusal = start.binary ? NULL : server_programs_find(world, command->arguments[0], &other);
+    bool is_in_service = command->machine != 0 && server_service_of(sim_machine_at(world, command->machine));
+    const char *refusal =
+        start.binary || is_in_service ? NULL : server_programs_find(world, command->arguments[0], &other);
     if (refusal) {
         return refusal;
     }
@@ -119,15 +137,13 @@ const char *server_execute(struct sim_world *world, const struct sim_command *co
         return sim_refuse(world, "%s is powered off", machine->name);
     }
     struct server_node *node = server_node_of(machine);
-    if (!start.binary) {
-        start.binary = &other;
-        server_programs_mount(node);
-        server_programs_add_path(server, &start.environment);
+    refusal = is_in_service ? server_service_prepare(node, command->arguments, &other, &start) : NULL;
+    if (refusal) {
+        return refusal;
     }
-    for (const char *const *argument = command->arguments; *argument; argument++) {
-        server_arguments_add(&start.arguments, "%s", *argument);
+    if (!is_in_service) {
+        prepare_tool(node, command, &other, &start);
     }
-    server->driver->tool(node, &start);
     bool keeps_data = server->driver->keeps_data && server->driver->keeps_data(&start);
     run->tool_count++;
     run->has_run_tool = true;

@@ -10,6 +10,7 @@
 #include "sim/world/world.h"
 
 struct sim_machine;
+struct sim_service_host;
 struct sim_process_host;
 
 struct sim_app_file {
@@ -29,6 +30,7 @@ struct sim_app_options {
     struct sim_exit_messages exits;
     sim_machine_number host; /* The member whose machine it shares, or 0. */
     bool may_exit;
+    const void *service; /* The target's own description, if it is a service of a Compose file. */
 };
 
 enum sim_app_report_kind {
@@ -83,6 +85,7 @@ struct sim_app_host {
     void (*endpoint)(struct sim_world *world, sim_machine_number member, char out[64]);
     const char *(*request)(struct sim_world *world, const struct sim_http_request *request);
     const struct sim_process_host *processes;
+    const struct sim_service_host *services;
 };
 
 /* Creates the machine and starts the program. Returns NULL, or why it cannot. */

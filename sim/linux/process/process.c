@@ -1,6 +1,5 @@
 /* Creating, ending and waiting for threads and processes. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/linux/container.h"
 #include "sim/linux/kernel.h"
 
 #include <sched.h>
@@ -269,16 +268,6 @@ void linux_process_kill_all(struct linux_kernel *kernel)
         linux_process_end(process, SIGKILL);
     }
     free_ended(kernel);
-}
-
-void linux_kernel_kill_tree(struct linux_kernel *kernel, int pid)
-{
-    for (struct linux_process *process = kernel->processes; process; process = process->next) {
-        if (process->spawned_pid == pid) {
-            linux_process_end(process, SIGKILL);
-        }
-    }
-    linux_settle(kernel);
 }
 
 int64_t linux_sys_exit_group(struct linux_thread *thread)

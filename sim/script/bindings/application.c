@@ -3,6 +3,7 @@
 
 #include "sim/script/api.h"
 #include "sim/script/bindings/processes.h"
+#include "sim/script/compose/compose.h"
 #include "sim/script/fuzz.h"
 #include "sim/script/needs.h"
 #include "sim/world/processes.h"
@@ -66,6 +67,17 @@ void script_add_machines(lua_State *lua, int index, const char *call)
     add_machines(lua, lua_absindex(lua, index), call, 0);
 }
 
+void script_app_adopt(lua_State *lua, sim_machine_number number)
+{
+    (void)lua_rawgetp(lua, LUA_REGISTRYINDEX, &apps_key);
+    struct script_numbered *app = script_object_new(lua, &script_app_class, sizeof *app);
+    app->number = number;
+    lua_newtable(lua); /* Its rules. */
+    (void)lua_setiuservalue(lua, -2, 1);
+    lua_rawseti(lua, -2, number);
+    lua_pop(lua, 1);
+}
+
 int script_cluster_app(lua_State *lua)
 {
     static const char *const none[] = {NULL};
@@ -77,12 +89,7 @@ int script_cluster_app(lua_State *lua)
     const struct sim_app_options *options = script_app_read(lua, &defaults, &is_fuzzed);
     script_app_listen(run);
     script_check_done(lua, "c:app", sim_app_new(run->world, options, &number));
-    (void)lua_rawgetp(lua, LUA_REGISTRYINDEX, &apps_key);
-    struct script_numbered *app = script_object_new(lua, &script_app_class, sizeof *app);
-    app->number = number;
-    lua_newtable(lua); /* Its rules. */
-    (void)lua_setiuservalue(lua, -2, 1);
-    lua_rawseti(lua, -2, number);
+    script_app_adopt(lua, number);
     if (is_fuzzed && options->host == 0) {
         script_fuzz_add(lua, number);
     }

@@ -8,6 +8,8 @@
 #include "sim/world/application.h"
 
 /* application.c */
+/* Creates the object for a new application. */
+void script_app_adopt(lua_State *lua, sim_machine_number number);
 void script_push_app(lua_State *lua, sim_machine_number app);
 sim_machine_number script_app_self(lua_State *lua, const char *method);
 /* Appends to the list on top of the stack the members and applications that the value at `index` stands

@@ -7,6 +7,7 @@
 #include "sim/server/others.h"
 #include "sim/server/processes.h"
 #include "sim/server/sdk/sdk.h"
+#include "sim/server/services/services.h"
 
 #include <assert.h>
 #include <signal.h>
@@ -21,6 +22,9 @@ static const struct sim_app_options *options_of(const struct server_node *node)
 static const char *check(struct sim_world *world, const struct sim_app_options *options)
 {
     struct server_binary binary;
+    if (options->service) {
+        return server_service_check(world, options);
+    }
     return server_programs_find(world, options->arguments[0], &binary);
 }
 
@@ -100,8 +104,20 @@ static void introduce(struct server_node *node)
     }
 }
 
+static void start_service(struct server_node *node)
+{
+    check_tally(node->world->check, CHECK_ASSERTIONS_READ, 0);
+    server_node_boot(node);
+    server_service_start(node);
+    watch_as_client(node);
+}
+
 static void start(struct sim_machine *machine)
 {
+    if (server_service_of(machine)) {
+        start_service(server_node_of(machine));
+        return;
+    }
     struct server_node *node = server_node_of(machine);
     const struct sim_app_options *options = options_of(node);
     struct server_binary binary;
@@ -130,6 +146,10 @@ static void start(struct sim_machine *machine)
 
 static void send_signal(struct sim_machine *machine, int signal)
 {
+    if (server_service_of(machine) && machine->is_leaving && signal == SIGTERM) {
+        signal = server_service_stop_signal(server_service_of(machine));
+        machine->as_app.signals |= UINT64_C(1) << signal;
+    }
     const struct server_node *node = server_node_of(machine);
     (void)linux_kernel_signal(server_host_of(node)->kernel, node->pid, signal);
 }
@@ -210,4 +230,5 @@ const struct sim_app_host server_app_host = {.check = check,
                                              .address = address_of,
                                              .endpoint = endpoint,
                                              .request = server_http_request,
+                                             .services = &server_service_host,
                                              .processes = &server_process_host};

@@ -5,7 +5,7 @@
 
 #include "sim/script/script.h"
 
-enum { DEBUG_NAME_BYTES = 16, DEBUG_ACTION_COUNT_MAX = 16 };
+enum { DEBUG_NAME_BYTES = 40, DEBUG_ACTION_COUNT_MAX = 16 };
 
 /* What a user asks for. What is missing is the violation's. */
 struct debug_moment {

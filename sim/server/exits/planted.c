@@ -3,6 +3,7 @@
 #include "sim/server/state.h"
 
 #include "sim/server/processes.h"
+#include "sim/server/services/services.h"
 #include "sim/world/application.h"
 #include "sim/world/plant/plant.h"
 
@@ -15,7 +16,9 @@ static bool must_stay(const struct server_node *node)
         return false;
     }
     if (machine->role == SIM_ROLE_APPLICATION) {
-        return !machine->as_app.options->may_exit && machine->as_app.signals == 0;
+        const struct server_service *service = server_service_of(machine);
+        return !(service && server_service_restarts(service)) && !machine->as_app.options->may_exit &&
+               machine->as_app.signals == 0;
     }
     return run->was_ready && !server_processes_are_touched(node) && !node->next.binary &&
            node->removal.open_count == 0 && !server_is_removed(node);

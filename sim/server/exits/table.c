@@ -6,6 +6,7 @@
 
 #include "sim/check/signature.h"
 #include "sim/server/processes.h"
+#include "sim/server/services/services.h"
 #include "sim/world/application.h"
 
 #include <assert.h>
@@ -111,8 +112,10 @@ static bool finding(struct server_exit *exit)
     return true;
 }
 
-static bool (*const table[])(struct server_exit *exit) = {starved,       requested, declared, damaged,
-                                                          misconfigured, removed,   finding};
+static bool (*const table[])(struct server_exit *exit) = {starved,  requested,
+                                                          declared, server_service_accepts,
+                                                          damaged,  misconfigured,
+                                                          removed,  finding};
 
 static void decide(struct server_exit *exit)
 {

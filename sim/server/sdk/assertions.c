@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/sdk/sdk.h"
 
+#include "sim/server/services/services.h"
 #include "sim/world/application.h"
 
 #include <jansson.h>
@@ -85,6 +86,7 @@ void server_sdk_line(struct server_node *node, struct base_bytes line)
     if (assertion && is_read) {
         check_tally(node->world->check, CHECK_ASSERTIONS_READ, 1);
     }
+    server_services_see_record(node, record);
     bool was_cut =
         !record && !node->machine->is_alive && node->machine->disk; /* By the end of its process. */
     if (!is_read && !was_cut) {

@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/campaign/reached.h"
+
+#include "sim/campaign/counts.h"
+#include "sim/campaign/memory.h"
+#include "sim/world/services.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+static bool starts_with(const char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
+static int compare_names(const void *a, const void *b)
+{
+    return strcmp(((const struct campaign_reached *)a)->name, ((const struct campaign_reached *)b)->name);
+}
+
+struct campaign_reached *campaign_reached(const struct campaign_tally *tallies, size_t tally_count,
+                                          size_t *count)
+{
+    struct campaign_reached *all = NULL;
+    size_t found = 0;
+    for (const struct campaign_tally *tally = tallies; tally < tallies + tally_count; tally++) {
+        for (size_t i = 0; i < tally->count_count; i++) {
+            const struct check_limit *one = &tally->counts[i].limit;
+            if (starts_with(one->text, SIM_REACHED_PREFIX)) {
+                all = campaign_grow(all, found, sizeof *all);
+                all[found++] = (struct campaign_reached){one->text + strlen(SIM_REACHED_PREFIX), one->count};
+            }
+        }
+    }
+    if (all) {
+        qsort(all, found, sizeof *all, compare_names);
+    }
+    *count = 0;
+    for (size_t i = 0; i < found; i++) {
+        if (*count > 0 && strcmp(all[*count - 1].name, all[i].name) == 0) {
+            all[*count - 1].runs += all[i].runs;
+        } else {
+            all[(*count)++] = all[i];
+        }
+    }
+    return all;
+}
+
+const char *campaign_reached_warning(const struct campaign_tally *tallies, size_t tally_count)
+{
+    bool has_health = false;
+    for (const struct campaign_tally *tally = tallies; tally < tallies + tally_count; tally++) {
+        for (size_t i = 0; i < tally->count_count; i++) {
+            const struct check_limit *one = &tally->counts[i].limit;
+            bool is_health = starts_with(one->text, SIM_REACHED_HEALTH);
+            if (!is_health && one->count > 0 && starts_with(one->text, SIM_REACHED_PREFIX)) {
+                return NULL;
+            }
+            has_health |= is_health;
+        }
+    }
+    if (campaign_count(tallies, tally_count, SIM_SERVICES_STARTED, NULL) == 0) {
+        return NULL;
+    }
+    return has_health
+               ? "the services reached no assertion or test command: only exits and health checks were "
+                 "checked"
+               : "the services reached no assertion, test command or health check: only crashes were checked";
+}
+
+void campaign_reached_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count)
+{
+    size_t count = 0;
+    struct campaign_reached *all = campaign_reached(tallies, tally_count, &count);
+    fputs(count > 0 ? CAMPAIGN_REACHED_TITLE "\n" : "", out);
+    for (size_t i = 0; i < count; i++) {
+        fprintf(out, "%8" PRIu64 "  %s\n", all[i].runs, all[i].name);
+    }
+    free(all);
+}

@@ -1,0 +1,20 @@
+/* The options for a Compose file. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CMD_COMPOSE_H
+#define SIM_CMD_COMPOSE_H
+
+#include "sim/campaign/plan.h"
+#include "sim/server/server.h"
+
+/* Does an option provide programs, which then need no --server? */
+bool cmd_has_applications(const struct campaign_plan_options *options);
+/* Sets --compose if a path is a Compose file or names one, and --server none if applications have no other.
+ * Returns false after a message on standard error. */
+bool cmd_compose_find(struct campaign_plan_options *options, const char *command);
+/* Passes the options on. They last as long as the process. */
+void cmd_compose_give(const struct campaign_plan_options *options, struct server_options *server);
+/* Adds an --env for each variable that the file took from the environment, so that replay lines carry it. */
+bool cmd_compose_keep_variables(struct campaign_plan_options *options, const struct server_options *server,
+                                const char *command);
+
+#endif

@@ -1,0 +1,221 @@
+/* Builds a tree from libyaml's events. An alias shares its anchor's node, and merge keys are applied. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/compose/inside.h"
+
+#include "sim/base/exhaustion.h"
+
+#include <yaml.h>
+
+struct parsing {
+    struct compose_reader *reader;
+    yaml_parser_t parser;
+    yaml_event_t event;
+    json_t *anchors; /* The slots of `anchored`, by name. */
+    const struct compose_node **anchored;
+    uint32_t anchor_count;
+    uint32_t node_count;
+};
+
+static uint32_t line_of(const struct parsing *parsing)
+{
+    return (uint32_t)parsing->event.start_mark.line + 1;
+}
+
+static void advance(struct parsing *parsing)
+{
+    const yaml_parser_t *parser = &parsing->parser;
+    yaml_event_delete(&parsing->event);
+    if (!yaml_parser_parse(&parsing->parser, &parsing->event)) {
+        compose_fail(
+            parsing->reader,
+            (uint32_t)(parser->error == YAML_READER_ERROR ? parser->mark : parser->problem_mark).line + 1,
+            "invalid YAML: %s%s%s", parser->problem ? parser->problem : "out of memory",
+            parser->context ? " " : "", parser->context ? parser->context : "");
+    }
+}
+
+static const struct compose_node *parse_node(struct parsing *parsing, int depth);
+
+static struct compose_item *new_item(struct parsing *parsing, struct compose_item from)
+{
+    struct compose_item *item = compose_allocate(parsing->reader, sizeof *item);
+    *item = from;
+    item->next = NULL;
+    return item;
+}
+
+/* Returns the new end of the list. Entries that the map has already take precedence. */
+static struct compose_item **merge(struct parsing *parsing, struct compose_item **end, json_t *keys,
+                                   const struct compose_node *source)
+{
+    if (source->kind != COMPOSE_MAP) {
+        compose_fail(parsing->reader, source->line, "<<: expected a map, or a list of maps");
+    }
+    for (const struct compose_item *item = source->items; item; item = item->next) {
+        if (!json_object_get(keys, item->key)) {
+            (void)json_object_set(keys, item->key, json_true());
+            *end = new_item(parsing, *item);
+            end = &(*end)->next;
+        }
+    }
+    return end;
+}
+
+static void parse_items(struct parsing *parsing, struct compose_node *node, int depth)
+{
+    struct compose_reader *reader = parsing->reader;
+    struct compose_item **end = &node->items;
+    const struct compose_node *merged = NULL;
+    json_t *keys = compose_own(reader, json_object());
+    for (advance(parsing);
+         parsing->event.type != YAML_SEQUENCE_END_EVENT && parsing->event.type != YAML_MAPPING_END_EVENT;
+         advance(parsing)) {
+        struct compose_item item = {.line = line_of(parsing)};
+        if (node->kind == COMPOSE_MAP) {
+            item.key = parse_node(parsing, depth + 1)->text;
+            if (!item.key || json_object_get(keys, item.key)) {
+                compose_fail(reader, item.line, "found %s%.100s",
+                             item.key ? "a second key " : "a key that is not text", item.key ? item.key : "");
+            }
+            (void)json_object_set(keys, item.key, json_true());
+            advance(parsing);
+        }
+        item.value = parse_node(parsing, depth + 1);
+        node->size += item.value->size;
+        if (node->size > COMPOSE_NODES_MAX || parsing->node_count > COMPOSE_NODES_MAX) {
+            compose_fail(reader, item.line,
+                         "found more than %d values with aliases expanded, which is the limit",
+                         COMPOSE_NODES_MAX);
+        }
+        if (item.key && strcmp(item.key, "<<") == 0) {
+            merged = item.value;
+        } else {
+            *end = new_item(parsing, item);
+            end = &(*end)->next;
+        }
+    }
+    if (merged && merged->kind != COMPOSE_LIST) {
+        (void)merge(parsing, end, keys, merged);
+        return;
+    }
+    for (const struct compose_item *item = merged ? merged->items : NULL; item; item = item->next) {
+        end = merge(parsing, end, keys, item->value);
+    }
+}
+
+static void parse_scalar(struct parsing *parsing, struct compose_node *node)
+{
+    const char *text = (const char *)parsing->event.data.scalar.value;
+    if (strlen(text) != parsing->event.data.scalar.length) {
+        compose_fail(parsing->reader, node->line, "found a zero byte in a value");
+    }
+    bool is_null = parsing->event.data.scalar.plain_implicit &&
+                   (text[0] == '\0' || compose_is_among(text, "~ null Null NULL"));
+    node->kind = is_null ? COMPOSE_NULL : COMPOSE_TEXT;
+    node->text = compose_format(parsing->reader, "%s", text);
+}
+
+/* Starts at the node's first event, and ends at its last. */
+static const struct compose_node *parse_node(struct parsing *parsing, int depth)
+{
+    struct compose_reader *reader = parsing->reader;
+    const yaml_event_t *event = &parsing->event;
+    if (event->type == YAML_ALIAS_EVENT) {
+        const json_t *slot = json_object_get(parsing->anchors, (const char *)event->data.alias.anchor);
+        if (!slot) {
+            compose_fail(reader, line_of(parsing), "found the alias *%.100s before the end of its anchor",
+                         (const char *)event->data.alias.anchor);
+        }
+        return parsing->anchored[json_integer_value(slot)];
+    }
+    bool is_scalar = event->type == YAML_SCALAR_EVENT;
+    bool is_list = event->type == YAML_SEQUENCE_START_EVENT;
+    const char *anchor = (const char *)(is_scalar ? event->data.scalar.anchor
+                                        : is_list ? event->data.sequence_start.anchor
+                                                  : event->data.mapping_start.anchor);
+    const char *tag = (const char *)(is_scalar ? event->data.scalar.tag
+                                     : is_list ? event->data.sequence_start.tag
+                                               : event->data.mapping_start.tag);
+    if (tag && tag[0] == '!' && tag[1] != '\0') {
+        compose_fail(reader, line_of(parsing), "the tag %.40s is not supported", tag);
+    }
+    if (depth > COMPOSE_DEPTH_MAX) {
+        compose_fail(reader, line_of(parsing), "found more than %d levels, which is the limit",
+                     COMPOSE_DEPTH_MAX);
+    }
+    anchor = anchor ? compose_format(reader, "%s", anchor) : NULL;
+    struct compose_node *node = compose_allocate(reader, sizeof *node);
+    *node = (struct compose_node){.kind = is_list ? COMPOSE_LIST : COMPOSE_MAP,
+                                  .line = line_of(parsing),
+                                  .size = 1};
+    parsing->node_count++;
+    is_scalar ? parse_scalar(parsing, node) : parse_items(parsing, node, depth);
+    if (anchor) {
+        (void)json_object_set_new(parsing->anchors, anchor, json_integer(parsing->anchor_count));
+        parsing->anchored[parsing->anchor_count++] = node;
+    }
+    return node;
+}
+
+static const struct compose_node *parse_document(struct parsing *parsing)
+{
+    advance(parsing);
+    advance(parsing);
+    if (parsing->event.type != YAML_DOCUMENT_START_EVENT) {
+        compose_fail(parsing->reader, 1, "the file is empty");
+    }
+    advance(parsing);
+    const struct compose_node *top = parse_node(parsing, 0);
+    advance(parsing);
+    advance(parsing);
+    if (parsing->event.type != YAML_STREAM_END_EVENT) {
+        compose_fail(parsing->reader, line_of(parsing), "found a second YAML document, expected one");
+    }
+    return top;
+}
+
+/* Returns NULL after an error. */
+static const struct compose_node *try_parsing(struct parsing *parsing)
+{
+    if (setjmp(parsing->reader->failure) != 0) {
+        return NULL;
+    }
+    return parse_document(parsing);
+}
+
+const struct compose_node *compose_parse(struct compose_reader *reader, const char *text)
+{
+    size_t anchor_count_max = 1;
+    for (const char *at = text; (at = strchr(at, '&')); at++) {
+        anchor_count_max++;
+    }
+    struct parsing *parsing = compose_allocate(reader, sizeof *parsing);
+    parsing->reader = reader;
+    parsing->anchors = compose_own(reader, json_object());
+    parsing->anchored = compose_allocate(reader, anchor_count_max * sizeof(struct compose_node *));
+    if (!yaml_parser_initialize(&parsing->parser)) {
+        sim_out_of_memory();
+    }
+    yaml_parser_set_input_string(&parsing->parser, (const unsigned char *)text, strlen(text));
+    jmp_buf outer;
+    memcpy(outer, reader->failure, sizeof outer);
+    const struct compose_node *top = try_parsing(parsing);
+    memcpy(reader->failure, outer, sizeof outer);
+    yaml_event_delete(&parsing->event);
+    yaml_parser_delete(&parsing->parser);
+    if (!top) {
+        longjmp(reader->failure, 1);
+    }
+    return top;
+}
+
+const struct compose_node *compose_get(const struct compose_node *map, const char *key)
+{
+    for (const struct compose_item *item = map && map->kind == COMPOSE_MAP ? map->items : NULL; item;
+         item = item->next) {
+        if (strcmp(item->key, key) == 0) {
+            return item->value->kind == COMPOSE_NULL ? NULL : item->value;
+        }
+    }
+    return NULL;
+}

@@ -1,0 +1,283 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/compose/compose.h"
+
+#include "sim/script/api.h"
+#include "sim/script/bindings/application.h"
+#include "sim/script/diagnostics/source.h"
+#include "sim/script/json.h"
+#include "sim/script/needs.h"
+#include "sim/script/sandbox/sandbox.h"
+#include "sim/world/services.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { RUN_TASK = 1 }; /* The number of the task that executes the scenario's run function. */
+
+/* --- files --- */
+
+bool script_is_compose_file(const char *path)
+{
+    const char *dot = strrchr(path, '.');
+    return dot && (strcmp(dot, ".yaml") == 0 || strcmp(dot, ".yml") == 0);
+}
+
+struct script_source *script_compose_add_source(struct script_sources *sources, const char *path)
+{
+    /* One line, since messages give its number with the name of the Compose file. */
+    static const char text[] =
+        "declare_param('duration', {}) declare_param('template', {}) declare_param('seeds_per_boot', {}) "
+        "local options = { test = true, duration = param('duration', 30*s), template = param('template', '') "
+        "} "
+        "scenario 'compose' { seeds = 100, seeds_per_boot = param('seeds_per_boot', 10), "
+        "limit = options.duration + 3600*s, run = function(c) c:compose(nil, options) end }\n";
+    return script_source_add_text(sources, path, base_bytes_of(text));
+}
+
+static bool find_literal(struct base_bytes text, struct base_bytes *out)
+{
+    struct script_scanner scanner;
+    bool is_method = false;
+    script_scanner_init(&scanner, text);
+    for (struct script_token token; (token = script_scan(&scanner)).kind != SCRIPT_TOKEN_END;) {
+        if (is_method && script_token_is(&token, "compose")) {
+            token = script_scan(&scanner);
+            token = script_token_is(&token, "(") ? script_scan(&scanner) : token;
+            if (token.kind == SCRIPT_TOKEN_STRING) {
+                *out = token.text;
+                return true;
+            }
+        }
+        is_method = script_token_is(&token, ":");
+    }
+    return false;
+}
+
+/* A scenario chooses no host file outside its own folder; --compose does that. */
+bool script_find_compose_file(const char *path, char out[SCRIPT_TEXT_MAX])
+{
+    if (script_is_compose_file(path)) {
+        return snprintf(out, SCRIPT_TEXT_MAX, "%s", path) < SCRIPT_TEXT_MAX;
+    }
+    struct script_sources *sources = base_zalloc(&script_memory, sizeof *sources);
+    const char *slash = strrchr(path, '/');
+    int folder = slash ? (int)(slash - path) + 1 : 0;
+    struct base_bytes name = {0};
+    bool is_found = false;
+    if (script_source_add(sources, path, NULL, out)) {
+        script_require_ahead(sources);
+    }
+    for (uint32_t i = 0; i < sources->count && !is_found; i++) {
+        is_found = find_literal(base_buffer_view(&sources->items[i].text), &name);
+    }
+    is_found = is_found &&
+               snprintf(out, SCRIPT_TEXT_MAX, "%.*s%.*s", folder, path, (int)name.size,
+                        (const char *)name.data) < SCRIPT_TEXT_MAX &&
+               out[folder] != '/' && !strstr(out + folder, "..");
+    script_sources_release(sources);
+    free(sources);
+    return is_found;
+}
+
+/* --- methods --- */
+
+static const struct sim_service_host *host_of(lua_State *lua)
+{
+    script_need(lua, SIM_CAN_PROCESSES);
+    return script_target(lua)->apps->services;
+}
+
+static struct sim_world *world_of(lua_State *lua)
+{
+    return script_run_check(lua, "c:compose")->world;
+}
+
+int script_cluster_service(lua_State *lua)
+{
+    static const char call[] = "c:service(name)";
+    struct script_run *run = script_cluster_self(lua, "service");
+    sim_machine_number number = 0;
+    script_check_done(lua, call, host_of(lua)->create(run->world, script_check_text(lua, 2, call), &number));
+    script_app_adopt(lua, number);
+    script_push_app(lua, number);
+    return 1;
+}
+
+int script_cluster_kill_commands(lua_State *lua)
+{
+    host_of(lua)->kill_commands(script_cluster_self(lua, "kill_commands")->world);
+    return 0;
+}
+
+static void on_status(void *context, int status)
+{
+    struct script_wait *wait = context;
+    wait->number = (uint64_t)status;
+    script_wait_wake(script_state_of(wait->task->thread)->run, wait);
+}
+
+static int push_status(lua_State *lua, int status, lua_KContext context)
+{
+    int result = (int)((const struct script_wait *)context)->number;
+    (void)status;
+    result == SIM_COMMAND_KILLED ? lua_pushnil(lua) : lua_pushinteger(lua, result);
+    return 1;
+}
+
+static int push_health(lua_State *lua, int status, lua_KContext context)
+{
+    (void)status;
+    lua_pushboolean(lua, ((const struct script_wait *)context)->number == 0);
+    return 1;
+}
+
+static int run_command(lua_State *lua, const char *call, struct sim_service_command command)
+{
+    struct script_wait *wait = script_wait_begin(lua, call);
+    command.done = on_status;
+    command.context = wait;
+    script_check_done(lua, call, host_of(lua)->run(world_of(lua), &command));
+    script_state_of(lua)->run->expects += command.name != NULL;
+    return script_wait(lua, wait, UINT64_MAX, command.name ? push_status : push_health);
+}
+
+int script_app_command(lua_State *lua)
+{
+    sim_machine_number app = script_app_self(lua, "command");
+    return run_command(lua, "a:command",
+                       (struct sim_service_command){.machine = app,
+                                                    .name = script_check_text(lua, 2, "a:command(name)")});
+}
+
+int script_app_health(lua_State *lua)
+{
+    return run_command(lua, "a:health",
+                       (struct sim_service_command){.machine = script_app_self(lua, "health")});
+}
+
+/* --- c:compose, and what its modules need --- */
+
+static int is_running(lua_State *lua)
+{
+    const struct script_task *oldest = script_state_of(lua)->run->tasks;
+    lua_pushboolean(lua, oldest && oldest->number == RUN_TASK);
+    return 1;
+}
+
+static int view_sdk(lua_State *lua)
+{
+    struct sim_services_view view = host_of(lua)->view(world_of(lua));
+    lua_pushboolean(lua, view.is_set_up);
+    lua_pushboolean(lua, view.has_record);
+    script_push_ns(lua, view.quiet_until_ns);
+    return 3;
+}
+
+static int get_faults(lua_State *lua)
+{
+    (void)lua_pushstring(lua, script_target(lua)->faults);
+    return 1;
+}
+
+static int note(lua_State *lua)
+{
+    check_limit(sim_world_check(world_of(lua)), CHECK_LIMIT_NOTE, CHECK_ALL, "%s", luaL_checkstring(lua, 1));
+    return 0;
+}
+
+static int fail(lua_State *lua)
+{
+    script_fail(lua, "%s", luaL_checkstring(lua, 1));
+}
+
+static int give_up(lua_State *lua)
+{
+    script_doom(lua, SCRIPT_UNJUDGED, "%s", luaL_checkstring(lua, 1));
+}
+
+static int refuse(lua_State *lua)
+{
+    script_error(lua, "%s", luaL_checkstring(lua, 1));
+}
+
+/* Pushes what the last module returns. */
+static void load_modules(lua_State *lua)
+{
+    static const luaL_Reg native[] = {{"is_running", is_running},
+                                      {"sdk", view_sdk},
+                                      {"faults", get_faults},
+                                      {"note", note},
+                                      {"fail", fail},
+                                      {"give_up", give_up},
+                                      {"refuse", refuse},
+                                      {NULL, NULL}};
+    int first = lua_gettop(lua) + 1;
+    lua_newtable(lua);
+    luaL_setfuncs(lua, native, 0);
+    for (int i = 0; i < SCRIPT_COMPOSE_MODULE_COUNT; i++) {
+        const char *text = script_compose_modules[i][1];
+        if (luaL_loadbufferx(lua, text, strlen(text), script_compose_modules[i][0], "t") != LUA_OK) {
+            (void)lua_error(lua);
+        }
+        for (int argument = 0; argument <= i; argument++) {
+            lua_pushvalue(lua, first + argument);
+        }
+        lua_call(lua, i + 1, 1);
+    }
+}
+
+static int return_services(lua_State *lua, int status, lua_KContext context)
+{
+    (void)lua;
+    (void)status;
+    (void)context;
+    return 1;
+}
+
+int script_cluster_compose(lua_State *lua)
+{
+    enum { CLUSTER = 1, NAME, OPTIONS, DESCRIPTION };
+    struct options {
+        bool is_test;
+        uint64_t duration_ns;
+        const char *template;
+    } options;
+    static const struct script_key keys[] = {
+        {"test", SCRIPT_BOOL, offsetof(struct options, is_test), 0, 0, NULL},
+        {"duration", SCRIPT_NS, offsetof(struct options, duration_ns), 1, 0, NULL},
+        {"template", SCRIPT_TEXT, offsetof(struct options, template), 0, 0, NULL},
+    };
+    const struct script_path path = {.call = "c:compose"};
+    const struct script_run *run = script_cluster_self(lua, "compose");
+    const struct sim_target *target = script_target(lua);
+    const char *description = target->apps ? target->apps->services->describe(target) : NULL;
+    lua_settop(lua, OPTIONS);
+    if (!description) {
+        script_error(lua, "c:compose: expected the name of a file in the scenario's folder as a literal, or "
+                          "--compose FILE");
+    }
+    if (!run->current || run->current->number != RUN_TASK) {
+        script_error(lua, "c:compose: call it from run");
+    }
+    script_read_table(lua, OPTIONS, &path, keys, sizeof keys / sizeof keys[0], &options);
+    if (lua_isnil(lua, OPTIONS)) {
+        lua_newtable(lua);
+        lua_replace(lua, OPTIONS);
+    }
+    lua_pushcfunction(lua, script_json_decode);
+    (void)lua_pushstring(lua, description);
+    lua_call(lua, 1, 1);
+    const char *name = lua_isnil(lua, NAME) ? NULL : script_check_text(lua, NAME, "c:compose(file)");
+    const char *base = name && strrchr(name, '/') ? strrchr(name, '/') + 1 : name;
+    if (base && lua_getfield(lua, DESCRIPTION, "file") == LUA_TSTRING &&
+        strcmp(base, lua_tostring(lua, -1)) != 0) {
+        script_error(lua, "c:compose: found \"%.200s\", but this command has the Compose file %.200s", name,
+                     lua_tostring(lua, -1));
+    }
+    load_modules(lua);
+    lua_pushvalue(lua, CLUSTER);
+    lua_pushvalue(lua, DESCRIPTION);
+    lua_pushvalue(lua, OPTIONS);
+    lua_callk(lua, 3, 1, 0, return_services);
+    return 1;
+}

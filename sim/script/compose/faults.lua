@@ -1,0 +1,196 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- Random faults for services. One fault of the network and one of a machine can be in effect at a time.
+local native, services = ...
+local ipairs, now, random, spawn = ipairs, now, random, spawn
+local await, min = services.await, math.min
+
+local SHORTEST, LONGEST, LONGEST_GAP, USUAL_GRACE = 0.2, 10, 3, 10
+local REQUESTED_WEIGHT, LOSSY_PEERS_MAX = 3, 4
+
+local module = {}
+
+---A generator of its own keeps a task's choices the same when `explain` skips what another task does.
+---@return fun(n?: integer): number draw A fraction, or an integer from 1 to `n`.
+function module.generator()
+  local state = random(0, 1 << 40)
+  return function(n)
+    state = state * 6364136223846793005 + 1442695040888963407
+    local fraction = (state >> 11) / (1 << 53)
+    return n and math.floor(fraction * n) + 1 or fraction
+  end
+end
+
+---@class faultline.service_fault
+---@field c faultline.cluster
+---@field victim faultline.service
+---@field others faultline.application[] The other candidates, shuffled.
+---@field everyone faultline.service[]
+---@field length number
+---@field share number A random fraction.
+---@field wait fun(duration: number, is_over?: fun(): boolean) Returns early when faults must stop.
+
+---@param fault faultline.service_fault
+---@param method string
+local function end_and_restart(fault, method)
+  local service, app = fault.victim, fault.victim.app
+  service.is_held = true
+  app[method](app)
+  if method == "stop" then
+    fault.wait(service.stop_grace_period or USUAL_GRACE, function() return not app.alive end)
+    if app.alive then app:crash() end
+  end
+  fault.wait(fault.length / 2)
+  services.start(service)
+  service.is_held, service.has_restarted = false, true
+end
+
+---c:partition would also cut off the services that are excluded from network faults.
+---@param fault faultline.service_fault
+---@param size integer Of the victim's side.
+local function split(fault, size)
+  local left, right = { fault.victim.app }, {}
+  for i, app in ipairs(fault.others) do table.insert(i < size and left or right, app) end
+  if #left + #right == #fault.everyone then
+    fault.c:partition(left, right)
+  else
+    fault.c:cut(left, right)
+    fault.c:cut(right, left)
+  end
+  fault.wait(fault.length)
+  fault.c:heal()
+end
+
+---@type {name: string, exclusion: string?, is_default: boolean?, inject: fun(fault: faultline.service_fault)}[]
+local kinds = {
+  { name = "isolate", exclusion = "network", is_default = true, inject = function(fault) split(fault, 1) end },
+  { name = "partition", exclusion = "network", is_default = true, inject = function(fault)
+    split(fault, 1 + math.floor(fault.share * #fault.others))
+  end },
+  { name = "cut", exclusion = "network", is_default = true, inject = function(fault)
+    fault.c:cut(fault.victim.app, fault.share < 0.5 and fault.others[1] or fault.others)
+    fault.wait(fault.length)
+    fault.c:heal()
+  end },
+  { name = "delay", exclusion = "network", is_default = true, inject = function(fault)
+    fault.c:hold(fault.victim.app, fault.share < 0.5 and fault.others[1] or fault.others)
+    fault.wait(fault.length / 2)
+    fault.c:heal()
+  end },
+  { name = "loss", exclusion = "network", is_default = true, inject = function(fault)
+    local function set(loss)
+      for i = 1, min(#fault.others, LOSSY_PEERS_MAX) do fault.c:link(fault.victim.app, fault.others[i], { loss = loss }) end
+    end
+    set(math.floor(5 + 45 * fault.share) / 100)
+    fault.wait(fault.length)
+    set(0)
+  end },
+  { name = "pause", exclusion = "pause", is_default = true, inject = function(fault)
+    local app = fault.victim.app
+    app:pause()
+    fault.wait(fault.length)
+    if app.paused then app:resume() end
+  end },
+  { name = "slow", exclusion = "pause", is_default = true, inject = function(fault)
+    local service = fault.victim
+    service.app:slow(2 + math.floor(98 * fault.share))
+    fault.wait(fault.length)
+    if service.app.alive then service.app:slow(1) else service.is_slow = true end
+  end },
+  { name = "crash", exclusion = "kill", inject = function(fault) end_and_restart(fault, "crash") end },
+  { name = "power_off", exclusion = "kill", inject = function(fault) end_and_restart(fault, "power_off") end },
+  { name = "stop", exclusion = "stop", inject = function(fault) end_and_restart(fault, "stop") end },
+  { name = "disk", exclusion = "pause", inject = function(fault)
+    local ends_at = now() + fault.length
+    fault.victim.app:disk { stall = fault.length }
+    await(fault.length, function() return now() >= ends_at or now() < select(3, native.sdk()) end)
+  end },
+  -- Suites expect containers to share one clock.
+  { name = "clock", inject = function(fault)
+    for _, service in ipairs(fault.everyone) do service.app:clock { jump = 20 * fault.share - 10 } end
+  end },
+}
+
+---Test commands need their container, so nothing ends it.
+---@param service faultline.service
+---@param exclusion string?
+---@return boolean
+local function is_eligible(service, exclusion)
+  local ends_it = exclusion == "kill" or exclusion == "stop"
+  return not (exclusion and service.excluded[exclusion]) and not (ends_it and #service.commands > 0)
+end
+
+---Returns the kinds for the network and those for machines. A kind occurs as often as its weight.
+---@param project faultline.project
+---@return table[][]
+function module.plan(project)
+  local list, lanes, off = native.faults() or "", { {}, {} }, {}
+  for _, kind in ipairs(list == "none" and {} or kinds) do
+    local is_named, count = ("," .. list .. ","):find("," .. kind.name .. ",", 1, true), 0
+    for _, service in ipairs(project.services) do count = count + (is_eligible(service, kind.exclusion) and 1 or 0) end
+    local is_network = kind.exclusion == "network"
+    local can_occur = count >= (is_network and 2 or 1)
+    if is_named and not can_occur then
+      native.refuse("--faults: " .. kind.name .. " cannot occur, because too many services are excluded from it")
+    end
+    if can_occur and (is_named or kind.is_default or list == "all") then
+      for _ = 1, is_named and REQUESTED_WEIGHT or 1 do table.insert(lanes[is_network and 1 or 2], kind) end
+    elseif can_occur then
+      off[#off + 1] = kind.name
+    end
+  end
+  if #off > 0 then native.note("these faults were off, and --faults adds them: " .. table.concat(off, ",")) end
+  return lanes
+end
+
+---@param project faultline.project
+---@param lane table[]
+---@param draw fun(n?: integer): number
+---@param window {deadline: number}
+local function run_lane(project, lane, draw, window)
+  local function must_stop() return now() >= window.deadline or now() < select(3, native.sdk()) end
+  local function wait(duration, is_over)
+    await(duration, function() return must_stop() or (is_over and is_over()) end)
+  end
+  while true do
+    local gap, kind, scale, share = draw() * LONGEST_GAP, lane[draw(#lane)], draw(), draw()
+    local order, candidates = {}, {}
+    for i, service in ipairs(project.services) do table.insert(order, draw(i), service) end
+    if await(gap, function() return now() + SHORTEST >= window.deadline end) then return end
+    for _, service in ipairs(order) do
+      local is_ready = kind.exclusion == "network" and not service.is_complete or service.app.alive
+      if is_ready and is_eligible(service, kind.exclusion) then candidates[#candidates + 1] = service end
+    end
+    local others = {}
+    for i = 2, #candidates do others[i - 1] = candidates[i].app end
+    if not must_stop() and #candidates >= (kind.exclusion == "network" and 2 or 1) then
+      kind.inject { c = project.c, victim = candidates[1], others = others, everyone = project.services, share = share,
+        length = min(SHORTEST + scale * scale * LONGEST, window.deadline - now()), wait = wait }
+    end
+  end
+end
+
+---Injects faults for `duration`. Returns a function that ends them, and waits until they are healed.
+---@param project faultline.project
+---@param lanes table[][]
+---@param duration number
+---@return fun(): number heal Returns when the last fault ended.
+function module.begin(project, lanes, duration)
+  local window, running, healed_at = { deadline = now() + duration }, 0, now()
+  for _, lane in ipairs(lanes) do
+    local draw = module.generator()
+    if #lane > 0 then
+      running = running + 1
+      spawn(function()
+        run_lane(project, lane, draw, window)
+        running, healed_at = running - 1, now()
+      end)
+    end
+  end
+  return function()
+    window.deadline = min(window.deadline, now())
+    await(math.huge, function() return running == 0 end)
+    return healed_at
+  end
+end
+
+return module

@@ -1,0 +1,232 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- What Compose and Docker do for services: start them in order, check their health and restart them.
+local native = ...
+local ipairs, now, sleep, spawn = ipairs, now, sleep, spawn
+local concat, format, max, min = table.concat, string.format, math.max, math.min
+
+local TICK = 0.05
+local SETUP_LIMIT, SDK_GRACE = 300, 5
+local FIRST_BACKOFF, LONGEST_BACKOFF, STABLE_UPTIME = 0.1, 60, 10
+local RECOVERY_LIMIT, LONGEST_PROBATION = 120, 60
+local ENDED_FROM_OUTSIDE = { crashed = true, ["powered off"] = true, stopped = true }
+
+---The settings of sim/compose/compose.h, without mounts, and the state of one run.
+---@class faultline.service
+---@field name string
+---@field line integer
+---@field depends_on {service: string, condition: string}[]
+---@field health? {interval: number, timeout: number, retries: number, start_period: number, start_interval: number}
+---@field restart string
+---@field restart_limit? integer
+---@field stop_grace_period? number
+---@field excluded table<string, boolean>
+---@field commands {template: string, name: string, kind: string}[]
+---@field app faultline.application
+---@field started_at? number Of its current or last process.
+---@field healthy_at? number When the last successful check of that process began.
+---@field is_unhealthy? boolean
+---@field is_complete? boolean It has ended, and stays down.
+---@field is_held? boolean A fault has ended it, and will restart it.
+---@field is_slow? boolean It exited during that fault.
+---@field has_restarted? boolean After a fault.
+---@field probation? number How long it must stay up to count as recovered.
+---@field is_urgent? boolean Its health is awaited, so checks come at the rate of the start period.
+
+---@class faultline.project
+---@field c faultline.cluster
+---@field services faultline.service[]
+---@field by_name table<string, faultline.service>
+
+local module = { TICK = TICK }
+
+---Waits until `is_over` returns true, the duration has passed or the scenario's run function has returned.
+---@param duration number
+---@param is_over fun(): any
+---@return boolean is_over
+function module.await(duration, is_over)
+  local deadline = now() + duration
+  while not is_over() do
+    if now() >= deadline or not native.is_running() then return false end
+    sleep(min(TICK, max(deadline - now(), 1e-6)))
+  end
+  return true
+end
+local await = module.await
+
+---@param service faultline.service
+function module.start(service)
+  if service.app.alive then return end
+  service.app:restart()
+  if service.is_slow then service.app:slow(1) end
+  service.is_slow = false
+  service.started_at, service.healthy_at, service.is_unhealthy, service.is_complete = now(), nil, false, false
+end
+
+---Returns what the service still waits for, if anything.
+---@param project faultline.project
+---@param service faultline.service
+---@return string?
+local function unmet_dependency(project, service)
+  for _, dependency in ipairs(service.depends_on) do
+    local other, condition = project.by_name[dependency.service], dependency.condition
+    if not other.started_at then return other.name .. " to start" end
+    if condition == "service_healthy" and (not other.healthy_at or other.is_unhealthy) then
+      return other.name .. " to become healthy"
+    end
+    if condition == "service_completed_successfully" and (other.app.alive or other.app.status ~= 0) then
+      return other.name .. " to complete"
+    end
+  end
+end
+
+---@param service faultline.service
+local function check_health(service)
+  local health, app = service.health, service.app
+  local failures, last, started_at = 0, now(), service.started_at
+  local function is_due()
+    if service.started_at ~= started_at then failures, last, started_at = 0, service.started_at, service.started_at end
+    local is_starting = not service.healthy_at and now() < started_at + health.start_period
+    local interval = is_starting and health.start_interval or health.interval
+    return app.alive and not app.paused and now() >= last + (service.is_urgent and min(interval, 5) or interval)
+  end
+  while await(math.huge, is_due) do
+    local began = now()
+    local is_healthy = app:health()
+    last = now()
+    if service.started_at == started_at then
+      local counts = service.healthy_at or began >= started_at + health.start_period
+      failures = is_healthy and 0 or failures + (counts and 1 or 0)
+      service.healthy_at = is_healthy and began or service.healthy_at
+      service.is_unhealthy = failures >= health.retries
+    end
+    if not native.is_running() then return end
+  end
+end
+
+---A service that a scenario has ended stays down, as after `docker stop`.
+---@param service faultline.service
+local function apply_restart_policy(service)
+  local app, backoff, failures = service.app, FIRST_BACKOFF, 0
+  local function has_exited()
+    return not (app.alive or service.is_held or service.is_complete or ENDED_FROM_OUTSIDE[app.exit])
+  end
+  while await(math.huge, has_exited) do
+    local uptime = now() - service.started_at
+    if app.status ~= 0 then
+      failures = failures + 1
+      service.probation = min(max(STABLE_UPTIME, 2 * uptime), LONGEST_PROBATION)
+    else
+      service.probation = nil
+    end
+    local may_retry = (service.restart_limit or 0) == 0 or failures <= service.restart_limit
+    if service.restart == "always" or (service.restart == "on-failure" and app.status ~= 0 and may_retry) then
+      backoff = uptime >= STABLE_UPTIME and FIRST_BACKOFF or backoff
+      await(backoff, function() return app.alive end)
+      backoff = min(2 * backoff, LONGEST_BACKOFF)
+      if not native.is_running() then return end
+      module.start(service)
+    else
+      service.is_complete = true
+    end
+  end
+end
+
+---@param project faultline.project
+---@param service faultline.service
+local function supervise(project, service)
+  if not await(math.huge, function() return not unmet_dependency(project, service) end) then return end
+  module.start(service)
+  if service.health then spawn(check_health, service) end
+  apply_restart_policy(service)
+end
+
+---@param c faultline.cluster
+---@param services faultline.service[]
+---@return faultline.project
+function module.up(c, services)
+  local project = { c = c, services = services, by_name = {} }
+  for _, service in ipairs(services) do
+    project.by_name[service.name], service.app = service, c:service(service.name)
+  end
+  for _, service in ipairs(services) do spawn(supervise, project, service) end
+  return project
+end
+
+---@param project faultline.project
+---@return string[]
+local function pending(project)
+  local list = {}
+  for _, service in ipairs(project.services) do
+    if not service.started_at then
+      list[#list + 1] = format("%s waits for %s", service.name, unmet_dependency(project, service) or "its start")
+    elseif service.health and not service.healthy_at and not service.is_complete then
+      list[#list + 1] = service.name .. " has not passed its health check"
+    end
+  end
+  return list
+end
+
+---A program that uses an SDK, but has not said so within SDK_GRACE, is taken for an ordinary one.
+---@param project faultline.project
+---@param has_template boolean
+function module.await_setup(project, has_template)
+  local ready_at
+  local function is_set_up()
+    local is_complete, has_record = native.sdk()
+    if is_complete or has_template or has_record then return is_complete end
+    ready_at = #pending(project) == 0 and (ready_at or now()) or nil
+    return ready_at and now() >= ready_at + SDK_GRACE
+  end
+  if await(SETUP_LIMIT, is_set_up) then return end
+  local causes, _, has_record = pending(project), native.sdk()
+  if has_template or has_record then table.insert(causes, 1, "no program has called setup_complete") end
+  native.give_up(format("the set-up has not ended after %d minutes: %s", SETUP_LIMIT // 60, concat(causes, "; ")))
+end
+
+---@param service faultline.service
+---@param healed_at number
+---@return string?
+local function unrecovered(service, healed_at)
+  if service.is_complete then return nil end
+  if not service.started_at then return "has not started" end
+  local uptime = service.app.alive and now() - service.started_at or 0
+  if service.probation and uptime < service.probation then return "keeps restarting" end
+  if service.health and (service.healthy_at or -1) < healed_at then return "is not healthy" end
+end
+
+---Also gives a service that a fault has restarted the time to fail, and `linger` to workloads that run as services.
+---@param project faultline.project
+---@param healed_at number
+---@param linger number
+function module.await_recovery(project, healed_at, linger)
+  local recovered = {}
+  local function first_unrecovered()
+    for _, service in ipairs(project.services) do
+      local why = unrecovered(service, healed_at)
+      service.is_urgent = why ~= nil
+      if why and not (recovered[service] and why == "is not healthy") then return service, why end
+      recovered[service] = true
+    end
+  end
+  local function check()
+    local limit = max(healed_at + RECOVERY_LIMIT - now(), STABLE_UPTIME)
+    if await(limit, function() return not first_unrecovered() end) then return end
+    -- A service that has just come up for good needs its probation to show that.
+    local late = first_unrecovered()
+    local started_at = late.started_at
+    if late.probation and late.app.alive then
+      await(late.probation, function() return late.started_at ~= started_at or not first_unrecovered() end)
+    end
+    local service, why = first_unrecovered()
+    if service then
+      native.fail(format("the service %s %s 2 minutes after the last fault", service.name, why))
+    end
+  end
+  check()
+  if linger > 0 then
+    sleep(linger)
+    check()
+  end
+end
+
+return module

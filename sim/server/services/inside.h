@@ -1,0 +1,95 @@
+/* What the files of this folder share. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SERVER_SERVICES_INSIDE_H
+#define SIM_SERVER_SERVICES_INSIDE_H
+
+#include "sim/image/catalog.h"
+#include "sim/linux/container.h"
+#include "sim/server/services/services.h"
+#include "sim/world/application.h"
+
+#define SERVICE_TEMPLATES "/opt/antithesis/test/v1"
+#define SERVICE_STOP_FAULTS "/dev/antithesis/stop_faults"
+
+/* The build embeds stop_faults.c as a static program. */
+extern const unsigned char server_stop_faults[];
+extern const size_t server_stop_faults_size;
+
+struct service_mount {
+    struct linux_container_mount settings; /* Without its share, which belongs to a run. */
+    uint32_t share_slot;
+};
+
+/* Outlives runs. Its strings belong to `settings` or the image. */
+struct server_service {
+    json_t *settings; /* As compose_read gives them, with the image's defaults and `commands`. */
+    const char *name;
+    const struct image_details *image;
+    struct sim_app_options options;
+    struct server_arguments arguments;
+    struct server_arguments environment;
+    struct server_arguments health; /* Empty without a health check. */
+    const char *directory;
+    const char *host_name;
+    struct linux_user user;
+    uint32_t address; /* Or 0. */
+    int stop_signal;
+    struct service_mount *mounts; /* Outer ones first. */
+    uint32_t mount_count;
+};
+
+struct server_project {
+    const char *path;
+    json_t *settings;
+    struct server_service services[SIM_APPS_MAX];
+    struct image_details images[SIM_APPS_MAX]; /* Services with the same image use the first. */
+    uint32_t count;
+    uint32_t share_count;
+    char *description;
+};
+
+/* In server_run. */
+struct server_services {
+    struct sim_services_view view;
+    struct linux_share *shares[LINUX_SHARE_COUNT_MAX];
+    uint32_t failure_counts[SIM_APPS_MAX]; /* By service. */
+    struct service_command *commands;      /* Those that run. */
+    json_t *reached;                       /* The tallies that this run has counted. */
+};
+
+static inline const char *service_text(const json_t *object, const char *key)
+{
+    return json_string_value(json_object_get(object, key));
+}
+
+/* project.c: sets "FILE:LINE: SERVICE: cause" and returns false. `place` is an object with a line. */
+bool service_fail(const struct server_project *project, const struct server_service *service,
+                  const json_t *place, char error[SERVER_ERROR_MAX], const char *format, ...)
+    __attribute__((format(printf, 5, 6)));
+
+/* settings.c: combines a service's settings with its image's. */
+bool service_resolve(const struct server_project *project, struct server_service *service,
+                     char error[SERVER_ERROR_MAX]);
+
+/* volumes.c */
+
+/* Decides which volumes are shared, and sets every service's mounts. */
+bool service_plan_volumes(struct server_project *project, char error[SERVER_ERROR_MAX]);
+/* Where the host has what the container first sees at `path`. Returns false if nothing is there. */
+bool service_find_file(const struct server_service *service, const char *path, char out[SERVER_PATH_MAX]);
+
+/* templates.c: sets each service's `commands`. */
+bool service_find_commands(struct server_project *project, char error[SERVER_ERROR_MAX]);
+
+/* container.c */
+struct server_services *server_services_of(const struct sim_world *world);
+void service_tally(struct sim_world *world, bool is_reached, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+
+/* commands.c */
+void service_declare_commands(struct sim_world *world, const struct server_service *service);
+const char *service_run_command(struct sim_world *world, const struct sim_service_command *command);
+void service_kill_commands(struct sim_world *world);
+void service_free_commands(struct server_services *services);
+
+#endif

@@ -1,0 +1,182 @@
+/* Opens a Compose file and its images, once per command. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _GNU_SOURCE
+#include "sim/server/services/inside.h"
+
+#include "sim/base/memory.h"
+#include "sim/compose/compose.h"
+#include "sim/server/cache.h"
+#include "sim/server/identity.h"
+#include "sim/server/mounts.h"
+
+#include <assert.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+static_assert((int)COMPOSE_SERVICES_MAX <= (int)SIM_APPS_MAX, "each service is an application");
+static_assert((int)COMPOSE_ERROR_MAX <= (int)SERVER_ERROR_MAX, "its errors are passed on");
+
+bool service_fail(const struct server_project *project, const struct server_service *service,
+                  const json_t *place, char error[SERVER_ERROR_MAX], const char *format, ...)
+{
+    va_list list;
+    int used = snprintf(error, SERVER_ERROR_MAX, "%.300s:%d: %s: ", project->path,
+                        (int)json_integer_value(json_object_get(place, "line")), service->name);
+    va_start(list, format);
+    (void)vsnprintf(error + used, SERVER_ERROR_MAX - (size_t)used, format, list);
+    va_end(list);
+    return false;
+}
+
+static bool refuse_missing(const struct server_project *project, const struct server_service *service,
+                           char error[SERVER_ERROR_MAX])
+{
+    const char *quote =
+        project->path[strspn(project->path, "abcdefghijklmnopqrstuvwxyz0123456789_-./")] ? "'" : "";
+    return service_fail(project, service, service->settings, error,
+                        "found no image %.200s in --images. Build or pull the images, and save them with\n"
+                        "  docker save $(docker compose -f %s%.300s%s config --images) -o images.tar\n"
+                        "Then pass --images images.tar",
+                        service_text(service->settings, "image"), quote, project->path, quote);
+}
+
+static bool open_image(struct server_project *project, uint32_t slot, const json_t *catalog,
+                       char error[SERVER_ERROR_MAX])
+{
+    struct server_service *service = &project->services[slot];
+    const char *name = service_text(service->settings, "image");
+    const json_t *entry = image_catalog_find(catalog, name);
+    char cache[SERVER_PATH_MAX];
+    char cause[IMAGE_ERROR_MAX];
+    if (!entry) {
+        return refuse_missing(project, service, error);
+    }
+    uint32_t first = 0;
+    while (image_catalog_find(catalog, service_text(project->services[first].settings, "image")) != entry) {
+        first++;
+    }
+    service->image = &project->images[first];
+    return first < slot ||
+           image_details_open(&project->images[slot], entry, server_cache_images(cache) ? cache : NULL,
+                              cause) ||
+           service_fail(project, service, service->settings, error, "%.100s: %s", name, cause);
+}
+
+static bool open_images(struct server_project *project, const char *const *paths,
+                        char error[SERVER_ERROR_MAX])
+{
+    json_t *catalog = json_object();
+    char cause[IMAGE_ERROR_MAX];
+    bool is_good = true;
+    for (; is_good && paths && *paths; paths++) {
+        is_good = image_catalog_add(catalog, *paths, cause);
+        if (!is_good) {
+            (void)snprintf(error, SERVER_ERROR_MAX, "--images: %.200s: %s", *paths, cause);
+        }
+    }
+    for (uint32_t slot = 0; is_good && slot < project->count; slot++) {
+        is_good = open_image(project, slot, catalog, error);
+    }
+    json_decref(catalog);
+    return is_good;
+}
+
+static void hash_value(struct base_sha256 *sha, const json_t *value)
+{
+    char *text = json_dumps(value, JSON_COMPACT | JSON_SORT_KEYS | JSON_ENCODE_ANY);
+    base_sha256_put(sha, base_bytes_of(text ? text : ""));
+    free(text);
+}
+
+/* Results are written into the current folder, and must not change the campaign's identity. */
+static void hash_bind(struct base_sha256 *sha, const char *path)
+{
+    char current[SERVER_PATH_MAX];
+    struct server_tree_hash hash = {.sha = *sha};
+    server_hash_tree(&hash, path, getcwd(current, sizeof current) && server_path_below(current, path));
+    *sha = hash.sha;
+}
+
+/* The description leaves out the mounts, whose place on the host does not count. */
+static void describe(struct server *server)
+{
+    struct server_project *project = server->project;
+    struct base_sha256 sha;
+    json_t *list = json_deep_copy(project->settings);
+    base_sha256_init(&sha);
+    for (uint32_t i = 0; i < project->count; i++) {
+        const struct server_service *service = &project->services[i];
+        (void)json_object_del(json_array_get(list, i), "mounts");
+        base_sha256_put(&sha, base_bytes_of(service->image->image->digest));
+        hash_value(&sha, service->image->settings);
+        for (const struct service_mount *mount = service->mounts;
+             mount < service->mounts + service->mount_count; mount++) {
+            const uint8_t facts[] = {(uint8_t)mount->settings.kind, (uint8_t)mount->share_slot,
+                                     mount->settings.is_read_only, mount->settings.starts_empty};
+            base_sha256_put(&sha, base_bytes_of(mount->settings.path));
+            base_sha256_put(&sha, (struct base_bytes){facts, sizeof facts});
+            if (mount->settings.host_path) {
+                hash_bind(&sha, mount->settings.host_path);
+            }
+        }
+    }
+    hash_value(&sha, list);
+    server_identity_add(&server->binaries, "services", "services", &sha);
+    const char *slash = strrchr(project->path, '/');
+    json_t *whole =
+        json_pack("{s:o, s:o*}", "services", list, "file", json_string(slash ? slash + 1 : project->path));
+    project->description = json_dumps(whole, JSON_COMPACT);
+    json_decref(whole);
+}
+
+bool server_project_open(struct server *server, char error[SERVER_ERROR_MAX])
+{
+    const struct server_options *options = &server->options;
+    if (!options->compose) {
+        return true;
+    }
+    struct server_project *project = server->project = sim_allocate(sizeof *project);
+    project->path = options->compose;
+    project->settings =
+        compose_read(&(struct compose_options){options->compose, options->variables, options->allowed_binds},
+                     error);
+    project->count = (uint32_t)json_array_size(project->settings);
+    for (uint32_t i = 0; i < project->count; i++) {
+        project->services[i].settings = json_array_get(project->settings, i);
+        project->services[i].name = service_text(project->services[i].settings, "name");
+    }
+    if (!project->settings || !open_images(project, options->images, error) ||
+        !service_plan_volumes(project, error)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < project->count; i++) {
+        if (!service_resolve(project, &project->services[i], error)) {
+            return false;
+        }
+    }
+    if (!service_find_commands(project, error)) {
+        return false;
+    }
+    describe(server);
+    return true;
+}
+
+void server_project_close(struct server *server)
+{
+    struct server_project *project = server->project;
+    if (!project) {
+        return;
+    }
+    for (uint32_t i = 0; i < project->count; i++) {
+        server_arguments_release(&project->services[i].arguments);
+        server_arguments_release(&project->services[i].environment);
+        server_arguments_release(&project->services[i].health);
+        free(project->services[i].mounts);
+        image_details_release(&project->images[i]);
+    }
+    json_decref(project->settings);
+    free(project->description);
+    free(project);
+}

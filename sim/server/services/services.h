@@ -1,0 +1,42 @@
+/* The services of a Compose file as containers: the server target's side of sim/world/services.h. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SERVER_SERVICES_SERVICES_H
+#define SIM_SERVER_SERVICES_SERVICES_H
+
+#include "sim/server/state.h"
+#include "sim/world/application.h"
+#include "sim/world/services.h"
+
+extern const struct sim_service_host server_service_host;
+/* For runs without members. */
+extern const struct server_driver server_no_driver;
+
+/* project.c: reads --compose and its images, if there is one, and adds them to the target's identity. */
+bool server_project_open(struct server *server, char error[SERVER_ERROR_MAX]);
+void server_project_close(struct server *server);
+
+/* container.c */
+
+/* NULL unless the machine is a service. */
+const struct server_service *server_service_of(const struct sim_machine *machine);
+/* Its host names in turn; NULL after the last. */
+const char *server_service_name(const struct server_service *service, uint32_t slot);
+/* Its ipv4_address, or 0. */
+uint32_t server_service_address(const struct sim_machine *machine);
+int server_service_stop_signal(const struct server_service *service);
+bool server_service_restarts(const struct server_service *service);
+/* Refuses a restart with other settings. */
+const char *server_service_check(struct sim_world *world, const struct sim_app_options *options);
+/* Starts the container's first process on a kernel that has booted. */
+void server_service_start(struct server_node *node);
+/* Prepares a command as `docker exec` would. `binary` receives the program. Returns NULL, or why it cannot. */
+const char *server_service_prepare(struct server_node *node, const char *const *arguments,
+                                   struct server_binary *binary, struct server_command *out);
+/* The row of the exit table: a service may complete, and may fail if its `restart` covers that. */
+bool server_service_accepts(struct server_exit *exit);
+/* Takes every record of an SDK, which is a json_t. */
+void server_services_see_record(struct server_node *node, const void *record);
+/* After the machines have been freed. */
+void server_services_end_run(struct sim_world *world);
+
+#endif

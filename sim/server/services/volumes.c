@@ -1,0 +1,197 @@
+/* Decides where each mount lives. A volume or writable folder that is mounted once is on its machine's disk, and one
+ * that is mounted more often is shared. What nobody can write, and a single file, is read from the host. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _GNU_SOURCE
+#include "sim/server/services/inside.h"
+
+#include "sim/base/memory.h"
+#include "sim/server/mounts.h"
+
+#include <fts.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+enum { COPIED_MIB_MAX = 256, COPIED_FILES_MAX = 10000 };
+
+/* The mounts of all services that have one source. */
+struct usage {
+    uint32_t count;
+    bool is_written;
+    const struct server_service
+        *overlapping; /* Mounts a part of it or a folder around it, and would miss changes. */
+};
+
+static bool is_type(const json_t *mount, const char *type)
+{
+    return strcmp(service_text(mount, "type"), type) == 0;
+}
+
+static bool is_read_only(const json_t *mount)
+{
+    return json_is_true(json_object_get(mount, "read_only"));
+}
+
+static struct usage usage_of(const struct server_project *project, const struct server_service *owner,
+                             const json_t *mount)
+{
+    struct usage usage = {0};
+    const char *source = service_text(mount, "source");
+    for (const struct server_service *service = project->services;
+         source && service < project->services + project->count; service++) {
+        const json_t *list = json_object_get(service->settings, "mounts");
+        for (size_t i = 0; i < json_array_size(list); i++) {
+            const json_t *other = json_array_get(list, i);
+            const char *its = service_text(other, "source");
+            if (its && strcmp(its, source) == 0) {
+                usage.count++;
+                usage.is_written |= !is_read_only(other);
+            } else if (its && service != owner && is_type(mount, "bind") && server_path_below(source, its) &&
+                       !is_read_only(mount)) {
+                usage.overlapping = service;
+            }
+        }
+    }
+    return usage;
+}
+
+/* Every run copies a writable folder into memory. */
+static bool is_small(const char *folder)
+{
+    char path[SERVER_PATH_MAX];
+    (void)snprintf(path, sizeof path, "%s", folder);
+    FTS *walk = fts_open((char *[]){path, NULL}, FTS_PHYSICAL | FTS_NOCHDIR, NULL);
+    uint64_t size = 0;
+    uint32_t count = 0;
+    for (const FTSENT *entry; walk && count <= COPIED_FILES_MAX && (entry = fts_read(walk));) {
+        count += entry->fts_info != FTS_DP;
+        size += entry->fts_info == FTS_F ? (uint64_t)entry->fts_statp->st_size : 0;
+    }
+    if (walk) {
+        (void)fts_close(walk);
+    }
+    return count <= COPIED_FILES_MAX && size <= (uint64_t)COPIED_MIB_MAX << 20;
+}
+
+static bool plan_bind(const struct server_project *project, const struct server_service *service,
+                      const json_t *mount, struct usage usage, struct linux_container_mount *out,
+                      char error[SERVER_ERROR_MAX])
+{
+    const char *source = service_text(mount, "source");
+    struct stat facts;
+    out->starts_empty = stat(source, &facts) != 0;
+    out->host_path = out->starts_empty ? NULL : source;
+    if (out->host_path && !S_ISDIR(facts.st_mode) && !S_ISREG(facts.st_mode)) {
+        return service_fail(project, service, mount, error, "%.300s is neither a file nor a folder", source);
+    }
+    if (out->host_path && (S_ISREG(facts.st_mode) || !usage.is_written)) {
+        out->kind = LINUX_MOUNT_HOST;
+        out->has_other_users = usage.count > 1 || usage.overlapping;
+        return true;
+    }
+    if (usage.overlapping) {
+        return service_fail(
+            project, service, mount, error,
+            "%s mounts a folder around %.300s, and would not see changes; mount the same folder in both",
+            usage.overlapping->name, source);
+    }
+    return out->starts_empty || is_small(source) ||
+           service_fail(
+               project, service, mount, error,
+               "%.300s has more than %d MiB or %d files, which is the limit of a writable bind; add :ro",
+               source, COPIED_MIB_MAX, COPIED_FILES_MAX);
+}
+
+static bool plan_mount(struct server_project *project, struct server_service *service, const json_t *mount,
+                       json_t *shares, char error[SERVER_ERROR_MAX])
+{
+    struct service_mount *out = &service->mounts[service->mount_count++];
+    struct usage usage = usage_of(project, service, mount);
+    out->settings =
+        (struct linux_container_mount){.kind = is_type(mount, "tmpfs") ? LINUX_MOUNT_MEMORY
+                                               : usage.count > 1       ? LINUX_MOUNT_SHARED
+                                                                       : LINUX_MOUNT_DISK,
+                                       .path = service_text(mount, "target"),
+                                       .is_read_only = is_read_only(mount),
+                                       .starts_empty = json_is_true(json_object_get(mount, "nocopy"))};
+    if (is_type(mount, "bind") && !plan_bind(project, service, mount, usage, &out->settings, error)) {
+        return false;
+    }
+    const char *source = service_text(mount, "source");
+    if (out->settings.kind == LINUX_MOUNT_SHARED && !json_object_get(shares, source)) {
+        (void)json_object_set_new(shares, source, json_integer(project->share_count++));
+    }
+    out->share_slot = source ? (uint32_t)json_integer_value(json_object_get(shares, source)) : 0;
+    return project->share_count <= LINUX_SHARE_COUNT_MAX ||
+           service_fail(project, service, mount, error,
+                        "found more than %d shared volumes, which is the limit", LINUX_SHARE_COUNT_MAX);
+}
+
+/* An image's VOLUME is an anonymous volume, unless the service mounts something there. */
+static void add_image_volumes(const struct server_service *service, json_t *list)
+{
+    json_t *volumes = json_object_get(service->image->settings, "Volumes");
+    for (void *at = json_object_iter(volumes); at; at = json_object_iter_next(volumes, at)) {
+        const char *path = json_object_iter_key(at);
+        char target[SERVER_PATH_MAX];
+        size_t size = strlen(path);
+        while (size > 0 && path[size - 1] == '/') {
+            size--;
+        }
+        (void)snprintf(target, sizeof target, "%s%.*s", path[0] == '/' ? "" : "/", (int)size, path);
+        size_t slot = 0;
+        while (slot < json_array_size(list) &&
+               strcmp(service_text(json_array_get(list, slot), "target"), target) != 0) {
+            slot++;
+        }
+        if (size > 0 && slot == json_array_size(list)) {
+            (void)json_array_append_new(list, json_pack("{s:s, s:s}", "type", "volume", "target", target));
+        }
+    }
+}
+
+static int compare_mounts(const void *a, const void *b)
+{
+    return strcmp(((const struct service_mount *)a)->settings.path,
+                  ((const struct service_mount *)b)->settings.path);
+}
+
+bool service_plan_volumes(struct server_project *project, char error[SERVER_ERROR_MAX])
+{
+    json_t *shares = json_object();
+    bool is_good = true;
+    for (struct server_service *service = project->services;
+         is_good && service < project->services + project->count; service++) {
+        json_t *list = json_object_get(service->settings, "mounts");
+        add_image_volumes(service, list);
+        service->mounts = sim_allocate((json_array_size(list) + 1) * sizeof *service->mounts);
+        for (size_t i = 0; is_good && i < json_array_size(list); i++) {
+            is_good = plan_mount(project, service, json_array_get(list, i), shares, error);
+        }
+        qsort(service->mounts, service->mount_count, sizeof *service->mounts, compare_mounts);
+    }
+    json_decref(shares);
+    return is_good;
+}
+
+bool service_find_file(const struct server_service *service, const char *path, char out[SERVER_PATH_MAX])
+{
+    for (uint32_t i = service->mount_count; i-- > 0;) {
+        const struct linux_container_mount *mount = &service->mounts[i].settings;
+        if (!server_path_below(path, mount->path)) {
+            continue;
+        }
+        if (mount->host_path && strcmp(path, mount->path) == 0) {
+            return snprintf(out, SERVER_PATH_MAX, "%s", mount->host_path) < SERVER_PATH_MAX;
+        }
+        if (mount->host_path) { /* A link must not lead out of the folder. */
+            struct image folder = {0};
+            (void)snprintf(folder.root, sizeof folder.root, "%s", mount->host_path);
+            return image_find(&folder, path + strlen(mount->path), out);
+        }
+        if (mount->starts_empty || mount->kind == LINUX_MOUNT_MEMORY) {
+            return false;
+        }
+    }
+    return image_find(service->image->image, path, out);
+}

@@ -1,0 +1,45 @@
+/* Services: the applications of a Compose file, which a target runs as containers. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_WORLD_SERVICES_H
+#define SIM_WORLD_SERVICES_H
+
+#include "sim/world/world.h"
+
+/* Names of tallies. Each counts 1 in a run that reached it, and 0 in one that only declared it. */
+#define SIM_REACHED_PREFIX "reached: "
+#define SIM_REACHED_COMMAND SIM_REACHED_PREFIX "command "
+#define SIM_REACHED_HEALTH SIM_REACHED_PREFIX "health check of "
+#define SIM_SERVICES_STARTED "services started"
+/* A machine's first note, with the name of its service. */
+#define SIM_SERVICE_NOTE "runs the service "
+
+enum { SIM_COMMAND_KILLED = -1 };
+
+struct sim_service_command {
+    sim_machine_number machine;
+    const char *name; /* "TEMPLATE/FILE", or NULL for the health check. */
+    /* `status` is as a shell reports it, or SIM_COMMAND_KILLED if the simulation has ended the command. */
+    void (*done)(void *context, int status);
+    void *context;
+};
+
+/* What programs have said through the SDK. */
+struct sim_services_view {
+    bool has_record;
+    bool is_set_up;
+    uint64_t quiet_until_ns;
+};
+
+/* Returned texts are refusals, unless noted; NULL is none. */
+struct sim_service_host {
+    /* The services as JSON (see sim/script/compose/services.lua), or NULL without a Compose file. */
+    const char *(*describe)(const struct sim_target *target);
+    /* Creates its machine, which sim_member_start then starts. */
+    const char *(*create)(struct sim_world *world, const char *name, sim_machine_number *out);
+    const char *(*run)(struct sim_world *world, const struct sim_service_command *command);
+    /* Kills every test command, with its descendants. */
+    void (*kill_commands)(struct sim_world *world);
+    struct sim_services_view (*view)(const struct sim_world *world);
+};
+
+#endif
