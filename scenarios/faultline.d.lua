@@ -627,6 +627,15 @@ function cluster:exec(options, options) end
 ---@return faultline.application
 function cluster:app(options) end
 
+---`c:compose(file, {test=, duration=, template=})`: start the services of a Compose file and await their set-up; with `test`, also run its template under faults; return the applications by name
+function cluster:compose(file, options) end
+
+---`c:service(name)`: create one service of the Compose file, without order, health checks or restarts; a:restart() starts it; return the application
+function cluster:service(name) end
+
+---`c:kill_commands()`: kill all running test commands
+function cluster:kill_commands() end
+
 ---`c:endpoints(members)`: with --server: return the client URLs of these members, or of all, separated by commas; for a driver, their host names
 ---@return string
 function cluster:endpoints(members) end
@@ -1074,6 +1083,12 @@ function application:on(pattern, fn) end
 ---@param options? faultline.application_await_options
 ---@return string
 function application:await(pattern, options) end
+
+---`a:command(name)`: run a service's test command, such as "main/first_a", and fail the run unless it exits with 0; return 0, or nil if it was killed
+function application:command(name) end
+
+---`a:health()`: run a service's health check once; return true if it passes
+function application:health() end
 
 ---`a:crash()`: kill all its processes; the page cache survives
 function application:crash() end

@@ -171,7 +171,8 @@ end
 -- What is not among these only asks, or is made of those that are.
 local modes = {
   cluster = {
-    act = "bootstrap start partition isolate cut hold release link heal dns reset network client load app service kill_commands end_boot",
+    act = [[bootstrap start partition isolate cut hold release link heal dns reset network client
+      load app service kill_commands end_boot]],
     call = [[await_healthy await_converged add_member promote remove_member change_members update_member
       move_leader backup restore force_new_cluster exec http]],
     demand = "await_leader await_applied",

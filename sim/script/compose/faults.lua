@@ -78,7 +78,9 @@ local kinds = {
   end },
   { name = "loss", exclusion = "network", is_default = true, inject = function(fault)
     local function set(loss)
-      for i = 1, min(#fault.others, LOSSY_PEERS_MAX) do fault.c:link(fault.victim.app, fault.others[i], { loss = loss }) end
+      for i = 1, min(#fault.others, LOSSY_PEERS_MAX) do
+        fault.c:link(fault.victim.app, fault.others[i], { loss = loss })
+      end
     end
     set(math.floor(5 + 45 * fault.share) / 100)
     fault.wait(fault.length)

@@ -4,7 +4,7 @@
 --   set-up ─▶ one first_ ─▶ drivers and anytime_, with faults ─┬─ kill them ─▶ one eventually_ ─┬─▶ recovery
 --                                                              └─ await them ─▶ one finally_ ───┘
 local native, services, faults = ...
-local ipairs, now, sleep, sometimes, spawn = ipairs, now, sleep, sometimes, spawn
+local ipairs, sleep, sometimes, spawn = ipairs, sleep, sometimes, spawn
 local await, format = services.await, string.format
 
 local PARALLEL_MAX, BATCH_MAX, LONGEST_PAUSE = 4, 8, 0.5
@@ -135,7 +135,8 @@ local function start_drivers(schedule, draw)
   local singletons, others = template.singleton_driver, #template.parallel_driver + #template.serial_driver
   if #singletons > 0 and draw(#singletons + others) <= #singletons then
     spawn(function(command)
-      await(math.huge, function() return command.service.app.alive or command.service.is_complete or not schedule.may_start end)
+      local service = command.service
+      await(math.huge, function() return service.app.alive or service.is_complete or not schedule.may_start end)
       if schedule.may_start then run(schedule, command) end
       is_done = true
     end, singletons[draw(#singletons)])
@@ -159,7 +160,8 @@ local function run_template(project, template, lanes, duration)
   local heal = faults.begin(project, lanes, duration)
   await(duration, start_drivers(schedule, draw))
   schedule.may_start = false
-  local may_end = schedule.has_driven or #template.parallel_driver + #template.serial_driver + #template.singleton_driver == 0
+  local driver_count = #template.parallel_driver + #template.serial_driver + #template.singleton_driver
+  local may_end = schedule.has_driven or driver_count == 0
   if kills and may_end then project.c:kill_commands() end
   local healed_at = heal()
   await_commands(schedule)
