@@ -114,18 +114,20 @@ end
 
 function faults.kinds.stop(_, m, length) shut_down(m, length) end
 
+local WRITE_BACK = 65*s
 local damaged -- Only one member, so that a majority keeps its data.
 
--- Only durable data can rot, and a shutdown makes the newest data durable.
+-- Only durable data can rot, so this waits for the write-back of what clients have written so far.
 ---@param swarm swarm.state
 ---@param m faultline.member?
 ---@param length number
 function faults.kinds.bit_flip(swarm, m, length)
   damaged = damaged or m
-  if #swarm.c < 3 or not damaged or not damaged.alive or damaged.paused then return end
+  if #swarm.c < 3 or not damaged then return end
   local file = random(4) > 1 and swarm.c:data_files() or nil -- Damage elsewhere mostly keeps it from starting.
   local function flip() pcall(damaged.disk, damaged, { rot = 1, file = file }) end -- No such file may exist yet.
   spawn(function()
+    sleep(WRITE_BACK)
     if damaged.alive and not damaged.paused then shut_down(damaged, length, flip) end
   end)
 end
@@ -184,7 +186,7 @@ scenario "swarm: server with a driver" {
   cluster = world.cluster, network = world.network,
   run = function(c)
     c:await_healthy { within = 60*E }
-    if offers("file_damage") then sleep(65*s) end -- Write-back makes the first files durable, and so worth damaging.
+    if offers("file_damage") then sleep(WRITE_BACK) end -- The first files become durable.
     c:end_boot()
     world.kinds, world.ambushes = subset("faults", FAULTS, 7, faults.kinds), param("triggered", random(2) == 1)
     check_effective(#c, { bit_flip = #c < 3 and "needs at least three members" or nil })

@@ -7,6 +7,7 @@ faultline_sources(sim
         schedule.c
         setup.c
         shrink.c
+        transactions.c
         trial.c
     HEADERS
         pins.h

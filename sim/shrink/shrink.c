@@ -12,6 +12,7 @@
 #include "sim/campaign/workers/pool.h"
 #include "sim/shrink/reduce.h"
 #include "sim/shrink/setup.h"
+#include "sim/shrink/transactions.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -553,8 +554,25 @@ static bool make_with_seed(void *context, size_t number, struct campaign_schedul
     return true;
 }
 
+/* Most transactions use other keys than the anomaly, and one trial can remove them all. */
+static bool make_focused(void *context, size_t number, struct campaign_schedule *out, uint64_t *seed)
+{
+    const struct search *search = context;
+    (void)number;
+    (void)seed;
+    campaign_schedule_copy(out, best(search));
+    if (!campaign_transactions_focus(out, search->shrink->sentence)) {
+        campaign_schedule_release(out);
+        return false;
+    }
+    return true;
+}
+
 static void make_small(struct search *search)
 {
+    if (search->trials.judge == CHECK_ISOLATION) {
+        (void)try_row(search, 1, make_focused);
+    }
     for (int round = 0; round < ROUNDS_MAX; round++) {
         bool has_changed = cut_acts(search);
         has_changed |= merge_clients(search);

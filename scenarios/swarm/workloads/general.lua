@@ -11,7 +11,7 @@ local general = {}
 ---@param options table
 ---@param total integer about this many operations
 local function start(swarm, name, options, total)
-  local bursts = param("bursts", choose { 12, 12, 60 })
+  local bursts = param("bursts", choose { 12, 12, 60, 300 })
   options.burst, options.period = math.max(param("operations", total) // bursts, 1), 12 * E / bursts
   options.during, options.think, options.timeout = 1*hour, choose { 0.2*ms, 2*ms }, 3*s
   local workload = swarm.c:workload(name, options)

@@ -101,6 +101,18 @@ void campaign_anomaly_learn(struct campaign_anomaly *anomaly, const struct sim_e
     }
 }
 
+uint64_t campaign_anomaly_loss_since(const struct campaign_anomaly *anomaly)
+{
+    uint64_t since = UINT64_MAX;
+    for (size_t i = 0; i < anomaly->row_count; i++) {
+        if (anomaly->rows[i].machine == 0) {
+            return UINT64_MAX; /* The edge of a cycle. */
+        }
+        since = anomaly->rows[i].number < since ? anomaly->rows[i].number : since;
+    }
+    return since;
+}
+
 size_t campaign_anomaly_merge(struct campaign_anomaly *anomaly, struct campaign_event *rows, size_t count)
 {
     for (size_t i = 0; i < anomaly->row_count; i++) {

@@ -5,6 +5,7 @@
 #include "sim/campaign/timeline/causes.h"
 
 #include "sim/campaign/memory.h"
+#include "sim/campaign/timeline/anomaly.h"
 #include "sim/campaign/timeline/calls.h"
 #include "sim/campaign/timeline/cluster_state.h"
 #include "sim/campaign/timeline/relevant.h"
@@ -299,6 +300,27 @@ static void step_to_faults(struct walk *walk)
     }
 }
 
+/* Selects what can have destroyed an anomaly's first write: the earliest such faults after it. */
+static void step_to_losses(struct walk *walk)
+{
+    const struct campaign_anomaly *anomaly = walk->timeline->anomaly;
+    uint64_t since = anomaly ? campaign_anomaly_loss_since(anomaly) : UINT64_MAX;
+    uint32_t damage = 0;
+    uint32_t crash = 1;
+    for (struct row *row = walk->rows; row < walk->rows + walk->count; row++) {
+        const struct sim_event *event = &row->kept->event;
+        if (event->number < since) {
+            continue;
+        }
+        if (event->kind == SIM_EVENT_POWER_OFF ||
+            strncmp(row->kept->text, "bits rot", strlen("bits rot")) == 0) {
+            lower_distance(row, damage++);
+        } else if (event->kind == SIM_EVENT_CRASH) {
+            lower_distance(row, crash++);
+        }
+    }
+}
+
 /* Selects the latest operations. A server's state after one is often what is wrong. */
 static void step_to_operations(struct walk *walk)
 {
@@ -507,6 +529,7 @@ size_t campaign_causes_find(const struct campaign_story *timeline, struct campai
     step_to_votes(&walk);
     step_to_leaders(&walk);
     step_to_faults(&walk);
+    step_to_losses(&walk);
     step_to_calls(&walk);
     step_to_operations(&walk);
     step_to_the_rest(&walk);
