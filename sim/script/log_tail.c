@@ -44,6 +44,9 @@ struct script_log_tail {
 static void take(void *context, const struct sim_event *event)
 {
     struct script_log_tail *tail = context;
+    if (event->kind == SIM_EVENT_RESTART && tail->logs[event->machine]) {
+        tail->logs[event->machine]->has_fatal = false; /* The error was the previous process's. */
+    }
     if (event->kind != SIM_EVENT_LOG) {
         return;
     }
@@ -56,9 +59,9 @@ static void take(void *context, const struct sim_event *event)
         line->size--; /* Cut between two UTF-8 characters. */
     }
     memcpy(line->text, event->text.data, line->size);
-    bool is_start = line->size >= 2 && memcmp(line->text, "$ ", 2) == 0;
-    log->has_fatal &= !is_start && event->time_ns - log->fatal_ns <= SIM_ERROR_RECENT_NS;
-    if (!log->has_fatal && !is_start &&
+    bool is_command = line->size >= 2 && memcmp(line->text, "$ ", 2) == 0;
+    log->has_fatal &= event->time_ns - log->fatal_ns <= SIM_ERROR_RECENT_NS;
+    if (!log->has_fatal && !is_command &&
         sim_line_severity(event->text.data, event->text.size) == SIM_LINE_FATAL) {
         log->has_fatal = true;
         log->fatal_ns = event->time_ns;

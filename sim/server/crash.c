@@ -231,6 +231,11 @@ static void see_error(struct server_error_line *error, const char *line, uint64_
     if (severity != SIM_LINE_PLAIN && (is_graver || now_ns - error->seen_ns > SIM_ERROR_RECENT_NS)) {
         *error = (struct server_error_line){.severity = severity, .seen_ns = now_ns};
         (void)snprintf(error->text, sizeof error->text, "%s", line + strspn(line, " "));
+        /* A quotation that does not fit is data, which would give every run its own signature. */
+        char *quote = strrchr(error->text, '"');
+        if (quote && quote > error->text && quote[-1] == ' ' && strlen(line) >= sizeof error->text) {
+            quote[-1] = '\0';
+        }
     }
 }
 

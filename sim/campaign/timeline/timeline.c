@@ -335,13 +335,15 @@ static void keep_log(struct campaign_story *timeline, const struct sim_event *ev
     bool has_survived = timeline->fatal_count > 0 &&
                         event->time_ns - timeline->log[timeline->log_count - timeline->fatal_count].time_ns >
                             SIM_ERROR_RECENT_NS;
-    if (has_survived || strncmp(text, "log: $ ", 7) == 0) {
-        timeline->fatal_count = 0; /* That error is over, or this is a new process. */
+    bool is_command = strncmp(text, "log: $ ", 7) == 0;
+    if (has_survived) {
+        timeline->fatal_count = 0;
     } else if (timeline->fatal_count == CAMPAIGN_LOG_ROWS - 1) {
         return;
     }
     timeline->fatal_count +=
-        timeline->fatal_count > 0 || sim_line_severity(event->text.data, event->text.size) == SIM_LINE_FATAL;
+        timeline->fatal_count > 0 ||
+        (!is_command && sim_line_severity(event->text.data, event->text.size) == SIM_LINE_FATAL);
     if (timeline->log_count == CAMPAIGN_LOG_ROWS) {
         free(timeline->log[0].text);
         memmove(timeline->log, timeline->log + 1, --timeline->log_count * sizeof timeline->log[0]);
@@ -403,6 +405,10 @@ static void take(void *context, const struct sim_event *event)
         return;
     }
     campaign_commits_learn(timeline, event);
+    if (event->kind == SIM_EVENT_RESTART &&
+        campaign_subject_has(&timeline->subject.machines, event->machine)) {
+        timeline->fatal_count = 0; /* The error was the previous process's. */
+    }
     bool is_call = event->kind == SIM_EVENT_INVOKE || event->kind == SIM_EVENT_RETURN;
     if (event->kind == SIM_EVENT_ANOMALY || (timeline->anomaly && is_call)) {
         /* Other calls would only distract from the anomaly's own. */

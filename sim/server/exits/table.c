@@ -106,6 +106,11 @@ static bool finding(struct server_exit *exit)
                            node->machine->is_alive &&
                            (check_plan_of(node->world->check).running & CHECK_BIT(SURVIVAL));
     if (!is_for_survival) {
+        /* Only now, so that the line cannot excuse the exit. The sentence must hold all of the text. */
+        size_t room = sizeof((struct check_violation){0}).sentence - strlen(node->machine->name) -
+                      strlen(CHECK_CRASH_MESSAGE);
+        server_crash_name_error(&node->crash, node->world->now_ns, exit->text,
+                                room < sizeof exit->text ? room : sizeof exit->text);
         server_damage_add_note(exit);
         server_report_exit(node->world, node->machine->number, exit->text);
     }
