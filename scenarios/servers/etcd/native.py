@@ -5,6 +5,7 @@ import contextlib
 import glob
 import http.client
 import json
+import pathlib
 import resource
 import signal
 import socket
@@ -12,7 +13,8 @@ import subprocess
 import tempfile
 import threading
 import time
-from typing import Any
+from collections.abc import Callable
+from typing import Any, cast
 
 KEY = "a2V5"  # The JSON gateway takes base64.
 
@@ -254,11 +256,94 @@ def truncated_entries(cluster: Cluster) -> str:
     return f"a put was acknowledged at revision {acknowledged}; a linearizable read then found revision {found}"
 
 
+def restart_with_log(cluster: Cluster, member: int, *flags: str) -> pathlib.Path:
+    """Adds flags to those that the member has, and returns the path of its log."""
+    command, log = [*cast(list[str], cluster.processes[member].args), *flags], pathlib.Path(cluster.folder, "log")
+    cluster.kill(member)
+    with log.open("wb") as file:
+        cluster.processes[member] = subprocess.Popen(command, stdout=file, stderr=file, env={"LC_ALL": "C"})
+    return log
+
+
+def panic_in(log: pathlib.Path) -> str:
+    lines = log.read_text().splitlines()
+    first = next((i for i, line in enumerate(lines) if line.startswith("panic:")), None)
+    if first is None:
+        return "no panic"
+    frames = [line.rsplit("(", 1)[0].rsplit("/", 1)[-1] for line in lines[first:] if line.startswith("go.etcd.io")]
+    return " < ".join([lines[first], *frames[:7]])
+
+
+def compaction_before_start(cluster: Cluster) -> str:
+    """A paused peer delays the initial corruption check of a restarting member. The flags are those of 3.7."""
+    leader, member, other = cluster.leader_first()
+    for _ in range(3):
+        cluster.call(leader, "kv/put", key=KEY)
+    time.sleep(1)
+    cluster.processes[other].send_signal(signal.SIGSTOP)
+    log = restart_with_log(cluster, member, "--auto-compaction-retention=1s", "--feature-gates=InitialCorruptCheck=true")
+    with contextlib.suppress(subprocess.TimeoutExpired):
+        cluster.processes[member].wait(20)
+    return panic_in(log)
+
+
+def false_corruption_alarm(cluster: Cluster) -> str:
+    """One member compacts an empty store more slowly than the others. The flags are those of 3.7."""
+    leader, slow, _ = cluster.leader_first()
+    restart_with_log(cluster, slow, "--compaction-sleep-interval=300ms")
+    for _ in range(30):
+        cluster.call(slow, "kv/put", key=KEY)
+    revision = cluster.call(leader, "kv/deleterange", key=KEY)["header"]["revision"]
+    cluster.call(leader, "kv/compaction", timeout=5, revision=revision)
+    time.sleep(5)
+    alarms = [alarm["alarm"] for alarm in cluster.call(leader, "maintenance/alarm").get("alarms", [])]
+    return f"alarms: {alarms}; a put got: {cluster.ask(leader, 'kv/put', timeout=5, key=KEY).get('error', 'no error')}"
+
+
+def auth_during_snapshot(cluster: Cluster) -> str:
+    """Clients read from a member while it catches up by snapshot. The flags are those of 3.7."""
+    leader, member, _ = cluster.leader_first()
+    log = restart_with_log(cluster, member)
+    cluster.call(member, "kv/range", key=KEY)
+    cluster.call(leader, "auth/user/add", timeout=5, name="root", password="secret")
+    cluster.call(leader, "auth/user/grant", timeout=5, user="root", role="root")
+    cluster.call(leader, "auth/enable", timeout=5)
+    token = cluster.call(member, "auth/authenticate", timeout=5, name="root", password="secret")["token"]
+
+    def repeat(target: int, path: str, is_done: Callable[[], bool], **request: Any) -> None:
+        connection = http.client.HTTPConnection("127.0.0.1", cluster.client_ports[target], timeout=10)
+        with contextlib.suppress(OSError, http.client.HTTPException):
+            while not is_done():
+                connection.request("POST", "/v3/" + path, json.dumps(request), {"Authorization": token})
+                connection.getresponse().read()
+
+    cluster.processes[member].send_signal(signal.SIGSTOP)
+    for index, relay in enumerate(cluster.relays):
+        relay.reset(is_blocked=index == member)
+    time.sleep(2)
+    puts = iter(range(30))
+    repeat(leader, "kv/put", lambda: next(puts, None) is None, key=KEY)
+    cluster.processes[member].send_signal(signal.SIGCONT)
+    end = time.monotonic() + 6
+    readers = [threading.Thread(target=repeat, args=(member, "kv/range", lambda: time.monotonic() > end),
+                                kwargs={"key": KEY, "serializable": True}) for _ in range(4)]
+    for reader in readers:
+        reader.start()
+    time.sleep(0.5)
+    cluster.relays[member].reset(is_blocked=False)
+    for reader in readers:
+        reader.join()
+    time.sleep(1)
+    return f"{log.read_text().count('closing old backend')} snapshot installed; {panic_in(log)}"
+
+
 def main() -> None:
-    with_relays = (denied_lease, renewal_by_deposed_leader)
+    with_relays = (denied_lease, renewal_by_deposed_leader, auth_during_snapshot)
+    flags = {"false-corruption-alarm": ["--corrupt-check-time=1s", "--compaction-batch-limit=1"],
+             "auth-during-snapshot": ["--snapshot-count=5", "--snapshot-catchup-entries=2", "--bcrypt-cost=4"]}
     experiments = {run.__name__.replace("_", "-"): run
                    for run in (leader_failure, queued_revocations, forced_cluster, rejected_update,
-                               truncated_entries, *with_relays)}
+                               truncated_entries, compaction_before_start, false_corruption_alarm, *with_relays)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("etcd", help="path of the server binary")
     parser.add_argument("experiment", choices=experiments)
@@ -268,7 +353,7 @@ def main() -> None:
         cluster = Cluster(arguments.etcd, folder, experiments[arguments.experiment] in with_relays)
         try:
             for member in range(3):
-                cluster.start(member)
+                cluster.start(member, *flags.get(arguments.experiment, []))
             for member in range(3):
                 cluster.call(member, "kv/range", key=KEY)
             print(experiments[arguments.experiment](cluster))
