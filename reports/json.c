@@ -46,6 +46,7 @@
 #include "sim/campaign/claims.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/print.h"
+#include "sim/script/catalogue/note.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -431,6 +432,17 @@ static json_t *claims_of(const struct campaign *campaign)
     return all;
 }
 
+static void add_bug(json_t *finding, const char *sentence)
+{
+    struct script_bug bug;
+    if (script_bug_read(sentence, &bug)) {
+        json_object_set_new(finding, "bug",
+                            json_pack("{sososo}", "id", text(bug.id), "title", text(bug.title), "fix", text(bug.fix)));
+    } else if (script_bug_resembled(sentence)) {
+        json_object_set_new(finding, "resembles", text(script_bug_resembled(sentence)));
+    }
+}
+
 static json_t *findings_of(const struct campaign *campaign)
 {
     size_t count = 0;
@@ -442,6 +454,7 @@ static json_t *findings_of(const struct campaign *campaign)
         json_object_set_new(one, "signature", text(finding->signature));
         json_object_set_new(one, "checker", text(check_info(finding->violation.judge)->name));
         json_object_set_new(one, "known", json_boolean(finding->is_known));
+        add_bug(one, finding->violation.sentence);
         json_object_set_new(one, "count", number(finding->count));
         json_object_set_new(one, "file", text(finding->scenario->file));
         json_object_set_new(one, "scenario", text(finding->scenario->name));

@@ -6,6 +6,7 @@
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/reached.h"
+#include "sim/script/catalogue/note.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -25,9 +26,12 @@ static void write_known(const struct campaign *campaign, FILE *out)
     char text[SCRIPT_TEXT_MAX];
     size_t count = 0;
     struct campaign_finding *findings = campaign_findings(campaign, &count);
+    const char *bugs_heading = "<h2 id=\"bugs\">Known bugs</h2>\n";
     for (size_t i = 0; i < count; i++) {
         if (findings[i].is_known) {
             write_note(&heading, campaign_finding_text(&findings[i], text), out);
+        } else if (script_bug_matched(findings[i].violation.sentence)) {
+            write_note(&bugs_heading, campaign_finding_text(&findings[i], text), out);
         }
     }
     free(findings);

@@ -3,6 +3,7 @@
 
 #include "sim/campaign/memory.h"
 #include "sim/campaign/text.h"
+#include "sim/script/catalogue/note.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -11,11 +12,25 @@
 /* Per scenario. Messages that differ in every run must not exhaust memory. */
 enum { SIGNATURES_MAX = 256 };
 
+enum group { GROUP_NEW, GROUP_BUG, GROUP_ACCEPTED };
+
+static const char *bug_of(const struct campaign_finding *finding)
+{
+    const char *bug = script_bug_matched(finding->violation.sentence);
+    return bug ? bug : "";
+}
+
+static enum group group_of(const struct campaign_finding *finding)
+{
+    return finding->is_known ? GROUP_ACCEPTED : bug_of(finding)[0] != '\0' ? GROUP_BUG : GROUP_NEW;
+}
+
 static size_t slot_of(const struct campaign_finding *all, size_t count, const struct campaign_finding *one)
 {
     size_t slot = 0;
     while (slot < count &&
-           (all[slot].is_known != one->is_known || strcmp(all[slot].signature, one->signature) != 0)) {
+           (all[slot].is_known != one->is_known || strcmp(all[slot].signature, one->signature) != 0 ||
+            strcmp(bug_of(&all[slot]), bug_of(one)) != 0)) {
         slot++;
     }
     return slot;
@@ -52,7 +67,7 @@ const struct campaign_finding *campaign_finding_add(struct campaign_tally *tally
                                    .violation = *violation};
     check_signature(violation->judge, violation->sentence, one.signature);
     const struct check_subject subject = subject_of(tally);
-    one.is_known = check_known_accepts(tally->accepted, violation, &subject);
+    one.is_known = script_known_accepts(tally->accepted, violation, &subject);
     if (slot_of(tally->findings, tally->finding_count, &one) >= SIGNATURES_MAX) {
         (void)snprintf(one.signature, sizeof one.signature, "%s: *", check_info(violation->judge)->name);
     }
@@ -63,13 +78,14 @@ static int compare(const void *a, const void *b)
 {
     const struct campaign_finding *left = a;
     const struct campaign_finding *right = b;
-    if (left->is_known != right->is_known) {
-        return left->is_known ? 1 : -1;
+    if (group_of(left) != group_of(right)) {
+        return group_of(left) > group_of(right) ? 1 : -1;
     }
     if (left->count != right->count) {
         return left->count < right->count ? 1 : -1;
     }
-    return strcmp(left->signature, right->signature);
+    int order = strcmp(left->signature, right->signature);
+    return order != 0 ? order : strcmp(bug_of(left), bug_of(right));
 }
 
 struct campaign_finding *campaign_findings(const struct campaign *campaign, size_t *count)
@@ -87,17 +103,31 @@ struct campaign_finding *campaign_findings(const struct campaign *campaign, size
     return all;
 }
 
+const char *campaign_finding_kind(const struct campaign_finding *finding)
+{
+    static const char *const kinds[] = {"new finding", "known bug", "known finding"};
+    return kinds[group_of(finding)];
+}
+
 const char *campaign_finding_text(const struct campaign_finding *finding, char out[SCRIPT_TEXT_MAX])
 {
-    (void)snprintf(out, SCRIPT_TEXT_MAX, "%s finding: %s (%" PRIu64 " run%s; shortest: seed %" PRIu64 ")",
-                   finding->is_known ? "known" : "new", finding->signature, finding->count,
-                   finding->count == 1 ? "" : "s", finding->seed);
+    const char *resembled = script_bug_resembled(finding->violation.sentence);
+    const char *bug = bug_of(finding);
+    (void)snprintf(out, SCRIPT_TEXT_MAX,
+                   "%s: %.240s%s%s (%" PRIu64 " run%s; shortest: seed %" PRIu64 ")%s%.240s",
+                   campaign_finding_kind(finding), bug, bug[0] != '\0' ? ", as " : "", finding->signature,
+                   finding->count, finding->count == 1 ? "" : "s", finding->seed,
+                   resembled ? "; resembles " : "", resembled ? resembled : "");
     return out;
 }
 
 static bool is_used(const struct campaign_tally *tally, size_t slot)
 {
     const struct check_subject subject = subject_of(tally);
+    /* The catalogue is not the user's to keep up to date. */
+    if (strcmp(tally->accepted->patterns[slot], SCRIPT_KNOWN_SHIPPED) == 0) {
+        return true;
+    }
     bool has_match = false;
     for (size_t i = 0; i < tally->finding_count; i++) {
         has_match |= check_known_matches(tally->accepted, slot, &tally->findings[i].violation);
@@ -138,20 +168,28 @@ uint64_t campaign_known_runs(const struct campaign *campaign)
 
 void campaign_findings_print(FILE *out, const struct campaign *campaign)
 {
+    static const char *const headings[] = {
+        "new findings (to accept one, add its first line to a --known file)\n",
+        "known bugs (to accept them, add --known shipped)\n", "known findings\n"};
     size_t count = 0;
     struct campaign_finding *all = campaign_findings(campaign, &count);
     for (size_t i = 0; i < count; i++) {
         const struct campaign_finding *finding = &all[i];
         char when[32];
-        if (i == 0 || finding->is_known != all[i - 1].is_known) {
-            fputs(finding->is_known ? "known findings\n"
-                                    : "new findings (to accept one, add its first line to a --known file)\n",
-                  out);
+        const char *resembled = script_bug_resembled(finding->violation.sentence);
+        if (i == 0 || group_of(finding) != group_of(&all[i - 1])) {
+            fputs(headings[group_of(finding)], out);
+        }
+        if (bug_of(finding)[0] != '\0') {
+            fprintf(out, "  %s\n  ", bug_of(finding));
         }
         campaign_text_time(finding->violation.time_ns, when);
         fprintf(out, "  %s\n    %" PRIu64 " run%s; shortest: seed %" PRIu64 " of \"%s\", at %s\n",
                 finding->signature, finding->count, finding->count == 1 ? "" : "s", finding->seed,
                 finding->scenario->name, when);
+        if (resembled) {
+            fprintf(out, "    resembles %s\n", resembled);
+        }
     }
     const char *heading = "entries of the --known file that matched no finding\n";
     size_t slot = 0;

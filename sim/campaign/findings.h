@@ -1,4 +1,4 @@
-/* Violations grouped by signature. */
+/* Violations grouped by signature, and by the known bug that caused them. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_FINDINGS_H
 #define SIM_CAMPAIGN_FINDINGS_H
@@ -21,9 +21,11 @@ struct campaign_finding {
 /* Counts a violation. The result is valid until the next call. */
 const struct campaign_finding *campaign_finding_add(struct campaign_tally *tally, uint64_t seed,
                                                     const struct check_violation *violation);
-/* The findings of all scenarios, for free(): new before known, then by decreasing count. */
+/* The findings of all scenarios, for free(): new ones, known bugs and accepted ones, each by decreasing count. */
 struct campaign_finding *campaign_findings(const struct campaign *campaign, size_t *count);
-/* "known finding: SIGNATURE (3 runs; shortest: seed 7)". Returns `out`. */
+/* "new finding", "known bug" if the catalogue has identified it, or "known finding" if it is accepted. */
+const char *campaign_finding_kind(const struct campaign_finding *finding);
+/* "known finding: SIGNATURE (3 runs; shortest: seed 7)", and what the catalogue says. Returns `out`. */
 const char *campaign_finding_text(const struct campaign_finding *finding, char out[SCRIPT_TEXT_MAX]);
 /* Iterates over the patterns of the known-findings file that matched nothing; `*slot` starts at 0. */
 const char *campaign_unused_entry(const struct campaign *campaign, size_t *slot, unsigned *line);

@@ -9,6 +9,7 @@
 #include "sim/cmd/coverage.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/plan.h"
+#include "sim/script/catalogue/catalogue.h"
 #include "sim/world/point.h"
 
 #include <inttypes.h>
@@ -17,10 +18,27 @@
 
 struct list {
     struct cmd_plan plan; /* First: shared setters take it. */
+    bool wants_bugs;
+    bool wants_table;
     bool wants_checks;
     bool wants_claims;
     bool wants_points;
 };
+
+static bool set_bugs(void *target, const char *value)
+{
+    (void)value;
+    struct list *list = target;
+    list->wants_bugs = true;
+    return true;
+}
+
+static bool set_table(void *target, const char *value)
+{
+    struct list *list = target;
+    list->wants_table = true;
+    return set_bugs(target, value);
+}
 
 static bool set_checks(void *target, const char *value)
 {
@@ -56,6 +74,8 @@ static const struct campaign_argument known[] = {
      cmd_plan_set_core, "a shared object or exec:COMMAND"},
     {"--core-options", "TEXT", "options passed to the external core at each start", cmd_plan_set_core_options,
      "a string"},
+    {"--bugs", NULL, "with --server, its known bugs and whether they affect this binary", set_bugs, NULL},
+    {"--bug-table", NULL, "with --server, its known bugs as a Markdown table", set_table, NULL},
     {"--checks", NULL, "the checkers: property, class and required observations", set_checks, NULL},
     {"--claims", NULL, "list the documented guarantees and the mechanism each depends on", set_claims, NULL},
     {"--points", NULL, "list the injection points; with --server, the functions whose names contain the given words", set_points, NULL},
@@ -82,6 +102,31 @@ static int print_checks(const struct sim_target *target)
         print_observations("; or only ", info->fallback & ~info->needs);
         printf("%s]\n", unsupported >> i & 1 ? "; unsupported by this target" : "");
     }
+    return CMD_HELD;
+}
+
+static int print_bugs(struct list *list)
+{
+    char error[SCRIPT_TEXT_MAX];
+    if (!list->plan.options.server) {
+        fputs("faultline list: known bugs belong to a server; add --server etcd or a driver\n", stderr);
+        return CMD_WRONG;
+    }
+    if (!cmd_plan_use_core(&list->plan, "list")) {
+        return CMD_WRONG;
+    }
+    if (!script_catalogue_covers(list->plan.options.target)) {
+        fprintf(stderr, "faultline list: %s has no catalogue of known bugs (" SCRIPT_CATALOGUE_FILE ")\n",
+                list->plan.options.target->name);
+        return CMD_WRONG;
+    }
+    char *text = script_catalogue_list(list->wants_table, error);
+    if (!text) {
+        fprintf(stderr, "faultline list: %s\n", error);
+        return CMD_WRONG;
+    }
+    fputs(text, stdout);
+    free(text);
     return CMD_HELD;
 }
 
@@ -216,6 +261,8 @@ int cmd_list(int argc, char **argv)
     } else if (arguments.wants_help) {
         campaign_arguments_help(&arguments, stdout);
         status = CMD_HELD;
+    } else if (list->wants_bugs) {
+        status = print_bugs(list);
     } else if (list->wants_checks) {
         status = cmd_plan_use_core(&list->plan, "list") ? print_checks(list->plan.options.target) : CMD_WRONG;
     } else if (list->wants_claims) {

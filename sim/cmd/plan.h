@@ -65,7 +65,7 @@ void cmd_plan_doubt(const struct cmd_plan *own, const struct campaign_plan *plan
      cmd_plan_set_faults, "all, none or a comma-separated list of the kinds " SCRIPT_FUZZ_KINDS ",stop"}
 /* clang-format on */
 
-#define CMD_KNOWN_HELP "accepted findings, one signature per line; they do not fail a campaign"
+#define CMD_KNOWN_HELP "findings that do not fail a campaign: a file of signatures, or shipped"
 
 /* The options that choose a core, for each command that runs something. */
 #define CMD_PLAN_CORE                                                                                        \

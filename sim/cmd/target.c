@@ -10,6 +10,8 @@
 #include "sim/cmd/compose.h"
 #include "sim/cmd/find.h"
 #include "sim/guest/load.h"
+#include "sim/script/catalogue/catalogue.h"
+#include "sim/script/catalogue/note.h"
 #include "sim/server/cache.h"
 #include "sim/server/server.h"
 
@@ -155,6 +157,26 @@ static void warn_about_build(const char *recorded, const char *build, const char
             command, cause, recorded, build);
 }
 
+/* A driver need not have one. Returns false if it is malformed. */
+static bool open_catalogue(const struct sim_target *target, const char *server, const char *command)
+{
+    char path[2 * CMD_FOLDER_MAX];
+    char error[SCRIPT_TEXT_MAX];
+    if (strcmp(server, "etcd") == 0 || server_is_release(server)) {
+        (void)snprintf(path, sizeof path, "%s", cmd_find_scenarios("servers/etcd/" SCRIPT_CATALOGUE_FILE));
+    } else {
+        const char *driver = cmd_find_driver(server);
+        const char *slash = strrchr(driver, '/');
+        (void)snprintf(path, sizeof path, "%.*s" SCRIPT_CATALOGUE_FILE, slash ? (int)(slash + 1 - driver) : 0,
+                       driver);
+    }
+    if (access(path, F_OK) == 0 && !script_catalogue_open(target, path, error)) {
+        fprintf(stderr, "faultline %s: %s\n", command, error);
+        return false;
+    }
+    return true;
+}
+
 /* Sets --server-build, which carries the binaries' identity into results and replay lines. */
 static const struct sim_target *open_server(struct campaign_plan_options *options, const char *command)
 {
@@ -191,6 +213,10 @@ static const struct sim_target *open_server(struct campaign_plan_options *option
         return NULL;
     }
     if (!cmd_compose_keep_variables(options, &server, command)) {
+        sim_target_close(target);
+        return NULL;
+    }
+    if (!open_catalogue(target, options->server, command)) {
         sim_target_close(target);
         return NULL;
     }
@@ -279,6 +305,13 @@ static bool accept_known(struct cmd_plan *plan, const char *command)
     campaign_known_release(&known);
     if (!campaign_known_read(plan->options.known, &known, error, sizeof error)) {
         fprintf(stderr, "faultline %s: --known: %s\n", command, error);
+        return false;
+    }
+    if (known.count == 1 && strcmp(known.patterns[0], SCRIPT_KNOWN_SHIPPED) == 0 &&
+        !script_catalogue_covers(plan->options.target)) {
+        fprintf(stderr,
+                "faultline %s: --known: %s has no catalogue of known bugs (" SCRIPT_CATALOGUE_FILE ")\n",
+                command, sim_target_or_default(plan->options.target)->name);
         return false;
     }
     plan->checked_target = *sim_target_or_default(plan->options.target);

@@ -3,7 +3,7 @@
 
 #include "core/base/hash.h"
 #include "sim/base/memory.h"
-#include "sim/check/signature.h"
+#include "sim/script/catalogue/note.h"
 #include "sim/script/state.h"
 #include "sim/target/target.h"
 #include "sim/world/plant/plant.h"
@@ -46,7 +46,7 @@ static bool is_noticed(const struct script_file *file, uint32_t number, const st
     const struct check_subject subject = {scenario->name, scenario->file, target->name};
     return outcome->verdict == SCRIPT_WRONG ||
            (outcome->verdict == SCRIPT_VIOLATED &&
-            !check_known_accepts(target->checks.known, &outcome->violation, &subject));
+            !script_known_accepts(target->checks.known, &outcome->violation, &subject));
 }
 
 static void turn_verdict(const struct plant_record *record, bool is_detected, bool tells,

@@ -2,6 +2,8 @@
 #include "sim/script/run.h"
 
 #include "sim/script/bindings/application.h"
+#include "sim/script/catalogue/catalogue.h"
+#include "sim/script/catalogue/evidence.h"
 #include "sim/script/last_check.h"
 #include "sim/script/log_tail.h"
 #include "sim/script/needs.h"
@@ -446,6 +448,7 @@ static void loop(struct script_run *run, const struct script_run_options *option
 /* --- one run --- */
 
 struct setup {
+    struct script_evidence *evidence; /* NULL unless the target has a catalogue of known bugs. */
     struct script_reading *reading;
     const struct script_run_options *options;
     struct script_worlds *worlds;
@@ -504,6 +507,9 @@ static int set_up(lua_State *lua)
     if (sim_target_can(script_target(lua), SIM_CAN_PROCESSES)) {
         script_app_listen(run); /* Members and tools make assertions too. */
         run->log_tail = script_log_tail_new(sim_world_recorder(run->world));
+    }
+    if (setup->evidence) {
+        script_evidence_listen(setup->evidence, sim_world_recorder(run->world));
     }
     const struct script_scenario *scenario = run->scenario;
     check_set_subject(sim_world_check(run->world),
@@ -725,7 +731,12 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
     if (options->tape) {
         script_tape_open(run.state, options->tape);
     }
+    setup.evidence = script_catalogue_covers(script_file_target(file)) ? script_evidence_new() : NULL;
     run_trapped(&setup, out);
+    if (setup.evidence && out->verdict == SCRIPT_VIOLATED) {
+        script_catalogue_identify(setup.evidence, &out->violation);
+    }
+    script_evidence_free(setup.evidence);
     if (options->observer && out->digest[0] != '\0') {
         options->observer->at_end(options->observer->context, run.world, out);
     }

@@ -1,18 +1,18 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# bugs.sh PROGRAM: each reproduction fails or holds as the table in scenarios/servers/README.md says for
+# bugs.sh PROGRAM: each reproduction fails or holds, and is named by the catalogue, as failing_seeds.txt says for
 # this version of etcd. Rare failures, and all seeds on a fixed version, need FAULTLINE_DEEP=1.
 set -eu
 # shellcheck source=tests/server/common.sh
 . "$(dirname "$0")/common.sh"
 
 version=$("$etcd" --version | sed -n 's/^etcd Version: //p')
-awk -F ' *[|] *' -v version="$version" '
-    $2 == "Scenario" { for (i = 1; i <= NF; i++) if ($i == version) column = i }
-    column && $2 ~ /\.lua/ { gsub(/`/, ""); sub("/", " ", $column); print $2, $column }
-' "$root/scenarios/servers/README.md" >rows
+awk -v version="$version" '
+    $1 == "Scenario" { for (i = 1; i <= NF; i++) if ($i == version) column = i }
+    column && $1 ~ /\.lua/ { sub("/", " ", $column); print $1, $NF, $column }
+' "$here/failing_seeds.txt" >rows
 if [ ! -s rows ]; then
-    echo "skipped: the table of bugs has no column for etcd $version"
+    echo "skipped: failing_seeds.txt has no column for etcd $version"
     exit 77
 fi
 for file in "$root"/scenarios/servers/etcd/*-*.lua; do
@@ -20,9 +20,19 @@ for file in "$root"/scenarios/servers/etcd/*-*.lua; do
     has "^${file##*/} " "$here/symptoms.txt"
 done
 
-symptom() { sed -n "s/^$1 /^  /p" "$here/symptoms.txt"; }
+symptom() { sed -n "s/^$1 /^  */p" "$here/symptoms.txt"; }
 
-while read -r file failed seeds; do
+# is_named NAMES: the catalogue gives the failure in `out` one of them, and no other.
+is_named() {
+    name=$(sed -n 's/.*; note: known bug \([^:]*\):.*/\1/p' out | head -n 1)
+    case "${name:--}:,${1%\?},:$1" in
+    *",${name:--},"* | -:*\?) ;;
+    *) fail "$file: found the name \"$name\", expected $1" ;;
+    esac
+}
+
+while read -r file names failed seeds; do
+    [ "$failed" != - ] || continue
     set -- run "$root/scenarios/servers/etcd/$file" --jobs 1
     if [ "$failed" = 0 ]; then
         [ "${FAULTLINE_DEEP:-}" = 1 ] || seeds=1
@@ -30,6 +40,7 @@ while read -r file failed seeds; do
     elif [ $((2 * failed)) -ge "$seeds" ] || [ "${FAULTLINE_DEEP:-}" = 1 ]; then
         # Failing seeds differ between builds of etcd.
         on_etcd 1 "$(symptom "$file")" "$@" --seeds $((20 * seeds / failed)) --fail-fast
+        is_named "$names"
     fi
 done <rows
 

@@ -1,0 +1,361 @@
+-- The conditions of known_bugs.lua. Each looks for the cause of one bug in a failed run, and for its link to the
+-- failure. Log patterns fit both the JSON lines and the plain lines of 3.4.
+local causes = {}
+
+---@param events table[]
+---@param time? number
+---@return table? event the last one, or the last one until that time
+local function last(events, time)
+  for i = #events, 1, -1 do
+    if not time or events[i].time <= time then return events[i] end
+  end
+end
+
+---@param run table
+---@param member string
+---@param time? number
+---@return number time of the start of the member's process
+local function started(run, member, time)
+  return (last(run:select("restart", nil, member), time) or { time = 0 }).time
+end
+
+---@param run table
+---@param member? string
+---@param pattern string
+---@return table? line the last one of the member's current process
+local function logged(run, member, pattern)
+  local line = member and last(run:select("log", pattern, member))
+  return line and line.time >= started(run, member) and line or nil
+end
+
+---@param run table
+---@param pattern string
+---@return boolean
+local function is_in_stack(run, pattern)
+  local panic, frame = logged(run, run.machine, "^panic: "), logged(run, run.machine, "^[%w./]*etcd.*" .. pattern)
+  return panic ~= nil and frame ~= nil and frame.time >= panic.time
+end
+
+---@param run table
+---@return string? member the first that the failure names
+local function subject(run) return run.sentence:match "%f[%w]m%d+%f[%W]" end
+
+---@param run table
+---@param member? string
+---@return boolean
+local function names(run, member) return member ~= nil and run.sentence:find("%f[%w]" .. member .. "%f[%W]") ~= nil end
+
+---@param run table
+---@param member string
+---@param time number
+---@return table? election its latest, if that was in the current process and a later term has a leader
+local function lost_election(run, member, time)
+  local own = last(run:select("role", "^leads", member), time)
+  if not own or own.time < started(run, member, time) then return end
+  for _, other in ipairs(run:select("role", "^leads")) do
+    if other.time <= time and other.term > own.term then return own end
+  end
+end
+
+---@param run table
+---@param member? string
+---@param time number
+---@return string? leader the member or the one that it follows, if that still leads despite a successor
+local function stale_leader(run, member, time)
+  local role = member and last(run:select("role", nil, member), time)
+  local leader = role and (role.text:find "^leads" and member or role.text:match "led by (m%d+)")
+  local election = leader and lost_election(run, leader, time)
+  return election and election == last(run:select("role", nil, leader), time) and leader or nil
+end
+
+-- Leases
+
+---@param run table
+---@return table[] proposals to revoke the lease of the failure; none if a client has asked for that
+local function expiries(run)
+  local lease = run.sentence:match "lease (%x+) was gone"
+  if not lease or run:select("invoke", "^revoke lease " .. lease .. "$")[1] then return {} end
+  return run:select("revocation", "lease " .. lease .. " ")
+end
+
+---@param run table
+---@return table? proposal if only one former leader has proposed the revocation, last of all as a follower
+---@return table? election of that member
+local function late_revocation(run)
+  local proposals = expiries(run)
+  local proposal = last(proposals)
+  for _, other in ipairs(proposals) do
+    if other.machine ~= proposal.machine then return end
+  end
+  local election = proposal and proposal.text:find "as follower" and lost_election(run, proposal.machine, proposal.time)
+  return election and proposal or nil, election or nil
+end
+
+-- The batch is etcd's maxPendingRevokes.
+function causes.queued_revocations(run)
+  local proposal, election = late_revocation(run)
+  return proposal and #run:select("revocation", "as leader in term " .. election.term .. "$", proposal.machine) >= 16
+end
+
+function causes.revocation_after_stall(run)
+  local proposal, election = late_revocation(run)
+  local stall = proposal and last(run:select("fault", "^disk stalled", proposal.machine), proposal.time)
+  return stall and stall.time >= election.time and not causes.queued_revocations(run)
+end
+
+-- The member has led before, and revokes the lease in a new term right after its election, which extended every lease.
+function causes.revocation_after_reelection(run)
+  local proposals = expiries(run)
+  local proposal = last(proposals)
+  local election = proposal and last(run:select("role", "^leads", proposal.machine), proposal.time)
+  return election and proposals[1].time >= election.time and proposal.text:find "as leader"
+    and proposal.time - election.time < 1 and lost_election(run, proposal.machine, election.time - 1e-6)
+end
+
+-- A renewal takes a few milliseconds to arrive, and may have waited for the end of a pause.
+function causes.renewal_by_deposed_leader(run)
+  local member, sent = run.sentence:match "%((m%d+) acknowledged a TTL of %d+ s for a request sent at ([%d.]+) s"
+  local leader, proposal = member and stale_leader(run, member, tonumber(sent) + 0.001), last(expiries(run))
+  return leader and proposal and proposal.machine ~= leader and proposal.text:find "as leader"
+    and not lost_election(run, proposal.machine, proposal.time)
+end
+
+-- Raft may step down between the arrival of the request and the reply.
+function causes.denied_lease(run)
+  local member = run.sentence:match "%((m%d+) told client"
+  return stale_leader(run, member, run.time) or stale_leader(run, member, run.time - 0.01)
+end
+
+function causes.no_leadership_check(run)
+  return late_revocation(run) or causes.renewal_by_deposed_leader(run) or causes.denied_lease(run)
+    or causes.revocation_after_reelection(run)
+end
+
+function causes.wall_clock_lease(run)
+  local leader = last(run:select("role", "^leads"))
+  local renewed = tonumber(run.sentence:match "last renewed at ([%d.]+) s" or "")
+  local jump = leader and last(run:select("clock", "jumps by %-", leader.machine))
+  return jump and renewed and jump.time >= math.max(renewed, leader.time)
+end
+
+-- The store
+
+---@param a string
+---@param b string
+---@return boolean is_possible false if these branches exclude each other
+local function can_both_run(a, b)
+  local at = 1
+  while at <= #a and a:byte(at) == b:byte(at) do at = at + 1 end
+  return not (a:sub(at, at):find "[sf]" and b:sub(at, at):find "[sf]")
+end
+
+---@param operations table[]
+---@return boolean may_write some write can run together with a read at a revision
+---@return boolean must_write every such read runs together with a put
+local function writes_beside_reads(operations)
+  local may_write, must_write = false, true
+  for _, read in ipairs(operations) do
+    if read.kind == "get" and read.revision > 0 then
+      local has_put = false
+      for _, write in ipairs(operations) do
+        may_write = may_write or write.kind ~= "get" and can_both_run(read.branch, write.branch)
+        has_put = has_put or write.kind == "put" and read.branch:sub(1, #write.branch) == write.branch
+      end
+      must_write = must_write and has_put
+    end
+  end
+  return may_write, may_write and must_write
+end
+
+---@param run table
+---@param operations table[]
+---@return boolean is_read the failure is about a key that they write, or about a prefix of it
+local function concerns_write(run, operations)
+  local key = run.sentence:match '"([^"]+)"'
+  for _, op in ipairs(key and operations or {}) do
+    if op.kind ~= "get" and op.key:sub(1, #key) == key then return true end
+  end
+  return false
+end
+
+-- The checkers either see the rejecting member lack the write, or another member have a write that was rejected.
+-- The run does not show which branch the others took, so a transaction that need not write explains only a
+-- failure that follows at once.
+function causes.diverging_transaction(run)
+  local is_surplus = run.signature:find "^history: rejected write applied" or run.signature:find "without a write$"
+  for _, call in ipairs(run:select("invoke", "^txn")) do
+    local reply = call.reply
+    if reply and (reply.text:find "^← compacted" or reply.text:find "^← future revision") then
+      local may_write, must_write = writes_beside_reads(call.operations or {})
+      local is_involved, is_recent = is_surplus or names(run, reply.member), run.time - reply.time < 1
+      if is_involved and must_write then return true end
+      if may_write and is_recent and (is_involved or concerns_write(run, call.operations)) then return true end
+    end
+  end
+end
+
+-- The deposed leader got the acknowledgement of a heartbeat that it had sent before the read began.
+function causes.late_read_confirmation(run)
+  local member, sent = run.sentence:match "^stale read: .- on (m%d+) %(sent at ([%d.]+) s"
+  local leader, is_older = member and stale_leader(run, member, tonumber(sent) + 0.001), {}
+  if not leader then return false end
+  for _, heartbeat in ipairs(run:select("send", "MsgHeartbeat to", leader)) do
+    if heartbeat.context and heartbeat.time < tonumber(sent) then is_older[heartbeat.context] = true end
+  end
+  for _, reply in ipairs(run:select("receive", "MsgHeartbeatResp", leader)) do
+    if reply.context and is_older[reply.context] and reply.time >= tonumber(sent) then return true end
+  end
+end
+
+---@param run table
+---@param member? string
+---@param revision? string
+---@param step string
+---@return boolean
+local function has_compacted(run, member, revision, step)
+  return member ~= nil and revision ~= nil
+    and run:select("log", step .. "%D*" .. revision .. "%f[%D]", member)[1] ~= nil
+end
+
+local COMPACTION, RESUMED = "finished scheduled compaction", "resume scheduled compaction"
+
+function causes.recreated_key_compacted(run)
+  local key, revision = run.sentence:match 'key "(.-)" is absent .*%(modified (%d+)'
+  if not has_compacted(run, subject(run), revision, COMPACTION) then return false end
+  for _, call in ipairs(run:select("invoke", "^txn")) do
+    local deleted_in = {}
+    for _, op in ipairs(call.reply and call.reply.revision == tonumber(revision) and call.operations or {}) do
+      if op.kind == "delete" and op.range_end == "\0" and op.key <= key then deleted_in[op.branch] = true end
+      if op.kind == "put" and op.key == key and deleted_in[op.branch] then return true end
+    end
+  end
+end
+
+function causes.compaction_loses_revision(run)
+  return has_compacted(run, subject(run), run.sentence:match "expected at least revision (%d+)", RESUMED)
+end
+
+-- The checker reports this symptom for keys-only reads alone, and only if everything else in the reply is right.
+function causes.keys_only_read(run) return run.sentence:find "without its lease" end
+
+function causes.forced_cluster(run)
+  local line = last(run:select("log", "discarding[%d ]* uncommitted WAL entries"))
+  local member = subject(run)
+  local first = line and member and run:select("log", nil, member)[1]
+  return first and first.time > line.time and names(run, line.machine)
+end
+
+-- Watches
+
+---@param run table
+---@param step string
+---@return boolean
+local function misses_compacted_delete(run, step)
+  local start, revision = run.sentence:match "%(from revision (%d+)%).* the delete of .* at revision (%d+)"
+  return start == revision and has_compacted(run, subject(run), revision, step)
+end
+
+function causes.compacted_delete(run) return misses_compacted_delete(run, COMPACTION) end
+
+function causes.compacted_delete_after_crash(run) return misses_compacted_delete(run, RESUMED) end
+
+function causes.watch_after_snapshot(run) return logged(run, subject(run), "restoring mvcc store") end
+
+function causes.future_watch_after_snapshot(run)
+  local start, revision = run.sentence:match "%(from revision (%d+)%).* at revision (%d+)"
+  return start and tonumber(revision) < tonumber(start) and causes.watch_after_snapshot(run)
+end
+
+-- Snapshots and the WAL
+
+local APPLYING, APPLIED = "applying snapshot", { '"applied snapshot"', "finished applying incoming snapshot" }
+
+---@param run table
+---@param member string
+---@param since number
+---@return number time at which the member next completed the installation of a snapshot
+local function installed(run, member, since)
+  for _, pattern in ipairs(APPLIED) do
+    for _, line in ipairs(run:select("log", pattern, member)) do
+      if line.time >= since then return line.time end
+    end
+  end
+  return math.huge
+end
+
+-- The member runs on the right database until it restarts.
+function causes.defragmentation_during_snapshot(run)
+  local member = subject(run)
+  if not member then return false end
+  for _, finish in ipairs(run:select("log", "finished defragment", member)) do
+    local start = last(run:select("log", "starting[%a ]* defragment", member), finish.time)
+    local snapshot = last(run:select("log", APPLYING, member), finish.time)
+    if start and snapshot and snapshot.time >= started(run, member, finish.time)
+      and start.time <= installed(run, member, snapshot.time) and started(run, member) > finish.time then
+      return true
+    end
+  end
+end
+
+-- The member deleted the file as obsolete, and then looked for it. 3.4 does not log the name that it looks for.
+function causes.two_snapshots(run)
+  local missing = logged(run, run.machine, "failed to find %[SNAPSHOT%-INDEX%]")
+  local file = missing and missing.text:match "%x+%.snap%.db"
+  if file then return run:select("log", "found orphaned.*" .. file, run.machine)[1] end
+  local applying, deletion = logged(run, run.machine, APPLYING), logged(run, run.machine, "found orphaned")
+  return applying and deletion and deletion.time >= applying.time
+end
+
+-- Raft accepted the snapshot, and the power failed before the member had moved its file into place.
+function causes.lost_snapshot_file(run)
+  local accepted = last(run:select("log", "restored snapshot %[index", run.machine))
+  local loss = last(run:select("power off", nil, run.machine))
+  return accepted and loss and loss.time >= accepted.time
+    and started(run, run.machine, loss.time - 1e-9) <= accepted.time
+    and installed(run, run.machine, accepted.time) > loss.time and not causes.two_snapshots(run)
+end
+
+-- After a restart, the log ends in entries of a term that the member had truncated below its commit index.
+function causes.truncated_entries_return(run)
+  for _, start in ipairs(run:select("log", "newRaft")) do
+    local commit, index, term = start.text:match "commit: (%d+),.*lastindex: (%d+), lastterm: (%d+)"
+    local pattern = term and "found conflict at index (%d+) %[existing term: " .. term .. ","
+    local conflict = pattern and last(run:select("log", pattern, start.machine), start.time)
+    if conflict and tonumber(conflict.text:match(pattern)) <= tonumber(commit)
+      and tonumber(commit) < tonumber(index) then
+      return true
+    end
+  end
+end
+
+-- Membership
+
+function causes.updated_learner(run)
+  local id = run.sentence:match "lists voter (%x+)"
+  return id and run:select("log", "updated member.*" .. id, subject(run))[1]
+end
+
+function causes.rejected_update_replayed(run)
+  local member, id = run.sentence:match "(m%d+) lists %a+ (%x+)"
+  local rejection = member and run:select("log", "Validation on configuration change failed", member)[1]
+  return rejection and rejection.time < started(run, member) and logged(run, member, "updated member.*" .. id)
+end
+
+-- Panics
+
+function causes.status_of_removed_member(run) return is_in_stack(run, "maintenanceServer%)%.Status") end
+
+function causes.failed_defragmentation(run)
+  return logged(run, run.machine, "failed to defragment") and is_in_stack(run, "backend%.")
+end
+
+function causes.permission_check_during_snapshot(run)
+  local closing = logged(run, run.machine, "closing old backend")
+  return closing and run.time - closing.time < 1 and is_in_stack(run, "authStore%)")
+end
+
+function causes.compaction_before_start(run)
+  return is_in_stack(run, "v3compactor") and not logged(run, run.machine, "published.* to cluster")
+end
+
+return causes

@@ -1,0 +1,196 @@
+-- The known bugs of etcd. The releases are those of etcd's changelogs. After a change, regenerate the table in
+-- ../README.md by running tests/catalogue/table.sh with REWRITE=1.
+local causes = require "causes"
+
+local ISSUES = "https://github.com/etcd-io/etcd/issues/"
+local SHORTCUT = { "3.4.34", "3.5.16" } -- #18428
+local EARLY, DENIED = "lease: lease ended early", "lease: lease denied in an old term"
+local NO_SNAPSHOT = "assertion: *snapshot file doesn't exist*"
+
+---@param name string
+---@return string
+local function report(name) return "reports/" .. name .. ".md" end
+
+local bugs = {
+  version_in_log = 'etcd[- ][vV]ersion"?: ?"?(%d+%.%d+%.%d+)',
+  {
+    id = "#12291", title = "A lease outlives its TTL after the clock steps back", fixed = { "3.5.0" },
+    symptoms = { "lease: lease did not expire" }, cause = causes.wall_clock_lease,
+    reproductions = { "12291-wall-clock-lease.lua" },
+  },
+  {
+    id = "#14370", title = "A single member loses an acknowledged write", fixed = { "3.4.21", "3.5.5" },
+    symptoms = { "durability: acknowledged write lost" }, reproductions = { "14370-lost-write.lua" },
+  },
+  {
+    id = "#15220", title = "A progress notification overtakes events", fixed = { "3.4.25", "3.5.8" },
+    symptoms = { "watch: progress notification overtook an event" },
+    reproductions = { "15220-early-progress.lua" }, detection = "0.4 on 3.4.23",
+  },
+  {
+    id = "#15247", title = "A deposed leader renews and revokes leases", fixed = { "3.4.31", "3.5.13" },
+    symptoms = { EARLY, DENIED }, cause = causes.no_leadership_check, reproductions = { "15247-revoked-lease.lua" },
+  },
+  {
+    id = "#15271", title = "A watch repeats events after a snapshot", fixed = { "3.4.25", "3.5.8" },
+    symptoms = { "watch: event repeated or out of order" }, cause = causes.watch_after_snapshot,
+    reproductions = { "15271-repeated-events.lua" },
+  },
+  {
+    id = "#17529", title = "A slow watch skips events", fixed = { "3.4.31", "3.5.13" },
+    symptoms = { "watch: missed event" }, reproductions = { "17529-starved-watch.lua" },
+  },
+  {
+    id = "#17780", title = "The revision decreases after an interrupted compaction", fixed = { "3.4.32", "3.5.14" },
+    symptoms = { "monotone: revision decreased" }, cause = causes.compaction_loses_revision,
+    reproductions = { "17780-revision-decreases.lua", "17780-by-snapshot.lua" },
+  },
+  {
+    id = "#18055", title = "A member panics when it receives two snapshots in quick succession",
+    symptoms = { "assertion: *failed to open snapshot backend*", "assertion: *file doesn't exist*applySnapshot]" },
+    cause = causes.two_snapshots, reproductions = { "18055-two-snapshots.lua" },
+  },
+  {
+    id = "#18089", title = "A watch misses a deletion at the compaction revision", fixed = { "3.4.34", "3.5.16" },
+    symptoms = { "watch: missed event" }, cause = causes.compacted_delete,
+    reproductions = { "18089-missed-delete.lua" }, detection = "0.2 on 3.4.23",
+  },
+  {
+    id = "#18667", title = "Members disagree about a transaction that reads at a revision", fixed = { "3.7.0" },
+    symptoms = {
+      "history: rejected write applied", "history: revision without a write",
+      "history: write applied at another revision", "history: stale read",
+    },
+    consequences = { "history: *", "monotone: *", "durability: *", "store: *", "watch: *" },
+    cause = causes.diverging_transaction, reproductions = { "18667-diverging-txn.lua" }, detection = "0.7 on 3.5.16",
+  },
+  {
+    id = "#18810", title = "A member panics after a failed defragmentation", fixed = { "3.4.35", "3.5.17" },
+    symptoms = { "assertion: *nil pointer dereference [at bbolt.*" }, cause = causes.failed_defragmentation,
+    reproductions = { "18810-defrag-panic.lua" }, detection = "3.0 on 3.5.16",
+  },
+  {
+    id = "#19179", title = "A watch misses a deletion after a crash during its compaction",
+    fixed = { "3.4.36", "3.5.18" },
+    symptoms = { "watch: missed event" }, cause = causes.compacted_delete_after_crash,
+    reproductions = { "19179-missed-delete-after-crash.lua" }, detection = "41 on 3.5.16",
+  },
+  {
+    id = "#20221", title = "A watch gets events before its start", fixed = { "3.4.38", "3.5.22", "3.6.2" },
+    symptoms = { "watch: unrequested event" }, cause = causes.future_watch_after_snapshot,
+    reproductions = { "20221-future-watch.lua" }, detection = "under 0.1 on 3.5.16",
+  },
+  {
+    id = "#20271", title = "A defragmentation undoes a snapshot", fixed = { "3.4.38", "3.5.23", "3.6.5" },
+    symptoms = { "durability: acknowledged write lost", NO_SNAPSHOT },
+    consequences = { "history: stale read", "monotone: revision decreased" },
+    cause = causes.defragmentation_during_snapshot,
+    reproductions = { "20271-defrag-during-snapshot.lua" }, detection = "1.1 on 3.5.16",
+  },
+  {
+    id = "#20418", title = "A resumed leader serves a stale read", since = { "3.4.20" },
+    fixed = { "3.4.42", "3.5.28", "3.6.9" }, symptoms = { "history: stale read" },
+    cause = causes.late_read_confirmation, reproductions = { "20418-stale-read.lua" },
+  },
+  {
+    id = "#21694", title = "An update lists a learner as a voter", fixed = { "3.5.31", "3.6.12" },
+    symptoms = { "configuration: unrequested promotion took effect" }, cause = causes.updated_learner,
+    reproductions = { "21694-updated-learner.lua" }, detection = "30 on 3.5.16",
+  },
+  {
+    id = "#21966", title = "A status request makes a removed member panic",
+    symptoms = { "assertion: *failed to find local ID*" }, cause = causes.status_of_removed_member,
+    reproductions = { "21966-status-panic.lua" },
+  },
+  {
+    id = "#22209", title = "A keys-only read omits the lease", since = { "3.7.0" },
+    symptoms = { "history: keys-only read omits the lease" }, cause = causes.keys_only_read,
+    reproductions = { "22209-keys-only-lease.lua" },
+  },
+  {
+    id = "#22340", title = "A member cannot start after a power loss, if its file system reorders directory changes",
+    symptoms = { NO_SNAPSHOT }, cause = causes.lost_snapshot_file, reproductions = { "22340-lost-snapshot-file.lua" },
+  },
+  {
+    id = "#22376", title = "A compaction loses a key that one transaction deleted and put",
+    symptoms = { "durability: acknowledged write lost" }, consequences = { "history: *", "store: *" },
+    cause = causes.recreated_key_compacted, reproductions = { "22376-recreated-key-lost.lua" },
+  },
+  {
+    id = "#22442", title = "A leader is elected without committed entries",
+    symptoms = { "completeness: leader lacks a committed entry" }, cause = causes.truncated_entries_return,
+    reproductions = { "22442-truncated-entries-return.lua" },
+  },
+  {
+    id = "GHSA-xg4h-6gfc-h4m8", title = "A watch reaches beyond the user's permission",
+    link = "https://github.com/etcd-io/etcd/security/advisories/GHSA-xg4h-6gfc-h4m8",
+    fixed = { "3.5.33", "3.6.14", "3.7.1" }, symptoms = { "permission: access without permission" },
+    reproductions = { "watch-beyond-permission.lua" },
+  },
+  {
+    id = "auth-during-snapshot", title = "A permission check panics while a member installs a snapshot",
+    link = report "auth-during-snapshot",
+    symptoms = { "assertion: *nil pointer dereference [at bbolt.*", "assertion: *tx closed [at bbolt.*" },
+    cause = causes.permission_check_during_snapshot, reproductions = { "auth-during-snapshot.lua" },
+  },
+  {
+    id = "compaction-before-start", title = "Automatic compaction panics during the initial corruption check",
+    link = report "compaction-before-start",
+    symptoms = { "assertion: *nil pointer dereference [at *processInternalRaftRequestOnce]" },
+    cause = causes.compaction_before_start,
+    reproductions = { "compaction-before-start.lua" }, detection = "0.7 on 3.4.23",
+  },
+  {
+    id = "denied-lease", title = "A deposed leader reports a live lease as expired", since = SHORTCUT,
+    link = report "leadership-shortcut", symptoms = { DENIED }, cause = causes.denied_lease,
+    reproductions = { "denied-lease.lua" }, detection = "1.9 on 3.5.16",
+  },
+  {
+    id = "false-corruption-alarm", title = "The corruption check accuses healthy members, and writes stop",
+    link = report "false-corruption-alarm", symptoms = { "expect: *healthy members raise no alarm*" },
+    reproductions = { "false-corruption-alarm.lua" },
+  },
+  {
+    id = "forced-cluster", title = "A member that joins a forced cluster lacks an acknowledged write",
+    link = "https://github.com/etcd-io/etcd/pull/20055", fixed = { "3.5.22", "3.6.1" },
+    symptoms = { "monotone: revision decreased" }, cause = causes.forced_cluster,
+    reproductions = { "forced-cluster-diverges.lua" },
+  },
+  {
+    id = "queued-revocations", title = "A deposed leader revokes renewed leases", since = SHORTCUT,
+    link = report "queued-revocations", symptoms = { EARLY }, cause = causes.queued_revocations,
+    reproductions = { "queued-revocations.lua" },
+  },
+  {
+    id = "rejected-update", title = "A rejected member update takes effect after a restart", since = { "3.7.0" },
+    link = report "rejected-update", symptoms = { "configuration: rejected URL update took effect" },
+    cause = causes.rejected_update_replayed, reproductions = { "rejected-update-replayed.lua" },
+  },
+  {
+    -- No changelog lists it. The release is inferred: 3.5 saves its consistent index with every commit.
+    id = "rejected-write", title = "A restart applies a write that a space alarm rejected", fixed = { "3.5.0" },
+    symptoms = { "history: stale read" }, reproductions = { "rejected-write-replayed.lua" },
+    detection = "0.4 on 3.4.23",
+  },
+  {
+    id = "renewal-by-deposed-leader", title = "A deposed leader acknowledges a renewal that is lost", since = SHORTCUT,
+    link = report "leadership-shortcut", symptoms = { EARLY }, cause = causes.renewal_by_deposed_leader,
+    reproductions = { "renewal-by-deposed-leader.lua" }, detection = "12 on 3.5.16",
+  },
+  {
+    id = "revocation-after-reelection", title = "A stalled leader is elected again, and revokes a renewed lease",
+    since = { "3.4.31", "3.5.13" }, link = report "revocation-after-reelection", symptoms = { EARLY },
+    cause = causes.revocation_after_reelection, reproductions = { "revocation-after-reelection.lua" },
+  },
+  {
+    id = "revocation-after-stall", title = "A stalled leader revokes a renewed lease", since = SHORTCUT,
+    link = report "leadership-shortcut", symptoms = { EARLY }, cause = causes.revocation_after_stall,
+    reproductions = { "revocation-after-stall.lua" },
+  },
+}
+
+for _, bug in ipairs(bugs) do
+  local number = bug.id:match "^#(%d+)$"
+  if number then bug.link = ISSUES .. number end
+end
+return bugs

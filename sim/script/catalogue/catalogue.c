@@ -1,0 +1,155 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/catalogue/catalogue.h"
+
+#include "sim/base/memory.h"
+#include "sim/script/catalogue/evidence.h"
+#include "sim/script/catalogue/note.h"
+#include "sim/script/state.h"
+#include "sim/target/target.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static const struct sim_target *covered;
+static struct script_sources sources;
+
+/* A call of a function of matching.lua, which returns text. */
+struct request {
+    const char *function;
+    const struct script_evidence *evidence; /* Both NULL, except for "identify". */
+    const struct check_violation *violation;
+};
+
+static void set_text(lua_State *lua, const char *field, const char *text)
+{
+    (void)lua_pushstring(lua, text);
+    lua_setfield(lua, -2, field);
+}
+
+/* native.matches(pattern, signature) */
+static int matches(lua_State *lua)
+{
+    lua_pushboolean(lua, check_signature_matches(luaL_checkstring(lua, 1), luaL_checkstring(lua, 2)));
+    return 1;
+}
+
+static void push_natives(lua_State *lua)
+{
+    const struct script_source *source = &sources.items[0];
+    lua_newtable(lua);
+    lua_pushcfunction(lua, matches);
+    lua_setfield(lua, -2, "matches");
+    set_text(lua, "system", covered->name);
+    set_text(lua, "path", source->path);
+    (void)lua_pushlstring(lua, (const char *)source->text.data, source->text.size);
+    lua_setfield(lua, -2, "text");
+    lua_newtable(lua);
+    for (int i = 0; i < CHECK_COUNT; i++) {
+        lua_pushboolean(lua, true);
+        lua_setfield(lua, -2, check_info((enum check_judge)i)->name);
+    }
+    lua_setfield(lua, -2, "checkers");
+}
+
+static void push_run(lua_State *lua, const struct request *request)
+{
+    const struct check_violation *violation = request->violation;
+    char signature[CHECK_SIGNATURE_MAX];
+    check_signature(violation->judge, violation->sentence, signature);
+    lua_newtable(lua);
+    set_text(lua, "signature", signature);
+    set_text(lua, "sentence", violation->sentence);
+    script_evidence_set_machine(lua, "machine", violation->machine);
+    lua_pushnumber(lua, (double)violation->time_ns / 1e9);
+    lua_setfield(lua, -2, "time");
+    script_evidence_push(lua, request->evidence, violation->time_ns);
+    lua_setfield(lua, -2, "events");
+}
+
+static int serve(lua_State *lua)
+{
+    const struct request *request = lua_touserdata(lua, 1);
+    const char *text = (const char *)script_catalogue_matching;
+    if (luaL_loadbufferx(lua, text, strlen(text), "=catalogue", "t") != LUA_OK) {
+        return lua_error(lua);
+    }
+    push_natives(lua);
+    script_source_load(lua, &sources.items[0]);
+    lua_call(lua, 0, 1);
+    lua_call(lua, 2, 1);
+    (void)lua_getfield(lua, -1, request->function);
+    if (request->violation) {
+        push_run(lua, request);
+    }
+    lua_call(lua, request->violation ? 1 : 0, 1);
+    return 1;
+}
+
+static int locate_error(lua_State *lua)
+{
+    char text[SCRIPT_TEXT_MAX];
+    script_error_text(lua, NULL, text);
+    (void)lua_pushstring(lua, text);
+    return 1;
+}
+
+/* Each call has a state of its own, so that one run cannot affect what is said about another. */
+static char *call(struct request request, char error[SCRIPT_TEXT_MAX])
+{
+    assert(covered);
+    struct script_state *state = script_state_new(&sources, NULL, 0, 0);
+    lua_State *lua = state->lua;
+    char *result = NULL;
+    lua_pushcfunction(lua, locate_error);
+    lua_pushcfunction(lua, serve);
+    lua_pushlightuserdata(lua, &request);
+    bool is_good = lua_pcall(lua, 1, 1, -3) == LUA_OK;
+    const char *text = lua_isstring(lua, -1) ? lua_tostring(lua, -1) : "";
+    if (is_good) {
+        result = memcpy(sim_allocate(strlen(text) + 1), text, strlen(text) + 1);
+    } else {
+        (void)snprintf(error, SCRIPT_TEXT_MAX, "%s", text);
+    }
+    script_state_free(state);
+    return result;
+}
+
+bool script_catalogue_open(const struct sim_target *target, const char *path, char error[SCRIPT_TEXT_MAX])
+{
+    script_sources_release(&sources);
+    memset(&sources, 0, sizeof sources);
+    covered = NULL;
+    if (!script_source_add(&sources, path, NULL, error)) {
+        return false;
+    }
+    script_require_ahead(&sources);
+    covered = target;
+    char *text = script_catalogue_list(false, error);
+    covered = text ? target : NULL;
+    free(text);
+    return covered != NULL;
+}
+
+bool script_catalogue_covers(const struct sim_target *target)
+{
+    return covered && target && target->context == covered->context;
+}
+
+void script_catalogue_identify(const struct script_evidence *evidence, struct check_violation *violation)
+{
+    char error[SCRIPT_TEXT_MAX];
+    char failure[SCRIPT_TEXT_MAX + 32];
+    char *note = call((struct request){"identify", evidence, violation}, error);
+    if (!note) {
+        (void)snprintf(failure, sizeof failure, "the catalogue failed: %s", error);
+    }
+    script_bug_note_add(violation, note ? note : failure);
+    free(note);
+}
+
+char *script_catalogue_list(bool is_table, char error[SCRIPT_TEXT_MAX])
+{
+    return call((struct request){.function = is_table ? "tabulate" : "list"}, error);
+}

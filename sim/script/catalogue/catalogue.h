@@ -1,0 +1,26 @@
+/* A driver's catalogue of known bugs: a Lua file whose entries identify a failure by its cause. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SCRIPT_CATALOGUE_CATALOGUE_H
+#define SIM_SCRIPT_CATALOGUE_CATALOGUE_H
+
+#include "sim/script/script.h"
+
+/* The name of the file, which lies beside the driver. */
+#define SCRIPT_CATALOGUE_FILE "known_bugs.lua"
+
+struct script_evidence;
+
+extern const unsigned char script_catalogue_matching[]; /* matching.lua */
+
+/* Reads and validates the file, and applies it to the runs of this target and its copies. A process has one
+ * catalogue at a time, and `target` must outlive it. On failure, writes file, line and cause to `error`. */
+bool script_catalogue_open(const struct sim_target *target, const char *path, char error[SCRIPT_TEXT_MAX]);
+/* `target` may be NULL. */
+bool script_catalogue_covers(const struct sim_target *target);
+/* Adds a note to the violation (see note.h) if it matches or resembles an entry, or if a condition fails. */
+void script_catalogue_identify(const struct script_evidence *evidence, struct check_violation *violation);
+/* The entries by whether they affect the target's version, or a Markdown table of all. For free().
+ * Returns NULL, with the cause in `error`, on failure. */
+char *script_catalogue_list(bool is_table, char error[SCRIPT_TEXT_MAX]);
+
+#endif

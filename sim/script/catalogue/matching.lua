@@ -1,0 +1,252 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- Validates a catalogue of known bugs, lists it, and matches a failed run against it.
+local native, bugs = ...
+
+---@class catalogue.bug
+---@field id string
+---@field title string
+---@field link? string
+---@field since? string[]
+---@field fixed? string[]
+---@field symptoms string[]
+---@field consequences? string[]
+---@field cause? fun(run: table): any
+---@field reproductions? string[]
+---@field detection? string
+
+local FIELDS = {
+  id = "string", title = "string", link = "string", since = "table", fixed = "table", symptoms = "table",
+  consequences = "table", cause = "function", reproductions = "table", detection = "string",
+}
+local VERSION = "^%d+[%d.]*$"
+local RESEMBLED_MAX = 4
+
+---Tables record no lines, so this looks for the entry's id in the text.
+---@param is_good any
+---@param bug any
+---@param what string
+---@param found any
+---@param expected string
+local function check(is_good, bug, what, found, expected)
+  if is_good then return end
+  local offset = type(bug) == "table" and type(bug.id) == "string" and native.text:find(bug.id, 1, true) or 1
+  local line = select(2, native.text:sub(1, offset):gsub("\n", "")) + 1
+  found = type(found) == "string" and ('"%s"'):format(found) or found == nil and "nothing" or "a " .. type(found)
+  error(("%s:%d: %s: found %s, expected %s"):format(native.path, line, what, found, expected), 0)
+end
+
+---@param bug catalogue.bug
+---@param field string
+---@param accepts fun(text: string): any
+---@param expected string
+local function check_list(bug, field, accepts, expected)
+  for index, text in pairs(bug[field] or {}) do
+    check(math.type(index) == "integer" and type(text) == "string" and accepts(text), bug, field, text, expected)
+  end
+end
+
+---@param bug catalogue.bug
+local function check_entry(bug)
+  check(type(bug) == "table", bug, "entry", bug, "a table")
+  for key, value in pairs(bug) do
+    check(FIELDS[key], bug, "field", key,
+      "id, title, link, since, fixed, symptoms, consequences, cause, reproductions or detection")
+    check(type(value) == FIELDS[key], bug, key, value, "a " .. FIELDS[key])
+  end
+  check(bug.id and bug.id:find("^[%w#._-]+$") and #bug.id <= 40, bug, "id", bug.id, "1 to 40 letters, digits or #._-")
+  check(bug.title and bug.title:find("^[^%c;]+$") and #bug.title <= 100, bug, "title", bug.title,
+    "one line of at most 100 bytes, without a semicolon")
+  check(bug.symptoms and bug.symptoms[1], bug, "symptoms", nil, "at least one signature")
+  for _, field in ipairs { "since", "fixed" } do
+    check_list(bug, field, function(text) return text:find(VERSION) end, 'a version such as "3.5.0"')
+  end
+  check_list(bug, "reproductions", function(text) return text ~= "" end, "a file name")
+  for _, field in ipairs { "symptoms", "consequences" } do
+    check_list(bug, field, function(text) return native.checkers[text:match("^(.-): ") or ""] end,
+      'a signature such as "lease: lease ended early"')
+  end
+end
+
+check(type(bugs) == "table", nil, "catalogue", bugs, "the file to return a list of bugs")
+local is_taken = {}
+for key, bug in pairs(bugs) do
+  if key == "version_in_log" then
+    check(type(bug) == "string", nil, key, bug, "a Lua pattern")
+  else
+    check(math.type(key) == "integer" and key >= 1 and key <= #bugs, nil, "field", key, "a bug or version_in_log")
+    check_entry(bug)
+    check(not is_taken[bug.id], bug, "id", bug.id, "one that no other entry has")
+    is_taken[bug.id] = true
+  end
+end
+
+---@param a string
+---@param b string
+---@return boolean
+local function is_before(a, b)
+  local left, right = a:gmatch("%d+"), b:gmatch("%d+")
+  for _ = 1, math.max(#a, #b) do
+    local x, y = tonumber(left() or 0), tonumber(right() or 0)
+    if x ~= y then return x < y end
+  end
+  return false
+end
+
+---A change holds for the rest of its release series. The newest release with it also stands for all later series.
+---@param releases string[]
+---@param version string
+---@return string? release the one through which the version has the change
+local function inherited(releases, version)
+  local newest
+  for _, release in ipairs(releases) do
+    if release:match("^%d+%.%d+") == version:match("^%d+%.%d+") and not is_before(version, release) then
+      return release
+    end
+    if not newest or is_before(newest, release) then newest = release end
+  end
+  return newest and not is_before(version, newest) and newest or nil
+end
+
+---@param bug catalogue.bug
+---@param version string
+---@return string? reason nil if the version is affected
+local function exemption(bug, version)
+  if bug.since and bug.since[1] and not inherited(bug.since, version) then
+    return "only since " .. table.concat(bug.since, ", ")
+  end
+  local fix = inherited(bug.fixed or {}, version)
+  return fix and "fixed in " .. fix
+end
+
+local own_version = native.system:match(" v?(%d+%.[%d.]*%d)")
+
+---@param bug catalogue.bug
+---@param versions string[]
+---@return string? reason nil if all of them are known to be affected
+local function doubt(bug, versions)
+  if #versions == 0 and (bug.since or bug.fixed) then return "version unknown" end
+  for _, version in ipairs(versions) do
+    if exemption(bug, version) then return exemption(bug, version) end
+  end
+end
+
+---@param bug catalogue.bug
+---@return string
+local function fix_text(bug)
+  return bug.fixed and bug.fixed[1] and "fixed in " .. table.concat(bug.fixed, ", ") or "no fix released"
+end
+
+---@param patterns? string[]
+---@param signature string
+---@return boolean
+local function any_matches(patterns, signature)
+  for _, pattern in ipairs(patterns or {}) do
+    if native.matches(pattern, signature) then return true end
+  end
+  return false
+end
+
+---Adds `run:select`, and joins the events of each call.
+---@param run table
+local function prepare(run)
+  local by_kind, calls, latest_reply = {}, {}, {}
+  for _, event in ipairs(run.events) do
+    local list = by_kind[event.kind] or {}
+    by_kind[event.kind], list[#list + 1] = list, event
+    if event.kind == "receive stream" then
+      latest_reply[event.machine] = event
+    elseif event.kind == "invoke" then
+      calls[event.call] = event
+    elseif event.kind == "return" and calls[event.call] then
+      local reply = latest_reply[event.machine]
+      calls[event.call].reply, event.member = event, reply and reply.time == event.time and reply.from or nil
+    end
+  end
+  function run:select(kind, pattern, machine)
+    local found = {}
+    for _, event in ipairs(by_kind[kind] or {}) do
+      if (not machine or event.machine == machine) and (not pattern or event.text:find(pattern)) then
+        found[#found + 1] = event
+      end
+    end
+    return found
+  end
+end
+
+---A run with an upgrade has more versions than the one that it started with.
+---@param run table
+---@return string[]
+local function versions_of(run)
+  local versions, is_listed = { own_version }, {}
+  for _, line in ipairs(run.events and bugs.version_in_log and run:select("log", bugs.version_in_log) or {}) do
+    local version = line.text:match(bugs.version_in_log)
+    if not is_listed[version] then versions[#versions + 1], is_listed[version] = version, true end
+  end
+  return versions
+end
+
+local catalogue = {}
+
+---@param run table
+---@return string note
+function catalogue.identify(run)
+  if run.events then prepare(run) end
+  local versions, matches, resembled = versions_of(run), {}, {}
+  for index, bug in ipairs(bugs) do
+    local has_symptom, reason = any_matches(bug.symptoms, run.signature), doubt(bug, versions)
+    local is_possible = has_symptom or any_matches(bug.consequences, run.signature)
+    local has_cause = is_possible and run.events and bug.cause and bug.cause(run)
+    if has_cause and not reason then matches[#matches + 1] = bug end
+    if has_symptom or has_cause then
+      local rank = (has_cause and 0 or 2) + (reason and 1 or 0)
+      reason = reason or has_cause and "one of several causes" or not bug.cause and "symptom only"
+        or run.events and "cause not seen" or "run too long to tell"
+      resembled[#resembled + 1] = { order = rank * #bugs + index, text = ("%s (%s)"):format(bug.id, reason) }
+    end
+  end
+  if #matches == 1 then
+    return ("known bug %s: %s (%s)"):format(matches[1].id, matches[1].title, fix_text(matches[1]))
+  end
+  table.sort(resembled, function(a, b) return a.order < b.order end)
+  local texts = {}
+  for i = 1, math.min(#resembled, RESEMBLED_MAX) do texts[i] = resembled[i].text end
+  local rest = #resembled > #texts and (" and %d more"):format(#resembled - #texts) or ""
+  return #texts > 0 and "resembles " .. table.concat(texts, ", ") .. rest or ""
+end
+
+---@return string
+function catalogue.list()
+  local affecting, others = {}, {}
+  for _, bug in ipairs(bugs) do
+    local reason = own_version and exemption(bug, own_version)
+    local list = reason and others or affecting
+    local link = not reason and bug.link and "    " .. bug.link .. "\n" or ""
+    list[#list + 1] = ("  %s: %s (%s)\n%s"):format(bug.id, bug.title, reason or fix_text(bug), link)
+  end
+  local heading = own_version and "known bugs that affect %s: %d\n"
+    or "known bugs of %s, whose version is unknown: %d\n"
+  return heading:format(native.system, #affecting) .. table.concat(affecting)
+    .. (#others > 0 and ("known bugs that do not: %d\n"):format(#others) or "") .. table.concat(others)
+end
+
+---@return string
+function catalogue.tabulate()
+  local folder = native.path:match("([^/]+)/[^/]*$") or "."
+  local rows = {
+    "| Bug | Title | Since | Fixed in | Reproduction | Identified | Fuzzed in |\n|---|---|---|---|---|---|---|\n",
+  }
+  for _, bug in ipairs(bugs) do
+    local link = bug.link and (bug.link:find("://") and bug.link or folder .. "/" .. bug.link)
+    local cells = {
+      link and ("[%s](%s)"):format(bug.id, link) or bug.id, bug.title, table.concat(bug.since or {}, ", "),
+      table.concat(bug.fixed or {}, ", "),
+      bug.reproductions and "`" .. table.concat(bug.reproductions, "`, `") .. "`" or "",
+      bug.cause and "yes" or "no", bug.detection or "",
+    }
+    for i, cell in ipairs(cells) do cells[i] = cell:gsub("[|<]", "\\%0") end
+    rows[#rows + 1] = "| " .. table.concat(cells, " | ") .. " |\n"
+  end
+  return table.concat(rows)
+end
+
+return catalogue

@@ -1,0 +1,19 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# etcd.sh PROGRAM: failures just outside the conditions of etcd's catalogue stay new. server/bugs.sh tests the matches.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/../server/common.sh"
+
+# A disk that ignores syncs loses a write after these steps, which leave the store intact.
+stays_new() {
+    write_case "local cli = c:client(); cli:put('k', 1); $1; sleep(1*s)
+        c[1]:disk { lie = true }; for i = 1, 9 do cli:put('k', i) end; c[1]:power_off(); c[1]:restart(); c:client():get('k')"
+    on_etcd 1 '^    resembles .*#22376 (cause not seen)' run case.lua --known shipped --seeds 5 --fail-fast --jobs 1
+    ! grep -q 'known bug' out || fail "a lying disk passes for a known bug after: $1"
+}
+stays_new "expect(not cli:txn { success = { { 'range', 'k', 'l', { rev = 99 } } } })"
+stays_new "expect(not cli:txn { success = { { 'range', 'k', 'l', { rev = 99 } } }, failure = { { 'put', 'k', 2 } } })"
+stays_new "expect(cli:txn { success = { { 'range', 'k', 'l', { rev = 2 } }, { 'put', 'k', 2 } } })"
+stays_new "expect(cli:txn { success = { { 'delete', 'k', '\\0' }, { 'put', 'k', 2 } } }); expect(c[1]:defrag())"
+finish
