@@ -2,6 +2,7 @@
 #include "sim/cmd/inspect.h"
 
 #include "sim/cmd/cmd.h"
+#include "sim/server/debug/capture.h"
 #include "sim/server/debug/debug.h"
 
 #include <signal.h>
@@ -16,6 +17,7 @@ static struct {
     bool serves_gdb;
     const char *socket_path;
     bool traps;
+    const char *pcap_path; /* Until the capture begins. */
 
     struct debug_visit *visit;
     enum { SESSION_NONE, SESSION_OPEN, SESSION_BEGUN } session;
@@ -84,6 +86,13 @@ bool cmd_inspect_set_socket(void *target, const char *value)
     return value[0] != '\0';
 }
 
+bool cmd_inspect_set_pcap(void *target, const char *value)
+{
+    (void)target;
+    inspect.pcap_path = value;
+    return value[0] != '\0';
+}
+
 bool cmd_inspect_set_trap(void *target, const char *value)
 {
     (void)target;
@@ -94,7 +103,7 @@ bool cmd_inspect_set_trap(void *target, const char *value)
 
 static bool is_wanted(void)
 {
-    return inspect.action_count > 0 || inspect.serves_gdb || inspect.traps;
+    return inspect.action_count > 0 || inspect.serves_gdb || inspect.traps || inspect.pcap_path;
 }
 
 static const char *find_conflict(const struct cmd_plan *plan, bool prints_events)
@@ -105,11 +114,15 @@ static const char *find_conflict(const struct cmd_plan *plan, bool prints_events
     if (!is_wanted()) {
         return inspect.has_moment ? "--at requires --stacks, --core-file, --run or --copy" : NULL;
     }
+    if (inspect.pcap_path && (inspect.has_moment || inspect.action_count > 0)) {
+        return "--pcap covers the whole run, and cannot be combined with --at, its actions or --gdb";
+    }
     if (inspect.traps && plan->options.server) {
         return "--trap and --server cannot be combined; use --gdb";
     }
-    if (!plan->options.server && (inspect.action_count > 0 || inspect.serves_gdb)) {
-        return "--stacks, --core-file, --run, --copy and --gdb require --server; for a core, use faultline "
+    if (!plan->options.server && (inspect.action_count > 0 || inspect.serves_gdb || inspect.pcap_path)) {
+        return "--stacks, --core-file, --run, --copy, --gdb and --pcap require --server; for a core, use "
+               "faultline "
                "debug";
     }
     if (inspect.traps && inspect.moment.machine[0] != '\0') {
@@ -201,6 +214,13 @@ bool cmd_inspect_is_pending(void)
 const struct script_observer *cmd_inspect_observe(const struct cmd_plan *plan, struct script_worlds **worlds)
 {
     static const struct script_observer trapper = {NULL, trap_before_step, trap_at_end};
+    const char *pcap_path = inspect.pcap_path;
+    if (pcap_path) {
+        inspect.pcap_path = NULL;
+        script_worlds_free(*worlds); /* An earlier run's machines may still send when they end. */
+        *worlds = NULL;
+        return debug_capture_begin(pcap_path);
+    }
     if (inspect.session == SESSION_OPEN) {
         inspect.session = SESSION_BEGUN;
         script_worlds_free(*worlds);
@@ -216,5 +236,5 @@ int cmd_inspect_close(int status)
         debug_session_end(status);
     }
     bool is_done = debug_visit_free(inspect.visit) && trap.phase != TRAP_HAS_FAILED;
-    return is_done ? status : CMD_WRONG;
+    return debug_capture_end() && is_done ? status : CMD_WRONG;
 }

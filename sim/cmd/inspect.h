@@ -21,6 +21,8 @@
      CMD_MOMENT_EXPECTED}, \
     {"--gdb-socket", "PATH", "with --gdb, wait on a new Unix socket that only you can open", \
      cmd_inspect_set_socket, "a file name"}, \
+    {"--pcap", "FILE", "write the packets for Wireshark, and the TLS keys to FILE.keys", cmd_inspect_set_pcap, \
+     "a file name"}, \
     {"--trap", NULL, "without --server, raise SIGTRAP before the violation or --at; faultline debug sets it", \
      cmd_inspect_set_trap, NULL}
 /* clang-format on */
@@ -33,6 +35,7 @@ bool cmd_inspect_add_run(void *target, const char *value);
 bool cmd_inspect_add_copy(void *target, const char *value);
 bool cmd_inspect_set_gdb(void *target, const char *value);
 bool cmd_inspect_set_socket(void *target, const char *value);
+bool cmd_inspect_set_pcap(void *target, const char *value);
 bool cmd_inspect_set_trap(void *target, const char *value);
 
 /* Call before the target is opened, which takes longer than gdb waits. Both return false after printing an

@@ -6,6 +6,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/file.h"
+#include "sim/server/etcd/wal_file.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -104,7 +105,10 @@ static int print_file(const char *path)
         return CMD_WRONG;
     }
     printf("%s: sequence %" PRIu64 ", from index %" PRIu64 ", %zu bytes\n", path, sequence, first, size);
-    int status = print_segment(path, sequence, (struct base_bytes){.data = data, .size = size});
+    struct base_bytes file = {.data = data, .size = size};
+    int status = !etcd_wal_is_segment(file)           ? print_segment(path, sequence, file)
+                 : etcd_wal_print(stdout, path, file) ? CMD_HELD
+                                                      : CMD_VIOLATED;
     free(data);
     return status;
 }
@@ -118,7 +122,7 @@ int cmd_wal(int argc, char **argv)
         status = CMD_WRONG;
     } else if (arguments.wants_help) {
         campaign_arguments_help(&arguments, stdout);
-        puts("Prints and verifies log segments (*.wal) of the built-in core, saved by replay --disks.");
+        puts("Prints and verifies log segments (*.wal) of the built-in core or of etcd, saved by replay --disks.");
         status = CMD_HELD;
     } else if (arguments.word_count == 0) {
         fprintf(stderr, "faultline wal: found no FILE, expected log segments\n");

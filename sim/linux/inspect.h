@@ -70,6 +70,11 @@ const char *linux_inspect_root(const struct linux_kernel *kernel);
 int linux_inspect_list(struct linux_kernel *kernel, const char *path,
                        void (*visit)(void *context, const char *name), void *context);
 
+/* --- packets --- */
+
+/* Shows what all kernels of this process send, also to themselves, as IP packets. NULL ends it. */
+void linux_capture(void (*sent)(uint64_t time_ns, struct base_bytes packet));
+
 /* --- tracing ---
  *
  * A stretch is what a thread executes without the scheduler: up to a system call, a fault or a preemption.

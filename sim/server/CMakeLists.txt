@@ -79,6 +79,7 @@ add_library(faultline_server STATIC
     etcd/session.c
     etcd/traffic.c
     etcd/version.c
+    etcd/wal_file.c
     etcd/watches.c
     evidence.c
     exits/damage.c
@@ -113,6 +114,7 @@ add_library(faultline_server STATIC
     status.c
     tls/certificates.c
     tls/entropy.c
+    tls/key_log.c
     tls/stream.c
     tls/tap.c
     tools.c)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-faultline_test(debugger . SOURCES test_protocol.c test_stack_list.c NEEDS faultline_server)
-foreach(name inspect gdb)
+faultline_test(debugger . SOURCES test_protocol.c test_stack_list.c test_wal_file.c NEEDS faultline_server)
+foreach(name bytes gdb inspect)
     faultline_test_script(debugger_${name} "server;unsanitized" debugger/${name}.sh $<TARGET_FILE:faultline>
         ${CMAKE_C_COMPILER})
 endforeach()

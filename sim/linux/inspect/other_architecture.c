@@ -30,6 +30,7 @@ UNREACHABLE(int linux_inspect_read(struct linux_kernel *kernel, const char *path
 UNREACHABLE(int linux_inspect_list(struct linux_kernel *kernel, const char *path,
                                    void (*visit)(void *context, const char *name), void *context))
 UNREACHABLE(const char *linux_inspect_root(const struct linux_kernel *kernel))
+UNREACHABLE(void linux_capture(void (*sent)(uint64_t time_ns, struct base_bytes packet)))
 UNREACHABLE(void linux_trace(const struct linux_tracer *tracer))
 UNREACHABLE(int linux_checkpoint_nest(void))
 UNREACHABLE(void linux_discard_trace(void))

@@ -2,6 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
+#include "sim/linux/inspect/capture.h"
+
 /* On the wire, the flags also say that the upper bits of IPv6 addresses follow the data. */
 enum { FLAG_MASK = 0xff, HAS_IPV6 = 0x100, HOPS_SHIFT = 16, CLASS_SHIFT = 24, QUOTE_BYTES = 520 };
 
@@ -100,6 +102,7 @@ void linux_network_send(struct linux_kernel *kernel, const struct linux_packet *
     if (kernel->is_off) {
         return;
     }
+    linux_capture_note(kernel, packet);
     if (linux_ip_equals(packet->destination, linux_ipv4(LINUX_NAME_SERVER))) {
         linux_name_server_receive(kernel, packet);
         return;

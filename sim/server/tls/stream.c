@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/server/tls/certificates.h"
 #include "sim/server/tls/entropy.h"
+#include "sim/server/tls/key_log.h"
 
 #include <assert.h>
 #include <openssl/err.h>
@@ -22,6 +23,12 @@ struct tls_stream {
     bool is_in_callback;
 };
 
+static void log_key(const SSL *ssl, const char *line)
+{
+    (void)ssl;
+    tls_key_log_line(line);
+}
+
 /* The offer is spelled out, so that it depends as little as possible on the library's version. */
 static SSL_CTX *shared_context(void)
 {
@@ -37,6 +44,7 @@ static SSL_CTX *shared_context(void)
                  SSL_CTX_set_cipher_list(context, "ECDHE+AESGCM") &&
                  SSL_CTX_set1_groups_list(context, groups) && SSL_CTX_set1_sigalgs_list(context, signatures));
         (void)SSL_CTX_set_options(context, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION);
+        SSL_CTX_set_keylog_callback(context, log_key);
         (void)SSL_CTX_set_mode(context, SSL_MODE_NO_AUTO_CHAIN);
     }
     return context;

@@ -6,6 +6,7 @@
 #include "core/base/sha256.h"
 #include "sim/base/memory.h"
 #include "sim/server/buffer.h"
+#include "sim/server/tls/key_log.h"
 
 #include <openssl/ec.h>
 #include <openssl/evp.h>
@@ -36,6 +37,7 @@ struct tls_tap {
     int own; /* SERVER or CLIENT. */
     bool is_opaque;
     uint32_t suite;
+    uint8_t client_random[32];
     uint8_t secret[SECRET]; /* This end's private key, then the latest secret of the key schedule. */
     struct base_sha256 transcript;
     struct direction from[2];
@@ -202,6 +204,15 @@ static size_t agree_nist(const struct tls_tap *tap, uint32_t group, uint8_t out[
     return is_agreed ? (size_t)size : 0;
 }
 
+/* The other end may have a tap too. */
+static void log_secret(const struct tls_tap *tap, const char *label, const uint8_t secret[SECRET])
+{
+    if (tap->own == SERVER) {
+        tls_key_log_secret(label, (struct base_bytes){tap->client_random, sizeof tap->client_random},
+                           (struct base_bytes){secret, SECRET});
+    }
+}
+
 static void derive_handshake_keys(struct tls_tap *tap, const uint8_t *shared, size_t size)
 {
     static const uint8_t zeros[SECRET];
@@ -211,6 +222,9 @@ static void derive_handshake_keys(struct tls_tap *tap, const uint8_t *shared, si
     for (int side = SERVER; side <= CLIENT; side++) {
         expand(tap->secret, side == CLIENT ? "c hs traffic" : "s hs traffic", &tap->transcript, SECRET,
                secret);
+        log_secret(tap,
+                   side == CLIENT ? "CLIENT_HANDSHAKE_TRAFFIC_SECRET" : "SERVER_HANDSHAKE_TRAFFIC_SECRET",
+                   secret);
         use_secret(tap, side, secret);
     }
     advance_schedule(tap, zeros, SECRET);
@@ -219,6 +233,9 @@ static void derive_handshake_keys(struct tls_tap *tap, const uint8_t *shared, si
 /* §4.1.2, §4.1.3 */
 static bool read_hello(struct tls_tap *tap, int side, struct base_bytes body)
 {
+    if (side == CLIENT && body.size >= 2 + sizeof tap->client_random) {
+        memcpy(tap->client_random, body.data + 2, sizeof tap->client_random);
+    }
     (void)take(&body, 2 + 32);
     (void)take_vector(&body, 1);
     if (side == CLIENT) {
@@ -259,6 +276,8 @@ static bool read_message(struct tls_tap *tap, int side, struct base_bytes messag
     if (type == MESSAGE_FINISHED && side == SERVER) {
         expand(tap->secret, "c ap traffic", &tap->transcript, SECRET, tap->from[CLIENT].data_secret);
         expand(tap->secret, "s ap traffic", &tap->transcript, SECRET, direction->data_secret);
+        log_secret(tap, "CLIENT_TRAFFIC_SECRET_0", tap->from[CLIENT].data_secret);
+        log_secret(tap, "SERVER_TRAFFIC_SECRET_0", direction->data_secret);
     }
     if (type == MESSAGE_FINISHED) {
         use_secret(tap, side, direction->data_secret);
