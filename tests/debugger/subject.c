@@ -91,6 +91,7 @@ static void *tick(void *argument)
 {
     int random = open("/dev/urandom", O_RDONLY);
     for (is_ticking = 1;; usleep(250000)) {
+        (void)__builtin_ia32_rdtsc(); /* It faults, and is emulated. */
         tick_count += read(random, first_bytes, sizeof first_bytes) > 0;
     }
     return argument;

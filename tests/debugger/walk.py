@@ -128,8 +128,7 @@ class Walk:
             if "replaylog" not in self.reply:
                 assert self.step() == here, "a step back and forth differs"
 
-    def act(self, machines, start, end):
-        choice = self.random.random()
+    def act(self, choice, machines, start, end):
         if not self.is_at_end and not self.is_stepping():
             self.wake()
         if self.is_at_end or self.thread == "1" or choice < 0.15:
@@ -178,9 +177,10 @@ def main():
     start = max(0.0, end - 8)
     walk = Walk([*command, "--gdb", f"m1@{start:.6f}s"], seed)
     machines = sorted({line.split(":")[0] for line in walk.monitor("processes").splitlines() if line[0] == "m"})
-    for _ in range(int(action_count)):
+    for number in range(int(action_count)):
         walk.learn_program()
-        walk.act(machines, start, end)
+        choice = (0.3, 0.6, 0.6)[number] if number < 3 else walk.random.random()  # Each walk steps and breaks.
+        walk.act(choice, machines, start, end)
     status, report = walk.finish()
     assert status == plain.returncode and report.endswith(plain.stdout), f"expected\n{plain.stdout}found\n{report}"
     print(f"seed {seed}:", *(f"{count} {name}" for name, count in walk.counts.items()))

@@ -257,6 +257,7 @@ void debug_travel_step_back(int tid)
     debug_position_copy(&SESSION->target, HERE);
     SESSION->stop = (struct debug_stop){.kind = DEBUG_STOP_STEP};
     if (debug_is_shown_running() && debug_state.thread.tid == tid && HERE->move_count > 0) {
+        SESSION->tid = 0;
         leave_target_backwards();
     }
     SESSION->tid = tid;
@@ -337,8 +338,10 @@ static _Noreturn void finish_count(const struct linux_trap *trap)
 {
     struct debug_position *target = &SESSION->target;
     uint32_t count = own.arrival_count;
-    /* The last arrival is the target itself, also if it is a fault. Only a call ends after its instruction. */
-    count -= count > 0 && own.arrivals[count - 1].address == trap->address;
+    /* The last arrival is the target itself, also if it is a fault. Only a call ends after its instruction. But
+     * from the thread's next stretch, the faulting instruction is the one before. */
+    bool is_from_next = trap->kind == LINUX_TRAP_END && SESSION->tid != 0;
+    count -= count > 0 && own.arrivals[count - 1].address == trap->address && !is_from_next;
     (void)debug_position_drop(target);
     uint32_t anchor = count > KEPT_STEPS ? count - KEPT_STEPS : 0;
     while (anchor > 0 && !linux_inspect_is_code(debug_state.kernel, debug_state.thread.pid,
