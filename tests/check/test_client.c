@@ -284,6 +284,43 @@ Test(check_client, watch_stalls)
     box_expect(CHECK_WATCH, "watch stalled");
 }
 
+/* Revisions 3 and 4 have no known author, so either may be the expiry. */
+static void expire_unseen(int64_t watched_from, int64_t delivered_at)
+{
+    const struct kv_event event = {.is_delete = true,
+                                   .record = {.key = base_bytes_of("a"), .mod_revision = delivered_at}};
+    put_leased(2);
+    (void)box_send_op(2, KV_PUT, "~", "1", 0);
+    watch_from(watched_from);
+    box.now += 6 * SECOND;
+    if (delivered_at != 0) {
+        check_watched(box.check, box.now, CLIENT, 1,
+                      &(struct wire_watch){.revision = delivered_at, .event_count = 1, .events = &event});
+    }
+    box_get(1, "a", NULL, 0, 0, 4);
+    for (int round = 0; round < 40 && box_final_round(); round++, box.now += SECOND) {
+        box_get(1, "a", NULL, 0, 0, 4);
+    }
+}
+
+Test(check_client, watch_misses_an_expiry_of_unknown_revision)
+{
+    expire_unseen(3, 0);
+    box_expect(CHECK_WATCH, "has not delivered the delete of \"a\" between revisions 3 and 4");
+}
+
+Test(check_client, watch_delivers_an_expiry_of_unknown_revision)
+{
+    expire_unseen(3, 3);
+    box_expect_silence();
+}
+
+Test(check_client, watch_may_have_started_after_an_expiry)
+{
+    expire_unseen(4, 0);
+    box_expect_silence();
+}
+
 Test(check_client, unanswered_final_reads_are_no_pass)
 {
     box_put("a", "1", 0, 2);

@@ -62,7 +62,7 @@ static void read_through_proxy(const char *key, bool is_forwarded)
     const struct wire_request read = {.kind = WIRE_KV,
                                       .op = {.key = base_bytes_of(key), .flags = KV_SERIALIZABLE}};
     uint32_t proxy = check_observed_client(box.check, "etcd");
-    check_client_proxy(box.check, CLIENT, 1, 23790);
+    check_client_proxy(box.check, CLIENT, 1, "m1", 23790);
     box.now += 60 * SECOND;
     uint64_t id = box_send(1, read);
     if (is_forwarded) {

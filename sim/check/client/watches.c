@@ -227,11 +227,47 @@ static const char *owed_message(struct check_clients *clients, const struct seen
     return is_checked(clients, watch) ? first_missing(clients, watch, after, through, NULL, &revision) : NULL;
 }
 
+static bool was_present_at_start(struct check_clients *clients, const struct seen_watch *watch,
+                                 struct seen_key *key)
+{
+    struct seen_state state = check_version_at(clients, watch->cluster, key, watch->first - 1);
+    return !state.version.is_absent && check_state_is_certain(&state);
+}
+
+/* A key that was present and later absent has been deleted in between, even if no reply shows the revision, as
+ * when several leases expire. Had the watch delivered that delete, the key's history would have it. */
+static const char *undated_delete(struct check_clients *clients, const struct seen_watch *watch,
+                                  int64_t through)
+{
+    const struct seen_cluster *cluster = watch->cluster;
+    struct seen_range range = check_seen_range(clients, watch->key, watch->range_end);
+    for (struct seen_key *key; (key = check_seen_next(&range));) {
+        const struct seen_history *history =
+            cluster->slot < key->histories.count ? &key->histories.at[cluster->slot] : NULL;
+        for (uint32_t slot = 1; history && slot < history->versions.count; slot++) {
+            const struct seen_version *before = &history->versions.at[slot - 1];
+            const struct seen_version *after = &history->versions.at[slot];
+            /* The events of a filtered watch do not all enter the history. */
+            bool may_have_it = (watch->flags & KV_WATCH_NO_PUT) && watch->last_event > before->until;
+            if (!before->is_absent && after->is_absent && !after->is_change && !may_have_it &&
+                before->until >= cluster->base && watch->first <= after->revision &&
+                after->revision <= through && matches(watch, key->name, true) &&
+                (watch->first <= before->until + 1 || was_present_at_start(clients, watch, key))) {
+                return check_text(clients, "the delete of %s between revisions %" PRId64 " and %" PRId64,
+                                  check_text_key(clients, key->name), before->until + 1, after->revision);
+            }
+        }
+    }
+    return NULL;
+}
+
 /* The same for the changes from before the final reads. */
 static const char *overdue_message(struct check_clients *clients, const struct seen_watch *watch)
 {
-    return owed_message(clients, watch, watch->covered,
-                        watch->cluster ? check_revision_before(watch->cluster, clients->final_stamp) : 0);
+    int64_t through = watch->cluster ? check_revision_before(watch->cluster, clients->final_stamp) : 0;
+    const char *owed = owed_message(clients, watch, watch->covered, through);
+    bool is_open = !watch->is_closed && !watch->is_throttled && is_checked(clients, watch);
+    return !owed && is_open ? undated_delete(clients, watch, through) : owed;
 }
 
 /* A reply on the watch's own connection proves that events could have arrived too. */
