@@ -462,6 +462,10 @@ const noteSlots = [];
 for (let slot = 0; slot < data.count; slot++) {
   if (data.kind[slot] === KIND.note) {
     noteSlots.push(slot);
+    const lane = laneOf.get(data.machine[slot]);
+    if (lane?.isApp) { /* A service's first note is SIM_SERVICE_NOTE of sim/world/services.h. */
+      lane.service ??= /^runs the service (.*)/.exec(valuesOf(slot).text.text)?.[1] ?? "";
+    }
   }
 }
 
@@ -524,7 +528,12 @@ function drawGutter() {
     const font = `${isBold ? "600 13" : "11"}px ui-monospace, monospace`;
     const low = Math.max(AXIS + 14, lane.top - view.scroll + 14);
     const high = Math.max(low, Math.min(size.height - 8, lane.top + lane.height - view.scroll - 6));
-    write(lane.name, 16, Math.max(low, Math.min(high, middleOf(lane) + 4)), isBold ? palette.ink : palette.soft, font);
+    const y = Math.max(low, Math.min(high, middleOf(lane) + 4));
+    write(lane.name, 16, y, isBold ? palette.ink : palette.soft, font);
+    if (lane.service) {
+      const short = lane.service.length > 11 ? `…${lane.service.slice(-10)}` : lane.service;
+      write(short, 4, y + 13, palette.soft, "10px ui-monospace, monospace");
+    }
   }
 }
 

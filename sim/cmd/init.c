@@ -6,6 +6,7 @@
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/embedded.h"
 #include "sim/cmd/workflow.h"
+#include "sim/script/compose/compose.h"
 #include "sim/script/define.h"
 
 #include <errno.h>
@@ -24,7 +25,7 @@ struct file {
 
 struct init {
     struct file ci;
-    const char *server; /* May be NULL. */
+    const char *server; /* Or a Compose file. May be NULL. */
 };
 
 static bool set_ci(void *target, const char *value)
@@ -43,6 +44,11 @@ static bool set_server(void *target, const char *value)
     return cmd_workflow_accepts(value);
 }
 
+static bool set_compose(void *target, const char *value)
+{
+    return script_is_compose_file(value) && set_server(target, value);
+}
+
 static const struct campaign_argument known[] = {
     {"--ci", "NAME", "CI system to configure: github or gitlab (default: github)", set_ci,
      "github or gitlab"},
@@ -50,6 +56,8 @@ static const struct campaign_argument known[] = {
      "etcd, etcd@VERSION, dqlite, galera, mariadb, nats, postgres, redis, valkey, zookeeper, or a driver's "
      "path in the "
      "project, without spaces"},
+    {"--compose", "FILE", "write only a CI configuration, which fuzzes this Compose file", set_compose,
+     "the path of a .yaml or .yml file in the project, without spaces"},
 };
 
 /* Creates a new file and its parent folders. */
@@ -91,10 +99,10 @@ static bool write_file(const struct init *init, const char *folder, const struct
 }
 
 /* Checks all paths first, so that init neither overwrites a file nor stops half way. */
-static bool is_free(const char *folder, const struct file files[FILES])
+static bool is_free(const char *folder, const struct file *files, int count)
 {
     char path[PATH_BYTES_MAX];
-    for (int i = 0; i < FILES; i++) {
+    for (int i = 0; i < count; i++) {
         int size = snprintf(path, sizeof path, "%s/%s", folder, files[i].to);
         if (size < 0 || (size_t)size >= sizeof path) {
             fprintf(stderr, "faultline init: found a path of %d bytes, expected fewer than %d\n", size,
@@ -109,6 +117,17 @@ static bool is_free(const char *folder, const struct file files[FILES])
     return true;
 }
 
+static int begin_compose(const struct init *init, const char *folder)
+{
+    if (!is_free(folder, &init->ci, 1) || !write_file(init, folder, &init->ci)) {
+        return CMD_WRONG;
+    }
+    printf(
+        "%s/%s  fuzzes %s in CI; set the variables in its header, and add a step that fetches images.tar\n",
+        folder, init->ci.to, init->server);
+    return CMD_HELD;
+}
+
 static int begin(const struct init *init, const char *folder)
 {
     const struct file files[FILES] = {{init->server ? "init/server.lua" : "scenarios/examples/01-first.lua",
@@ -116,7 +135,7 @@ static int begin(const struct init *init, const char *folder)
                                       {"init/luarc.json", ".luarc.json"},
                                       {NULL, "faultline.d.lua"},
                                       init->ci};
-    if (!is_free(folder, files)) {
+    if (!is_free(folder, files, FILES)) {
         return CMD_WRONG;
     }
     for (int i = 0; i < FILES; i++) {
@@ -158,7 +177,9 @@ int cmd_init(int argc, char **argv)
         fprintf(stderr, "faultline init: found %s, expected at most one FOLDER\n",
                 arguments.word_count > 1 ? "several folders" : "an empty name");
     } else {
-        status = begin(&init, arguments.word_count == 1 ? arguments.words[0] : ".");
+        bool is_compose = init.server && script_is_compose_file(init.server);
+        status =
+            (is_compose ? begin_compose : begin)(&init, arguments.word_count == 1 ? arguments.words[0] : ".");
     }
     free(arguments.words);
     return status;

@@ -2,6 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/cmd/workflow.h"
 
+#include "sim/script/compose/compose.h"
 #include "sim/server/cache.h"
 
 #include <assert.h>
@@ -41,7 +42,12 @@ static void write_download(FILE *out, const char *indent, const char *server)
         fprintf(out, "%sapt-get -qq -y install --no-install-recommends curl ca-certificates >/dev/null\n",
                 indent);
     }
-    if (cmd_workflow_downloads(server)) {
+    if (script_is_compose_file(server)) {
+        fprintf(out,
+                "%.*s# Fetch images.tar here, from a job that has built the images and run docker "
+                "save.\n%stest -e images.tar\n",
+                (int)strspn(indent, " "), indent, indent);
+    } else if (cmd_workflow_downloads(server)) {
         fprintf(out, "%sfaultline server --get %s\n", indent, server);
     } else {
         fprintf(out, "%.*s# Install or build the programs of %s here.\n%sfaultline server %s\n",
@@ -60,12 +66,15 @@ static void write_line(FILE *out, const char *line, const char *server)
         return;
     }
     if (strstr(line, "- name: run scenarios")) {
-        fputs("      - name: get the server\n        run: |\n", out);
+        fprintf(out, "      - name: get the %s\n        run: |\n",
+                script_is_compose_file(server) ? "images" : "server");
         write_download(out, "          ", server);
     } else if (strstr(line, "# The merge job reports violations. ")) { /* GitLab's. */
         write_download(out, "    - ", server);
     }
-    if (run) {
+    if (run && script_is_compose_file(server)) {
+        fprintf(out, "%.*sfaultline fuzz %s --images images.tar", (int)(run - line), line, server);
+    } else if (run) {
         fprintf(out, "%.*s" RUN " --server %s", (int)(run - line), line, server);
     }
     fputs(run ? run + strlen(RUN) : line, out);

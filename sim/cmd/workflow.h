@@ -11,6 +11,7 @@
 bool cmd_workflow_downloads(const char *server);
 /* That, or a driver's relative path that needs no quoting in YAML or a shell. */
 bool cmd_workflow_accepts(const char *server);
+/* `server` may also be such a path of a Compose file. */
 void cmd_workflow_write(FILE *out, struct base_bytes template, const char *server);
 
 #endif

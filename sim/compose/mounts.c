@@ -85,7 +85,7 @@ static void add(struct compose_reader *reader, json_t *list, const struct mount 
 /* Cuts the text at the first separator. Returns what follows it, or NULL. */
 static char *split(char *text, char separator)
 {
-    char *at = text ? strchr(text, separator) : NULL;
+    char *at = strchr(text, separator);
     if (at) {
         *at++ = '\0';
     }
@@ -96,7 +96,7 @@ static struct mount read_short(struct compose_reader *reader, const struct compo
 {
     char *source = compose_format(reader, "%s", compose_text(reader, node, "volumes"));
     char *target = split(source, ':');
-    char *option = split(target, ':');
+    char *option = target ? split(target, ':') : NULL;
     struct mount mount = {.type = target && source[0] != '\0' && strchr("./~", source[0]) ? "bind" : "volume",
                           .source = target ? source : NULL,
                           .target = target ? target : source,
@@ -196,7 +196,7 @@ json_t *compose_read_mounts(struct compose_reader *reader, const struct compose_
     const json_t *folders = compose_texts(reader, tmpfs, "tmpfs");
     for (size_t i = 0; i < json_array_size(folders); i++) {
         char *target = compose_format(reader, "%s", json_string_value(json_array_get(folders, i)));
-        (void)split(target, ':');
+        target[strcspn(target, ":")] = '\0';
         add(reader, list, &(struct mount){.type = "tmpfs", .target = target, .line = tmpfs->line});
     }
     add_files(reader, top, service, "configs", list);

@@ -71,9 +71,27 @@ void script_offer_rename(lua_State *lua, int index)
     }
 }
 
+static bool needs_members(const char *class, const char *method)
+{
+    static const char *const others[] = {"app",  "compose",  "service", "kill_commands", "exec",
+                                         "http", "end_boot", "members", "partition",     "isolate",
+                                         "cut",  "hold",     "release", "link",          "reset",
+                                         "dns",  "heal",     "network", "nemesis",       "cost"};
+    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+        if (strcmp(others[i], method) == 0) {
+            return false;
+        }
+    }
+    return strcmp(class, "cluster") == 0;
+}
+
 void script_need_method(lua_State *lua, const char *class, const char *method)
 {
     const struct sim_target *target = script_target(lua);
+    if (!target->start && needs_members(class, method)) {
+        script_error(lua, "c:%s needs members, but only applications run; add --server etcd or a driver",
+                     method);
+    }
     for (size_t i = 0; i < sizeof needs / sizeof needs[0]; i++) {
         if (!sim_target_can(target, needs[i].capability) && strcmp(needs[i].name, method) == 0 &&
             strcmp(needs[i].class, class) == 0) {

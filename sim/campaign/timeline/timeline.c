@@ -12,6 +12,7 @@
 #include "sim/script/unconfirmed.h"
 #include "sim/trace/call_text.h"
 #include "sim/world/impairments.h"
+#include "sim/world/services.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -395,6 +396,20 @@ static void keep_revocation(struct campaign_story *timeline, const struct sim_ev
     keep(timeline, is_named ? CAMPAIGN_OF_OBJECT : CAMPAIGN_OF_JUDGE, event, text);
 }
 
+static void learn_service(struct campaign_story *timeline, const struct sim_event *event)
+{
+    const size_t lead = strlen(SIM_SERVICE_NOTE);
+    size_t used = strlen(timeline->services);
+    char machine[CAMPAIGN_NAME_MAX];
+    if (event->kind == SIM_EVENT_NOTE && sim_is_app_number(event->machine) && event->text.size > lead &&
+        memcmp(event->text.data, SIM_SERVICE_NOTE, lead) == 0) {
+        campaign_names_machine(event->machine, machine);
+        (void)snprintf(timeline->services + used, sizeof timeline->services - used, "%s%s is %.*s",
+                       used > 0 ? ", " : "", machine, (int)(event->text.size - lead),
+                       (const char *)event->text.data + lead);
+    }
+}
+
 static void take(void *context, const struct sim_event *event)
 {
     struct campaign_story *timeline = context;
@@ -405,6 +420,7 @@ static void take(void *context, const struct sim_event *event)
         return;
     }
     campaign_commits_learn(timeline, event);
+    learn_service(timeline, event);
     if (event->kind == SIM_EVENT_RESTART &&
         campaign_subject_has(&timeline->subject.machines, event->machine)) {
         timeline->fatal_count = 0; /* The error was the previous process's. */
@@ -534,6 +550,12 @@ static void describe_state(const struct campaign_story *timeline, char text[STAT
 {
     uint32_t omitted = 0;
     campaign_standing_print(timeline->standing, text);
+    if (timeline->services[0] != '\0') { /* They replace the leader if there are no members. */
+        char standing[CAMPAIGN_STANDING_TEXT];
+        const char *rest = timeline->standing->member_count == 0 ? standing + strcspn(text, ";") : standing;
+        memcpy(standing, text, strlen(text) + 1);
+        (void)snprintf(text, STATE_MAX, "%s%s%s", timeline->services, rest == standing ? "; " : "", rest);
+    }
     size_t used = strlen(text);
     for (uint32_t i = 0; timeline->impairments && i < timeline->impairments->count; i++) {
         const struct sim_impairment *one = &timeline->impairments->items[i];

@@ -62,6 +62,7 @@ struct campaign_story {
     const struct sim_impairments *impairments;
     struct campaign_anomaly *anomaly; /* NULL unless a checker of general operations has failed. */
     struct campaign_calls *calls;
+    char services[600]; /* "a1 is store, a2 is client", or "". */
 };
 
 /* `failure` is borrowed for the call. */

@@ -5,7 +5,7 @@ local ipairs, now, random, spawn = ipairs, now, random, spawn
 local await, min = services.await, math.min
 
 local SHORTEST, LONGEST, LONGEST_GAP, USUAL_GRACE = 0.2, 10, 3, 10
-local REQUESTED_WEIGHT, LOSSY_PEERS_MAX = 3, 4
+local REQUESTED_WEIGHT, LOSSY_PEERS_MAX, SPARED_NETWORK_SHARE = 3, 4, 1 / 3
 
 local module = {}
 
@@ -178,9 +178,11 @@ end
 ---@return fun(): number heal Returns when the last fault ended.
 function module.begin(project, lanes, duration)
   local window, running, healed_at = { deadline = now() + duration }, 0, now()
-  for _, lane in ipairs(lanes) do
+  -- Some bugs need a busy system when a machine fails, which constant network faults prevent.
+  local spares_network = module.generator()() < SPARED_NETWORK_SHARE and #lanes[2] > 0
+  for i, lane in ipairs(lanes) do
     local draw = module.generator()
-    if #lane > 0 then
+    if #lane > 0 and not (i == 1 and spares_network) then
       running = running + 1
       spawn(function()
         run_lane(project, lane, draw, window)

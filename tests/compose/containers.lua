@@ -1,0 +1,100 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- What programs can rely on in a container. Each command would succeed under Docker.
+local function sh(c, app, command, status)
+  local result = c:exec({ "sh", "-ec", command }, { on = app })
+  expect(result.status == (status or 0), command .. ": " .. result.stdout .. result.stderr)
+  return result.stdout
+end
+
+local function case(name, seeds, run)
+  scenario(name) { seeds = seeds, run = function(c)
+    local services = c:compose "containers.yaml"
+    run(c, services.one, services.two)
+  end }
+end
+
+local function commands(name, list)
+  case(name, 1, function(c, one) for _, command in ipairs(list) do sh(c, one, command) end end)
+end
+
+commands("users", {
+  "test $(id -u) = 0", "test $(gosu app id -u) = 999; gosu app id -G | grep 50",
+  "test $(setpriv --reuid=app --regid=app --clear-groups id -u) = 999",
+  "test $(chroot --userspec=999:999 / id -g) = 999",
+  "if gosu app gosu root true; then exit 1; fi", "if gosu app chown app /etc/passwd; then exit 1; fi",
+  "test $(stat -c %u:%a /etc/app/key) = 999:600", "chown app /tmp; test $(stat -c %u:%a /tmp) = 999:1777",
+  "chmod 750 /var/lib/app; test $(stat -c %u:%a /var/lib/app) = 999:750",
+  "gosu app touch /tmp/own; test $(stat -c %u:%g /tmp/own) = 999:999",
+  "chown -R app /usr/sbin; gosu app true",
+})
+
+commands("the image's files", {
+  "echo more >>/etc/app/app.conf; test $(wc -l </etc/app/app.conf) = 2",
+  "sed -i s/app/APP/ /etc/group; grep APP /etc/group",
+  "mv /etc/app/key /etc/key; test ! -e /etc/app/key; test $(stat -c %u:%a /etc/key) = 999:600",
+  "if rmdir /etc/app; then exit 1; fi", "rm -r /etc/app; mkdir /etc/app; test -z \"$(ls /etc/app)\"",
+  "mv /usr/share /usr/moved; test ! -e /usr/share", "cp /bin/true /tmp/true; /tmp/true",
+  "grep seed /data/seed", "grep hello /etc/note", "if echo >/etc/note; then exit 1; fi",
+  "grep host /bound/file; echo changed >/bound/file; grep changed /bound/file",
+})
+
+commands("names and processes", {
+  "test $(hostname) = host-one; grep host-one /etc/hostname; test $(hostname -i) = 172.20.0.5", "test $MODE = x",
+  "for name in one first uno two; do nslookup -type=a $name; done", "test $(cat /proc/1/comm) = sleep",
+  "echo 10.9.9.9 db >>/etc/hosts", "grep db /etc/hosts",
+})
+
+case("a user, a folder and read-only mounts", 1, function(c, one, two)
+  sh(c, two, "test $(id -u):$HOME:$PWD = 999:/var/lib/app:/www; touch /www/file; test -e /view/file")
+  sh(c, two, "touch /view/other", 1)
+  sh(c, two, "rm /view/file", 1)
+  sh(c, two, "touch /etc/file", 1)
+  sh(c, one, "httpd -p 80 -h /data >/dev/null 2>&1")
+  sh(c, two, "wget -q -O - http://172.20.0.5/seed | grep seed")
+end)
+
+case("a restart keeps all but tmpfs", 1, function(c, one)
+  sh(c, one, "touch /scratch/file /etc/file /srv/own/file")
+  one:crash()
+  one:restart()
+  sh(c, one, "test ! -e /scratch/file; test -e /etc/file; test -e /srv/own/file; test $(cat /proc/1/comm) = sleep")
+  one:crash()
+  one:wipe()
+  one:restart()
+  sh(c, one, "test ! -e /srv/own/file; grep seed /data/seed")
+end)
+
+case("locks, sockets, mappings and events cross containers", 1, function(c, one, two)
+  spawn(sh, c, one, "flock /shared/lock sleep 3")
+  sleep(1)
+  local began = now()
+  sh(c, two, "flock -n /www/lock true", 1)
+  sh(c, two, "flock /www/lock true")
+  expect(now() - began > 1.5 and now() - began < 2.5)
+  for _, kind in ipairs { "socket", "mapping", "event" } do
+    local is_done = false
+    spawn(function() is_done = sh(c, one, "peer " .. kind .. " /shared first") end)
+    sleep(1)
+    sh(c, two, "peer " .. kind .. " /www second")
+    eventually(function() return is_done end, { within = 2 })
+  end
+end)
+
+case("a power loss tears every kind of volume, but spares what is synced", 6, function(c, one)
+  local folders = { "/srv/own", "/data", "/bound", "/shared" }
+  sh(c, one, "for f in " .. table.concat(folders, " ") .. "; do echo text >$f/synced; sync $f/synced $f; done")
+  sh(c, one, "for f in " .. table.concat(folders, " ") .. "; do echo text >$f/a; echo text >$f/b; done")
+  one:power_off()
+  one:restart()
+  for _, folder in ipairs(folders) do
+    local intact = sh(c, one, "cd " .. folder .. "; grep -q text synced; cat a b || true")
+    sometimes("lost in " .. folder, intact ~= "text\ntext\n")
+  end
+end)
+
+case("a power loss spares what another container wrote", 4, function(c, one, two)
+  sh(c, two, "echo text >/www/theirs")
+  sh(c, one, "echo text >/shared/own")
+  one:power_off()
+  sh(c, two, "grep text /www/theirs")
+end)
