@@ -219,14 +219,18 @@ end
 
 local COMPACTION, RESUMED = "finished scheduled compaction", "resume scheduled compaction"
 
+-- After a restart the key is absent. Before one, a read of the key ends the process, which logs only the revision.
 function causes.recreated_key_compacted(run)
   local key, revision = run.sentence:match 'key "(.-)" is absent .*%(modified (%d+)'
-  if not has_compacted(run, subject(run), revision, COMPACTION) then return false end
+  local fatal = logged(run, run.machine, "range failed to find revision pair.*revision%-main")
+  revision = revision or fatal and fatal.text:match '"revision%-main":(%d+)'
+  if not has_compacted(run, subject(run), revision, fatal and "compact tree index" or COMPACTION) then return false end
   for _, call in ipairs(run:select("invoke", "^txn")) do
-    local deleted_in = {}
+    local deleted_from = {}
     for _, op in ipairs(call.reply and call.reply.revision == tonumber(revision) and call.operations or {}) do
-      if op.kind == "delete" and op.range_end == "\0" and op.key <= key then deleted_in[op.branch] = true end
-      if op.kind == "put" and op.key == key and deleted_in[op.branch] then return true end
+      if op.kind == "delete" and op.range_end == "\0" then deleted_from[op.branch] = op.key end
+      local from = deleted_from[op.branch]
+      if op.kind == "put" and op.key == (key or op.key) and from and from <= op.key then return true end
     end
   end
 end

@@ -113,7 +113,8 @@ local bugs = {
   },
   {
     id = "#22376", title = "A compaction loses a key that one transaction deleted and put",
-    symptoms = { "durability: acknowledged write lost" }, consequences = { "history: *", "store: *" },
+    symptoms = { "durability: acknowledged write lost", "assertion: *range failed to find revision pair*" },
+    consequences = { "history: *", "store: *" },
     cause = causes.recreated_key_compacted, reproductions = { "22376-recreated-key-lost.lua" },
   },
   {
