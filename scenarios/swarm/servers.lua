@@ -3,6 +3,7 @@
 
 if not (offers("processes") and offers("revisions")) then return end
 
+local chains = require "etcd.chains"
 local check_effective = require "effective"
 local endings = require "etcd.endings"
 local fault_loop = require "fault_loop"
@@ -51,7 +52,7 @@ local FAULTS = {
 }
 local WORKLOADS = {
   "kubernetes", "registers", "readers", "sessions", "requests", "keepalive", "watches", "rewatches", "compaction",
-  "monitoring",
+  "monitoring", "rewrites",
 }
 declare_param("faults", { values = names.keys(faults.kinds), list = true })
 declare_param("workloads", { values = names.keys(workloads), list = true })
@@ -119,6 +120,8 @@ scenario "swarm: server processes" {
       spawn(workloads[name], swarm, swarm.clients[i])
     end
     if world.ambushes then overlaps.arm_rare_points(swarm) end
+    if param("chains", not world.has_pinned_faults and random(3) == 1) then spawn(chains.run, swarm) end
+    if param("holds", not world.has_pinned_faults and random(6) == 1) then chains.hold_goroutines() end
     fault_loop(swarm, 1*s)
     faults.await_answer(swarm, faults.prober(swarm))
     if downgrade then go_back(swarm) end

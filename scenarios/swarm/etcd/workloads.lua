@@ -127,7 +127,8 @@ function workloads.rewrites(swarm, cli)
   while not swarm.is_over do
     local key = "~" .. random(3)
     local steps = { { "put", key, now() }, { "delete", "~" .. random(3), "\0" }, { "range", "~", "\0" } }
-    cli:txn { success = shuffle(steps) }
+    local reply = cli:txn { success = shuffle(steps) }
+    if reply and random(8) == 1 then cli:compact(reply.revision) end
     sleep(random() * 400*ms)
   end
 end
