@@ -44,6 +44,19 @@ commands("names and processes", {
   "echo 10.9.9.9 db >>/etc/hosts", "grep db /etc/hosts",
 })
 
+-- The steps of the entry scripts of the official PostgreSQL, Valkey, RabbitMQ and Consul images, in our own words.
+commands("what entry scripts do", {
+  "d=/var/run/db; mkdir -p $d; chown -R app $d; chmod 3775 $d; test $(stat -c %U:%a $d) = app:3775",
+  "cd /data; find . ! -user app -exec chown app {} +; test -z \"$(find . ! -user app)\"",
+  "cd /data; setpriv --reuid=app --regid=app --clear-groups -- sh -ec 'test -w .; umask 077; : >f'",
+  "test $(stat -c %U:%a /data/f) = app:600",
+  "setpriv --reuid=app --regid=app --init-groups --nnp --inh-caps=-all --bounding-set=-all id -G | grep 50",
+  "gosu app bash -ec 'cat <(echo secret) | grep secret; cat <<<text; test $(hostname) = $(hostname -s)'",
+  "install -d -o app -g app -m 1777 /srv/own/db; test $(stat -c %U:%a /srv/own/db) = app:1777",
+  "printf '#!/usr/bin/dumb-init /bin/sh\\nexit 7\\n' >/tmp/entry; chmod +x /tmp/entry; /tmp/entry || test $? = 7",
+  "ip -o -4 addr list eth0 | grep ' 172.20.0.5/'",
+})
+
 case("a user, a folder and read-only mounts", 1, function(c, one, two)
   sh(c, two, "test $(id -u):$HOME:$PWD = 999:/var/lib/app:/www; touch /www/file; test -e /view/file")
   sh(c, two, "touch /view/other", 1)

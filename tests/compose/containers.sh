@@ -6,12 +6,13 @@ set -eu
 . "$(dirname "$0")/common.sh"
 mkdir -p bound built/usr/bin
 "$2" -o built/usr/bin/peer "$here/peer.c"
-image probe probe:1 --packages busybox,gosu,util-linux,coreutils --add "$here/probe" --add built \
+image probe probe:1 --packages busybox,gosu,util-linux,coreutils,findutils,bash,dumb-init \
+    --add "$here/probe" --add built \
     --own /var/lib/app=999:999:700 --own /etc/app/key=999:999:600 \
     --config '{"Cmd":["sleep","infinity"],"Volumes":{"/data":{}}}'
 cp "$here/containers.yaml" "$here/containers.lua" .
 echo host >bound/file
 echo hello >note
-gives 0 '8 held' run containers.lua --images images --jobs 1
+gives 0 '9 held' run containers.lua --images images --jobs 1
 is "the bound folder on the host" "file host" "$(ls bound) $(cat bound/file)"
 finish

@@ -77,4 +77,16 @@ gives 1 'actions →' shrink "$@" -o small.lua
 has serial_driver_fail small.lua
 ! grep anytime_idle small.lua || fail "shrink kept a needless command"
 gives 1 'exited with status 4' run small.lua --compose project/compose.yaml --images images
+
+# A driver that never ends is killed for an eventually_ command, and otherwise leaves the run without a verdict.
+rm project/tests/main/*
+printf '#!/bin/sh\nexec sleep infinity\n' >project/tests/main/singleton_driver_hang
+chmod +x project/tests/main/*
+with 3 'singleton_driver_hang in app has not ended after 10 minutes' "$template"
+printf '#!/bin/sh\nexit 5\n' >project/tests/main/eventually_fail
+chmod +x project/tests/main/*
+gives 1 '6 violated' run project/compose.yaml --images images --seeds 6 --jobs 1 --param duration=3s
+
+echo 'scenario "case" { run = function(c) c:await_leader() end }' >case.lua
+gives 2 'c:await_leader needs members' run case.lua --program sleep --seed 1
 finish

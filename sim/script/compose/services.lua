@@ -73,7 +73,8 @@ local function unmet_dependency(project, service)
     if condition == "service_healthy" and (not other.healthy_at or other.is_unhealthy) then
       return other.name .. " to become healthy"
     end
-    if condition == "service_completed_successfully" and (other.app.alive or other.app.status ~= 0) then
+    local has_completed = not other.app.alive and other.app.status == 0 and not other.is_held
+    if condition == "service_completed_successfully" and not has_completed then
       return other.name .. " to complete"
     end
   end

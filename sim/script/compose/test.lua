@@ -8,7 +8,7 @@ local ipairs, sleep, sometimes, spawn = ipairs, sleep, sometimes, spawn
 local await, format = services.await, string.format
 
 local PARALLEL_MAX, BATCH_MAX, LONGEST_PAUSE = 4, 8, 0.5
-local COMMAND_LIMIT, LINGER = 600, 10
+local PATIENCE, COMMAND_LIMIT, LINGER = 120, 600, 10
 local KINDS = { "first", "parallel_driver", "serial_driver", "singleton_driver", "anytime", "eventually", "finally" }
 
 ---@alias faultline.command {service: faultline.service, name: string, demand: string}
@@ -155,17 +155,19 @@ end
 ---@return number
 local function run_template(project, template, lanes, duration)
   local schedule, draw = { template = template, running = {}, may_start = true }, faults.generator()
-  local kills = draw() < 0.5 and #template.eventually > 0
+  local kills = draw() < 0.5
   run_alone(schedule, template.first, draw)
   local heal = faults.begin(project, lanes, duration)
   await(duration, start_drivers(schedule, draw))
   schedule.may_start = false
   local driver_count = #template.parallel_driver + #template.serial_driver + #template.singleton_driver
   local may_end = schedule.has_driven or driver_count == 0
-  if kills and may_end then project.c:kill_commands() end
+  local may_kill = may_end and #template.eventually > 0
+  if kills and may_kill then project.c:kill_commands() end
   local healed_at = heal()
+  if may_kill and not await(PATIENCE, function() return #schedule.running == 0 end) then project.c:kill_commands() end
   await_commands(schedule)
-  local is_final = not (kills and may_end) and not schedule.was_killed and #template.finally > 0
+  local is_final = not (kills and may_kill) and not schedule.was_killed and #template.finally > 0
   run_alone(schedule, is_final and template.finally or may_end and template.eventually or {}, draw)
   return healed_at
 end
