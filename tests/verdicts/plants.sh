@@ -35,9 +35,10 @@ detected lost-event early-expiry
 gives 0 '1 held' run work.lua --checks +client --plant all --seeds 40
 detected lost-write stale-read lost-event early-expiry
 
-gives 1 '^exit: 2 planted, 0 detected' run work.lua --server d.lua --plant exit --checks expect,-assertion --seeds 2
+sed /await_healthy/d work.lua >blind.lua
+gives 1 '^exit: 2 planted, 0 detected' run blind.lua --server d.lua --plant exit --checks expect,-assertion --seeds 2
 has 'the test did not notice a planted exit: m1 dies'
-sed -n 's/^ *[^ ]* \(replay work.lua .*\)/\1/p' out | head -n 1 >line
+sed -n 's/^ *[^ ]* \(replay blind.lua .*\)/\1/p' out | head -n 1 >line
 eval "gives 1 'did not notice' $(cat line)"
 ! grep -q differ out || fail "the replay differs"
 gives 1 '^stale-read: 2 planted, 0 detected' run work.lua --server d.lua --plant stale-read --checks assertion --seeds 2
