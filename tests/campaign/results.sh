@@ -65,6 +65,13 @@ says "2 scenarios: 1 held, 1 did not (4 runs)"
 ends 0 merge "$work/old.db" -o "$work/both.db" --known ../reports/old/known-e8021f7.txt
 says "known findings"
 
+# Version 0.3.0 stored no counts, notes, logs or diagrams with a server's runs.
+cp ../reports/old/results-afe87062.db "$work/old.db"
+ends 1 report "$work/old.db" -o "$work/old.html"
+says "2 scenarios: 1 held, 1 did not (2 runs)"
+ends 1 merge "$work/old.db" -o "$work/merged-0.3.db" --json "$work/old.json"
+says 'an unobserved client may have changed the key "other"'
+
 # Others read it, too: a column for each axis, and units in the names.
 ends 0 sweep grid.lua --db "$work/grid.db" -o "$work/grid"
 is "what was measured" "2|minus|3|-4.0
