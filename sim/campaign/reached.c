@@ -51,6 +51,9 @@ const char *campaign_reached_warning(const struct campaign_tally *tallies, size_
 {
     bool has_health = false;
     for (const struct campaign_tally *tally = tallies; tally < tallies + tally_count; tally++) {
+        if (tally->armed[CHECK_EXPECT] > 0) { /* A scenario has checks of its own. */
+            return NULL;
+        }
         for (size_t i = 0; i < tally->count_count; i++) {
             const struct check_limit *one = &tally->counts[i].limit;
             bool is_health = starts_with(one->text, SIM_REACHED_HEALTH);

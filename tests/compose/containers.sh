@@ -14,5 +14,6 @@ cp "$here/containers.yaml" "$here/containers.lua" .
 echo host >bound/file
 echo hello >note
 gives 0 '9 held' run containers.lua --images images --jobs 1
+! grep "only crashes" out || fail "the scenario has checks of its own"
 is "the bound folder on the host" "file host" "$(ls bound) $(cat bound/file)"
 finish
