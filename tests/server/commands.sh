@@ -34,7 +34,8 @@ done | sort -u | wc -l | grep -qx 3 || fail "the members' first timestamps agree
 
 write_case 'expect(c:client():put("k", "v"))'
 on_etcd 0 '1 held' run case.lua --verify
-on_etcd 0 '1 held' fuzz case.lua --seeds 1
+on_etcd 3 'no fault took effect' fuzz case.lua --seeds 1
+on_etcd 0 '1 held' fuzz case.lua --seeds 1 --faults none
 for shard in 1 2; do on_etcd 0 '1 held' run case.lua --seeds 2 --shard $shard/2 --db $shard.db; done
 "$faultline" merge 1.db 2.db -o all.db >out 2>&1 || fail "merging two shards"
 { cat "$etcd" && echo; } >other

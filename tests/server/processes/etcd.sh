@@ -17,3 +17,4 @@ write_case 'local function app() return c:app { "etcdctl", "watch", "k" }.name .
 on_etcd 2 'more endpoints than members' run case.lua
 write_case 'c:client { endpoints = { c[1], c:app { "etcdctl", "watch", "k" }.name .. ":1" } }'
 on_etcd 2 'leave m1 out' run case.lua
+finish

@@ -104,3 +104,4 @@ end }' >case.lua
 gives 1 'actions' shrink case.lua --seed 1 --server d.lua --jobs 1 -o small.lua
 [ "$(grep -c 'signal\|reset' small.lua)" = 1 ] || fail "expected one signal in: $(cat small.lua)"
 gives 1 'no reload' run small.lua --seed 1 --server d.lua
+finish

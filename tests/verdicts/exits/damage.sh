@@ -8,3 +8,4 @@ set -eu
 on_etcd 0 '5 held' run "$here/damage.lua" --jobs 1
 has 'excused exit: its disk lost or corrupted synced data: panic'
 has 'excused exit: its disk returned an error'
+finish
