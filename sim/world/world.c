@@ -696,7 +696,8 @@ uint64_t sim_world_next_ns(struct sim_world *world)
     return sim_queue_next_ns(world->queue);
 }
 
-bool sim_world_step(struct sim_world *world)
+/* `faultline debug` sets a breakpoint here, so link-time optimisation must keep the function. */
+__attribute__((noinline, used)) bool sim_world_step(struct sim_world *world)
 {
     struct sim_item item;
     if (world->halt != SIM_HALT_NONE) {

@@ -175,7 +175,7 @@ Test(debug_moment, has_a_machine_a_time_or_both)
                                         "m1 ",
                                         "m1@1s@",
                                         "m1@99999999999999999999s",
-                                        "m1234567890123456"};
+                                        "m1234567890123456789012345678901234567890123456789"};
     struct debug_moment moment;
     cr_assert(debug_moment_parse(&moment, "m2:105@9.607899622s") && strcmp(moment.machine, "m2") == 0);
     cr_assert(moment.pid == 105 && moment.has_time && moment.time_ns == 9607899622);
