@@ -1,6 +1,6 @@
 -- A member renames the database that it has received, and records the snapshot in its WAL without syncing that
--- directory. After a power loss the record refers to a file that is gone, and the member cannot start. This needs a file
--- system that does not order directory changes: with `ordered_names = true` the scenario holds. #22314 fixes it.
+-- directory. After a power loss the record refers to a file that is gone, and the member cannot start.
+-- The file system must not order directory changes: with `ordered_names = true` the scenario holds. #22314 fixes it.
 -- https://github.com/etcd-io/etcd/issues/22340
 local common = require "common"
 
