@@ -167,6 +167,7 @@ include(models/tests.cmake)
 include(workloads/tests.cmake)
 
 faultline_test_script(cli "campaign;script" campaign/cli.sh $<TARGET_FILE:faultline>)
+faultline_test_script(help "campaign" campaign/help.sh $<TARGET_FILE:faultline>)
 faultline_test_script(check_selection "check;campaign" check/selection.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)
 faultline_test_script(asked "campaign;scenarios" campaign/asked.sh $<TARGET_FILE:faultline>)
 faultline_test_script(sweep "campaign;reports" campaign/sweep.sh $<TARGET_FILE:faultline>)

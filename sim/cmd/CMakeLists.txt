@@ -42,6 +42,7 @@ target_sources(faultline PRIVATE
     target.c
     trace.c
     until_sure.c
+    usage.c
     verify.c
     verify_command.c
     wal.c

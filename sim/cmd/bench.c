@@ -13,6 +13,7 @@
 #include "sim/cmd/bench_compare.h"
 #include "sim/cmd/bench_server.h"
 #include "sim/cmd/cmd.h"
+#include "sim/cmd/usage.h"
 #include "sim/server/server.h"
 
 #include <fcntl.h>
@@ -452,15 +453,16 @@ int cmd_bench(int argc, char **argv)
 {
     static const struct campaign_argument known[] = {
         {"--json", NULL, "print JSON lines with name, value, unit, members and checks", set_json, NULL},
-        {"--against", "PROGRAM", "alternate with another build; report the speedup and its range",
+        {"--baseline", "PROGRAM", "alternate with another build; report the speedup and its range",
          set_against, "a program"},
+        {"--against", "PROGRAM", CMD_EARLIER_NAME, set_against, "a program"},
         {"--server-binary", "PATH", "the etcd binary for the server benchmark", set_server_binary, "a path"},
-        {"--pairs", "N", "number of comparisons for --against (default: 5)", set_pairs,
+        {"--pairs", "N", "number of comparisons for --baseline (default: 5)", set_pairs,
          "a number from 1 to 99"},
     };
     struct printer printer = {.against = {.pairs = 5}};
     struct campaign_arguments arguments = {.command = "bench",
-                                           .usage = "[NAME…] [--json] [--against PROGRAM]",
+                                           .usage = "[NAME…] [--json] [--baseline PROGRAM]",
                                            .known = known,
                                            .known_count = sizeof known / sizeof known[0],
                                            .target = &printer};
@@ -470,6 +472,7 @@ int cmd_bench(int argc, char **argv)
         status = CMD_WRONG;
     } else if (arguments.wants_help) {
         campaign_arguments_help(&arguments, stdout);
+        printf("Benchmarks:\n");
         for (int i = 0; i < BENCHES; i++) {
             printf("  %-*s %s\n", CAMPAIGN_ARGUMENT_WIDTH, benches[i].name, benches[i].summary);
         }

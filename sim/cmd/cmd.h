@@ -16,11 +16,15 @@ struct cmd {
     const char *summary;
     /* `argv[0]` is the command's own name. */
     int (*run)(int argc, char **argv);
+    const char *example; /* Its arguments; NULL if it takes no options. */
+    const char *task;    /* The heading of this command and the next ones that have none. */
 };
 
 /* All commands, in the order of help. */
 extern const struct cmd cmd_all[];
 extern const unsigned cmd_count;
+/* Returns NULL for an unknown name. */
+const struct cmd *cmd_named(const char *name);
 
 int cmd_run(int argc, char **argv);
 int cmd_replay(int argc, char **argv);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/cmd/manual.h"
+#include "sim/cmd/usage.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -33,13 +34,16 @@ static void bash_command(FILE *out, const struct cmd *command)
     fprintf(out, " %s", command->name);
 }
 
-static void bash_options(void *context, const struct campaign_arguments *arguments)
+static void bash_option(void *out, const char *heading, const struct campaign_argument *known)
 {
-    FILE *out = context;
+    (void)heading;
+    fprintf(out, " %s", known->name);
+}
+
+static void bash_options(void *out, const struct campaign_arguments *arguments)
+{
     fprintf(out, "    %s) words='--help", arguments->command);
-    for (uint32_t i = 0; i < arguments->known_count; i++) {
-        fprintf(out, " %s", arguments->known[i].name);
-    }
+    cmd_usage_visit(arguments, bash_option, out);
     (void)fputs("' ;;\n", out);
 }
 
@@ -50,22 +54,24 @@ static void zsh_command(FILE *out, const struct cmd *command)
     (void)fputs("'\n", out);
 }
 
-static void zsh_options(void *context, const struct campaign_arguments *arguments)
+static void zsh_option(void *out, const char *heading, const struct campaign_argument *known)
 {
-    FILE *out = context;
-    fprintf(out, "%s) options=(\n    '--help[show usage and options]'\n", arguments->command);
-    for (uint32_t i = 0; i < arguments->known_count; i++) {
-        const struct campaign_argument *known = &arguments->known[i];
-        fprintf(out, "    '*%s[", known->name);
-        print_quoted(out, known->help, "[]:\\");
-        (void)fputc(']', out);
-        if (known->takes) {
-            (void)fputc(':', out);
-            print_quoted(out, known->takes, ":\\");
-            (void)fputs(":_files", out);
-        }
-        (void)fputs("'\n", out);
+    (void)heading;
+    fprintf(out, "    '*%s[", known->name);
+    print_quoted(out, known->help, "[]:\\");
+    (void)fputc(']', out);
+    if (known->takes) {
+        (void)fputc(':', out);
+        print_quoted(out, known->takes, ":\\");
+        (void)fputs(":_files", out);
     }
+    (void)fputs("'\n", out);
+}
+
+static void zsh_options(void *out, const struct campaign_arguments *arguments)
+{
+    fprintf(out, "%s) options=(\n    '--help[show usage and options]'\n", arguments->command);
+    cmd_usage_visit(arguments, zsh_option, out);
     (void)fputs("    ) ;;\n", out);
 }
 
@@ -81,6 +87,9 @@ static void fish_options(void *context, const struct campaign_arguments *argumen
     FILE *out = context;
     for (uint32_t i = 0; i < arguments->known_count; i++) {
         const struct campaign_argument *known = &arguments->known[i];
+        if (known->help == CMD_EARLIER_NAME) {
+            continue;
+        }
         bool is_long = strncmp(known->name, "--", 2) == 0;
         fprintf(out, "complete -c faultline -n '__fish_seen_subcommand_from %s' %s %s%s -d '",
                 arguments->command, is_long ? "-l" : "-s", known->name + (is_long ? 2 : 1),

@@ -65,15 +65,13 @@ static bool pass_on(void *target, const char *value)
 }
 
 static const struct campaign_argument known[] = {
-    {"--seed", "N", "the seed to debug", cmd_plan_set_seed, "a number"},
+    {"--seed", "N", "run only this seed", cmd_plan_set_seed, "a number"},
     {"--at", "MACHINE@TIME", "where and when to stop (default: just before the violation)", set_moment,
      CMD_MOMENT_EXPECTED},
-    {"--scenario", "NAME", "the scenario with this name, if PATH has several", cmd_plan_set_scenario,
-     "a scenario name"},
+    {"--scenario", "NAME", CMD_ONE_SCENARIO_HELP, cmd_plan_set_scenario, "a scenario name"},
     {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
     CMD_PLAN_CORE,
-    CMD_RECORDED("the run must have this digest; replay lines set it",
-                 "hashes of the recorded run's host files; replay lines set it"),
+    CMD_RECORDED,
     {"--branch", "TIME:SEED", "as for replay", pass_on, NULL},
     {"--without", "LIST", "as for replay", pass_on, NULL},
 };

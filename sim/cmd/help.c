@@ -3,6 +3,7 @@
 #include "reports/report.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/manual.h"
+#include "sim/cmd/usage.h"
 #include "sim/script/define.h"
 #include "sim/script/reference.h"
 #include "sim/script/script.h"
@@ -25,11 +26,16 @@ static void print_overview(void)
 {
     printf("faultline: deterministic simulation testing for consensus systems\n\n");
     printf("usage: faultline COMMAND …\n");
+    printf("example: faultline fuzz --seeds 3\n");
     for (unsigned i = 0; i < cmd_count; i++) {
+        if (cmd_all[i].task) {
+            printf("\n%s:\n", cmd_all[i].task);
+        }
         printf("  %-9s %s\n", cmd_all[i].name, cmd_all[i].summary);
     }
     printf("\n"
            "faultline COMMAND --help       options of a command\n"
+           "faultline help options         shared options, which help COMMAND --brief only names\n"
            "faultline help api             the scenario API\n"
            "faultline help lua             type definitions for the Lua language server\n"
            "faultline help man             the manual page\n"
@@ -92,15 +98,20 @@ int cmd_help(int argc, char **argv)
     if (cmd_completion_knows(argv[1])) {
         return cmd_completion_print(argv[1], stdout) ? CMD_HELD : CMD_UNJUDGED;
     }
-    for (unsigned i = 0; i < cmd_count; i++) {
-        if (strcmp(cmd_all[i].name, argv[1]) == 0 && cmd_all[i].run != cmd_help) {
-            char help[] = "--help";
-            char *words[] = {argv[1], help, NULL};
-            return cmd_all[i].run(2, words);
+    if (strcmp(argv[1], "options") == 0) {
+        return cmd_usage_print_shared() ? CMD_HELD : CMD_UNJUDGED;
+    }
+    const struct cmd *command = cmd_named(argv[1]);
+    if (command && command->run != cmd_help) {
+        if (argc > 2 && strcmp(argv[2], "--brief") == 0 && !cmd_usage_abbreviate_shared()) {
+            return CMD_UNJUDGED;
         }
+        char help[] = "--help";
+        char *words[] = {argv[1], help, NULL};
+        return command->run(2, words);
     }
     fprintf(stderr,
-            "faultline help: found %s, expected a command, api, lua, reference, man, bash, zsh or fish\n",
+            "faultline help: found %s, expected a command, options, api, lua, reference, man, bash, zsh or fish\n",
             argv[1]);
     return CMD_WRONG;
 }

@@ -5,6 +5,7 @@
 #include "sim/campaign/text.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/commit.h"
+#include "sim/cmd/usage.h"
 #include "sim/script/diagnostics/run_warnings.h"
 
 #include <fcntl.h>
@@ -14,29 +15,47 @@
 #include <unistd.h>
 
 const struct cmd cmd_all[] = {
-    {"run", "run and check scenarios on many seeds", cmd_run},
-    {"fuzz", "test random configurations under random faults", cmd_fuzz},
-    {"sweep", "run experiments over parameter grids and plot the results", cmd_sweep},
-    {"replay", "rerun one seed and show its events", cmd_replay},
-    {"debug", "start gdb on one seed, just before its violation", cmd_debug},
-    {"trace", "print a trace written by replay --trace, or compare two", cmd_trace},
-    {"explain", "find which faults a failure needs, and when it became inevitable", cmd_explain},
-    {"shrink", "reduce a failing run to a minimal scenario", cmd_shrink},
-    {"list", "list scenarios, checkers, claims or injection points", cmd_list},
-    {"init", "create a scenario project with editor and CI configuration", cmd_init},
-    {"core", "test an external core's adapter, or generate a skeleton", cmd_core},
-    {"server", "test a server's driver, or generate one", cmd_server},
-    {"bench", "benchmark the simulator", cmd_bench},
-    {"report", "generate reports from a results file", cmd_report},
-    {"merge", "combine the results files of several shards", cmd_merge},
-    {"bundle", "archive a sweep's results with its scripts", cmd_bundle},
-    {"verify", "rerun a bundle and compare the results", cmd_verify},
-    {"check", "check a recorded client history against a consistency model", cmd_check},
-    {"wal", "print and verify a write-ahead log segment", cmd_wal},
-    {"help", "show help for a command or topic", cmd_help},
-    {"version", "print the version", cmd_version},
+    {"run", "run and check scenarios on many seeds", cmd_run, "failures --seeds 20 --html report.html",
+     "Find failures"},
+    {"fuzz", "test random configurations under random faults", cmd_fuzz, "--server etcd --time 10min", NULL},
+    {"sweep", "run experiments over parameter grids and plot the results", cmd_sweep, "failover.lua -o figures",
+     NULL},
+    {"check", "check a recorded client history against a consistency model", cmd_check,
+     "history.edn --model cas-register", NULL},
+    {"replay", "rerun one seed and show its events", cmd_replay, "mine.lua --seed 7 --html run.html",
+     "Understand a failure"},
+    {"explain", "find which faults a failure needs, and when it became inevitable", cmd_explain,
+     "mine.lua --seed 7", NULL},
+    {"shrink", "reduce a failing run to a minimal scenario", cmd_shrink, "mine.lua --seed 7 -o small.lua", NULL},
+    {"debug", "start gdb on one seed, just before its violation", cmd_debug, "mine.lua --seed 7 --at m2@8s", NULL},
+    {"trace", "print a trace written by replay --trace, or compare two", cmd_trace, "run.trace --kind role", NULL},
+    {"wal", "print and verify a write-ahead log segment", cmd_wal, "disks/m1/etcd/member/wal/*.wal", NULL},
+    {"init", "create a scenario project with editor and CI configuration", cmd_init, "project --server etcd",
+     "Set up your system"},
+    {"server", "test a server's driver, or generate one", cmd_server, "--get etcd", NULL},
+    {"core", "test an external core's adapter, or generate a skeleton", cmd_core, "--new mine --language rust",
+     NULL},
+    {"report", "generate reports from a results file", cmd_report, "results.db -o report.html", "Share results"},
+    {"merge", "combine the results files of several shards", cmd_merge, "1.db 2.db -o all.db", NULL},
+    {"bundle", "archive a sweep's results with its scripts", cmd_bundle, "figures", NULL},
+    {"verify", "rerun a bundle and compare the results", cmd_verify, "figures.tar.gz --sample 1/20", NULL},
+    {"list", "list scenarios, checkers, claims or injection points", cmd_list, "--server etcd --bugs",
+     "Learn about Faultline"},
+    {"bench", "benchmark the simulator", cmd_bench, "world", NULL},
+    {"help", "show help for a command or topic", cmd_help, NULL, NULL},
+    {"version", "print the version", cmd_version, NULL, NULL},
 };
 const unsigned cmd_count = sizeof cmd_all / sizeof cmd_all[0];
+
+const struct cmd *cmd_named(const char *name)
+{
+    for (unsigned i = 0; i < cmd_count; i++) {
+        if (strcmp(cmd_all[i].name, name) == 0) {
+            return &cmd_all[i];
+        }
+    }
+    return NULL;
+}
 
 static int complain_unknown(const char *name)
 {
@@ -88,6 +107,7 @@ int main(int argc, char **argv)
     (void)sigaction(SIGXFSZ, &(struct sigaction){.sa_handler = on_file_limit}, NULL);
     campaign_program_started_as(argv[0]);
     report_origin_commit(cmd_commit);
+    cmd_usage_install();
     if (argc < 2) {
         char help[] = "help";
         char *words[] = {help, NULL};
@@ -101,10 +121,6 @@ int main(int argc, char **argv)
     if (strcmp(name, "--version") == 0) {
         return cmd_version(1, argv + 1);
     }
-    for (unsigned i = 0; i < cmd_count; i++) {
-        if (strcmp(cmd_all[i].name, name) == 0) {
-            return check_output(cmd_all[i].run(argc - 1, argv + 1));
-        }
-    }
-    return complain_unknown(name);
+    const struct cmd *command = cmd_named(name);
+    return command ? check_output(command->run(argc - 1, argv + 1)) : complain_unknown(name);
 }

@@ -3,6 +3,7 @@
 #include "sim/cmd/manual.h"
 
 #include "reports/report.h"
+#include "sim/cmd/usage.h"
 
 #include <stdlib.h>
 #include <unistd.h>
@@ -27,7 +28,7 @@ FILE *cmd_manual_capture_help(const struct cmd *command,
     (void)snprintf(name, sizeof name, "%s", command->name);
     campaign_arguments_tell(visit, context);
     (void)command->run(2, words);
-    campaign_arguments_tell(NULL, NULL);
+    cmd_usage_install();
     bool is_good = fflush(stdout) == 0;
     is_good = dup2(before, STDOUT_FILENO) >= 0 && is_good;
     (void)close(before);
@@ -56,28 +57,36 @@ static void print_text(FILE *out, const char *text)
     }
 }
 
+static void print_option(void *context, const char *heading, const struct campaign_argument *option)
+{
+    FILE *out = context;
+    if (heading) {
+        (void)fputs(".PP\n", out);
+        print_text(out, heading);
+        (void)fputs(":\n", out);
+    }
+    (void)fputs(".TP\n\\fB", out);
+    print_text(out, option->name);
+    (void)fputs("\\fR", out);
+    if (option->takes) {
+        (void)fputs(" \\fI", out);
+        print_text(out, option->takes);
+        (void)fputs("\\fR", out);
+    }
+    (void)fputc('\n', out);
+    print_text(out, option->help);
+    (void)fputc('\n', out);
+}
+
 static void print_options(void *context, const struct campaign_arguments *arguments)
 {
     FILE *out = context;
-    (void)fputs(".PP\n.B faultline ", out);
-    print_text(out, arguments->command);
-    (void)fputc(' ', out);
+    fprintf(out, ".PP\n.B faultline %s ", arguments->command);
     print_text(out, arguments->usage);
+    fprintf(out, "\n.br\nExample: faultline %s ", arguments->command);
+    print_text(out, cmd_named(arguments->command)->example);
     (void)fputc('\n', out);
-    for (uint32_t i = 0; i < arguments->known_count; i++) {
-        const struct campaign_argument *known = &arguments->known[i];
-        (void)fputs(".TP\n\\fB", out);
-        print_text(out, known->name);
-        (void)fputs("\\fR", out);
-        if (known->takes) {
-            (void)fputs(" \\fI", out);
-            print_text(out, known->takes);
-            (void)fputs("\\fR", out);
-        }
-        (void)fputc('\n', out);
-        print_text(out, known->help);
-        (void)fputc('\n', out);
-    }
+    cmd_usage_visit(arguments, print_option, out);
 }
 
 /* Copies the help text that follows the options. */

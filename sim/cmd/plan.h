@@ -47,24 +47,26 @@ void cmd_plan_doubt(const struct cmd_plan *own, const struct campaign_plan *plan
     {"--server-binary", "[NAME=]PATH", "the server's binary; repeat with names for upgrades and tools", \
      cmd_plan_set_server_binary, "a path or NAME=PATH, at most 8 times"}, \
     {"--server-args", "TEXT", "extra command-line arguments for every member", cmd_plan_set_server_args, "text"}, \
-    {"--server-build", "ID", "warn unless the binary has this version and hash; replay lines set it", \
+    {"--server-build", "ID", "warn unless the binary has this version and hash", \
      cmd_plan_set_server_build, "VERSION+HASH"}, \
     {"--program", "[NAME=]PROGRAM", "a program that applications may run, by name or path; repeatable", \
      cmd_plan_set_program, "a name, a path or NAME=PATH, at most 32 times"}, \
     {"--mount", "/PATH=FOLDER|NAME", "show applications a folder, or a download of server --get; repeatable", \
      cmd_plan_set_mount, "/PATH=FOLDER, at most 16 times"}, \
     CMD_PLAN_APP_IMAGE, \
+    {"--compose", "FILE", "the Compose file, if no PATH is one or names one", cmd_plan_set_compose, "one file"}, \
     {"--images", "PATH", "the images of a Compose file: an archive, a layout or a folder of them; repeatable", \
      cmd_plan_set_images, "a file or folder, at most 16 times"}, \
     {"--env", "NAME[=VALUE]", "set or unset a variable of the Compose file; replay lines set it", \
      cmd_plan_set_env, "NAME or NAME=VALUE in UTF-8, at most 128 times"}, \
     {"--allow-bind", "FOLDER", "let a Compose file read this folder besides its own; repeatable", \
      cmd_plan_set_allow_bind, "a folder, at most 16 times"}, \
-    {"--compose", "FILE", "the Compose file, if no PATH is one or names one", cmd_plan_set_compose, "one file"}, \
     {"--faults", "LIST", "add random faults to scenarios with applications: all (fuzz's default), none or kinds", \
      cmd_plan_set_faults, "all, none or a comma-separated list of the kinds " SCRIPT_FUZZ_KINDS ",stop"}
 /* clang-format on */
 
+#define CMD_SEED_TIME_HELP "CPU budget of a run, beyond which it is not judged (default: 60s; servers: 10min)"
+#define CMD_ONE_SCENARIO_HELP "only the scenario with this name"
 #define CMD_KNOWN_HELP "findings that do not fail a campaign: a file of signatures, or shipped"
 
 /* The options that choose a core, for each command that runs something. */

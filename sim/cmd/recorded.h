@@ -8,13 +8,14 @@
 #include <stdio.h>
 
 /* clang-format off */
-#define CMD_RECORDED(digest_help, inputs_help) \
-    {"--preempt", "MARKS", "busy loops in which to preempt a server's threads; replay lines set it", \
+#define CMD_RECORDED \
+    {"--preempt", "MARKS", "busy loops in which to preempt a server's threads", \
      cmd_recorded_set_marks, "marks from a replay line, such as server:0x401000@1500000"}, \
-    {"--digest", "HEX", digest_help, cmd_recorded_set_digest, "32 hexadecimal digits"}, \
-    {"--inputs", "WORD", inputs_help, cmd_recorded_set_inputs, "the word from a replay line"}
+    {"--digest", "HEX", "the digest that the run must have; only replay and debug check it", \
+     cmd_recorded_set_digest, "32 hexadecimal digits"}, \
+    {"--inputs", "WORD", "hashes of the recorded run's host files, to name what differs", \
+     cmd_recorded_set_inputs, "the word from a replay line"}
 /* clang-format on */
-#define CMD_RECORDED_UNUSED "ignored, so that the options of a replay line can be reused"
 
 /* The target is a struct cmd_plan. */
 bool cmd_recorded_set_digest(void *target, const char *value);

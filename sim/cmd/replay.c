@@ -25,6 +25,7 @@
 #include "sim/cmd/inspect.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/recorded.h"
+#include "sim/cmd/usage.h"
 #include "sim/script/unconfirmed.h"
 #include "sim/trace/format.h"
 #include "sim/trace/trace.h"
@@ -170,20 +171,19 @@ static bool set_markdown(void *target, const char *value)
 }
 
 static const struct campaign_argument known[] = {
-    {"--seed", "N", "the seed to replay", cmd_plan_set_seed, "a number"},
-    {"--scenario", "NAME", "only the scenario with this name (default: all in PATH)", cmd_plan_set_scenario,
+    {"--seed", "N", "run only this seed", cmd_plan_set_seed, "a number"},
+    {"--scenario", "NAME", CMD_ONE_SCENARIO_HELP, cmd_plan_set_scenario,
      "a scenario name"},
     {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
     CMD_PLAN_CORE,
     CMD_PLAN_PLANT,
-    CMD_RECORDED("the run must have this digest; replay lines set it",
-                 "hashes of the recorded run's host files, to name what differs; replay lines set it"),
+    CMD_RECORDED,
     {"--branch", "TIME:SEED", "continue from this simulated time with other random choices", set_branch,
      "one TIME:SEED, such as 3.5s:7"},
     {"--without", "LIST", "skip these faults, numbered as by faultline explain", set_without,
      "one list, such as 2,5"},
     {"--until", "TIME", "stop at this simulated time", set_until, "a duration such as 12.5s"},
-    {"--seed-time", "DURATION", "CPU time limit for the run (default: 60s; servers: 10min)", set_seed_time,
+    {"--seed-time", "DURATION", CMD_SEED_TIME_HELP, set_seed_time,
      "a duration such as 90s"},
     {"--disks", "FOLDER", "save the members' data directories here, for faultline wal", set_disks,
      "a folder"},
@@ -193,8 +193,9 @@ static const struct campaign_argument known[] = {
     {"--from", "TIME", "start the Perfetto trace at this simulated time", set_from,
      "a duration such as 12.5s"},
     {"--html", "FILE", "write an interactive HTML diagram of the run", set_html, "a file name"},
-    {"--against", "TRACE", "with --html, mark where the run diverges from this --trace file", set_against,
+    {"--compare", "TRACE", "with --html, mark where the run diverges from this --trace file", set_against,
      "a file name"},
+    {"--against", "TRACE", CMD_EARLIER_NAME, set_against, "a file name"},
     {"--export", "FILE",
      "export by file extension: .csv, .edn (Jepsen), .mmd (Mermaid), .ndjson (etcd's TLA+ trace validation), "
      ".shiviz; repeatable",
@@ -346,7 +347,7 @@ static bool compare(struct replay *replay, const struct campaign_unit *unit, str
         other = NULL;
     }
     if (!other) {
-        fprintf(stderr, "faultline replay: --against: %s: %s\n", replay->against, error);
+        fprintf(stderr, "faultline replay: --compare: %s: %s\n", replay->against, error);
         free(data);
         return false;
     }
@@ -728,7 +729,7 @@ int cmd_replay(int argc, char **argv)
     } else if (!replay->plan.options.has_seeds) {
         fprintf(stderr, "faultline replay: found no --seed, expected the seed to replay\n");
     } else if (replay->against && !replay->html) {
-        fprintf(stderr, "faultline replay: --against requires --html\n");
+        fprintf(stderr, "faultline replay: --compare requires --html\n");
     } else if (replay->from_ns > 0 && !replay->perfetto) {
         fprintf(stderr, "faultline replay: --from requires --perfetto\n");
     } else if (replay->until_ns > 0 && replay->from_ns >= replay->until_ns) {

@@ -62,13 +62,13 @@ static bool set_no_checkpoints(void *target, const char *value)
 }
 
 static const struct campaign_argument known[] = {
-    {"--seed", "N", "the failing seed", cmd_plan_set_seed, "a number"},
+    {"--seed", "N", "run only this seed", cmd_plan_set_seed, "a number"},
     {"-o", "FILE", "write the reduced scenario here (default: standard output)", set_output, "a file name"},
-    {"--scenario", "NAME", "the scenario to shrink, if PATH has several", cmd_plan_set_scenario,
+    {"--scenario", "NAME", CMD_ONE_SCENARIO_HELP, cmd_plan_set_scenario,
      "a scenario name"},
     {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
     CMD_PLAN_CORE,
-    CMD_RECORDED(CMD_RECORDED_UNUSED, CMD_RECORDED_UNUSED),
+    CMD_RECORDED,
     {"--time", "DURATION", "stop shrinking after this much real time (default: 60s)", set_time,
      "a duration such as 60s"},
     {"--jobs", "N", "number of worker processes (default: available CPUs)", set_jobs,
