@@ -93,12 +93,11 @@ if [ -w /dev/full ]; then
         says "standard output: cannot be written"
     done
 fi
-{
-    status=0
-    sleep 0.2
-    "$program" trace "$old" 2>"$work/said" || status=$?
-    echo "$status" >"$work/status"
-} | true
-is "trace to a reader who has gone" 3 "$(cat "$work/status")"
+mkfifo "$work/pipe"
+# shellcheck disable=SC2094 # The reader lets the writer open the pipe, and is then closed.
+exec 3<>"$work/pipe" 4>"$work/pipe" 3<&-
+status=0
+"$program" trace "$old" >&4 2>"$work/said" || status=$?
+is "trace to a reader who has gone" 3 "$status"
 says "standard output: cannot be written"
 finish

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # mistakes.sh PROGRAM COMPILER: the default fuzzer catches a server that assumes more than Linux guarantees,
-# and the same seeds hold once the server is corrected.
+# and the same seed holds once the server is corrected.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
 # shellcheck source=tests/helpers.sh
@@ -17,7 +17,7 @@ caught() {
     set -- fuzz --server driver.lua --jobs 1 --param "faults=$faults" --param workloads=registers,inserts "$@"
     gives 1 "$finding" "$@" --server-args "$mistake" --seeds 60 --fail-fast
     seed=$(sed -n 's/.* replay .*--seed \([0-9]*\) .*/\1/p' out | head -n 1)
-    gives 0 '1 held' "$@" --seeds "${seed:-1}"
+    gives 0 '1 held' "$@" --seed "${seed:-1}"
 }
 
 lost='^durability: \|^history: '

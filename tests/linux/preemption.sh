@@ -5,6 +5,7 @@ set -eu
 guest=$(realpath -e "$2")
 # shellcheck source=tests/helpers.sh
 . "$(dirname "$0")/../helpers.sh"
+[ "${FAULTLINE_DEEP:-}" = 1 ] || export FAULTLINE_COMPUTE_MS=500
 cp "$guest" guest
 cat >driver.lua <<'END'
 return { name = "guest", programs = { "./guest" }, guarantees = {}, cluster = { members = 2 },
@@ -12,9 +13,9 @@ return { name = "guest", programs = { "./guest" }, guarantees = {}, cluster = { 
   get = function() end, put = function() return true end }
 END
 cat >case.lua <<'END'
-scenario "case" { seeds = 2, run = function(c)
+scenario "case" { seeds = 1, run = function(c)
   sleep(1)
-  for _, m in ipairs(c:members()) do print(c:exec({ "guest", param("case", "busy"), param("wait", "3") }, { on = m }).stdout) end
+  for _, m in ipairs(c:members()) do print(c:exec({ "guest", param("case", "busy"), param("wait", "1") }, { on = m }).stdout) end
   expect(false, "the end")
 end }
 END

@@ -34,9 +34,12 @@ static uint64_t digest_of(const char *line, struct sim_preemption *preemption, b
     return digest;
 }
 
-/* One test, because each search takes five CPU-seconds. */
+/* One test, because each search takes seconds. */
 Test(linux_preemption, one_mark_ends_every_wait_in_a_loop_repeatably)
 {
+    if (!support_is_deep()) {
+        cr_assert_eq(setenv("FAULTLINE_COMPUTE_MS", "1000", 1), 0);
+    }
     struct sim_preemption preemption = {0};
     find_mark(&preemption);
     struct sim_mark first = preemption.current.items[0];
@@ -46,7 +49,7 @@ Test(linux_preemption, one_mark_ends_every_wait_in_a_loop_repeatably)
 
     cr_assert_gt(preemption.current.items[0].longest_delay_ns, 0);
     (void)digest_of("guest busy_then_compute 100000", &preemption, false);
-    (void)digest_of("guest busy_then_compute 100000000", &preemption, false);
+    (void)digest_of("guest busy_then_compute 20000000", &preemption, false);
 
     struct rig_machine *machine = start("guest busy 6000", &preemption, false);
     cr_assert_not(rig_run(machine->rig, &machine->has_exited, RIG_SECOND));

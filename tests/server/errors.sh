@@ -29,12 +29,13 @@ has 'log: main.go:7'
 impostor 1 'exit status 0' ''
 impostor 1 'signal 6' 'abort();'
 impostor 3 'unsupported system call (io_uring_setup)' 'if (syscall(SYS_io_uring_setup, 0, 0) < 0) abort();'
-impostor 3 'm1: .*\(spin\|loop\)' 'for (volatile long i = 0;; i++) {}'
 if grep -q rdrand /proc/cpuinfo; then
     impostor 3 'diverged' 'long r; __asm__ volatile("rdrand %0" : "=r"(r)); printf("%ld\n", r);'
 fi
 write_case 'sleep(1)'
 impostor 3 'ever became ready' 'for (;;) sleep(1);'
+write_case 'sleep(10)'
+impostor 3 'm1: .*\(spin\|loop\)' 'for (;;) {}' # linux/endless.sh has a loop that counts.
 
 # A version that the driver does not know.
 printf '#include <stdio.h>\nint main(int argc, char **argv) { puts(argc > 2 ? "flag provided but not defined: -name"

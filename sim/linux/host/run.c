@@ -7,15 +7,29 @@
 #include "sim/linux/host/resident.h"
 
 #include <assert.h>
+#include <stdlib.h>
 
 enum { SPIN_LENGTH_MAX = 4096 };
+
+/* The tests of endless loops shorten the wait with FAULTLINE_COMPUTE_MS, which has the effect of a slower host. */
+static uint32_t tick_count_max(void)
+{
+    static uint32_t count;
+    if (count == 0) {
+        const char *text = getenv("FAULTLINE_COMPUTE_MS");
+        unsigned long wanted = text ? strtoul(text, NULL, 10) / (LINUX_TICK_US / 1000) : 0;
+        count = LINUX_COMPUTE_SECONDS_MAX * (1000000 / LINUX_TICK_US);
+        count = wanted > 0 && wanted < count ? (uint32_t)wanted : count;
+    }
+    return count;
+}
 
 /* PTRACE_SYSEMU stops before any seccomp filter. A container's filter would otherwise answer some calls. */
 static enum linux_stop run_until_stop(struct linux_tracee *tracee)
 {
     linux_cpuid_prepare(tracee);
     tracee->pass_count = 0;
-    for (uint32_t ticks = 0; ticks < LINUX_COMPUTE_SECONDS_MAX * (1000000 / LINUX_TICK_US);) {
+    for (uint32_t ticks = 0; ticks < tick_count_max();) {
         int event = linux_control_resume(tracee, PTRACE_SYSEMU);
         if (event == LINUX_EVENT_CALL || event == LINUX_EVENT_ENTRY) { /* No call may pass to the host. */
             return LINUX_STOP_CALL;
