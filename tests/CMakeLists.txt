@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # faultline_test(layer folder SOURCES …): one Criterion program for tests/layer/folder
 # (folder "." for the layer's own), and one test for each suite found in its sources.
-# Labels: the layer, and unit, script, layering, determinism or mutant.
+# Labels: the layer, and unit, script, layering, determinism or mutant; labels.cmake adds those by source folder.
 pkg_check_modules(CRITERION REQUIRED IMPORTED_TARGET criterion)
 pkg_check_modules(FAULTLINE_XML REQUIRED IMPORTED_TARGET libxml-2.0)
 
@@ -57,6 +57,9 @@ function(faultline_test layer folder)
         cmake_path(ABSOLUTE_PATH source NORMALIZE OUTPUT_VARIABLE path) # Ninja takes one name for a file.
         set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${path})
         file(STRINGS ${source} lines REGEX "^Test\\([a-z0-9_]+,")
+        if(lines AND NOT FAULTLINE_SANITIZE) # Optimising Criterion's macros takes longer than running them.
+            set_source_files_properties(${source} PROPERTIES COMPILE_OPTIONS -O0)
+        endif()
         foreach(line ${lines})
             string(REGEX REPLACE "^Test\\(([a-z0-9_]+),.*" "\\1" suite "${line}")
             list(APPEND suites ${suite})
@@ -226,6 +229,7 @@ faultline_test_script(cores_etcd "sim;script" cores/etcd.sh ${PROJECT_SOURCE_DIR
 faultline_test_script(cores_installed "sim;script" cores/installed.sh ${PROJECT_BINARY_DIR} ${CMAKE_C_COMPILER}
     ${CMAKE_CXX_COMPILER})
 faultline_test_script(links "core;sim;scenarios;reports" links.sh ${PROJECT_SOURCE_DIR})
+faultline_test_script(labels "layering" labels.sh ${CMAKE_CURRENT_BINARY_DIR}/labels.txt)
 
 # The core once more without link-time optimisation, so that nm tells the truth.
 if(NOT FAULTLINE_SANITIZE)
@@ -235,8 +239,8 @@ if(NOT FAULTLINE_SANITIZE)
     target_include_directories(core_plain PRIVATE ${PROJECT_SOURCE_DIR})
     target_link_libraries(core_plain PRIVATE faultline_strict)
     set_target_properties(core_plain PROPERTIES INTERPROCEDURAL_OPTIMIZATION OFF)
-    # gcc makes calls of strlen and memset out of loops by itself: those nobody wrote.
-    target_compile_options(core_plain PRIVATE $<$<C_COMPILER_ID:GNU>:-fno-tree-loop-distribute-patterns>)
+    # An optimising compiler turns loops into calls of strlen, which nobody wrote.
+    target_compile_options(core_plain PRIVATE -O0)
     faultline_test_script(purity "core;layering" purity.sh $<TARGET_FILE:core_plain> ${CMAKE_NM})
 endif()
 
@@ -258,3 +262,5 @@ if(CMAKE_C_COMPILER_ID STREQUAL "Clang" AND NOT FAULTLINE_SANITIZE)
     endforeach()
     add_custom_target(fuzz DEPENDS raft_fuzz wire_fuzz)
 endif()
+
+include(labels.cmake)

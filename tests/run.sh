@@ -1,21 +1,21 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Run the test suite; README.md describes the steps. Ends with "N passed, N failed, N skipped".
+# Build once and test the product, or run the named steps of README.md; --deep runs all, at length.
+# Ends with "N passed, N failed, N skipped".
 # shellcheck disable=SC2317 # Steps are called by name.
 set -eu
 cd "$(dirname "$0")/.."
-usual="tests scenarios lint clang fuzz determinism sanitizers mutants"
-deep_only="cluster machines"
+all="tests extended scenarios lint clang fuzz determinism sanitizers mutants cluster machines"
 
 usage() {
     echo "usage: sh tests/run.sh [--quick|--deep] [--jobs N] [STEP…]" >&2
-    echo "steps: $usual $deep_only" >&2
+    echo "steps: $all" >&2
     exit 2
 }
-jobs=$(nproc) steps='' default=$usual
+jobs=$(nproc) steps='' default=tests
 while [ $# -gt 0 ]; do
     case $1 in
-    --deep) export FAULTLINE_DEEP=1 && default="$usual $deep_only" ;;
+    --deep) export FAULTLINE_DEEP=1 && default=$all ;;
     --quick) default=tests ;;
     --jobs)
         case ${2:-} in '' | 0 | *[!0-9]*) usage ;; esac
@@ -23,7 +23,7 @@ while [ $# -gt 0 ]; do
         shift
         ;;
     *)
-        case " $usual $deep_only " in *" $1 "*) steps="$steps $1" ;; *) usage ;; esac
+        case " $all " in *" $1 "*) steps="$steps $1" ;; *) usage ;; esac
         ;;
     esac
     shift
@@ -65,7 +65,9 @@ build() {
 
 release() { build build-tests all gcc -DCMAKE_BUILD_TYPE=Release -DCMAKE_COMPILE_WARNING_AS_ERROR=ON; }
 
-step_tests() { release && check tests run_ctest build-tests -j "$jobs"; }
+step_tests() { release && check tests run_ctest build-tests -j "$jobs" -LE extended; }
+
+step_extended() { release && check extended run_ctest build-tests -j "$jobs" -L extended; }
 
 step_scenarios() {
     release || return

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# run_on_bare.sh RELEASE [ARGUMENT…]: run tests/run.sh with these arguments on a clone of the last commit, in a
+# run_on_bare.sh RELEASE [ARGUMENT…]: run .ci/run with these arguments on a clone of the last commit, in a
 # minimal Debian system such as bookworm or trixie. This shows that the scripts install all that the tests need.
 # Needs root and a Debian mirror. The system, with its logs, stays in build-bare/RELEASE.
 set -eu
@@ -15,4 +15,4 @@ bare "$system.minimal" "$release"
 fresh "$system.minimal" "$system"
 git clone -q --dissociate "$source" "$system/faultline"
 data=$(realpath -qe "$source/../shared") || data=
-inside "$system" "sh /faultline/tests/run.sh $*" "$data"
+inside "$system" "bash /faultline/.ci/run $*" "$data"

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=sh disable=SC2154
-# Counts and times the checks of run.sh and lint.sh. The caller sets $logs to a folder.
+# Counts and times the checks of run.sh, lint.sh and .ci/run. The caller sets $logs to a folder.
 mkdir -p "$logs"
 passed=0 failed=0 skipped=0 cpu_total=0
 began=$(date +%s)
@@ -13,11 +13,9 @@ measure() {
 }
 measure
 
-# check NAME COMMAND…: a command whose last line has counts contributes those; any other counts as one test.
-check() {
-    name=$1 log=$logs/$1.log status=0
-    shift
-    "$@" >"$log" 2>&1 || status=$?
+# Adds up the command that wrote $log and exited with $status. If its last line has counts, it contributes those;
+# any other counts as one test. Sets $result, $counted and $cpu.
+count() {
     counts=$(sed -nE '$s/^([0-9]+) passed, ([0-9]+) failed(, ([0-9]+) skipped)?$/\1 \2 \4/p' "$log")
     # shellcheck disable=SC2086 # The counts are separate words.
     case $status in
@@ -29,12 +27,32 @@ check() {
         ;;
     esac
     passed=$((passed + $1)) failed=$((failed + $2)) skipped=$((skipped + $3))
-    result=ok
+    counted="$1 passed, $2 failed, $3 skipped" result=ok
     [ "$status" != 77 ] || result=skip
     [ "$2" = 0 ] || result=FAIL
     measure
-    printf '%5d s %5d CPU-s  %-4s  %s%s\n' $(($(date +%s) - began)) "$cpu" $result "$name" \
-        "${counts:+: $1 passed, $2 failed, $3 skipped}"
+}
+
+# relay COMMAND…: run a script that ends with `finish`, and show its lines but for its totals, which join ours.
+relay() {
+    log=$logs/relayed.log
+    echo 1 >"$logs/status"
+    {
+        status=0
+        "$@" 2>&1 || status=$?
+        echo "$status" >"$logs/status"
+    } | tee "$log" | sed -uE '/^[0-9]+ passed, [0-9]+ failed, [0-9]+ skipped$/d'
+    status=$(cat "$logs/status")
+    count
+}
+
+# check NAME COMMAND…
+check() {
+    name=$1 log=$logs/$1.log status=0
+    shift
+    "$@" >"$log" 2>&1 || status=$?
+    count
+    printf '%5d s %5d CPU-s  %-4s  %s%s\n' $(($(date +%s) - began)) "$cpu" $result "$name" "${counts:+: $counted}"
     sed -n 's/^ *skipped: /    skipped: /p' "$log"
     [ $result = FAIL ] || return 0
     { grep -E -A 12 'error[: ]|FAIL|\*\*\*[^S]' "$log" || tail -n 40 "$log"; } | head -n 200

@@ -19,9 +19,13 @@ END
     check plain true
     check skip sh -c 'exit 77'
     check crash sh -c 'echo "5 passed, 0 failed"; exit 3' || true
+    relay sh -c 'echo relayed; echo "10 passed, 1 failed, 1 skipped"; exit 1'
+    relay sh -c 'echo "ended early"; exit 2'
     finish || echo unsuccessful
 } >"$logs/out"
 cat "$logs/out"
 grep -q 'skipped: optional: no data' "$logs/out"
-grep -qx '7 passed, 3 failed, 2 skipped' "$logs/out"
+grep -qx '17 passed, 5 failed, 3 skipped' "$logs/out"
+grep -qx relayed "$logs/out"
+[ "$(grep -c '^10 passed' "$logs/out")" = 0 ]
 grep -qx unsuccessful "$logs/out"

@@ -1,0 +1,68 @@
+# SPDX-License-Identifier: Apache-2.0
+# Labels that go by a test's name. Each pattern is a regular expression for a whole name.
+
+# faultline_label(label PATTERN…)
+function(faultline_label label)
+    get_directory_property(tests TESTS)
+    list(JOIN ARGN "|" names)
+    list(FILTER tests INCLUDE REGEX "^(${names})$")
+    if(tests)
+        set_property(TEST ${tests} APPEND PROPERTY LABELS ${label})
+        set_property(DIRECTORY APPEND PROPERTY FAULTLINE_LABELS ${label})
+    endif()
+endfunction()
+
+# The tests to run after a change in a source folder. Each set takes less than a CPU-minute.
+faultline_label(core/base "base_.*" purity)
+faultline_label(core/client "client_(call|connection|keeper|lock|random|watcher)" script_golden)
+faultline_label(core/kv "kv_.*")
+faultline_label(core/lease "lease_.*")
+faultline_label(core/member "member_.*" script_golden claims)
+faultline_label(core/raft "raft_.*" flight)
+faultline_label(core/wal wal "wal_.*" sim_disk_wal)
+faultline_label(core/wire "wire_.*")
+faultline_label(sim/base "sim_(affinity|dist|heap|pool|random)" csv_fuzz input_curves campaign_cpu_count linux_marks)
+faultline_label(sim/bench cli)
+faultline_label(sim/campaign campaign "campaign_.*" asked findings results resume shards sure sweep verdicts_known)
+faultline_label(sim/check "check_.*" "clients_(leases|others_checks|rewrites|stalls)" "models_(cli|stores)" "txn_.*"
+    history_fuzz input_histories published verdicts_allowances workloads_guarded)
+faultline_label(sim/cmd cli "input_.*" bundle campaign_defaults results sweep trace server_commands)
+faultline_label(sim/compat installed released)
+faultline_label(sim/compose "compose_(containers|differential|files|fuzz)")
+faultline_label(sim/disk "sim_disk.*" linux_journal linux_storage)
+faultline_label(sim/explain explain server_functions)
+faultline_label(sim/guest "cores_(bugs|checked|legal_raft|runtime|rust|tools|wrong)")
+faultline_label(sim/image "server_(containers|image_archives|images)")
+faultline_label(sim/linux "linux_(call_table|calls|go_monitor|host|journal|machine|marks|memory|storage|supervisor|tcp)"
+    "server_(checkpoints|determinism|digests|hosts)" debugger_walks_subject)
+faultline_label(sim/script "script_.*" catalogue_drivers catalogue_note editor input_warnings workloads_guarded)
+faultline_label(sim/server "server_(claims|digests|drivers|errors|etcd|http|processes|replay|scenarios|tls)"
+    "verdicts_(crash|exit_table|members)" clients_decoders debug_moment debug_stack_list etcd_wal_file gdb_protocol
+    debugger_walks_subject)
+faultline_label(sim/shrink shrink campaign_reduce server_shared_boots)
+faultline_label(sim/symbols server_functions debugger_gdb)
+faultline_label(sim/target script_golden cores_legal_raft server_scenarios workloads_guarded)
+faultline_label(sim/trace "sim_(event_text|record|trace)" trace)
+faultline_label(sim/world "sim_(clock|queue|world)" script_golden)
+faultline_label(reports/ci reports consumers ci)
+faultline_label(reports/db reports_db results campaign_storage shards trend)
+faultline_label(reports/export exports perfetto tla)
+faultline_label(reports/html reports page view browser)
+faultline_label(reports/page page view browser)
+faultline_label(reports/plot figures sweep)
+
+# The step `tests` of run.sh leaves these to the step `extended`. First the documents and examples,
+faultline_label(extended readme links teaching editor guarantees "cores_(adapters|etcd|libraft)")
+# installation and packaging,
+faultline_label(extended ci cores_installed installed library outside released server_get server_installed setup)
+# the structure of the sources and of the tests,
+faultline_label(extended layering purity client_mutants mutant_catalogue)
+# other servers than etcd, and whole projects,
+faultline_label(extended server_shipped workloads_shipped "debugger_walks_(postgres|redis|zookeeper)"
+    "compose_(orders|postgres|rules)")
+# and long runs, of which shorter tests cover the code.
+faultline_label(extended calibrate server_calibration check_fuzz program_fuzz linux_endless linux_preemption)
+
+get_directory_property(labels FAULTLINE_LABELS)
+list(JOIN labels "\n" labels)
+file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/labels.txt "${labels}\n")
