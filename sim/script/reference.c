@@ -1,79 +1,179 @@
-/* Generates the tables of scenarios/manual/reference.md from api.def. */
+/* Generates the lists of scenarios/manual/reference.md from api.def. A call's options stand below it. Tables
+ * that are the value of another option, such as `cluster`, get sections of their own. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/reference.h"
 
 #include "sim/script/script.h"
 
+#include <assert.h>
+#include <ctype.h>
 #include <string.h>
 
-/* Escape bars, which end a Markdown cell even inside code. */
-static void print_cell(const char *text, FILE *out)
+enum { NAME_BYTES_MAX = 64 };
+
+/* The consecutive options of one table. */
+struct group {
+    const struct script_api_line *lines;
+    uint32_t count;
+};
+
+static struct group find_group(const char *name)
 {
-    for (; *text; text++) {
-        fprintf(out, "%s%c", *text == '|' ? "\\" : "", *text);
+    uint32_t count = 0;
+    const struct script_api_line *lines = script_api_options(&count);
+    struct group group = {0};
+    for (uint32_t i = 0; i < count; i++) {
+        if (strcmp(lines[i].of, name) == 0) {
+            group.lines = group.lines ? group.lines : &lines[i];
+            assert(&group.lines[group.count] == &lines[i]);
+            group.count++;
+        }
+    }
+    return group;
+}
+
+/* Whether some option has the type NAME_options. */
+static bool is_value_of_option(const char *name)
+{
+    char type[NAME_BYTES_MAX];
+    uint32_t count = 0;
+    const struct script_api_line *lines = script_api_options(&count);
+    (void)snprintf(type, sizeof type, "%s_options", name);
+    for (uint32_t i = 0; i < count; i++) {
+        const char *found = strstr(lines[i].type, type);
+        if (found && (found == lines[i].type || found[-1] == ' ')) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* m:disk, of "a member m", takes "member_disk". Most calls take the group of their own name. */
+static struct group group_of_call(const struct script_api_line *call)
+{
+    char name[NAME_BYTES_MAX];
+    const char *class = strchr(call->of, ' ') ? strchr(call->of, ' ') + 1 : "";
+    (void)snprintf(name, sizeof name, "%.*s_%s", (int)strcspn(class, " "), class, call->name);
+    struct group group = find_group(name);
+    return group.count > 0 || is_value_of_option(call->name) ? group : find_group(call->name);
+}
+
+/* `true`, `3*s` and `64*KiB` show their type; a bare number, `nil` or a table does not. */
+static bool default_shows_type(const struct script_api_line *option)
+{
+    const char *value = strchr(option->written, '=') + 1;
+    if (strcmp(value, " nil") == 0) {
+        return false;
+    }
+    if (strcmp(option->type, "duration") == 0 || strcmp(option->type, "size") == 0) {
+        return strchr(value, '*') != NULL;
+    }
+    return strcmp(option->type, "boolean") == 0 || strcmp(option->type, "string") == 0;
+}
+
+static bool repeats_cluster_option(const struct script_api_line *option)
+{
+    static const char prefix[] = "replaces cluster.";
+    return strncmp(option->text, prefix, strlen(prefix)) == 0;
+}
+
+static void print_option(const struct script_api_line *option, const char *indent, FILE *out)
+{
+    const char *value = strchr(option->written, '=') + 1;
+    bool has_default = value[0] != '\0' && strcmp(value, " nil") != 0;
+    size_t size = has_default ? strlen(option->written) : strcspn(option->written, " ");
+    fprintf(out, "%s- `%.*s`", indent, (int)size, option->written);
+    if (!default_shows_type(option)) {
+        fprintf(out, " (`%s`)", option->type);
+    }
+    fprintf(out, ": %s\n", option->text);
+}
+
+static void print_group(struct group group, const char *indent, FILE *out)
+{
+    uint32_t repeated_count = 0;
+    for (uint32_t i = 0; i < group.count; i++) {
+        if (!repeats_cluster_option(&group.lines[i])) {
+            print_option(&group.lines[i], indent, out);
+        }
+    }
+    for (uint32_t i = 0; i < group.count; i++) {
+        if (repeats_cluster_option(&group.lines[i])) {
+            bool is_first = repeated_count++ == 0;
+            fprintf(out, "%s%s`%s`", is_first ? indent : "", is_first ? "- " : ", ", group.lines[i].name);
+        }
+    }
+    if (repeated_count > 0) {
+        fprintf(out, ": as in [`cluster`](#options-of-cluster)\n");
     }
 }
 
-static void print_code(const char *text, FILE *out)
+/* Shortens a flat table of options, as in "f(x, {a=, b=})", to "{…}", because the list below names them. */
+static void print_usage(const char *written, bool has_group, FILE *out)
 {
-    fprintf(out, "| `");
-    print_cell(text, out);
-    fprintf(out, "` ");
-}
-
-static void print_text(const char *text, FILE *out)
-{
-    fprintf(out, "| ");
-    print_cell(text, out);
-    fprintf(out, " |\n");
+    const char *open = strrchr(written, '{');
+    const char *close = open ? strchr(open, '}') : NULL;
+    bool is_flat = close && !strchr(close + 1, '}') && isalpha((unsigned char)open[1]) &&
+                   open[1 + strspn(open + 1, "abcdefghijklmnopqrstuvwxyz_")] == '=';
+    if (has_group && is_flat) {
+        fprintf(out, "- `%.*s{…%s`", (int)(open - written), written, close);
+    } else {
+        fprintf(out, "- `%s`", written);
+    }
 }
 
 /* Capitalize a group name such as "the cluster c". */
 static void print_heading(const char *of, FILE *out)
 {
     if (of[0] == '\0') {
-        fprintf(out, "\n### Everywhere\n");
+        fprintf(out, "\n## Everywhere\n\n");
     } else {
-        fprintf(out, "\n### %c%s\n", of[0] - 'a' + 'A', of + 1);
+        fprintf(out, "\n## %c%s\n\n", of[0] - 'a' + 'A', of + 1);
     }
 }
 
-static void print_calls(FILE *out)
+/* Both return the number of options that they printed. */
+static uint32_t print_calls(FILE *out)
 {
     uint32_t count = 0;
+    uint32_t option_count = 0;
     const struct script_api_line *lines = script_api(&count);
-    const char *of = NULL;
     for (uint32_t i = 0; i < count; i++) {
-        if (!of || strcmp(lines[i].of, of) != 0) {
-            of = lines[i].of;
-            print_heading(of, out);
-            fprintf(out, "\n| Usage | Description |\n|---|---|\n");
+        if (i == 0 || strcmp(lines[i].of, lines[i - 1].of) != 0) {
+            print_heading(lines[i].of, out);
         }
-        print_code(lines[i].written, out);
-        print_text(lines[i].text, out);
+        struct group group = group_of_call(&lines[i]);
+        print_usage(lines[i].written, group.count > 0, out);
+        fprintf(out, ": %s\n", lines[i].text);
+        print_group(group, "  ", out);
+        option_count += group.count;
     }
+    return option_count;
 }
 
-static void print_options(FILE *out)
+static uint32_t print_tables(FILE *out)
 {
     uint32_t count = 0;
+    uint32_t option_count = 0;
     const struct script_api_line *lines = script_api_options(&count);
-    const char *of = "";
-    for (uint32_t i = 0; i < count; i++) {
-        if (strcmp(lines[i].of, of) != 0) {
-            of = lines[i].of;
-            fprintf(out, "\n### Options of `%s`\n", of);
-            fprintf(out, "\n| Option and default | Type | Description |\n|---|---|---|\n");
+    for (uint32_t i = 0; i < count;) {
+        struct group group = find_group(lines[i].of);
+        if (is_value_of_option(lines[i].of)) {
+            fprintf(out, "\n## Options of `%s`\n\n", lines[i].of);
+            print_group(group, "", out);
+            option_count += group.count;
         }
-        print_code(lines[i].written, out);
-        print_code(lines[i].type, out);
-        print_text(lines[i].text, out);
+        i += group.count;
     }
+    return option_count;
 }
 
 void script_reference(FILE *out)
 {
-    print_calls(out);
-    print_options(out);
+    uint32_t count = 0;
+    (void)script_api_options(&count);
+    uint32_t printed_count = print_calls(out);
+    printed_count += print_tables(out);
+    assert(printed_count == count); /* Every group belongs to exactly one call or section. */
     fprintf(out, "\n");
 }

@@ -1,4 +1,4 @@
-/* `faultline help reference`: the Lua API as Markdown tables. */
+/* `faultline help reference`: the Lua API as Markdown lists. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_REFERENCE_H
 #define SIM_SCRIPT_REFERENCE_H
