@@ -2,14 +2,17 @@
 """Run the examples of the README and the manual: manual.py PROGRAM [PAGE...]
 
 Each page runs top to bottom in its own temporary directory, which has a copy of scenarios/
-without the build scripts. PROGRAM is both `faultline` and `build/faultline` there. The words
-after a code block's opening fence say what to do with it:
+without the build scripts. PROGRAM is both `faultline` and `build/faultline` there. A tutorial
+starts in an empty directory instead, with an installation of PROGRAM's build folder on PATH.
+The words after a code block's opening fence say what to do with it:
 
   sh               run with `sh -e`
   lua              run on two seeds, as a scenario file or as the body of run(c)
   LANG run=COMMAND run with this interpreter, if it is installed
   LANG file=NAME   save for later blocks
   text output      must equal the standard output of the block before
+  text excerpt     its lines must occur in that output, in order; … stands for any text
+  text excerpt=loose  the same, but numbers and ids may differ, as between a server's builds
   text from=CMD    must equal the standard output of CMD
 
 and, for blocks that run:
@@ -36,27 +39,52 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 MANUAL = ROOT / "scenarios/manual"
 BLOCK = re.compile(r"^( *)```([^\n]*)\n(.*?)^\1```$", re.M | re.S)
-ATTRIBUTES = {"run", "file", "output", "from", "exit", "if", "deep", "skip"}
+TUTORIALS = {"getting-started.md", "drivers.md", "applications.md", "adapters.md"}
+NUMBER = re.compile(r"\b[0-9a-f]{12,}\b|[0-9]+(?:\.[0-9]+)*")
+ATTRIBUTES = {"run", "file", "output", "excerpt", "from", "exit", "if", "deep", "skip"}
 
 
 class Failure(Exception):
     pass
 
 
+def check_excerpt(excerpt: str, output: str, is_loose: bool) -> None:
+    def normalise(line: str) -> str:
+        return " ".join((NUMBER.sub("0", line) if is_loose else line).split())
+
+    remaining = map(normalise, output.splitlines())
+    for line in excerpt.splitlines():
+        pattern = ".*".join(re.escape(part.strip()) for part in normalise(line).split("…"))
+        if line.strip(" …") and not any(re.fullmatch(pattern, candidate) for candidate in remaining):
+            raise Failure(f"this line is missing or out of order:\n{line}\nin the output:\n{output}")
+
+
+def imitate_source(program: Path, work: Path) -> Path:
+    """Make `work` look like a built source directory. Returns the program's folder."""
+    shutil.copytree(ROOT / "scenarios", work / "scenarios")
+    for script in (work / "scenarios").glob("*.sh"):
+        script.unlink()
+    (work / "build").mkdir()
+    (work / "build/faultline").symlink_to(program)
+    return work / "build"
+
+
+def install(program: Path, prefix: Path) -> Path:
+    """Returns the installed program's folder."""
+    if not prefix.exists():
+        subprocess.run(["cmake", "--install", program.parent, "--prefix", prefix], check=True,
+                       stdout=subprocess.DEVNULL)
+    return prefix / "bin"
+
+
 class Session:
     """The working directory of one page, and the output of its latest example."""
 
-    def __init__(self, program: Path, work: Path) -> None:
+    def __init__(self, program_folder: Path, work: Path) -> None:
         self.work = work
         self.output: str | None = None
         self.executed = self.skipped = 0
-        shutil.copytree(ROOT / "scenarios", work / "scenarios")
-        for script in (work / "scenarios").glob("*.sh"):
-            script.unlink()
-        (work / "sim").symlink_to(ROOT / "sim")  # The adapters' Makefiles read the contract header.
-        (work / "build").mkdir()
-        (work / "build/faultline").symlink_to(program)
-        folders = [work / "build", *sorted(ROOT.glob("build/servers/*/usr/bin")), os.environ["PATH"]]
+        folders = [program_folder, *sorted(ROOT.glob("build/servers/*/usr/bin")), os.environ["PATH"]]
         self.environment = {**os.environ, "PATH": ":".join(map(str, folders))}
         for name in ("GITHUB_ACTIONS", "MAKEFLAGS", "MAKELEVEL"):  # These add lines to the output.
             self.environment.pop(name, None)
@@ -105,7 +133,10 @@ class Session:
             return self.run(options["from"])
         if "output" in options:
             return body if self.output is None else self.output
-        if "file" in options:
+        if "excerpt" in options:
+            if self.output is not None:
+                check_excerpt(body, self.output, options["excerpt"] == "loose")
+        elif "file" in options:
             (self.work / options["file"]).write_text(body, encoding="utf-8")
         elif language in ("sh", "lua") or "run" in options:
             self.output = None
@@ -142,13 +173,16 @@ def check_page(page: Path, session: Session) -> list[str]:
 def main() -> int:
     program, *pages = (Path(argument).resolve() for argument in sys.argv[1:])
     index, errors = MANUAL / "README.md", []
-    for page in pages or [ROOT / "README.md", *sorted(MANUAL.glob("*.md"))]:
-        if page.parent == MANUAL and page != index and f"]({page.name})" not in index.read_text(encoding="utf-8"):
-            errors.append(f"{index}: no link to {page.name}")
-        with tempfile.TemporaryDirectory() as work:
-            session = Session(program, Path(work))
-            errors += check_page(page, session)
-        print(f"{page.name}: {session.executed} examples passed, {session.skipped} not run")
+    with tempfile.TemporaryDirectory() as shared:
+        for page in pages or [ROOT / "README.md", *sorted(MANUAL.glob("*.md"))]:
+            if page.parent == MANUAL and page != index and f"]({page.name})" not in index.read_text(encoding="utf-8"):
+                errors.append(f"{index}: no link to {page.name}")
+            with tempfile.TemporaryDirectory() as name:
+                work, prefix = Path(name), Path(shared) / "usr"
+                folder = install(program, prefix) if page.name in TUTORIALS else imitate_source(program, work)
+                session = Session(folder, work)
+                errors += check_page(page, session)
+            print(f"{page.name}: {session.executed} examples passed, {session.skipped} not run")
     print(*errors, sep="\n")
     return 1 if errors else 0
 
