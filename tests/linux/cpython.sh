@@ -15,7 +15,7 @@ shift
 cp "$root"/tests/linux/cpython/* .
 apt-get -qq download libpython3.11-testsuite 2>out || { echo "skipped: cannot download libpython3.11-testsuite"; exit 77; }
 dpkg-deb -x ./*.deb root
-cat "$root/scenarios/manual/emulation.md" "$root/scenarios/manual/system-calls.md" | tr '\n' ' ' | tr -s ' ' >manual
+cat "$root/scenarios/manual/limitations.md" "$root/scenarios/manual/system-calls.md" | tr '\n' ' ' | tr -s ' ' >manual
 
 # is_explained TEST: a line of failures.txt is "PATTERN unsupported NAME" or "PATTERN limit WORDS OF THE MANUAL".
 is_explained() {
