@@ -53,6 +53,13 @@ def link_busybox(root: Path) -> None:
                 (busybox.parent / name).symlink_to("busybox")
 
 
+def index_libraries(root: Path) -> None:
+    """Without the cache, the loader tries dozens of paths for each library, in every process."""
+    (root / "etc/ld.so.conf").write_text("include /etc/ld.so.conf.d/*.conf\n")
+    output("/sbin/ldconfig", "-X", "-r", str(root))
+    shutil.rmtree(root / "var/cache/ldconfig", ignore_errors=True)  # It holds inode numbers and times.
+
+
 def read_owners(root: Path, items: list[str]) -> Owners:
     owners = {"tmp": (0, 0, 0o1777), "var/tmp": (0, 0, 0o1777)}
     for item in items:
@@ -115,6 +122,7 @@ def main() -> None:
         debs = Path(os.environ.get("DEBS", parent / "debs")).resolve()
         unpack_packages(root, debs, args.packages.split(","), args.without.split(","))
         link_busybox(root)
+        index_libraries(root)
         (root / "etc/passwd").write_text("root:x:0:0::/root:/bin/sh\n")
         (root / "etc/group").write_text("root:x:0:\n")
         for folder in args.add:
