@@ -4,6 +4,7 @@
 
 #include "sim/campaign/memory.h"
 #include "sim/campaign/run_options.h"
+#include "sim/cmd/find.h"
 #include "sim/cmd/plan.h"
 #include "sim/script/compose/compose.h"
 
@@ -61,21 +62,33 @@ static bool is_same_file(const char *a, const char *b)
     return is_same;
 }
 
-/* --compose overrides a scenario's literal, which a copy of the scenario in another folder needs. */
-static bool consider(struct campaign_plan_options *options, const char *path, bool was_given,
-                     const char *command)
+/* Returns a second Compose file, if the path has one. --compose overrides a scenario's literal, which a copy of the
+ * scenario in another folder needs. */
+static const char *consider(struct campaign_plan_options *options, const char *path, bool was_given)
 {
     char found[SCRIPT_TEXT_MAX];
     if ((was_given && !script_is_compose_file(path)) || !script_find_compose_file(path, found)) {
-        return true;
+        return NULL;
     }
-    if (options->compose && !is_same_file(options->compose, found)) {
-        fprintf(stderr, "faultline %s: found %s and %s, expected one Compose file\n", command,
-                options->compose, found);
-        return false;
+    const char *file = keep(json_string_nocheck(found));
+    options->compose = options->compose ? options->compose : file;
+    return is_same_file(options->compose, file) ? NULL : file;
+}
+
+/* The copy lasts as long as the process. */
+static const char **copy_paths(const struct campaign_plan_options *options)
+{
+    static struct copy {
+        struct copy *next;
+        const char *paths[];
+    } * copies;
+    struct copy *copy = campaign_alloc(sizeof *copy + options->path_count * sizeof copy->paths[0]);
+    copy->next = copies;
+    copies = copy;
+    for (uint32_t i = 0; i < options->path_count; i++) {
+        copy->paths[i] = options->paths[i];
     }
-    options->compose = options->compose ? options->compose : keep(json_string_nocheck(found));
-    return true;
+    return copy->paths;
 }
 
 bool cmd_has_applications(const struct campaign_plan_options *options)
@@ -83,32 +96,54 @@ bool cmd_has_applications(const struct campaign_plan_options *options)
     return options->compose || options->app_image || options->programs[0] || options->mounts[0];
 }
 
-bool cmd_compose_find(struct campaign_plan_options *options, const char *command)
+const char *cmd_compose_resolve(struct campaign_plan_options *options)
 {
     bool was_given = options->compose != NULL;
-    bool is_good = true;
-    for (uint32_t i = 0; is_good && i < options->path_count; i++) {
+    const char *second = NULL;
+    const char **paths = copy_paths(options);
+    for (uint32_t i = 0; !second && i < options->path_count; i++) {
         char pattern[SCRIPT_TEXT_MAX];
         glob_t found = {0};
-        is_good = consider(options, options->paths[i], was_given, command);
-        (void)snprintf(pattern, sizeof pattern, "%s/*.lua", options->paths[i]);
+        second = consider(options, paths[i], was_given);
+        (void)snprintf(pattern, sizeof pattern, "%s/*.lua", paths[i]);
         if (options->images[0] && glob(pattern, 0, NULL, &found) == 0) {
-            for (size_t j = 0; is_good && j < found.gl_pathc; j++) {
-                is_good = consider(options, found.gl_pathv[j], was_given, command);
+            for (size_t j = 0; !second && j < found.gl_pathc; j++) {
+                second = consider(options, found.gl_pathv[j], was_given);
             }
         }
         globfree(&found);
-    }
-    if (is_good && !options->compose &&
-        (options->images[0] || options->allowed_binds[0] || options->variables[0])) {
-        fprintf(stderr, "faultline %s: found --images, --allow-bind or --env without a Compose file\n",
-                command);
-        return false;
+        if (script_is_compose_file(paths[i])) {
+            paths[i] = cmd_find_scenarios("compose/fuzzer/fuzz.lua");
+            options->paths = paths;
+        }
     }
     if (!options->server && !options->core && cmd_has_applications(options)) {
         options->server = SERVER_NONE;
     }
-    return is_good;
+    return second;
+}
+
+bool cmd_compose_find(struct campaign_plan_options *options, const char *command)
+{
+    const char *second = cmd_compose_resolve(options);
+    if (second) {
+        fprintf(stderr, "faultline %s: found %s and %s, expected one Compose file\n", command,
+                options->compose, second);
+        return false;
+    }
+    if (!options->compose && (options->images[0] || options->allowed_binds[0] || options->variables[0])) {
+        fprintf(stderr, "faultline %s: found --images, --allow-bind or --env without a Compose file\n",
+                command);
+        return false;
+    }
+    return true;
+}
+
+bool cmd_compose_is_in_environment(const char *setting)
+{
+    size_t size = strcspn(setting, "=");
+    const char *value = getenv(keep(json_stringn_nocheck(setting, size)));
+    return setting[size] == '=' ? value && strcmp(value, setting + size + 1) == 0 : !value;
 }
 
 void cmd_compose_give(const struct campaign_plan_options *options, struct server_options *server)

@@ -9,8 +9,12 @@
 /* Does an option provide programs, which then need no --server? */
 bool cmd_has_applications(const struct campaign_plan_options *options);
 /* Sets --compose if a path is a Compose file or names one, and --server none if applications have no other.
- * Returns false after a message on standard error. */
+ * A Compose file among the paths becomes the shipped fuzzer. Returns NULL, or a second Compose file. */
+const char *cmd_compose_resolve(struct campaign_plan_options *options);
+/* The same, but returns false after a message on standard error if the options do not fit. */
 bool cmd_compose_find(struct campaign_plan_options *options, const char *command);
+/* Does the environment say the same as this value of --env? */
+bool cmd_compose_is_in_environment(const char *setting);
 /* Passes the options on. They last as long as the process. */
 void cmd_compose_give(const struct campaign_plan_options *options, struct server_options *server);
 /* Adds an --env for each variable that the file took from the environment, so that replay lines carry it. */

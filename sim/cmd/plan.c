@@ -138,7 +138,7 @@ bool cmd_plan_check_effect(const struct cmd_plan *own, const struct campaign_pla
         if (i == 0 || plan->units[i].file != plan->units[i - 1].file) {
             all_declare = all_declare && script_mentions(plan->units[i].file, "declare_param");
             has_apps = has_apps || script_file_has_apps(plan->units[i].scenario->file) ||
- (own->options.compose && script_mentions(plan->units[i].file, "test"));
+                       (own->options.compose && script_mentions(plan->units[i].file, "faults"));
         }
     }
     for (uint32_t i = 0; all_declare && i < own->options.param_count; i++) {

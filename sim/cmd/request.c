@@ -3,6 +3,7 @@
 
 #include "sim/campaign/memory.h"
 #include "sim/campaign/run_options.h"
+#include "sim/cmd/compose.h"
 #include "sim/script/text.h"
 
 #include <inttypes.h>
@@ -20,8 +21,10 @@ static void add_if(struct report_words *words, const char *option, const char *v
 void cmd_request_words(const char *command, const struct campaign_options *options, const char *costs,
                        struct report_words *out)
 {
-    const struct campaign_plan_options *plan = &options->plan;
+    struct campaign_plan_options resolved = options->plan;
+    const struct campaign_plan_options *plan = &resolved;
     char text[64];
+    (void)cmd_compose_resolve(&resolved); /* So that a command equals what was stored for it. */
     report_words_add(out, "command", command);
     for (uint32_t i = 0; i < plan->path_count; i++) {
         report_words_add(out, "", plan->paths[i]);
@@ -130,7 +133,9 @@ bool cmd_request_is_complete(const struct report_words *given, const struct repo
     for (size_t i = 0; i < stored->count; i++) {
         const struct report_word *word = &stored->items[i];
         /* --server-build is derived from the binaries, and compared once they are open. */
-        if (!has(given, word) && strcmp(word->option, "--server-build") != 0) {
+        bool is_implied = strcmp(word->option, "--server-build") == 0 ||
+                          (strcmp(word->option, "--env") == 0 && cmd_compose_is_in_environment(word->value));
+        if (!has(given, word) && !is_implied) {
             (void)snprintf(error, REPORT_TEXT_MAX,
                            "the campaign in the results file was started with %s%s%.300s", word->option,
                            word->option[0] != '\0' && word->value[0] != '\0' ? " " : "", word->value);

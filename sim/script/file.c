@@ -4,7 +4,6 @@
 
 #include "core/base/hash.h"
 #include "sim/script/api.h"
-#include "sim/script/compose/compose.h"
 #include "sim/script/experiment/figure.h"
 #include "sim/script/needs.h"
 #include "sim/script/scenario.h"
@@ -121,7 +120,7 @@ struct script_file *script_open_for(const struct sim_target *target, const char 
     struct script_file *file = file_new();
     file->sources->target = target;
     error[0] = '\0';
-    struct script_source *source = script_is_compose_file(path) ? script_compose_add_source(file->sources, path) : script_source_add(file->sources, path, NULL, error);
+    struct script_source *source = script_source_add(file->sources, path, NULL, error);
     file = read_scenarios(file, source, params, param_count, error);
     script_locale_leave(before);
     return file;

@@ -22,18 +22,6 @@ bool script_is_compose_file(const char *path)
     return dot && (strcmp(dot, ".yaml") == 0 || strcmp(dot, ".yml") == 0);
 }
 
-struct script_source *script_compose_add_source(struct script_sources *sources, const char *path)
-{
-    /* One line, since messages give its number with the name of the Compose file. */
-    static const char text[] =
-        "declare_param('duration', {}) declare_param('template', {}) declare_param('seeds_per_boot', {}) "
-        "local options = { test = true, duration = param('duration', 30*s), template = param('template', '') "
-        "} "
-        "scenario 'compose' { seeds = 100, seeds_per_boot = param('seeds_per_boot', 10), "
-        "limit = options.duration + 3600*s, run = function(c) c:compose(nil, options) end }\n";
-    return script_source_add_text(sources, path, base_bytes_of(text));
-}
-
 static bool find_literal(struct base_bytes text, struct base_bytes *out)
 {
     struct script_scanner scanner;
@@ -155,7 +143,7 @@ int script_app_health(lua_State *lua)
                        (struct sim_service_command){.machine = script_app_self(lua, "health")});
 }
 
-/* --- c:compose, and what its modules need --- */
+/* --- c:compose, and what services.lua needs --- */
 
 static int is_running(lua_State *lua)
 {
@@ -200,8 +188,8 @@ static int refuse(lua_State *lua)
     script_error(lua, "%s", luaL_checkstring(lua, 1));
 }
 
-/* Pushes what the last module returns. */
-static void load_modules(lua_State *lua)
+/* Pushes the function that services.lua returns. */
+static void load_services(lua_State *lua)
 {
     static const luaL_Reg native[] = {{"is_running", is_running},
                                       {"sdk", view_sdk},
@@ -211,19 +199,13 @@ static void load_modules(lua_State *lua)
                                       {"give_up", give_up},
                                       {"refuse", refuse},
                                       {NULL, NULL}};
-    int first = lua_gettop(lua) + 1;
+    const char *text = (const char *)script_compose_services_text;
+    if (luaL_loadbufferx(lua, text, strlen(text), "=compose/services", "t") != LUA_OK) {
+        (void)lua_error(lua);
+    }
     lua_newtable(lua);
     luaL_setfuncs(lua, native, 0);
-    for (int i = 0; i < SCRIPT_COMPOSE_MODULE_COUNT; i++) {
-        const char *text = script_compose_modules[i][1];
-        if (luaL_loadbufferx(lua, text, strlen(text), script_compose_modules[i][0], "t") != LUA_OK) {
-            (void)lua_error(lua);
-        }
-        for (int argument = 0; argument <= i; argument++) {
-            lua_pushvalue(lua, first + argument);
-        }
-        lua_call(lua, i + 1, 1);
-    }
+    lua_call(lua, 1, 1);
 }
 
 static int return_services(lua_State *lua, int status, lua_KContext context)
@@ -231,38 +213,22 @@ static int return_services(lua_State *lua, int status, lua_KContext context)
     (void)lua;
     (void)status;
     (void)context;
-    return 1;
+    return 2;
 }
 
 int script_cluster_compose(lua_State *lua)
 {
-    enum { CLUSTER = 1, NAME, OPTIONS, DESCRIPTION };
-    struct options {
-        bool is_test;
-        uint64_t duration_ns;
-        const char *template;
-    } options;
-    static const struct script_key keys[] = {
-        {"test", SCRIPT_BOOL, offsetof(struct options, is_test), 0, 0, NULL},
-        {"duration", SCRIPT_NS, offsetof(struct options, duration_ns), 1, 0, NULL},
-        {"template", SCRIPT_TEXT, offsetof(struct options, template), 0, 0, NULL},
-    };
-    const struct script_path path = {.call = "c:compose"};
+    enum { CLUSTER = 1, NAME, DESCRIPTION };
     const struct script_run *run = script_cluster_self(lua, "compose");
     const struct sim_target *target = script_target(lua);
     const char *description = target->apps ? target->apps->services->describe(target) : NULL;
-    lua_settop(lua, OPTIONS);
+    lua_settop(lua, NAME);
     if (!description) {
         script_error(lua, "c:compose: expected the name of a file in the scenario's folder as a literal, or "
                           "--compose FILE");
     }
     if (!run->current || run->current->number != RUN_TASK) {
         script_error(lua, "c:compose: call it from run");
-    }
-    script_read_table(lua, OPTIONS, &path, keys, sizeof keys / sizeof keys[0], &options);
-    if (lua_isnil(lua, OPTIONS)) {
-        lua_newtable(lua);
-        lua_replace(lua, OPTIONS);
     }
     lua_pushcfunction(lua, script_json_decode);
     (void)lua_pushstring(lua, description);
@@ -274,10 +240,9 @@ int script_cluster_compose(lua_State *lua)
         script_error(lua, "c:compose: found \"%.200s\", but this command has the Compose file %.200s", name,
                      lua_tostring(lua, -1));
     }
-    load_modules(lua);
+    load_services(lua);
     lua_pushvalue(lua, CLUSTER);
-    lua_pushvalue(lua, DESCRIPTION);
-    lua_pushvalue(lua, OPTIONS);
-    lua_callk(lua, 3, 1, 0, return_services);
-    return 1;
+    (void)lua_getfield(lua, DESCRIPTION, "services");
+    lua_callk(lua, 2, 2, 0, return_services);
+    return 2;
 }

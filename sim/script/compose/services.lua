@@ -11,7 +11,7 @@ local RECOVERY_LIMIT, LONGEST_PROBATION = 120, 60
 local ENDED_FROM_OUTSIDE = { crashed = true, ["powered off"] = true, stopped = true }
 
 ---The settings of sim/compose/compose.h, without mounts, and the state of one run.
----@class faultline.service
+---@class faultline.compose_service
 ---@field name string
 ---@field line integer
 ---@field depends_on {service: string, condition: string}[]
@@ -32,18 +32,25 @@ local ENDED_FROM_OUTSIDE = { crashed = true, ["powered off"] = true, stopped = t
 ---@field probation? number How long it must stay up to count as recovered.
 ---@field is_urgent? boolean Its health is awaited, so checks come at the rate of the start period.
 
+---The second result of c:compose, for schedulers such as scenarios/compose/fuzzer.
 ---@class faultline.project
 ---@field c faultline.cluster
----@field services faultline.service[]
----@field by_name table<string, faultline.service>
-
-local module = { TICK = TICK }
+---@field services faultline.compose_service[]
+---@field by_name table<string, faultline.compose_service>
+---@field faults? string The value of --faults.
+---@field await fun(duration: number, is_over: fun(): any): boolean
+---@field start fun(service: faultline.compose_service)
+---@field is_quiet fun(): boolean $ANTITHESIS_STOP_FAULTS is in effect.
+---@field await_recovery fun(healed_at: number, linger: number)
+---@field note fun(text: string) Adds a line to the report's limits.
+---@field give_up fun(text: string) Ends the run as not judged.
+---@field refuse fun(text: string) Ends the run with a usage error.
 
 ---Waits until `is_over` returns true, the duration has passed or the scenario's run function has returned.
 ---@param duration number
 ---@param is_over fun(): any
 ---@return boolean is_over
-function module.await(duration, is_over)
+local function await(duration, is_over)
   local deadline = now() + duration
   while not is_over() do
     if now() >= deadline or not native.is_running() then return false end
@@ -51,10 +58,9 @@ function module.await(duration, is_over)
   end
   return true
 end
-local await = module.await
 
----@param service faultline.service
-function module.start(service)
+---@param service faultline.compose_service
+local function start(service)
   if service.app.alive then return end
   service.app:restart()
   if service.is_slow then service.app:slow(1) end
@@ -64,7 +70,7 @@ end
 
 ---Returns what the service still waits for, if anything.
 ---@param project faultline.project
----@param service faultline.service
+---@param service faultline.compose_service
 ---@return string?
 local function unmet_dependency(project, service)
   for _, dependency in ipairs(service.depends_on) do
@@ -80,7 +86,7 @@ local function unmet_dependency(project, service)
   end
 end
 
----@param service faultline.service
+---@param service faultline.compose_service
 local function check_health(service)
   local health, app = service.health, service.app
   local failures, last, started_at = 0, now(), service.started_at
@@ -105,7 +111,7 @@ local function check_health(service)
 end
 
 ---A service that a scenario has ended stays down, as after `docker stop`.
----@param service faultline.service
+---@param service faultline.compose_service
 local function apply_restart_policy(service)
   local app, backoff, failures = service.app, FIRST_BACKOFF, 0
   local function has_exited()
@@ -125,7 +131,7 @@ local function apply_restart_policy(service)
       await(backoff, function() return app.alive end)
       backoff = min(2 * backoff, LONGEST_BACKOFF)
       if not native.is_running() then return end
-      module.start(service)
+      start(service)
     else
       service.is_complete = true
     end
@@ -133,24 +139,12 @@ local function apply_restart_policy(service)
 end
 
 ---@param project faultline.project
----@param service faultline.service
+---@param service faultline.compose_service
 local function supervise(project, service)
   if not await(math.huge, function() return not unmet_dependency(project, service) end) then return end
-  module.start(service)
+  start(service)
   if service.health then spawn(check_health, service) end
   apply_restart_policy(service)
-end
-
----@param c faultline.cluster
----@param services faultline.service[]
----@return faultline.project
-function module.up(c, services)
-  local project = { c = c, services = services, by_name = {} }
-  for _, service in ipairs(services) do
-    project.by_name[service.name], service.app = service, c:service(service.name)
-  end
-  for _, service in ipairs(services) do spawn(supervise, project, service) end
-  return project
 end
 
 ---@param project faultline.project
@@ -169,9 +163,9 @@ end
 
 ---A program that uses an SDK, but has not said so within SDK_GRACE, is taken for an ordinary one.
 ---@param project faultline.project
----@param has_template boolean
-function module.await_setup(project, has_template)
-  local ready_at
+local function await_setup(project)
+  local has_template, ready_at = false, nil
+  for _, service in ipairs(project.services) do has_template = has_template or #service.commands > 0 end
   local function is_set_up()
     local is_complete, has_record = native.sdk()
     if is_complete or has_template or has_record then return is_complete end
@@ -184,7 +178,7 @@ function module.await_setup(project, has_template)
   native.give_up(format("the set-up has not ended after %d minutes: %s", SETUP_LIMIT // 60, concat(causes, "; ")))
 end
 
----@param service faultline.service
+---@param service faultline.compose_service
 ---@param healed_at number
 ---@return string?
 local function unrecovered(service, healed_at)
@@ -199,7 +193,7 @@ end
 ---@param project faultline.project
 ---@param healed_at number
 ---@param linger number
-function module.await_recovery(project, healed_at, linger)
+local function await_recovery(project, healed_at, linger)
   local recovered = {}
   local function first_unrecovered()
     for _, service in ipairs(project.services) do
@@ -230,4 +224,22 @@ function module.await_recovery(project, healed_at, linger)
   end
 end
 
-return module
+---@param c faultline.cluster
+---@param services faultline.compose_service[]
+---@return table<string, faultline.application>
+---@return faultline.project
+return function(c, services)
+  local apps, project = {}, {
+    c = c, services = services, by_name = {}, faults = native.faults(), await = await, start = start,
+    note = native.note, give_up = native.give_up, refuse = native.refuse,
+  }
+  function project.is_quiet() return now() < select(3, native.sdk()) end
+  function project.await_recovery(healed_at, linger) await_recovery(project, healed_at, linger) end
+  for _, service in ipairs(services) do
+    service.app = c:service(service.name)
+    project.by_name[service.name], apps[service.name] = service, service.app
+  end
+  for _, service in ipairs(services) do spawn(supervise, project, service) end
+  await_setup(project)
+  return apps, project
+end

@@ -1,30 +1,18 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Random faults for services. One fault of the network and one of a machine can be in effect at a time.
-local native, services = ...
-local ipairs, now, random, spawn = ipairs, now, random, spawn
-local await, min = services.await, math.min
+local generator = require "generator"
+local min = math.min
 
 local SHORTEST, LONGEST, LONGEST_GAP, USUAL_GRACE = 0.2, 10, 3, 10
 local REQUESTED_WEIGHT, LOSSY_PEERS_MAX, SPARED_NETWORK_SHARE = 3, 4, 1 / 3
 
 local module = {}
 
----A generator of its own keeps a task's choices the same when `explain` skips what another task does.
----@return fun(n?: integer): number draw A fraction, or an integer from 1 to `n`.
-function module.generator()
-  local state = random(0, 1 << 40)
-  return function(n)
-    state = state * 6364136223846793005 + 1442695040888963407
-    local fraction = (state >> 11) / (1 << 53)
-    return n and math.floor(fraction * n) + 1 or fraction
-  end
-end
-
 ---@class faultline.service_fault
 ---@field c faultline.cluster
----@field victim faultline.service
+---@field project faultline.project
+---@field victim faultline.compose_service
 ---@field others faultline.application[] The other candidates, shuffled.
----@field everyone faultline.service[]
 ---@field length number
 ---@field share number A random fraction.
 ---@field wait fun(duration: number, is_over?: fun(): boolean) Returns early when faults must stop.
@@ -40,7 +28,7 @@ local function end_and_restart(fault, method)
     if app.alive then app:crash() end
   end
   fault.wait(fault.length / 2)
-  services.start(service)
+  fault.project.start(service)
   service.is_held, service.has_restarted = false, true
 end
 
@@ -50,7 +38,7 @@ end
 local function split(fault, size)
   local left, right = { fault.victim.app }, {}
   for i, app in ipairs(fault.others) do table.insert(i < size and left or right, app) end
-  if #left + #right == #fault.everyone then
+  if #left + #right == #fault.project.services then
     fault.c:partition(left, right)
   else
     fault.c:cut(left, right)
@@ -104,16 +92,16 @@ local kinds = {
   { name = "disk", exclusion = "pause", inject = function(fault)
     local ends_at = now() + fault.length
     fault.victim.app:disk { stall = fault.length }
-    await(fault.length, function() return now() >= ends_at or now() < select(3, native.sdk()) end)
+    fault.project.await(fault.length, function() return now() >= ends_at or fault.project.is_quiet() end)
   end },
   -- Suites expect containers to share one clock.
   { name = "clock", inject = function(fault)
-    for _, service in ipairs(fault.everyone) do service.app:clock { jump = 20 * fault.share - 10 } end
+    for _, service in ipairs(fault.project.services) do service.app:clock { jump = 20 * fault.share - 10 } end
   end },
 }
 
 ---Test commands need their container, so nothing ends it.
----@param service faultline.service
+---@param service faultline.compose_service
 ---@param exclusion string?
 ---@return boolean
 local function is_eligible(service, exclusion)
@@ -125,14 +113,14 @@ end
 ---@param project faultline.project
 ---@return table[][]
 function module.plan(project)
-  local list, lanes, off = native.faults() or "", { {}, {} }, {}
+  local list, lanes, off = project.faults or "", { {}, {} }, {}
   for _, kind in ipairs(list == "none" and {} or kinds) do
     local is_named, count = ("," .. list .. ","):find("," .. kind.name .. ",", 1, true), 0
     for _, service in ipairs(project.services) do count = count + (is_eligible(service, kind.exclusion) and 1 or 0) end
     local is_network = kind.exclusion == "network"
     local can_occur = count >= (is_network and 2 or 1)
     if is_named and not can_occur then
-      native.refuse("--faults: " .. kind.name .. " cannot occur, because too many services are excluded from it")
+      project.refuse("--faults: " .. kind.name .. " cannot occur, because too many services are excluded from it")
     end
     if can_occur and (is_named or kind.is_default or list == "all") then
       for _ = 1, is_named and REQUESTED_WEIGHT or 1 do table.insert(lanes[is_network and 1 or 2], kind) end
@@ -140,7 +128,7 @@ function module.plan(project)
       off[#off + 1] = kind.name
     end
   end
-  if #off > 0 then native.note("these faults were off, and --faults adds them: " .. table.concat(off, ",")) end
+  if #off > 0 then project.note("these faults were off, and --faults adds them: " .. table.concat(off, ",")) end
   return lanes
 end
 
@@ -149,7 +137,8 @@ end
 ---@param draw fun(n?: integer): number
 ---@param window {deadline: number}
 local function run_lane(project, lane, draw, window)
-  local function must_stop() return now() >= window.deadline or now() < select(3, native.sdk()) end
+  local await = project.await
+  local function must_stop() return now() >= window.deadline or project.is_quiet() end
   local function wait(duration, is_over)
     await(duration, function() return must_stop() or (is_over and is_over()) end)
   end
@@ -165,7 +154,7 @@ local function run_lane(project, lane, draw, window)
     local others = {}
     for i = 2, #candidates do others[i - 1] = candidates[i].app end
     if not must_stop() and #candidates >= (kind.exclusion == "network" and 2 or 1) then
-      kind.inject { c = project.c, victim = candidates[1], others = others, everyone = project.services, share = share,
+      kind.inject { c = project.c, project = project, victim = candidates[1], others = others, share = share,
         length = min(SHORTEST + scale * scale * LONGEST, window.deadline - now()), wait = wait }
     end
   end
@@ -179,9 +168,9 @@ end
 function module.begin(project, lanes, duration)
   local window, running, healed_at = { deadline = now() + duration }, 0, now()
   -- Some bugs need a busy system when a machine fails, which constant network faults prevent.
-  local spares_network = module.generator()() < SPARED_NETWORK_SHARE and #lanes[2] > 0
+  local spares_network = generator()() < SPARED_NETWORK_SHARE and #lanes[2] > 0
   for i, lane in ipairs(lanes) do
-    local draw = module.generator()
+    local draw = generator()
     if #lane > 0 and not (i == 1 and spares_network) then
       running = running + 1
       spawn(function()
@@ -192,7 +181,7 @@ function module.begin(project, lanes, duration)
   end
   return function()
     window.deadline = min(window.deadline, now())
-    await(math.huge, function() return running == 0 end)
+    project.await(math.huge, function() return running == 0 end)
     return healed_at
   end
 end

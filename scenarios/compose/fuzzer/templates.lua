@@ -1,30 +1,33 @@
 -- SPDX-License-Identifier: Apache-2.0
--- The scenario for a Compose file, with the rules that Antithesis documents for test templates.
+-- Schedules the commands of a test template by the rules that Antithesis documents.
 --
---   set-up ─▶ one first_ ─▶ drivers and anytime_, with faults ─┬─ kill them ─▶ one eventually_ ─┬─▶ recovery
---                                                              └─ await them ─▶ one finally_ ───┘
-local native, services, faults = ...
-local ipairs, sleep, sometimes, spawn = ipairs, sleep, sometimes, spawn
-local await, format = services.await, string.format
+--   one first_ ─▶ drivers and anytime_, with faults ─┬─ kill them ─▶ one eventually_
+--                                                    └─ await them ─▶ one finally_
+local faults = require "faults"
+local generator = require "generator"
+local format = string.format
 
 local PARALLEL_MAX, BATCH_MAX, LONGEST_PAUSE = 4, 8, 0.5
-local PATIENCE, COMMAND_LIMIT, LINGER = 120, 600, 10
+local PATIENCE, COMMAND_LIMIT, TICK = 120, 600, 0.05
 local KINDS = { "first", "parallel_driver", "serial_driver", "singleton_driver", "anytime", "eventually", "finally" }
 
----@alias faultline.command {service: faultline.service, name: string, demand: string}
+---@alias faultline.command {service: faultline.compose_service, name: string, demand: string}
 ---@alias faultline.template table<string, faultline.command[]> By kind.
 
 ---@class faultline.schedule
+---@field project faultline.project
 ---@field template faultline.template
 ---@field running faultline.command[]
 ---@field may_start boolean Drivers and anytime_ commands.
 ---@field has_driven boolean
 ---@field was_killed boolean
 
+local module = {}
+
 ---@param project faultline.project
 ---@param wanted string "" for all.
 ---@return faultline.template[]
-local function find_templates(project, wanted)
+function module.find(project, wanted)
   local list, by_name, names = {}, {}, {}
   for _, service in ipairs(project.services) do
     for _, command in ipairs(service.commands) do
@@ -41,7 +44,7 @@ local function find_templates(project, wanted)
     end
   end
   if wanted ~= "" and #list == 0 then
-    native.refuse(format('--param template: found "%s", expected one of: %s', wanted, table.concat(names, ", ")))
+    project.refuse(format('--param template: found "%s", expected one of: %s', wanted, table.concat(names, ", ")))
   end
   return list
 end
@@ -51,9 +54,9 @@ end
 local function run(schedule, command)
   local service, running = command.service, schedule.running
   if service.is_complete then
-    native.give_up(format("%s has exited, but a container with test commands must stay up", service.name))
+    schedule.project.give_up(format("%s has exited, but a container with test commands must stay up", service.name))
   end
-  if not service.app.alive then return sleep(services.TICK) end
+  if not service.app.alive then return sleep(TICK) end
   running[#running + 1] = command
   schedule.has_driven = schedule.has_driven or command.name:find "/%a+_driver_" ~= nil
   local status = service.app:command(command.name)
@@ -69,10 +72,10 @@ end
 
 ---@param schedule faultline.schedule
 local function await_commands(schedule)
-  if await(COMMAND_LIMIT, function() return #schedule.running == 0 end) then return end
+  if schedule.project.await(COMMAND_LIMIT, function() return #schedule.running == 0 end) then return end
   local command = schedule.running[1]
-  native.give_up(format("the command %s in %s has not ended after %d minutes without faults", command.name,
-    command.service.name, COMMAND_LIMIT // 60))
+  schedule.project.give_up(format("the command %s in %s has not ended after %d minutes without faults",
+    command.name, command.service.name, COMMAND_LIMIT // 60))
 end
 
 ---Runs one of the commands, if there is any, with nothing beside it.
@@ -83,11 +86,11 @@ local function run_alone(schedule, commands, draw)
   local command = commands[draw(#commands)]
   if not command then return end
   local service = command.service
-  if not await(COMMAND_LIMIT, function() return service.app.alive or service.is_complete end) then
-    native.give_up(format("%s cannot run, because %s is down", command.name, service.name))
+  if not schedule.project.await(COMMAND_LIMIT, function() return service.app.alive or service.is_complete end) then
+    schedule.project.give_up(format("%s cannot run, because %s is down", command.name, service.name))
   end
   spawn(run, schedule, command)
-  sleep(services.TICK)
+  sleep(TICK)
   await_commands(schedule)
 end
 
@@ -119,9 +122,9 @@ local function drive(schedule, draw)
         spawn(function(own)
           run_in_turn(schedule, parallel, own, count)
           width = width - 1
-        end, faults.generator())
+        end, generator())
       end
-      await(math.huge, function() return width == 0 end)
+      schedule.project.await(math.huge, function() return width == 0 end)
     end
   end
 end
@@ -136,14 +139,15 @@ local function start_drivers(schedule, draw)
   if #singletons > 0 and draw(#singletons + others) <= #singletons then
     spawn(function(command)
       local service = command.service
-      await(math.huge, function() return service.app.alive or service.is_complete or not schedule.may_start end)
+      local function is_due() return service.app.alive or service.is_complete or not schedule.may_start end
+      schedule.project.await(math.huge, is_due)
       if schedule.may_start then run(schedule, command) end
       is_done = true
     end, singletons[draw(#singletons)])
   elseif others > 0 then
-    spawn(drive, schedule, faults.generator())
+    spawn(drive, schedule, generator())
   end
-  if #template.anytime > 0 then spawn(run_in_turn, schedule, template.anytime, faults.generator(), math.huge) end
+  if #template.anytime > 0 then spawn(run_in_turn, schedule, template.anytime, generator(), math.huge) end
   return function() return is_done end
 end
 
@@ -153,8 +157,9 @@ end
 ---@param lanes table[][]
 ---@param duration number
 ---@return number
-local function run_template(project, template, lanes, duration)
-  local schedule, draw = { template = template, running = {}, may_start = true }, faults.generator()
+function module.run(project, template, lanes, duration)
+  local schedule = { project = project, template = template, running = {}, may_start = true }
+  local await, draw = project.await, generator()
   local kills = draw() < 0.5
   run_alone(schedule, template.first, draw)
   local heal = faults.begin(project, lanes, duration)
@@ -172,30 +177,4 @@ local function run_template(project, template, lanes, duration)
   return healed_at
 end
 
----@param c faultline.cluster
----@param description {services: faultline.service[]}
----@param options {test: boolean?, duration: number?, template: string?}
----@return table<string, faultline.application>
-return function(c, description, options)
-  local project, apps, has_template = services.up(c, description.services), {}, false
-  for _, service in ipairs(project.services) do
-    apps[service.name], has_template = service.app, has_template or #service.commands > 0
-  end
-  local lanes = options.test and faults.plan(project)
-  local templates = options.test and find_templates(project, options.template or "")
-  services.await_setup(project, has_template)
-  if not options.test then return apps end
-  c:end_boot()
-  local duration, healed_at = options.duration or 30
-  if has_template then
-    healed_at = run_template(project, templates[faults.generator()(#templates)], lanes, duration)
-  else
-    local heal = faults.begin(project, lanes, duration)
-    sleep(duration)
-    healed_at = heal()
-  end
-  local must_linger = not has_template
-  for _, service in ipairs(project.services) do must_linger = must_linger or service.has_restarted end
-  services.await_recovery(project, healed_at, must_linger and LINGER or 0)
-  return apps
-end
+return module
