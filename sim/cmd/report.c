@@ -10,6 +10,7 @@
 #include "sim/campaign/known.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
+#include "sim/campaign/reached.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/coverage.h"
 #include "sim/cmd/plan.h"
@@ -113,6 +114,11 @@ static int print_verdict(const struct campaign *campaign)
     int status = campaign_exit_status(campaign);
     for (size_t i = 0; status != CMD_HELD && i < campaign->tally_count; i++) {
         campaign_print_scenario(&printer, campaign, &campaign->tallies[i]);
+    }
+    const char *warning = campaign_reached_warning(campaign->tallies, campaign->tally_count);
+    campaign_reached_print(stderr, campaign->tallies, campaign->tally_count);
+    if (warning) {
+        fprintf(stderr, "%s\n", warning);
     }
     if (status != CMD_HELD) {
         campaign_print_sum(&printer, campaign);

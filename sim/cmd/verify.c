@@ -58,6 +58,9 @@ static const struct campaign_argument known[] = {
      "a name, a path or NAME=PATH"},
     CMD_PLAN_APP_IMAGE,
     {"--mount", "/PATH=FOLDER", "a folder of the bundle's applications", cmd_plan_set_mount, "/PATH=FOLDER"},
+    {"--compose", "FILE", "the bundle's Compose file", cmd_plan_set_compose, "one file"},
+    {"--images", "PATH", "the images of that file; repeatable", cmd_plan_set_images, "a file or folder"},
+    {"--allow-bind", "FOLDER", "a folder that it may read; repeatable", cmd_plan_set_allow_bind, "a folder"},
     {"--core", "FILE|exec:COMMAND", "the external core to run; required if the bundle was made with --core",
      cmd_plan_set_core, "a shared object or exec:COMMAND"},
 };

@@ -6,6 +6,7 @@
 #include "sim/campaign/print.h"
 #include "sim/campaign/run_options.h"
 #include "sim/cmd/plan.h"
+#include "sim/server/server.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -53,6 +54,11 @@ static void add_user_value(struct report_command *command, const struct campaign
     }
     is_program |= strcmp(option->name, "--program") == 0 && strchr(value, '/');
     is_program |= strcmp(option->name, "--image") == 0 || strcmp(option->name, "--app-image") == 0;
+    if (strcmp(option->name, "--compose") == 0 || strcmp(option->name, "--images") == 0 ||
+        strcmp(option->name, "--allow-bind") == 0) {
+        name_size = 0;
+        is_program = true;
+    }
     if (is_program && strncmp(value, "exec:", 5) == 0) {
         fputs("exec:sh -c 'cd \"$0\" && eval \"exec $1\"' ", out);
         campaign_print_quoted(out, folder);
@@ -106,7 +112,7 @@ bool cmd_verify_command(const struct report_command *stored, const struct campai
         const char *name = stored->words[at];
         const char *value = at + 1 < stored->count ? stored->words[at + 1] : "";
         const struct campaign_run_option *option = campaign_run_option_named(name);
-        if (is_safe(name)) {
+        if (is_safe(name) || (strcmp(name, "--server") == 0 && strcmp(value, SERVER_NONE) == 0)) {
             cmd_verify_add_word(out, name);
             cmd_verify_add_word(out, value);
         } else if (!option) {
