@@ -92,12 +92,14 @@ function readEvents() {
 
 /* --- words for an event --- */
 
+const serviceNames = new Map(); /* By machine. */
+
 function machineName(machine) {
   if (machine === 0) {
     return "world";
   }
   if (machine > about.machines_max) {
-    return `a${machine - about.machines_max}`;
+    return serviceNames.get(machine) ?? `a${machine - about.machines_max}`;
   }
   return machine > about.members_max ? `c${machine - about.members_max}` : `m${machine}`;
 }
@@ -225,4 +227,13 @@ function slotAt(ns) {
     }
   }
   return low;
+}
+
+/* A service's first note is SIM_SERVICE_NOTE of sim/world/services.h. Names are shortened as in service_names.c. */
+for (let slot = 0; slot < data.count; slot++) {
+  const machine = data.machine[slot];
+  if (data.kind[slot] === KIND.note && machine > about.machines_max && !serviceNames.has(machine)) {
+    const name = /^runs the service (.*)/.exec(valuesOf(slot).text.text)?.[1];
+    serviceNames.set(machine, name?.length > 15 ? `~${name.slice(-14)}` : name);
+  }
 }

@@ -2,7 +2,7 @@
 /* The diagram: time to the right, a lane for each machine. Only what is in view is
  * drawn; where that is too much for single messages, how many there were instead. */
 
-const GUTTER = 74; /* Names of lanes. */
+const GUTTER = Math.max(74, ...[...serviceNames.values()].map((name) => 24 + 8 * (name?.length ?? 0))); /* Names of lanes. */
 const CURVE = about.explanation?.decisive ? 72 : 0; /* Height of the probability plot. */
 const AXIS = CURVE + 26;
 const LINES_MAX = 3000; /* Messages drawn one by one. */
@@ -462,10 +462,6 @@ const noteSlots = [];
 for (let slot = 0; slot < data.count; slot++) {
   if (data.kind[slot] === KIND.note) {
     noteSlots.push(slot);
-    const lane = laneOf.get(data.machine[slot]);
-    if (lane?.isApp) { /* A service's first note is SIM_SERVICE_NOTE of sim/world/services.h. */
-      lane.service ??= /^runs the service (.*)/.exec(valuesOf(slot).text.text)?.[1] ?? "";
-    }
   }
 }
 
@@ -530,10 +526,6 @@ function drawGutter() {
     const high = Math.max(low, Math.min(size.height - 8, lane.top + lane.height - view.scroll - 6));
     const y = Math.max(low, Math.min(high, middleOf(lane) + 4));
     write(lane.name, 16, y, isBold ? palette.ink : palette.soft, font);
-    if (lane.service) {
-      const short = lane.service.length > 11 ? `…${lane.service.slice(-10)}` : lane.service;
-      write(short, 4, y + 13, palette.soft, "10px ui-monospace, monospace");
-    }
   }
 }
 

@@ -28,9 +28,14 @@ function badgeY(lane) {
   return middleOf(lane) - (lane.isMember ? Math.min(26, lane.height / 2 - BADGE - 1) : 0);
 }
 
+/* A row of several machines has room for less of a long name. */
+function concernsLane(row, lane) {
+  return row.names.some((name) => name === lane.name || (name[0] === "~" && lane.name.endsWith(name.slice(1))));
+}
+
 /* Badges that would overlap move apart, and stay in view. */
 function placeBadges(lane) {
-  const own = timelineRows.filter((row) => row.time >= view.from && row.time <= view.to && row.names.includes(lane.name))
+  const own = timelineRows.filter((row) => row.time >= view.from && row.time <= view.to && concernsLane(row, lane))
     .map((row) => ({ row, lane, at: xOf(row.time), x: 0, y: badgeY(lane) }));
   let free = GUTTER + BADGE + 2;
   for (const badge of own) {

@@ -41,6 +41,7 @@ faultline_sources(sim
         timeline/ring.c
         timeline/subject.c
         timeline/timeline.c
+        service_names.c
         units.c
         verdict.c
         workers/copies.c

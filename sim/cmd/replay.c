@@ -11,6 +11,7 @@
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
+#include "sim/campaign/service_names.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/campaign/timeline/ring.h"
@@ -64,6 +65,7 @@ struct replay {
 struct loud {
     struct sim_sink sink;
     struct campaign_names names;
+    struct campaign_service_names *services;
     FILE *out;
     uint64_t count;
 };
@@ -212,7 +214,10 @@ static void print_event(void *context, const struct sim_event *event)
     loud->count++;
     campaign_names_learn(&loud->names, event);
     campaign_names_machine(event->machine, member);
+    campaign_service_names_learn(&loud->services, event);
+    campaign_service_names_label(loud->services, member);
     char *text = campaign_names_whole_text(&loud->names, loud->sink.recorder, event, TEXT_MAX);
+    text = event->machine == 0 ? campaign_service_names_rewrite(loud->services, text) : text;
     int indent = fprintf(loud->out, "  %5" PRIu64 ".%09" PRIu64 "s  %-7s  %-14s  ", event->time_ns / 1000000000,
             event->time_ns % 1000000000, member, sim_event_info(event->kind)->text);
     campaign_names_print(text, indent, loud->out);
@@ -266,6 +271,7 @@ static struct overview run_printing_events(struct replay *replay, const struct c
     fprintf(loud.out, "  %16s  %-7s  %-14s  %s\n", "time", "member", "kind", "what");
     run(replay, unit, &loud.sink, outcome);
     campaign_names_release(&loud.names);
+    free(loud.services);
     return (struct overview){.total = loud.count};
 }
 

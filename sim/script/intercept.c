@@ -4,6 +4,7 @@
 #include "sim/base/memory.h"
 #include "sim/script/bindings/member.h"
 #include "sim/script/object.h"
+#include "sim/world/application.h"
 #include "sim/world/impairments.h"
 
 #include <assert.h>
@@ -106,8 +107,13 @@ static void append_machine(lua_State *lua, int index, char out[TEXT_MAX])
     const struct script_numbered *member = script_object_at(lua, index, &script_member_class);
     const struct script_numbered *client = script_object_at(lua, index, &script_client_class);
     const struct script_numbered *other = client ? client : script_object_at(lua, index, &script_app_class);
-    char name[32] = "";
-    if (other) {
+    char name[64] = "";
+    if (other && !client &&
+        sim_app_options_of(script_state_of(lua)->run->world, (sim_machine_number)other->number)->service) {
+        (void)lua_getfield(lua, index, "name");
+        (void)snprintf(name, sizeof name, "%s", lua_tostring(lua, -1));
+        lua_pop(lua, 1);
+    } else if (other) {
         (void)snprintf(name, sizeof name, "%c%u", sim_machine_letter(other->number),
                        (unsigned)sim_client_number((uint32_t)other->number));
     } else if (member || lua_type(lua, index) == LUA_TNUMBER) {

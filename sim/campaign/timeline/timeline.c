@@ -3,6 +3,7 @@
 
 #include "sim/base/error_line.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/service_names.h"
 #include "sim/campaign/timeline/anomaly.h"
 #include "sim/campaign/timeline/calls.h"
 #include "sim/campaign/timeline/causes.h"
@@ -12,7 +13,6 @@
 #include "sim/script/unconfirmed.h"
 #include "sim/trace/call_text.h"
 #include "sim/world/impairments.h"
-#include "sim/world/services.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -396,20 +396,6 @@ static void keep_revocation(struct campaign_story *timeline, const struct sim_ev
     keep(timeline, is_named ? CAMPAIGN_OF_OBJECT : CAMPAIGN_OF_JUDGE, event, text);
 }
 
-static void learn_service(struct campaign_story *timeline, const struct sim_event *event)
-{
-    const size_t lead = strlen(SIM_SERVICE_NOTE);
-    size_t used = strlen(timeline->services);
-    char machine[CAMPAIGN_NAME_MAX];
-    if (event->kind == SIM_EVENT_NOTE && sim_is_app_number(event->machine) && event->text.size > lead &&
-        memcmp(event->text.data, SIM_SERVICE_NOTE, lead) == 0) {
-        campaign_names_machine(event->machine, machine);
-        (void)snprintf(timeline->services + used, sizeof timeline->services - used, "%s%s is %.*s",
-                       used > 0 ? ", " : "", machine, (int)(event->text.size - lead),
-                       (const char *)event->text.data + lead);
-    }
-}
-
 static void take(void *context, const struct sim_event *event)
 {
     struct campaign_story *timeline = context;
@@ -420,7 +406,7 @@ static void take(void *context, const struct sim_event *event)
         return;
     }
     campaign_commits_learn(timeline, event);
-    learn_service(timeline, event);
+    campaign_service_names_learn(&timeline->services, event);
     if (event->kind == SIM_EVENT_RESTART &&
         campaign_subject_has(&timeline->subject.machines, event->machine)) {
         timeline->fatal_count = 0; /* The error was the previous process's. */
@@ -520,6 +506,7 @@ void campaign_story_release(struct campaign_story *timeline)
     free(timeline->standing);
     free(timeline->commits);
     free(timeline->calls);
+    free(timeline->services);
     campaign_anomaly_free(timeline->anomaly);
     campaign_names_release(&timeline->names);
     *timeline = (struct campaign_story){0};
@@ -550,12 +537,6 @@ static void describe_state(const struct campaign_story *timeline, char text[STAT
 {
     uint32_t omitted = 0;
     campaign_standing_print(timeline->standing, text);
-    if (timeline->services[0] != '\0') { /* They replace the leader if there are no members. */
-        char standing[CAMPAIGN_STANDING_TEXT];
-        const char *rest = timeline->standing->member_count == 0 ? standing + strcspn(text, ";") : standing;
-        memcpy(standing, text, strlen(text) + 1);
-        (void)snprintf(text, STATE_MAX, "%s%s%s", timeline->services, rest == standing ? "; " : "", rest);
-    }
     size_t used = strlen(text);
     for (uint32_t i = 0; timeline->impairments && i < timeline->impairments->count; i++) {
         const struct sim_impairment *one = &timeline->impairments->items[i];
@@ -567,6 +548,10 @@ static void describe_state(const struct campaign_story *timeline, char text[STAT
         } else {
             (void)snprintf(text + used, STATE_MAX - used, "; and %" PRIu32 " more", ++omitted);
         }
+    }
+    if (timeline->services && timeline->standing->member_count == 0) { /* Only members have a leader. */
+        const char *rest = strstr(text, "; ") ? strstr(text, "; ") + 2 : "no fault is in effect";
+        memmove(text + strlen("now "), rest, strlen(rest) + 1);
     }
 }
 
@@ -588,6 +573,11 @@ struct campaign_event *campaign_story_take(struct campaign_story *timeline, size
                                                 .text = campaign_text_copy(text)};
         campaign_names_machine(0, events[taken].member);
         taken++;
+    }
+    for (struct campaign_event *row = events; row < events + taken; row++) {
+        campaign_service_names_label(timeline->services, row->member);
+        row->text =
+            row->machine == 0 ? campaign_service_names_rewrite(timeline->services, row->text) : row->text;
     }
     *count = taken;
     return events;

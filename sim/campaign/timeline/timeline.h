@@ -62,7 +62,7 @@ struct campaign_story {
     const struct sim_impairments *impairments;
     struct campaign_anomaly *anomaly; /* NULL unless a checker of general operations has failed. */
     struct campaign_calls *calls;
-    char services[600]; /* "a1 is store, a2 is client", or "". */
+    struct campaign_service_names *services; /* NULL without a Compose file. */
 };
 
 /* `failure` is borrowed for the call. */
