@@ -48,6 +48,8 @@ struct linux_container {
     void (*describe)(void *context, const char *path, struct sim_disk_attributes *attributes);
     /* Programs run from host files. Stores one that exists only in the simulation, or returns false. */
     bool (*store_program)(void *context, struct base_bytes bytes, char host_path[LINUX_PATH_BYTES]);
+    /* No file permission is enforced. Hears of the first access that Linux would have refused. */
+    void (*ignore_permission)(void *context, const char *path);
 };
 
 /* `number` is unique in the simulation and below LINUX_SHARE_COUNT_MAX. Free it after its kernels. */

@@ -1,6 +1,7 @@
 /* The life of a machine, and the entry points that concern all of it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
+
 #include "sim/linux/files/container.h"
 
 #include "core/base/hash.h"
@@ -156,6 +157,7 @@ bool linux_kernel_run(struct linux_kernel *kernel)
     }
     kernel->armed_ns = LINUX_NEVER;
     kernel->is_running = true;
+    linux_shares_enter(kernel);
     linux_network_run(kernel);
     bool is_stopped = linux_scheduler_run(kernel);
     linux_files_run(kernel);

@@ -484,6 +484,7 @@ void server_changed(struct sim_machine *machine, enum sim_change change)
         break;
     case SIM_CHANGE_FILES:
         linux_kernel_disk_changed(node->kernel);
+        server_service_note_damage(node);
         break;
     case SIM_CHANGE_WIPE:
         linux_kernel_kill_all(node->kernel); /* A tool may have files open. */
@@ -501,8 +502,8 @@ void server_changed(struct sim_machine *machine, enum sim_change change)
         install_certificate(node);
         break;
     case SIM_CHANGE_POWER_OFF:
-        server_note_spared_file(node);
         linux_kernel_power_off(node->kernel);
+        server_note_spared_file(node);
         server_tools_end(node, true);
         break;
     }

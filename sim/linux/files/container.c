@@ -43,6 +43,38 @@ int linux_container_check_writable(const struct linux_node *node)
     return is_read_only ? -EROFS : 0;
 }
 
+static bool is_permitted(const struct linux_credentials *own, struct sim_disk_attributes file, int wanted)
+{
+    bool is_in_group = file.group == own->groups[LINUX_EFFECTIVE];
+    for (uint32_t i = 0; i < own->extra_group_count; i++) {
+        is_in_group |= file.group == own->extra_groups[i];
+    }
+    uint32_t granted = file.mode >> (file.user == own->users[LINUX_EFFECTIVE] ? 6 : is_in_group ? 3 : 0);
+    return ((uint32_t)wanted & ~granted) == 0;
+}
+
+void linux_container_note_access(const struct linux_node *node, int wanted)
+{
+    struct linux_kernel *kernel = node->volume->kernel;
+    struct linux_container_files *container = kernel->files->container;
+    const struct linux_thread *thread = kernel->scheduler.current;
+    if (!container || container->has_ignored_permission || !thread ||
+        thread->process->credentials.is_privileged || linux_proc_covers(node->path)) {
+        return;
+    }
+    struct linux_node folder;
+    if (node->mode == 0) {
+        size_t size = (size_t)(strrchr(node->path, '/') - node->path);
+        (void)snprintf(folder.path, sizeof folder.path, "%.*s", (int)linux_max(size, 1), node->path);
+        linux_lookup(kernel, &folder);
+        node = &folder;
+    }
+    if (!is_permitted(&thread->process->credentials, linux_overlay_describe(node), wanted)) {
+        container->has_ignored_permission = true;
+        container->settings.ignore_permission(container->settings.context, node->path);
+    }
+}
+
 /* --- setting up --- */
 
 static void set_attributes(struct linux_kernel *kernel, const char *path, struct sim_disk_attributes from)

@@ -22,6 +22,7 @@ struct linux_container_files {
     struct linux_mount_point *points;
     uint32_t point_count;
     bool has_started;
+    bool has_ignored_permission;
     struct base_map changes; /* Of host files, by path: see overlay.c. */
 };
 
@@ -44,6 +45,8 @@ struct linux_mount_point *linux_mount_point_of(const struct linux_files *files, 
 struct linux_volume *linux_volume_of(struct linux_files *files, const char *path);
 /* Returns -EROFS on a read-only mount. */
 int linux_container_check_writable(const struct linux_node *node);
+/* Reports it if Linux would refuse this access (R_OK, W_OK) to a file, or to the folder of a new one. */
+void linux_container_note_access(const struct linux_node *node, int wanted);
 void linux_container_free(struct linux_files *files);
 
 /* --- overlay.c --- */
@@ -77,6 +80,8 @@ void linux_share_detach(struct linux_volume *view);
 struct linux_volume *linux_share_next(const struct linux_files *files, uint32_t *slot);
 /* Steps through the inodes that other mounts have for the same file, after `last`, which is NULL at first. */
 struct linux_inode *linux_share_next_twin(const struct linux_inode *inode, const struct linux_inode *last);
+/* Call before a burst: the machine's disk faults then apply to what it does on shared volumes. */
+void linux_shares_enter(struct linux_kernel *kernel);
 void linux_share_changed(struct linux_volume *view);
 /* Completes a sync of the file, or of the whole volume for a handle without an inode. */
 void linux_share_sync(struct linux_handle *handle);

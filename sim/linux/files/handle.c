@@ -363,6 +363,8 @@ static int prepare_existing(struct linux_kernel *kernel, struct linux_node *node
     if (error < 0 || (node->file == 0 && (flags & O_ACCMODE))) {
         return error < 0 ? error : -EROFS;
     }
+    int access = flags & O_ACCMODE;
+    linux_container_note_access(node, (access != O_WRONLY ? R_OK : 0) | (access != O_RDONLY ? W_OK : 0));
     return flags & O_TRUNC ? resize_node(kernel, node, 0) : 0;
 }
 

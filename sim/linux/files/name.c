@@ -4,6 +4,7 @@
 #include "sim/linux/kernel.h"
 
 #include <sys/mman.h>
+#include <unistd.h>
 
 static int check_length(const struct linux_node *node, size_t extra)
 {
@@ -21,6 +22,7 @@ static int add_name(struct linux_node *node, disk_file file)
     if (error < 0) {
         return error;
     }
+    linux_container_note_access(node, W_OK);
     sim_disk_create(node->volume->disk, 0, file, linux_node_name(node));
     linux_lookup(node->volume->kernel, node);
     error = linux_volume_result(node->volume);

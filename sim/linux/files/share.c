@@ -1,8 +1,9 @@
 /* Volumes that several machines mount. Machines run in turn, so one sim_disk serves as their common page cache.
  *
- * Fault model. A sync takes as long as one on the machine's own disk, and fails with it. Only one machine has
- * unsynced changes at a time: when another one writes, those become durable, as write-back allows. A power loss
- * of that machine tears them, unless another machine has a file of the volume open; the report notes that. */
+ * Fault model. A machine meets the faults of its own disk here too: errors, the capacity, lies and misdirected writes.
+ * A sync takes as long as one on that disk, and fails with it. Only one machine has unsynced changes at a time: when
+ * another one writes, those become durable, as write-back allows. A power loss of that machine tears them, unless
+ * another machine has a file of the volume open; the report notes that. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
@@ -87,11 +88,28 @@ static void complete_operations(struct linux_share *share)
     }
 }
 
+void linux_shares_enter(struct linux_kernel *kernel)
+{
+    uint32_t slot = 0;
+    for (struct linux_volume *view; (view = linux_share_next(kernel->files, &slot));) {
+        const struct sim_disk_behaviour *own = sim_disk_behaviour(kernel->options.disk);
+        sim_disk_behave(view->disk, &(struct sim_disk_behaviour){.read_error_ppm = own->read_error_ppm,
+                                                                 .write_error_ppm = own->write_error_ppm,
+                                                                 .misdirect_ppm = own->misdirect_ppm,
+                                                                 .full_bytes = own->full_bytes,
+                                                                 .is_lying = own->is_lying});
+    }
+}
+
+/* The changes are not those of the machine whose faults are in effect. */
 static void write_all_back(struct linux_share *share)
 {
+    struct sim_disk_behaviour behaviour = *sim_disk_behaviour(share->disk);
+    sim_disk_behave(share->disk, &(struct sim_disk_behaviour){0});
     for (int round = 0; round < 2; round++) { /* The first only ages recent changes. */
         (void)sim_disk_write_back(share->disk);
     }
+    sim_disk_behave(share->disk, &behaviour);
 }
 
 void linux_share_changed(struct linux_volume *view)
@@ -115,6 +133,14 @@ void linux_share_sync(struct linux_handle *handle)
         sim_disk_sync(share->disk, 0, handle->inode->file);
     }
     complete_operations(share);
+    for (struct linux_volume *view = share->views; view && sim_disk_behaviour(share->disk)->misdirect_ppm > 0;
+         view = view->next_view) {
+        for (struct linux_inode *inode = view->inodes; inode; inode = inode->next) {
+            if (!inode->has_stores) {
+                linux_mirror_refresh(inode, 0, LINUX_FILE_BYTES_MAX);
+            }
+        }
+    }
 }
 
 void linux_shares_publish(struct linux_files *files)

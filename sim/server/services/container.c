@@ -7,6 +7,7 @@
 #include "sim/base/memory.h"
 #include "sim/check/utf8.h"
 #include "sim/server/cache.h"
+#include "sim/server/mounts.h"
 #include "sim/server/sdk/sdk.h"
 
 #include <assert.h>
@@ -129,9 +130,14 @@ bool server_service_accepts(struct server_exit *exit)
 
 /* --- the container --- */
 
+static const struct server_service *service_on(const struct server_node *node)
+{
+    return node->machine->as_app.options->service;
+}
+
 static void describe_file(void *context, const char *path, struct sim_disk_attributes *attributes)
 {
-    const struct server_service *service = context;
+    const struct server_service *service = service_on(context);
     const json_t *owner = json_object_get(service->image->owners, path);
     if (owner) {
         attributes->user = (uint32_t)json_integer_value(json_array_get(owner, 0));
@@ -143,7 +149,7 @@ static void describe_file(void *context, const char *path, struct sim_disk_attri
 /* Beside the image in the cache, under a hash of its bytes. It appears by a rename, once it is complete. */
 static bool store_program(void *context, struct base_bytes bytes, char host_path[LINUX_PATH_BYTES])
 {
-    const struct server_service *service = context;
+    const struct server_service *service = service_on(context);
     char partial[LINUX_PATH_BYTES + 16];
     struct stat facts;
     (void)snprintf(host_path, LINUX_PATH_BYTES, "%.4000s/../program-%016" PRIx64 "%016" PRIx64,
@@ -157,6 +163,37 @@ static bool store_program(void *context, struct base_bytes bytes, char host_path
     is_written = fd >= 0 && close(fd) == 0 && is_written && rename(partial, host_path) == 0;
     (void)remove(partial);
     return is_written;
+}
+
+/* --server-build covers the image. Its files would add kilobytes to the --inputs of a replay line. */
+static void note_file(void *context, const char *path, const char *host_path)
+{
+    const struct server_node *node = context;
+    if (!server_path_below(host_path, service_on(node)->image->image->root)) {
+        server_inputs_note_file(&node->server->inputs, path, host_path);
+    }
+}
+
+static void ignore_permission(void *context, const char *path)
+{
+    const struct server_node *node = context;
+    char printable[160];
+    (void)server_printable(base_bytes_of(path), printable, sizeof printable);
+    check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
+                "file permissions are not enforced: Linux would have denied %s an access to %s",
+                node->machine->name, printable);
+}
+
+void server_service_note_damage(const struct server_node *node)
+{
+    const struct server_service *service = server_service_of(node->machine);
+    for (uint32_t i = 0; service && i < service->mount_count; i++) {
+        if (service->mounts[i].settings.kind == LINUX_MOUNT_SHARED) {
+            check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
+                        "damage to the files of %s spared the shared volume at %.150s", service->name,
+                        service->mounts[i].settings.path);
+        }
+    }
 }
 
 static void add_line(struct base_buffer *text, const char *line)
@@ -218,11 +255,13 @@ static bool make_container(struct server_node *node, const struct server_service
                                               .mount_count = service->mount_count,
                                               .is_read_only = json_is_true(
                                                   json_object_get(service->settings, "read_only")),
-                                              .context = (void *)(uintptr_t)service,
+                                              .context = node,
                                               .describe = describe_file,
-                                              .store_program = store_program};
+                                              .store_program = store_program,
+                                              .ignore_permission = ignore_permission};
     bool is_made = linux_kernel_use_container(node->kernel, &container, error);
     free(mounts);
+    linux_kernel_watch_files(node->kernel, note_file, node);
     node->has_programs = true; /* It sees nothing of --program and --mount. */
     server_sdk_install(node);
     (void)linux_kernel_install_file(node->kernel, SERVICE_STOP_FAULTS, 0755,
@@ -366,6 +405,11 @@ static const char *create(struct sim_world *world, const char *name, sim_machine
     (void)snprintf(note, sizeof note, SIM_SERVICE_NOTE "%s", name);
     sim_app_note(world, machine->number, base_bytes_of(note));
     service_declare_commands(world, service);
+    if (project->override[0] != '\0') {
+        check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
+                    "%s was not read, as with docker compose -f; `docker compose config` merges it",
+                    project->override);
+    }
     *out = machine->number;
     return NULL;
 }

@@ -46,6 +46,7 @@ struct server_project {
     uint32_t count;
     uint32_t share_count;
     char *description;
+    char override[32]; /* The name of a file beside it that Docker merges by default, or "". */
 };
 
 /* In server_run. */

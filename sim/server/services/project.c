@@ -131,6 +131,23 @@ static void describe(struct server *server)
     json_decref(whole);
 }
 
+static void find_override(struct server_project *project)
+{
+    static const char *const stems[] = {"compose.", "docker-compose."};
+    const char *name = basename(project->path);
+    for (size_t i = 0; i < 4; i++) {
+        const char *stem = stems[i / 2];
+        char path[SERVER_PATH_MAX];
+        int folder = (int)(name - project->path);
+        (void)snprintf(path, sizeof path, "%.*s%soverride.%s", folder, project->path, stem,
+                       i % 2 ? "yml" : "yaml");
+        if (strncmp(name, stem, strlen(stem)) == 0 && !strchr(name + strlen(stem), '.') &&
+            access(path, F_OK) == 0) {
+            (void)snprintf(project->override, sizeof project->override, "%.31s", basename(path));
+        }
+    }
+}
+
 bool server_project_open(struct server *server, char error[SERVER_ERROR_MAX])
 {
     const struct server_options *options = &server->options;
@@ -160,6 +177,7 @@ bool server_project_open(struct server *server, char error[SERVER_ERROR_MAX])
         return false;
     }
     describe(server);
+    find_override(project);
     return true;
 }
 

@@ -32,6 +32,8 @@ void server_service_start(struct server_node *node);
 /* Prepares a command as `docker exec` would. `binary` receives the program. Returns NULL, or why it cannot. */
 const char *server_service_prepare(struct server_node *node, const char *const *arguments,
                                    struct server_binary *binary, struct server_command *out);
+/* Call after rot, truncation or removal, which reach only the machine's own disk. */
+void server_service_note_damage(const struct server_node *node);
 /* The row of the exit table: a service may complete, and may fail if its `restart` covers that. */
 bool server_service_accepts(struct server_exit *exit);
 /* Takes every record of an SDK, which is a json_t. */
