@@ -7,11 +7,19 @@ set -eu
 sdk=$root/scenarios/compose/sdk
 
 # fuzz STATUS PATTERN SEEDS DEEP_SEEDS [OPTION…]; 0 seeds leave the row to a deep run.
+# That also checks that a failure replays from its printed line, and that the first two seeds repeat.
 fuzz() {
-    status=$1 pattern=$2 seeds=$3
+    row_status=$1 row_pattern=$2 seeds=$3
     [ "${FAULTLINE_DEEP:-}" != 1 ] || seeds=$4
     shift 4
-    [ "$seeds" = 0 ] || gives "$status" "$pattern" fuzz "$file" --images images --seeds "$seeds" "$@"
+    [ "$seeds" != 0 ] || return 0
+    gives "$row_status" "$row_pattern" fuzz "$file" --images images --seeds "$seeds" "$@"
+    [ "${FAULTLINE_DEEP:-}" = 1 ] || return 0
+    ! grep -q '^replay it with' out || replays "$row_status" "$row_pattern"
+    "$faultline" fuzz "$file" --images images --seeds 2 --verify "$@" >out 2>&1 || [ "$row_status" != 0 ] ||
+        fail "$* --verify"
+    has '^1 scenario: '
+    ! grep -i 'diverge' out || fail "$* does not repeat"
 }
 
 case $2 in
@@ -20,7 +28,7 @@ orders)
     flock "$DEBS" sh "$root/scenarios/compose/orders/images.sh" images
     fuzz 1 'expected client to keep its assertion: no order counts twice' 1 20 --env RETRY=blind
     fuzz 0 'open: sometimes "an order was sent twice"' 0 5 --env RETRY=blind --faults none
-    fuzz 0 '1 held' 0 20 --verify
+    fuzz 0 '1 held' 0 20
     fuzz 0 '1 held' 1 20 --faults crash
     ;;
 rules)
@@ -30,7 +38,6 @@ rules)
     image right rules/right:1 --add "$sdk" --add "$here/rules/both" --add "$here/rules/right" \
         --config '{"Cmd":["sleep","infinity"]}'
     fuzz 0 '1 held' 2 100
-    fuzz 0 '1 held' 0 10 --verify
     fuzz 1 'main/serial_driver_alone in right exited with status 3' 1 10 --env BREAK=exit --param template=main
     fuzz 1 '"this never happens": true in 0 of 100' 0 100 --env BREAK=never
     fuzz 3 'no program has called setup_complete' 1 1 --env BREAK=setup
@@ -44,7 +51,7 @@ postgres)
             "Volumes":{"/var/lib/postgresql/data":{}},
             "Env":["PATH=/usr/lib/postgresql/15/bin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin","PGDATA=/var/lib/postgresql/data"]}'
     fuzz 0 'only exits and health checks were checked' 0 10
-    fuzz 0 '1 held' 0 10 --faults power_off --verify
+    fuzz 0 '1 held' 0 10 --faults power_off
     fuzz 0 '1 held' 0 10 --env COMMIT=off
     fuzz 1 'writer exited unexpectedly: exit status 1 after: an acknowledged row is lost' 0 20 --env COMMIT=off \
         --faults power_off

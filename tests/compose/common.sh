@@ -16,3 +16,10 @@ image() {
     shift
     flock "$DEBS" python3 "$root/scenarios/compose/make_image.py" "$archive" "$@"
 }
+
+# replays STATUS PATTERN: the first replay line in `out` gives that result, with the digest that it names.
+replays() {
+    eval "set -- \"\$@\" $(sed -n '/^replay it with/{n;s/^ *[^ ]* //p;q;}' out)"
+    gives "$@"
+    ! grep 'the replay differs' out || fail "the replay line gives another run"
+}

@@ -9,7 +9,7 @@ end
 local function case(name, seeds, run)
   scenario(name) { seeds = seeds, run = function(c)
     local services = c:compose "containers.yaml"
-    run(c, services.one, services.two)
+    run(c, services.one, services.two, services.three)
   end }
 end
 
@@ -55,6 +55,9 @@ commands("what entry scripts do", {
   "install -d -o app -g app -m 1777 /srv/own/db; test $(stat -c %U:%a /srv/own/db) = app:1777",
   "printf '#!/usr/bin/dumb-init /bin/sh\\nexit 7\\n' >/tmp/entry; chmod +x /tmp/entry; /tmp/entry || test $? = 7",
   "ip -o -4 addr list eth0 | grep ' 172.20.0.5/'",
+  "gosu app sh -c 'setsid sleep 60 >/dev/null 2>&1 & echo $! >/tmp/pid'; sleep 1; gosu app kill $(cat /tmp/pid)",
+  "f=$(mktemp); echo made-up:x:4321:4321::/:/bin/sh >$f; chmod 644 $f; gosu 4321 env NSS_WRAPPER_PASSWD=$f " ..
+    "NSS_WRAPPER_GROUP=/etc/group LD_PRELOAD=libnss_wrapper.so id -un | grep made-up",
 })
 
 case("a user, a folder and read-only mounts", 1, function(c, one, two)
@@ -110,4 +113,42 @@ case("a power loss spares what another container wrote", 4, function(c, one, two
   sh(c, one, "echo text >/shared/own")
   one:power_off()
   sh(c, two, "grep text /www/theirs")
+end)
+
+case("disk faults reach every kind of volume", 1, function(c, one, two)
+  for _, folder in ipairs { "/srv/own", "/data", "/bound", "/shared" } do
+    sh(c, one, "cd " .. folder .. "; echo text >old; sync old .")
+    one:disk { error = { read = 1 } }
+    sh(c, one, "cat " .. folder .. "/old 2>&1 | grep 'Input/output error'")
+    one:disk { error = { read = 0, write = 1 } }
+    sh(c, one, "dd if=/dev/zero of=" .. folder .. "/new bs=4k count=4 2>&1 | grep 'Input/output error'")
+    sh(c, two, "echo text >/www/theirs; grep text /www/theirs")
+    one:disk { error = { write = 0 }, full = 1*MiB }
+    sh(c, one, "cd " .. folder .. "; dd if=/dev/zero of=big bs=1M count=2 2>&1 | grep 'No space'; rm big")
+    one:disk { full = 1024*MiB }
+  end
+end)
+
+case("a disk lies about a shared volume", 4, function(c, one)
+  one:disk { lie = true }
+  sh(c, one, "cd /shared; echo text >a; echo text >b; sync a b .")
+  one:power_off()
+  one:restart()
+  sometimes("a synced file is lost", sh(c, one, "cat /shared/a /shared/b || true") ~= "text\ntext\n")
+end)
+
+case("faults that spare a shared volume are reported", 1, function(c, one, two)
+  spawn(function() c:exec({ "flock", "/www/lock", "sleep", "3" }, { on = two }) end)
+  sleep(1)
+  sh(c, one, "echo text >/shared/own")
+  one:power_off()
+  one:disk { rot = 1 }
+  sh(c, two, "grep text /www/own")
+end)
+
+case("an entry script under dumb-init gets the stop signal", 1, function(c, _, two, three)
+  sh(c, two, "test $(cat /www/entered) = 999")
+  three:stop()
+  eventually(function() return not three.alive end, { within = 2 })
+  sh(c, two, "test -e /www/stopped")
 end)

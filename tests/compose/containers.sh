@@ -6,14 +6,16 @@ set -eu
 . "$(dirname "$0")/common.sh"
 mkdir -p bound built/usr/bin
 "$2" -o built/usr/bin/peer "$here/peer.c"
-image probe probe:1 --packages busybox,gosu,util-linux,coreutils,findutils,bash,dumb-init \
+image probe probe:1 --packages busybox,gosu,util-linux,coreutils,findutils,bash,dumb-init,libnss-wrapper \
     --add "$here/probe" --add built \
     --own /var/lib/app=999:999:700 --own /etc/app/key=999:999:600 \
     --config '{"Cmd":["sleep","infinity"],"Volumes":{"/data":{}}}'
 cp "$here/containers.yaml" "$here/containers.lua" .
 echo host >bound/file
 echo hello >note
-gives 0 '9 held' run containers.lua --images images --jobs 1
+gives 0 '13 held' run containers.lua --images images --jobs 1
+has 'a power loss spared what one wrote in /shared'
+has 'damage to the files of one spared the shared volume at /shared'
 ! grep "only crashes" out || fail "the scenario has checks of its own"
 is "the bound folder on the host" "file host" "$(ls bound) $(cat bound/file)"
 finish

@@ -24,6 +24,11 @@ services:
     volumes:
       - shared:/www
       - shared:/view:ro
+  three:
+    <<: *idle
+    entrypoint: /entry.sh
+    volumes:
+      - shared:/shared
 volumes:
   own:
   shared:

@@ -45,6 +45,18 @@ A=shell && export A
 with 1 'replay .* --env A=shell' "$show"
 with 1 'after: option|' "$show" --env A=option
 
+# What the report says was not done.
+with 0 'Linux would have denied app an access to /etc (' 'user: "7"
+command: touch /tmp/own /etc/new'
+with 0 'Linux would have denied app an access to /etc/passwd (' 'user: "7"
+command: sh -c "cat /etc/group; true >>/etc/passwd"'
+with 0 '1 held' 'user: "7"
+command: sh -c "cat /etc/passwd /proc/self/status >/tmp/own 2>/dev/null; . /usr/lib/sdk.sh; setup_complete"'
+! grep 'would have denied\|was not read' out || fail "found a note without a cause"
+touch project/compose.override.yml
+with 0 'note: compose.override.yml was not read' ''
+rm project/compose.override.yml
+
 # Exits and health.
 with 0 '1 held' 'command: "true"'
 with 0 'excused exit.*app has a restart policy' 'restart: on-failure
@@ -62,7 +74,7 @@ with 0 'only exits and health checks were checked' 'healthcheck: {test: [CMD, "t
     --faults all --param duration=20s --verify
 with 0 'exit: 1 planted, 1 detected' 'command: sh -c "while sleep 1; do true; done"' --plant exit
 
-# A template from a bind. Of the commands, only the failing one is needed.
+# A template from a bind.
 mkdir -p project/tests/main
 printf '#!/bin/sh\nsleep 1\n' >project/tests/main/anytime_idle
 printf '#!/bin/sh\nsleep 2; echo broken >&2; exit 4\n' >project/tests/main/serial_driver_fail
@@ -71,12 +83,6 @@ volumes: [./tests:/opt/antithesis/test/v1:ro]'
 with 2 'anytime_idle is not an executable file' "$template"
 chmod +x project/tests/main/*
 with 1 'the command main/serial_driver_fail in app exited with status 4 after: broken' "$template"
-set -- project/compose.yaml --images images --seed 1 --param duration=3s
-gives 1 'command main/serial_driver_fail on a1' explain "$@" --jobs 1
-gives 1 'actions →' shrink "$@" -o small.lua
-has serial_driver_fail small.lua
-! grep anytime_idle small.lua || fail "shrink kept a needless command"
-gives 1 'exited with status 4' run small.lua --compose project/compose.yaml --images images
 
 # A driver that never ends is killed for an eventually_ command, and otherwise leaves the run without a verdict.
 rm project/tests/main/*

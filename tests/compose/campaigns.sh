@@ -1,0 +1,108 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# campaigns.sh PROGRAM: what a campaign offers for scenarios also works for a Compose file.
+# shellcheck disable=SC2016 # Compose expands the variables.
+set -eu
+# shellcheck source=tests/compose/common.sh
+. "$(dirname "$0")/common.sh"
+image base base:1 --add "$root/scenarios/compose/sdk" --config '{"Cmd":["sleep","infinity"]}'
+mkdir -p project/tests/main
+cat >project/compose.yaml <<'END'
+services:
+  a-service-with-a-long-name:
+    image: base:1
+    command: httpd -f
+  tester:
+    image: base:1
+    environment: {STATUS: "${STATUS:-0}"}
+    command: sh -c ". /usr/lib/sdk.sh; setup_complete; exec sleep infinity"
+    volumes: [./tests:/opt/antithesis/test/v1:ro]
+END
+printf '#!/bin/sh\nsleep 1\n' >project/tests/main/anytime_idle
+printf '#!/bin/sh\nsleep 4; echo a1 is broken >&2; exit $STATUS\n' >project/tests/main/serial_driver_fail
+chmod +x project/tests/main/*
+set -- --images images --param duration=5s
+failure='the command main/serial_driver_fail in tester exited with status 4 after: a1 is broken'
+
+# Of the environment, only the variables that the file uses are printed and stored.
+export STATUS=4 UNRELATED=unrelated-value
+gives 1 "$failure" fuzz project/compose.yaml "$@" --seeds 4 --jobs 1 --db whole.db --json whole.json --html whole.html
+has 'replay .* --env STATUS=4'
+! grep -a UNRELATED out whole.* || fail "a variable that the file does not use was kept"
+
+# Timelines and events have the services' names.
+has 's  tester  *note: main/serial_driver_fail ends'
+has 's  world .* a-service-with-a-long-name'
+! grep '^ .*s  .*\<a[12]\>' out || fail "the timeline has numbers for names"
+signature=$(sed -n '/^new findings/{n;p;q;}' out)
+unset STATUS
+replays 1 "$failure"
+set -- "$@" --env STATUS=4
+gives 1 's  tester  .*log' replay project/compose.yaml "$@" --seed 1 -v
+has 's  ~th-a-long-name  .*runs the service'
+
+echo "$signature" >known
+gives 0 '^known findings' fuzz project/compose.yaml "$@" --seeds 2 --jobs 1 --known known
+
+# Of the commands, only the failing one is needed.
+gives 1 'command main/serial_driver_fail on tester' explain project/compose.yaml "$@" --seed 1 --jobs 1
+gives 1 'actions →' shrink project/compose.yaml "$@" --seed 1 -o small.lua
+has serial_driver_fail small.lua
+! grep anytime_idle small.lua || fail "shrink kept a needless command"
+gives 1 "$failure" run small.lua --compose project/compose.yaml --images images --env STATUS=4
+
+# Shards add up to the whole. A variable from the environment does not keep a campaign from resuming.
+set -- project/compose.yaml --images images --param duration=5s --seeds 4 --jobs 1
+export STATUS=4
+gives 1 '(2 runs)' fuzz "$@" --shard 1/2 --db 1.db --resume-or-start
+gives 1 '(2 runs)' fuzz "$@" --shard 2/2 --db 2.db --resume-or-start
+STATUS=5
+gives 2 'was started with --env STATUS=4' fuzz "$@" --shard 2/2 --db 2.db --resume-or-start
+unset STATUS
+gives 1 '(2 runs)' fuzz --db 2.db --resume
+gives 1 '(4 runs)' merge 1.db 2.db -o merged.db
+has '4  command main/serial_driver_fail in tester'
+
+# A bundle names no file of the host unless its reader does.
+cp -r "$root/scenarios/compose/fuzzer" own
+cat >own/measure.lua <<'END'
+experiment "start" { trials = 2, run = function(c)
+  c:compose()
+  record("set_up", now())
+end }
+END
+gives 0 '1 held' sweep own/measure.lua --compose project/compose.yaml --images images -o figures --jobs 1
+gives 0 '' bundle figures -o bundle.tar.gz
+gives 2 'the bundle was made with --compose' verify bundle.tar.gz
+gives 0 '2 matched' verify bundle.tar.gz --compose project/compose.yaml --images images --jobs 1
+
+# A copy of the fuzzer can be changed.
+sed -i 's/^    c:end_boot()/&; expect(#project.services == 3)/' own/fuzz.lua
+gives 1 'own/fuzz.lua:[0-9]*: ' fuzz own/fuzz.lua --compose project/compose.yaml --images images --seeds 1 --faults crash
+
+# The command of the CI configuration runs.
+mkdir ci
+cp -r project/. ci
+cp images/base.tar ci/images.tar
+cd ci
+gives 0 'fuzzes compose.yaml in CI' init --compose compose.yaml
+command=$(sed -n 's/.* faultline \(fuzz compose.yaml .*\) --shard auto .*/\1/p' .github/workflows/*.yml)
+# shellcheck disable=SC2086 # They are separate words.
+gives 0 '1 held' $command --shard 1/100 --param duration=5s --jobs 1
+cd ..
+
+# services COUNT: each asks the first one for a page.
+services() {
+    echo 'services:
+  s1: {image: "base:1", command: httpd -f -h /etc, healthcheck: {test: [CMD, "true"], interval: 5s}}'
+    for i in $(seq 2 "$1"); do
+        echo "  s$i: {image: 'base:1', command: sh -c 'wget -q -O - s1/passwd; exec sleep infinity',
+    depends_on: {s1: {condition: service_healthy}}}"
+    done
+}
+services 64 >many.yaml
+gives 0 '1 held' fuzz many.yaml --images images --seeds 1 --faults all --param duration=10s --db many.db
+gives 0 'only exits and health checks were checked' merge many.db -o merged.db
+services 65 >many.yaml
+gives 2 'many.yaml:129: found more than 64 services' fuzz many.yaml --images images
+finish
