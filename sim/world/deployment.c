@@ -159,8 +159,10 @@ const char *sim_member_damage(struct sim_world *world, sim_machine_number member
         sim_disk_remove_files(machine->disk, part);
     }
     machine->has_forgotten = true;
-    machine->as_member.survivor_count = 0;
-    check_wipe(world->check, world->now_ns, member);
+    if (sim_is_member(machine)) {
+        machine->as_member.survivor_count = 0;
+        check_wipe(world->check, world->now_ns, member);
+    }
     return NULL;
 }
 

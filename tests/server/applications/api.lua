@@ -108,6 +108,10 @@ case("disk faults", function(c)
   a:crash()
   expect(count_after("wipe") == 0)
   a:crash()
+  a:disk { file = "/n", remove = true }
+  a:restart()
+  expect(a:await("^count (%d+)") == "0")
+  a:crash()
   a:wipe()
   a:disk { error = { sync = 1 } }
   a:restart()
