@@ -339,3 +339,24 @@ for _, part in ipairs { "log", "data" } do
     end,
   }
 end
+
+-- A write that fails may leave the file ending within a record. Unless recovery cuts that rest off, new records
+-- follow it, and the next recovery loses them.
+scenario "disk: a long record is written in part, and the member restarts twice" {
+  tags = { "disk", "error" }, seeds = 10,
+  cluster = { members = 1 },
+  run = function(c)
+    local client, m = c:client { timeout = 1*s }, c[1]
+    local function put(value) eventually(function() return (client:put("k", value)) end, { within = 10*s }) end
+    put("first")
+    m:disk { error = { write = 1 } }
+    client:put("k", ("x"):rep(8000))
+    eventually(function() return not m.alive end, { within = 10*s })
+    m:disk { error = { write = 0 } }
+    m:restart()
+    put("last")
+    m:crash()
+    m:restart()
+    eventually(function() return client:get("k") == "last" end, { within = 10*s })
+  end,
+}
