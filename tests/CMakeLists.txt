@@ -128,6 +128,9 @@ target_link_libraries(view PRIVATE PkgConfig::FAULTLINE_JANSSON)
 include(linux/tests.cmake)
 faultline_test(sim . SOURCES disk_rig.c test_clock.c test_disk.c test_disk_random.c test_disk_wal.c test_dist.c
     test_memory.c test_queue.c test_random.c test_record.c test_trace.c test_world.c)
+faultline_test_program(sim_affinity sim SOURCES sim/affinity.c)
+target_link_options(sim_affinity PRIVATE
+    LINKER:--wrap=sched_getcpu,--wrap=sched_getaffinity,--wrap=sched_setaffinity,--wrap=clock_gettime,--wrap=fopen)
 
 faultline_test(check . SOURCES rig.c test_bootstrap.c test_calm.c test_catchup.c test_configuration.c test_election.c test_forms.c test_history.c
     test_import.c test_leading.c test_lease.c test_linear.c test_log.c test_persisted.c test_reply.c test_restraint.c test_service.c test_sheet.c test_signature.c test_sticky.c test_store.c test_thrift.c

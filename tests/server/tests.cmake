@@ -3,11 +3,11 @@ faultline_test(server . SOURCES test_etcd.c test_http.c test_tls.c NEEDS faultli
 faultline_test_script(server_scenarios "server" server/scenarios.sh $<TARGET_FILE:faultline>)
 faultline_test_script(server_drivers "server" server/drivers.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(server_replay "server" server/replay.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
-faultline_test_script(server_digests "server;unsanitized" server/digests.sh $<TARGET_FILE:faultline>)
+faultline_test_script(server_digests "server;unsanitized" server/digests.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 add_test(NAME server_image_archives COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/server/image_archives.py
     $<TARGET_FILE:faultline>)
 set_tests_properties(server_image_archives PROPERTIES LABELS server TIMEOUT ${hang_timeout})
-foreach(name accounting hosts images shipped bugs claims commands containers determinism differential errors examples get operations versions)
+foreach(name accounting hosts images shipped bugs claims commands containers determinism differential downgrade errors examples get operations versions)
     faultline_test_script(server_${name} "server;unsanitized" server/${name}.sh $<TARGET_FILE:faultline>
         ${CMAKE_C_COMPILER})
 endforeach()

@@ -26,6 +26,9 @@ for etcd in $FAULTLINE_ETCD_VERSIONS; do
     if [ -n "$previous" ]; then
         gives 0 ' 0 did not' run "$root/scenarios/servers/upgrade.lua" --seeds 1 --jobs 1 --server etcd \
             --server-binary "$previous" --server-binary "new=$etcd" --param "downgrade=$([ "$minor" -ge 6 ] && echo true || echo false)"
+        [ "$minor" -lt 6 ] || gives 0 '1 held' fuzz --seeds 2 --jobs 1 --server etcd --server-binary "$previous" \
+            --server-binary "new=$etcd" --param upgrade=new --param downgrade=true --param faults=crash \
+            --param workloads=registers --param features=none
     fi
     previous=$etcd
 done

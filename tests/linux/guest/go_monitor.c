@@ -1,0 +1,66 @@
+/* An imitation of the Go runtime's threads, as far as the kernel recognises them. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tests/linux/guest/guest.h"
+
+#include <linux/futex.h>
+#include <sys/epoll.h>
+
+enum { SLEEP_COUNT = 6 };
+
+static int has(const char *word)
+{
+    return strstr(guest_argument, word) != NULL;
+}
+
+static long now_us(void)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return now.tv_sec * 1000000 + now.tv_nsec / 1000;
+}
+
+/* All of Go's threads wait at one instruction; here it is that of syscall(). */
+static void park(const struct timespec *timeout)
+{
+    int word = 0;
+    syscall(SYS_futex, &word, FUTEX_WAIT_PRIVATE, 0, timeout);
+}
+
+static void *monitor(void *unused)
+{
+    long slept_us[SLEEP_COUNT];
+    syscall(SYS_nanosleep, &(struct timespec){0, has("other") ? 21000 : 20000}, NULL);
+    park(MILLISECONDS(10));
+    for (int i = 0; i < SLEEP_COUNT; i++) {
+        long before = now_us();
+        syscall(SYS_nanosleep, MILLISECONDS(5), NULL);
+        slept_us[i] = now_us() - before;
+    }
+    printf("late by %ld ms, then by %ld ms\n", slept_us[0] / 1000 - 5, slept_us[SLEEP_COUNT - 1] / 1000 - 5);
+    exit(0);
+    return unused;
+}
+
+static void *poller(void *unused)
+{
+    struct epoll_event events[128];
+    epoll_pwait(epoll_create1(0), events, 128, -1, NULL);
+    return unused;
+}
+
+/* The argument says whether there is a network "poller", and whether the main thread is "parked", in a "cgo" call
+ * or otherwise in a system call. With "other", the first sleep is not the monitor's. */
+CASE(go_monitor)
+{
+    pthread_t thread;
+    if (has("poller")) {
+        pthread_create(&thread, NULL, poller, NULL);
+    }
+    pthread_create(&thread, NULL, monitor, NULL);
+    if (has("parked")) {
+        park(NULL);
+    } else if (has("cgo")) {
+        pthread_join(thread, NULL);
+    }
+    pause();
+}
