@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "tests/check/rig.h"
+#include "tests/check/expect.h"
 
 #include <criterion/criterion.h>
-
-#define EXPECT(judge) cr_assert_eq(rig_verdict(&rig), judge, "said: %s", rig_sentence(&rig))
 
 /* Client 11 puts k = v1, v2 at revisions 2 and 3 and is answered. */
 static void begin(struct rig *rig)
@@ -28,7 +26,7 @@ Test(check_history, reads_the_newest)
     struct wire_request get = rig_get_request("k");
     uint64_t call = rig_invoke(&rig, 12, &get);
     rig_return_get(&rig, 12, call, &get, 3, "v2", 3, 2);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
 }
 
@@ -39,7 +37,7 @@ Test(check_history, stale_linearizable_read)
     struct wire_request get = rig_get_request("k");
     uint64_t call = rig_invoke(&rig, 12, &get);
     rig_return_get(&rig, 12, call, &get, 2, "v1", 2, 1);
-    EXPECT(CHECK_HISTORY);
+    EXPECT(CHECK_HISTORY, "stale result");
     rig_release(&rig);
 }
 
@@ -55,7 +53,7 @@ Test(check_history, a_read_that_began_before_may_be_older)
     rig_put(&rig, "k", "v1", 0, 1);
     rig_return_put(&rig, 11, write, &put, 2);
     rig_return_get(&rig, 12, read, &get, 1, NULL, 0, 0);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
 }
 
@@ -67,7 +65,7 @@ Test(check_history, serializable_read_may_be_old)
     get.op.flags = KV_SERIALIZABLE;
     uint64_t call = rig_invoke(&rig, 12, &get);
     rig_return_get(&rig, 12, call, &get, 2, "v1", 2, 1);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
 }
 
@@ -82,7 +80,7 @@ Test(check_history, serializable_read_goes_back_on_one_member)
     rig_wait(&rig, RIG_SECOND);
     call = rig_invoke(&rig, 12, &get);
     rig_return_get(&rig, 12, call, &get, 2, "v1", 2, 1);
-    EXPECT(CHECK_HISTORY);
+    EXPECT(CHECK_HISTORY, "revision decreased");
     rig_release(&rig);
 }
 
@@ -94,7 +92,7 @@ Test(check_history, serializable_read_is_a_state_that_was)
     get.op.flags = KV_SERIALIZABLE;
     uint64_t call = rig_invoke(&rig, 12, &get);
     rig_return_get(&rig, 12, call, &get, 3, "v1", 2, 1);
-    EXPECT(CHECK_HISTORY);
+    EXPECT(CHECK_HISTORY, "expected revision 3 (version 2");
     rig_release(&rig);
 }
 
@@ -105,7 +103,7 @@ Test(check_history, value_that_nobody_put)
     struct wire_request get = rig_get_request("k");
     uint64_t call = rig_invoke(&rig, 12, &get);
     rig_return_get(&rig, 12, call, &get, 3, "v3", 3, 2);
-    EXPECT(CHECK_HISTORY);
+    EXPECT(CHECK_HISTORY, "differs from the value put");
     rig_release(&rig);
 }
 
@@ -116,7 +114,7 @@ Test(check_history, revision_of_the_future)
     struct wire_request get = rig_get_request("k");
     uint64_t call = rig_invoke(&rig, 12, &get);
     rig_return_get(&rig, 12, call, &get, 4, "v2", 3, 2);
-    EXPECT(CHECK_HISTORY);
+    EXPECT(CHECK_HISTORY, "revision without a write");
     rig_release(&rig);
 }
 
@@ -127,7 +125,7 @@ Test(check_history, acknowledged_but_applied_by_nobody)
     struct wire_request put = rig_put_request("l", "v");
     uint64_t call = rig_invoke(&rig, 12, &put);
     rig_return_put(&rig, 12, call, &put, 3);
-    EXPECT(CHECK_HISTORY);
+    EXPECT(CHECK_HISTORY, "premature acknowledgement");
     rig_release(&rig);
 }
 
@@ -143,7 +141,7 @@ Test(check_history, one_revision_acknowledged_twice)
     rig_put(&rig, "k", "v1", 2, 2);
     rig_return_put(&rig, 11, first, &put, 2);
     rig_return_put(&rig, 12, second, &put, 2);
-    EXPECT(CHECK_HISTORY);
+    EXPECT(CHECK_HISTORY, "revision reused");
     rig_release(&rig);
 }
 
@@ -156,7 +154,7 @@ Test(check_history, unknown_write_may_appear_later)
     rig_return_unknown(&rig, 11, call, &put);
     rig_wait(&rig, 100 * RIG_SECOND);
     rig_put(&rig, "k", "v3", 2, 3);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
 }
 
@@ -169,7 +167,7 @@ Test(check_history, unknown_write_never_appears_twice)
     rig_return_unknown(&rig, 11, call, &put);
     rig_put(&rig, "k", "v3", 2, 3);
     rig_put(&rig, "k", "v3", 2, 4);
-    EXPECT(CHECK_HISTORY);
+    EXPECT(CHECK_HISTORY, "more often than clients requested");
     rig_release(&rig);
 }
 
@@ -178,7 +176,7 @@ Test(check_history, acknowledged_write_is_not_applied_again)
     struct rig rig;
     begin(&rig);
     rig_put(&rig, "k", "v2", 2, 3);
-    EXPECT(CHECK_HISTORY);
+    EXPECT(CHECK_HISTORY, "although no client requested");
     rig_release(&rig);
 }
 
@@ -191,7 +189,7 @@ Test(check_history, refused_write_does_not_take_effect)
     struct wire_response response = {.status = BASE_TOO_MANY_REQUESTS, .cluster_id = RIG_CLUSTER};
     check_return(rig.check, rig.now, 11, call, &put, &response, false);
     rig_put(&rig, "k", "v3", 2, 3);
-    EXPECT(CHECK_HISTORY);
+    EXPECT(CHECK_HISTORY, "although no client requested");
     rig_release(&rig);
 }
 
@@ -203,7 +201,7 @@ Test(check_history, range_leaves_out_a_key)
     get.op.range_end = base_bytes_of("z");
     uint64_t call = rig_invoke(&rig, 12, &get);
     rig_return_get(&rig, 12, call, &get, 3, NULL, 0, 0);
-    EXPECT(CHECK_HISTORY);
+    EXPECT(CHECK_HISTORY, "did not find");
     rig_release(&rig);
 }
 
@@ -237,6 +235,7 @@ static enum check_judge want_the_oldest(const char *key, enum kv_sort_order orde
     call = rig_invoke(&rig, 12, &range);
     check_return(rig.check, rig.now, 12, call, &range, &response, false);
     enum check_judge verdict = rig_verdict(&rig);
+    cr_assert(verdict == CHECK_COUNT || strstr(rig_sentence(&rig), "sort before the last one"), "said: %s", rig_sentence(&rig));
     rig_release(&rig);
     return verdict;
 }
@@ -297,12 +296,12 @@ Test(check_history, transaction_takes_the_right_branch)
     uint64_t call = rig_invoke(&rig, 12, &request);
     apply_swap(&rig, &request, true);
     return_txn(&rig, call, &request, 4, true);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     request = swap(&compare, &put, &txn, 3);
     call = rig_invoke(&rig, 12, &request);
     apply_swap(&rig, &request, false);
     return_txn(&rig, call, &request, 4, false);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
 }
 
@@ -318,7 +317,7 @@ Test(check_history, transaction_takes_the_wrong_branch)
     uint64_t call = rig_invoke(&rig, 12, &request);
     apply_swap(&rig, &request, true);
     return_txn(&rig, call, &request, 4, true);
-    EXPECT(CHECK_HISTORY);
+    EXPECT(CHECK_HISTORY, "took the success branch");
     rig_release(&rig);
 }
 
@@ -330,9 +329,9 @@ Test(check_history, read_at_a_named_revision)
     get.op.revision = 2;
     uint64_t call = rig_invoke(&rig, 12, &get);
     rig_return_get(&rig, 12, call, &get, 3, "v1", 2, 1);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     call = rig_invoke(&rig, 12, &get);
     rig_return_get(&rig, 12, call, &get, 3, "v2", 3, 2);
-    EXPECT(CHECK_HISTORY);
+    EXPECT(CHECK_HISTORY, "expected revision 2 (version 1");
     rig_release(&rig);
 }

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "tests/check/rig.h"
+#include "tests/check/expect.h"
 
 #include <criterion/criterion.h>
 
-#define EXPECT(judge) cr_assert_eq(rig_verdict(&rig), judge, "said: %s", rig_sentence(&rig))
 #define LEASE INT64_C(7)
 #define TTL_S INT64_C(10)
 
@@ -63,7 +62,7 @@ Test(check_lease, gone_too_soon)
     begin(&rig);
     rig_wait(&rig, 9 * RIG_SECOND);
     rig_effect(&rig, &revoke);
-    EXPECT(CHECK_LEASE);
+    EXPECT(CHECK_LEASE, "expected it to last until 12.000 s");
     rig_release(&rig);
 }
 
@@ -73,7 +72,7 @@ Test(check_lease, gone_in_time)
     begin(&rig);
     rig_wait(&rig, 10 * RIG_SECOND);
     rig_effect(&rig, &revoke);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     cr_assert_eq(check_lease_margin(rig.check), (int64_t)(RIG_SECOND / 2));
     rig_release(&rig);
 }
@@ -84,7 +83,7 @@ Test(check_lease, gone_because_a_client_asked)
     begin(&rig);
     (void)rig_invoke(&rig, 12, &revoke);
     rig_effect(&rig, &revoke);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     cr_assert_eq(check_lease_margin(rig.check), INT64_MAX);
     rig_release(&rig);
 }
@@ -97,7 +96,7 @@ Test(check_lease, gone_too_soon_after_a_renewal)
     renew(&rig);
     rig_wait(&rig, 9 * RIG_SECOND);
     rig_effect(&rig, &revoke);
-    EXPECT(CHECK_LEASE);
+    EXPECT(CHECK_LEASE, "expected it to last until 17.500 s");
     rig_release(&rig);
 }
 
@@ -110,7 +109,7 @@ Test(check_lease, gone_too_soon_after_a_promotion)
     promote(&rig, 2, 6);
     rig_wait(&rig, 10 * RIG_SECOND);
     rig_effect(&rig, &revoke);
-    EXPECT(CHECK_LEASE);
+    EXPECT(CHECK_LEASE, "expected it to last until 22.500 s");
     rig_release(&rig);
 }
 
@@ -122,7 +121,7 @@ Test(check_lease, gone_in_time_after_a_promotion)
     promote(&rig, 2, 6);
     rig_wait(&rig, 11 * RIG_SECOND);
     rig_effect(&rig, &revoke);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
 }
 
@@ -136,7 +135,7 @@ Test(check_lease, renewed_since_the_promotion)
     renew(&rig);
     rig_wait(&rig, 10 * RIG_SECOND);
     rig_effect(&rig, &revoke);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
 }
 
@@ -155,7 +154,7 @@ Test(check_lease, granted_while_the_leader_lags)
     rig_apply(&rig, 3, index, 5, "other", &other, BASE_OK, 1);
     rig_wait(&rig, 10 * RIG_SECOND);
     rig_effect(&rig, &(struct wire_request){.kind = WIRE_LEASE_REVOKE, .lease = 8});
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
 }
 
@@ -168,7 +167,7 @@ Test(check_lease, drift_is_allowed_for)
     begin_with(&rig, &options);
     rig_wait(&rig, 9 * RIG_SECOND);
     rig_effect(&rig, &revoke);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
 }
 
@@ -180,7 +179,7 @@ Test(check_lease, renewed_after_it_was_gone)
     rig_effect(&rig, &revoke);
     rig_wait(&rig, RIG_SECOND);
     renew(&rig);
-    EXPECT(CHECK_LEASE);
+    EXPECT(CHECK_LEASE, "revoked lease renewed");
     rig_release(&rig);
 }
 
@@ -191,7 +190,7 @@ Test(check_lease, denied_while_it_is_promised)
     rig_wait(&rig, RIG_SECOND);
     uint64_t call = rig_invoke(&rig, 11, &keepalive);
     answer(&rig, call, &keepalive, 0, BASE_LEASE_NOT_FOUND);
-    EXPECT(CHECK_LEASE);
+    EXPECT(CHECK_LEASE, "live lease not found");
     rig_release(&rig);
 }
 
@@ -203,7 +202,7 @@ Test(check_lease, gone_means_revoked)
     rig_wait(&rig, (uint64_t)(TTL_S + 1) * RIG_SECOND);
     uint64_t call = rig_invoke(&rig, 11, &keepalive);
     answer(&rig, call, &keepalive, 0, BASE_LEASE_NOT_FOUND);
-    EXPECT(CHECK_LEASE);
+    EXPECT(CHECK_LEASE, "live lease not found");
     rig_release(&rig);
 }
 
@@ -213,7 +212,7 @@ Test(check_lease, revoked_means_gone)
     begin(&rig);
     uint64_t call = rig_invoke(&rig, 11, &revoke);
     answer(&rig, call, &revoke, 0, BASE_OK);
-    EXPECT(CHECK_LEASE);
+    EXPECT(CHECK_LEASE, "premature acknowledgement");
     rig_release(&rig);
 }
 
@@ -232,7 +231,7 @@ Test(check_lease, overheard_renewal_counts)
     check_send(rig.check, rig.now, 2, 11, &reply);
     rig_wait(&rig, 9 * RIG_SECOND);
     rig_effect(&rig, &revoke);
-    EXPECT(CHECK_LEASE);
+    EXPECT(CHECK_LEASE, "expected it to last until 17.500 s");
     rig_release(&rig);
 }
 
@@ -259,7 +258,7 @@ Test(check_lease, goes_with_its_keys)
     raft_index index = rig_commit(&rig, "revoke");
     rig_change(&rig, 1, "k", NULL, 3, 0, 0, 0);
     rig_apply(&rig, 1, index, rig.term, "revoke", &revoke, BASE_OK, 3);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
 }
 
@@ -270,7 +269,7 @@ Test(check_lease, goes_without_its_keys)
     attach(&rig);
     rig_wait(&rig, 12 * RIG_SECOND);
     rig_effect(&rig, &revoke);
-    EXPECT(CHECK_LEASE);
+    EXPECT(CHECK_LEASE, "key outlived its lease");
     rig_release(&rig);
 }
 
@@ -281,7 +280,7 @@ Test(check_lease, key_with_a_lease_that_is_gone)
     rig_wait(&rig, 12 * RIG_SECOND);
     rig_effect(&rig, &revoke);
     attach(&rig);
-    EXPECT(CHECK_LEASE);
+    EXPECT(CHECK_LEASE, "key without a lease");
     rig_release(&rig);
 }
 
@@ -299,7 +298,7 @@ Test(check_lease, never_goes_though_the_leader_works)
     struct rig rig;
     begin(&rig);
     work(&rig, 60);
-    EXPECT(CHECK_LEASE);
+    EXPECT(CHECK_LEASE, "lease did not expire");
     rig_release(&rig);
 }
 
@@ -316,6 +315,7 @@ static enum check_judge rested(uint64_t answer_ns)
         check_rest(rig.check, rig.now, &rest);
     }
     enum check_judge verdict = rig_verdict(&rig);
+    cr_assert(verdict == CHECK_COUNT || strstr(rig_sentence(&rig), "lease did not expire"), "said: %s", rig_sentence(&rig));
     rig_release(&rig);
     return verdict;
 }
@@ -341,7 +341,7 @@ Test(check_lease, cannot_go_while_the_log_is_jammed)
             rig_apply(&rig, member, written - BEHIND, rig.term, "effect", &other, BASE_OK, rig.revision);
         }
     }
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
 }
 
@@ -351,7 +351,7 @@ Test(check_lease, cannot_go_while_nobody_leads)
     begin(&rig);
     rig_wait(&rig, 3600 * RIG_SECOND);
     rig_effect(&rig, &revoke);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
 }
 
@@ -363,7 +363,7 @@ Test(check_lease, stays_while_it_is_renewed)
         work(&rig, 5);
         renew(&rig);
     }
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
 }
 
@@ -373,7 +373,7 @@ Test(check_lock, two_holders)
     rig_init(&rig);
     check_lock_acquired(rig.check, rig.now, 11, base_bytes_of("door"), 0);
     check_lock_acquired(rig.check, rig.now, 12, base_bytes_of("door"), 0);
-    EXPECT(CHECK_LOCK);
+    EXPECT(CHECK_LOCK, "two holders");
     rig_release(&rig);
 }
 
@@ -385,7 +385,7 @@ Test(check_lock, one_after_the_other)
     check_lock_acquired(rig.check, rig.now, 12, base_bytes_of("window"), 0);
     check_lock_released(rig.check, rig.now, 11, base_bytes_of("door"));
     check_lock_acquired(rig.check, rig.now, 12, base_bytes_of("door"), 0);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
 }
 
@@ -397,7 +397,7 @@ Test(check_lock, tokens_rise)
     check_lock_acquired(rig.check, rig.now, 11, base_bytes_of("door"), 9);
     check_lock_released(rig.check, rig.now, 11, base_bytes_of("door"));
     check_lock_acquired(rig.check, rig.now, 12, base_bytes_of("door"), 9);
-    EXPECT(CHECK_LOCK);
+    EXPECT(CHECK_LOCK, "fencing token did not increase");
     rig_release(&rig);
 }
 
@@ -428,7 +428,7 @@ Test(check_lease, what_is_left_of_a_long_one_is_written_down)
 {
     struct rig rig;
     live_long(&rig, true);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
 }
 
@@ -436,6 +436,6 @@ Test(check_lease, what_is_left_of_a_long_one_is_forgotten)
 {
     struct rig rig;
     live_long(&rig, false);
-    EXPECT(CHECK_LEASE);
+    EXPECT(CHECK_LEASE, "checkpoint overdue");
     rig_release(&rig);
 }

@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "tests/check/rig.h"
+#include "tests/check/expect.h"
 
 #include <criterion/criterion.h>
-
-#define EXPECT(judge) cr_assert_eq(rig_verdict(&rig), judge, "said: %s", rig_sentence(&rig))
 
 enum { CLIENT = 11, WATCH = 1 };
 
@@ -68,7 +66,7 @@ Test(check_watch, all_of_its_range_in_order)
     struct kv_event events[] = {event("k", "v1", 2, 2, 1), event("k", "v2", 4, 2, 2)};
     deliver(&rig, events, 2, 4, false);
     deliver(&rig, NULL, 0, 4, false);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     cr_assert_gt(check_armed(rig.check, CHECK_WATCH), 0);
     rig_release(&rig);
 }
@@ -82,7 +80,7 @@ Test(check_watch, an_attempt_that_was_given_up_says_nothing)
     attempt(&rig, 50, "k", "", 0, rig.revision);
     struct kv_event events[] = {event("k", "v1", 2, 2, 1), event("k", "v2", 4, 2, 2)};
     deliver(&rig, events, 2, 4, false);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
 }
 
@@ -93,9 +91,9 @@ Test(check_watch, goes_on_behind_what_it_was_never_told)
     begin(&rig);
     attempt(&rig, 50, "k", "", 1, rig.revision);
     attempt(&rig, 51, "k", "", 1, rig.revision);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     attempt(&rig, 52, "k", "", 3, rig.revision);
-    EXPECT(CHECK_WATCH);
+    EXPECT(CHECK_WATCH, "wrong resumption");
     rig_release(&rig);
 }
 
@@ -106,7 +104,7 @@ Test(check_watch, leaves_out_a_change)
     create(&rig, "k", "", 1);
     struct kv_event second = event("k", "v2", 4, 2, 2);
     deliver(&rig, &second, 1, 4, false);
-    EXPECT(CHECK_WATCH);
+    EXPECT(CHECK_WATCH, "missed an event at revision 2");
     rig_release(&rig);
 }
 
@@ -118,7 +116,7 @@ Test(check_watch, begins_with_what_comes_next)
     rig_put(&rig, "k", "v3", 2, 3);
     struct kv_event third = event("k", "v3", 5, 2, 3);
     deliver(&rig, &third, 1, 5, false);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
 }
 
@@ -137,7 +135,11 @@ Test(check_watch, forgets_where_it_has_begun)
         rig_put(&rig, "k", "v4", 2, 4);
         struct kv_event events[] = {event("k", "v4", 6, 2, 4)};
         deliver(&rig, events, 1, 6, false);
-        EXPECT(has_heard ? CHECK_WATCH : CHECK_COUNT);
+        if (has_heard) {
+            EXPECT(CHECK_WATCH, "missed an event at revision 5");
+        } else {
+            EXPECT_SILENCE();
+        }
         rig_release(&rig);
     }
 }
@@ -149,7 +151,7 @@ Test(check_watch, gets_an_old_change_again)
     create(&rig, "k", "", 0);
     struct kv_event second = event("k", "v2", 4, 2, 2);
     deliver(&rig, &second, 1, 4, false);
-    EXPECT(CHECK_WATCH);
+    EXPECT(CHECK_WATCH, "an event before its start");
     rig_release(&rig);
 }
 
@@ -161,7 +163,7 @@ Test(check_watch, gets_a_change_twice)
     struct kv_event first = event("k", "v1", 2, 2, 1);
     deliver(&rig, &first, 1, 4, false);
     deliver(&rig, &first, 1, 4, false);
-    EXPECT(CHECK_WATCH);
+    EXPECT(CHECK_WATCH, "repeated or reordered");
     rig_release(&rig);
 }
 
@@ -172,7 +174,7 @@ Test(check_watch, gets_what_was_never_put)
     create(&rig, "k", "", 1);
     struct kv_event first = event("k", "other", 2, 2, 1);
     deliver(&rig, &first, 1, 4, false);
-    EXPECT(CHECK_WATCH);
+    EXPECT(CHECK_WATCH, "delivered a wrong event");
     rig_release(&rig);
 }
 
@@ -184,7 +186,7 @@ Test(check_watch, progress_past_a_change_it_never_got)
     struct kv_event first = event("k", "v1", 2, 2, 1);
     deliver(&rig, &first, 1, 4, false);
     deliver(&rig, NULL, 0, 4, false);
-    EXPECT(CHECK_WATCH);
+    EXPECT(CHECK_WATCH, "overtaking an event at revision 4");
     rig_release(&rig);
 }
 
@@ -196,12 +198,12 @@ Test(check_watch, a_notice_comes_first)
     create(&rig, "n", "", 1);
     deliver(&rig, NULL, 0, 4, false);
     attempt(&rig, 51, "n", "", 5, rig.revision);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
     begin(&rig);
     create(&rig, "k", "", 1);
     deliver(&rig, NULL, 0, 4, false);
-    EXPECT(CHECK_WATCH);
+    EXPECT(CHECK_WATCH, "overtaking an event at revision 2");
     rig_release(&rig);
 }
 
@@ -223,7 +225,7 @@ Test(check_watch, part_of_a_revision)
     put_two(&rig);
     struct kv_event first = event("k1", "v", 2, 2, 1);
     deliver(&rig, &first, 1, 2, false);
-    EXPECT(CHECK_WATCH);
+    EXPECT(CHECK_WATCH, "only part of revision 2");
     rig_release(&rig);
 }
 
@@ -234,7 +236,7 @@ Test(check_watch, part_of_a_revision_as_a_fragment)
     struct kv_event pair[] = {event("k1", "v", 2, 2, 1), event("k2", "v", 2, 2, 1)};
     deliver(&rig, &pair[0], 1, 2, true);
     deliver(&rig, &pair[1], 1, 2, false);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
 }
 
@@ -248,7 +250,7 @@ Test(check_watch, goes_on_where_it_was)
     create(&rig, "k", "", 3);
     struct kv_event second = event("k", "v2", 4, 2, 2);
     deliver(&rig, &second, 1, 4, false);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
 }
 
@@ -260,7 +262,7 @@ Test(check_watch, goes_on_beyond_where_it_was)
     struct kv_event first = event("k", "v1", 2, 2, 1);
     deliver(&rig, &first, 1, 2, false);
     create(&rig, "k", "", 5);
-    EXPECT(CHECK_WATCH);
+    EXPECT(CHECK_WATCH, "wrong resumption");
     rig_release(&rig);
 }
 
@@ -279,7 +281,7 @@ Test(check_watch, ended_by_a_compaction_past_it)
     create(&rig, "k", "", 2);
     rig_effect(&rig, &(struct wire_request){.kind = WIRE_COMPACT, .revision = 3});
     end(&rig, 3);
-    EXPECT(CHECK_COUNT);
+    EXPECT_SILENCE();
     rig_release(&rig);
 }
 
@@ -290,7 +292,7 @@ Test(check_watch, ended_by_a_compaction_before_it)
     create(&rig, "k", "", 4);
     rig_effect(&rig, &(struct wire_request){.kind = WIRE_COMPACT, .revision = 3});
     end(&rig, 3);
-    EXPECT(CHECK_WATCH);
+    EXPECT(CHECK_WATCH, "needlessly cancelled");
     rig_release(&rig);
 }
 
@@ -302,7 +304,7 @@ Test(check_watch, ended_by_a_compaction_up_to_it)
     create(&rig, "k", "", 3);
     rig_effect(&rig, &(struct wire_request){.kind = WIRE_COMPACT, .revision = 3});
     end(&rig, 3);
-    EXPECT(CHECK_WATCH);
+    EXPECT(CHECK_WATCH, "needlessly cancelled");
     rig_release(&rig);
 }
 
@@ -321,6 +323,7 @@ static enum check_judge judge_previous(bool is_told, bool is_compacted)
     }
     deliver(&rig, events, 2, 4, false);
     enum check_judge verdict = rig_verdict(&rig);
+    cr_assert(verdict == CHECK_COUNT || strstr(rig_sentence(&rig), "omitted the previous value"), "said: %s", rig_sentence(&rig));
     rig_release(&rig);
     return verdict;
 }
@@ -353,6 +356,7 @@ static enum check_judge judge_silence(bool is_told, bool is_connected)
         }
     }
     enum check_judge verdict = rig_verdict(&rig);
+    cr_assert(verdict == CHECK_COUNT || strstr(rig_sentence(&rig), "stalled in a fault-free period"), "said: %s", rig_sentence(&rig));
     rig_release(&rig);
     return verdict;
 }
@@ -385,6 +389,7 @@ static enum check_judge judge_unwanted(bool is_told, bool can_say)
         }
     }
     enum check_judge verdict = rig_verdict(&rig);
+    cr_assert(verdict == CHECK_COUNT || strstr(rig_sentence(&rig), "watch leaked"), "said: %s", rig_sentence(&rig));
     rig_release(&rig);
     return verdict;
 }

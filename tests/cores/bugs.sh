@@ -23,8 +23,11 @@ finds() {
 
 build -O1 "$cores/tutorial/snapshots.c"
 passes
-# The slowest disks, with periodic compaction.
-core 0 '1 held' "$swarm" --seed 204
+# This seed has the slowest disks and periodic compaction, as the copy of the campaign confirms.
+cp -r "$root/scenarios/swarm" .
+sed -i 's/^  run = function(c)$/& expect(world.cluster.compact_period and world.disk.sync[2] >= 20*ms)/' swarm/everything.lua
+has 'expect(world.cluster.compact_period' swarm/everything.lua
+core 0 '1 held' swarm/everything.lua --seed 204
 
 build -O1 "$cores/paxos/paxos.c"
 gives 0 'checks held' core ./core.so --seeds 1

@@ -25,9 +25,15 @@ for level in --log-level=info '--logger=zap --log-level=error'; do
 done
 verdict 0 '1 held' 'a removed member is never told'
 verdict 0 '1 held' 'a member is stopped while it is removed'
-verdict 0 '1 held' 'a deposed leader sends entries that were replaced'
+for seed in 1 2; do
+    on_etcd 0 '^held' replay "$here/etcd.lua" --scenario 'a deposed leader sends entries that were replaced' --seed $seed -v
+    cat out >>replays
+done
+has 'found conflict at index' replays
 # Version 0.2.0 accepted any defined fault, also one that no seed draws.
-on_etcd 0 '1 held' fuzz --seed 1 --param faults=move --param workloads=registers --param features=none --param duration=4
+on_etcd 0 '1 held' fuzz --seeds 3 --jobs 1 --param faults=move --param members=3 --param workloads=registers \
+    --param features=none --param duration=4
+has '^faults injected: .* new address'
 on_etcd 0 'segmented wal file\|created a new WAL segment' replay swarm/servers.lua --seed 1 -v --param features=wal_cut \
     --param members=1 --param faults=skew --param workloads=registers --param triggered=false --param ending=none --param duration=4
 on_etcd 2 'found "nonsense", expected one of' fuzz --seed 1 --param faults=crash,nonsense
