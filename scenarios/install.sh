@@ -12,7 +12,8 @@ libnghttp2-dev libprotobuf-c-dev protobuf-c-compiler libseccomp-dev libarchive-d
 command -v gnuplot >/dev/null 2>&1 || wanted="$wanted gnuplot-nox"
 for_tests="gdb tshark libcriterion-dev libxml2-dev clang libclang-rt-dev llvm ninja-build git patch zstd perl python3
 libyaml-libyaml-perl libxml2-utils sqlite3 chromium libraft-dev golang-go golang-etcd-server-dev
-clang-format clang-tidy lua-check shellcheck mypy umoci skopeo musl-tools mmdebstrap lcov python3-psycopg2 golang-github-lib-pq-dev curl iproute2"
+clang-format clang-tidy lua-check shellcheck mypy umoci skopeo musl-tools mmdebstrap lcov python3-psycopg2 golang-github-lib-pq-dev curl iproute2
+openssl"
 while [ $# -gt 0 ]; do
     case $1 in
     --tests) wanted="$wanted $for_tests" ;;

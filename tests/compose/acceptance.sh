@@ -44,6 +44,8 @@ rules)
     ;;
 postgres)
     [ "${FAULTLINE_DEEP:-}" = 1 ] || { echo "skipped: it needs FAULTLINE_DEEP=1"; exit 77; }
+    apt-cache show postgresql-15 2>/dev/null | grep -q '^Package' ||
+        { echo "skipped: the image needs Debian 12's postgresql-15"; exit 77; }
     file=$here/postgres/compose.yaml
     image postgres pair/postgres:1 --packages postgresql-15,gosu,busybox --add "$here/postgres/root" \
         --without libllvm14,libz3-4,postgresql-common,postgresql-client-common --own /var/lib/postgresql/data=999:999:777 \

@@ -4,10 +4,17 @@
 # must explain each failure by a request that the run reports as unsupported, or by a limit in the manual.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
-[ "${FAULTLINE_DEEP:-}" = 1 ] || { echo "skipped: CPython's suite needs FAULTLINE_DEEP=1"; exit 77; }
-[ -d /usr/lib/python3.11 ] || { echo "skipped: the expected failures are those of Python 3.11"; exit 77; }
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
+
+# This part always runs, so that an edit of the manual cannot break a deep run unnoticed.
+cat "$root/scenarios/manual/limitations.md" "$root/scenarios/manual/system-calls.md" | tr '\n' ' ' | tr -s ' ' >manual
+sed -n 's/^[^ #]*  *limit  *//p' "$root/tests/linux/cpython/failures.txt" | while read -r words; do
+    grep -qF "$words" manual || fail "failures.txt cites \"$words\", which the manual does not say"
+done
+finish
+[ "${FAULTLINE_DEEP:-}" = 1 ] || { echo "skipped: CPython's suite needs FAULTLINE_DEEP=1"; exit 77; }
+[ -d /usr/lib/python3.11 ] || { echo "skipped: the expected failures are those of Python 3.11"; exit 77; }
 shift
 [ $# -gt 0 ] || set -- os posix socket select poll epoll selectors signal threading subprocess mmap fcntl time shutil \
     asyncio.test_events asyncio.test_sendfile asyncio.test_server asyncio.test_sock_lowlevel asyncio.test_streams \
@@ -15,7 +22,6 @@ shift
 cp "$root"/tests/linux/cpython/* .
 apt-get -qq download libpython3.11-testsuite 2>out || { echo "skipped: cannot download libpython3.11-testsuite"; exit 77; }
 dpkg-deb -x ./*.deb root
-cat "$root/scenarios/manual/limitations.md" "$root/scenarios/manual/system-calls.md" | tr '\n' ' ' | tr -s ' ' >manual
 
 # is_explained TEST: a line of failures.txt is "PATTERN unsupported NAME" or "PATTERN limit WORDS OF THE MANUAL".
 is_explained() {
