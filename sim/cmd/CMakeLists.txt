@@ -32,6 +32,8 @@ target_sources(faultline PRIVATE
     report.c
     request.c
     run.c
+    run_options.c
+    run_reports.c
     server.c
     server_checks.c
     server_divergence.c

@@ -1,336 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
-#include "reports/ci/github.h"
-#include "reports/db/db_functions.h"
-#include "reports/db/db_lock.h"
-#include "reports/db/db_request.h"
-#include "reports/html/diagram.h"
+#include "sim/cmd/run.h"
+
 #include "reports/origin.h"
-#include "reports/plot/figures.h"
-#include "reports/report.h"
-#include "reports/trend.h"
 #include "reports/write_error.h"
-#include "sim/campaign/arguments.h"
-#include "sim/campaign/brief.h"
-#include "sim/campaign/campaign.h"
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/memory.h"
-#include "sim/campaign/print.h"
-#include "sim/campaign/progress.h"
 #include "sim/campaign/run_options.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/workers/cpu_count.h"
-#include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/stop.h"
-#include "sim/cmd/claims_table.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/coverage.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/folder.h"
-#include "sim/cmd/plan.h"
 #include "sim/cmd/request.h"
-#include "sim/cmd/until_sure.h"
 
 #include <errno.h>
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/resource.h>
-#include <unistd.h>
-
-enum { TRIALS_MAX = 1000000000 };
-
-/* What run, fuzz and sweep differ in. */
-struct command {
-    const char *name;
-    const char *usage;
-    const struct campaign_argument *known;
-    uint32_t known_count;
-    enum campaign_plan_kind kind;
-    const char *folder; /* Of scenarios/, when no path is given; NULL: one has to be. */
-    bool says_speed;
-    bool adds_faults;
-};
-
-struct run {
-    struct cmd_plan plan; /* First: shared setters take it. */
-    struct campaign_options campaign;
-    struct campaign_printer printer;
-    struct campaign_progress progress;
-    struct report_files files;
-    struct report_trend_paths against;
-    struct report_trend trend; /* Since those. */
-    const char *coverage_path;
-    struct report_functions functions;
-    bool *stored_functions;
-    const char *db_path;
-    struct report_db *db;      /* NULL: not asked for, or not yet open. */
-    bool resumes;              /* The campaign of that file. */
-    bool is_recalled;          /* The run that is tallied next is in the file. */
-    struct report_words words; /* What decides which runs there are. */
-    uint64_t *known;           /* Tasks that are done. */
-    struct cmd_sure sure;
-    bool is_making_sure; /* Of this campaign nobody is told. */
-    char *made;          /* What makes the results (reports/origin.h). */
-    char sweep_db[CMD_FOLDER_MAX];
-    bool has_tables_only;
-    const char *figures_path;       /* The folder for what an experiment found. */
-    struct report_figures *figures; /* NULL: not asked for. */
-    const struct command *command;
-    bool may_start; /* --resume-or-start */
-    bool has_planned;
-    bool has_storage_error;
-    struct report_db_lock db_lock;
-    struct report_db_lock folder_lock;
-};
-
-static bool set_jobs(void *target, const char *value)
-{
-    struct run *run = target;
-    uint64_t jobs = 0;
-    if (!campaign_text_u64(value, &jobs) || jobs == 0 || jobs > CAMPAIGN_WORKERS_MAX) {
-        return false;
-    }
-    run->campaign.jobs = (uint32_t)jobs;
-    return true;
-}
-
-static bool set_time(void *target, const char *value)
-{
-    struct run *run = target;
-    return campaign_text_duration(value, &run->campaign.time_ns) && run->campaign.time_ns > 0;
-}
-
-static bool set_seed_time(void *target, const char *value)
-{
-    struct run *run = target;
-    return campaign_text_duration(value, &run->campaign.seed_ns) && run->campaign.seed_ns > 0;
-}
-
-static bool set_verify(void *target, const char *value)
-{
-    (void)value;
-    struct run *run = target;
-    run->campaign.verify = true;
-    return true;
-}
-
-static bool set_fail_fast(void *target, const char *value)
-{
-    (void)value;
-    struct run *run = target;
-    run->campaign.fail_fast = true;
-    return true;
-}
-
-static bool set_claims(void *target, const char *value)
-{
-    (void)value;
-    struct run *run = target;
-    run->printer.with_claims = true;
-    return true;
-}
-
-static bool set_brief(void *target, const char *value)
-{
-    (void)value;
-    struct run *run = target;
-    run->printer.is_brief = true;
-    return true;
-}
-
-static bool set_quiet(void *target, const char *value)
-{
-    (void)value;
-    struct run *run = target;
-    run->printer.volume = CAMPAIGN_QUIET;
-    return true;
-}
-
-static bool set_loud(void *target, const char *value)
-{
-    (void)value;
-    struct run *run = target;
-    run->printer.volume = CAMPAIGN_LOUD;
-    return true;
-}
-
-static bool set_json(void *target, const char *value)
-{
-    struct run *run = target;
-    run->files.json = value;
-    return value[0] != '\0';
-}
-
-static bool set_html(void *target, const char *value)
-{
-    struct run *run = target;
-    run->files.html = value;
-    return value[0] != '\0';
-}
-
-static bool set_against(void *target, const char *value)
-{
-    struct run *run = target;
-    return report_trend_path(&run->against, value);
-}
-
-static bool set_junit(void *target, const char *value)
-{
-    struct run *run = target;
-    run->files.junit = value;
-    return value[0] != '\0';
-}
-
-static bool set_db(void *target, const char *value)
-{
-    struct run *run = target;
-    run->db_path = value;
-    return value[0] != '\0';
-}
-
-static bool set_resume(void *target, const char *value)
-{
-    (void)value;
-    struct run *run = target;
-    run->resumes = true;
-    return true;
-}
-
-static bool set_resume_or_start(void *target, const char *value)
-{
-    struct run *run = target;
-    run->may_start = true;
-    return set_resume(target, value);
-}
-
-static bool set_tap(void *target, const char *value)
-{
-    (void)value;
-    struct run *run = target;
-    run->files.tap = true;
-    return true;
-}
-
-static bool set_figures(void *target, const char *value)
-{
-    struct run *run = target;
-    run->figures_path = value;
-    return value[0] != '\0';
-}
-
-static bool set_tables(void *target, const char *value)
-{
-    (void)value;
-    struct run *run = target;
-    run->has_tables_only = true;
-    return true;
-}
-
-static bool set_sure(void *target, const char *value)
-{
-    struct run *run = target;
-    return campaign_text_u64(value, &run->campaign.sure_most) && run->campaign.sure_most > 0 &&
-           run->campaign.sure_most <= TRIALS_MAX;
-}
-
-static bool set_trials(void *target, const char *value)
-{
-    struct run *run = target;
-    struct campaign_plan_options *plan = &run->plan.options;
-    plan->has_seeds = true;
-    plan->seed_first = 1;
-    return campaign_text_u64(value, &plan->seed_last) && plan->seed_last > 0;
-}
-
-static bool set_no_checkpoints(void *target, const char *value)
-{
-    (void)value;
-    ((struct run *)target)->campaign.avoids_checkpoints = true;
-    return true;
-}
-
-static bool set_coverage(void *target, const char *value)
-{
-    ((struct run *)target)->coverage_path = value;
-    return value[0] != '\0';
-}
-
-static const struct campaign_argument known[] = {
-    {"--seeds", "N|A..B", "run each scenario on seeds 1 to N, or A to B", cmd_plan_set_seeds,
-     "a positive number, or A..B with A <= B"},
-    {"--seed", "N", "run only this seed", cmd_plan_set_seed, "a number"},
-    {"--jobs", "N", "number of worker processes (default: available CPUs)", set_jobs,
-     "a number from 1 to 1024"},
-    {"--time", "DURATION", "stop after this much real time, such as 10min; unfinished runs are discarded",
-     set_time, "a duration such as 60s"},
-    {"--seed-time", "DURATION", CMD_SEED_TIME_HELP,
-     set_seed_time, "a duration such as 90s"},
-    {"--filter", "TEXT", "only scenarios whose name contains TEXT", cmd_plan_set_filter, "a string"},
-    {"--tag", "TAG", "only scenarios with this tag", cmd_plan_set_tag, "a tag"},
-    {"--claim", "ID", "only scenarios that test this claim", cmd_plan_set_claim, "a claim id"},
-    {"--scenario", "NAME", CMD_ONE_SCENARIO_HELP, cmd_plan_set_scenario, "a scenario name"},
-    {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
-    CMD_PLAN_CORE,
-    CMD_PLAN_PLANT,
-    CMD_PLAN_SHARD,
-    {"--verify", NULL, "test determinism: run each seed twice and report the first divergence", set_verify,
-     NULL},
-    {"--no-checkpoints", NULL, "boot a server for every seed, also where seeds share a boot", set_no_checkpoints, NULL},
-    {"--claims", NULL, "report the verdict and key metrics of each claim", set_claims, NULL},
-    {"--brief", NULL, "print failures, then one line per claim or scenario; -v overrides it", set_brief, NULL},
-    {"--fail-fast", NULL, "stop at the first failing run", set_fail_fast, NULL},
-    {"--json", "FILE", "write a JSON report", set_json, "a file name"},
-    {"--db", "FILE", "store every run in an SQLite results file", set_db, "a file name"},
-    {"--resume", NULL, "resume the campaign in the --db file, with its stored options", set_resume, NULL},
-    {"--resume-or-start", NULL,
-     "resume if the results file holds exactly this campaign; start if there is none", set_resume_or_start,
-     NULL},
-    {"--html", "FILE", "write an HTML report", set_html, "a file name"},
-    {"--against", "DB", REPORT_TREND_HELP, set_against, REPORT_TREND_EXPECTED},
-    {"--junit", "FILE", "write a JUnit XML report", set_junit, "a file name"},
-    {"--coverage", "FILE", CMD_COVERAGE_HELP, set_coverage, "a file name"},
-    {"--tap", NULL, "print TAP instead of the normal output", set_tap, NULL},
-    {"-q", NULL, "print only failures", set_quiet, NULL},
-    {"-v", NULL, "print all statistics and all distinct failures", set_loud, NULL},
-};
-
-static const struct campaign_argument known_to_sweep[] = {
-    {"-o", "FOLDER", "write tables (CSV, SQLite) and figures (SVG, PDF) here; stored runs are reused",
-     set_figures, "a folder"},
-    {"--tables", NULL, "write tables only; does not need gnuplot", set_tables, NULL},
-    {"--trials", "N", "run each grid point on seeds 1 to N; too few trials leave expectations open",
-     set_trials, "a positive number"},
-    {"--until-sure", "N",
-     "double a point's trials, up to N, until its confidence intervals decide; needs -o or --db", set_sure,
-     "a number from 1 to 1000000000"},
-    {"--seeds", "N|A..B", "run each grid point on seeds 1 to N, or A to B for an independent repeat",
-     cmd_plan_set_seeds, "a positive number, or A..B with A <= B"},
-    {"--seed", "N", "run only this seed", cmd_plan_set_seed, "a number"},
-    {"--jobs", "N", "number of worker processes (default: available CPUs)", set_jobs,
-     "a number from 1 to 1024"},
-    {"--seed-time", "DURATION", CMD_SEED_TIME_HELP,
-     set_seed_time, "a duration such as 90s"},
-    {"--filter", "TEXT", "only grid points whose name (\"NAME [spread=5]\") contains TEXT",
-     cmd_plan_set_filter, "a string"},
-    {"--tag", "TAG", "only experiments with this tag", cmd_plan_set_tag, "a tag"},
-    {"--scenario", "NAME", "only the experiment or grid point with this name", cmd_plan_set_scenario,
-     "an experiment name"},
-    {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
-    CMD_PLAN_CORE,
-    CMD_PLAN_SHARD,
-    {"--fail-fast", NULL, "stop at the first failing run", set_fail_fast, NULL},
-    {"--json", "FILE", "write a JSON report", set_json, "a file name"},
-    {"--db", "FILE", "store every run in an SQLite results file", set_db, "a file name"},
-    {"--resume", NULL, "resume the campaign in the --db file or the -o folder", set_resume, NULL},
-    {"--resume-or-start", NULL,
-     "resume if the results file holds exactly this campaign; start if there is none", set_resume_or_start,
-     NULL},
-    {"--html", "FILE", "write an HTML report", set_html, "a file name"},
-    {"--junit", "FILE", "write a JUnit XML report", set_junit, "a file name"},
-    {"-q", NULL, "print only failures", set_quiet, NULL},
-    {"-v", NULL, "print all statistics and all distinct failures", set_loud, NULL},
-};
 
 static void on_scenario(void *context, const struct campaign *campaign, const struct campaign_tally *tally)
 {
@@ -408,9 +96,7 @@ static void warn_without_gnuplot(const struct campaign_plan *plan)
 
 static bool must_stop(void *context)
 {
-    const struct run *run = context;
-    return (run->db && report_db_has_failed(run->db)) ||
-           (run->figures && report_figures_has_failed(run->figures));
+    return cmd_run_cannot_store(context);
 }
 
 /* The old results file stays until all that could be wrong with a command line is known. */
@@ -451,27 +137,6 @@ static void on_progress(void *context, const struct campaign *campaign)
     campaign_progress_show(&run->progress, campaign);
 }
 
-/* Processor time of the workers, ns: of a swarm's speed the wall clock says little. */
-static uint64_t workers_ns(void)
-{
-    struct rusage usage;
-    (void)getrusage(RUSAGE_CHILDREN, &usage);
-    uint64_t seconds = (uint64_t)usage.ru_utime.tv_sec + (uint64_t)usage.ru_stime.tv_sec;
-    uint64_t us = (uint64_t)usage.ru_utime.tv_usec + (uint64_t)usage.ru_stime.tv_usec;
-    return seconds * 1000000000 + us * 1000;
-}
-
-/* How deep a swarm goes: only where somebody looks, for it is another figure each time. Runs that
- * the results file knew took no time. */
-static void print_speed(const struct campaign *campaign)
-{
-    uint64_t took_ns = workers_ns();
-    uint64_t made = campaign->tallied - campaign->recalled;
-    if (took_ns > 0 && made > 0) {
-        printf("%.0f seeds per CPU-hour\n", (double)made / ((double)took_ns / 3.6e12));
-    }
-}
-
 /* Defaults, and what follows from what was said. */
 static const char *default_scenarios(const struct run *run)
 {
@@ -506,151 +171,6 @@ static void prepare(struct run *run)
     if (run->words.count == 0) {
         cmd_request_words(run->command->name, &run->campaign, run->plan.costs_path, &run->words);
     }
-}
-
-/* Who ended it, and what was under way. */
-static void explain_stop(const struct run *run, const struct campaign *campaign)
-{
-    fprintf(stderr, "faultline %s: stopped by %s after %" PRIu64 " run%s", run->command->name,
-            campaign_stop_name(campaign->stopped), campaign->tallied, campaign->tallied == 1 ? "" : "s");
-    for (size_t i = 0; i < campaign->undone_count; i++) {
-        fprintf(stderr, "%s \"%s\" seed %" PRIu64, i == 0 ? "; in flight:" : ",",
-                campaign->undone[i].scenario->name, campaign->undone[i].seed);
-    }
-    fprintf(stderr, "\n");
-    if (run->db) {
-        fputs("resume with: ", stderr);
-        campaign_print_program(stderr);
-        fprintf(stderr, " %s", run->command->name);
-        if (run->figures_path) {
-            fputs(run->has_tables_only ? " --tables -o " : " -o ", stderr);
-            campaign_print_quoted(stderr, run->figures_path);
-        }
-        if (!run->figures || strcmp(run->db_path, report_figures_db(run->figures)) != 0) {
-            fputs(" --db ", stderr);
-            campaign_print_quoted(stderr, run->db_path);
-        }
-        fputs(" --resume\n", stderr);
-    }
-}
-
-/* A campaign that judged nothing has not held, and people want to know why. */
-static void explain_nothing(const struct run *run)
-{
-    const struct campaign_plan_options *plan = &run->plan.options;
-    char why[80] = "no run finished";
-    if (campaign_stop_signal() != 0) {
-        return;
-    }
-    if (run->campaign.time_ns > 0) {
-        (void)snprintf(why, sizeof why, "--time expired before any run finished");
-    } else if (plan->shard_count > 0) {
-        (void)snprintf(why, sizeof why, "shard %u of %u has no seeds", (unsigned)plan->shard,
-                       (unsigned)plan->shard_count);
-    }
-    fprintf(stderr, "faultline %s: nothing was checked: %s\n", run->command->name, why);
-}
-
-/* Write all that was asked for. false: something is missing, and was named. */
-static bool write_reports(struct run *run, const struct campaign *campaign)
-{
-    const char *failed[REPORT_FILES_MAX];
-    if (run->db && run->plan.options.server && !report_db_has_failed(run->db)) {
-        report_diagrams_keep(campaign);
-        for (size_t i = 0; i < campaign->tally_count; i++) {
-            report_db_put_events(run->db, &campaign->tallies[i]);
-        }
-    }
-    uint32_t count = report_write(&run->files, campaign, failed);
-    for (uint32_t i = 0; i < count; i++) {
-        (void)report_write_error(run->command->name, failed[i], errno);
-    }
-    if (run->coverage_path && !report_functions_write(&run->functions, run->coverage_path)) {
-        (void)report_write_error(run->command->name, run->coverage_path, errno);
-        count++;
-    }
-    if (run->db) {
-        bool is_whole = campaign->tallied == campaign->plan.task_count;
-        report_db_put_end(run->db, campaign->gap_count > 0 ? REPORT_DB_STOPPED
-                                   : is_whole              ? REPORT_DB_DONE
-                                                           : REPORT_DB_LATE);
-    }
-    if (run->db && !report_db_end(run->db)) {
-        (void)report_write_error(run->command->name, run->db_path, errno);
-        count++;
-    }
-    if (!report_github(campaign, stderr)) {
-        fprintf(stderr, "faultline %s: GITHUB_STEP_SUMMARY: cannot be written\n", run->command->name);
-        count++;
-    }
-    char error[REPORT_TEXT_MAX];
-    if (run->figures && report_figures_end(run->figures, campaign, error) != REPORT_FIGURES_DRAWN) {
-        fprintf(stderr, "faultline %s: %s\n", run->command->name, error);
-        return false;
-    }
-    return count == 0;
-}
-
-static void take_coverage(struct run *run)
-{
-    cmd_coverage_collect(run->plan.options.target, &run->functions);
-    if (run->db) {
-        report_db_join_functions(run->db, &run->functions);
-    }
-    run->campaign.functions = &run->functions;
-    if (!run->files.tap && run->printer.volume != CAMPAIGN_QUIET) {
-        report_functions_print(&run->functions, run->printer.volume == CAMPAIGN_LOUD, stdout);
-    }
-}
-
-static int finish(struct run *run, const struct campaign *campaign)
-{
-    campaign_progress_clear(&run->progress);
-    int status = campaign_exit_status(campaign);
-    if (run->coverage_path) {
-        take_coverage(run);
-    }
-    if (campaign->stopped != 0) {
-        explain_stop(run, campaign);
-    }
-    if (campaign->tallied == 0 && !must_stop(run)) {
-        explain_nothing(run);
-    }
-    struct campaign_options model_options;
-    struct campaign model;
-    if (run->printer.with_claims && run->plan.options.server && cmd_run_model(campaign, &model_options, &model)) {
-        run->files.model = &model;
-    }
-    if (!run->files.tap) {
-        if (run->printer.is_brief) {
-            campaign_print_brief(&run->printer, campaign, run->files.model);
-        } else if (run->files.model) {
-            cmd_print_claims_beside_model(&model, campaign, stdout);
-        } else if (run->printer.with_claims) {
-            campaign_print_claims(&run->printer, campaign);
-        }
-        campaign_print_sum(&run->printer, campaign);
-        if (run->sure.most > 0) {
-            cmd_sure_print(&run->sure, campaign, stdout);
-        }
-        if (run->command->says_speed && run->printer.volume != CAMPAIGN_QUIET) {
-            print_speed(campaign);
-        }
-    }
-    if (run->against.count > 0) {
-        report_trend_end(&run->trend, campaign, run->db_path ? run->db_path : "this campaign");
-        run->files.trend = &run->trend;
-        if (!run->files.tap) {
-            putchar('\n');
-            report_trend_print(&run->trend, stdout);
-        }
-    }
-    bool is_written = write_reports(run, campaign);
-    if (run->files.model) {
-        campaign_release(&model);
-        run->files.model = NULL;
-    }
-    return is_written || status != CMD_HELD ? status : CMD_UNJUDGED;
 }
 
 /* Open what runs are put into as they end. false: it was complained about. */
@@ -756,7 +276,7 @@ static int run_campaign(struct run *run)
     if (!campaign_run(&campaign, &run->campaign, error)) {
         return refuse(run, error);
     }
-    int status = finish(run, &campaign);
+    int status = cmd_run_report(run, &campaign);
     campaign_release(&campaign);
     report_trend_release(&run->trend);
     return status;
@@ -809,9 +329,9 @@ static bool take_asked(struct run *run, struct campaign_arguments *arguments)
         if (word->option[0] == '\0') {
             arguments->words[arguments->word_count++] = word->value;
         }
-        for (uint32_t j = 0; j < command->known_count; j++) {
-            if (strcmp(command->known[j].name, word->option) == 0) {
-                (void)command->known[j].set(run, word->value);
+        for (uint32_t j = 0; j < command->options->count; j++) {
+            if (strcmp(command->options->known[j].name, word->option) == 0) {
+                (void)command->options->known[j].set(run, word->value);
             }
         }
     }
@@ -827,8 +347,8 @@ static int campaign_command(int argc, char **argv, const struct command *command
     run->printer.volume = CAMPAIGN_NORMAL;
     struct campaign_arguments arguments = {.command = command->name,
                                            .usage = command->usage,
-                                           .known = command->known,
-                                           .known_count = command->known_count,
+                                           .known = command->options->known,
+                                           .known_count = command->options->count,
                                            .target = run};
     arguments.words = campaign_alloc(((size_t)argc + 1) * sizeof arguments.words[0]);
     int status = CMD_WRONG;
@@ -876,8 +396,7 @@ int cmd_run(int argc, char **argv)
 {
     static const struct command run = {.name = "run",
                                        .usage = "PATH… [options]",
-                                       .known = known,
-                                       .known_count = sizeof known / sizeof known[0],
+                                       .options = &cmd_scenario_options,
                                        .kind = CAMPAIGN_SCENARIOS};
     return campaign_command(argc, argv, &run);
 }
@@ -886,8 +405,7 @@ int cmd_fuzz(int argc, char **argv)
 {
     static const struct command fuzz = {.name = "fuzz",
                                         .usage = "[PATH…] [options]",
-                                        .known = known,
-                                        .known_count = sizeof known / sizeof known[0],
+                                        .options = &cmd_scenario_options,
                                         .kind = CAMPAIGN_SCENARIOS,
                                         .folder = "swarm",
                                         .says_speed = true,
@@ -899,8 +417,7 @@ int cmd_sweep(int argc, char **argv)
 {
     static const struct command sweep = {.name = "sweep",
                                          .usage = "PATH… [options]",
-                                         .known = known_to_sweep,
-                                         .known_count = sizeof known_to_sweep / sizeof known_to_sweep[0],
+                                         .options = &cmd_sweep_options,
                                          .kind = CAMPAIGN_EXPERIMENTS};
     return campaign_command(argc, argv, &sweep);
 }

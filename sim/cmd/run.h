@@ -1,0 +1,78 @@
+/* What the files of the commands run, fuzz and sweep share. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CMD_RUN_H
+#define SIM_CMD_RUN_H
+
+#include "reports/db/db_functions.h"
+#include "reports/db/db_lock.h"
+#include "reports/db/db_request.h"
+#include "reports/plot/figures.h"
+#include "reports/report.h"
+#include "reports/trend.h"
+#include "sim/campaign/arguments.h"
+#include "sim/campaign/campaign.h"
+#include "sim/campaign/print.h"
+#include "sim/campaign/progress.h"
+#include "sim/cmd/plan.h"
+#include "sim/cmd/until_sure.h"
+
+/* Their setters take a struct run. */
+struct cmd_run_options {
+    const struct campaign_argument *known;
+    uint32_t count;
+};
+
+/* What run, fuzz and sweep differ in. */
+struct command {
+    const char *name;
+    const char *usage;
+    const struct cmd_run_options *options;
+    enum campaign_plan_kind kind;
+    const char *folder; /* The default PATH, below scenarios/; NULL if a PATH is required. */
+    bool says_speed;
+    bool adds_faults;
+};
+
+struct run {
+    struct cmd_plan plan; /* First: shared setters take it. */
+    struct campaign_options campaign;
+    struct campaign_printer printer;
+    struct campaign_progress progress;
+    struct report_files files;
+    struct report_trend_paths against;
+    struct report_trend trend; /* Since the results files in `against`. */
+    const char *coverage_path;
+    struct report_functions functions;
+    bool *stored_functions;
+    const char *db_path;
+    struct report_db *db;      /* NULL: not asked for, or not yet open. */
+    bool resumes;              /* The campaign in the results file. */
+    bool is_recalled;          /* The run that is tallied next is in the file. */
+    struct report_words words; /* What decides which runs there are. */
+    uint64_t *known;           /* Tasks that are done. */
+    struct cmd_sure sure;
+    bool is_making_sure; /* A preliminary round of --until-sure, which is not reported. */
+    char *made;          /* What makes the results (reports/origin.h). */
+    char sweep_db[CMD_FOLDER_MAX];
+    bool has_tables_only;
+    const char *figures_path;       /* The folder for what an experiment found. */
+    struct report_figures *figures; /* NULL: not asked for. */
+    const struct command *command;
+    bool may_start; /* --resume-or-start */
+    bool has_planned;
+    bool has_storage_error;
+    struct report_db_lock db_lock;
+    struct report_db_lock folder_lock;
+};
+
+/* run_options.c */
+extern const struct cmd_run_options cmd_scenario_options;
+extern const struct cmd_run_options cmd_sweep_options;
+
+/* run_reports.c */
+/* Has a write to the results file or to the tables of a sweep failed? */
+bool cmd_run_cannot_store(const struct run *run);
+/* Prints the summary, and writes every report that was asked for. Returns the exit status. */
+int cmd_run_report(struct run *run, const struct campaign *campaign);
+
+#endif

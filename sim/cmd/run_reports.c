@@ -1,0 +1,191 @@
+/* What run, fuzz and sweep print and write at the end of a campaign. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "sim/cmd/run.h"
+
+#include "reports/ci/github.h"
+#include "reports/html/diagram.h"
+#include "reports/write_error.h"
+#include "sim/campaign/brief.h"
+#include "sim/campaign/command_line.h"
+#include "sim/campaign/text.h"
+#include "sim/campaign/workers/stop.h"
+#include "sim/cmd/claims_table.h"
+#include "sim/cmd/cmd.h"
+#include "sim/cmd/coverage.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <string.h>
+#include <sys/resource.h>
+
+bool cmd_run_cannot_store(const struct run *run)
+{
+    return (run->db && report_db_has_failed(run->db)) ||
+           (run->figures && report_figures_has_failed(run->figures));
+}
+
+/* CPU time, because real time depends on the machine's load. */
+static uint64_t workers_ns(void)
+{
+    struct rusage usage;
+    (void)getrusage(RUSAGE_CHILDREN, &usage);
+    uint64_t seconds = (uint64_t)usage.ru_utime.tv_sec + (uint64_t)usage.ru_stime.tv_sec;
+    uint64_t us = (uint64_t)usage.ru_utime.tv_usec + (uint64_t)usage.ru_stime.tv_usec;
+    return seconds * 1000000000 + us * 1000;
+}
+
+/* Runs that came from the results file took no time. */
+static void print_speed(const struct campaign *campaign)
+{
+    uint64_t took_ns = workers_ns();
+    uint64_t made = campaign->tallied - campaign->recalled;
+    if (took_ns > 0 && made > 0) {
+        printf("%.0f seeds per CPU-hour\n", (double)made / ((double)took_ns / 3.6e12));
+    }
+}
+
+static void explain_stop(const struct run *run, const struct campaign *campaign)
+{
+    fprintf(stderr, "faultline %s: stopped by %s after %" PRIu64 " run%s", run->command->name,
+            campaign_stop_name(campaign->stopped), campaign->tallied, campaign->tallied == 1 ? "" : "s");
+    for (size_t i = 0; i < campaign->undone_count; i++) {
+        fprintf(stderr, "%s \"%s\" seed %" PRIu64, i == 0 ? "; in flight:" : ",",
+                campaign->undone[i].scenario->name, campaign->undone[i].seed);
+    }
+    fprintf(stderr, "\n");
+    if (run->db) {
+        fputs("resume with: ", stderr);
+        campaign_print_program(stderr);
+        fprintf(stderr, " %s", run->command->name);
+        if (run->figures_path) {
+            fputs(run->has_tables_only ? " --tables -o " : " -o ", stderr);
+            campaign_print_quoted(stderr, run->figures_path);
+        }
+        if (!run->figures || strcmp(run->db_path, report_figures_db(run->figures)) != 0) {
+            fputs(" --db ", stderr);
+            campaign_print_quoted(stderr, run->db_path);
+        }
+        fputs(" --resume\n", stderr);
+    }
+}
+
+/* A campaign that checked nothing has not held, and users want to know why. */
+static void explain_nothing(const struct run *run)
+{
+    const struct campaign_plan_options *plan = &run->plan.options;
+    char why[80] = "no run finished";
+    if (campaign_stop_signal() != 0) {
+        return;
+    }
+    if (run->campaign.time_ns > 0) {
+        (void)snprintf(why, sizeof why, "--time expired before any run finished");
+    } else if (plan->shard_count > 0) {
+        (void)snprintf(why, sizeof why, "shard %u of %u has no seeds", (unsigned)plan->shard,
+                       (unsigned)plan->shard_count);
+    }
+    fprintf(stderr, "faultline %s: nothing was checked: %s\n", run->command->name, why);
+}
+
+/* Returns false after naming each report that could not be written. */
+static bool write_reports(struct run *run, const struct campaign *campaign)
+{
+    const char *failed[REPORT_FILES_MAX];
+    if (run->db && run->plan.options.server && !report_db_has_failed(run->db)) {
+        report_diagrams_keep(campaign);
+        for (size_t i = 0; i < campaign->tally_count; i++) {
+            report_db_put_events(run->db, &campaign->tallies[i]);
+        }
+    }
+    uint32_t count = report_write(&run->files, campaign, failed);
+    for (uint32_t i = 0; i < count; i++) {
+        (void)report_write_error(run->command->name, failed[i], errno);
+    }
+    if (run->coverage_path && !report_functions_write(&run->functions, run->coverage_path)) {
+        (void)report_write_error(run->command->name, run->coverage_path, errno);
+        count++;
+    }
+    if (run->db) {
+        bool is_whole = campaign->tallied == campaign->plan.task_count;
+        report_db_put_end(run->db, campaign->gap_count > 0 ? REPORT_DB_STOPPED
+                                   : is_whole              ? REPORT_DB_DONE
+                                                           : REPORT_DB_LATE);
+    }
+    if (run->db && !report_db_end(run->db)) {
+        (void)report_write_error(run->command->name, run->db_path, errno);
+        count++;
+    }
+    if (!report_github(campaign, stderr)) {
+        fprintf(stderr, "faultline %s: GITHUB_STEP_SUMMARY: cannot be written\n", run->command->name);
+        count++;
+    }
+    char error[REPORT_TEXT_MAX];
+    if (run->figures && report_figures_end(run->figures, campaign, error) != REPORT_FIGURES_DRAWN) {
+        fprintf(stderr, "faultline %s: %s\n", run->command->name, error);
+        return false;
+    }
+    return count == 0;
+}
+
+static void take_coverage(struct run *run)
+{
+    cmd_coverage_collect(run->plan.options.target, &run->functions);
+    if (run->db) {
+        report_db_join_functions(run->db, &run->functions);
+    }
+    run->campaign.functions = &run->functions;
+    if (!run->files.tap && run->printer.volume != CAMPAIGN_QUIET) {
+        report_functions_print(&run->functions, run->printer.volume == CAMPAIGN_LOUD, stdout);
+    }
+}
+
+int cmd_run_report(struct run *run, const struct campaign *campaign)
+{
+    campaign_progress_clear(&run->progress);
+    int status = campaign_exit_status(campaign);
+    if (run->coverage_path) {
+        take_coverage(run);
+    }
+    if (campaign->stopped != 0) {
+        explain_stop(run, campaign);
+    }
+    if (campaign->tallied == 0 && !cmd_run_cannot_store(run)) {
+        explain_nothing(run);
+    }
+    struct campaign_options model_options;
+    struct campaign model;
+    if (run->printer.with_claims && run->plan.options.server &&
+        cmd_run_model(campaign, &model_options, &model)) {
+        run->files.model = &model;
+    }
+    if (!run->files.tap) {
+        if (run->printer.is_brief) {
+            campaign_print_brief(&run->printer, campaign, run->files.model);
+        } else if (run->files.model) {
+            cmd_print_claims_beside_model(&model, campaign, stdout);
+        } else if (run->printer.with_claims) {
+            campaign_print_claims(&run->printer, campaign);
+        }
+        campaign_print_sum(&run->printer, campaign);
+        if (run->sure.most > 0) {
+            cmd_sure_print(&run->sure, campaign, stdout);
+        }
+        if (run->command->says_speed && run->printer.volume != CAMPAIGN_QUIET) {
+            print_speed(campaign);
+        }
+    }
+    if (run->against.count > 0) {
+        report_trend_end(&run->trend, campaign, run->db_path ? run->db_path : "this campaign");
+        run->files.trend = &run->trend;
+        if (!run->files.tap) {
+            putchar('\n');
+            report_trend_print(&run->trend, stdout);
+        }
+    }
+    bool is_written = write_reports(run, campaign);
+    if (run->files.model) {
+        campaign_release(&model);
+        run->files.model = NULL;
+    }
+    return is_written || status != CMD_HELD ? status : CMD_UNJUDGED;
+}
