@@ -46,6 +46,7 @@ add_library(faultline_server STATIC
     ${voidstar}.c
     ${generated}
     ${modules}
+    addresses.c
     apps/http.c
     apps/http_response.c
     apps/process.c
@@ -102,15 +103,16 @@ add_library(faultline_server STATIC
     lua/sandbox.c
     mounts.c
     names.c
-        node.c
+    node.c
     others.c
     points.c
     probe.c
-        processes.c
+    processes.c
     sdk/assertions.c
     sdk/lenient_json.c
     sdk/outputs.c
     server.c
+    spawn.c
     status.c
     tls/certificates.c
     tls/entropy.c

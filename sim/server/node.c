@@ -10,52 +10,14 @@
 #include "sim/server/names.h"
 #include "sim/server/others.h"
 #include "sim/server/processes.h"
-#include "sim/server/sdk/sdk.h"
 #include "sim/server/services/services.h"
 #include "sim/server/tls/certificates.h"
 #include "sim/world/date.h"
 
-#include <inttypes.h>
 #include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 
-enum { NETWORK = 10, THREAD_DELAY_PPM = 20000, CALL_COST_NS = 1000, WALL_ERROR_NS = 1000000 };
-
-/* 10.MOVES.x.y, where x.y is the machine's number. These exist only inside the simulation. */
-uint32_t server_address(uint32_t machine, uint32_t move_count)
-{
-    return (uint32_t)NETWORK << 24 | move_count << 16 | machine;
-}
-
-uint32_t server_address_of(const struct sim_machine *machine)
-{
-    uint32_t fixed = server_service_address(machine);
-    return fixed != 0 ? fixed : server_address(machine->number, machine->address + machine->readdress_count);
-}
-
-void server_host_name(const struct sim_machine *machine, char out[SERVER_HOST_MAX])
-{
-    (void)snprintf(out, SERVER_HOST_MAX, machine->address == 0 ? "%s" : "%s-%" PRIu32, machine->name,
-                   machine->address);
-}
-
-uint32_t server_machine_at(const struct sim_world *world, uint32_t address)
-{
-    uint32_t number = address & 0xffff;
-    for (uint32_t app = SIM_MACHINES_MAX + 1; address != 0 && app <= SIM_MACHINES_MAX + world->apps.count;
-         app++) {
-        number = server_service_address(sim_machine_at(world, app)) == address ? app : number;
-    }
-    const struct sim_machine *machine = sim_machine_find(world, number);
-    return machine && server_address_of(machine) == address ? number : 0;
-}
-
-bool server_is_local(const struct server_node *node, uint32_t address)
-{
-    enum { IPV6_LOOPBACK = 1 }; /* Its last 32 bits. */
-    return address <= IPV6_LOOPBACK || address >> 24 == SERVER_LOOPBACK >> 24 || address == node->address;
-}
+enum { THREAD_DELAY_PPM = 20000, CALL_COST_NS = 1000, WALL_ERROR_NS = 1000000 };
 
 struct sim_machine *server_operator_or(struct sim_world *world, sim_machine_number number)
 {
@@ -126,103 +88,6 @@ static void transmit(void *context, uint32_t address, struct base_bytes packet)
     }
 }
 
-void server_node_log(const struct server_node *node, struct base_bytes line, char text[SERVER_LINE_MAX])
-{
-    const struct server_observer *observer = node->server->observer;
-    size_t size = server_printable(line, text, SERVER_LINE_MAX);
-    if (size > 0) {
-        sim_emit_text(node->world, SIM_EVENT_LOG, node->machine->number, NULL, base_bytes_of(text));
-    }
-    if (size > 0 && observer) {
-        observer->log(observer->context, node->machine->name, text);
-    }
-}
-
-/* NULL unless the member needs the process. Sidecars are expected to exit during a graceful stop. */
-static char *last_line_of(struct server_node *node, int pid)
-{
-    for (uint32_t i = 0; i < node->sidecar_count; i++) {
-        if (node->sidecars[i].pid == pid) {
-            return node->machine->is_leaving && !server_is_first_process_down(node)
-                       ? NULL
-                       : node->sidecars[i].last_line;
-        }
-    }
-    return pid == node->pid ? node->last_line : NULL;
-}
-
-bool server_node_needs(struct server_node *node, int pid)
-{
-    return pid != 0 && !node->has_exited && last_line_of(node, pid);
-}
-
-static void output(void *context, int pid, int stream, struct base_bytes line)
-{
-    struct server_node *node = server_owner_of(context, pid);
-    char text[SERVER_LINE_MAX];
-    server_node_log(node, line, text);
-    if (stream == LINUX_REPORT_STREAM) {
-        server_sdk_line(node, line);
-        return;
-    }
-    char *last_line = node->has_exited ? NULL : last_line_of(node, pid);
-    if (server_tool_output(node, pid, stream, line)) {
-        return;
-    }
-    if (node->machine->role == SIM_ROLE_APPLICATION) {
-        server_app_output(node, pid, line, text);
-        return;
-    }
-    if (server_process_of(node, pid)) {
-        server_app_tell_line(node, line);
-    }
-    if (last_line && line.size > 0) {
-        (void)snprintf(last_line, sizeof node->last_line, "%.255s", text);
-        server_crash_see(&node->crash, text, node->world->now_ns);
-        server_exits_see_line(node, text);
-        if (node->server->driver->output) {
-            node->server->driver->output(node, text);
-        }
-    }
-}
-
-static void note_fatal(struct server_node *node, int pid, const char *place)
-{
-    if (node && !node->has_exited) {
-        node->evidence.fatal_pid = pid;
-        (void)snprintf(node->evidence.fatal_place, sizeof node->evidence.fatal_place, "%s", place);
-    }
-}
-
-/* The process may be a child, whose owner is unknown until it has ended. */
-static void fatal(void *context, int pid, const char *place)
-{
-    struct server_node *node = context;
-    note_fatal(node, pid, place);
-    for (const struct sim_machine *app = NULL; (app = sim_next_colocated(node->machine, app));) {
-        note_fatal(app->target_state, pid, place);
-    }
-}
-
-static void exited(void *context, int pid, int status, int signal)
-{
-    struct server_node *node = server_owner_of(context, pid);
-    if (!server_tool_exited(node, pid, signal != 0 ? 128 + signal : status) && server_node_needs(node, pid)) {
-        memmove(node->last_line, last_line_of(node, pid), sizeof node->last_line);
-        server_exits_see(node, pid, status, signal);
-    }
-}
-
-static void child_exited(void *context, const struct linux_child_exit *child)
-{
-    server_exits_child(server_owner_of(context, child->spawned_pid), child);
-}
-
-static void out_of_memory(void *context, int pid, const char *program, uint64_t limit_bytes)
-{
-    server_exits_out_of_memory(server_owner_of(context, pid), pid, program, limit_bytes);
-}
-
 static bool call(void *context, const struct linux_call *system_call)
 {
     struct server_node *node = context;
@@ -269,18 +134,6 @@ static void update_all_hosts(const struct sim_world *world)
     }
 }
 
-/* A Lua driver may use TLS whatever the scenario says, and etcd's monitor needs it for authentication. */
-static void install_certificate(struct server_node *node)
-{
-    const struct sim_cluster_options *cluster = &node->world->options.cluster;
-    bool is_wanted = sim_has_client_tls(cluster) || sim_has_peer_tls(cluster) || cluster->auth ||
-                     (node->server->driver->start && sim_world_can(node->world, SIM_CAN_TLS));
-    if (is_wanted && !node->has_certificate) {
-        tls_install(node);
-        node->has_certificate = true;
-    }
-}
-
 static bool observes_calls(const struct server_node *node)
 {
     return node->server->observer && node->server->observer->call;
@@ -290,24 +143,20 @@ static void create_kernel(struct server_node *node)
 {
     const struct sim_machine *machine = node->machine;
     node->address = server_address_of(machine);
-    const struct linux_host host = {.context = node,
-                                    .now = now,
-                                    .monotonic = monotonic,
-                                    .wall = wall,
-                                    .true_time = true_time,
-                                    .arm = arm,
-                                    .transmit = transmit,
-                                    .output = output,
-                                    .exited = exited,
-                                    .fatal = fatal,
-                                    .child_exited = child_exited,
-                                    .call = call,
-                                    .tap = tap,
-                                    .random = drew,
-                                    .abandon = abandon,
-                                    .resolve = server_resolve,
-                                    .out_of_memory = out_of_memory,
-                                    .route = server_route};
+    struct linux_host host = {.context = node,
+                              .now = now,
+                              .monotonic = monotonic,
+                              .wall = wall,
+                              .true_time = true_time,
+                              .arm = arm,
+                              .transmit = transmit,
+                              .call = call,
+                              .tap = tap,
+                              .random = drew,
+                              .abandon = abandon,
+                              .resolve = server_resolve,
+                              .route = server_route};
+    server_spawn_bind(&host);
     const struct linux_options options = {.seed = node->world->seed,
                                           .machine = machine->number,
                                           .incarnation = machine->life,
@@ -376,7 +225,7 @@ void server_node_boot(struct server_node *node)
         create_kernel(node);
         update_all_hosts(node->world);
     }
-    install_certificate(node);
+    tls_install_if_wanted(node);
     uint64_t delay_ns = machine->options.thread_delay_ns;
     linux_kernel_power_on(node->kernel, machine->life);
     server_hook_calls(node);
@@ -396,59 +245,6 @@ void server_node_free(struct server_node *node)
     free(node->member_list);
     free(node->terms);
     free(node);
-}
-
-void server_command_release(struct server_command *command)
-{
-    server_arguments_release(&command->arguments);
-    server_arguments_release(&command->environment);
-    command->binary = NULL;
-}
-
-struct linux_command server_kernel_command(const struct server_command *command)
-{
-    return (struct linux_command){.program = command->binary->path,
-                                  .arguments = (const char *const *)command->arguments.items,
-                                  .environment = (const char *const *)command->environment.items,
-                                  .directory = command->directory};
-}
-
-int server_node_spawn(struct server_node *node, struct server_command *command, struct base_bytes input)
-{
-    if (!command->has_sdk_environment) {
-        server_sdk_add_environment(&command->environment);
-    }
-    server_sdk_install(node);
-    struct linux_command start = server_kernel_command(command);
-    start.input = input;
-    struct base_buffer line = {.allocator = &server_memory};
-    struct linux_error error;
-    base_put_u8(&line, '$');
-    for (uint32_t i = 0; i < command->arguments.count; i++) {
-        base_put_u8(&line, ' ');
-        server_buffer_add(&line, base_bytes_of(command->arguments.items[i]));
-    }
-    output(node, -1, 0, base_buffer_view(&line));
-    base_buffer_release(&line);
-    server_node_write_hosts(node);
-    install_certificate(node);
-    /* Mounted only now, so that a binary that the run does not use cannot affect it. */
-    bool is_named = command->binary->host_path[0] != '\0';
-    if (node->server->binaries.mounts.count == 0 && is_named) {
-        linux_kernel_mount(node->kernel, start.program, command->binary->host_path, true);
-    }
-    int pid = linux_kernel_spawn(node->kernel, &start, &error);
-    if (pid == 0 && server_service_of(node->machine)) {
-        sim_world_halt(node->world, SIM_HALT_USAGE, "%s: %s", node->machine->name, error.text);
-    } else if (pid == 0 && (!is_named || node->machine->role == SIM_ROLE_APPLICATION)) {
-        sim_world_halt(node->world, SIM_HALT_USAGE,
-                       "%s: %s. A program, and a script's interpreter, must come from --program or --mount",
-                       node->machine->name, error.text);
-    } else if (pid == 0) {
-        abandon(node, error.text);
-    }
-    server_command_release(command);
-    return pid;
 }
 
 void server_node_record_digest(struct server_node *node)
@@ -499,7 +295,7 @@ void server_changed(struct sim_machine *machine, enum sim_change change)
         break;
     case SIM_CHANGE_CERTIFICATE:
         node->has_certificate = false;
-        install_certificate(node);
+        tls_install_if_wanted(node);
         break;
     case SIM_CHANGE_POWER_OFF:
         linux_kernel_power_off(node->kernel);
@@ -555,11 +351,7 @@ void server_wake(struct sim_machine *machine)
     }
     node->due_ns = UINT64_MAX;
     (void)linux_kernel_run(enter(machine)->kernel);
-    const char *planted = machine->doom == SIM_DOOM_NONE ? server_exits_planted_line(node) : NULL;
-    if (planted) {
-        output(node, node->pid, 2, base_bytes_of(planted));
-        exited(node, node->pid, 1, 0);
-    }
+    server_node_plant_exit(node);
     leave(node);
     /* Regular digests locate a divergence in time. */
     if (node->pid != 0 && now_ns - node->digest_ns >= SERVER_SECOND) {

@@ -130,37 +130,44 @@ struct server_node {
 /* lua/open.c: sets the driver, the binaries and the name. Free the driver after a failure too. */
 bool server_open_lua_driver(struct server *server, char error[SERVER_ERROR_MAX]);
 
-/* node.c: a machine's kernel, attached to the world's clock, network and disk. */
+/* addresses.c */
 uint32_t server_address(uint32_t machine, uint32_t move_count);
 uint32_t server_address_of(const struct sim_machine *machine);
 void server_host_name(const struct sim_machine *machine, char out[SERVER_HOST_MAX]);
+/* The machine that has this address now, or 0. */
+uint32_t server_machine_at(const struct sim_world *world, uint32_t address);
+/* Whether a packet that the machine sends to this address stays on it. */
+bool server_is_local(const struct server_node *node, uint32_t address);
+
+/* node.c: a machine's kernel, attached to the world's clock, network and disk. */
 /* Nanoseconds since 1970 at the start of the run. */
 int64_t server_epoch_ns(const struct sim_world *world);
 int64_t server_wall_ns(const struct server_node *node);
 /* Machine `number`; for 0 the operator's, which is created on first use. */
 struct sim_machine *server_operator_or(struct sim_world *world, sim_machine_number number);
-/* The machine that has this address now, or 0. */
-uint32_t server_machine_at(const struct sim_world *world, uint32_t address);
-/* Whether a packet that the machine sends to this address stays on it. */
-bool server_is_local(const struct server_node *node, uint32_t address);
 struct server_node *server_node_of(struct sim_machine *machine);
 /* Prepares the kernel for a new incarnation of the member. */
 void server_node_boot(struct server_node *node);
 void server_node_write_hosts(const struct server_node *node);
 void server_node_free(struct server_node *node);
 void server_node_record_digest(struct server_node *node);
+void server_wake(struct sim_machine *machine);
+void server_packet(struct sim_machine *machine, struct base_bytes bytes);
+void server_changed(struct sim_machine *machine, enum sim_change change);
+
+/* spawn.c */
+/* Sets the callbacks for the output and the exits of programs. */
+void server_spawn_bind(struct linux_host *host);
+/* Ends the machine's process, if --plant wants that now. */
+void server_node_plant_exit(struct server_node *node);
 /* Is this the member's or application's process, or a sidecar that must stay? */
 bool server_node_needs(struct server_node *node, int pid);
 /* Records a log line, and leaves its printable form in `text`. */
 void server_node_log(const struct server_node *node, struct base_bytes line, char text[SERVER_LINE_MAX]);
-
 /* Starts and releases the command. Returns its pid, or 0 after halting the run. */
 int server_node_spawn(struct server_node *node, struct server_command *command, struct base_bytes input);
 struct linux_command server_kernel_command(const struct server_command *command);
 void server_command_release(struct server_command *command);
-void server_wake(struct sim_machine *machine);
-void server_packet(struct sim_machine *machine, struct base_bytes bytes);
-void server_changed(struct sim_machine *machine, enum sim_change change);
 
 /* emulation.c */
 enum linux_route server_route(void *context, uint32_t address);

@@ -137,7 +137,7 @@ static void write_pem(const struct server_node *node, const char *path, X509 *ce
     BIO_free(text);
 }
 
-void tls_install(const struct server_node *node)
+static void install(const struct server_node *node)
 {
     struct identity authority = new_authority(node->world, KEY_AUTHORITY);
     struct identity own = new_leaf(node, NULL, &authority);
@@ -146,6 +146,18 @@ void tls_install(const struct server_node *node)
     write_pem(node, TLS_KEY_PATH, NULL, own.key);
     release(&own);
     release(&authority);
+}
+
+/* A Lua driver may use TLS whatever the scenario says, and etcd's monitor needs it for authentication. */
+void tls_install_if_wanted(struct server_node *node)
+{
+    const struct sim_cluster_options *cluster = &node->world->options.cluster;
+    bool is_wanted = sim_has_client_tls(cluster) || sim_has_peer_tls(cluster) || cluster->auth ||
+                     (node->server->driver->start && sim_world_can(node->world, SIM_CAN_TLS));
+    if (is_wanted && !node->has_certificate) {
+        install(node);
+        node->has_certificate = true;
+    }
 }
 
 /* Empty if the file is missing. */

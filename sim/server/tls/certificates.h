@@ -11,8 +11,9 @@
 
 struct ssl_st;
 
-/* Writes the three files, with the machine's current certificate, name and address. */
-void tls_install(const struct server_node *node);
+/* Writes the three files, with the machine's current certificate, name and address, if the run may use TLS and
+ * the machine lacks them. */
+void tls_install_if_wanted(struct server_node *node);
 /* Makes the connection use the machine's three files, as its programs do. With a `user`, it presents a
  * certificate of the run's authority with that common name instead, which no fault affects. */
 void tls_identify(struct ssl_st *ssl, const struct server_node *node, const char *user);
