@@ -48,7 +48,6 @@ add_library(faultline_server STATIC
     ${modules}
     addresses.c
     apps/http.c
-    apps/http_response.c
     apps/process.c
     apps/programs.c
     arguments.c
@@ -91,12 +90,14 @@ add_library(faultline_server STATIC
     functions.c
     grpc.c
     grpc_tap.c
+    http_parser.c
     identity.c
     images.c
     inputs.c
     lifecycle.c
     lua/events.c
     lua/host_files.c
+    lua/http.c
     lua/natives.c
     lua/open.c
     lua/requests.c

@@ -4,7 +4,7 @@
 #include "sim/server/apps/apps.h"
 
 #include "sim/base/memory.h"
-#include "sim/server/apps/http_response.h"
+#include "sim/server/http_parser.h"
 #include "sim/server/others.h"
 
 #include <arpa/inet.h>
@@ -23,10 +23,10 @@ struct server_exchange {
     void *context;
     struct server_other *other; /* NULL if the checkers need not know of it. */
     uint64_t timer;
-    bool is_head;
     bool is_connected;
-    struct base_buffer received;
-    struct server_http_response response;
+    size_t received_bytes;
+    struct server_http_parser parser;
+    struct base_buffer body;
 };
 
 struct location {
@@ -54,25 +54,13 @@ static void finish(struct server_exchange *exchange, const char *error)
         exchange->done(exchange->context,
                        &(struct sim_http_response){.error = error,
                                                    .was_sent = exchange->is_connected,
-                                                   .status = exchange->response.status,
-                                                   .headers = base_buffer_view(&exchange->response.headers),
-                                                   .body = base_buffer_view(&exchange->response.body)});
+                                                   .status = exchange->parser.status,
+                                                   .headers = base_buffer_view(&exchange->parser.headers),
+                                                   .body = base_buffer_view(&exchange->body)});
     }
-    base_buffer_release(&exchange->received);
-    base_buffer_release(&exchange->response.headers);
-    base_buffer_release(&exchange->response.body);
+    server_http_release(&exchange->parser);
+    base_buffer_release(&exchange->body);
     free(exchange);
-}
-
-static void parse(struct server_exchange *exchange, bool has_ended)
-{
-    enum server_http_state state = server_http_parse(base_buffer_view(&exchange->received), has_ended,
-                                                     exchange->is_head, &exchange->response);
-    if (state != SERVER_HTTP_INCOMPLETE) {
-        finish(exchange, state == SERVER_HTTP_COMPLETE ? NULL : "malformed response");
-    } else if (has_ended) {
-        finish(exchange, "connection closed");
-    }
 }
 
 static void on_connected(void *context)
@@ -83,12 +71,22 @@ static void on_connected(void *context)
 static void on_data(void *context, struct base_bytes bytes)
 {
     struct server_exchange *exchange = context;
-    server_buffer_add(&exchange->received, bytes);
-    if (exchange->received.size > (size_t)RESPONSE_MIB_MAX << 20) {
+    exchange->received_bytes += bytes.size;
+    if (exchange->received_bytes > (size_t)RESPONSE_MIB_MAX << 20) {
         sim_world_halt(exchange->node->world, SIM_HALT_USAGE,
                        "c:http: found a response of more than %d MiB, which is the limit", RESPONSE_MIB_MAX);
     }
-    parse(exchange, false);
+    enum server_http_event event;
+    do {
+        struct base_bytes piece = {0};
+        event = server_http_next(&exchange->parser, &bytes, &piece);
+        server_buffer_add(&exchange->body, piece);
+    } while (event == SERVER_HTTP_HEAD || event == SERVER_HTTP_BODY);
+    if (event == SERVER_HTTP_MALFORMED || exchange->parser.has_flaw) {
+        finish(exchange, "malformed response");
+    } else if (event == SERVER_HTTP_END) {
+        finish(exchange, NULL);
+    }
 }
 
 static void on_closed(void *context, int error)
@@ -96,7 +94,7 @@ static void on_closed(void *context, int error)
     struct server_exchange *exchange = context;
     exchange->connection = NULL;
     if (error == 0) {
-        parse(exchange, true);
+        finish(exchange, server_http_ends_with_stream(&exchange->parser) ? NULL : "connection closed");
     } else {
         finish(exchange, error == ECONNREFUSED ? "connection refused"
                          : error == ETIMEDOUT  ? "timeout"
@@ -196,17 +194,16 @@ const char *server_http_request(struct sim_world *world, const struct sim_http_r
     }
     struct server_node *node = server_node_of(machine);
     struct server_exchange *exchange = sim_allocate(sizeof *exchange);
-    const struct base_buffer empty = {.allocator = &server_memory};
+    bool is_head = strcmp(request->method, "HEAD") == 0;
     *exchange = (struct server_exchange){.next = node->exchanges,
                                          .node = node,
                                          .done = request->done,
                                          .context = request->context,
-                                         .is_head = strcmp(request->method, "HEAD") == 0,
-                                         .received = empty,
-                                         .response = {.headers = empty, .body = empty}};
+                                         .body.allocator = &server_memory};
+    server_http_init(&exchange->parser, is_head ? SERVER_HTTP_RESPONSES_TO_HEAD : SERVER_HTTP_RESPONSES);
     node->exchanges = exchange;
     /* These two methods change nothing (RFC 9110 §9.2.1), so they matter only if the driver can check the reply. */
-    if (node->server->driver->observe || (strcmp(request->method, "GET") != 0 && !exchange->is_head)) {
+    if (node->server->driver->observe || (strcmp(request->method, "GET") != 0 && !is_head)) {
         exchange->other = server_other_new(node, "an HTTP request");
     }
     const struct linux_connection_events events = {.context = exchange,

@@ -1,24 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#define _GNU_SOURCE /* strcasestr */
 #include "sim/server/etcd/rafthttp.h"
 
 #include "sim/base/memory.h"
 #include "sim/server/buffer.h"
 #include "sim/server/etcd/protobuf.h"
+#include "sim/server/http_parser.h"
 
+#include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 
-enum { HEAD_BYTES_MAX = 16384, FRAME_BYTES_MAX = 512 << 20 };
+enum { LINE_BYTES_MAX = 16384, FRAME_BYTES_MAX = 512 << 20 };
 enum { MSGAPP_KEEPALIVE, MSGAPP_ENTRIES, MSGAPP_MESSAGE };
 enum route { ROUTE_OTHER, ROUTE_MESSAGE, ROUTE_MSGAPP, ROUTE_PIPELINE, ROUTE_SNAPSHOT };
 
 struct direction {
-    enum { HEAD, CHUNK_SIZE, BODY, CHUNK_END, TRAILER, FAILED } state;
+    struct server_http_parser parser;
+    bool has_failed;
     enum route route;
-    bool is_chunked;
-    uint64_t left_bytes;
     uint64_t cluster_id;
-    struct base_buffer text; /* The head or line that is being read. */
     struct base_buffer body;
     struct raft_message last; /* A compact append continues from its ids, term and index. */
 };
@@ -36,7 +36,8 @@ struct rafthttp *rafthttp_new(void)
     struct rafthttp *connection = sim_allocate(sizeof *connection);
     base_arena_init(&connection->arena, &server_memory);
     for (int i = 0; i < 2; i++) {
-        base_buffer_init(&connection->directions[i].text, &server_memory);
+        server_http_init(&connection->directions[i].parser,
+                         i == 1 ? SERVER_HTTP_REQUESTS : SERVER_HTTP_RESPONSES);
         base_buffer_init(&connection->directions[i].body, &server_memory);
     }
     return connection;
@@ -45,7 +46,7 @@ struct rafthttp *rafthttp_new(void)
 void rafthttp_free(struct rafthttp *connection)
 {
     for (int i = 0; i < 2; i++) {
-        base_buffer_release(&connection->directions[i].text);
+        server_http_release(&connection->directions[i].parser);
         base_buffer_release(&connection->directions[i].body);
     }
     base_arena_release(&connection->arena);
@@ -176,16 +177,12 @@ static bool decode_frame(struct rafthttp *connection, struct direction *directio
     return reader->failed || decode_message(connection, direction, bytes);
 }
 
-static bool decode_body(struct rafthttp *connection, struct direction *direction)
+static bool decode_frames(struct rafthttp *connection, struct direction *direction)
 {
-    struct base_bytes body = base_buffer_view(&direction->body);
     struct base_reader reader;
     size_t used = 0;
     base_arena_reset(&connection->arena);
-    if (direction->route == ROUTE_PIPELINE) {
-        return direction->left_bytes > 0 || decode_message(connection, direction, body);
-    }
-    base_reader_init(&reader, body);
+    base_reader_init(&reader, base_buffer_view(&direction->body));
     while (direction->route != ROUTE_OTHER && !reader.failed) {
         if (!decode_frame(connection, direction, &reader)) {
             return false;
@@ -196,79 +193,71 @@ static bool decode_body(struct rafthttp *connection, struct direction *direction
     return true;
 }
 
-static size_t read_body(struct rafthttp *connection, struct direction *direction, struct base_bytes bytes)
+static bool read_body(struct rafthttp *connection, struct direction *direction, struct base_bytes bytes)
 {
-    bytes.size = bytes.size < direction->left_bytes ? bytes.size : direction->left_bytes;
-    direction->left_bytes -= bytes.size;
-    if (direction->left_bytes == 0) {
-        direction->state = direction->is_chunked ? CHUNK_END : HEAD;
+    if (direction->route == ROUTE_OTHER) {
+        return true;
     }
-    if (direction->route != ROUTE_OTHER) {
-        server_buffer_add(&direction->body, bytes);
-        if (direction->body.size > FRAME_BYTES_MAX || !decode_body(connection, direction)) {
-            direction->state = FAILED;
+    server_buffer_add(&direction->body, bytes);
+    return direction->body.size <= FRAME_BYTES_MAX &&
+           (direction->route == ROUTE_PIPELINE || decode_frames(connection, direction));
+}
+
+static bool end_body(struct rafthttp *connection, struct direction *direction)
+{
+    base_arena_reset(&connection->arena);
+    return direction->route != ROUTE_PIPELINE ||
+           decode_message(connection, direction, base_buffer_view(&direction->body));
+}
+
+static uint64_t cluster_id_in(struct base_bytes headers)
+{
+    struct base_bytes name;
+    struct base_bytes value;
+    while (server_http_take_header(&headers, &name, &value)) {
+        if (base_bytes_equal(name, base_bytes_of("x-etcd-cluster-id"))) {
+            char digits[24];
+            (void)snprintf(digits, sizeof digits, "%.*s", (int)value.size, (const char *)value.data);
+            return strtoull(digits, NULL, 16);
         }
     }
-    return bytes.size;
+    return 0;
 }
 
-static uint64_t header_number(const char *head, const char *name, int base)
-{
-    const char *at = strcasestr(head, name);
-    return at ? strtoull(at + strlen(name), NULL, base) : 0;
-}
-
-static void read_head(struct rafthttp *connection, struct direction *direction, const char *head)
+static enum route route_of(struct base_bytes line)
 {
     static const char *const requests[] = {[ROUTE_MESSAGE] = "GET /raft/stream/message/",
                                            [ROUTE_MSGAPP] = "GET /raft/stream/msgapp/",
                                            [ROUTE_PIPELINE] = "POST /raft ",
                                            [ROUTE_SNAPSHOT] = "POST /raft/snapshot "};
-    if (direction == &connection->directions[true]) {
-        enum route route = ROUTE_SNAPSHOT;
-        while (route != ROUTE_OTHER && strncmp(head, requests[route], strlen(requests[route])) != 0) {
-            route--;
+    for (enum route route = ROUTE_SNAPSHOT; route != ROUTE_OTHER; route--) {
+        size_t size = strlen(requests[route]);
+        if (line.size >= size && memcmp(line.data, requests[route], size) == 0) {
+            return route;
         }
+    }
+    return ROUTE_OTHER;
+}
+
+static void read_head(struct rafthttp *connection, struct direction *direction)
+{
+    const struct server_http_parser *parser = &direction->parser;
+    if (parser->input == SERVER_HTTP_REQUESTS) {
+        enum route route = route_of(base_buffer_view(&parser->first_line));
         direction->route = route >= ROUTE_PIPELINE ? route : ROUTE_OTHER;
         connection->requested = route >= ROUTE_PIPELINE ? ROUTE_OTHER : route;
     } else {
-        direction->route = strncmp(head, "HTTP/1.1 200", 12) == 0 ? connection->requested : ROUTE_OTHER;
+        direction->route = parser->status == 200 ? connection->requested : ROUTE_OTHER;
     }
-    direction->cluster_id = header_number(head, "\nX-Etcd-Cluster-Id:", 16);
-    direction->left_bytes = header_number(head, "\nContent-Length:", 10);
-    direction->is_chunked = strcasestr(head, "\nTransfer-Encoding: chunked") != NULL;
-    direction->state = direction->is_chunked ? CHUNK_SIZE : direction->left_bytes > 0 ? BODY : HEAD;
+    direction->cluster_id = cluster_id_in(base_buffer_view(&parser->headers));
     base_buffer_reset(&direction->body);
 }
 
-static size_t read_line(struct rafthttp *connection, struct direction *direction, struct base_bytes bytes)
+/* Encrypted bytes may not contain a line end for a long time, so an unfinished line must look right too. */
+static bool is_plausible(const struct server_http_parser *parser)
 {
-    struct base_buffer *text = &direction->text;
-    const uint8_t *end = memchr(bytes.data, '\n', bytes.size);
-    bytes.size = end ? (size_t)(end - bytes.data) + 1 : bytes.size;
-    server_buffer_add(text, bytes);
-    bool is_head = direction->state == HEAD;
-    if (text->size > HEAD_BYTES_MAX || (is_head && (text->data[0] < 'A' || text->data[0] > 'Z'))) {
-        direction->state = FAILED;
-        return bytes.size;
-    }
-    if (!end || (is_head && (text->size < 3 || memcmp(text->data + text->size - 3, "\n\r\n", 3) != 0))) {
-        return bytes.size;
-    }
-    bool is_empty = text->size == 2;
-    base_put_u8(text, '\0');
-    if (is_head) {
-        read_head(connection, direction, (const char *)text->data);
-    } else if (direction->state == CHUNK_SIZE) {
-        direction->left_bytes = strtoull((const char *)text->data, NULL, 16);
-        direction->state = direction->left_bytes > 0 ? BODY : TRAILER;
-    } else if (direction->state == CHUNK_END) {
-        direction->state = is_empty ? CHUNK_SIZE : FAILED;
-    } else if (is_empty) {
-        direction->state = HEAD;
-    }
-    base_buffer_reset(text);
-    return bytes.size;
+    return !parser->expected && !parser->has_flaw && parser->line.size <= LINE_BYTES_MAX &&
+           (parser->state != SERVER_HTTP_AT_START || parser->line.size == 0 || isupper(parser->line.data[0]));
 }
 
 bool rafthttp_feed(struct rafthttp *connection, bool is_request, struct base_bytes bytes,
@@ -277,10 +266,19 @@ bool rafthttp_feed(struct rafthttp *connection, bool is_request, struct base_byt
     struct direction *direction = &connection->directions[is_request];
     connection->visit = visit;
     connection->context = context;
-    while (bytes.size > 0 && direction->state != FAILED) {
-        size_t used = direction->state == BODY ? read_body(connection, direction, bytes)
-                                               : read_line(connection, direction, bytes);
-        bytes = (struct base_bytes){bytes.data + used, bytes.size - used};
+    while (!direction->has_failed) {
+        struct base_bytes body = {0};
+        enum server_http_event event = server_http_next(&direction->parser, &bytes, &body);
+        if (!is_plausible(&direction->parser)) {
+            direction->has_failed = true;
+        } else if (event == SERVER_HTTP_MORE) {
+            return true;
+        } else if (event == SERVER_HTTP_HEAD) {
+            read_head(connection, direction);
+        } else {
+            direction->has_failed = !(event == SERVER_HTTP_BODY ? read_body(connection, direction, body)
+                                                                : end_body(connection, direction));
+        }
     }
-    return direction->state != FAILED;
+    return false;
 }

@@ -92,4 +92,11 @@ void driver_close_handles(struct driver_scope *scope);
 void driver_push_request(lua_State *lua, const struct wire_request *request);
 int driver_reply(lua_State *lua);
 
+/* http.c */
+/* native.http_parser(whether the request was HEAD) */
+int driver_http_parser(lua_State *lua);
+/* native.http_feed(parser, bytes, whether the stream has ended) returns the next part of the body. Then follows
+ * { status, headers } if the response is complete, or nil, the wrong line and what was expected. */
+int driver_http_feed(lua_State *lua);
+
 #endif

@@ -169,34 +169,21 @@ function network.unix(path, options)
 end
 
 ---@param socket driver.socket
+---@param is_for_head boolean
 ---@return { status: integer, headers: table<string, string>, body: string }
-local function read_head(socket)
-  local line = socket:read_line()
-  local response = { status = tonumber(line:match("^HTTP/1%.%d (%d%d%d)") or ""), headers = {}, body = "" }
-  check.that(response.status, "http", line, "an HTTP/1 status line")
-  repeat
-    local name, value = socket:read_line():match("^([^:]+):%s*(.-)%s*$")
-    if name then response.headers[name:lower()] = value end
-  until not name
-  return response.status < 200 and read_head(socket) or response
-end
-
----@param socket driver.socket
----@param headers table<string, string>
----@return string
-local function read_body(socket, headers)
-  if not (headers["transfer-encoding"] or ""):lower():find("chunked") then
-    local length = tonumber(headers["content-length"] or "")
-    return length and socket:read(length) or socket:read_all()
-  end
-  local chunks = {}
+local function read_response(socket, is_for_head)
+  local parser, pieces = native.http_parser(is_for_head), {}
   while true do
-    local line = socket:read_line()
-    local size = tonumber(line:match("^%x+") or "", 16)
-    check.that(size, "http", line, "the size of a chunk")
-    if size == 0 then return table.concat(chunks) end
-    chunks[#chunks + 1] = socket:read(size)
-    socket:read_line()
+    local has_ended = socket.buffer == "" and not fill(socket)
+    if has_ended and socket.handle.result ~= "" then fail_closed(socket) end
+    local piece, response, wrong_line, expected = native.http_feed(parser, socket.buffer, has_ended)
+    check.that(not wrong_line, "http", wrong_line, expected)
+    socket.buffer, pieces[#pieces + 1] = "", piece
+    if response then
+      response.body = table.concat(pieces)
+      return response
+    end
+    if has_ended then fail_closed(socket) end
   end
 end
 
@@ -221,10 +208,7 @@ function network.http(method, url, options)
   check.that(secure == "s" or not options.tls, "http", url, "an https URL, since `tls` is set")
   local tls = secure == "s" and (options.tls or true)
   local socket = network.tcp(host, tonumber(port) or tls and 443 or 80, { timeout = options.timeout, tls = tls })
-  local response = read_head(socket:send(table.concat(lines, "\r\n"), "\r\n\r\n", body))
-  if method ~= "HEAD" and response.status ~= 204 and response.status ~= 304 then
-    response.body = read_body(socket, response.headers)
-  end
+  local response = read_response(socket:send(table.concat(lines, "\r\n"), "\r\n\r\n", body), method == "HEAD")
   socket:close()
   return response
 end

@@ -126,6 +126,8 @@ static int load(lua_State *lua)
                                       {"nearest", nearest},
                                       {"json_encode", script_json_encode},
                                       {"sha256", sha256},
+                                      {"http_parser", driver_http_parser},
+                                      {"http_feed", driver_http_feed},
                                       {"json_decode", script_json_decode},
                                       {NULL, NULL}};
     static const char *const libraries[] = {"check", "tasks", "network", "operations", "program", "globals"};
