@@ -9,6 +9,8 @@ faultline_test_script(verdicts_faults "server;unsanitized" verdicts/faults.sh $<
 faultline_test_script(verdicts_plants "server" verdicts/plants.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(verdicts_removal "server;unsanitized" verdicts/exits/removal.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_damage "server;unsanitized" verdicts/exits/damage.sh $<TARGET_FILE:faultline>)
+faultline_test_script(verdicts_restore "server;unsanitized" verdicts/exits/restore.sh $<TARGET_FILE:faultline>
+    ${CMAKE_C_COMPILER})
 foreach(name brief etcd first_run limits runtimes)
     faultline_test_script(verdicts_${name} "server;unsanitized" verdicts/${name}.sh $<TARGET_FILE:faultline>
         ${CMAKE_C_COMPILER})

@@ -4,8 +4,10 @@
 
 #include "sim/target/member_config.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #define BACKUP_PATH "/tmp/restore.db"
 
@@ -51,6 +53,39 @@ static void configure_go(const struct server_node *node, struct server_command *
                                                            : ",tlsmlkem=0");
 }
 
+static bool has_data_directory(const struct server_node *node)
+{
+    uint8_t *bytes = NULL;
+    size_t size = 0;
+    int error = linux_kernel_read_file(node->kernel, ETCD_DATA_DIRECTORY, &bytes, &size);
+    free(bytes);
+    return error == 0 || error == EISDIR;
+}
+
+/* c:restore itself refuses a damaged backup, and makes up the names and addresses. */
+static void expect_refusals(struct server_node *node, const struct member_config *config)
+{
+    bool bumps = config->bump_revision > 0;
+    const char *too_old = "the scenario used an option that the restore tool does not have";
+    const struct {
+        bool is_caused;
+        struct server_refusal refusal;
+    } cases[] = {
+        {bumps != config->mark_compacted,
+         {"Error: --mark-compacted required",
+          "the restore tool refused only one of bump_revision and mark_compacted"}},
+        {bumps, {"Error: unknown flag: --bump-revision", too_old}},
+        {config->mark_compacted, {"Error: unknown flag: --mark-compacted", too_old}},
+        {has_data_directory(node),
+         {"Error: data-dir", "the restore tool refused a data directory that existed"}},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        if (cases[i].is_caused) {
+            server_exits_expect_refusal(node, cases[i].refusal);
+        }
+    }
+}
+
 static void restore_command(struct server_node *node, const struct member_config *config,
                             struct server_command *command)
 {
@@ -66,6 +101,7 @@ static void restore_command(struct server_node *node, const struct member_config
         sim_world_halt(node->world, SIM_HALT_INAPPLICABLE,
                        "needs etcdutl for bump_revision and mark_compacted");
     }
+    expect_refusals(node, config);
     (void)linux_kernel_write_file(node->kernel, BACKUP_PATH, config->backup);
     server_arguments_add(&command->arguments, "%s", command->binary->name);
     (void)server_arguments_split(&command->arguments, "snapshot restore " BACKUP_PATH);

@@ -10,7 +10,7 @@ struct linux_child_exit;
 struct server_node;
 struct sim_world;
 
-enum { SERVER_EXIT_TEXT_MAX = 512 };
+enum { SERVER_EXIT_TEXT_MAX = 512, SERVER_REFUSALS_MAX = 4 };
 
 /* The end of one process, while the table decides it. */
 struct server_exit {
@@ -25,6 +25,12 @@ struct server_exit {
     char text[SERVER_EXIT_TEXT_MAX];
 };
 
+/* An error with which the restore tool may answer something that the scenario did. Both texts are static. */
+struct server_refusal {
+    const char *pattern; /* For server_message_matches. */
+    const char *cause;
+};
+
 /* What a machine's current incarnation has contributed to the evidence. In server_node. */
 struct server_exit_evidence {
     uint64_t error_count_at_start;                    /* Of its disk. */
@@ -36,6 +42,9 @@ struct server_exit_evidence {
     int starved_pid;          /* The last process that was killed for its use of memory. */
     bool has_quit;            /* Go's runtime has answered SIGQUIT with its stacks. */
     uint64_t child_report_ns; /* The crash report that a child's exit has used. */
+    struct server_refusal refusals[SERVER_REFUSALS_MAX]; /* Those whose cause is present. */
+    uint32_t refusal_count;
+    const char *refused_for; /* The cause of the one that the tool has printed, or NULL. */
 };
 
 /* A member that exited as a removed one does, until a member list decides. */
@@ -59,6 +68,8 @@ struct server_exit_ledger {
 
 /* Call when a machine's process starts. */
 void server_exits_start(struct server_node *node);
+/* Call before the restore tool starts, for each reason to refuse that the scenario has given it. */
+void server_exits_expect_refusal(struct server_node *node, struct server_refusal refusal);
 /* Takes a line of the machine's own processes. */
 void server_exits_see_line(struct server_node *node, const char *line);
 /* Call as soon as the kernel reports the end of a process that the machine needs. If the scenario wanted it, and

@@ -81,12 +81,22 @@ static bool misconfigured(struct server_exit *exit)
                        machine->name, exit->text);
         return true;
     }
-    if (exit->end == MEMBER_END_RESTORE ||
-        (is_new && (exit->end == MEMBER_END_OPTIONS || exit->end == MEMBER_END_BOOTSTRAP))) {
+    if (is_new && (exit->end == MEMBER_END_OPTIONS || exit->end == MEMBER_END_BOOTSTRAP)) {
         server_excuse_exit(node, "the server refused to start as configured", exit->text);
         return true;
     }
     return false;
+}
+
+/* The restore tool has printed the error for something that the scenario did, and has then exited in order. */
+static bool refused(struct server_exit *exit)
+{
+    const char *cause = exit->node->evidence.refused_for;
+    if (exit->end != MEMBER_END_RESTORE || exit->is_crash || !cause) {
+        return false;
+    }
+    server_excuse_exit(exit->node, cause, exit->text);
+    return true;
 }
 
 static bool removed(struct server_exit *exit)
@@ -117,10 +127,8 @@ static bool finding(struct server_exit *exit)
     return true;
 }
 
-static bool (*const table[])(struct server_exit *exit) = {starved,  requested,
-                                                          declared, server_service_accepts,
-                                                          damaged,  misconfigured,
-                                                          removed,  finding};
+static bool (*const table[])(struct server_exit *exit) = {
+    starved, requested, declared, server_service_accepts, damaged, misconfigured, refused, removed, finding};
 
 static void decide(struct server_exit *exit)
 {
@@ -222,9 +230,21 @@ void server_exits_start(struct server_node *node)
         .error_count_at_start = sim_disk_damage(server_host_of(node)->machine->disk)->error_count};
 }
 
+void server_exits_expect_refusal(struct server_node *node, struct server_refusal refusal)
+{
+    assert(node->machine->as_member.restore);
+    assert(node->evidence.refusal_count < SERVER_REFUSALS_MAX);
+    node->evidence.refusals[node->evidence.refusal_count++] = refusal;
+}
+
 void server_exits_see_line(struct server_node *node, const char *line)
 {
     node->evidence.has_quit |= strcmp(line, "SIGQUIT: quit") == 0;
+    for (uint32_t i = 0; i < node->evidence.refusal_count; i++) {
+        if (server_message_matches(line, node->evidence.refusals[i].pattern)) {
+            node->evidence.refused_for = node->evidence.refusals[i].cause;
+        }
+    }
     server_damage_see_line(node, line);
 }
 
@@ -280,6 +300,7 @@ void server_exits_accept_step(struct server_node *node)
     assert(node->has_exited);
     assert(node->exit_status == 0 && node->exit_signal == 0);
     node->has_exited = false;
+    node->evidence.refusal_count = 0;
     ledger_of(node->world)->decided++;
 }
 
