@@ -8,6 +8,17 @@
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
+static void check(const struct linux_share *share)
+{
+    bool has_writer = false;
+    for (const struct linux_volume *view = share->views; view; view = view->next_view) {
+        assert(view->share == share);
+        assert(view->disk == share->disk); /* One page cache. */
+        has_writer |= view->kernel == share->writer;
+    }
+    assert(has_writer == (share->writer != NULL)); /* Unsynced changes belong to a machine that mounts it. */
+}
+
 struct linux_share *linux_share_new(uint64_t seed, uint32_t number)
 {
     assert(number < LINUX_SHARE_COUNT_MAX);
@@ -28,6 +39,7 @@ void linux_share_free(struct linux_share *share)
     if (share) {
         assert(!share->views);
         assert(!share->locks);
+        assert(!share->writer);
         sim_disk_free(share->disk);
         free(share);
     }
@@ -35,10 +47,13 @@ void linux_share_free(struct linux_share *share)
 
 void linux_share_attach(struct linux_share *share, struct linux_volume *view)
 {
+    assert(view->kernel);
+    assert(!view->share);
     view->share = share;
     view->disk = share->disk;
     view->next_view = share->views;
     share->views = view;
+    check(share);
 }
 
 void linux_share_detach(struct linux_volume *view)
@@ -50,6 +65,7 @@ void linux_share_detach(struct linux_volume *view)
     }
     *link = view->next_view;
     view->share->writer = view->share->writer == view->kernel ? NULL : view->share->writer;
+    check(view->share);
 }
 
 struct linux_volume *linux_share_next(const struct linux_files *files, uint32_t *slot)
@@ -120,6 +136,7 @@ void linux_share_changed(struct linux_volume *view)
         write_all_back(share);
     }
     share->writer = view->kernel;
+    check(share);
 }
 
 void linux_share_sync(struct linux_handle *handle)
@@ -160,6 +177,8 @@ void linux_shares_power_off(struct linux_files *files)
     uint32_t slot = 0;
     for (struct linux_volume *view; (view = linux_share_next(files, &slot));) {
         struct linux_share *share = view->share;
+        assert(view->kernel->is_off);
+        check(share);
         if (share->writer != view->kernel) {
             continue;
         }

@@ -52,6 +52,7 @@ static enum { ROLE_ORIGINAL, ROLE_NESTING_COPY, ROLE_LAST_COPY } role;
 
 static bool save_arena(struct checkpoint *checkpoint, const struct linux_arena *arena)
 {
+    assert(checkpoint->saved_bytes <= SAVED_BYTES_MAX);
     for (off_t from, end = 0; (from = lseek(arena->fd, end, SEEK_DATA)) >= 0;) {
         end = lseek(arena->fd, from, SEEK_HOLE);
         size_t size = (size_t)(end - from);
@@ -110,6 +111,8 @@ static bool release_twin(struct linux_tracee *twin)
 
 static bool add_twin(struct checkpoint *checkpoint, struct linux_tracee *original)
 {
+    assert(original->pid != 0);
+    assert(!original->is_ahead);  /* Its twin would start from a later state than the kernel's. */
     assert(!original->is_traced); /* Its code would have breakpoints. */
     struct linux_tracee *twin = linux_control_clone(original);
     if (!twin) {
@@ -132,6 +135,7 @@ static bool add_twin(struct checkpoint *checkpoint, struct linux_tracee *origina
 static bool attach(struct twin twin)
 {
     struct linux_tracee *tracee = twin.original;
+    assert(twin.pid != tracee->pid);
     sim_children_remove(tracee->pid);
     sim_children_remove(twin.pid);
     if (tracee->memory_fd >= 0) {
@@ -151,6 +155,7 @@ static bool attach(struct twin twin)
 /* A twin dies with the copy that traced it. Once it has been reaped, its number may be another process's. */
 static void end_twin(struct twin twin, bool may_be_reaped)
 {
+    assert(twin.pid > 1); /* Negated, 0 and 1 would reach other processes. */
     sim_children_remove(twin.pid);
     if (!may_be_reaped) {
         (void)kill(-twin.pid, SIGKILL);
@@ -185,6 +190,8 @@ static bool prepare(struct checkpoint *checkpoint)
 
 static void become_copy(const struct checkpoint *checkpoint, pid_t parent)
 {
+    assert(role != ROLE_LAST_COPY);
+    assert(role == ROLE_ORIGINAL || checkpoint->nests);
     role = checkpoint->nests ? ROLE_NESTING_COPY : ROLE_LAST_COPY;
     linux_arena_inherit(parent);
     bool is_ready = prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent;

@@ -40,6 +40,8 @@ static uint64_t cpu_ns(void)
 /* Returns true in each copy, and false if there was none. */
 static bool hold(uint64_t step, uint64_t time_ns)
 {
+    assert(depth < DEPTH_MAX);
+    assert((depth == 0) == (step == 0)); /* The first checkpoint can serve any request. */
     assert(request->kind == REQUEST_NONE);
     (void)fflush(NULL);
     int result;
@@ -48,6 +50,7 @@ static bool hold(uint64_t step, uint64_t time_ns)
     }
     debug_link_adopt();
     if (result == 0) {
+        assert(request->kind != REQUEST_EXIT);
         request->kind = REQUEST_NONE;
         depth++;
         last_step = step;
@@ -99,6 +102,7 @@ void debug_checkpoints_rewind(uint64_t step, uint64_t time_ns)
 {
     assert(depth > 0);
     (void)fflush(NULL);
+    assert(request->kind == REQUEST_NONE); /* Only one copy runs. */
     *request = (struct request){.kind = REQUEST_REWIND, .step = step, .time_ns = time_ns};
     sim_children_exit(0);
 }

@@ -219,6 +219,7 @@ bool debug_link_receive(struct gdb_request *request)
 {
     struct input *input = link_state.input;
     assert(input->is_started);
+    assert(input->used <= input->size);
     while (input->used < input->size || fill()) {
         enum gdb_input found = gdb_decode(&input->decoder, input->bytes[input->used++]);
         if ((found == GDB_PACKET || found == GDB_DAMAGED) && !input->skips_acks) {
@@ -243,6 +244,7 @@ enum gdb_request_kind debug_link_poll(void)
     if (!input->is_started) { /* Its first request waits. */
         return is_ready && (waiting.revents & (POLLHUP | POLLRDHUP)) ? GDB_KILL : GDB_UNKNOWN;
     }
+    assert(input->used <= input->size);
     if (input->used == input->size && is_ready && !fill()) {
         return GDB_KILL;
     }

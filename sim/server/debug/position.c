@@ -14,6 +14,9 @@ void debug_position_set(struct debug_position *position, uint64_t step, uint32_t
 
 void debug_position_copy(struct debug_position *to, const struct debug_position *from)
 {
+    assert(to != from);
+    assert(from->move_count <= DEBUG_MOVE_COUNT_MAX);
+    assert(from->stretch > 0 || from->move_count == 0); /* No thread runs between steps. */
     memcpy(to, from, offsetof(struct debug_position, moves) + from->move_count * sizeof from->moves[0]);
 }
 

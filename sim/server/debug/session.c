@@ -87,6 +87,7 @@ static void check_trail(const struct sim_world *world)
         const struct server_node *node = machine->target_state;
         digest += node ? linux_kernel_digest(node->kernel) : 0;
     }
+    assert(slot < TRAIL_COUNT);
     assert(slot <= trail->count); /* The run gets nowhere without passing the steps before. */
     if (slot == trail->count) {
         trail->digests[trail->count++] = digest;
@@ -165,6 +166,7 @@ const struct script_observer *debug_session_begin(const struct sim_target *targe
 {
     static const struct script_observer observer = {NULL, before_step, at_end};
     struct debug_session *session = debug_state.session;
+    assert(session);
     session->moment = *moment;
     session->mode = moment->has_time && moment->machine[0] != '\0' ? DEBUG_FINDS_TIME : DEBUG_SURVEYS;
     session->time_ns = moment->time_ns;

@@ -3,6 +3,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/debug/machines.h"
 
+#include <assert.h>
+
 static bool is_later(const struct debug_stretch *a, const struct debug_stretch *b)
 {
     return a->step != b->step ? a->step > b->step : a->stretch > b->stretch;
@@ -10,8 +12,11 @@ static bool is_later(const struct debug_stretch *a, const struct debug_stretch *
 
 void debug_survey_note(struct debug_survey *survey, struct debug_stretch stretch)
 {
+    assert(stretch.kernel); /* NULL marks a free slot. */
+    assert(stretch.stretch > 0);
     struct debug_stretch *oldest = survey->last;
     for (struct debug_stretch *old = survey->last; old < survey->last + DEBUG_SURVEY_COUNT; old++) {
+        assert(!old->kernel || is_later(&stretch, old));
         if (!old->kernel || (old->kernel == stretch.kernel && old->pid == stretch.pid)) {
             *old = stretch;
             return;

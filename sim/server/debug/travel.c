@@ -111,6 +111,7 @@ static size_t read_running(uint64_t address, void *bytes, size_t size)
 
 static void read_watched(int pid, uint64_t values[DEBUG_WATCH_COUNT_MAX])
 {
+    assert(SESSION->watch_count <= DEBUG_WATCH_COUNT_MAX);
     for (uint32_t i = 0; i < SESSION->watch_count; i++) {
         values[i] = 0;
         (void)linux_inspect_memory(debug_node()->kernel, pid, SESSION->watches[i].address, &values[i],
@@ -130,6 +131,7 @@ static struct sample *find_sample(int pid)
 
 static void take_sample(int pid, struct hit place)
 {
+    assert(own.sample_count <= SAMPLE_COUNT_MAX);
     struct sample *sample = find_sample(pid);
     if (!sample) {
         own.sample_count %= SAMPLE_COUNT_MAX; /* Most of those processes have ended. */
@@ -169,6 +171,7 @@ static int find_changed_watch(const struct sample *sample)
 
 static _Noreturn void rewind_to_target(enum debug_mode mode)
 {
+    assert(mode >= DEBUG_SEEKS);
     const struct debug_position *target = &SESSION->target;
     bool looks_back = mode == DEBUG_SCANS || mode == DEBUG_FINDS_THREAD;
     SESSION->mode = mode;
@@ -299,6 +302,7 @@ static void arrive_by_seeking(void)
 /* No hit lies between this pass's checkpoint and the target. */
 static _Noreturn void look_further_back(void)
 {
+    assert(SESSION->mode == DEBUG_SCANS || SESSION->mode == DEBUG_FINDS_THREAD);
     if (own.first.step != 0) {
         SESSION->first_step = own.first.step;
         SESSION->first_stretch = own.first.stretch;
@@ -362,6 +366,9 @@ static _Noreturn void finish_count(const struct linux_trap *trap)
 /* `trap` is NULL between steps. */
 static void reach_target(const struct linux_trap *trap)
 {
+    assert(follows_target());
+    assert(HERE->step == SESSION->target.step);
+    assert(!trap || HERE->stretch == SESSION->target.stretch);
     debug_position_copy(HERE, &SESSION->target);
     if (trap && HERE->state != 0 && HERE->state != trap->state) {
         HERE->state = 0;
@@ -431,6 +438,9 @@ static bool arrives_at_time(void)
 
 void debug_travel_before_step(void)
 {
+    assert(SESSION->mode != DEBUG_IS_DETACHED);
+    assert(own.generation <= SESSION->generation);
+    assert(HERE->stretch == 0);
     if (own.generation == SESSION->generation) {
         maybe_make_checkpoint();
     }
@@ -488,6 +498,7 @@ static void finish_survey(void)
 
 void debug_travel_at_end(void)
 {
+    assert(debug_state.outcome);
     if (SESSION->mode == DEBUG_SURVEYS) {
         finish_survey();
     }
@@ -578,6 +589,8 @@ static bool is_library_event(uint64_t address)
  * same points have been set since. */
 static bool find_hit(const struct linux_trap *trap, struct hit *hit)
 {
+    assert(own.is_heeded);
+    assert(SESSION->break_count <= DEBUG_BREAK_COUNT_MAX);
     *hit = hit_here((struct debug_move){0}, trap->state);
     if (trap->kind == LINUX_TRAP_END) {
         hit->move = end_move;
@@ -639,6 +652,7 @@ static bool advance(const struct linux_trap *trap)
                     trap->kind == (move->kind == DEBUG_MOVE_END ? LINUX_TRAP_END : LINUX_TRAP_MOVED) &&
                     (move->kind != DEBUG_MOVE_BREAK || move->place.address == trap->address) &&
                     (move->kind != DEBUG_MOVE_WATCH || (trap->watch_bits & own.move_watch_bit));
+    assert(!move || own.done < move->count);
     if (is_match && ++own.done == move->count) {
         own.slot++;
         own.done = 0;
@@ -710,6 +724,7 @@ static void fill_probe(struct linux_probe *probe)
         while (slot < probe->watch_count && !debug_watchpoint_equal(&probe->watches[slot], &move->place)) {
             slot++;
         }
+        assert(slot < LINUX_WATCH_COUNT_MAX); /* gdb never gets the last register. */
         probe->watches[slot] = move->place;
         probe->watch_count += slot == probe->watch_count;
         own.move_watch_bit = 1u << slot;

@@ -93,6 +93,9 @@ static enum linux_attention begins(void *context, struct linux_kernel *kernel,
 
 static void stopped(void *context, const struct linux_trap *trap, struct linux_probe *probe)
 {
+    const struct debug_visit *visit = context;
+    assert(visit->spot.kind == DEBUG_AFTER_STRETCH);
+    assert(visit->stretch == visit->spot.stretch);
     (void)probe;
     if (trap->kind == LINUX_TRAP_END) {
         act(context);

@@ -84,6 +84,7 @@ static bool is_recent(const struct server_node *node, uint64_t time_ns)
 {
     const struct server_exit_evidence *evidence = &node->evidence;
     assert(time_ns <= node->world->now_ns);
+    assert(evidence->resumed_ns <= node->world->now_ns);
     bool was_paused = evidence->paused_ns >= time_ns && evidence->resumed_ns > evidence->paused_ns;
     uint64_t paused_ns = was_paused ? evidence->resumed_ns - evidence->paused_ns : 0;
     return node->world->now_ns - time_ns <= EFFECT_NS + paused_ns;

@@ -58,6 +58,7 @@ enum listing { NO_LIST, LISTED, NOT_LISTED };
 /* Only a leader's list counts, because a follower's may predate the member's addition. */
 static enum listing find_listing(const struct sim_world *world, const struct server_removal *removal)
 {
+    assert(removal->machine <= world->member_count);
     const struct server_node *own = world->machines[removal->machine]->target_state;
     enum listing listing = NO_LIST;
     if (removal->id != RAFT_NONE && own->removal.id == removal->id) {
@@ -98,6 +99,8 @@ void server_removals_confirm(struct sim_world *world)
 
 static void decide_unconfirmed(struct sim_world *world, const struct server_removal *removal)
 {
+    assert(world->is_settled);
+    assert(find_listing(world, removal) != NOT_LISTED);
     char text[SERVER_EXIT_TEXT_MAX + 64];
     /* Only the final write shows that the leader is current. */
     bool is_listed = world->has_probed_write && find_listing(world, removal) == LISTED;

@@ -18,9 +18,35 @@ static struct server_exit_ledger *ledger_of(const struct sim_world *world)
     return &((struct server_run *)world->target_state)->exits;
 }
 
+/* An exit is undecided exactly while its machine has `has_exited` set. */
+static void check_ledger(const struct sim_world *world)
+{
+    uint32_t open_count = 0;
+    for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
+        const struct server_node *node = machine->target_state;
+        open_count += node && node->has_exited;
+    }
+    assert(ledger_of(world)->decided + open_count == ledger_of(world)->seen);
+}
+
+static void check_exit(const struct server_exit *exit)
+{
+    bool is_member = sim_is_member(exit->node->machine);
+    assert(is_member || exit->node->machine->role == SIM_ROLE_APPLICATION);
+    assert(exit->text[0] != '\0');
+    assert(exit->is_requested == (exit->end == MEMBER_END_STOPPED));
+    assert(is_member || exit->is_requested ||
+           exit->end == MEMBER_END_OTHER); /* Only a driver knows classes. */
+    assert(!exit->child || exit->is_crash);
+    assert(!exit->child || exit->end == MEMBER_END_OTHER);
+    assert(!exit->is_bad_access || exit->is_crash);
+    assert(!exit->is_bad_access || exit->has_message); /* No earlier line may excuse it. */
+}
+
 void server_excuse_exit(const struct server_node *node, const char *cause, const char *text)
 {
     char signature[CHECK_SIGNATURE_MAX];
+    assert(cause[0] != '\0'); /* The report names the cause of every excuse. */
     check_signature(CHECK_ASSERTION, text, signature);
     check_limit(node->world->check, CHECK_LIMIT_EXIT, CHECK_BIT(ASSERTION) | CHECK_BIT(SURVIVAL), "%s: %s",
                 cause, strchr(signature, ' ') + 1);
@@ -134,7 +160,7 @@ static void decide(struct server_exit *exit)
 {
     struct server_exit_ledger *ledger = ledger_of(exit->node->world);
     assert(ledger->decided < ledger->seen);
-    assert(exit->text[0] != '\0');
+    check_exit(exit);
     ledger->decided++;
     size_t row = 0;
     while (!table[row](exit)) {
@@ -253,6 +279,8 @@ static void decide_one_process(struct server_node *node)
     char words[sizeof node->machine->exit];
     char text[sizeof words + 40];
     struct server_process *process = server_process_of(node, node->exited_pid);
+    assert(process);
+    assert(node->has_exited);
     struct server_exit exit = describe(node, words, sizeof words);
     node->has_exited = false;
     decide(&exit);
@@ -266,6 +294,8 @@ static void decide_one_process(struct server_node *node)
 void server_exits_see(struct server_node *node, int pid, int status, int signal)
 {
     assert(!node->has_exited);
+    assert(server_node_needs(node, pid));
+    check_ledger(node->world);
     ledger_of(node->world)->seen++;
     node->has_exited = true;
     node->exited_pid = pid;
@@ -285,6 +315,7 @@ void server_exits_decide(struct server_node *node)
     struct server_exit exit = describe(node, machine->exit, sizeof machine->exit);
     decide(&exit);
     machine->end = exit.end;
+    assert(machine->exit[0] != '\0');
     if (is_wanted(node)) { /* Healing restarts it, as after m:stop(). */
         machine->is_leaving = true;
         machine->end = exit.end == MEMBER_END_REMOVED ? exit.end : MEMBER_END_STOPPED;
@@ -298,7 +329,9 @@ void server_exits_decide(struct server_node *node)
 void server_exits_accept_step(struct server_node *node)
 {
     assert(node->has_exited);
-    assert(node->exit_status == 0 && node->exit_signal == 0);
+    assert(node->next.binary);
+    assert(node->exit_status == 0);
+    assert(node->exit_signal == 0);
     node->has_exited = false;
     node->evidence.refusal_count = 0;
     ledger_of(node->world)->decided++;
@@ -370,6 +403,7 @@ void server_exits_out_of_memory(struct server_node *node, int pid, const char *p
 
 void server_exits_conclude(struct sim_world *world)
 {
+    check_ledger(world);
     for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
         if (machine->target_state) {
             server_exits_before_kill(machine->target_state);

@@ -7,6 +7,7 @@
 #include "sim/base/memory.h"
 #include "sim/server/mounts.h"
 
+#include <assert.h>
 #include <fts.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -52,6 +53,8 @@ static struct usage usage_of(const struct server_project *project, const struct 
             }
         }
     }
+    assert((usage.count > 0) == (source != NULL)); /* A mount counts itself. */
+    assert(!source || usage.is_written || is_read_only(mount));
     return usage;
 }
 
@@ -78,6 +81,8 @@ static bool plan_bind(const struct server_project *project, const struct server_
                       char error[SERVER_ERROR_MAX])
 {
     const char *source = service_text(mount, "source");
+    assert(source);
+    assert(!out->host_path);
     struct stat facts;
     out->starts_empty = stat(source, &facts) != 0;
     out->host_path = out->starts_empty ? NULL : source;
@@ -102,6 +107,18 @@ static bool plan_bind(const struct server_project *project, const struct server_
                source, COPIED_MIB_MAX, COPIED_FILES_MAX);
 }
 
+static void check_mount(const struct server_project *project, const struct service_mount *mount,
+                        struct usage usage)
+{
+    const struct linux_container_mount *settings = &mount->settings;
+    assert(!settings->share); /* A share belongs to a run, and the plan to all runs. */
+    assert(!settings->host_path || !settings->starts_empty);
+    assert(settings->kind != LINUX_MOUNT_HOST || settings->host_path);
+    assert(settings->kind != LINUX_MOUNT_DISK || usage.count <= 1); /* Others would not see its writes. */
+    assert(settings->kind != LINUX_MOUNT_SHARED || usage.count > 1);
+    assert(settings->kind != LINUX_MOUNT_SHARED || mount->share_slot < project->share_count);
+}
+
 static bool plan_mount(struct server_project *project, struct server_service *service, const json_t *mount,
                        json_t *shares, char error[SERVER_ERROR_MAX])
 {
@@ -122,6 +139,7 @@ static bool plan_mount(struct server_project *project, struct server_service *se
         (void)json_object_set_new(shares, source, json_integer(project->share_count++));
     }
     out->share_slot = source ? (uint32_t)json_integer_value(json_object_get(shares, source)) : 0;
+    check_mount(project, out, usage);
     return project->share_count <= LINUX_SHARE_COUNT_MAX ||
            service_fail(project, service, mount, error,
                         "found more than %d shared volumes, which is the limit", LINUX_SHARE_COUNT_MAX);
@@ -168,9 +186,11 @@ bool service_plan_volumes(struct server_project *project, char error[SERVER_ERRO
         for (size_t i = 0; is_good && i < json_array_size(list); i++) {
             is_good = plan_mount(project, service, json_array_get(list, i), shares, error);
         }
+        assert(!is_good || service->mount_count == json_array_size(list));
         qsort(service->mounts, service->mount_count, sizeof *service->mounts, compare_mounts);
     }
     json_decref(shares);
+    assert(!is_good || project->share_count <= LINUX_SHARE_COUNT_MAX);
     return is_good;
 }
 
