@@ -33,7 +33,7 @@ void report_html_failure(const struct campaign *campaign, const struct campaign_
 
 /* Known findings, unused entries of their file, excused exits and limits of the checkers. */
 void report_html_limits(const struct campaign *campaign, FILE *out);
-/* A table of what each checker examined, and what limited it. */
+/* A table of what each checker examined, and its exemptions. */
 void report_html_evidence(const struct campaign_tally *tally, FILE *out);
 void report_html_claims(const struct campaign *campaign, FILE *out);
 

@@ -60,7 +60,7 @@ static void write_reached(const struct campaign *campaign, FILE *out)
 
 void report_html_limits(const struct campaign *campaign, FILE *out)
 {
-    const char *heading = "<h2 id=\"limits\">Limits of the checks</h2>\n";
+    const char *heading = "<h2 id=\"limits\">Exemptions</h2>\n";
     size_t count = 0;
     struct campaign_limit *limits = campaign_limits(campaign->tallies, campaign->tally_count, &count);
     const char *counts_heading = "<h2 id=\"counts\">What the runs did</h2>\n";
@@ -80,8 +80,8 @@ void report_html_limits(const struct campaign *campaign, FILE *out)
 
 void report_html_evidence(const struct campaign_tally *tally, FILE *out)
 {
-    fputs("<div class=\"scroll\" tabindex=\"0\"><table><tr><th>checker</th><th>examined</th><th>limited "
-          "by</th></tr>\n",
+    fputs("<div class=\"scroll\" "
+          "tabindex=\"0\"><table><tr><th>checker</th><th>examined</th><th>exemptions</th></tr>\n",
           out);
     for (enum check_judge checker = 0; checker < CHECK_COUNT; checker++) {
         const char *separator = "";

@@ -174,8 +174,7 @@ static void print_limits(FILE *out, const struct campaign *campaign)
         exits += all[i].limit.kind == CHECK_LIMIT_EXIT ? all[i].limit.count : 0;
     }
     if (count > 0) {
-        fprintf(out,
-                "limits of the checks: %zu exemption%s, %" PRIu64 " excused exit%s; the report lists them\n",
+        fprintf(out, "exemptions: %zu weakened check%s, %" PRIu64 " excused exit%s; the report lists them\n",
                 weakened, weakened == 1 ? "" : "s", exits, exits == 1 ? "" : "s");
     }
     free(all);

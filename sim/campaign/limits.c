@@ -99,7 +99,8 @@ const char *campaign_limit_text(const struct campaign_limit *limit, char out[SCR
         (void)snprintf(lead, sizeof lead, "note");
     } else {
         (void)snprintf(lead, sizeof lead, "%s %s", campaign_checkers_names(limit->limit.checkers, names),
-                       limit->limit.kind == CHECK_LIMIT_KNOWN ? "disabled after a known finding" : "limited");
+                       limit->limit.kind == CHECK_LIMIT_KNOWN ? "disabled after a known finding"
+                                                              : "exempted");
     }
     (void)snprintf(out, SCRIPT_TEXT_MAX, "%.500s: %s (%" PRIu64 " run%s; first: seed %" PRIu64 ")", lead,
                    limit->limit.text, limit->runs, limit->runs == 1 ? "" : "s", limit->first_seed);
@@ -110,7 +111,7 @@ void campaign_limits_print(FILE *out, const struct campaign_tally *tallies, size
 {
     size_t count = 0;
     struct campaign_limit *all = campaign_limits(tallies, tally_count, &count);
-    fputs(count > 0 ? "limits of the checks\n" : "", out);
+    fputs(count > 0 ? "exemptions\n" : "", out);
     for (size_t i = 0; i < count && i < PRINTED_MAX; i++) {
         char text[SCRIPT_TEXT_MAX];
         fprintf(out, "  %s\n", campaign_limit_text(&all[i], text));

@@ -14,7 +14,7 @@ struct campaign_limit *campaign_limits(const struct campaign_tally *tallies, siz
 uint64_t campaign_excused_exits(const struct campaign_tally *tally);
 /* "evidence", "excused exit" or "known finding". */
 const char *campaign_limit_kind(enum check_limit_kind kind);
-/* "lease, history limited: TEXT (3 runs; first: seed 7)". Returns `out`. */
+/* "lease, history exempted: TEXT (3 runs; first: seed 7)". Returns `out`. */
 const char *campaign_limit_text(const struct campaign_limit *limit, char out[SCRIPT_TEXT_MAX]);
 /* A line for each limit of these scenarios. */
 void campaign_limits_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count);

@@ -10,8 +10,8 @@ verdict() {
     on_etcd "$want" "$text" run "$here/$(basename "$0" .sh).lua" --scenario "$name" --jobs 1 "$@"
 }
 
-# strict SCENARIO [ARGUMENT…]: it holds, and no checker was limited.
+# strict SCENARIO [ARGUMENT…]: it holds, and no checker was exempted.
 strict() {
     verdict 0 '1 held' "$@"
-    ! grep -q 'limited' out || fail "$1: $(grep limited out)"
+    ! grep -q 'exempted' out || fail "$1: $(grep exempted out)"
 }

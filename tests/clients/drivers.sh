@@ -19,7 +19,7 @@ on_replicas() {
 
 strict() {
     on_replicas 0 '1 held' "$@"
-    ! grep -q limited out || fail "$*: $(grep limited out)"
+    ! grep -q exempted out || fail "$*: $(grep exempted out)"
 }
 
 strict 'c:app { "sleep", "100" }; c:exec({ "sh", "-c", "echo >/tmp/note" }, { on = c[1] }); c:http("POST", "http://m1:80/")'
@@ -33,5 +33,5 @@ on_replicas 1 '^store: members disagree' 'c:app { "sleep", "1000" }' --param dro
 
 strict '' --server-args=--any
 on_replicas 1 '^store: members disagree: key "k" has no value on m2, but "v" on m' '' --server-args=--any --param drop=true
-on_replicas 0 'store limited: the final reads may have missed the copy on m2, m3' '' --server-args=--first --param drop=true
+on_replicas 0 'store exempted: the final reads may have missed the copy on m2, m3' '' --server-args=--first --param drop=true
 finish

@@ -36,7 +36,7 @@ write_case 'c:client():put("k", "v")'
 gives 3 'ever became ready' run case.lua --server d.lua --server-args=--hang
 variant 'local v = {}; function d.get(_, k) return v[k] end; function d.put(_, k, x) v[k] = x; return true end'
 gives 1 'succeeded without network traffic' server d.lua
-on_kv 0 'limited: .*without network traffic' ''
+on_kv 0 'exempted: .*without network traffic' ''
 variant ''
 on_kv 0 'examined: history [1-9][0-9]* replies' 'cli:put("k", "v")' -v
 
