@@ -1,18 +1,36 @@
 #!/usr/bin/perl
 # SPDX-License-Identifier: Apache-2.0
-# declarations.pl list INCLUDE: print the headers installed under INCLUDE, each with its functions.
-# declarations.pl calls FOLDER LIST…: write a C file for each listed header that calls its functions.
+# declarations.pl record LIST COMMIT INCLUDE: add to LIST the headers and functions under INCLUDE that it lacks.
+# declarations.pl calls LIST FOLDER: write a C file for each listed header that calls its functions.
+#
+# LIST has each header once, and below it its functions, indented. Each line ends with its first release.
 use strict;
 use warnings;
+use Cwd qw(abs_path);
 use File::Temp;
 
-sub list {
-    my ($include) = @_;
+# Returns { header => { '' => its first release, declaration => its first release } }.
+sub read_list {
+    my ($path) = @_;
+    my (%headers, $header);
+    open(my $in, '<', $path) or die "$path: $!\n";
+    while (<$in>) {
+        my ($indent, $text, $release) = /^(\t?)(.+) # (\w+)$/ or die "$path:$.: cannot parse: $_";
+        $header = $text if !$indent;
+        $headers{$header}{ $indent ? $text : '' } = $release;
+    }
+    return \%headers;
+}
+
+sub record {
+    my ($path, $release, $include) = @_;
+    my $headers = read_list($path);
+    $path = abs_path($path);
     my $aux = File::Temp->new;
     my @flags = split(' ', `pkg-config --cflags lua5.4`);
     chdir($include) or die "$include: $!\n";
     for my $header (sort split(' ', `find * -name '*.h' -o -name '*.def'`)) {
-        print "$header\n";
+        $headers->{$header}{''} //= $release;
         next if $header =~ /\.def$/;
         # No program can have used a header that does not compile as installed.
         system('gcc', '-fsyntax-only', '-I.', @flags, '-aux-info', "$aux", '-xc', $header) == 0 or next;
@@ -22,9 +40,14 @@ sub list {
             $declaration =~ s/ ?\b$_(?=[,)])// for split(/, /, $names // '');
             $declaration =~ s/^volatile //; # How gcc marks _Noreturn.
             $declaration =~ s/__va_list_tag \*/va_list/;
-            print "\t$declaration\n";
+            $headers->{$header}{$declaration} //= $release;
         }
     }
+    open(my $out, '>', $path) or die "$path: $!\n";
+    for my $header (sort keys %$headers) {
+        print $out $_ eq '' ? $header : "\t$_", " # $headers->{$header}{$_}\n" for sort keys %{ $headers->{$header} };
+    }
+    close($out) or die "$path: $!\n";
 }
 
 # A function with the released signature that forwards its arguments and returns the result.
@@ -39,26 +62,18 @@ sub call {
 }
 
 sub calls {
-    my ($folder, @lists) = @_;
-    my (%functions, $header);
-    local @ARGV = @lists;
-    while (<>) {
-        chomp;
-        if (s/^\t//) {
-            $functions{$header}{$_} = 1;
-        } else {
-            $header = $_;
-        }
-    }
+    my ($list, $folder) = @_;
+    my $headers = read_list($list);
     my $number = 0;
-    for my $each (sort keys %functions) {
-        my $path = "$folder/" . ($each =~ tr{/}{-}r) . '.c';
+    for my $header (sort keys %$headers) {
+        my @functions = grep { $_ ne '' } sort keys %{ $headers->{$header} } or next;
+        my $path = "$folder/" . ($header =~ tr{/}{-}r) . '.c';
         open(my $out, '>', $path) or die "$path: $!\n";
-        print $out "#include \"$each\"\n", map { call($_, $number++) } sort keys %{ $functions{$each} };
+        print $out "#include \"$header\"\n", map { call($_, $number++) } @functions;
     }
     print "$number released declarations\n";
 }
 
-my $command = { list => \&list, calls => \&calls }->{ shift // '' }
-    or die "usage: declarations.pl list INCLUDE | calls FOLDER LIST…\n";
+my $command = { record => \&record, calls => \&calls }->{ shift // '' }
+    or die "usage: declarations.pl record LIST COMMIT INCLUDE | calls LIST FOLDER\n";
 $command->(@ARGV);

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # released.sh BUILD CC: every header of each release is still installed, and a call of each of its
-# functions compiles and links. At a release, add its list with declarations.pl.
+# functions compiles and links. At a release, record its headers with declarations.pl.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/helpers.sh
@@ -9,7 +9,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 install_build
 cd usr/include/faultline
 
-grep -h '^[a-z]' "$here"/releases/*.txt | sort -u >"$work/released"
+sed -n 's/^\([a-z].*\) # .*/\1/p' "$here/releases.txt" >"$work/released"
 xargs ls <"$work/released" >/dev/null
 # Installing a header commits every later release to it, so each new one must be listed on purpose.
 xargs -a "$work/released" sed -n 's/^#include "\(.*\)"$/\1/p' |
@@ -20,7 +20,7 @@ fi
 
 mkdir "$work/calls"
 cd "$work/calls"
-perl "$here/declarations.pl" calls . "$here"/releases/*.txt
+perl "$here/declarations.pl" calls "$here/releases.txt" .
 # shellcheck disable=SC2046 # The flags are separate words.
 "$2" -std=c17 -c -pipe -Wconversion -Werror -Wno-format-security -I../usr/include/faultline $(pkg-config --cflags lua5.4) ./*.c
 cat >CMakeLists.txt <<END
