@@ -11,12 +11,14 @@
 #
 # Inside core/member includes point down as well: a file knows those of the floors below its
 # own, and state.h with all that this one includes.
+#
+# Each folder of sim has a README.md, whose paragraph "It may use …" names the folders of its rows.
 set -eu
 cd "$1"
 
 find core sim reports -name '*.[ch]' -o -name '*.def' -o -name '*.cpp' | sort | while read -r file; do
     sed -n "s|^ *# *include \"\\([^\"]*\\)\".*|$file \\1|p" "$file"
-done | awk '
+done | awk -v readme=README.md -v folders="$(echo sim/*/)" '
 function allow(folder, list) {
     may[folder] = list
 }
@@ -127,7 +129,51 @@ $1 ~ /^core\/member\// && $2 ~ /^core\/member\// && $2 !~ /\/(state|member|engin
         status = 1
     }
 }
+# Reduces each pattern of a folder and its subfolders to its first two names.
+function collect_allowed(folder, allowed,    row, patterns, names, i, unit) {
+    for (row in may) {
+        for (i = index(row "/", folder) == 1 ? split(may[row], patterns, " ") : 0; i > 0; i--) {
+            split(patterns[i], names, "/")
+            unit = names[2] == "" ? names[1] : names[1] "/" names[2]
+            if (unit "/" != folder) {
+                allowed[unit] = 1
+            }
+        }
+    }
+    for (unit in allowed) {
+        if (split(unit, names, "/") > 1 && names[1] in allowed) {
+            delete allowed[unit]
+        }
+    }
+}
+function check_readme(folder,    page, line, text, is_inside, allowed, words, i, unit) {
+    page = folder readme
+    while ((getline line <page) > 0) {
+        is_inside = line ~ /^It may use / || (is_inside && line != "")
+        text = is_inside ? text " " line : text
+    }
+    if (text == "") {
+        printf "%s: found no paragraph that begins with \"It may use\", expected one in each folder of sim\n", page
+        status = 1
+        return
+    }
+    collect_allowed(folder, allowed)
+    for (i = split(text, words, "`") - 1; i > 0; i -= 2) {
+        if (!(words[i] in allowed)) {
+            printf "%s: found that it may use %s, expected only what tests/layering.sh allows\n", page, words[i]
+            status = 1
+        }
+        delete allowed[words[i]]
+    }
+    for (unit in allowed) {
+        printf "%s: found no mention that it may use %s, expected all that tests/layering.sh allows\n", page, unit
+        status = 1
+    }
+}
 END {
+    for (i = split(folders, list, " "); i > 0; i--) {
+        check_readme(list[i])
+    }
     if (seen == 0) {
         print "layering: found no includes, expected some"
         status = 1
