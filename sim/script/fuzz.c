@@ -13,6 +13,18 @@ enum { RUN_TASK = 1 }; /* The number of the task that executes the scenario's ru
 
 static const char fuzzer_key;
 
+/* The current name of a fault that had another in release 0.3, or NULL. */
+static const char *renamed(const char *word, size_t length)
+{
+    static const char *const names[][2] = {{"disk", "disk_stall"}, {"clock", "skew"}};
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        if (strlen(names[i][0]) == length && strncmp(names[i][0], word, length) == 0) {
+            return names[i][1];
+        }
+    }
+    return NULL;
+}
+
 static bool is_kind(const char *word, size_t length)
 {
     for (const char *kind = SCRIPT_FUZZ_KINDS ",stop"; *kind; kind += *kind == ',') {
@@ -22,7 +34,7 @@ static bool is_kind(const char *word, size_t length)
         }
         kind += size;
     }
-    return false;
+    return renamed(word, length) != NULL;
 }
 
 bool script_fuzz_is_list(const char *list)
@@ -37,6 +49,24 @@ bool script_fuzz_is_list(const char *list)
         }
     }
     return false;
+}
+
+void script_fuzz_push_list(lua_State *lua, const char *list)
+{
+    if (!list) {
+        lua_pushnil(lua);
+        return;
+    }
+    luaL_Buffer text;
+    luaL_buffinit(lua, &text);
+    while (*list != '\0') {
+        size_t length = strcspn(list, ",");
+        const char *name = renamed(list, length);
+        luaL_addlstring(&text, name ? name : list, name ? strlen(name) : length);
+        luaL_addstring(&text, list[length] == ',' ? "," : "");
+        list += length + (list[length] == ',');
+    }
+    luaL_pushresult(&text);
 }
 
 static bool calls_app(struct base_bytes text)
@@ -97,7 +127,7 @@ void script_fuzz_open(lua_State *lua)
         (void)lua_error(lua);
     }
     lua_insert(lua, -2);
-    (void)lua_pushstring(lua, strcmp(list, "all") == 0 ? SCRIPT_FUZZ_KINDS : list);
+    script_fuzz_push_list(lua, strcmp(list, "all") == 0 ? SCRIPT_FUZZ_KINDS : list);
     lua_newtable(lua);
     luaL_setfuncs(lua, native, 0);
     lua_call(lua, 3, 1);

@@ -5,12 +5,14 @@
 
 #include "sim/world/world.h"
 
-#define SCRIPT_FUZZ_KINDS "crash,power_off,pause,isolate,partition,cut,disk,slow,clock"
+#define SCRIPT_FUZZ_KINDS "crash,power_off,pause,isolate,partition,cut,disk_stall,slow,skew"
 
 struct lua_State;
 
 /* Is this a valid argument of --faults? */
 bool script_fuzz_is_list(const char *list);
+/* Pushes such an argument with the current name of each fault, or nil for NULL. */
+void script_fuzz_push_list(struct lua_State *lua, const char *list);
 /* Does the file, or one that it requires, call c:app? */
 bool script_file_has_apps(const char *path);
 

@@ -8,7 +8,7 @@ local min, move = math.min, table.move
 local SHORTEST_IDLE, ADDED_IDLE, SHORTEST_FAULT, LONGEST_FAULT = 2, 30, 0.05, 60
 local FAULTY_SHARE = 0.8 -- The rest of an idle period is for recovery.
 local NETWORK = { isolate = true, partition = true, cut = true }
-local GUARANTEES = { power_off = "power_loss", clock = "clock_jumps" }
+local GUARANTEES = { power_off = "power_loss", skew = "clock_jumps" }
 
 local kinds = {}
 for kind in list:gmatch("[^,]+") do kinds[#kinds + 1] = kind end
@@ -39,7 +39,7 @@ local function inject(pool, duration, may_cut)
     local is_claimed = pool ~= members or not GUARANTEES[kind] or offers(GUARANTEES[kind])
     if is_claimed and (may_cut or not NETWORK[kind]) then
       local heal = faults[kind](c, length, (kind == "partition" or kind == "cut") and machines or pool)
-      if heal or kind == "disk" then sleep(length) end
+      if heal or kind == "disk_stall" then sleep(length) end
       if heal then heal() end
     end
   end

@@ -118,7 +118,8 @@ static int check_nemesis(lua_State *lua)
                                         "stall", "disk",      "slow",  "clock",     NULL};
     static const char *const all_names[] = {"crash",  "power_off", "pause", "partition", "isolate",
                                             "cut",    "stall",     "disk",  "slow",      "clock",
-                                            "member", "hold",      "move", "stop", NULL};
+                                            "member", "hold",      "move",  "stop",      "disk_stall",
+                                            "skew",   NULL};
     static const struct script_key kind_key = {.name = "kind", .type = SCRIPT_CHOICE, .choices = all_names};
     const struct script_path path = {.call = "c:nemesis"};
     struct script_path inner = script_path_in(&path, "kinds");

@@ -371,6 +371,8 @@ function faults.clock(_, _, pool)
   m:clock { jump = random(-10.0, 10.0) }
 end
 
+faults.disk_stall, faults.skew = faults.disk, faults.clock -- As the fuzzers call them.
+
 -- One more member, one fewer, or a learner that becomes a voter: between three and
 -- seven voters, as long as the world lets it.
 function faults.member(c)

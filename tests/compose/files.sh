@@ -31,6 +31,7 @@ with 2 'compose.yaml:4: interval: found "5", expected a duration' 'healthcheck: 
 with 2 'compose.yaml:2: app: its image has no user or group "nobody"' 'user: nobody'
 with 2 'app has no executable file "missing"' 'command: missing'
 with 2 'crash cannot occur' 'labels: [com.antithesis.exclude_from_faults=kill]' --faults crash
+with 2 'disk_stall cannot occur' 'labels: [com.antithesis.exclude_from_faults=pause]' --faults clock,disk
 with 2 'more than 100000 values with aliases expanded' "x-0: &a0 [a, a, a, a, a, a, a, a]
 $(for i in 1 2 3 4 5 6 7; do printf 'x-%d: &a%d [' $i $i && printf '*a%d, ' $((i - 1)) $((i - 1)) $((i - 1)) $((i - 1)) $((i - 1)) && echo ']'; done)"
 echo 'services: {app: {image: absent}}' >absent.yaml

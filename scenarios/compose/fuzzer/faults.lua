@@ -89,13 +89,13 @@ local kinds = {
   { name = "crash", exclusion = "kill", inject = function(fault) end_and_restart(fault, "crash") end },
   { name = "power_off", exclusion = "kill", inject = function(fault) end_and_restart(fault, "power_off") end },
   { name = "stop", exclusion = "stop", inject = function(fault) end_and_restart(fault, "stop") end },
-  { name = "disk", exclusion = "pause", inject = function(fault)
+  { name = "disk_stall", exclusion = "pause", inject = function(fault)
     local ends_at = now() + fault.length
     fault.victim.app:disk { stall = fault.length }
     fault.project.await(fault.length, function() return now() >= ends_at or fault.project.is_quiet() end)
   end },
   -- Suites expect containers to share one clock.
-  { name = "clock", inject = function(fault)
+  { name = "skew", inject = function(fault)
     for _, service in ipairs(fault.project.services) do service.app:clock { jump = 20 * fault.share - 10 } end
   end },
 }

@@ -4,6 +4,7 @@
 #include "sim/script/api.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/diagnostics/source.h"
+#include "sim/script/fuzz.h"
 #include "sim/script/json.h"
 #include "sim/script/needs.h"
 #include "sim/script/sandbox/sandbox.h"
@@ -163,7 +164,7 @@ static int view_sdk(lua_State *lua)
 
 static int get_faults(lua_State *lua)
 {
-    (void)lua_pushstring(lua, script_target(lua)->faults);
+    script_fuzz_push_list(lua, script_target(lua)->faults);
     return 1;
 }
 
