@@ -7,7 +7,6 @@
 #include "sim/bench/recovery.h"
 #include "sim/bench/world.h"
 #include "sim/campaign/arguments.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/text.h"
 #include "sim/cmd/bench_compare.h"
@@ -466,17 +465,12 @@ int cmd_bench(int argc, char **argv)
                                            .known = known,
                                            .known_count = sizeof known / sizeof known[0],
                                            .target = &printer};
-    arguments.words = campaign_alloc((size_t)argc * sizeof arguments.words[0]);
     int status = CMD_WRONG;
-    if (!campaign_arguments_read(&arguments, argc - 1, argv + 1, stderr)) {
-        status = CMD_WRONG;
-    } else if (arguments.wants_help) {
-        campaign_arguments_help(&arguments, stdout);
-        printf("Benchmarks:\n");
-        for (int i = 0; i < BENCHES; i++) {
+    if (!cmd_usage_read(&arguments, argc, argv, "Benchmarks:\n")) {
+        status = cmd_usage_status(&arguments);
+        for (int i = 0; arguments.wants_help && i < BENCHES; i++) {
             printf("  %-*s %s\n", CAMPAIGN_ARGUMENT_WIDTH, benches[i].name, benches[i].summary);
         }
-        status = CMD_HELD;
     } else {
         status = run_named(&arguments, &printer);
     }

@@ -3,10 +3,10 @@
 #include "reports/bundle.h"
 
 #include "sim/campaign/arguments.h"
-#include "sim/campaign/memory.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/folder.h"
 #include "sim/cmd/pack.h"
+#include "sim/cmd/usage.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -84,13 +84,9 @@ int cmd_bundle(int argc, char **argv)
                                            .known = known,
                                            .known_count = sizeof known / sizeof known[0],
                                            .target = &output};
-    arguments.words = campaign_alloc((size_t)argc * sizeof arguments.words[0]);
     int status = CMD_WRONG;
-    if (!campaign_arguments_read(&arguments, argc - 1, argv + 1, stderr)) {
-        status = CMD_WRONG;
-    } else if (arguments.wants_help) {
-        campaign_arguments_help(&arguments, stdout);
-        status = CMD_HELD;
+    if (!cmd_usage_read(&arguments, argc, argv, NULL)) {
+        status = cmd_usage_status(&arguments);
     } else if (arguments.word_count != 1 || arguments.words[0][0] == '\0') {
         fprintf(stderr, "faultline bundle: found %s, expected one FOLDER written by faultline sweep -o\n",
                 arguments.word_count > 1 ? "several" : "none");

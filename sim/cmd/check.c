@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/arguments.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/text.h"
 #include "sim/check/histories/linear.h"
 #include "sim/check/histories/txn_file.h"
 #include "sim/cmd/cmd.h"
+#include "sim/cmd/usage.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -120,14 +120,9 @@ int cmd_check(int argc, char **argv)
                                            .known = known,
                                            .known_count = sizeof known / sizeof known[0],
                                            .target = &request};
-    arguments.words = campaign_alloc((size_t)argc * sizeof arguments.words[0]);
     int status = CMD_WRONG;
-    if (!campaign_arguments_read(&arguments, argc - 1, argv + 1, stderr)) {
-        status = CMD_WRONG;
-    } else if (arguments.wants_help) {
-        campaign_arguments_help(&arguments, stdout);
-        (void)fputs(looks, stdout);
-        status = CMD_HELD;
+    if (!cmd_usage_read(&arguments, argc, argv, looks)) {
+        status = cmd_usage_status(&arguments);
     } else if (arguments.word_count == 0 || !request.common.model) {
         fprintf(stderr, "faultline check: found no %s, expected %s\n",
                 arguments.word_count == 0 ? "file" : "--model", arguments.usage);

@@ -6,6 +6,7 @@
 #include "sim/cmd/embedded.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/skeleton.h"
+#include "sim/cmd/usage.h"
 #include "sim/guest/library/interpose.h"
 #include "sim/guest/load.h"
 #include "sim/target/target.h"
@@ -157,13 +158,9 @@ int cmd_core(int argc, char **argv)
                                            .known = known,
                                            .known_count = sizeof known / sizeof known[0],
                                            .target = core};
-    arguments.words = campaign_alloc((size_t)argc * sizeof arguments.words[0]);
     int status = CMD_WRONG;
-    if (!campaign_arguments_read(&arguments, argc - 1, argv + 1, stderr)) {
-        status = CMD_WRONG;
-    } else if (arguments.wants_help) {
-        campaign_arguments_help(&arguments, stdout);
-        status = CMD_HELD;
+    if (!cmd_usage_read(&arguments, argc, argv, NULL)) {
+        status = cmd_usage_status(&arguments);
     } else {
         status = act(core, &arguments);
     }

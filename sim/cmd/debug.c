@@ -8,6 +8,7 @@
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/inspect.h"
 #include "sim/cmd/recorded.h"
+#include "sim/cmd/usage.h"
 #include "sim/server/arguments.h"
 
 #include <errno.h>
@@ -150,18 +151,14 @@ int cmd_debug(int argc, char **argv)
                                            .usage = "PATH --seed N [options] [-- GDB-OPTIONS]",
                                            .known = known,
                                            .known_count = sizeof known / sizeof known[0],
-                                           .target = &debug,
-                                           .words = calloc((size_t)argc, sizeof(char *))};
+                                           .target = &debug};
     int own_count = 0;
     while (own_count < argc - 1 && strcmp(argv[1 + own_count], "--") != 0) {
         own_count++;
     }
     int status = CMD_WRONG;
-    if (!arguments.words || !campaign_arguments_read(&arguments, own_count, argv + 1, stderr)) {
-        status = CMD_WRONG;
-    } else if (arguments.wants_help) {
-        campaign_arguments_help(&arguments, stdout);
-        status = CMD_HELD;
+    if (!cmd_usage_read(&arguments, 1 + own_count, argv, NULL)) {
+        status = cmd_usage_status(&arguments);
     } else if (arguments.word_count == 0) {
         fputs("faultline debug: found no PATH, expected a scenario file\n", stderr);
     } else if (!debug.plan.options.has_seeds) {

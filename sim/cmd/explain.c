@@ -5,7 +5,6 @@
 #include "reports/markdown.h"
 #include "reports/write_error.h"
 #include "sim/campaign/arguments.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/relevant.h"
@@ -19,6 +18,7 @@
 #include "sim/cmd/find.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/recorded.h"
+#include "sim/cmd/usage.h"
 #include "sim/explain/experiments.h"
 
 #include <errno.h>
@@ -301,17 +301,15 @@ int cmd_explain(int argc, char **argv)
                                            .known = known,
                                            .known_count = sizeof known / sizeof known[0],
                                            .target = &command};
-    arguments.words = campaign_alloc((size_t)argc * sizeof arguments.words[0]);
     int status = CMD_WRONG;
-    bool is_read = campaign_arguments_read(&arguments, argc - 1, argv + 1, stderr);
-    if (is_read && arguments.wants_help) {
-        campaign_arguments_help(&arguments, stdout);
-        puts("Exit status: 1 the seed fails; 0 it holds; 2 invalid input; 3 it cannot be checked.");
-        status = CMD_HELD;
-    } else if (is_read && (arguments.word_count == 0 || !command.plan.options.has_seeds)) {
+    if (!cmd_usage_read(
+            &arguments, argc, argv,
+            "Exit status: 1 the seed fails; 0 it holds; 2 invalid input; 3 it cannot be checked.\n")) {
+        status = cmd_usage_status(&arguments);
+    } else if (arguments.word_count == 0 || !command.plan.options.has_seeds) {
         fprintf(stderr, "faultline explain: found no %s, expected %s\n",
                 arguments.word_count == 0 ? "PATH" : "--seed", arguments.usage);
-    } else if (is_read) {
+    } else {
         cmd_find_words(&arguments);
         command.plan.options.paths = arguments.words;
         command.plan.options.path_count = arguments.word_count;

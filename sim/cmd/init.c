@@ -2,9 +2,9 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/command_line.h"
-#include "sim/campaign/memory.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/embedded.h"
+#include "sim/cmd/usage.h"
 #include "sim/cmd/workflow.h"
 #include "sim/script/compose/compose.h"
 #include "sim/script/define.h"
@@ -166,13 +166,9 @@ int cmd_init(int argc, char **argv)
                                            .known = known,
                                            .known_count = sizeof known / sizeof known[0],
                                            .target = &init};
-    arguments.words = campaign_alloc((size_t)argc * sizeof arguments.words[0]);
     int status = CMD_WRONG;
-    if (!campaign_arguments_read(&arguments, argc - 1, argv + 1, stderr)) {
-        status = CMD_WRONG;
-    } else if (arguments.wants_help) {
-        campaign_arguments_help(&arguments, stdout);
-        status = CMD_HELD;
+    if (!cmd_usage_read(&arguments, argc, argv, NULL)) {
+        status = cmd_usage_status(&arguments);
     } else if (arguments.word_count > 1 || (arguments.word_count == 1 && arguments.words[0][0] == '\0')) {
         fprintf(stderr, "faultline init: found %s, expected at most one FOLDER\n",
                 arguments.word_count > 1 ? "several folders" : "an empty name");

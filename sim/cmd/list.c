@@ -9,6 +9,7 @@
 #include "sim/cmd/coverage.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/plan.h"
+#include "sim/cmd/usage.h"
 #include "sim/script/catalogue/catalogue.h"
 #include "sim/world/point.h"
 
@@ -254,13 +255,9 @@ int cmd_list(int argc, char **argv)
                                            .known = known,
                                            .known_count = sizeof known / sizeof known[0],
                                            .target = list};
-    arguments.words = campaign_alloc(((size_t)argc + 1) * sizeof arguments.words[0]);
     int status = CMD_WRONG;
-    if (!campaign_arguments_read(&arguments, argc - 1, argv + 1, stderr)) {
-        status = CMD_WRONG;
-    } else if (arguments.wants_help) {
-        campaign_arguments_help(&arguments, stdout);
-        status = CMD_HELD;
+    if (!cmd_usage_read(&arguments, argc, argv, NULL)) {
+        status = cmd_usage_status(&arguments);
     } else if (list->wants_bugs) {
         status = print_bugs(list);
     } else if (list->wants_checks) {

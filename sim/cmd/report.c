@@ -8,12 +8,12 @@
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/known.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/reached.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/coverage.h"
 #include "sim/cmd/plan.h"
+#include "sim/cmd/usage.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -255,13 +255,9 @@ static int run(struct campaign_arguments *arguments, int argc, char **argv, uint
 {
     struct target target = {0};
     arguments->target = &target;
-    arguments->words = campaign_alloc((size_t)argc * sizeof arguments->words[0]);
     int status = CMD_WRONG;
-    if (!campaign_arguments_read(arguments, argc - 1, argv + 1, stderr)) {
-        status = CMD_WRONG;
-    } else if (arguments->wants_help) {
-        campaign_arguments_help(arguments, stdout);
-        status = CMD_HELD;
+    if (!cmd_usage_read(arguments, argc, argv, NULL)) {
+        status = cmd_usage_status(arguments);
     } else if (arguments->word_count == 0 || arguments->word_count > words_max ||
                (!target.output && (words_max > 1 || (target.against.count == 0 && !target.coverage)))) {
         bool is_output = target.output != NULL;

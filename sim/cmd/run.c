@@ -15,6 +15,7 @@
 #include "sim/cmd/find.h"
 #include "sim/cmd/folder.h"
 #include "sim/cmd/request.h"
+#include "sim/cmd/usage.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -350,21 +351,17 @@ static int campaign_command(int argc, char **argv, const struct command *command
                                            .known = command->options->known,
                                            .known_count = command->options->count,
                                            .target = run};
-    arguments.words = campaign_alloc(((size_t)argc + 1) * sizeof arguments.words[0]);
     int status = CMD_WRONG;
-    bool is_read = campaign_arguments_read(&arguments, argc - 1, argv + 1, stderr);
+    bool is_read = cmd_usage_read(&arguments, argc, argv, NULL);
     cmd_find_words(&arguments);
     if (is_read && command->adds_faults) {
         cmd_plan_default_faults(&run->plan, arguments.words, arguments.word_count);
     }
     bool is_planned =
-        is_read && !arguments.wants_help && cmd_plan_find_shard(&run->plan, command->name) &&
+        is_read && cmd_plan_find_shard(&run->plan, command->name) &&
         (!run->resumes || (take_asked(run, &arguments) && cmd_plan_find_shard(&run->plan, command->name)));
-    if (is_read && arguments.wants_help) {
-        campaign_arguments_help(&arguments, stdout);
-        status = CMD_HELD;
-    } else if (!is_planned) {
-        status = CMD_WRONG;
+    if (!is_planned) {
+        status = cmd_usage_status(&arguments);
     } else if (arguments.word_count == 0 && !command->folder) {
         fprintf(stderr, "faultline %s: found no PATH, expected scenario files or folders\n", command->name);
     } else {

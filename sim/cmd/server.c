@@ -3,13 +3,13 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/command_line.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/embedded.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/server_checks.h"
 #include "sim/cmd/server_get.h"
+#include "sim/cmd/usage.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -128,14 +128,9 @@ int cmd_server(int argc, char **argv)
         .usage = "DRIVER.lua|NAME [options], --new [FILE.lua|FOLDER], or --get NAME[@VERSION]",
         .known = known,
         .known_count = sizeof known / sizeof known[0],
-        .words = campaign_alloc((size_t)argc * sizeof(char *)),
         .target = &request};
-    int status = campaign_arguments_read(&arguments, argc - 1, argv + 1, stderr) ? CMD_HELD : CMD_WRONG;
-    if (status == CMD_HELD && arguments.wants_help) {
-        campaign_arguments_help(&arguments, stdout);
-    } else if (status == CMD_HELD) {
-        status = act(&request, &arguments);
-    }
+    int status = cmd_usage_read(&arguments, argc, argv, NULL) ? act(&request, &arguments)
+                                                              : cmd_usage_status(&arguments);
     free(arguments.words);
     return status;
 }

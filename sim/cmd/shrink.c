@@ -14,6 +14,7 @@
 #include "sim/cmd/find.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/recorded.h"
+#include "sim/cmd/usage.h"
 #include "sim/shrink/pins.h"
 
 #include <errno.h>
@@ -273,6 +274,11 @@ static int shrink(struct shrinking *shrinking)
     return status;
 }
 
+static const char notes[] =
+    "Writes the smallest scenario found that violates the same property; statistics go to standard error.\n"
+    "Exit status: 1 scenario written; 0 the seed holds; 2 invalid input; 3 the recorded schedule\n"
+    "does not reproduce the failure (simpler parameters that do are printed, if any).\n";
+
 int cmd_shrink(int argc, char **argv)
 {
     struct shrinking *shrinking = campaign_alloc(sizeof *shrinking);
@@ -281,19 +287,11 @@ int cmd_shrink(int argc, char **argv)
                                            .known = known,
                                            .known_count = sizeof known / sizeof known[0],
                                            .target = shrinking};
-    arguments.words = campaign_alloc((size_t)argc * sizeof arguments.words[0]);
     int status = CMD_WRONG;
     shrinking->jobs = campaign_cpu_count();
     shrinking->limit_ns = UINT64_C(60000000000);
-    if (!campaign_arguments_read(&arguments, argc - 1, argv + 1, stderr)) {
-        status = CMD_WRONG;
-    } else if (arguments.wants_help) {
-        campaign_arguments_help(&arguments, stdout);
-        printf("Writes the smallest scenario found that violates the same property; statistics go to "
-               "standard error.\n"
-               "Exit status: 1 scenario written; 0 the seed holds; 2 invalid input; 3 the recorded schedule\n"
-               "does not reproduce the failure (simpler parameters that do are printed, if any).\n");
-        status = CMD_HELD;
+    if (!cmd_usage_read(&arguments, argc, argv, notes)) {
+        status = cmd_usage_status(&arguments);
     } else if (arguments.word_count == 0) {
         fprintf(stderr, "faultline shrink: found no PATH, expected a scenario file\n");
     } else if (!shrinking->plan.options.has_seeds) {

@@ -8,6 +8,7 @@
 #include "sim/campaign/text.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/file.h"
+#include "sim/cmd/usage.h"
 #include "sim/trace/format.h"
 
 #include <inttypes.h>
@@ -334,9 +335,8 @@ static int read_files(struct filter *filter, const char *const *paths, uint32_t 
     return status;
 }
 
-static void print_help(const struct campaign_arguments *arguments)
+static void print_notes(void)
 {
-    campaign_arguments_help(arguments, stdout);
     printf("Prints a trace written by faultline replay --trace FILE. Given two traces, prints the first\n"
            "selected event at which they diverge.\n"
            "Exit status: 0 printed or identical; 1 they diverge; 2 invalid file or command line;\n"
@@ -366,14 +366,13 @@ int cmd_trace(int argc, char **argv)
                                            .known = known,
                                            .known_count = sizeof known / sizeof known[0],
                                            .target = &filter};
-    arguments.words = campaign_alloc((size_t)argc * sizeof arguments.words[0]);
     (void)signal(SIGPIPE, SIG_IGN); /* A closed pipe shows as a write error. */
     int status = CMD_WRONG;
-    if (!campaign_arguments_read(&arguments, argc - 1, argv + 1, stderr)) {
-        status = CMD_WRONG;
-    } else if (arguments.wants_help) {
-        print_help(&arguments);
-        status = CMD_HELD;
+    if (!cmd_usage_read(&arguments, argc, argv, NULL)) {
+        status = cmd_usage_status(&arguments);
+        if (arguments.wants_help) {
+            print_notes();
+        }
     } else if (arguments.word_count < 1 || arguments.word_count > 2) {
         fprintf(stderr, "faultline trace: found %" PRIu32 " files, expected one to print or two to compare\n",
                 arguments.word_count);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/usage.h"
 
+#include "sim/campaign/memory.h"
 #include "sim/cmd/manual.h"
 
 #include <assert.h>
@@ -231,6 +232,22 @@ static void print_help(void *context, const struct campaign_arguments *arguments
     printf("usage: faultline %s %s\n", command->name, arguments->usage);
     printf("example: faultline %s %s\n", command->name, command->example);
     print_options(arguments);
+}
+
+bool cmd_usage_read(struct campaign_arguments *arguments, int argc, char **argv, const char *notes)
+{
+    arguments->words = campaign_alloc(((size_t)argc + 1) * sizeof arguments->words[0]);
+    bool is_read = campaign_arguments_read(arguments, argc - 1, argv + 1, stderr);
+    if (arguments->wants_help) {
+        campaign_arguments_help(arguments, stdout);
+        (void)fputs(notes ? notes : "", stdout);
+    }
+    return is_read && !arguments->wants_help;
+}
+
+int cmd_usage_status(const struct campaign_arguments *arguments)
+{
+    return arguments->wants_help ? CMD_HELD : CMD_WRONG;
 }
 
 void cmd_usage_install(void)

@@ -8,6 +8,11 @@
 /* An option without a help text is an earlier name of another. It works, and is not listed. */
 #define CMD_EARLIER_NAME NULL
 
+/* Reads a command's arguments, or prints its help and then `notes`, which may be NULL. Returns whether the command is
+ * to go on; otherwise its status is cmd_usage_status. In any case the caller frees `arguments->words`, which has room
+ * for a default PATH. */
+bool cmd_usage_read(struct campaign_arguments *arguments, int argc, char **argv, const char *notes);
+int cmd_usage_status(const struct campaign_arguments *arguments);
 /* Makes campaign_arguments_help print in this layout, to standard output. */
 void cmd_usage_install(void);
 

@@ -9,6 +9,7 @@
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/pack.h"
 #include "sim/cmd/plan.h"
+#include "sim/cmd/usage.h"
 #include "sim/cmd/verify_command.h"
 
 #include <dirent.h>
@@ -213,13 +214,9 @@ int cmd_verify(int argc, char **argv)
                                            .known = known,
                                            .known_count = sizeof known / sizeof known[0],
                                            .target = verify};
-    arguments.words = campaign_alloc((size_t)argc * sizeof arguments.words[0]);
     int status = CMD_WRONG;
-    if (!campaign_arguments_read(&arguments, argc - 1, argv + 1, stderr)) {
-        status = CMD_WRONG;
-    } else if (arguments.wants_help) {
-        campaign_arguments_help(&arguments, stdout);
-        status = CMD_HELD;
+    if (!cmd_usage_read(&arguments, argc, argv, NULL)) {
+        status = cmd_usage_status(&arguments);
     } else if (arguments.word_count != 1 || arguments.words[0][0] == '\0') {
         fprintf(stderr, "faultline verify: found %s, expected one BUNDLE\n",
                 arguments.word_count > 1 ? "several" : "none");

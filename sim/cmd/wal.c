@@ -3,9 +3,9 @@
 #include "core/wal/record.h"
 #include "core/wal/text.h"
 #include "sim/campaign/arguments.h"
-#include "sim/campaign/memory.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/file.h"
+#include "sim/cmd/usage.h"
 #include "sim/server/etcd/wal_file.h"
 
 #include <assert.h>
@@ -116,14 +116,11 @@ static int print_file(const char *path)
 int cmd_wal(int argc, char **argv)
 {
     struct campaign_arguments arguments = {.command = "wal", .usage = "FILE…"};
-    arguments.words = campaign_alloc((size_t)argc * sizeof arguments.words[0]);
     int status = CMD_WRONG;
-    if (!campaign_arguments_read(&arguments, argc - 1, argv + 1, stderr)) {
-        status = CMD_WRONG;
-    } else if (arguments.wants_help) {
-        campaign_arguments_help(&arguments, stdout);
-        puts("Prints and verifies log segments (*.wal) of the built-in core or of etcd, saved by replay --disks.");
-        status = CMD_HELD;
+    if (!cmd_usage_read(&arguments, argc, argv, 
+                        "Prints and verifies log segments (*.wal) of the built-in core or of etcd, saved by "
+                        "replay --disks.\n")) {
+        status = cmd_usage_status(&arguments);
     } else if (arguments.word_count == 0) {
         fprintf(stderr, "faultline wal: found no FILE, expected log segments\n");
     } else {
