@@ -22,6 +22,7 @@ commands("users", {
   "test $(setpriv --reuid=app --regid=app --clear-groups id -u) = 999",
   "test $(chroot --userspec=999:999 / id -g) = 999",
   "if gosu app gosu root true; then exit 1; fi", "if gosu app chown app /etc/passwd; then exit 1; fi",
+  "if gosu app chmod 777 /etc; then exit 1; fi", "gosu app chmod 600 /etc/app/key",
   "test $(stat -c %u:%a /etc/app/key) = 999:600", "chown app /tmp; test $(stat -c %u:%a /tmp) = 999:1777",
   "chmod 750 /var/lib/app; test $(stat -c %u:%a /var/lib/app) = 999:750",
   "gosu app touch /tmp/own; test $(stat -c %u:%g /tmp/own) = 999:999",

@@ -169,11 +169,20 @@ int64_t linux_sys_faccessat(struct linux_thread *thread)
     return wanted & W_OK ? check_writable(&node) : 0;
 }
 
+/* Entry scripts rely on this failure when they run as an arbitrary user. */
+static bool may_chmod(const struct linux_thread *thread, const struct linux_node *node)
+{
+    const struct linux_credentials *own = &thread->process->credentials;
+    return !thread->kernel->files->container || own->is_privileged || node->path[0] == '\0' ||
+           linux_overlay_describe(node).user == own->users[LINUX_EFFECTIVE];
+}
+
 int64_t linux_sys_fchmodat(struct linux_thread *thread)
 {
     struct linux_node node;
     int error = find_subject(thread, 0, &node);
     error = error < 0 ? error : linux_overlay_prepare(&node, LINUX_CHANGE_ATTRIBUTES);
+    error = error < 0 || may_chmod(thread, &node) ? error : -EPERM;
     struct sim_disk_attributes *attributes =
         error < 0 ? NULL : linux_attributes(node.volume, node.file, node.path);
     if (attributes) {
