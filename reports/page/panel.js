@@ -372,3 +372,10 @@ function showTip(found, x, y) {
   tip.style.left = `${Math.min(x + 14, window.innerWidth - width - 8)}px`;
   tip.style.top = `${y + 18 + height > window.innerHeight ? y - height - 10 : y + 18}px`;
 }
+
+/* Services have longer names than members, and no Raft state. */
+element("list").style.setProperty("--name", `${Math.max(0, ...[...serviceNames.values()].map((name) => name?.length ?? 0))}ch`);
+if (members.length === 0) {
+  element("state-rows").closest("table").hidden = true;
+  element("state-when").previousSibling.textContent = "cursor ";
+}

@@ -38,8 +38,14 @@ signature=$(sed -n '/^new findings/{n;p;q;}' out)
 unset STATUS
 replays 1 "$failure"
 set -- "$@" --env STATUS=4
-gives 1 's  tester  .*log' replay project/compose.yaml "$@" --seed 1 -v
+gives 1 's  tester  .*log' replay project/compose.yaml "$@" --seed 1 -v --html run.html
 has 's  ~th-a-long-name  .*runs the service'
+if command -v chromium >/dev/null; then # The page has a filter for each lane.
+    chromium --headless --no-sandbox --disable-gpu --disable-background-networking --disable-component-update \
+        --host-resolver-rules='MAP * ~NOTFOUND' --user-data-dir="$work/browser" --dump-dom "file://$work/run.html" \
+        2>/dev/null >page
+    has 'id="machines">.*>~th-a-long-name</.*>tester</' page
+fi
 
 echo "$signature" >known
 gives 0 '^known findings' fuzz project/compose.yaml "$@" --seeds 2 --jobs 1 --known known
