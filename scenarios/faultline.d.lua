@@ -627,8 +627,8 @@ function cluster:exec(options, options) end
 ---@return faultline.application
 function cluster:app(options) end
 
----`c:compose(file, {test=, duration=, template=})`: start the services of a Compose file and await their set-up; with `test`, also run its template under faults; return the applications by name
-function cluster:compose(file, options) end
+---`c:compose(file)`: start the services of a Compose file and await their set-up; return the applications by name, and the project for a scheduler
+function cluster:compose(file) end
 
 ---`c:service(name)`: create one service of the Compose file, without order, health checks or restarts; a:restart() starts it; return the application
 function cluster:service(name) end

@@ -59,7 +59,7 @@ faultline_label(extended ci cores_installed installed library outside released s
 faultline_label(extended layering purity client_mutants mutant_catalogue)
 # other servers than etcd, and whole projects,
 faultline_label(extended server_shipped workloads_shipped "debugger_walks_(postgres|redis|zookeeper)"
-    "compose_(campaigns|orders|postgres|rules|server|tutorial)")
+    "compose_(campaigns|orders|postgres|rules|server)")
 # and long runs, of which shorter tests cover the code.
 faultline_label(extended calibrate server_calibration check_fuzz program_fuzz linux_endless linux_preemption)
 
