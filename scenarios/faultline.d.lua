@@ -207,7 +207,7 @@
 ---@field endpoints? faultline.any_member|faultline.any_member[] `endpoints = nil`: members to use; nil: all
 
 ---@class faultline.nemesis_options
----@field kinds? string[] `kinds = nil`: nil: crash power_off pause partition isolate cut stall disk slow clock; also available: stop, hold, move, member (add, remove or promote)
+---@field kinds? string[] `kinds = nil`: nil: crash power_off pause partition isolate cut stall disk slow clock; also available: stop, hold, move, member (add, remove or promote). disk_stall and skew mean disk and clock
 ---@field on? faultline.cluster|faultline.any_machine|table `on = c`: the members and applications to hit; lists may nest, and c stands for all members
 ---@field every? faultline.delay `every = uniform(1, 10)`: interval between faults
 ---@field during? faultline.duration `during =`: total duration; required
@@ -1249,7 +1249,7 @@ function shuffle(list) end
 ---@return any
 function param(name, default) end
 
----`declare_param(name, {values=, list=, alias=, value_aliases=})`: refuse a --param outside `values` (with `list`, any of its items, separated by commas); accept and show `alias` for the name and `value_aliases[value]` for a value
+---`declare_param(name, {values=, unlisted=, list=, alias=, value_aliases=})`: refuse a --param outside `values` and `unlisted`, which errors do not offer (with `list`, any of its items, separated by commas); accept and show `alias` for the name and `value_aliases[value]` for a value
 function declare_param(name, options) end
 
 ---`at(point, {member=, peer=, nth=, every=, hold=}, fn)`: call fn(member, event) at an injection point

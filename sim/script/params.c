@@ -213,6 +213,19 @@ static void read_values(lua_State *lua, const struct script_path *path)
     lua_settop(lua, CHOICES);
 }
 
+static void read_unlisted(lua_State *lua, const struct script_path *path)
+{
+    struct script_path inner = script_path_in(path, "unlisted");
+    lua_Integer count = lua_getfield(lua, OPTIONS, "unlisted") == LUA_TTABLE ? luaL_len(lua, -1) : 0;
+    for (lua_Integer i = 1; i <= count; i++) {
+        (void)lua_geti(lua, -1, i);
+        const char *value = check_value(lua, -1, &inner);
+        set_text(lua, MEANT, value, value);
+        lua_pop(lua, 1);
+    }
+    lua_pop(lua, 1);
+}
+
 static void check_word(lua_State *lua, const struct script_param *given, const char *word)
 {
     enum { ROOM = SCRIPT_TEXT_MAX / 2 };
@@ -257,6 +270,7 @@ int script_call_declare_param(lua_State *lua)
     } options = {0};
     static const struct script_key keys[] = {
         {.name = "values", .type = SCRIPT_TABLE},
+        {.name = "unlisted", .type = SCRIPT_TABLE},
         {.name = "list", .type = SCRIPT_BOOL, .offset = offsetof(struct options, is_list)},
         {.name = "alias", .type = SCRIPT_TEXT, .offset = offsetof(struct options, alias)},
         {.name = "value_aliases", .type = SCRIPT_TABLE},
@@ -273,6 +287,7 @@ int script_call_declare_param(lua_State *lua)
         lua_newtable(lua);
     }
     read_values(lua, &path);
+    read_unlisted(lua, &path);
     if (options.is_list && lua_getfield(lua, OPTIONS, "value_aliases") != LUA_TNIL) {
         script_path_error(lua, &path, "found value_aliases, expected none for a list");
     }

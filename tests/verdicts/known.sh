@@ -61,12 +61,13 @@ digest() { "$faultline" replay swarm/everything.lua --seed 1 "$@" | sed -n 's/^h
 old=$(digest --param story=lessons --param drill=revenant --param ambushes=false)
 new=$(digest --param profile=sequences --param sequence=read_index_across_restart --param triggered=false)
 { [ -n "$old" ] && [ "$old" = "$new" ]; } || fail "aliases give the digest \"$new\" instead of \"$old\""
-echo 'declare_param("size", { alias = "count", values = { "s", "l" }, value_aliases = { l = "large" } })
+echo 'declare_param("size", { alias = "count", values = { "s", "l" }, unlisted = { "xs" }, value_aliases = { l = "large" } })
 scenario "case" { run = function() expect(param("size", "s") == "s" and offers("model") and offers("server")) end }' >case.lua
 gives 0 '1 held' run case.lua --seeds 1
 gives 1 '^with count=large$' run case.lua --seeds 1 --param size=l
 gives 1 '^with count=large$' run case.lua --seeds 1 --param count=large
-gives 2 'found "m", expected one of s, large' run case.lua --seeds 1 --param count=m
+gives 1 '^with count=xs$' run case.lua --seeds 1 --param count=xs
+gives 2 'found "m", expected one of s, large$' run case.lua --seeds 1 --param count=m
 for param in story=nonsense drill=nonsense latency=modem sync=quick; do
     gives 2 "found \"${param#*=}\", expected" fuzz "$root/scenarios/swarm/everything.lua" --seeds 1 --param $param
 done
