@@ -41,8 +41,10 @@ struct compose_reader {
     const char *path; /* Of the file that is being read. */
     char folder[COMPOSE_PATH_MAX];
     const char *project;
-    json_t *defaults; /* From .env. */
-    json_t *values;   /* Holds every JSON value until the end. */
+    json_t *defaults;   /* From .env. */
+    json_t *needs;      /* By name in .env, the outside variables that its value has taken. */
+    json_t *line_needs; /* Those of the line of .env that is being read, or NULL. */
+    json_t *values;     /* Holds every JSON value until the end. */
     struct compose_block *blocks;
     size_t used_bytes;
     jmp_buf failure;

@@ -111,6 +111,7 @@ static const struct compose_node *read_top(struct compose_reader *reader)
         compose_fail(reader, 0, "%s", strerror(errno));
     }
     json_t *defaults = compose_own(reader, json_object());
+    reader->needs = compose_own(reader, json_object());
     (void)compose_read_variables(reader, compose_format(reader, "%s.env", folder), defaults);
     reader->defaults = defaults;
     const struct compose_node *top = compose_parse(reader, text);

@@ -15,9 +15,16 @@ struct expansion {
     size_t capacity;
 };
 
+/* Replay lines show what is recorded. What a line of .env takes from the environment counts only once it is used. */
+static json_t *record_of(const struct compose_reader *reader)
+{
+    return reader->line_needs ? reader->line_needs : reader->options->variables;
+}
+
 static const char *from_outside(struct compose_reader *reader, const char *name)
 {
-    json_t *variables = reader->options->variables;
+    json_t *variables =
+        json_object_get(reader->options->variables, name) ? reader->options->variables : record_of(reader);
     if (!json_object_get(variables, name)) {
         const char *value = getenv(name);
         (void)json_object_set(variables, name, value ? compose_string(reader, 0, value) : json_null());
@@ -28,7 +35,10 @@ static const char *from_outside(struct compose_reader *reader, const char *name)
 const char *compose_variable(struct compose_reader *reader, const char *name)
 {
     const char *value = from_outside(reader, name);
-    value = value ? value : json_string_value(json_object_get(reader->defaults, name));
+    if (!value) {
+        (void)json_object_update_missing(record_of(reader), json_object_get(reader->needs, name));
+        value = json_string_value(json_object_get(reader->defaults, name));
+    }
     return !value && strcmp(name, "COMPOSE_PROJECT_NAME") == 0 ? reader->project : value;
 }
 
@@ -178,7 +188,12 @@ static const char *read_setting(struct compose_reader *reader, const char *at, u
         at += 1 + strspn(at + 1, " \t");
         value = *at == '"' || *at == '\'' ? read_quoted(reader, &at, line) : read_plain(reader, &at);
     }
+    reader->line_needs = reader->defaults ? NULL : compose_own(reader, json_object());
     value = value ? compose_interpolate(reader, *line, value, into) : compose_variable(reader, name);
+    if (reader->line_needs) {
+        (void)json_object_set(reader->needs, name, reader->line_needs);
+        reader->line_needs = NULL;
+    }
     if (value) {
         (void)json_object_set(into, name, compose_string(reader, *line, value));
     }

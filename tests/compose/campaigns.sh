@@ -14,7 +14,7 @@ services:
     command: httpd -f
   tester:
     image: base:1
-    environment: {STATUS: "${STATUS:-0}"}
+    environment: {STATUS: "${STATUS:-0}", OTHER: "$SECOND"}
     command: sh -c ". /usr/lib/sdk.sh; setup_complete; exec sleep infinity"
     volumes: [./tests:/opt/antithesis/test/v1:ro]
 END
@@ -25,9 +25,11 @@ set -- --images images --param duration=5s
 failure='the command main/serial_driver_fail in tester exited with status 4 after: a1 is broken'
 
 # Of the environment, only the variables that the file uses are printed and stored.
-export STATUS=4 UNRELATED=unrelated-value
+printf 'UNUSED=$UNRELATED\nFIRST=$INDIRECT\nSECOND=$FIRST\n' >project/.env
+export STATUS=4 UNRELATED=unrelated-value INDIRECT=used
 gives 1 "$failure" fuzz project/compose.yaml "$@" --seeds 4 --jobs 1 --db whole.db --json whole.json --html whole.html
 has 'replay .* --env STATUS=4'
+has 'replay .* --env INDIRECT=used'
 ! grep -a UNRELATED out whole.* || fail "a variable that the file does not use was kept"
 
 # Timelines and events have the services' names.
