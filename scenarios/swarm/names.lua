@@ -58,6 +58,20 @@ function names.keys(set, first)
   return keys
 end
 
+-- The earlier names of two faults in --faults, which `--param faults` accepts too.
+---@type table<string, string>
+names.faults = { disk = "disk_stall", clock = "skew" }
+
+-- Declare `faults` for the fuzzers of servers.
+---@param kinds table<string, function>
+function names.declare_faults(kinds)
+  -- The last three need the built-in core, and a run that asks for them says so.
+  local unlisted, offered = { "disk", "clock", "piece", "ruin", "replace" }, {}
+  for kind in pairs(kinds) do offered[kind] = true end
+  for _, kind in ipairs(unlisted) do offered[kind] = nil end
+  declare_param("faults", { values = names.keys(offered), unlisted = unlisted, list = true })
+end
+
 -- Declare the parameters that world.lua draws.
 function names.declare()
   local profiles = names.keys(names.profiles, "none")

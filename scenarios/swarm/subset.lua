@@ -9,9 +9,15 @@ local names = require "names"
 ---@return string[]
 ---@return boolean is_drawn false if the parameter has replaced the draw
 return function(name, all, most, defined)
-  declare_param(name, { values = names.keys(defined), list = true })
+  local meanings = {}
+  if name == "faults" then
+    meanings = names.faults
+    names.declare_faults(defined)
+  else
+    declare_param(name, { values = names.keys(defined), list = true })
+  end
   local chosen, drawn = {}, table.concat(shuffle(all), ",", 1, random(math.min(2, #all), math.min(most, #all)))
   local list = param(name, drawn)
-  for word in list:gmatch("[^,]+") do chosen[#chosen + 1] = word end
+  for word in list:gmatch("[^,]+") do chosen[#chosen + 1] = meanings[word] or word end
   return chosen, list == drawn
 end

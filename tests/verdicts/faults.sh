@@ -39,6 +39,14 @@ gives 3 'not judged' merge idle.db -o merged.db
 gives 3 'not judged' fuzz case.lua
 gives 2 'faults: found no scenario that calls c:app' fuzz case.lua --server d.lua --faults crash,pause
 gives 2 'partition needs at least two members' fuzz --server d.lua --seed 1 --param faults=partition
+# Both options take the same names, also the earlier ones. An error offers only the current ones.
+for list in disk_stall,skew disk,clock; do
+    gives 0 'faults injected: .*clock.*disk\|faults injected: .*disk.*clock' fuzz --server d.lua --seed 1 --param faults=$list
+    mv out $list
+done
+is 'faults under their earlier names' "$(grep injected disk_stall,skew)" "$(grep injected disk,clock)"
+gives 2 'expected one of .* disk_stall, .* skew,' fuzz --server d.lua --seed 1 --param faults=stalls
+! grep -qE 'expected one of.* (piece|ruin|disk|clock),' out || fail "the error offers an earlier or unusable name"
 
 plain='--seed 1 --param features=none --param workloads=registers --param triggered=false --param ending=none'
 fuzzer() {
