@@ -391,8 +391,9 @@ local needs_victim = {
 local asks = { stop = true, move = true }
 
 -- One fault of a kind that this world has, undone after a while.
-local function inflict(swarm, m, is_midway, wanted)
-  local kind, length = wanted or choose(swarm.world.kinds), random(1, 50) / 10 * (swarm.world.fault_scale or 1)
+local function inflict(swarm, m, is_midway, wanted, duration)
+  local kind = wanted or choose(swarm.world.kinds)
+  local length = duration or random(1, 50) / 10 * (swarm.world.fault_scale or 1)
   if kind == "stall" or kind == "disk_stall" then -- Nobody can end these.
     length = math.min(length, 10 * swarm.world.cluster.election)
   end

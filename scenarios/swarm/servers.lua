@@ -3,12 +3,14 @@
 
 if not (offers("processes") and offers("revisions")) then return end
 
+local administration = require "etcd.administration"
 local chains = require "etcd.chains"
 local check_effective = require "effective"
 local endings = require "etcd.endings"
 local fault_loop = require "fault_loop"
 local faults = require "faults"
 local features = require "etcd.features"
+local holds = require "etcd.holds"
 local names = require "names"
 local overlaps = require "etcd.overlaps"
 local subset = require "subset"
@@ -52,11 +54,12 @@ local FAULTS = {
 }
 local WORKLOADS = {
   "kubernetes", "registers", "readers", "sessions", "requests", "keepalive", "watches", "rewatches", "compaction",
-  "monitoring", "rewrites",
+  "monitoring", "rewrites", "lookups", "proxy",
 }
 declare_param("faults", { values = names.keys(faults.kinds), list = true })
 declare_param("workloads", { values = names.keys(workloads), list = true })
 declare_param("ending", { values = { "none", "restart", "restore", "force_new_cluster" } })
+declare_param("administration", { values = { "none", "before", "after" } })
 
 -- The seeds of one boot share the configuration above, and differ in what this draws.
 ---@return string[] workloads
@@ -73,10 +76,24 @@ local function draw_activities()
   })
   table.move(needs.faults, 1, #needs.faults, #world.kinds + 1, world.kinds)
   world.ambushes = param("triggered", random(2) == 1)
-  local chosen = subset("workloads", WORKLOADS, 4, workloads)
+  world.has_chains = param("chains", drawn and world.cluster.members > 1 and random(5) <= 2)
+  world.has_holds = param("holds", drawn and random(6) == 1)
+  local chosen, are_drawn = subset("workloads", WORKLOADS, world.has_chains and 2 or 4, workloads)
+  if world.has_chains and are_drawn and not table.concat(chosen):find "readers" then
+    chosen[#chosen + 1] = "readers" -- Only a member's own clients show what a chain has done to it.
+  end
   table.move(needs.workloads, 1, #needs.workloads, #chosen + 1, chosen)
   local usual = random(10) == 1 and { "restore", "force_new_cluster" } or { "none", "restart" }
   return chosen, param("ending", choose(usual))
+end
+
+-- Versions store the membership differently, so an upgrade often follows a change. A held goroutine may delay a
+-- valid request beyond its deadline.
+---@return string when
+local function draw_administration()
+  if world.has_pinned_faults then return "none" end
+  if upgrade ~= "" then return choose { "before", "none" } end
+  return random(8) > 1 and "none" or world.has_holds and "before" or choose { "before", "after" }
 end
 
 ---@param c faultline.cluster
@@ -111,6 +128,8 @@ scenario "swarm: server processes" {
     local swarm = faults.begin(c, world, {})
     -- If the reply is lost, the fuzzer never starts the new voter, and a cluster of one loses its quorum.
     swarm.adds_only_learners = world.cluster.members == 1
+    local administers = param("administration", draw_administration())
+    if administers == "before" then administration.run(swarm) end
     if upgrade ~= "" then
       swarm.is_changing = true -- A member that joins on the old binary could not follow.
       spawn(roll, c, upgrade)
@@ -120,11 +139,14 @@ scenario "swarm: server processes" {
       spawn(workloads[name], swarm, swarm.clients[i])
     end
     if world.ambushes then overlaps.arm_rare_points(swarm) end
-    if param("chains", not world.has_pinned_faults and random(3) == 1) then spawn(chains.run, swarm) end
-    if param("holds", not world.has_pinned_faults and random(6) == 1) then chains.hold_goroutines() end
+    if world.has_chains then spawn(chains.run, swarm) end
+    if world.has_holds then holds.start(swarm) end
+    -- With further faults, the other members are often too impaired to replace the one that a chain has hit.
+    swarm.is_drill = world.has_chains and not param("timed_faults", world.has_pinned_faults or random(4) == 1)
     fault_loop(swarm, 1*s)
     faults.await_answer(swarm, faults.prober(swarm))
     if downgrade then go_back(swarm) end
+    if administers == "after" then administration.run(swarm) end
     swarm.has_recovered = ending ~= "restart"
     if swarm.operators == 0 or ending == "restart" then
       endings[ending](swarm)

@@ -11,6 +11,8 @@
 ---@field work faultline.load_options the background workload
 ---@field kinds string[] enabled fault types
 ---@field has_pinned_faults? boolean the user has chosen `kinds`, so the etcd fuzzer adds none
+---@field has_chains? boolean
+---@field has_holds? boolean
 ---@field pace number mean seconds between faults
 ---@field story string profile name
 

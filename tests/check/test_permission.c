@@ -93,7 +93,7 @@ Test(check_permission, permissions_cover_a_range_together_but_not_beyond)
     read_on(1, 0, "b", "e", true);
     box_expect_silence();
     read_on(1, 0, "b", "f", true);
-    box_expect(CHECK_PERMISSION, "access without permission");
+    box_expect(CHECK_PERMISSION, "may not read the whole range from key \"b\"");
 }
 
 Test(check_permission, a_change_of_unknown_outcome_allows_either_for_ever)

@@ -126,6 +126,18 @@ function causes.denied_lease(run)
   return stale_leader(run, member, run.time) or stale_leader(run, member, run.time - 0.01)
 end
 
+-- The member's commit index had not moved since its election, so it had not applied what its predecessor committed last.
+function causes.lookup_before_commit(run)
+  local lease, member = run.sentence:match "lease (%x+) was gone by [%d.]+ s %((m%d+) told client"
+  local role = member and last(run:select("role", nil, member), run.time)
+  local leader = role and (role.text:find "^leads" and member or role.text:match "led by (m%d+)")
+  local election = leader and last(run:select("role", "^leads", leader))
+  local grant = election and run:select("return", "^← ok, lease " .. lease)[1]
+  if not grant or grant.time > election.time or expiries(run)[1] or stale_leader(run, member, run.time) then return end
+  local commit = last(run:select("commit", nil, leader), run.time - 0.02) -- The reply has taken that long at most.
+  return not commit or commit.time < election.time and commit.time < grant.time
+end
+
 function causes.no_leadership_check(run)
   return late_revocation(run) or causes.renewal_by_deposed_leader(run) or causes.denied_lease(run)
     or causes.revocation_after_reelection(run)
@@ -149,6 +161,10 @@ local function can_both_run(a, b)
   return not (a:sub(at, at):find "[sf]" and b:sub(at, at):find "[sf]")
 end
 
+---@param op table
+---@return boolean
+local function is_write(op) return op.kind == "put" or op.kind == "delete" end
+
 ---@param operations table[]
 ---@return boolean may_write some write can run together with a read at a revision
 ---@return boolean must_write every such read runs together with a put
@@ -158,7 +174,7 @@ local function writes_beside_reads(operations)
     if read.kind == "get" and read.revision > 0 then
       local has_put = false
       for _, write in ipairs(operations) do
-        may_write = may_write or write.kind ~= "get" and can_both_run(read.branch, write.branch)
+        may_write = may_write or is_write(write) and can_both_run(read.branch, write.branch)
         has_put = has_put or write.kind == "put" and read.branch:sub(1, #write.branch) == write.branch
       end
       must_write = must_write and has_put
@@ -173,7 +189,7 @@ end
 local function concerns_write(run, operations)
   local key = run.sentence:match '"([^"]+)"'
   for _, op in ipairs(key and operations or {}) do
-    if op.kind ~= "get" and op.key:sub(1, #key) == key then return true end
+    if is_write(op) and op.key:sub(1, #key) == key then return true end
   end
   return false
 end
@@ -270,6 +286,52 @@ function causes.future_watch_after_snapshot(run)
   return start and tonumber(revision) < tonumber(start) and causes.watch_after_snapshot(run)
 end
 
+-- Nothing shows that the member had applied the write before the client asked for the watch.
+function causes.write_during_watch_creation(run)
+  local revision, sent = run.sentence:match 'at revision (%d+), but it asked for "now" at ([%d.]+) s'
+  for _, reply in ipairs(revision and run:select("return") or {}) do
+    if reply.member == subject(run) and reply.time < tonumber(sent) and reply.revision >= tonumber(revision) then
+      return false
+    end
+  end
+  return revision
+end
+
+-- Permissions
+
+function causes.open_ended_watch(run) return run.sentence:find "WatchCreate .* may not read the whole range from key" end
+
+---@param run table
+---@return table[] operations those of the permitted transaction that need the access which the user lacks
+local function forbidden_operations(run)
+  local client, sent, access, key = run.sentence:match
+    'client (%d+)\'s transaction .-sent at ([%d.]+) s.* may not (%a+) [%a ]*key "(.-)"'
+  local call, found = client and last(run:select("invoke", "^txn", "c" .. client), tonumber(sent) + 0.001), {}
+  for _, op in ipairs(call and call.operations or {}) do
+    local needs_access = access == "write" and is_write(op) or access == "read" and (op.prev_kv or not is_write(op))
+    if op.key == key and needs_access then found[#found + 1] = op end
+  end
+  return found
+end
+
+function causes.previous_value_in_transaction(run)
+  local operations = forbidden_operations(run)
+  for _, op in ipairs(operations) do
+    if op.kind ~= "put" or not run.sentence:find "may not read" then return false end
+  end
+  return operations[1]
+end
+
+-- A comparison has the branch of its transaction, and any other operation one level more.
+function causes.nested_transaction(run)
+  local operations = forbidden_operations(run)
+  for _, op in ipairs(operations) do
+    local _, depth = op.branch:gsub("[sf]", "")
+    if depth < (op.kind == "compare" and 1 or 2) then return false end
+  end
+  return operations[1] and not causes.previous_value_in_transaction(run)
+end
+
 -- Snapshots and the WAL
 
 local APPLYING, APPLIED = "applying snapshot", { '"applied snapshot"', "finished applying incoming snapshot" }
@@ -337,6 +399,11 @@ end
 function causes.updated_learner(run)
   local id = run.sentence:match "lists voter (%x+)"
   return id and run:select("log", "updated member.*" .. id, subject(run))[1]
+end
+
+function causes.promotion_without_token(run)
+  local refusal = last(run:select("log", "failed to promote a member.*user name is empty"))
+  return refusal and run.time - refusal.time < 10
 end
 
 function causes.rejected_update_replayed(run)

@@ -47,4 +47,15 @@ function common.crash_in_compaction(c)
   return revision
 end
 
+---@param c faultline.cluster
+---@param access "read"|"write"|"readwrite"
+---@param key string
+---@return faultline.client client of a new user who has this permission alone
+function common.user(c, access, key)
+  local root = c:client()
+  expect(root:add_user("user", "secret") and root:add_role("app") and root:grant_role("user", "app"))
+  expect(root:grant_permission("app", access, key))
+  return c:client { user = "user", password = "secret" }
+end
+
 return common

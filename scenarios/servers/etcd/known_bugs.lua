@@ -3,8 +3,10 @@
 local causes = require "causes"
 
 local ISSUES = "https://github.com/etcd-io/etcd/issues/"
+local ADVISORIES = "https://github.com/etcd-io/etcd/security/advisories/"
 local SHORTCUT = { "3.4.34", "3.5.16" } -- #18428
 local EARLY, DENIED = "lease: lease ended early", "lease: lease denied in an old term"
+local UNPERMITTED = "permission: access without permission"
 local NO_SNAPSHOT = "assertion: *snapshot file doesn't exist*"
 
 ---@param name string
@@ -93,6 +95,16 @@ local bugs = {
     cause = causes.late_read_confirmation, reproductions = { "20418-stale-read.lua" },
   },
   {
+    id = "#20874", title = "A follower cannot promote a learner if authentication is enabled",
+    fixed = { "3.5.28", "3.6.6" }, symptoms = { "expect: *a healthy cluster accepts a valid promotion*" },
+    cause = causes.promotion_without_token, reproductions = { "20874-promotion-with-auth.lua" },
+  },
+  {
+    id = "#21681", title = "A transaction returns a previous value that the user may not read",
+    fixed = { "3.4.44", "3.5.30", "3.6.11" }, symptoms = { UNPERMITTED }, cause = causes.previous_value_in_transaction,
+    reproductions = { "21681-previous-value-permission.lua" },
+  },
+  {
     id = "#21694", title = "An update lists a learner as a voter", fixed = { "3.5.31", "3.6.12" },
     symptoms = { "configuration: unrequested promotion took effect" }, cause = causes.updated_learner,
     reproductions = { "21694-updated-learner.lua" }, detection = "30 on 3.5.16",
@@ -123,9 +135,13 @@ local bugs = {
     reproductions = { "22442-truncated-entries-return.lua" },
   },
   {
+    id = "GHSA-rfx7-8w68-q57q", title = "A nested transaction skips the permission check",
+    fixed = { "3.4.42", "3.5.28", "3.6.9" }, symptoms = { UNPERMITTED }, cause = causes.nested_transaction,
+    reproductions = { "nested-transaction-permission.lua" },
+  },
+  {
     id = "GHSA-xg4h-6gfc-h4m8", title = "A watch reaches beyond the user's permission",
-    link = "https://github.com/etcd-io/etcd/security/advisories/GHSA-xg4h-6gfc-h4m8",
-    fixed = { "3.5.33", "3.6.14", "3.7.1" }, symptoms = { "permission: access without permission" },
+    fixed = { "3.5.33", "3.6.14", "3.7.1" }, symptoms = { UNPERMITTED }, cause = causes.open_ended_watch,
     reproductions = { "watch-beyond-permission.lua" },
   },
   {
@@ -158,6 +174,11 @@ local bugs = {
     reproductions = { "forced-cluster-diverges.lua" },
   },
   {
+    id = "lease-before-apply", title = "A new leader reports a lease as expired before it has applied the grant",
+    link = report "lease-before-apply", symptoms = { EARLY }, cause = causes.lookup_before_commit,
+    reproductions = { "lease-before-apply.lua" },
+  },
+  {
     id = "queued-revocations", title = "A deposed leader revokes renewed leases", since = SHORTCUT,
     link = report "queued-revocations", symptoms = { EARLY }, cause = causes.queued_revocations,
     reproductions = { "queued-revocations.lua" },
@@ -188,10 +209,16 @@ local bugs = {
     link = report "leadership-shortcut", symptoms = { EARLY }, cause = causes.revocation_after_stall,
     reproductions = { "revocation-after-stall.lua" },
   },
+  {
+    id = "watch-from-now", title = "A watch from now delivers an event that its confirmation includes",
+    since = { "3.4.38", "3.5.22", "3.6.2" }, link = report "watch-from-now", symptoms = { "watch: unrequested event" },
+    cause = causes.write_during_watch_creation, reproductions = { "watch-from-now.lua" },
+  },
 }
 
 for _, bug in ipairs(bugs) do
   local number = bug.id:match "^#(%d+)$"
   if number then bug.link = ISSUES .. number end
+  if bug.id:find "^GHSA" then bug.link = ADVISORIES .. bug.id end
 end
 return bugs

@@ -4,6 +4,18 @@ local faults = require "faults"
 
 local kinds = faults.kinds
 
+-- The seed's workloads may write too little for the other members to take a snapshot.
+---@param swarm swarm.state
+---@param isolated faultline.member
+local function write_past_snapshot(swarm, isolated)
+  local interval, leader = swarm.world.cluster.snapshot_entries, swarm.c:leader()
+  if interval > 20 or not leader or leader == isolated then return end
+  local cli = swarm.c:client { endpoints = leader, timeout = 1*s }
+  for i = 0, interval + 2 do
+    if swarm.is_over or not cli:put("filler", i) then return end
+  end
+end
+
 -- A restarted etcd keeps no log before its snapshot, so the isolated member needs a transfer.
 ---@param swarm swarm.state
 ---@param m? faultline.member
@@ -11,6 +23,7 @@ local kinds = faults.kinds
 function kinds.snapshot(swarm, m)
   if not m then return end
   swarm.c:isolate(m)
+  spawn(write_past_snapshot, swarm, m)
   return function()
     for _, other in ipairs(swarm.c:members()) do
       if other ~= m and other.alive then

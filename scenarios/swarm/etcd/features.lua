@@ -19,6 +19,17 @@ local function nearly_fill_segment(c)
   end
 end
 
+-- etcd checkpoints a lease's remaining time every 5 minutes, and has no flag for that interval.
+---@param c faultline.cluster
+local function age_leases(c)
+  local client = c:client { timeout = 10*s }
+  for i = 1, 4 do
+    client:put("old/" .. i, "x", { lease = client:grant(5*min + random(20)) or nil })
+    sleep(random() * s)
+  end
+  sleep(5*min - 4*s)
+end
+
 ---@type table<string, swarm.feature>
 local all = {
   tls = { options = function() return { tls = true } end, faults = { "certificate" } },
@@ -35,7 +46,10 @@ local all = {
       return { initial_corrupt_check = true, corrupt_check = 3*s, compact_hash_check = after_compaction }
     end,
   },
-  lease_checkpoints = { since = 3005000, options = function() return { lease_checkpoint = true } end },
+  lease_checkpoints = {
+    since = 3005000, options = function() return { lease_checkpoint = true } end,
+    prepare = age_leases, workload = "old_leases",
+  },
   progress_notify = { since = 3005000, options = function() return { progress_notify = 1*s } end },
   short_log = { since = 3005014, options = function() return { snapshot_entries = 5, catchup_entries = 2 } end },
   commit_interval = { options = function() return { commit_interval = choose { 5*ms, 2*s } } end },

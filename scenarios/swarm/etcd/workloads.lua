@@ -3,10 +3,11 @@
 local general = require "workloads.general"
 local kubernetes = require "workloads.kubernetes"
 local overlaps = require "etcd.overlaps"
+local permissions = require "etcd.permissions"
 local requests = require "workloads.kv_requests"
 
 ---@type table<string, fun(swarm: swarm.state, cli: faultline.client)>
-local workloads = { kubernetes = kubernetes.run, transactions = general.transactions }
+local workloads = { kubernetes = kubernetes.run, transactions = general.transactions, users = permissions.run }
 
 function workloads.registers(swarm)
   swarm.c:load { clients = 2, rate = 8, keys = 4, timeout = 3*s, mix = { put = 3, get = 4, txn = 1, delete = 1 } }
@@ -68,11 +69,13 @@ local function watch_from_edge(swarm, cli, asks_progress)
   watch:cancel()
 end
 
+-- A lasting watch keeps the stream open, so that the server has to cancel the short ones individually.
 function workloads.rewatches(swarm)
-  local asks_progress = random(5) == 1
+  local asks_progress, shares_stream = random(5) == 1, random(2) == 1
   for _, m in ipairs(swarm.c:members()) do
     local cli = swarm.c:client { endpoints = m, timeout = 1*s, reconnect = 1*s }
     spawn(function()
+      if shares_stream then cli:watch("\0", { ["end"] = "\0" }) end
       while not swarm.is_over do
         watch_from_edge(swarm, cli, asks_progress)
         sleep(random() * s)
@@ -124,11 +127,12 @@ function workloads.rewrites(swarm, cli)
   for _, filter in ipairs { false, "noput", "nodelete" } do
     cli:watch("~", { ["end"] = "\0", prev_kv = true, filter = filter or nil })
   end
+  local compacts = random(4) == 1
   while not swarm.is_over do
     local key = "~" .. random(3)
     local steps = { { "put", key, now() }, { "delete", "~" .. random(3), "\0" }, { "range", "~", "\0" } }
     local reply = cli:txn { success = shuffle(steps) }
-    if reply and random(8) == 1 then cli:compact(reply.revision) end
+    if reply and compacts and random(8) == 1 then cli:compact(reply.revision) end
     sleep(random() * 400*ms)
   end
 end
@@ -185,22 +189,36 @@ function workloads.large_values(swarm, cli)
   end
 end
 
--- An administrator changes a user's permissions while the user works; the `permission` checker decides.
-function workloads.users(swarm, root)
-  local user = swarm.c:client { user = "ada", password = "secret", timeout = 3*s, reconnect = 1*s }
-  local changes = {
-    function() root:add_user("ada", "secret") end, function() root:add_role("app") end,
-    function() root:grant_role("ada", "app") end,
-    function() root:grant_permission("app", choose { "read", "write", "readwrite" }, "app/", "app0") end,
-    function() root:revoke_permission("app", "app/", "app0") end, function() root:revoke_role("ada", "app") end,
-    function() root:set_password("ada", "secret") end, function() root:remove_role("app") end,
-    function() root:remove_user("ada") end,
-  }
-  for i = 1, 4 do changes[i]() end
-  while not swarm.is_over do
-    if random(3) == 1 then choose(changes)() end
-    if random(2) == 1 then user:put("app/k", now()) else user:get("app/k") end
-    sleep(random() * 500*ms)
+-- Two clients share a gRPC proxy, which merges their watches and caches serializable reads.
+function workloads.proxy(swarm)
+  local c = swarm.c
+  if swarm.world.cluster.tls then return record("skipped_proxies", 1) end -- Its clients have no certificates.
+  local proxy = c:app { "etcd", "grpc-proxy", "start", "--endpoints=" .. c:endpoints(), "--listen-addr=0.0.0.0:23790",
+                        "--data-dir=/tmp/proxy", fuzz = false }
+  for _ = 1, 2 do
+    local cli = c:client { endpoints = proxy.name .. ":23790", timeout = 3*s, reconnect = 1*s }
+    spawn(function()
+      local lease = cli:grant(random(3, 6))
+      if lease then lease:auto(true) end
+      cli:watch("proxied/", { ["end"] = "proxied0" })
+      while not swarm.is_over do
+        local key, how = "proxied/" .. random(2), random(4)
+        if how <= 2 then cli:get(key, { serializable = how == 1 }) end
+        if how == 3 then cli:put(key, now(), { lease = random(3) == 1 and lease or nil }) end
+        if how == 4 then cli:delete(key) end
+        sleep(random() * 600*ms)
+      end
+    end)
+  end
+end
+
+-- The leases that the feature `lease_checkpoints` has granted are renewed, looked up or left to expire.
+function workloads.old_leases(swarm, cli)
+  local ids = cli:leases() or {}
+  while ids[1] and not swarm.is_over do
+    local lease = cli:lease(choose(ids))
+    if random(6) == 1 then lease:keepalive() else lease:ttl { keys = true } end
+    sleep(random() * s)
   end
 end
 

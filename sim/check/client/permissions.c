@@ -57,6 +57,7 @@ struct question {
     const struct change *basis; /* The last acknowledged change that was consulted. */
     struct base_bytes missing_key;
     unsigned missing_access;
+    bool misses_end; /* The user may have access to `missing_key`, but not to the end of its range. */
 };
 
 /* Access bits that a fact may have, and those that it certainly has. A role counts as both bits. */
@@ -197,6 +198,7 @@ static void need(struct question *question, unsigned access, struct base_bytes k
         question->may_allow = false;
         question->missing_key = key;
         question->missing_access = access;
+        question->misses_end = (all.may & access) != 0;
     }
 }
 
@@ -275,9 +277,10 @@ static void report(struct check_clients *clients, const struct seen_request *req
                       check_text_request(clients, request), user, since);
     } else {
         check_violate(clients->check, CHECK_PERMISSION, clients->now, request->member,
-                      "access without permission: %s succeeded, but user %s may not %s key %s%s",
+                      "access without permission: %s succeeded, but user %s may not %s %s %s%s",
                       check_text_request(clients, request), user,
                       question->missing_access == WIRE_ACCESS_READ ? "read" : "write",
+                      question->misses_end ? "the whole range from key" : "key",
                       check_text_key(clients, question->missing_key), since);
     }
 }

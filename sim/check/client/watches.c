@@ -22,9 +22,10 @@ struct seen_watch {
     uint32_t flags;
     int64_t first; /* It has covered [first, covered]; 0 until its start is known. */
     int64_t covered;
-    int64_t requested;  /* The start revision of its latest create request. */
-    int64_t last_event; /* Beyond this revision, only progress notifications advanced it. */
-    uint64_t active_ns; /* Its creation or its last event. */
+    int64_t requested;     /* The start revision of its latest create request. */
+    uint64_t requested_ns; /* When the client sent that. */
+    int64_t last_event;    /* Beyond this revision, only progress notifications advanced it. */
+    uint64_t active_ns;    /* Its creation or its last event. */
     /* In how many different seconds its connection has served reads while it owed a message, and the last. */
     uint32_t silent_count;
     uint64_t tested_ns;
@@ -343,6 +344,7 @@ void check_watches_replied(struct check_clients *clients, struct seen_cluster *c
         watch->last_event = 0;
     }
     watch->requested = sent->revision;
+    watch->requested_ns = request->sent_ns;
     watch->is_created = true;
     watch->silent_count = 0;
     watch->active_ns = clients->now;
@@ -358,7 +360,13 @@ static bool is_in_sequence(struct check_clients *clients, const struct seen_watc
         return true;
     }
     const char *change = change_text(clients, event->record.key, event->is_delete, revision);
-    if (!is_wanted) {
+    if (!is_wanted && watch->requested == 0 && matches(watch, event->record.key, event->is_delete)) {
+        report(
+            clients, watch, "unrequested event",
+            check_text(clients,
+                       "delivered %s, but it asked for \"now\" at %s and was confirmed at revision %" PRId64,
+                       change, check_seconds(clients->check, watch->requested_ns), watch->first - 1));
+    } else if (!is_wanted) {
         report(clients, watch, "unrequested event",
                check_text(clients, "delivered %s, which its range, filters or start exclude", change));
     } else if (revision > watch->last_event && revision <= watch->covered) {

@@ -16,7 +16,7 @@ enum { ITEMS_MAX = 200 * 1000, BYTES_MAX = 64 * 1024 * 1024, TEXT_BYTES = 1024, 
 
 struct operation {
     struct operation *next;
-    struct kv_op op; /* Without its value and transaction. */
+    struct kv_op op; /* Without its value and transaction. KV_TXN stands for a comparison. */
     struct base_bytes branch;
 };
 
@@ -57,30 +57,44 @@ static struct base_bytes keep(struct script_evidence *evidence, struct base_byte
     return base_arena_copy(&evidence->arena, bytes);
 }
 
-/* `path` leads to `op`: "1s" is the success branch of the request, and "1s2f" the failure branch of its second step.
- * Returns the new end of the list. */
-static struct operation **keep_operations(struct script_evidence *evidence, struct operation **end,
-                                          const struct kv_op *op, const char *path, uint32_t step)
+/* Returns the new end of the list. */
+static struct operation **keep_operation(struct script_evidence *evidence, struct operation **end,
+                                         const struct kv_op *op, const char *path)
 {
-    if (op->kind == KV_TXN) {
-        char branch[KEY_BYTES];
-        (void)snprintf(branch, sizeof branch, "%.240s%us", path, (unsigned)step);
-        for (uint32_t i = 0; op->txn && i < op->txn->success_count; i++) {
-            end = keep_operations(evidence, end, &op->txn->success[i], branch, i + 1);
-        }
-        branch[strlen(branch) - 1] = 'f';
-        for (uint32_t i = 0; op->txn && i < op->txn->failure_count; i++) {
-            end = keep_operations(evidence, end, &op->txn->failure[i], branch, i + 1);
-        }
-        return end;
-    }
     struct operation *own = *end = base_arena_alloc(&evidence->arena, sizeof *own);
-    *own = (struct operation){.op = {.kind = op->kind, .revision = op->revision}};
+    *own = (struct operation){.op = {.kind = op->kind, .flags = op->flags, .revision = op->revision}};
     own->branch = keep(evidence, base_bytes_of(path), KEY_BYTES);
     own->op.key = keep(evidence, op->key, KEY_BYTES);
     own->op.range_end = keep(evidence, op->range_end, KEY_BYTES);
     evidence->item_count++;
     return &own->next;
+}
+
+/* `path` leads to `op`: "1s" is the success branch of the request, and "1s2f" the failure branch of its second step.
+ * Returns the new end of the list. */
+static struct operation **keep_operations(struct script_evidence *evidence, struct operation **end,
+                                          const struct kv_op *op, const char *path, uint32_t step)
+{
+    if (op->kind != KV_TXN) {
+        return keep_operation(evidence, end, op, path);
+    }
+    for (uint32_t i = 0; op->txn && i < op->txn->compare_count; i++) {
+        const struct kv_compare *compare = &op->txn->compares[i];
+        const struct kv_op comparison = {.kind = KV_TXN,
+                                         .key = compare->key,
+                                         .range_end = compare->range_end};
+        end = keep_operation(evidence, end, &comparison, path);
+    }
+    char branch[KEY_BYTES];
+    (void)snprintf(branch, sizeof branch, "%.240s%us", path, (unsigned)step);
+    for (uint32_t i = 0; op->txn && i < op->txn->success_count; i++) {
+        end = keep_operations(evidence, end, &op->txn->success[i], branch, i + 1);
+    }
+    branch[strlen(branch) - 1] = 'f';
+    for (uint32_t i = 0; op->txn && i < op->txn->failure_count; i++) {
+        end = keep_operations(evidence, end, &op->txn->failure[i], branch, i + 1);
+    }
+    return end;
 }
 
 static void take(void *context, const struct sim_event *event)
@@ -164,7 +178,8 @@ void script_evidence_set_machine(lua_State *lua, const char *field, uint64_t mac
 
 static void set_operations(lua_State *lua, const struct operation *operation)
 {
-    static const char *const names[] = {[KV_RANGE] = "get", [KV_PUT] = "put", [KV_DELETE_RANGE] = "delete"};
+    static const char *const names[] = {
+        [KV_RANGE] = "get", [KV_PUT] = "put", [KV_DELETE_RANGE] = "delete", [KV_TXN] = "compare"};
     lua_newtable(lua);
     for (lua_Integer i = 1; operation; operation = operation->next, i++) {
         lua_newtable(lua);
@@ -173,6 +188,8 @@ static void set_operations(lua_State *lua, const struct operation *operation)
         set_bytes(lua, "range_end", operation->op.range_end);
         set_integer(lua, "revision", operation->op.revision);
         set_bytes(lua, "branch", operation->branch);
+        lua_pushboolean(lua, (operation->op.flags & KV_PREV_KV) != 0);
+        lua_setfield(lua, -2, "prev_kv");
         lua_rawseti(lua, -2, i);
     }
     lua_setfield(lua, -2, "operations");
