@@ -122,13 +122,13 @@ end
 
 -- Raft may step down between the arrival of the request and the reply.
 function causes.denied_lease(run)
-  local member = run.sentence:match "%((m%d+) told client"
+  local member = run.sentence:match "%((m%d+) told "
   return stale_leader(run, member, run.time) or stale_leader(run, member, run.time - 0.01)
 end
 
--- The member's commit index had not moved since its election, so it had not applied what its predecessor committed last.
+-- The leader's commit index had not moved since before the grant, so it had not applied that.
 function causes.lookup_before_commit(run)
-  local lease, member = run.sentence:match "lease (%x+) was gone by [%d.]+ s %((m%d+) told client"
+  local lease, member = run.sentence:match "lease (%x+) was gone by [%d.]+ s %((m%d+) told "
   local role = member and last(run:select("role", nil, member), run.time)
   local leader = role and (role.text:find "^leads" and member or role.text:match "led by (m%d+)")
   local election = leader and last(run:select("role", "^leads", leader))
@@ -251,6 +251,22 @@ function causes.recreated_key_compacted(run)
   end
 end
 
+-- The member rejected a write for lack of space, and showed no later write before it restarted without the alarm.
+function causes.rejected_write_replayed(run)
+  for _, rejection in ipairs(run:select("log", "failed to apply request.*no space")) do
+    local member = rejection.machine
+    local clearing = last(run:select("log", "alarm disarmed", member), started(run, member))
+    if names(run, member) and clearing and clearing.time > rejection.time then
+      local before, after = 0, 0
+      for _, reply in ipairs(run:select("return")) do
+        if reply.time <= rejection.time then before = math.max(before, reply.revision) end
+        if reply.member == member and reply.time < started(run, member) - 0.1 then after = reply.revision end
+      end
+      if after <= before then return true end
+    end
+  end
+end
+
 function causes.compaction_loses_revision(run)
   return has_compacted(run, subject(run), run.sentence:match "expected at least revision (%d+)", RESUMED)
 end
@@ -279,6 +295,17 @@ function causes.compacted_delete(run) return misses_compacted_delete(run, COMPAC
 
 function causes.compacted_delete_after_crash(run) return misses_compacted_delete(run, RESUMED) end
 
+-- The periodic notifications wait for a watch to catch up. Only those on request do not.
+function causes.requested_progress(run) return run.sentence:find "after a request for progress" end
+
+-- The member had compacted the missed revision by the time that the watch went on.
+function causes.compaction_overtakes_watch(run)
+  local missed = tonumber(run.sentence:match "without the %a+ of .* at revision (%d+)" or "")
+  for _, line in ipairs(missed and run:select("log", COMPACTION, subject(run)) or {}) do
+    if tonumber(line.text:match(COMPACTION .. "%D*(%d+)")) > missed then return true end
+  end
+end
+
 function causes.watch_after_snapshot(run) return logged(run, subject(run), "restoring mvcc store") end
 
 function causes.future_watch_after_snapshot(run)
@@ -299,7 +326,7 @@ end
 
 -- Permissions
 
-function causes.open_ended_watch(run) return run.sentence:find "WatchCreate .* may not read the whole range from key" end
+function causes.open_ended_watch(run) return run.sentence:find "WatchCreate .* may not read the whole range" end
 
 ---@param run table
 ---@return table[] operations those of the permitted transaction that need the access which the user lacks
@@ -402,7 +429,7 @@ function causes.updated_learner(run)
 end
 
 function causes.promotion_without_token(run)
-  local refusal = last(run:select("log", "failed to promote a member.*user name is empty"))
+  local refusal = last(run:select("log", "promot.*auth: user name is empty"))
   return refusal and run.time - refusal.time < 10
 end
 

@@ -26,7 +26,7 @@ local bugs = {
   },
   {
     id = "#15220", title = "A progress notification overtakes events", fixed = { "3.4.25", "3.5.8" },
-    symptoms = { "watch: progress notification overtook an event" },
+    symptoms = { "watch: progress notification overtook an event" }, cause = causes.requested_progress,
     reproductions = { "15220-early-progress.lua" }, detection = "0.4 on 3.4.23",
   },
   {
@@ -40,7 +40,8 @@ local bugs = {
   },
   {
     id = "#17529", title = "A slow watch skips events", fixed = { "3.4.31", "3.5.13" },
-    symptoms = { "watch: missed event" }, reproductions = { "17529-starved-watch.lua" },
+    symptoms = { "watch: missed event" }, cause = causes.compaction_overtakes_watch,
+    reproductions = { "17529-starved-watch.lua" },
   },
   {
     id = "#17780", title = "The revision decreases after an interrupted compaction", fixed = { "3.4.32", "3.5.14" },
@@ -191,8 +192,8 @@ local bugs = {
   {
     -- No changelog lists it. The release is inferred: 3.5 saves its consistent index with every commit.
     id = "rejected-write", title = "A restart applies a write that a space alarm rejected", fixed = { "3.5.0" },
-    symptoms = { "history: stale read" }, reproductions = { "rejected-write-replayed.lua" },
-    detection = "0.4 on 3.4.23",
+    symptoms = { "history: stale read" }, consequences = { "history: *", "monotone: *", "store: *" },
+    cause = causes.rejected_write_replayed, reproductions = { "rejected-write-replayed.lua" }, detection = "0.4 on 3.4.23",
   },
   {
     id = "renewal-by-deposed-leader", title = "A deposed leader acknowledges a renewal that is lost", since = SHORTCUT,

@@ -31,6 +31,7 @@ struct seen_watch {
     uint64_t tested_ns;
     int64_t idle_through; /* No change that was known when it was last tested matches up to here. */
     bool is_throttled;
+    bool has_asked_progress;
     bool is_created;
     bool is_closed;
 };
@@ -147,8 +148,8 @@ static void report_missing(struct check_clients *clients, const struct seen_watc
 {
     if (revision > watch->last_event) {
         report(clients, watch, "progress notification overtook an event",
-               check_text(clients, "reported progress to revision %" PRId64 " before it delivered %s",
-                          watch->covered, change));
+               check_text(clients, "reported progress to revision %" PRId64 " before it delivered %s%s",
+                          watch->covered, change, watch->has_asked_progress ? ", after a request for progress" : ""));
     } else {
         report(clients, watch, revision == watch->last_event ? "incomplete revision" : "missed event",
                check_text(clients, "delivered revision %" PRId64 " without %s", watch->last_event, change));
@@ -175,10 +176,17 @@ void check_watches_changed(struct check_clients *clients, const struct seen_clus
 void check_watches_sent(struct check_clients *clients, const struct seen_request *request)
 {
     const struct wire_request *sent = &request->message->request;
-    if (sent->kind != WIRE_WATCH_CREATE && sent->kind != WIRE_WATCH_CANCEL) {
+    bool is_progress = sent->kind == WIRE_WATCH_PROGRESS;
+    if (sent->kind != WIRE_WATCH_CREATE && sent->kind != WIRE_WATCH_CANCEL && !is_progress) {
         return;
     }
     struct seen_watch *watch = find(clients, request->client, sent->watch);
+    if (is_progress) {
+        if (watch) {
+            watch->has_asked_progress = true;
+        }
+        return;
+    }
     if (!watch) {
         if (clients->closed_watch_count >= 2 * CLOSED_KEPT) {
             drop_oldest_closed(clients);
