@@ -83,6 +83,20 @@ Test(clients_leases, the_remaining_time_falls_under_one_leader)
     box_expect(CHECK_LEASE, "no renewal or election came between");
 }
 
+Test(clients_leases, a_forwarded_reply_may_come_from_the_previous_leader)
+{
+    uint64_t slow = ask(WIRE_LEASE_TIME_TO_LIVE);
+    box.now += 2 * SECOND;
+    check_role(box.check, box.now, 1, RAFT_FOLLOWER, TERM + 1, RAFT_NONE);
+    box_reply(slow, (struct wire_response){.ttl_s = TTL - 1, .granted_s = TTL, .term = TERM + 1});
+    box.now += 10 * SECOND;
+    look_up(TTL - 1, TERM + 1);
+    box_expect_silence();
+    box.now += 10 * SECOND;
+    look_up(TTL - 1, TERM + 1);
+    box_expect(CHECK_LEASE, "no renewal or election came between");
+}
+
 Test(clients_leases, a_renewal_of_unknown_outcome_may_restart_the_countdown)
 {
     (void)ask(WIRE_LEASE_KEEPALIVE);

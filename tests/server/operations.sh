@@ -7,7 +7,7 @@ set -eu
 
 seeds=1
 [ "${FAULTLINE_DEEP:-}" != 1 ] || seeds=5
-on_etcd 0 ' 14 held' run "$root/scenarios/servers/operations" --seeds "$seeds" --jobs 1
+on_etcd 0 ' 15 held' run "$root/scenarios/servers/operations" --seeds "$seeds" --jobs 1
 ! grep -q 'encrypted or unreadable' out || fail "peer TLS blinded the Raft checkers"
 
 # The second run of a process, and a run in another process, repeat the first.

@@ -112,30 +112,45 @@ function causes.revocation_after_reelection(run)
     and proposal.time - election.time < 1 and lost_election(run, proposal.machine, election.time - 1e-6)
 end
 
--- A renewal takes a few milliseconds to arrive, and may have waited for the end of a pause.
+-- A renewal takes a few milliseconds to arrive, and may have waited for the end of a pause. The real leader then
+-- revokes the lease, or reports less time than the renewal did.
 function causes.renewal_by_deposed_leader(run)
   local member, sent = run.sentence:match "%((m%d+) acknowledged a TTL of %d+ s for a request sent at ([%d.]+) s"
   local leader, proposal = member and stale_leader(run, member, tonumber(sent) + 0.001), last(expiries(run))
+  if leader and run.signature:find "remaining time too short" then return true end
   return leader and proposal and proposal.machine ~= leader and proposal.text:find "as leader"
     and not lost_election(run, proposal.machine, proposal.time)
 end
 
--- Raft may step down between the arrival of the request and the reply.
+-- The reply has an old term, and nobody has revoked the lease. The server of a former leader can keep that term long
+-- after its Raft has stepped down, for instance while its disk is stalled.
 function causes.denied_lease(run)
   local member = run.sentence:match "%((m%d+) told "
-  return stale_leader(run, member, run.time) or stale_leader(run, member, run.time - 0.01)
+  if not member or not run.signature:find "in an old term" or expiries(run)[1] then return false end
+  return lost_election(run, member, run.time) or stale_leader(run, member, run.time)
+    or stale_leader(run, member, run.time - 0.01)
 end
 
--- The leader's commit index had not moved since before the grant, so it had not applied that.
+---@param run table
+---@param member string
+---@param time number
+---@return integer
+local function commit_index(run, member, time)
+  local commit = last(run:select("commit", nil, member), time)
+  if commit and commit.time >= started(run, member, time) then return tonumber(commit.text:match "%d+") end
+  local line = last(run:select("log", "restarting.*commit.index", member), time)
+  return line and tonumber(line.text:match "commit.index%D*(%d+)") or 0
+end
+
+-- The member that answered had been elected or restarted since the grant, and did not know yet that it was committed.
 function causes.lookup_before_commit(run)
   local lease, member = run.sentence:match "lease (%x+) was gone by [%d.]+ s %((m%d+) told "
   local role = member and last(run:select("role", nil, member), run.time)
-  local leader = role and (role.text:find "^leads" and member or role.text:match "led by (m%d+)")
-  local election = leader and last(run:select("role", "^leads", leader))
-  local grant = election and run:select("return", "^← ok, lease " .. lease)[1]
-  if not grant or grant.time > election.time or expiries(run)[1] or stale_leader(run, member, run.time) then return end
-  local commit = last(run:select("commit", nil, leader), run.time - 0.02) -- The reply has taken that long at most.
-  return not commit or commit.time < election.time and commit.time < grant.time
+  local source = role and (role.text:find "^leads" and member or role.text:match "led by (m%d+)")
+  local grant = source and run:select("return", "^← ok, lease " .. lease)[1]
+  if not (grant and grant.member) or expiries(run)[1] or stale_leader(run, member, run.time) then return false end
+  local asked = run.time - 0.02 -- The reply has taken about that long at most.
+  return commit_index(run, source, asked) < commit_index(run, grant.member, grant.time)
 end
 
 function causes.no_leadership_check(run)
@@ -376,18 +391,27 @@ local function installed(run, member, since)
   return math.huge
 end
 
--- The member runs on the right database until it restarts.
-function causes.defragmentation_during_snapshot(run)
-  local member = subject(run)
-  if not member then return false end
-  for _, finish in ipairs(run:select("log", "finished defragment", member)) do
+---@param run table
+---@param member? string
+---@return number? time at which a defragmentation replaced the database of a snapshot that was being installed
+local function overwritten(run, member)
+  for _, finish in ipairs(member and run:select("log", "finished defragment", member) or {}) do
     local start = last(run:select("log", "starting[%a ]* defragment", member), finish.time)
     local snapshot = last(run:select("log", APPLYING, member), finish.time)
     if start and snapshot and snapshot.time >= started(run, member, finish.time)
-      and start.time <= installed(run, member, snapshot.time) and started(run, member) > finish.time then
-      return true
+      and start.time <= installed(run, member, snapshot.time) then
+      return finish.time
     end
   end
+end
+
+-- The member runs on the right database until it restarts, but it reads the wrong file when it sends a snapshot.
+function causes.defragmentation_during_snapshot(run)
+  local time = overwritten(run, subject(run))
+  if time and started(run, subject(run)) > time then return true end
+  local transfer = run.signature:find "bbolt" and last(run:select("receive", "MsgSnap from", run.machine))
+  time = transfer and overwritten(run, transfer.from)
+  return time and time < transfer.time and transfer.time >= started(run, run.machine)
 end
 
 -- The member deleted the file as obsolete, and then looked for it. 3.4 does not log the name that it looks for.

@@ -6,6 +6,7 @@ local ISSUES = "https://github.com/etcd-io/etcd/issues/"
 local ADVISORIES = "https://github.com/etcd-io/etcd/security/advisories/"
 local SHORTCUT = { "3.4.34", "3.5.16" } -- #18428
 local EARLY, DENIED = "lease: lease ended early", "lease: lease denied in an old term"
+local TOO_SHORT = "lease: remaining time too short"
 local UNPERMITTED = "permission: access without permission"
 local NO_SNAPSHOT = "assertion: *snapshot file doesn't exist*"
 
@@ -31,7 +32,8 @@ local bugs = {
   },
   {
     id = "#15247", title = "A deposed leader renews and revokes leases", fixed = { "3.4.31", "3.5.13" },
-    symptoms = { EARLY, DENIED }, cause = causes.no_leadership_check, reproductions = { "15247-revoked-lease.lua" },
+    symptoms = { EARLY, DENIED, TOO_SHORT }, cause = causes.no_leadership_check,
+    reproductions = { "15247-revoked-lease.lua" },
   },
   {
     id = "#15271", title = "A watch repeats events after a snapshot", fixed = { "3.4.25", "3.5.8" },
@@ -86,7 +88,7 @@ local bugs = {
   {
     id = "#20271", title = "A defragmentation undoes a snapshot", fixed = { "3.4.38", "3.5.23", "3.6.5" },
     symptoms = { "durability: acknowledged write lost", NO_SNAPSHOT },
-    consequences = { "history: stale read", "monotone: revision decreased" },
+    consequences = { "history: stale read", "monotone: revision decreased", "assertion: *[at bbolt.*" },
     cause = causes.defragmentation_during_snapshot,
     reproductions = { "20271-defrag-during-snapshot.lua" }, detection = "1.1 on 3.5.16",
   },
@@ -175,7 +177,7 @@ local bugs = {
     reproductions = { "forced-cluster-diverges.lua" },
   },
   {
-    id = "lease-before-apply", title = "A new leader reports a lease as expired before it has applied the grant",
+    id = "lease-before-apply", title = "A member reports a lease as expired before it has applied the grant",
     link = report "lease-before-apply", symptoms = { EARLY }, cause = causes.lookup_before_commit,
     reproductions = { "lease-before-apply.lua" },
   },
@@ -197,7 +199,8 @@ local bugs = {
   },
   {
     id = "renewal-by-deposed-leader", title = "A deposed leader acknowledges a renewal that is lost", since = SHORTCUT,
-    link = report "leadership-shortcut", symptoms = { EARLY }, cause = causes.renewal_by_deposed_leader,
+    link = report "leadership-shortcut", symptoms = { EARLY, TOO_SHORT }, consequences = { DENIED },
+    cause = causes.renewal_by_deposed_leader,
     reproductions = { "renewal-by-deposed-leader.lua" }, detection = "12 on 3.5.16",
   },
   {

@@ -79,6 +79,20 @@ for _, kind in ipairs { "simple", "jwt" } do
   }
 end
 
+scenario "a watch reconnects with a token from before a restore" {
+  needs = NEEDS, seeds = 3, cluster = { auth = true, members = 1 },
+  run = function(c)
+    local writer = set_up(c)
+    for i = 1, 30 do expect(writer:put("other", i)) end -- The token's index is far beyond the new cluster's log.
+    local watch = c:client { reconnect = 1*s }:watch("k")
+    local backup = assert(c:backup(c[1]))
+    c[1]:crash()
+    expect(c:restore(backup))
+    expect(c:client():put("k", "v"))
+    expect(watch:next { within = 5*s })
+  end,
+}
+
 scenario "permissions change while members fail" {
   needs = NEEDS, seeds = 10, tags = { "random" },
   cluster = { auth = true, auth_token = choose { "simple", "jwt" }, snapshot_entries = 10, tls = param("tls", false) },

@@ -160,8 +160,9 @@ function workloads.large_requests(swarm, cli)
 end
 
 -- What monitoring and backup jobs ask of each member.
-function workloads.monitoring(swarm, cli)
+function workloads.monitoring(swarm)
   local members = swarm.c:members()
+  local cli = swarm.c:client { endpoints = members, timeout = 3*s, reconnect = 1*s }
   local calls = {
     function(m) cli:status(m) end, function() cli:members() end, function() cli:leases() end,
     function() cli:alarms() end, function(m) swarm.c:backup(m) end,

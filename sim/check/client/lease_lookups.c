@@ -48,10 +48,27 @@ static void check_not_too_short(const struct lookup *lookup)
                                       check_lease_allowance_ns(clients->check, lookup->lease->requested_s) <
                                   end_ns) {
         report_unless_deposed(lookup, "remaining time too short",
-                              check_text(clients, "returned %" PRId64 " s at %s, but it must last until %s",
+                              check_text(clients,
+                                         "returned %" PRId64 " s at %s, but it must last until %s (m%" PRIu32
+                                         " acknowledged a TTL of %" PRIu64 " s for a request sent at %s)",
                                          lookup->response->ttl_s, check_seconds(clients->check, clients->now),
-                                         check_seconds(clients->check, end_ns)));
+                                         check_seconds(clients->check, end_ns), lookup->lease->promised_by,
+                                         promise.ttl_ns / CHECK_SECOND_NS,
+                                         check_seconds(clients->check, promise.from_ns)));
     }
+}
+
+/* A follower puts its own term into a reply that it has forwarded, so equal terms do not show that one leader gave
+ * two replies. The members' roles do. */
+bool check_has_kept_leader(const struct check *check, const struct seen_countdown *since)
+{
+    for (uint32_t number = 0; number < check->member_capacity; number++) {
+        const struct check_member *member = check->members[number];
+        if (member && (member->moved_ns > since->asked_ns || member->led_term > since->term)) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* Each new leader restarts the TTL and adds an election timeout, and spreads out the expiries of many leases.
@@ -66,7 +83,7 @@ static void check_not_too_long(const struct lookup *lookup)
                        clients->grant_count * CHECK_REVOCATION_NS;
     bool is_counting = last->stamp != 0 && last->stamp < lookup->request->stamp &&
                        last->term == lookup->response->term && last->term == lookup->cluster->term &&
-                       check->options.drift_ppm < MILLION;
+                       check_has_kept_leader(check, last) && check->options.drift_ppm < MILLION;
     if (is_counting) {
         uint64_t passed_ns =
             (lookup->request->sent_ns - last->time_ns) / MILLION * (MILLION - check->options.drift_ppm);

@@ -193,8 +193,8 @@ static void start_countdown(const struct check_clients *clients, const struct se
 {
     if (lease->open_renewals == 0 && lease->renewed_stamp < request->stamp && lease->countdown.stamp == 0 &&
         !request->is_proxied) {
-        lease->countdown =
-            (struct seen_countdown){clients->stamp, clients->now, response->ttl_s, response->term};
+        lease->countdown = (struct seen_countdown){clients->stamp, clients->now, response->ttl_s,
+                                                   response->term, request->sent_ns};
     }
 }
 
@@ -242,7 +242,10 @@ void check_leases_replied(struct check_clients *clients, struct seen_cluster *cl
                lease->granted_s > 0) {
         check_not_revoked(clients, cluster, request, response, lease);
         check_lease_lookup(clients, cluster, request, response, lease);
-        lease->countdown.stamp = lease->countdown.term == response->term ? lease->countdown.stamp : 0;
+        if (lease->countdown.term != response->term ||
+            !check_has_kept_leader(clients->check, &lease->countdown)) {
+            lease->countdown.stamp = 0;
+        }
         start_countdown(clients, request, response, lease);
     } else if (!is_ok || sent->kind == WIRE_LEASE_KEEPALIVE ||
                (sent->kind == WIRE_LEASE_TIME_TO_LIVE && response->ttl_s < 0)) {

@@ -102,6 +102,7 @@ static void restore_command(struct server_node *node, const struct member_config
                        "needs etcdutl for bump_revision and mark_compacted");
     }
     expect_refusals(node, config);
+    ((struct etcd_member *)node->driver_state)->restored_ns = node->world->now_ns;
     (void)linux_kernel_write_file(node->kernel, BACKUP_PATH, config->backup);
     server_arguments_add(&command->arguments, "%s", command->binary->name);
     (void)server_arguments_split(&command->arguments, "snapshot restore " BACKUP_PATH);

@@ -50,6 +50,7 @@ struct etcd_member {
     struct etcd_tap *taps;
     struct tls_draws draws;
     struct server_other *gateway; /* NULL until it has connected. */
+    uint64_t restored_ns;         /* When it last started from a backup; 0 if never. */
     bool has_http_client;
     bool awaits_auth; /* It started without data, and has not yet been seen to demand a login. */
 };

@@ -18,6 +18,7 @@ enum { TOKEN_MAX = 2048 };
 struct token {
     bool is_current;
     uint32_t number;
+    uint64_t issued_ns;
     char text[TOKEN_MAX]; /* Empty while the cluster demands none. */
 };
 
@@ -128,6 +129,7 @@ static void on_token(struct etcd_receiver *receiver, struct base_bytes bytes)
         (void)snprintf(token->text, sizeof token->text, "%.*s", (int)reply->second.len,
                        reply->second.len > 0 ? (const char *)reply->second.data : "");
         token->number++;
+        token->issued_ns = session->member->world->now_ns;
     }
 }
 
@@ -169,7 +171,13 @@ bool etcd_login_authorize(struct etcd_session *session, struct grpc_request *req
     if (!uses_auth(session) || etcd_is_monitor(session)) {
         return true; /* A monitor's certificate names root. */
     }
-    const struct token *token = token_of(session);
+    struct token *token = token_of(session);
+    /* A simple token has the log index of its login, and a member waits for that index before it refuses the token.
+     * After a restore, a stream would wait for ever. clientv3 avoids that by logging in before every stream. */
+    if (request->is_streaming && token->text[0] != '\0' &&
+        token->issued_ns < member_of(session)->restored_ns) {
+        token->is_current = false;
+    }
     if (token->is_current) {
         request->token = token->text[0] != '\0' ? token->text : NULL;
         *token_number = token->number;
