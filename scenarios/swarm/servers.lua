@@ -56,7 +56,7 @@ local WORKLOADS = {
   "kubernetes", "registers", "readers", "sessions", "requests", "keepalive", "watches", "rewatches", "compaction",
   "monitoring", "rewrites", "lookups", "proxy",
 }
-declare_param("faults", { values = names.keys(faults.kinds), list = true })
+names.declare_faults(faults.kinds)
 declare_param("workloads", { values = names.keys(workloads), list = true })
 declare_param("ending", { values = { "none", "restart", "restore", "force_new_cluster" } })
 declare_param("administration", { values = { "none", "before", "after" } })

@@ -250,20 +250,31 @@ end
 
 local COMPACTION, RESUMED = "finished scheduled compaction", "resume scheduled compaction"
 
+---@param run table
+---@param revision? string
+---@param key? string nil for any
+---@return "put"|"delete"|nil kind of the last write, if that revision's transaction put the key and deleted from it on
+local function last_of_rewrite(run, revision, key)
+  for _, call in ipairs(run:select("invoke", "^txn")) do
+    local operations = call.reply and call.reply.revision == tonumber(revision) and call.operations or {}
+    for i, put in ipairs(operations) do
+      for j, delete in ipairs(put.kind == "put" and put.key == (key or put.key) and operations or {}) do
+        if delete.kind == "delete" and delete.range_end == "\0" and delete.key <= put.key
+          and delete.branch == put.branch then
+          return i > j and "put" or "delete"
+        end
+      end
+    end
+  end
+end
+
 -- After a restart the key is absent. Before one, a read of the key ends the process, which logs only the revision.
 function causes.recreated_key_compacted(run)
   local key, revision = run.sentence:match 'key "(.-)" is absent .*%(modified (%d+)'
   local fatal = logged(run, run.machine, "range failed to find revision pair.*revision%-main")
   revision = revision or fatal and fatal.text:match '"revision%-main":(%d+)'
-  if not has_compacted(run, subject(run), revision, fatal and "compact tree index" or COMPACTION) then return false end
-  for _, call in ipairs(run:select("invoke", "^txn")) do
-    local deleted_from = {}
-    for _, op in ipairs(call.reply and call.reply.revision == tonumber(revision) and call.operations or {}) do
-      if op.kind == "delete" and op.range_end == "\0" then deleted_from[op.branch] = op.key end
-      local from = deleted_from[op.branch]
-      if op.kind == "put" and op.key == (key or op.key) and from and from <= op.key then return true end
-    end
-  end
+  return has_compacted(run, subject(run), revision, fatal and "compact tree index" or COMPACTION)
+    and last_of_rewrite(run, revision, key) == "put"
 end
 
 -- The member rejected a write for lack of space, and showed no later write before it restarted without the alarm.
@@ -310,6 +321,13 @@ function causes.compacted_delete(run) return misses_compacted_delete(run, COMPAC
 
 function causes.compacted_delete_after_crash(run) return misses_compacted_delete(run, RESUMED) end
 
+function causes.superseded_event_compacted(run)
+  local start, key, revision = run.sentence:match
+    '%(from revision (%d+)%).* without the %a+ of "(.-)" at revision (%d+)'
+  return start == revision and has_compacted(run, subject(run), revision, COMPACTION)
+    and last_of_rewrite(run, revision, key)
+end
+
 -- The periodic notifications wait for a watch to catch up. Only those on request do not.
 function causes.requested_progress(run) return run.sentence:find "after a request for progress" end
 
@@ -321,11 +339,19 @@ function causes.compaction_overtakes_watch(run)
   end
 end
 
-function causes.watch_after_snapshot(run) return logged(run, subject(run), "restoring mvcc store") end
+---@param run table
+---@return boolean
+local function is_before_start(run)
+  local start, revision = run.sentence:match "%(from revision (%d+)%).- at revision (%d+)"
+  return run.sentence:find "although it was resumed at" ~= nil or start ~= nil and tonumber(revision) < tonumber(start)
+end
+
+function causes.watch_after_snapshot(run)
+  return not is_before_start(run) and logged(run, subject(run), "restoring mvcc store")
+end
 
 function causes.future_watch_after_snapshot(run)
-  local start, revision = run.sentence:match "%(from revision (%d+)%).* at revision (%d+)"
-  return start and tonumber(revision) < tonumber(start) and causes.watch_after_snapshot(run)
+  return is_before_start(run) and logged(run, subject(run), "restoring mvcc store")
 end
 
 -- Nothing shows that the member had applied the write before the client asked for the watch.

@@ -82,7 +82,8 @@ local bugs = {
   },
   {
     id = "#20221", title = "A watch gets events before its start", fixed = { "3.4.38", "3.5.22", "3.6.2" },
-    symptoms = { "watch: unrequested event" }, cause = causes.future_watch_after_snapshot,
+    symptoms = { "watch: unrequested event" }, consequences = { "watch: event repeated or out of order" },
+    cause = causes.future_watch_after_snapshot,
     reproductions = { "20221-future-watch.lua" }, detection = "under 0.1 on 3.5.16",
   },
   {
@@ -195,7 +196,8 @@ local bugs = {
     -- No changelog lists it. The release is inferred: 3.5 saves its consistent index with every commit.
     id = "rejected-write", title = "A restart applies a write that a space alarm rejected", fixed = { "3.5.0" },
     symptoms = { "history: stale read" }, consequences = { "history: *", "monotone: *", "store: *" },
-    cause = causes.rejected_write_replayed, reproductions = { "rejected-write-replayed.lua" }, detection = "0.4 on 3.4.23",
+    cause = causes.rejected_write_replayed, reproductions = { "rejected-write-replayed.lua" },
+    detection = "0.4 on 3.4.23",
   },
   {
     id = "renewal-by-deposed-leader", title = "A deposed leader acknowledges a renewal that is lost", since = SHORTCUT,
@@ -212,6 +214,11 @@ local bugs = {
     id = "revocation-after-stall", title = "A stalled leader revokes a renewed lease", since = SHORTCUT,
     link = report "leadership-shortcut", symptoms = { EARLY }, cause = causes.revocation_after_stall,
     reproductions = { "revocation-after-stall.lua" },
+  },
+  {
+    id = "superseded-event", title = "A watch at the compaction revision misses the first of two events of a key",
+    link = report "superseded-event", symptoms = { "watch: missed event", "watch: incomplete revision" },
+    cause = causes.superseded_event_compacted, reproductions = { "superseded-event.lua" },
   },
   {
     id = "watch-from-now", title = "A watch from now delivers an event that its confirmation includes",

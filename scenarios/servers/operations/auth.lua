@@ -84,7 +84,11 @@ scenario "a watch reconnects with a token from before a restore" {
   run = function(c)
     local writer = set_up(c)
     for i = 1, 30 do expect(writer:put("other", i)) end -- The token's index is far beyond the new cluster's log.
+    local proxy = c:app { "etcd", "grpc-proxy", "start", "--endpoints=m1:2379", "--listen-addr=0.0.0.0:23790",
+                          "--data-dir=/tmp/proxy" }
     local watch = c:client { reconnect = 1*s }:watch("k")
+    local proxied = c:client { endpoints = proxy.name .. ":23790", reconnect = 1*s }
+    assert(proxied:grant(60*s)):keepalive() -- This stream does not end at a member.
     local backup = assert(c:backup(c[1]))
     c[1]:crash()
     expect(c:restore(backup))

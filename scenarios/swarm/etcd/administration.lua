@@ -50,7 +50,7 @@ local function maintain(c, voters, anyone)
     { "member update", function() return c:update_member(anyone) end },
     { "defragmentation", function() return voter:defrag() end },
     { "backup", function() return c:backup(voter) end },
-    { "leadership transfer", function() return voter == c:leader() or c:move_leader(voter) end },
+    { "leadership transfer", function() return c:move_leader(voter) end },
   }))
 end
 
@@ -59,13 +59,17 @@ end
 function administration.run(swarm)
   local c = swarm.c
   sleep(SETTLING_TIME)
-  local voters = healthy_voters(c)
+  local voters = swarm.operators == 0 and healthy_voters(c)
   if not voters then return record("skipped_administration", 1) end
   c:await_healthy { within = 60*s }
   maintain(c, voters, choose(voters))
   swarm.newcomers = swarm.newcomers + 1
   local function add() return c:add_member { learner = true, within = 60*s } end
   local learner = require_success(c, "addition", add, math.huge) -- The call also awaits the member's start.
+  while not learner.alive do -- It exits if the member that it asks has not applied its addition yet.
+    learner:restart()
+    sleep(2*s)
+  end
   maintain(c, voters, choose { learner, choose(voters) })
   local is_promoted = random(4) > 1
   if is_promoted then require_success(c, "promotion", function() return c:promote(learner) end) end

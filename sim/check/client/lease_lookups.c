@@ -2,6 +2,7 @@
  * so a reply from an older term than clients have seen may be out of date, which is reported as a limit. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/leases.h"
+#include "sim/check/client/roles.h"
 
 #include <inttypes.h>
 
@@ -58,17 +59,20 @@ static void check_not_too_short(const struct lookup *lookup)
     }
 }
 
+void check_clients_role(struct check *check, uint64_t now, enum raft_role role, raft_term term)
+{
+    struct check_clients *clients = check->clients;
+    if (clients) {
+        clients->role_changed_ns = now;
+        clients->leader_term = role == RAFT_LEADER ? term : clients->leader_term;
+    }
+}
+
 /* A follower puts its own term into a reply that it has forwarded, so equal terms do not show that one leader gave
  * two replies. The members' roles do. */
-bool check_has_kept_leader(const struct check *check, const struct seen_countdown *since)
+bool check_has_kept_leader(const struct check_clients *clients, const struct seen_countdown *since)
 {
-    for (uint32_t number = 0; number < check->member_capacity; number++) {
-        const struct check_member *member = check->members[number];
-        if (member && (member->moved_ns > since->asked_ns || member->led_term > since->term)) {
-            return false;
-        }
-    }
-    return true;
+    return clients->role_changed_ns <= since->asked_ns && clients->leader_term <= since->term;
 }
 
 /* Each new leader restarts the TTL and adds an election timeout, and spreads out the expiries of many leases.
@@ -83,7 +87,7 @@ static void check_not_too_long(const struct lookup *lookup)
                        clients->grant_count * CHECK_REVOCATION_NS;
     bool is_counting = last->stamp != 0 && last->stamp < lookup->request->stamp &&
                        last->term == lookup->response->term && last->term == lookup->cluster->term &&
-                       check_has_kept_leader(check, last) && check->options.drift_ppm < MILLION;
+                       check_has_kept_leader(clients, last) && check->options.drift_ppm < MILLION;
     if (is_counting) {
         uint64_t passed_ns =
             (lookup->request->sent_ns - last->time_ns) / MILLION * (MILLION - check->options.drift_ppm);

@@ -242,8 +242,7 @@ void check_leases_replied(struct check_clients *clients, struct seen_cluster *cl
                lease->granted_s > 0) {
         check_not_revoked(clients, cluster, request, response, lease);
         check_lease_lookup(clients, cluster, request, response, lease);
-        if (lease->countdown.term != response->term ||
-            !check_has_kept_leader(clients->check, &lease->countdown)) {
+        if (lease->countdown.term != response->term || !check_has_kept_leader(clients, &lease->countdown)) {
             lease->countdown.stamp = 0;
         }
         start_countdown(clients, request, response, lease);

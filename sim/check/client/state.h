@@ -260,6 +260,8 @@ struct check_clients {
     struct check *check;
     uint64_t now;
     uint64_t stamp;
+    uint64_t role_changed_ns; /* On any member. */
+    raft_term leader_term;    /* Of the latest election; 0 if no member has reported one. */
     bool has_revisions;
     struct base_map keys;
     CHECK_LIST(struct seen_cluster *) clusters;

@@ -149,7 +149,8 @@ static void report_missing(struct check_clients *clients, const struct seen_watc
     if (revision > watch->last_event) {
         report(clients, watch, "progress notification overtook an event",
                check_text(clients, "reported progress to revision %" PRId64 " before it delivered %s%s",
-                          watch->covered, change, watch->has_asked_progress ? ", after a request for progress" : ""));
+                          watch->covered, change,
+                          watch->has_asked_progress ? ", after a request for progress" : ""));
     } else {
         report(clients, watch, revision == watch->last_event ? "incomplete revision" : "missed event",
                check_text(clients, "delivered revision %" PRId64 " without %s", watch->last_event, change));
@@ -380,9 +381,13 @@ static bool is_in_sequence(struct check_clients *clients, const struct seen_watc
     } else if (revision > watch->last_event && revision <= watch->covered) {
         report_missing(clients, watch, change, revision);
     } else {
+        const char *resumed =
+            watch->requested > revision
+                ? check_text(clients, ", although it was resumed at revision %" PRId64, watch->requested)
+                : "";
         report(clients, watch, "event repeated or out of order",
-               check_text(clients, "delivered %s after revision %" PRId64, change,
-                          previous > 0 ? previous : watch->last_event));
+               check_text(clients, "delivered %s after revision %" PRId64 "%s", change,
+                          previous > 0 ? previous : watch->last_event, resumed));
     }
     return false;
 }

@@ -38,9 +38,21 @@ static bool uses_auth(const struct etcd_session *session)
     return session->member->world->options.cluster.auth;
 }
 
+/* NULL if the other end is a proxy on an application's machine. */
 static struct etcd_member *member_of(const struct etcd_session *session)
 {
     return session->member->driver_state;
+}
+
+static bool is_from_before_restore(const struct token *token, const struct sim_world *world)
+{
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        const struct server_node *node = world->machines[number]->target_state;
+        if (node && token->issued_ns < ((const struct etcd_member *)node->driver_state)->restored_ns) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static struct token *token_of(const struct etcd_session *session)
@@ -138,7 +150,7 @@ static void on_login_finished(struct etcd_receiver *receiver, int code, const ch
     struct etcd_session *session = receiver->session;
     struct token *token = token_of(session);
     bool is_off = strstr(text, "not enabled") != NULL;
-    if (is_off && member_of(session)->awaits_auth) {
+    if (is_off && member_of(session) && member_of(session)->awaits_auth) {
         retry_later(session);
         return;
     }
@@ -175,7 +187,7 @@ bool etcd_login_authorize(struct etcd_session *session, struct grpc_request *req
     /* A simple token has the log index of its login, and a member waits for that index before it refuses the token.
      * After a restore, a stream would wait for ever. clientv3 avoids that by logging in before every stream. */
     if (request->is_streaming && token->text[0] != '\0' &&
-        token->issued_ns < member_of(session)->restored_ns) {
+        is_from_before_restore(token, session->member->world)) {
         token->is_current = false;
     }
     if (token->is_current) {

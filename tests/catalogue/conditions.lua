@@ -1,0 +1,96 @@
+-- Conditions of etcd's catalogue on made-up runs: each holds for its cause, and not when one fact differs.
+local causes = require "causes"
+
+local function run_of(signature, sentence, events)
+  local run = { signature = signature, sentence = sentence, time = 10 }
+  function run.select(_, kind, pattern, machine)
+    local found = {}
+    for _, event in ipairs(events) do
+      if event.kind == kind and event.text:find(pattern or "") and (not machine or event.machine == machine) then
+        found[#found + 1] = event
+      end
+    end
+    return found
+  end
+  return run
+end
+
+local function event(time, machine, kind, text, fields)
+  fields = fields or {}
+  fields.time, fields.machine, fields.kind, fields.text = time, machine, kind, text
+  return fields
+end
+
+local function permissions()
+  local function lacking(access, ...)
+    local sentence = "client 2's transaction on m1 (sent at 9.000 s) succeeded, but user \"u\" may not %s key \"a\""
+    return run_of("", sentence:format(access), { event(9, "c2", "invoke", "txn", { operations = { ... } }) })
+  end
+  local function op(kind, branch, prev_kv) return { kind = kind, key = "a", branch = branch, prev_kv = prev_kv } end
+  expect(causes.nested_transaction(lacking("write", op("put", "1s1f"))))
+  expect(causes.nested_transaction(lacking("read", op("compare", "1s"))))
+  expect(not causes.nested_transaction(lacking("read", op("compare", ""))))
+  expect(not causes.nested_transaction(lacking("write", op("put", "1s1f"), op("delete", "1f"))))
+  expect(not causes.nested_transaction(lacking("write", op("get", "1s1f"))))
+  expect(causes.previous_value_in_transaction(lacking("read", op("put", "1s", true))))
+  expect(not causes.previous_value_in_transaction(lacking("read", op("delete", "1s", true))))
+  expect(not causes.previous_value_in_transaction(lacking("write", op("put", "1s", true))))
+end
+
+local function leases()
+  local sentence = "lease ab was gone by 10.000 s (m2 told client 1 that it does not exist)"
+  local function elected(commit, extra)
+    return run_of("lease: lease ended early", sentence, {
+      event(1, "m1", "commit", "commits up to entry 9"), event(1, "m2", "commit", "commits up to entry " .. commit),
+      event(2, "c1", "return", "← ok, lease ab", { member = "m1" }), event(9, "m2", "role", "leads", { term = 3 }),
+      extra,
+    })
+  end
+  local revocation = event(9.5, "m3", "revocation", "proposes to revoke lease ab as leader in term 4")
+  expect(causes.lookup_before_commit(elected(8)))
+  expect(not causes.lookup_before_commit(elected(9)))
+  expect(not causes.lookup_before_commit(elected(8, revocation)))
+
+  local function deposed(signature, successor_term, extra)
+    return run_of(signature, sentence, {
+      event(1, "m2", "role", "leads", { term = 3 }), event(2, "m3", "role", "leads", { term = successor_term }), extra,
+    })
+  end
+  expect(causes.denied_lease(deposed("lease: lease denied in an old term", 4)))
+  expect(not causes.denied_lease(deposed("lease: lease denied in an old term", 2)))
+  expect(not causes.denied_lease(deposed("lease: lease denied in an old term", 4, revocation)))
+  expect(not causes.denied_lease(deposed("lease: lease ended early", 4)))
+end
+
+local function watches()
+  local function shown_at(time)
+    return run_of("", 'on m1 delivered the put of "k" at revision 3, but it asked for "now" at 5.000 s',
+                  { event(time, "c1", "return", "← ok", { member = "m1", revision = 3 }) })
+  end
+  expect(causes.write_during_watch_creation(shown_at(5.1)))
+  expect(not causes.write_during_watch_creation(shown_at(4.9)))
+
+  local function compacted(revision, range_end)
+    local operations = {
+      { kind = "put", key = "k", branch = "1s" }, { kind = "delete", key = "j", range_end = range_end, branch = "1s" },
+    }
+    return run_of("", 'on m1 (from revision 2) delivered revision 3 without the put of "k" at revision 2', {
+      event(1, "c1", "invoke", "txn", { operations = operations, reply = { revision = 2 } }),
+      event(2, "m1", "log", "finished scheduled compaction at " .. revision),
+    })
+  end
+  expect(causes.superseded_event_compacted(compacted(2, "\0")))
+  expect(not causes.superseded_event_compacted(compacted(2, "")))
+  expect(not causes.superseded_event_compacted(compacted(1, "\0")))
+  expect(causes.compaction_overtakes_watch(compacted(3, "")))
+  expect(not causes.compaction_overtakes_watch(compacted(2, "")))
+end
+
+scenario "conditions" {
+  seeds = 1, cluster = { members = 1 },
+  run = function()
+    permissions()
+    leases()
+    watches()
+  end,
+}

@@ -1,0 +1,29 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# fuzzer.sh PROGRAM: parts of the etcd fuzzer reach what they are for, and its check of administration can fail.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/../server/common.sh"
+
+# reaches FUNCTION ARGUMENT…: some run enters a function with this end of its name.
+reaches() {
+    function=$1
+    shift
+    "$faultline" fuzz --server etcd --server-binary "$etcd" --jobs 1 --coverage reached.info --param members=1 \
+        --param faults=skew --param triggered=false --param ending=none --param duration=4 "$@" >out 2>&1 ||
+        [ $? = 1 ] || fail "the fuzzer could not run with $*: $(cat out)"
+    grep -F "$function" reached.info | grep -q '^FNDA:[1-9]' || fail "no run with $* entered $function"
+}
+reaches '(*watchStream).Cancel' --seeds 8 --param features=none --param workloads=rewatches
+reaches '(*EtcdServer).AddMember' --seeds 1 --param features=none --param workloads=registers --param administration=before
+if ! "$etcd" --version | grep -q '^etcd Version: 3\.4'; then
+    reaches '(*lessor).Checkpoint' --seeds 2 --param features=lease_checkpoints --param workloads=registers --param duration=8
+fi
+
+cp "$root/scenarios/swarm/etcd/administration.lua" .
+administer='require("administration").run { c = c, newcomers = 0, operators = 0 }'
+write_case "c:await_healthy() $administer"
+on_etcd 0 ' 1 held' run case.lua
+write_case "c:await_healthy() sleep(1*s) c[1]:disk { sync = 20*s } $administer"
+on_etcd 1 'a healthy cluster accepts a valid' run case.lua
+finish
