@@ -5,7 +5,6 @@
 
 #include "core/raft/id_set.h"
 #include "sim/base/memory.h"
-#include "sim/check/client/roles.h"
 
 #include <stdlib.h>
 
@@ -64,7 +63,7 @@ void server_saw_role(struct server_node *node, enum raft_role role, raft_term te
     raft->leader = leader;
     update_station(node);
     sim_emit(node->world, SIM_EVENT_ROLE, node->machine->number, (uint64_t[]){role, term, leader});
-    check_clients_role(node->world->check, node->world->now_ns, role, term);
+    check_role(node->world->check, node->world->now_ns, node->machine->number, role, term, leader);
     if (role == RAFT_LEADER && !node->machine->as_member.is_booting) {
         sim_host_led(node->world, node->machine->as_member.cluster_id);
         server_removals_confirm(node->world);
