@@ -15,7 +15,11 @@ fuzz() {
     [ "$seeds" != 0 ] || return 0
     gives "$row_status" "$row_pattern" fuzz "$file" --images images --seeds "$seeds" "$@"
     [ "${FAULTLINE_DEEP:-}" = 1 ] || return 0
-    ! grep -q '^replay it with' out || replays "$row_status" "$row_pattern"
+    if grep -q ' unmet: ' out; then # The campaign has failed, but none of its runs.
+        replays 0 '^held: '
+    elif [ "$row_status" != 0 ]; then
+        replays "$row_status" "$row_pattern"
+    fi
     "$faultline" fuzz "$file" --images images --seeds 2 --verify "$@" >out 2>&1 || [ "$row_status" != 0 ] ||
         fail "$* --verify"
     has '^1 scenario: '

@@ -48,6 +48,7 @@ if command -v chromium >/dev/null; then # The page has a filter for each lane.
         2>/dev/null >page
     has 'id="machines">.*>~th-a-long-name</.*>tester</' page
 fi
+gives 0 's  tester  *note: ' replay project/compose.yaml --images images --param duration=5s --seed 1
 
 echo "$signature" >known
 gives 0 '^known findings' fuzz project/compose.yaml "$@" --seeds 2 --jobs 1 --known known

@@ -2,6 +2,7 @@
 #include "sim/campaign/timeline/ring.h"
 
 #include "sim/campaign/memory.h"
+#include "sim/campaign/service_names.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/campaign/text.h"
 
@@ -41,6 +42,7 @@ static void keep(void *context, const struct sim_event *event)
     struct campaign_ring *ring = context;
     ring->offered++;
     campaign_names_learn(&ring->names, event);
+    campaign_service_names_learn(&ring->services, event);
     if (event->time_ns > ring->until_ns || (campaign_group_of(event->kind) & ring->groups) == 0) {
         return;
     }
@@ -48,6 +50,7 @@ static void keep(void *context, const struct sim_event *event)
         return;
     }
     char *text = campaign_names_whole_text(&ring->names, ring->sink.recorder, event, TEXT_MAX);
+    text = event->machine == 0 ? campaign_service_names_rewrite(ring->services, text) : text;
     struct campaign_event *row = &ring->events[ring->count % ring->capacity];
     free(row->text);
     *row = (struct campaign_event){.time_ns = event->time_ns,
@@ -55,6 +58,7 @@ static void keep(void *context, const struct sim_event *event)
                                    .machine = event->machine,
                                    .text = text};
     campaign_names_machine(event->machine, row->member);
+    campaign_service_names_label(ring->services, row->member);
     ring->count++;
     ring->last_kind = event->kind;
     ring->last_size = strlen(text);
@@ -75,6 +79,7 @@ void campaign_ring_release(struct campaign_ring *ring)
         campaign_events_free(ring->events, ring->capacity);
     }
     campaign_names_release(&ring->names);
+    free(ring->services);
     *ring = (struct campaign_ring){0};
 }
 

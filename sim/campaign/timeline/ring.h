@@ -20,6 +20,7 @@ struct campaign_ring {
     uint32_t groups;   /* Bits of enum campaign_group: what is kept, */
     uint64_t until_ns; /* up to here. */
     uint64_t offered;  /* All events, kept or not. */
+    struct campaign_service_names *services; /* NULL without a Compose file. */
 };
 
 void campaign_ring_init(struct campaign_ring *ring, size_t capacity, uint32_t groups, uint64_t until_ns);
