@@ -95,8 +95,9 @@ static void deliver(void *context, const struct wire_message *message)
         connection->member->as_member.connection_count += is_accepted(connection);
     } else if (message->kind == WIRE_RESPONSE) {
         observe_response(connection, &message->response);
-        world->recorder.reply = (struct sim_reply_source){world->now_ns, client, connection->member->number,
-                                                          connection->session->port};
+        const struct sim_machine *source = destination(connection->client, connection->member);
+        world->recorder.reply =
+            (struct sim_reply_source){world->now_ns, client, source->number, connection->session->port};
     }
     struct sim_frame *frame =
         sim_frame_new(world, connection->member->number, client, connection->number, message);

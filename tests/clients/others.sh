@@ -37,4 +37,7 @@ esac
 
 strict 'a proxy caches a key that does not change'
 verdict 1 '^monotone: stale value from a proxy: .* through the proxy on m1:23790' "a proxy's cache never learns of a write"
+write_case 'c:app { "etcd", "grpc-proxy", "start", "--endpoints=m1:2379", "--listen-addr=0.0.0.0:23790", "--data-dir=/tmp/p" }
+    expect(not c:client { endpoints = "a1:23790", reconnect = 1*s }:put("k", "v"))'
+on_etcd 1 'put "k" = "v" .* from a1:23790' run case.lua
 finish

@@ -168,7 +168,8 @@ uint32_t campaign_call_add_source(const struct campaign_story *timeline, const s
     uint32_t member =
         is_noted ? reply->member : campaign_names_member(&timeline->names, recorder->answer->member_id);
     if (is_noted && reply->port != 0) {
-        (void)snprintf(text + used, size - used, ", from m%" PRIu32 ":%u", member, (unsigned)reply->port);
+        (void)snprintf(text + used, size - used, ", from %c%" PRIu32 ":%u", sim_machine_letter(member),
+                       sim_client_number(member), (unsigned)reply->port);
     } else if (member != 0) {
         (void)snprintf(text + used, size - used, ", from m%" PRIu32, member);
     }

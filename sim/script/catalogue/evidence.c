@@ -109,6 +109,10 @@ static void take(void *context, const struct sim_event *event)
     *kept = (struct kept){.event = *event};
     evidence->end = &kept->next;
     evidence->item_count++;
+    const struct sim_reply_source *source = &recorder->reply;
+    if (event->kind == SIM_EVENT_RECEIVE_STREAM && source->port != 0 && source->client == event->machine) {
+        kept->event.fields[0] = 0; /* A proxy does not show which member has answered. */
+    }
     if (event->kind == SIM_EVENT_LOG) {
         kept->event.text = keep(evidence, event->text, TEXT_BYTES);
     } else {
