@@ -73,8 +73,8 @@ static const struct campaign_argument known[] = {
     {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
     CMD_PLAN_CORE,
     CMD_RECORDED,
-    {"--branch", "TIME:SEED", "as for replay", pass_on, NULL},
-    {"--without", "LIST", "as for replay", pass_on, NULL},
+    {"--branch", "TIME:SEED", "continue from this simulated time with other random choices", pass_on, NULL},
+    {"--without", "LIST", "skip these faults, numbered as by faultline explain", pass_on, NULL},
 };
 
 /* A file without a name, which gdb and its children inherit. */
