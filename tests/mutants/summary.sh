@@ -4,15 +4,14 @@
 set -eu
 cd "$(dirname "$0")"
 sed '/^| module |/,$d' SCORES.md
-echo '| module | scored | detected | within 100 seeds |'
-echo '| --- | --- | --- | --- |'
+echo '| module | scored | detected within 100 seeds |'
+echo '| --- | --- | --- |'
 tail -n +2 scores.csv | LC_ALL=C sort -t , -k 2,2 | awk -F , '
 function count(key) {
     scored[key]++
-    found[key] += $3 == "found"
     early[key] += $3 == "found" && $4 <= 100
 }
-function row(key) { printf "| %s | %d | %d | %d |\n", key, scored[key], found[key], early[key] }
+function row(key) { printf "| %s | %d | %d |\n", key, scored[key], early[key] }
 NR > 1 && $2 != module { row(module) }
 { module = $2; count(module); count("total") }
 END { row(module); row("total") }'
