@@ -12,6 +12,10 @@ set(failure_text "ERROR: LeakSanitizer" "Tested: (.\\[[0-9;]*m)*0 ")
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
     set(CMAKE_INTERPROCEDURAL_OPTIMIZATION_RELEASE OFF)
     add_link_options(-fno-lto)
+    option(FAULTLINE_QUICK_LINK "Link the program, too, without link-time optimisation" OFF)
+    if(FAULTLINE_QUICK_LINK)
+        target_link_options(faultline PRIVATE -fno-lto)
+    endif()
 endif()
 
 # A test may take so many seconds of a processor, in a build without sanitizers: how long

@@ -26,7 +26,7 @@ faultline_label(sim/bench cli)
 faultline_label(sim/campaign campaign "campaign_.*" asked findings results resume shards sure sweep verdicts_known)
 faultline_label(sim/check "check_.*" "clients_(leases|others_checks|rewrites|stalls)" "models_(cli|stores)" "txn_.*"
     history_fuzz input_histories published verdicts_allowances workloads_guarded)
-faultline_label(sim/cmd cli "input_.*" bundle campaign_defaults results sweep trace server_commands)
+faultline_label(sim/cmd cli help "input_.*" bundle campaign_defaults results sweep trace server_commands)
 faultline_label(sim/compat installed released)
 faultline_label(sim/compose "compose_(containers|differential|files|fuzz)")
 faultline_label(sim/disk "sim_disk.*" linux_journal linux_storage)
@@ -37,7 +37,7 @@ faultline_label(sim/linux "linux_(call_table|calls|go_monitor|host|journal|machi
     "server_(checkpoints|determinism|digests|hosts)" debugger_walks_subject)
 faultline_label(sim/script "script_.*" catalogue_drivers catalogue_note editor input_warnings workloads_guarded)
 faultline_label(sim/server "server_(claims|digests|drivers|errors|etcd|http|processes|replay|scenarios|tls)"
-    "verdicts_(crash|exit_table|members)" clients_decoders debug_moment debug_stack_list etcd_wal_file gdb_protocol
+    "verdicts_(crash|exit_table|members|restore)" clients_decoders debug_moment debug_stack_list etcd_wal_file gdb_protocol
     debugger_walks_subject)
 faultline_label(sim/shrink shrink campaign_reduce server_shared_boots)
 faultline_label(sim/symbols server_functions debugger_gdb)
@@ -60,8 +60,12 @@ faultline_label(extended layering purity client_mutants mutant_catalogue)
 # other servers than etcd, and whole projects,
 faultline_label(extended server_shipped workloads_shipped "debugger_walks_(postgres|redis|zookeeper)"
     "compose_(campaigns|orders|postgres|rules|server)")
-# and long runs, of which shorter tests cover the code.
-faultline_label(extended calibrate server_calibration check_fuzz program_fuzz linux_endless linux_preemption)
+# the reproductions of etcd's bugs, and the pages in a browser,
+faultline_label(extended server_bugs browser)
+# and the longest tests of the product: loops over seeds or inputs, busy threads, and applications.
+faultline_label(extended calibrate server_calibration check_fuzz program_fuzz kv_random "txn_.*"
+    "models_(published|stores)" debugger_walks_etcd verdicts_plants "linux_(endless|marks|mistakes|preemption)"
+    server_applications)
 
 get_directory_property(labels FAULTLINE_LABELS)
 list(JOIN labels "\n" labels)

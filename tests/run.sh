@@ -8,15 +8,16 @@ cd "$(dirname "$0")/.."
 all="tests extended scenarios lint clang fuzz determinism sanitizers mutants cluster machines"
 
 usage() {
-    echo "usage: sh tests/run.sh [--quick|--deep] [--jobs N] [STEP…]" >&2
+    echo "usage: sh tests/run.sh [--quick|--deep] [--lto] [--jobs N] [STEP…]" >&2
     echo "steps: $all" >&2
     exit 2
 }
-jobs=$(nproc) steps='' default=tests
+jobs=$(nproc) steps='' default=tests quick_link=ON
 while [ $# -gt 0 ]; do
     case $1 in
     --deep) export FAULTLINE_DEEP=1 && default=$all ;;
     --quick) default=tests ;;
+    --lto) quick_link=OFF ;;
     --jobs)
         case ${2:-} in '' | 0 | *[!0-9]*) usage ;; esac
         jobs=$2
@@ -28,6 +29,9 @@ while [ $# -gt 0 ]; do
     esac
     shift
 done
+steps=${steps:- $default}
+# Link-time optimisation takes a CPU-minute, which the step `tests` alone does not win back.
+[ "$steps" = " tests" ] || quick_link=OFF
 
 unset GITHUB_ACTIONS GITHUB_STEP_SUMMARY # What tests run is not this job's.
 sh scenarios/install.sh --tests
@@ -63,7 +67,10 @@ build() {
     fi
 }
 
-release() { build build-tests all gcc -DCMAKE_BUILD_TYPE=Release -DCMAKE_COMPILE_WARNING_AS_ERROR=ON; }
+release() {
+    build build-tests all gcc -DCMAKE_BUILD_TYPE=Release -DCMAKE_COMPILE_WARNING_AS_ERROR=ON \
+        -DFAULTLINE_QUICK_LINK=$quick_link
+}
 
 step_tests() { release && check tests run_ctest build-tests -j "$jobs" -LE extended; }
 
@@ -129,14 +136,21 @@ step_sanitizers() {
         -E "^($slow|cores_(adapters|etcd|installed|libraft))\$"
 }
 
-# Unless deep, the first mutant for each initial letter, of those that are not known misses.
+# The commit's tree, which a rebase or a new message does not change. Outside a checkout, a hash of the sources.
+sample_key() {
+    [ -e .git ] && git rev-parse -q --verify 'HEAD^{tree}' 2>/dev/null && return
+    find core sim -name '*.c' | LC_ALL=C sort | xargs cat | sha1sum | cut -d ' ' -f 1
+}
+
 step_mutants() {
     release || return
-    few=
-    is_deep || few=$(grep -L '^misses: ' tests/mutants/*/*.mutant | sed -e 's|.*/||' -e 's/\.mutant$//' |
-        LC_ALL=C sort | awk '!seen[substr($1, 1, 1)]++ { print "--only", $1 }')
-    # shellcheck disable=SC2086
-    check mutants sh tests/mutants/run.sh --build build-tests --jobs "$jobs" $few
+    if is_deep; then
+        set -- --record "$logs/quick.txt"
+    else
+        set -- --quick --random 27 --key "$(sample_key)"
+        echo "    sample of mutants: $*"
+    fi
+    check mutants sh tests/mutants/run.sh --build build-tests --jobs "$jobs" "$@"
     check mutant-scores sh tests/mutants/run.sh --build build-tests --score --sample 3 --seeds 300
 }
 
@@ -155,7 +169,7 @@ step_machines() {
     check ci-jobs sh tests/ci.sh build-tests/faultline "$PWD/$logs/debian/bookworm"
 }
 
-for step in ${steps:-$default}; do
+for step in $steps; do
     "step_$step" || true # check has counted any failure.
 done
 finish

@@ -6,11 +6,12 @@ set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
 here=$root/tests/mutants
 work=$(realpath -m "${FAULTLINE_MUTANTS:-$root/build-mutants}")
-only= files= seeds= scores= resumes= sample= build= csv= extra= shrink=5s jobs=$(nproc)
+only= files= seeds= scores= resumes= sample= random= key=1 quick= record= build= csv= extra= shrink=5s jobs=$(nproc)
 
 usage() {
     cat >&2 <<'END'
 usage: sh tests/mutants/run.sh [--build FOLDER] [--only ID]… [--file F]… [--seeds N] [--jobs J]
+           [--random N [--key TEXT]] [--quick] [--record FILE]
            [--score [--resume] [--shrink TIME] [--sample N] [--csv FILE]] [-- OPTION OF faultline run…]
        sh tests/mutants/run.sh --apply
 END
@@ -24,6 +25,7 @@ while [ $# -gt 0 ]; do
     --) break ;;
     --score) scores=1 && continue ;;
     --resume) resumes=1 && continue ;;
+    --quick) quick=1 && continue ;;
     esac
     [ $# -gt 0 ] || usage
     case $option in
@@ -33,6 +35,9 @@ while [ $# -gt 0 ]; do
     --seeds) seeds=$1 ;;
     --jobs) jobs=$1 ;;
     --sample) sample=$1 ;;
+    --random) random=$1 ;;
+    --key) key=$1 ;;
+    --record) record=$1 ;;
     --shrink) shrink=$1 ;;
     --build) build=$1 ;;
     --csv) csv=$1 ;;
@@ -46,9 +51,27 @@ done
 
 get() { perl "$here/apply.pl" --get "$1" "$2"; }
 
+# Without --only and --file: all mutants or the quick ones, and of those the first in an order that the key decides.
+drawn() {
+    perl -MDigest::SHA=sha256_hex -e '
+        my ($key, $count, $list, @paths) = @ARGV;
+        my %id = map { $_ => m{([^/]*)\.mutant$} } @paths;
+        if ($list) {
+            open(my $in, "<", $list) or die "$list: $!\n";
+            my %is_listed = map { chomp; $_ => 1 } <$in>;
+            @paths = grep { $is_listed{$id{$_}} } @paths;
+        }
+        if ($count ne "") {
+            die "--random: found $count, expected 1 to ${\scalar @paths}\n" if $count !~ /^[1-9]\d*$/ || $count > @paths;
+            my %rank = map { $_ => sha256_hex("$key $id{$_}") } @paths;
+            @paths = (sort { $rank{$a} cmp $rank{$b} } @paths)[0 .. $count - 1];
+        }
+        print "$_\n" for @paths' -- "$key" "$random" "${quick:+$here/quick.txt}" "$here"/*/*.mutant || exit 2
+}
+
 # The selected mutants, one path a line.
 mutants() {
-    [ -n "$files$only" ] || printf '%s\n' "$here"/*/*.mutant
+    [ -n "$files$only" ] || drawn
     printf '%s' "$files"
     for id in $only; do
         grep -lE "^(id|merged):.* $id( |\$)" "$here"/*/*.mutant || {
@@ -56,6 +79,16 @@ mutants() {
             exit 2
         }
     done
+}
+
+# The output of `times` is read from a file because a subshell has no children to account for.
+child_seconds() { awk 'NR == 2 { split($0, t, /[ms ]+/); print t[1] * 60 + t[2] + t[3] * 60 + t[4] }' "$work/times"; }
+
+# Whether the mutant that has just passed may be drawn for any commit. A crash may depend on the compiler.
+is_quick() {
+    times >"$work/times"
+    ! grep -qE 'signal (4|7|8|11)|SIG(ILL|BUS|FPE|SEGV)' "$work/run.log" &&
+        awk "BEGIN { exit $(child_seconds) - $before > 3 }"
 }
 
 # mutated LOG LINE: run a shell command line in which faultline is the mutant; sets $status.
@@ -69,13 +102,15 @@ detects() {
     [ "$status" = 1 ]
 }
 
-# Any change to the campaign or the core moves the first failing seed, so a miss gets the budget of SCORES.md.
+# Any change to the campaign or the core moves the first failing seed, so a fuzz campaign gets 3,000 seeds.
 detects_in_budget() {
-    detects "$1" && return
     case $seeds$1 in
-    scenarios/swarm/*) detects "$1 --seeds 3000" ;;
-    *) return 1 ;;
+    scenarios/swarm/*)
+        own=$(echo "$1" | sed -n 's/.*--seeds \([0-9]*\).*/\1/p')
+        [ "${own:-0}" -ge 3000 ] || set -- "$1 --seeds 3000"
+        ;;
     esac
+    detects "$1"
 }
 
 replays() {
@@ -118,6 +153,7 @@ if [ -n "$scores" ]; then
 fi
 
 passed=0 failed=0 skipped=0
+[ -z "$record" ] || : >"$record"
 while read -r mutant <&3; do
     id=$(get id "$mutant") || { failed=$((failed + 1)); continue; }
     misses=$(get misses "$mutant")
@@ -127,6 +163,7 @@ while read -r mutant <&3; do
         continue
     fi
     verdict=
+    times >"$work/times" && before=$(child_seconds)
     if ! sh "$here/build.sh" "$build" "$mutant" "$work" >"$work/build.log" 2>&1; then
         verdict="does not build: $(grep -m 1 error "$work/build.log" || tail -n 1 "$work/build.log")"
     elif ! detects_in_budget "$(get finds "$mutant")"; then
@@ -142,6 +179,7 @@ while read -r mutant <&3; do
     if [ -z "$verdict" ]; then
         passed=$((passed + 1))
         echo "ok $id: ${line#faultline }"
+        if [ -n "$record" ] && is_quick; then echo "$id" >>"$record"; fi
     else
         failed=$((failed + 1))
         echo "FAIL $id: $verdict"

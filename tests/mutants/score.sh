@@ -6,9 +6,6 @@
 scored=${csv:-$work/${sample:+sample-}scores.csv}
 campaign=scenarios/swarm/everything.lua
 
-# The output of `times` is read from a file because a subshell has no children to account for.
-child_seconds() { awk 'NR == 2 { split($0, t, /[ms ]+/); print t[1] * 60 + t[2] + t[3] * 60 + t[4] }' "$work/times"; }
-
 # score_one ID MODULE: append the row of the mutant that was just built.
 score_one() {
     times >"$work/times" && before=$(child_seconds)
