@@ -293,6 +293,22 @@ function causes.rejected_write_replayed(run)
   end
 end
 
+-- The hashes differed while a member was still compacting, and the members that finished agree on what they compacted.
+function causes.hash_during_compaction(run)
+  local mismatch = run:select("log", "hashes must match")[1]
+  local revision = mismatch and mismatch.text:match '"leader%-compact%-revision":(%d+)'
+  if not revision or not (run.sentence:find "corrupt cluster" or run.sentence:find "alarm") then return false end
+  local results = run:select("log", COMPACTION .. "%D*" .. revision .. "%f[%D]")
+  for _, line in ipairs(results) do
+    if line.text:match '"hash":%d+' ~= results[1].text:match '"hash":%d+' then return false end
+  end
+  for _, start in ipairs(run:select("log", "compact tree index%D*" .. revision .. "%f[%D]")) do
+    local finish = run:select("log", COMPACTION .. "%D*" .. revision .. "%f[%D]", start.machine)[1]
+    -- A hash takes up to 50 ms to reach the leader.
+    if start.time < mismatch.time and (not finish or finish.time > mismatch.time - 0.05) then return results[2] end
+  end
+end
+
 function causes.compaction_loses_revision(run)
   return has_compacted(run, subject(run), run.sentence:match "expected at least revision (%d+)", RESUMED)
 end

@@ -169,6 +169,7 @@ local bugs = {
   {
     id = "false-corruption-alarm", title = "The corruption check accuses healthy members, and writes stop",
     link = report "false-corruption-alarm", symptoms = { "expect: *healthy members raise no alarm*" },
+    consequences = { "expect: *" }, cause = causes.hash_during_compaction,
     reproductions = { "false-corruption-alarm.lua" },
   },
   {
