@@ -62,6 +62,44 @@ local function leases()
   expect(not causes.denied_lease(deposed("lease: lease ended early", 4)))
 end
 
+local function renewals()
+  local function proxied(...)
+    return run_of("", "(a proxy acknowledged a TTL of 4 s for a request sent at 5.000 s)",
+                  { event(1, "m1", "role", "leads", { term = 2 }), ... })
+  end
+  expect(causes.proxy_repeats_renewal(proxied()))
+  expect(not causes.proxy_repeats_renewal(proxied(event(6, "m2", "role", "leads", { term = 3 }))))
+  expect(not causes.proxy_repeats_renewal(proxied(event(4, "m2", "role", "leads", { term = 3 }))))
+
+  local function renewed_at(time)
+    return run_of("", ("lease abcd (m1 acknowledged a TTL of 310 s for a request sent at %.3f s)"):format(time), {
+      event(0, "m1", "log", "$ etcd --enable-lease-checkpoint"), event(2, "c1", "return", "← ok, lease abcd"),
+      event(306, "m2", "role", "leads"),
+    })
+  end
+  expect(causes.checkpoint_after_renewal(renewed_at(302.4)))
+  expect(not causes.checkpoint_after_renewal(renewed_at(301)))
+  expect(not causes.checkpoint_after_renewal(renewed_at(304)))
+
+  local function dropped_at(time)
+    return run_of("", "but 5 s were left at 3.000 s", { event(time, "m1", "log", "ignoring conf change") })
+  end
+  expect(causes.dropped_change(dropped_at(4)) and not causes.dropped_change(dropped_at(2)))
+end
+
+local function snapshots()
+  local function accepted(index)
+    local run = run_of("", "", {
+      event(1, "m1", "log", ("restored snapshot [index: %d,"):format(index)),
+      event(2, "m1", "log", '"saved snapshot to disk","snapshot-index":64}'), event(3, "m1", "restart", "restarts"),
+      event(4, "m1", "log", '"constructed a snapshot from WAL record","snapshot-index":64,'),
+    })
+    run.machine = "m1"
+    return run
+  end
+  expect(causes.snapshots_out_of_order(accepted(71)) and not causes.snapshots_out_of_order(accepted(58)))
+end
+
 local function watches()
   local function shown_at(time)
     return run_of("", 'on m1 delivered the put of "k" at revision 3, but it asked for "now" at 5.000 s',
@@ -91,6 +129,8 @@ scenario "conditions" {
   run = function()
     permissions()
     leases()
+    renewals()
+    snapshots()
     watches()
   end,
 }

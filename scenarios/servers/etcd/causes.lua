@@ -153,6 +153,41 @@ function causes.lookup_before_commit(run)
   return commit_index(run, source, asked) < commit_index(run, grant.member, grant.time)
 end
 
+---@param run table
+---@param from number
+---@return table? election the first from that time on
+local function election_since(run, from)
+  for _, election in ipairs(run:select("role", "^leads")) do
+    if election.time >= from then return election end
+  end
+end
+
+-- The checker credits the proxy only if no member has acknowledged a later renewal, and one leader was in office.
+function causes.proxy_repeats_renewal(run)
+  local sent = tonumber(run.sentence:match "%(a proxy acknowledged .- sent at ([%d.]+) s" or "")
+  if not sent or election_since(run, sent) then return false end
+  for _, election in ipairs(run:select("role", "^leads")) do
+    if stale_leader(run, election.machine, sent) then return false end
+  end
+  return true
+end
+
+-- The first checkpoint is due 5 minutes after the grant, and the lessor looks for due ones twice a second.
+function causes.checkpoint_after_renewal(run)
+  local lease = run.sentence:match "lease (%x%x%x%x+)"
+  local ttl, sent = run.sentence:match "acknowledged a TTL of (%d+) s for a request sent at ([%d.]+) s"
+  local grant = lease and ttl and run:select("return", "^← ok, lease " .. lease)[1]
+  local age = grant and tonumber(sent) - grant.time
+  return age and tonumber(ttl) > 300 and age > 299.9 and age < 301.5 and election_since(run, tonumber(sent))
+    and run:select("log", "^%$ etcd .*[cC]heckpoint")[1]
+end
+
+function causes.dropped_change(run)
+  local from = tonumber(run.sentence:match "were left at ([%d.]+) s" or "")
+  local line = last(run:select("log", "ignoring conf change"))
+  return from and line and line.time > from - 0.1
+end
+
 function causes.no_leadership_check(run)
   return late_revocation(run) or causes.renewal_by_deposed_leader(run) or causes.denied_lease(run)
     or causes.revocation_after_reelection(run)
@@ -472,6 +507,15 @@ function causes.lost_snapshot_file(run)
   return accepted and loss and loss.time >= accepted.time
     and started(run, run.machine, loss.time - 1e-9) <= accepted.time
     and installed(run, run.machine, accepted.time) > loss.time and not causes.two_snapshots(run)
+end
+
+-- The member saved a snapshot of its own after it had accepted a newer one, and restarted from the older.
+function causes.snapshots_out_of_order(run)
+  local start = logged(run, run.machine, "constructed a snapshot from WAL record")
+  local index = start and tonumber(start.text:match '"snapshot%-index":(%d+)')
+  local own = index and last(run:select("log", 'saved snapshot.*"snapshot%-index":' .. index .. "%D", run.machine))
+  local accepted = own and last(run:select("log", "restored snapshot %[index", run.machine), own.time)
+  return accepted and tonumber(accepted.text:match "restored snapshot %[index: (%d+)") > index
 end
 
 -- After a restart, the log ends in entries of a term that the member had truncated below its commit index.

@@ -155,6 +155,11 @@ local bugs = {
     cause = causes.permission_check_during_snapshot, reproductions = { "auth-during-snapshot.lua" },
   },
   {
+    id = "checkpoint-after-renewal", title = "A lease checkpoint undoes a renewal",
+    link = report "checkpoint-after-renewal", symptoms = { TOO_SHORT }, consequences = { EARLY },
+    cause = causes.checkpoint_after_renewal, reproductions = { "checkpoint-after-renewal.lua" },
+  },
+  {
     id = "compaction-before-start", title = "Automatic compaction panics during the initial corruption check",
     link = report "compaction-before-start",
     symptoms = { "assertion: *nil pointer dereference [at *processInternalRaftRequestOnce]" },
@@ -165,6 +170,11 @@ local bugs = {
     id = "denied-lease", title = "A deposed leader reports a live lease as expired", since = SHORTCUT,
     link = report "leadership-shortcut", symptoms = { DENIED }, cause = causes.denied_lease,
     reproductions = { "denied-lease.lua" }, detection = "1.9 on 3.5.16",
+  },
+  {
+    id = "dropped-change", title = "A dropped membership change extends every lease",
+    link = report "dropped-change", symptoms = { "lease: remaining time too long" }, cause = causes.dropped_change,
+    reproductions = { "dropped-change.lua" },
   },
   {
     id = "false-corruption-alarm", title = "The corruption check accuses healthy members, and writes stop",
@@ -182,6 +192,11 @@ local bugs = {
     id = "lease-before-apply", title = "A member reports a lease as expired before it has applied the grant",
     link = report "lease-before-apply", symptoms = { EARLY }, cause = causes.lookup_before_commit,
     reproductions = { "lease-before-apply.lua" },
+  },
+  {
+    id = "proxy-renewal", title = "The gRPC proxy acknowledges a renewal with the reply to an earlier one",
+    link = report "proxy-renewal", symptoms = { EARLY }, consequences = { DENIED },
+    cause = causes.proxy_repeats_renewal, reproductions = { "proxy-renewal.lua" },
   },
   {
     id = "queued-revocations", title = "A deposed leader revokes renewed leases", since = SHORTCUT,
@@ -215,6 +230,12 @@ local bugs = {
     id = "revocation-after-stall", title = "A stalled leader revokes a renewed lease", since = SHORTCUT,
     link = report "leadership-shortcut", symptoms = { EARLY }, cause = causes.revocation_after_stall,
     reproductions = { "revocation-after-stall.lua" },
+  },
+  {
+    id = "snapshots-out-of-order", title = "A member cannot restart after it has saved two snapshots out of order",
+    since = { "3.7.0" }, link = report "snapshots-out-of-order",
+    symptoms = { "assertion: *failed to read WAL*slice bounds out of range*", "assertion: *state.commit * out of range*" },
+    cause = causes.snapshots_out_of_order, reproductions = { "snapshots-out-of-order.lua" },
   },
   {
     id = "superseded-event", title = "A watch at the compaction revision misses the first of two events of a key",

@@ -50,12 +50,10 @@ static void check_not_too_short(const struct lookup *lookup)
                                   end_ns) {
         report_unless_deposed(lookup, "remaining time too short",
                               check_text(clients,
-                                         "returned %" PRId64 " s at %s, but it must last until %s (m%" PRIu32
-                                         " acknowledged a TTL of %" PRIu64 " s for a request sent at %s)",
+                                         "returned %" PRId64 " s at %s, but it must last until %s (%s)",
                                          lookup->response->ttl_s, check_seconds(clients->check, clients->now),
-                                         check_seconds(clients->check, end_ns), lookup->lease->promised_by,
-                                         promise.ttl_ns / CHECK_SECOND_NS,
-                                         check_seconds(clients->check, promise.from_ns)));
+                                         check_seconds(clients->check, end_ns),
+                                         check_text_promise(clients, lookup->lease, promise)));
     }
 }
 

@@ -56,6 +56,15 @@ bool check_leases_outlasts(struct check_clients *clients, int64_t id)
 
 static const char ended_early[] = "lease ended early";
 
+const char *check_text_promise(struct check_clients *clients, const struct seen_lease *lease,
+                               struct check_promise promise)
+{
+    return check_text(clients, "%s acknowledged a TTL of %" PRIu64 " s for a request sent at %s",
+                      lease->promised_by != 0 ? check_text(clients, "m%" PRIu32, lease->promised_by)
+                                              : "a proxy",
+                      promise.ttl_ns / CHECK_SECOND_NS, check_seconds(clients->check, promise.from_ns));
+}
+
 static void check_not_early(struct check_clients *clients, const char *symptom,
                             const struct seen_lease *lease, struct check_promise promise, uint64_t gone_ns,
                             uint32_t member, const char *evidence)
@@ -72,12 +81,9 @@ static void check_not_early(struct check_clients *clients, const char *symptom,
     check_clients_arm(clients, CHECK_LEASE);
     if (gone_ns + check_lease_allowance_ns(check, lease->requested_s) < end_ns) {
         check_clients_report(clients, CHECK_LEASE, 0, member,
-                             "%s: lease %" PRIx64
-                             " was gone by %s (%s), expected it to last until %s (m%" PRIu32
-                             " acknowledged a TTL of %" PRIu64 " s for a request sent at %s)",
+                             "%s: lease %" PRIx64 " was gone by %s (%s), expected it to last until %s (%s)",
                              symptom, (uint64_t)lease->id, check_seconds(check, gone_ns), evidence,
-                             check_seconds(check, end_ns), lease->promised_by,
-                             promise.ttl_ns / CHECK_SECOND_NS, check_seconds(check, promise.from_ns));
+                             check_seconds(check, end_ns), check_text_promise(clients, lease, promise));
     }
 }
 
@@ -124,7 +130,7 @@ static void acknowledged(struct check_clients *clients, const struct seen_cluste
     lease->refreshed_ns = clients->now;
     if (check_lease_earliest_end(clients, promise) > check_lease_earliest_end(clients, lease->promise)) {
         lease->promise = promise;
-        lease->promised_by = request->member;
+        lease->promised_by = request->is_proxied ? 0 : request->member;
     }
     if (lease->gone_ns != 0 && is_tracked(clients, cluster, lease)) {
         check_not_early(clients, ended_early, lease, promise, lease->gone_ns, request->member,

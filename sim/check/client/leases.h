@@ -46,6 +46,8 @@ struct seen_lease {
 /* In true time, on the fastest clock. */
 uint64_t check_lease_earliest_end(const struct check_clients *clients, struct check_promise promise);
 /* Checks a reply to TimeToLive that shows a tracked lease as existing. */
+const char *check_text_promise(struct check_clients *clients, const struct seen_lease *lease,
+                               struct check_promise promise);
 bool check_has_kept_leader(const struct check_clients *clients, const struct seen_countdown *since);
 void check_lease_lookup(struct check_clients *clients, struct seen_cluster *cluster,
                         const struct seen_request *request, const struct wire_response *response,

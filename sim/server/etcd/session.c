@@ -63,11 +63,19 @@ static void fail(struct etcd_call *call, enum base_status status)
     finish(call, &(struct wire_response){.status = status});
 }
 
+/* etcd's proxy cancels a stream of renewals when the client closes its side. As clientv3's KeepAliveOnce does, a single
+ * renewal there leaves the stream open until the reply. */
+static bool stays_open(const struct etcd_call *call)
+{
+    return call->kind == WIRE_LEASE_KEEPALIVE && call->receiver.session->base.port != 0;
+}
+
 static void transmit(struct etcd_call *call)
 {
     struct etcd_session *session = call->receiver.session;
     struct grpc_request request = {.path = call->path,
                                    .flag = call->needs_leader ? "hasleader" : NULL,
+                                   .is_streaming = stays_open(call),
                                    .timeout_ns = session->base.timeout_ns,
                                    .message = base_buffer_view(&call->message),
                                    .call = call};
@@ -148,6 +156,10 @@ static void on_call_message(struct etcd_receiver *receiver, struct base_bytes by
         server_buffer_add(&call->reply, bytes);
     } else if (etcd_decode(WIRE_BACKUP, KV_RANGE, bytes, arena, &piece)) {
         server_buffer_add(&call->reply, piece.data); /* The backup's checksum exposes a skipped piece. */
+    }
+    if (stays_open(call)) {
+        grpc_stream_cancel(call->stream);
+        receiver->finished(receiver, GRPC_OK, "");
     }
 }
 
