@@ -234,7 +234,7 @@ local bugs = {
   {
     id = "snapshots-out-of-order", title = "A member cannot restart after it has saved two snapshots out of order",
     since = { "3.7.0" }, link = report "snapshots-out-of-order",
-    symptoms = { "assertion: *failed to read WAL*slice bounds out of range*", "assertion: *state.commit * out of range*" },
+    symptoms = { "assertion: *read WAL*slice bounds out of range*", "assertion: *state.commit * out of range*" },
     cause = causes.snapshots_out_of_order, reproductions = { "snapshots-out-of-order.lua" },
   },
   {
