@@ -96,6 +96,11 @@ bool cmd_has_applications(const struct campaign_plan_options *options)
     return options->compose || options->app_image || options->programs[0] || options->mounts[0];
 }
 
+bool cmd_runs_processes(const struct campaign_plan_options *options)
+{
+    return options->server || (!options->core && (options->images[0] || cmd_has_applications(options)));
+}
+
 const char *cmd_compose_resolve(struct campaign_plan_options *options)
 {
     bool was_given = options->compose != NULL;

@@ -8,6 +8,8 @@
 
 /* Does an option provide programs, which then need no --server? */
 bool cmd_has_applications(const struct campaign_plan_options *options);
+/* Will the run have real processes? Unlike `server`, this is known before the Compose file has been found. */
+bool cmd_runs_processes(const struct campaign_plan_options *options);
 /* Sets --compose if a path is a Compose file or names one, and --server none if applications have no other.
  * A Compose file among the paths becomes the shipped fuzzer. Returns NULL, or a second Compose file. */
 const char *cmd_compose_resolve(struct campaign_plan_options *options);

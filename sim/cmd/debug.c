@@ -6,6 +6,7 @@
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/print.h"
 #include "sim/cmd/cmd.h"
+#include "sim/cmd/compose.h"
 #include "sim/cmd/inspect.h"
 #include "sim/cmd/recorded.h"
 #include "sim/cmd/usage.h"
@@ -109,7 +110,7 @@ static int start_gdb(const struct debug *debug, char **words, int own_count, int
     char self[PATH_MAX] = "";
     char paths[2][32];
     FILE *scripts[2] = {open_script(paths[0]), open_script(paths[1])};
-    bool is_server = debug->plan.options.server != NULL;
+    bool is_server = cmd_runs_processes(&debug->plan.options);
     bool is_ready = readlink("/proc/self/exe", self, sizeof self - 1) > 0 && scripts[0] && scripts[1];
     server_arguments_add(&replay, "%s", self);
     server_arguments_add(&replay, "replay");

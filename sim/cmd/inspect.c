@@ -2,6 +2,7 @@
 #include "sim/cmd/inspect.h"
 
 #include "sim/cmd/cmd.h"
+#include "sim/cmd/compose.h"
 #include "sim/server/debug/capture.h"
 #include "sim/server/debug/debug.h"
 
@@ -117,10 +118,11 @@ static const char *find_conflict(const struct cmd_plan *plan, bool prints_events
     if (inspect.pcap_path && (inspect.has_moment || inspect.action_count > 0)) {
         return "--pcap covers the whole run, and cannot be combined with --at, its actions or --gdb";
     }
-    if (inspect.traps && plan->options.server) {
+    if (inspect.traps && cmd_runs_processes(&plan->options)) {
         return "--trap and --server cannot be combined; use --gdb";
     }
-    if (!plan->options.server && (inspect.action_count > 0 || inspect.serves_gdb || inspect.pcap_path)) {
+    if (!cmd_runs_processes(&plan->options) &&
+        (inspect.action_count > 0 || inspect.serves_gdb || inspect.pcap_path)) {
         return "--stacks, --core-file, --run, --copy, --gdb and --pcap require --server; for a core, use "
                "faultline "
                "debug";
