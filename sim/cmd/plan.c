@@ -151,9 +151,8 @@ bool cmd_plan_check_effect(const struct cmd_plan *own, const struct campaign_pla
     const char *faults = own->options.faults;
     if (faults && strcmp(faults, "none") != 0 && !has_apps) {
         (void)snprintf(error, SCRIPT_TEXT_MAX,
-                       "--faults: found no scenario that calls c:app without fuzz = false, so it would inject "
-                       "nothing. The shipped fuzzers take --param faults=LIST, and a scenario can call "
-                       "c:nemesis");
+                       "--faults: found no scenario that calls c:app, so it would inject nothing. The shipped "
+                       "fuzzers take --param faults=LIST, and a scenario can call c:nemesis");
         return false;
     }
     return true;

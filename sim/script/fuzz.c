@@ -69,36 +69,13 @@ void script_fuzz_push_list(lua_State *lua, const char *list)
     luaL_pushresult(&text);
 }
 
-static bool take(struct script_scanner *scanner, const char *text)
-{
-    struct script_scanner ahead = *scanner;
-    struct script_token token = script_scan(&ahead);
-    bool is_it = script_token_is(&token, text);
-    *scanner = is_it ? ahead : *scanner;
-    return is_it;
-}
-
-/* Is the argument that follows a table with the field `fuzz = false`? */
-static bool is_spared(struct script_scanner scanner)
-{
-    (void)take(&scanner, "(");
-    for (int depth = take(&scanner, "{"); depth > 0;) {
-        struct script_token token = script_scan(&scanner);
-        if (depth == 1 && script_token_is(&token, "fuzz") && take(&scanner, "=")) {
-            return take(&scanner, "false") && (take(&scanner, ",") || take(&scanner, "}"));
-        }
-        depth = token.kind == SCRIPT_TOKEN_END ? 0 : depth + script_token_nests(&token);
-    }
-    return false;
-}
-
 static bool calls_app(struct base_bytes text)
 {
     struct script_scanner scanner;
     bool is_method = false;
     script_scanner_init(&scanner, text);
     for (struct script_token token; (token = script_scan(&scanner)).kind != SCRIPT_TOKEN_END;) {
-        if (is_method && script_token_is(&token, "app") && !is_spared(scanner)) {
+        if (is_method && script_token_is(&token, "app")) {
             return true;
         }
         is_method = script_token_is(&token, ":") || script_token_is(&token, ".");

@@ -13,7 +13,7 @@ struct lua_State;
 bool script_fuzz_is_list(const char *list);
 /* Pushes such an argument with the current name of each fault, or nil for NULL. */
 void script_fuzz_push_list(struct lua_State *lua, const char *list);
-/* Does the file, or one that it requires, call c:app without `fuzz = false`? */
+/* Does the file, or one that it requires, call c:app? */
 bool script_file_has_apps(const char *path);
 
 /* Takes the prelude's table of faults from the top of the stack. */

@@ -35,6 +35,16 @@ local function permissions()
   expect(causes.previous_value_in_transaction(lacking("read", op("put", "1s", true))))
   expect(not causes.previous_value_in_transaction(lacking("read", op("delete", "1s", true))))
   expect(not causes.previous_value_in_transaction(lacking("write", op("put", "1s", true))))
+
+  local function granted(...)
+    local events = {}
+    for i, text in ipairs { ... } do events[i] = event(i, "c1", "invoke", "grant " .. text .. ' to role "r"') end
+    return run_of("", 'may not write key "b"', events)
+  end
+  local single, wide = 'read access on "a"', 'read and write access on "a" (a range)'
+  expect(causes.permission_not_reduced(granted(single, wide, single .. " (a range)")))
+  expect(not causes.permission_not_reduced(granted(wide, single .. " (a range)")))
+  expect(not causes.permission_not_reduced(granted(single, wide)))
 end
 
 local function leases()

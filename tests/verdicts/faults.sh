@@ -38,16 +38,6 @@ has 'type="not judged"' r.xml
 gives 3 'not judged' merge idle.db -o merged.db
 gives 3 'not judged' fuzz case.lua
 gives 2 'faults: found no scenario that calls c:app' fuzz case.lua --server d.lua --faults crash,pause
-# An application that is spared gives --faults nothing to do. These calls never run.
-calls_app() { write_case "if now() < 0 then c:app $1 end"; }
-for options in '{ "a", env = {}, fuzz = false }' '({ fuzz = false, "a" })'; do
-    calls_app "$options"
-    gives 2 'without fuzz = false' run case.lua --server d.lua --faults crash
-done
-for options in '{ "a", env = { fuzz = false } }' '{ "a", fuzz = false or true }' '{ "a" } local _ = { fuzz = false }'; do
-    calls_app "$options"
-    gives 0 '1 held' run case.lua --server d.lua --faults crash
-done
 gives 2 'partition needs at least two members' fuzz --server d.lua --seed 1 --param faults=partition
 # Both options take the same names, also the earlier ones. An error offers only the current ones.
 for list in disk_stall,skew disk,clock; do

@@ -451,6 +451,21 @@ function causes.nested_transaction(run)
   return operations[1] and not causes.previous_value_in_transaction(run)
 end
 
+-- A role has had permissions for one key and for a range from that key, and a later grant took the access from one.
+function causes.permission_not_reduced(run)
+  local access, used = run.sentence:match 'may not (%a+) [%a ]*key "(.-)"'
+  local had_access, is_reduced = {}, false
+  for _, call in ipairs(access and run:select("invoke", "^grant .* access on") or {}) do
+    local given, key, shape, role = call.text:match '^grant (.-) access on "(.-)"(.-) to role (.*)'
+    local own, has_access = role .. key .. shape, given:find(access) ~= nil
+    local other = role .. key .. (shape == "" and " (a range)" or "")
+    local covers = key == used or shape ~= "" and key < used
+    is_reduced = is_reduced or covers and had_access[own] and not has_access and had_access[other] ~= nil
+    had_access[own] = has_access
+  end
+  return is_reduced
+end
+
 -- Snapshots and the WAL
 
 local APPLYING, APPLIED = "applying snapshot", { '"applied snapshot"', "finished applying incoming snapshot" }

@@ -114,6 +114,11 @@ local bugs = {
     reproductions = { "21694-updated-learner.lua" }, detection = "30 on 3.5.16",
   },
   {
+    id = "#21845", title = "A grant does not reduce a permission if another one starts at the same key",
+    symptoms = { UNPERMITTED }, cause = causes.permission_not_reduced,
+    reproductions = { "21845-permission-not-reduced.lua" },
+  },
+  {
     id = "#21966", title = "A status request makes a removed member panic",
     symptoms = { "assertion: *failed to find local ID*" }, cause = causes.status_of_removed_member,
     reproductions = { "21966-status-panic.lua" },
