@@ -17,6 +17,6 @@ stays_new "expect(not cli:txn { success = { { 'range', 'k', 'l', { rev = 99 } } 
 stays_new "expect(cli:txn { success = { { 'range', 'k', 'l', { rev = 2 } }, { 'put', 'k', 2 } } })"
 stays_new "expect(cli:txn { success = { { 'delete', 'k', '\\0' }, { 'put', 'k', 2 } } }); expect(c[1]:defrag())"
 
-cp "$root/scenarios/servers/etcd/causes.lua" "$here/conditions.lua" .
+cp -r "$root"/scenarios/servers/etcd/causes* "$here/conditions.lua" .
 gives 0 ' 1 held' run conditions.lua
 finish
