@@ -123,7 +123,7 @@ local function watches()
       { kind = "put", key = "k", branch = "1s" }, { kind = "delete", key = "j", range_end = range_end, branch = "1s" },
     }
     return run_of("", 'on m1 (from revision 2) delivered revision 3 without the put of "k" at revision 2', {
-      event(1, "c1", "invoke", "txn", { operations = operations, reply = { revision = 2 } }),
+      event(1, "c1", "invoke", "txn", { operations = operations, reply = { revision = 2, text = "ok" } }),
       event(2, "m1", "log", "finished scheduled compaction at " .. revision),
     })
   end

@@ -86,13 +86,27 @@ end
 
 local COMPACTION, RESUMED = "finished scheduled compaction", "resume scheduled compaction"
 
+-- A call of unknown outcome counts if the revision first appeared during it, or within a second of its end.
+---@param run table
+---@param call table
+---@param revision integer
+---@return boolean
+local function wrote(run, call, revision)
+  if not call.reply then return false end
+  if not call.reply.text:find "outcome unknown" then return call.reply.revision == revision end
+  for _, reply in ipairs(run:select("return")) do
+    if reply.revision >= revision then return reply.time > call.time and reply.time < call.reply.time + 1 end
+  end
+  return false
+end
+
 ---@param run table
 ---@param revision? string
 ---@param key? string nil for any
 ---@return "put"|"delete"|nil kind of the last write, if that revision's transaction put the key and deleted from it on
 local function last_of_rewrite(run, revision, key)
   for _, call in ipairs(run:select("invoke", "^txn")) do
-    local operations = call.reply and call.reply.revision == tonumber(revision) and call.operations or {}
+    local operations = revision and wrote(run, call, tonumber(revision)) and call.operations or {}
     for i, put in ipairs(operations) do
       for j, delete in ipairs(put.kind == "put" and put.key == (key or put.key) and operations or {}) do
         if delete.kind == "delete" and delete.range_end == "\0" and delete.key <= put.key
