@@ -70,6 +70,15 @@ local function leases()
   expect(not causes.denied_lease(deposed("lease: lease denied in an old term", 2)))
   expect(not causes.denied_lease(deposed("lease: lease denied in an old term", 4, revocation)))
   expect(not causes.denied_lease(deposed("lease: lease ended early", 4)))
+
+  local function granted_at(time)
+    return run_of("", "lease ab was gone", {
+      event(1, "m1", "role", "leads", { term = 2 }), event(2, "m2", "role", "leads", { term = 3 }),
+      event(3, "m1", "role", "follower"), event(time, "c1", "return", "← ok, lease ab"),
+      event(9, "m1", "revocation", "proposes to revoke lease ab as follower"),
+    })
+  end
+  expect(causes.promotion_after_demotion(granted_at(4)) and not causes.promotion_after_demotion(granted_at(2.5)))
 end
 
 local function renewals()

@@ -199,6 +199,11 @@ local bugs = {
     reproductions = { "lease-before-apply.lua" },
   },
   {
+    id = "promotion-after-demotion", title = "A former leader keeps revoking leases that its successor renews",
+    since = SHORTCUT, link = report "promotion-after-demotion", symptoms = { EARLY },
+    cause = causes.promotion_after_demotion, reproductions = { "promotion-after-demotion.lua" },
+  },
+  {
     id = "proxy-renewal", title = "The gRPC proxy acknowledges a renewal with the reply to an earlier one",
     link = report "proxy-renewal", symptoms = { EARLY }, consequences = { DENIED },
     cause = causes.proxy_repeats_renewal, reproductions = { "proxy-renewal.lua" },
@@ -225,6 +230,11 @@ local bugs = {
     link = report "leadership-shortcut", symptoms = { EARLY, TOO_SHORT }, consequences = { DENIED },
     cause = causes.renewal_by_deposed_leader,
     reproductions = { "renewal-by-deposed-leader.lua" }, detection = "12 on 3.5.16",
+  },
+  {
+    -- PromoteMember retries a forwarded promotion, and returns the error of its last attempt.
+    id = "retried-promotion", title = "A promotion takes effect although it fails with \"learner not ready\"",
+    symptoms = { "configuration: rejected promotion took effect" }, cause = causes.retried_promotion,
   },
   {
     id = "revocation-after-reelection", title = "A stalled leader is elected again, and revokes a renewed lease",

@@ -39,6 +39,14 @@ function causes.revocation_after_stall(run)
   return stall and stall.time >= election.time and not causes.queued_revocations(run)
 end
 
+-- The member tracks the expiry of a lease that was granted after it had stepped down.
+function causes.promotion_after_demotion(run)
+  local proposal = late_revocation(run)
+  local grant = proposal and run:select("return", "^← ok, lease " .. run.sentence:match "lease (%x+) was gone")[1]
+  local role = grant and last(run:select("role", nil, proposal.machine), grant.time)
+  return role and role.text:find "^follower" and lost_election(run, proposal.machine, role.time)
+end
+
 -- The member has led before, and revokes the lease in a new term right after its election, which extended every lease.
 function causes.revocation_after_reelection(run)
   local proposals = expiries(run)

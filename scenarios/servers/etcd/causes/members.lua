@@ -16,6 +16,13 @@ function causes.promotion_without_token(run)
   return refusal and run.time - refusal.time < 10
 end
 
+-- The leader gave up waiting for an earlier attempt, which it had already proposed.
+function causes.retried_promotion(run)
+  local id = run.sentence:match "lists voter (%x+)"
+  local attempt = id and last(run:select("log", "failed to promote a member.*" .. id .. ".*request cancelled"))
+  return attempt and run.time - attempt.time < 10
+end
+
 function causes.rejected_update_replayed(run)
   local member, id = run.sentence:match "(m%d+) lists %a+ (%x+)"
   local rejection = member and run:select("log", "Validation on configuration change failed", member)[1]
