@@ -116,14 +116,17 @@ function causes.proxy_repeats_renewal(run)
   return true
 end
 
--- The first checkpoint is due 5 minutes after the grant, and the lessor looks for due ones twice a second.
+-- The first checkpoint is due 5 minutes after the grant, and the lessor looks for due ones twice a second. A later
+-- renewal must clear it with a proposal, which a leader drops while it transfers its role.
 function causes.checkpoint_after_renewal(run)
   local lease = run.sentence:match "lease (%x%x%x%x+)"
   local ttl, sent = run.sentence:match "acknowledged a TTL of (%d+) s for a request sent at ([%d.]+) s"
   local grant = lease and ttl and run:select("return", "^← ok, lease " .. lease)[1]
-  local age = grant and tonumber(sent) - grant.time
-  return age and tonumber(ttl) > 300 and age > 299.9 and age < 301.5 and election_since(run, tonumber(sent))
-    and run:select("log", "^%$ etcd .*[cC]heckpoint")[1]
+  if not grant then return false end
+  local age, transfer = tonumber(sent) - grant.time, last(run:select("invoke", "^transfer leader"), tonumber(sent))
+  local is_transferring = transfer and (not transfer.reply or transfer.reply.time > tonumber(sent))
+  return tonumber(ttl) > 300 and age > 299.9 and (age < 301.5 or is_transferring)
+    and election_since(run, tonumber(sent)) and run:select("log", "^%$ etcd .*[cC]heckpoint")[1]
 end
 
 function causes.dropped_change(run)
