@@ -125,13 +125,13 @@ local bugs = {
     id = "#21845", title = "A grant does not reduce a permission if another one starts at the same key",
     symptoms = { UNPERMITTED }, cause = causes.permission_not_reduced,
     reproductions = { "21845-permission-not-reduced.lua" },
-    detection = "42 on 3.7.1",
+    detection = "41 on 3.7.1",
   },
   {
     id = "#21966", title = "A status request makes a removed member panic",
     symptoms = { "assertion: *failed to find local ID*" }, cause = causes.status_of_removed_member,
     reproductions = { "21966-status-panic.lua" },
-    detection = "62 on 3.7.1",
+    detection = "61 on 3.7.1",
   },
   {
     id = "#22209", title = "A keys-only read omits the lease", since = { "3.7.0" },
