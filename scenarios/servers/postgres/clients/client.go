@@ -4,6 +4,7 @@
 package main
 
 import (
+	"context"
 	"database/sql"
 	"encoding/json"
 	"errors"
@@ -34,7 +35,8 @@ func transact(db *sql.DB, r request) (any, error) {
 	if r.Final {
 		r.Isolation = "repeatable read" // A standby offers no more.
 	}
-	tx, err := db.Begin()
+	// Otherwise lib/pq sends BEGIN READ WRITE, which a standby refuses.
+	tx, err := db.BeginTx(context.Background(), &sql.TxOptions{ReadOnly: r.Final})
 	if err != nil {
 		return nil, notCommitted{err}
 	}
