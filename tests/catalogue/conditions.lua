@@ -61,6 +61,10 @@ local function leases()
   expect(not causes.lookup_before_commit(elected(9)))
   expect(not causes.lookup_before_commit(elected(8, revocation)))
 
+  local function lookup(seconds) return run_of("", ("returned %d s, but its TTL is 7 s"):format(seconds), {}) end
+  expect(causes.lookup_without_countdown(lookup(9223372036)))
+  expect(not causes.lookup_without_countdown(lookup(9)))
+
   local function deposed(signature, successor_term, extra)
     return run_of(signature, sentence, {
       event(1, "m2", "role", "leads", { term = 3 }), event(2, "m3", "role", "leads", { term = successor_term }), extra,

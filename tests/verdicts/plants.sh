@@ -56,5 +56,5 @@ gives 2 'plant: found "exit,"' run work.lua --plant exit,
 
 if [ "${FAULTLINE_DEEP:-}" = 1 ]; then seeds=40; else seeds=4; fi
 on_etcd 0 ' detected$' fuzz --plant all --seeds $seeds --param features=none --param faults=crash,partition --param members=3 \
-    --param workloads=registers,sessions,watches
+    --param workloads=registers,sessions,watches --known shipped
 finish

@@ -6,7 +6,7 @@ local ISSUES = "https://github.com/etcd-io/etcd/issues/"
 local ADVISORIES = "https://github.com/etcd-io/etcd/security/advisories/"
 local SHORTCUT = { "3.4.34", "3.5.16" } -- #18428
 local EARLY, DENIED = "lease: lease ended early", "lease: lease denied in an old term"
-local TOO_SHORT = "lease: remaining time too short"
+local TOO_SHORT, TOO_LONG = "lease: remaining time too short", "lease: remaining time too long"
 local UNPERMITTED = "permission: access without permission"
 local NO_SNAPSHOT = "assertion: *snapshot file doesn't exist*"
 
@@ -44,6 +44,11 @@ local bugs = {
     id = "#17529", title = "A slow watch skips events", fixed = { "3.4.31", "3.5.13" },
     symptoms = { "watch: missed event" }, cause = causes.compaction_overtakes_watch,
     reproductions = { "17529-starved-watch.lua" },
+  },
+  {
+    id = "#17642", title = "A lease lookup during a change of leader returns 292 years", fixed = { "3.4.32", "3.5.14" },
+    symptoms = { TOO_LONG }, cause = causes.lookup_without_countdown,
+    reproductions = { "17642-lookup-during-election.lua" },
   },
   {
     id = "#17780", title = "The revision decreases after an interrupted compaction", fixed = { "3.4.32", "3.5.14" },
@@ -197,7 +202,7 @@ local bugs = {
   },
   {
     id = "dropped-change", title = "A dropped membership change extends every lease",
-    link = report "dropped-change", symptoms = { "lease: remaining time too long" }, cause = causes.dropped_change,
+    link = report "dropped-change", symptoms = { TOO_LONG }, cause = causes.dropped_change,
     reproductions = { "dropped-change.lua" },
     detection = "1.3 on 3.5.30",
   },

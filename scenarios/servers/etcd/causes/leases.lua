@@ -129,6 +129,9 @@ function causes.checkpoint_after_renewal(run)
     and election_since(run, tonumber(sent)) and run:select("log", "^%$ etcd .*[cC]heckpoint")[1]
 end
 
+-- The value is Go's largest duration, which a lessor reports only while it is not the primary.
+function causes.lookup_without_countdown(run) return run.sentence:find "returned 9223372036 s" ~= nil end
+
 function causes.dropped_change(run)
   local from = tonumber(run.sentence:match "were left at ([%d.]+) s" or "")
   local line = last(run:select("log", "ignoring conf change"))
