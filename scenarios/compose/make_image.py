@@ -45,6 +45,14 @@ def unpack_packages(root: Path, debs: Path, packages: list[str], without: list[s
         shutil.rmtree(root / "usr/share" / folder, ignore_errors=True)
 
 
+def link_merged_usr(root: Path) -> None:
+    """From Debian 13 on, packages have files only below /usr, and rely on the links that base-files provides."""
+    if not (root / "lib64").exists():
+        for name in ("bin", "sbin", "lib", "lib64"):
+            if (root / "usr" / name).exists() and not (root / name).exists():
+                (root / name).symlink_to("usr/" + name)
+
+
 def link_busybox(root: Path) -> None:
     folders = [root / name for name in ("bin", "sbin", "usr/bin", "usr/sbin")]
     for busybox in (folder / "busybox" for folder in folders if (folder / "busybox").exists()):
@@ -121,6 +129,7 @@ def main() -> None:
             (root / folder).mkdir(parents=True)
         debs = Path(os.environ.get("DEBS", parent / "debs")).resolve()
         unpack_packages(root, debs, args.packages.split(","), args.without.split(","))
+        link_merged_usr(root)
         link_busybox(root)
         index_libraries(root)
         (root / "etc/passwd").write_text("root:x:0:0::/root:/bin/sh\n")
