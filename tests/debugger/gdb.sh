@@ -55,7 +55,8 @@ in_order '^m1:100 /opt/bin/subject at 1\.' 'Thread 102 "subject" \(m1:100, in cl
     'Breakpoint 1, put .*"v3"' 'Breakpoint 1, put .*"v4"' '^[$]1 = 0$' 'pairs\[slot\]\[0\]' 'pairs\[slot\]\[1\]' \
     'pairs\[slot\]\[0\]' 'Breakpoint 1, put .*"v4"' 'Breakpoint 1, put .*"v3"' '^v2$' 'Cannot access memory' \
     'Old value = 2' 'New value = 3' 'New value = 1' 'New value = 2' 'New value = 1' 'put_count\+\+' 'New value = 0' \
-    'Hardware watchpoint 3' 'New value' ' in tick ' 'New value' 'No more reverse-execution history' '_start' \
+    'Hardware watchpoint 3' 'New value' ' in tick ' 'New value' \
+    'No more reverse-execution history|Reached end of recorded history' ' in .* from .*ld-linux' \
     '^the run ends at .*: held' '^held: ' 'exited normally'
 is 'the digest after a session' "$plain" "$(digest out)"
 has m2 hosts
