@@ -20,6 +20,23 @@ if ! "$etcd" --version | grep -q '^etcd Version: 3\.4'; then
     reaches '(*lessor).Checkpoint' --seeds 2 --param features=lease_checkpoints --param workloads=registers --param duration=8
 fi
 
+# shows PATTERN ARGUMENT…: the trace of one of the first seeds has such a line. The only other fault is clock skew.
+shows() {
+    pattern=$1
+    shift
+    for seed in $(seq "${seeds:-8}"); do
+        "$faultline" replay "$root/scenarios/swarm/servers.lua" --server etcd --server-binary "$etcd" --seed "$seed" -v \
+            --param members=3 --param faults=skew --param triggered=false --param ending=none --param duration=5 \
+            --param features=none "$@" >out 2>&1 || [ $? = 1 ] || abort "the fuzzer could not run with $*"
+        ! grep -q "$pattern" out || return 0
+    done
+    return 1
+}
+shows ' paused$' --param workloads=registers --param chains=true || fail "no chain paused a member"
+shows 'a goroutine is held for' --param workloads=registers --param holds=true || fail "no goroutine was held"
+shows 'receives Watch' --param workloads=proxy || fail "no watch event came through the proxy"
+! seeds=1 shows ' paused$\|is held for\|receives Watch' --param workloads=registers || fail "these occur without being asked for"
+
 cp "$root/scenarios/swarm/etcd/administration.lua" .
 administer='require("administration").run { c = c, newcomers = 0, operators = 0 }'
 write_case "c:await_healthy() $administer"
