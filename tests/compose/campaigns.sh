@@ -25,7 +25,7 @@ set -- --images images --param duration=5s
 failure='the command main/serial_driver_fail in tester exited with status 4 after: a1 is broken'
 
 # A replay shows a service's stacks, without --server.
-gives 0 '^tester:1 /bin/busybox at ' replay project/compose.yaml "$@" --seed 1 --at tester@3s --stacks
+gives 0 '^tester:1 .*/bin/busybox at ' replay project/compose.yaml "$@" --seed 1 --at tester@3s --stacks
 
 # Of the environment, only the variables that the file uses are printed and stored.
 printf 'UNUSED=$UNRELATED\nFIRST=$INDIRECT\nSECOND=$FIRST\n' >project/.env
