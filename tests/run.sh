@@ -145,7 +145,7 @@ sample_key() {
 step_mutants() {
     release || return
     if is_deep; then
-        set -- --record "$logs/quick.txt"
+        set -- --record "$logs/detections.txt"
     else
         set -- --quick --random 27 --key "$(sample_key)"
         echo "    sample of mutants: $*"

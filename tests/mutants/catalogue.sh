@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # catalogue.sh: every mutant applies, is distinct and is filed under its module, and the scores
-# and the quick list agree with them. Compiles nothing.
+# and the recorded detections agree with them. Compiles nothing.
 set -eu
 cd "$(dirname "$0")"
 work=$(mktemp -d)
@@ -12,11 +12,11 @@ sh summary.sh | diff SCORES.md -
 tail -n +2 scores.csv | while IFS=, read -r id module _; do
     [ -f "$module/$id.mutant" ] || { echo "scores.csv: $id has no mutant file"; exit 1; }
 done
-while read -r id; do
+while read -r id _; do
     grep -qsx "id: $id" ./*/"$id.mutant" && ! grep -q '^misses: ' ./*/"$id.mutant" && continue
-    echo "quick.txt: $id is no mutant, or a known miss"
+    echo "detections.txt: $id is no mutant, or a known miss"
     exit 1
-done <quick.txt
+done <detections.txt
 
 # rejected MESSAGE SED-SCRIPT: the check refuses an edited copy of a mutant.
 rejected() {

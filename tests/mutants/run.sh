@@ -5,6 +5,7 @@
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
 here=$root/tests/mutants
+detections=$here/detections.txt
 work=$(realpath -m "${FAULTLINE_MUTANTS:-$root/build-mutants}")
 only= files= seeds= scores= resumes= sample= random= key=1 quick= record= build= csv= extra= shrink=5s jobs=$(nproc)
 
@@ -58,7 +59,7 @@ drawn() {
         my %id = map { $_ => m{([^/]*)\.mutant$} } @paths;
         if ($list) {
             open(my $in, "<", $list) or die "$list: $!\n";
-            my %is_listed = map { chomp; $_ => 1 } <$in>;
+            my %is_listed = map { /^(\S+) \d+ quick$/ ? ($1 => 1) : () } <$in>;
             @paths = grep { $is_listed{$id{$_}} } @paths;
         }
         if ($count ne "") {
@@ -66,7 +67,7 @@ drawn() {
             my %rank = map { $_ => sha256_hex("$key $id{$_}") } @paths;
             @paths = (sort { $rank{$a} cmp $rank{$b} } @paths)[0 .. $count - 1];
         }
-        print "$_\n" for @paths' -- "$key" "$random" "${quick:+$here/quick.txt}" "$here"/*/*.mutant || exit 2
+        print "$_\n" for @paths' -- "$key" "$random" "${quick:+$detections}" "$here"/*/*.mutant || exit 2
 }
 
 # The selected mutants, one path a line.
@@ -84,10 +85,11 @@ mutants() {
 # The output of `times` is read from a file because a subshell has no children to account for.
 child_seconds() { awk 'NR == 2 { split($0, t, /[ms ]+/); print t[1] * 60 + t[2] + t[3] * 60 + t[4] }' "$work/times"; }
 
-# Whether the mutant that has just passed may be drawn for any commit. A crash may depend on the compiler.
+# is_quick SEED: whether the mutant that has just passed may be drawn for any commit. A late seed is expensive to
+# find again after a change, and a crash may depend on the compiler.
 is_quick() {
     times >"$work/times"
-    ! grep -qE 'signal (4|7|8|11)|SIG(ILL|BUS|FPE|SEGV)' "$work/run.log" &&
+    [ "$1" -le 100 ] && ! grep -qE 'signal (4|7|8|11)|SIG(ILL|BUS|FPE|SEGV)' "$work/run.log" &&
         awk "BEGIN { exit $(child_seconds) - $before > 3 }"
 }
 
@@ -102,20 +104,29 @@ detects() {
     [ "$status" = 1 ]
 }
 
-# Any change to the campaign or the core moves the first failing seed, so a fuzz campaign gets 3,000 seeds.
+# detects_in_budget FINDS SEED: any change to the campaign or the core moves the first failing seed, so a fuzz
+# campaign gets 3,000 seeds. SEED failed before and is tried first: if it fails again, so would the campaign.
 detects_in_budget() {
     case $seeds$1 in
     scenarios/swarm/*)
-        own=$(echo "$1" | sed -n 's/.*--seeds \([0-9]*\).*/\1/p')
-        [ "${own:-0}" -ge 3000 ] || set -- "$1 --seeds 3000"
+        budget=$(echo "$1" | sed -n 's/.*--seeds \([0-9]*\).*/\1/p')
+        [ "${budget:-0}" -ge 3000 ] || budget=3000
+        if [ -n "$2" ] && [ "$2" -le "$budget" ] && detects "$1 --seed $2" && find_replay_line; then return; fi
+        set -- "$1 --seeds $budget"
         ;;
     esac
     detects "$1"
 }
 
-replays() {
+recorded_seed() { awk -v id="$1" '$1 == id { print $2 }' "$detections"; }
+
+find_replay_line() {
     line=$(sed -n 's/^ *[^ ]*\(faultline replay .*\)$/\1/p' "$work/run.log" | head -n 1)
-    [ -n "$line" ] || return 1
+    [ -n "$line" ]
+}
+
+replays() {
+    find_replay_line || return 1
     mutated replay.log "$line"
     [ "$status" = 1 ]
 }
@@ -166,7 +177,7 @@ while read -r mutant <&3; do
     times >"$work/times" && before=$(child_seconds)
     if ! sh "$here/build.sh" "$build" "$mutant" "$work" >"$work/build.log" 2>&1; then
         verdict="does not build: $(grep -m 1 error "$work/build.log" || tail -n 1 "$work/build.log")"
-    elif ! detects_in_budget "$(get finds "$mutant")"; then
+    elif ! detects_in_budget "$(get finds "$mutant")" "$(recorded_seed "$id")"; then
         verdict="not caught (exit status $status) by faultline run $(get finds "$mutant")$extra"
     elif ! replays; then
         verdict="caught, but its replay line does not reproduce the violation: ${line:-none was printed}"
@@ -179,7 +190,10 @@ while read -r mutant <&3; do
     if [ -z "$verdict" ]; then
         passed=$((passed + 1))
         echo "ok $id: ${line#faultline }"
-        if [ -n "$record" ] && is_quick; then echo "$id" >>"$record"; fi
+        if [ -n "$record" ]; then
+            seed=$(echo "$line" | sed 's/.* --seed \([0-9]*\).*/\1/')
+            if is_quick "$seed"; then echo "$id $seed quick"; else echo "$id $seed"; fi >>"$record"
+        fi
     else
         failed=$((failed + 1))
         echo "FAIL $id: $verdict"
