@@ -90,16 +90,17 @@ static const char *expand_braces(struct expansion *out, const char *text, int de
                      "found \"${%.60s\", expected ${NAME} or ${NAME:-default}; write $$ for a dollar sign",
                      text);
     }
+    char modifier = *sign;
     const char *value = look_up(out, name);
     bool is_set = value && !(has_colon && value[0] == '\0');
     const char *word =
-        compose_format(out->reader, "%.*s", *sign == '}' ? 0 : (int)(end - sign - 1), sign + 1);
-    if (*sign == '?' && !is_set) {
+        compose_format(out->reader, "%.*s", modifier == '}' ? 0 : (int)(end - sign - 1), sign + 1);
+    if (modifier == '?' && !is_set) {
         compose_fail(out->reader, out->line, "the variable %.100s is required: %.200s", name, word);
     }
-    if (*sign == '+' ? is_set : !is_set) {
+    if (modifier == '+' ? is_set : !is_set) {
         expand(out, word, depth + 1);
-    } else if (*sign != '+') {
+    } else if (modifier != '+') {
         put(out, value, strlen(value));
     }
     return end + 1;

@@ -128,7 +128,7 @@ static void make_times(struct history *history)
 
 static void make_history(struct history *history)
 {
-    bool has_effect[TXNS];
+    bool has_effect[TXNS] = {0};
     uint32_t disorder = below(5);
     uint32_t key_count = 1 + below(KEYS);
     uint32_t append_share = 1 + below(3);

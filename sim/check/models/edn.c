@@ -120,7 +120,7 @@ static void put_operation(const struct writer *writer, const struct check_txn *t
     const struct check_txns *txns = writer->txns;
     bool is_single = txn->step_count == 1 && txns->model != CHECK_TXN_LIST_APPEND;
     const struct check_txn_step *first = is_single ? &txns->steps[txn->first_step] : NULL;
-    if (first && txns->model != CHECK_TXN_LOG) {
+    if (is_single && txns->model != CHECK_TXN_LOG) {
         (void)fprintf(writer->file, ", :f :%s, :value ", function_of(txns, first));
         put_operand(writer, first);
         if (txns->model != CHECK_TXN_BANK && txns->keys[first->key].name != 0) {
@@ -128,7 +128,7 @@ static void put_operation(const struct writer *writer, const struct check_txn *t
         }
         return;
     }
-    bool is_named = first && (first->kind == CHECK_STEP_APPEND || first->kind == CHECK_STEP_POLL);
+    bool is_named = is_single && (first->kind == CHECK_STEP_APPEND || first->kind == CHECK_STEP_POLL);
     (void)fprintf(writer->file, ", :f :%s, :value [", is_named ? function_of(txns, first) : "txn");
     for (uint32_t i = 0; i < txn->step_count; i++) {
         (void)fputs(i > 0 ? " " : "", writer->file);
