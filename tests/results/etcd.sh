@@ -33,8 +33,8 @@ has 'put "k" = "3" ← ok'
 has 'update a member (m1): in flight$'
 has 'put "k" = "pending": in flight$'
 
-"$faultline" run "$root/scenarios/servers/etcd/renewal-by-deposed-leader.lua" --server etcd --server-binary "$etcd" --seed 1 \
-    --html report.html >out || has "renew lease .* ← ok, .*, from $(sed -n 's/.* (\(m.\) acknowledged a TTL.*/\1/p' out)\$"
+on_etcd 1 'acknowledged a TTL' run "$root/scenarios/servers/etcd/renewal-by-deposed-leader.lua" --seed 1 --html report.html
+has "renew lease .* ← ok, .*, from $(sed -n 's/.* (\(m.\) acknowledged a TTL.*/\1/p' out | head -n 1)\$"
 has ' 1 run · ' report.html
 has 'timer stall</th>\(<td class="never"></td>\)*</tr>' report.html
 has '<th scope="row">MsgHeartbeat</th>\(<td class="never"></td>\)*<td>[1-9][0-9]*</td><td class="never">' report.html
