@@ -28,7 +28,9 @@ compile() {
     [ -f "$input" ] || input=$source/$1
     object=$out/patched/$(echo "$1" | tr / _).o
     eval "set -- $command"
-    "$@" -w -fno-lto -iquote "$out/patched" -o "$object" -c "$input"
+    # A mutant may cause warnings, but not these: its bug would then be another one, and gcc 14 refuses them.
+    "$@" -Wno-error -Werror=implicit -Werror=int-conversion -Werror=incompatible-pointer-types \
+        -fno-lto -iquote "$out/patched" -o "$object" -c "$input"
 }
 case $file in
 *.c) compile "$file" ;;
