@@ -69,8 +69,10 @@ on go-moved 2 'is inlined.*such as .*step' run case.lua
 write_case 'at("before:func step", function() end)'
 on go-unknown 2 'cannot read which functions this Go program has inlined' run case.lua
 write_case 'sleep(1)'
-# Its runtime fails too, in a way that depends on the version of Go, so only the warning counts.
-"$faultline" run case.lua --coverage unknown.info --server d.lua --server-binary ./go-unknown >out 2>&1 || true
+# Its runtime fails too, in a way that depends on the version of Go.
+status=0
+"$faultline" run case.lua --coverage unknown.info --server d.lua --server-binary ./go-unknown >out 2>&1 || status=$?
+[ "$status" = 1 ] || [ "$status" = 2 ] || fail "a damaged Go program: status $status, expected 1 or 2"
 has 'inlined functions cannot be read'
 write_case 'sleep(0.05); at("before:func step", { nth = 1, hold = 1*s }, function() note("entered") end); sleep(2)'
 on go-stripped 0 'held for 1000 ms before main' replay case.lua --seed 1 -v
