@@ -94,15 +94,19 @@ local function renewals()
   expect(not causes.proxy_repeats_renewal(proxied(event(6, "m2", "role", "leads", { term = 3 }))))
   expect(not causes.proxy_repeats_renewal(proxied(event(4, "m2", "role", "leads", { term = 3 }))))
 
-  local function renewed_at(time)
+  local function renewed_at(time, extra)
     return run_of("", ("lease abcd (m1 acknowledged a TTL of 310 s for a request sent at %.3f s)"):format(time), {
       event(0, "m1", "log", "$ etcd --enable-lease-checkpoint"), event(2, "c1", "return", "← ok, lease abcd"),
-      event(306, "m2", "role", "leads"),
+      event(306, "m2", "role", "leads"), extra,
     })
   end
   expect(causes.checkpoint_after_renewal(renewed_at(302.4)))
   expect(not causes.checkpoint_after_renewal(renewed_at(301)))
   expect(not causes.checkpoint_after_renewal(renewed_at(304)))
+  local function transfer(from, to) return event(from, "c2", "invoke", "transfer leader", { reply = { time = to } }) end
+  expect(causes.checkpoint_after_renewal(renewed_at(304, transfer(303, 305))))
+  expect(not causes.checkpoint_after_renewal(renewed_at(304, transfer(303, 303.9))))
+  expect(not causes.checkpoint_after_renewal(renewed_at(304, transfer(304.1, 305))))
 
   local function dropped_at(time)
     return run_of("", "but 5 s were left at 3.000 s", { event(time, "m1", "log", "ignoring conf change") })
