@@ -29,6 +29,7 @@ faultline_label(sim/check "check_.*" "clients_(leases|others_checks|rewrites|sta
 faultline_label(sim/cmd cli help "input_.*" bundle campaign_defaults results sweep trace server_commands)
 faultline_label(sim/compat installed released)
 faultline_label(sim/compose "compose_(containers|differential|files|fuzz)")
+faultline_label(sim/debug debug_moment debug_stack_list gdb_protocol debugger_gdb debugger_walks_subject)
 faultline_label(sim/disk "sim_disk.*" linux_journal linux_storage)
 faultline_label(sim/explain explain server_functions)
 faultline_label(sim/guest "cores_(bugs|checked|legal_raft|runtime|rust|tools|wrong)")
@@ -37,8 +38,7 @@ faultline_label(sim/linux "linux_(call_table|calls|go_monitor|host|journal|machi
     "server_(checkpoints|determinism|digests|hosts)" debugger_walks_subject)
 faultline_label(sim/script "script_.*" catalogue_drivers catalogue_note editor input_warnings workloads_guarded)
 faultline_label(sim/server "server_(claims|digests|drivers|errors|etcd|http|processes|replay|scenarios|tls)"
-    "verdicts_(crash|exit_table|members|restore)" clients_decoders debug_moment debug_stack_list etcd_wal_file gdb_protocol
-    debugger_walks_subject)
+    "verdicts_(crash|exit_table|members|restore)" clients_decoders etcd_wal_file)
 faultline_label(sim/shrink shrink campaign_reduce server_shared_boots)
 faultline_label(sim/symbols server_functions debugger_gdb)
 faultline_label(sim/target script_golden cores_legal_raft server_scenarios workloads_guarded)

@@ -47,7 +47,8 @@ BEGIN {
     allow("sim/trace", "core/ sim/base/ sim/check/utf8.h sim/world/options.h")
     allow("sim/world", "core/ sim/check/workloads/operations.h sim/check/models/ sim/base/ sim/check/check.h sim/check/utf8.h sim/check/client/final_reads.h sim/disk/disk.h sim/disk/chosen_files.h sim/guest/ sim/trace/ sim/target/target.h")
     allow("sim/target", "core/ sim/check/models/ sim/base/ sim/check/selection.h sim/guest/ sim/world/")
-    allow("sim/server", "core/ sim/check/models/ sim/base/ sim/disk/chosen_files.h sim/check/check.h sim/check/client/other_clients.h sim/linux/contacts.h sim/linux/control.h sim/check/signature.h sim/check/utf8.h sim/compose/compose.h sim/image/catalog.h sim/image/image.h sim/linux/container.h sim/symbols/symbols.h sim/symbols/debugging.h sim/linux/linux.h sim/linux/inspect.h sim/script/ sim/target/ sim/world/")
+    allow("sim/server", "core/ sim/check/models/ sim/base/ sim/disk/chosen_files.h sim/check/check.h sim/check/client/other_clients.h sim/linux/contacts.h sim/linux/control.h sim/check/signature.h sim/check/utf8.h sim/compose/compose.h sim/debug/debug.h sim/image/catalog.h sim/image/image.h sim/linux/container.h sim/symbols/symbols.h sim/symbols/debugging.h sim/linux/linux.h sim/linux/inspect.h sim/script/ sim/target/ sim/world/")
+    allow("sim/debug", "core/base/ sim/base/ sim/linux/inspect.h sim/script/script.h sim/server/ sim/symbols/debugging.h")
     allow("sim/compat", "core/ sim/ reports/")
     allow("sim/script", "core/ sim/check/models/ sim/base/ sim/check/check.h sim/check/signature.h sim/trace/record.h sim/world/ sim/target/target.h sim/target/capabilities.def")
     allow("sim/campaign", "core/ sim/check/models/ sim/base/ sim/check/check.h sim/check/judges.def sim/check/signature.h sim/check/utf8.h sim/script/ sim/trace/call_text.h sim/trace/events.def sim/trace/record.h sim/world/ sim/target/target.h")
@@ -101,6 +102,8 @@ function fits(target, pattern) {
     good = folder_of($2) == folder
     # Targets implement the machines of a world, so they see its inside.
     is_friend = folder == "sim/compat" || (folder ~ /^sim\/(target|server)$/ && $2 == "sim/world/inside.h")
+    # The debugger looks into the machines of the server target.
+    is_friend = is_friend || (folder == "sim/debug" && $2 == "sim/server/state.h")
     # Drivers run in the sandbox of scenarios.
     is_friend = is_friend || ($1 ~ /^sim\/server\/lua\// && $2 == "sim/script/state.h")
     if (!good && !is_friend && $2 ~ /\/(state|inside)\.h$/) {

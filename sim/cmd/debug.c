@@ -10,7 +10,7 @@
 #include "sim/cmd/inspect.h"
 #include "sim/cmd/recorded.h"
 #include "sim/cmd/usage.h"
-#include "sim/server/arguments.h"
+#include "sim/server/machine/arguments.h"
 
 #include <errno.h>
 #include <limits.h>

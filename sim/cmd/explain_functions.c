@@ -4,7 +4,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/explain/experiments.h"
-#include "sim/server/functions.h"
+#include "sim/server/host/functions.h"
 
 #include <stdlib.h>
 #include <string.h>

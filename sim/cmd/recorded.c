@@ -2,7 +2,7 @@
 #include "sim/cmd/recorded.h"
 
 #include "sim/campaign/print.h"
-#include "sim/server/inputs.h"
+#include "sim/server/host/inputs.h"
 #include "sim/server/server.h"
 
 #include <string.h>

@@ -5,7 +5,7 @@
 #include "sim/campaign/print.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/find.h"
-#include "sim/server/arguments.h"
+#include "sim/server/machine/arguments.h"
 #include "sim/server/server.h"
 
 #include <inttypes.h>

@@ -3,7 +3,7 @@
 #include "sim/cmd/server_get.h"
 
 #include "sim/cmd/embedded.h"
-#include "sim/server/cache.h"
+#include "sim/server/host/cache.h"
 
 #include <spawn.h>
 #include <stdio.h>

@@ -12,7 +12,7 @@
 #include "sim/guest/load.h"
 #include "sim/script/catalogue/catalogue.h"
 #include "sim/script/catalogue/note.h"
-#include "sim/server/cache.h"
+#include "sim/server/host/cache.h"
 #include "sim/server/server.h"
 
 #include <glob.h>

@@ -3,7 +3,7 @@
 #include "sim/cmd/workflow.h"
 
 #include "sim/script/compose/compose.h"
-#include "sim/server/cache.h"
+#include "sim/server/host/cache.h"
 
 #include <assert.h>
 #include <regex.h>

@@ -46,17 +46,10 @@ add_library(faultline_server STATIC
     ${voidstar}.c
     ${generated}
     ${modules}
-    addresses.c
     apps/http.c
     apps/process.c
     apps/programs.c
-    arguments.c
-    binaries.c
-    buffer.c
-    cache.c
     clients.c
-    emulation.c
-    crash.c
     etcd/backup.c
     etcd/command.c
     etcd/etcd.c
@@ -82,19 +75,20 @@ add_library(faultline_server STATIC
     etcd/wal_file.c
     etcd/watches.c
     evidence.c
+    exits/crash.c
     exits/damage.c
     exits/planted.c
     exits/removals.c
     exits/table.c
-    file_hash.c
-    functions.c
-    grpc.c
-    grpc_tap.c
-    http_parser.c
-    identity.c
-    images.c
-    inputs.c
-    lifecycle.c
+    host/binaries.c
+    host/cache.c
+    host/file_hash.c
+    host/functions.c
+    host/identity.c
+    host/images.c
+    host/inputs.c
+    host/mounts.c
+    host/probe.c
     lua/events.c
     lua/host_files.c
     lua/http.c
@@ -102,25 +96,31 @@ add_library(faultline_server STATIC
     lua/open.c
     lua/requests.c
     lua/sandbox.c
-    mounts.c
-    names.c
-    node.c
+    machine/addresses.c
+    machine/arguments.c
+    machine/emulation.c
+    machine/lifecycle.c
+    machine/names.c
+    machine/node.c
+    machine/points.c
+    machine/processes.c
+    machine/spawn.c
+    machine/tools.c
     others.c
-    points.c
-    probe.c
-    processes.c
+    protocols/buffer.c
+    protocols/grpc.c
+    protocols/grpc_tap.c
+    protocols/http_parser.c
     sdk/assertions.c
     sdk/lenient_json.c
     sdk/outputs.c
     server.c
-    spawn.c
     status.c
     tls/certificates.c
     tls/entropy.c
     tls/key_log.c
     tls/stream.c
-    tls/tap.c
-    tools.c)
+    tls/tap.c)
 target_include_directories(faultline_server SYSTEM PUBLIC ${CMAKE_CURRENT_BINARY_DIR})
 target_link_libraries(faultline_server PUBLIC faultline_image faultline_symbols faultline::sim
     PRIVATE faultline_strict PkgConfig::FAULTLINE_GRPC PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_LUA)

@@ -4,7 +4,7 @@
 #define SIM_SERVER_DRIVER_H
 
 #include "sim/linux/linux.h"
-#include "sim/server/arguments.h"
+#include "sim/server/machine/arguments.h"
 #include "sim/target/target.h"
 #include "sim/world/exit_messages.h"
 

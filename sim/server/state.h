@@ -3,12 +3,12 @@
 #ifndef SIM_SERVER_STATE_H
 #define SIM_SERVER_STATE_H
 
-#include "sim/server/binaries.h"
-#include "sim/server/buffer.h"
-#include "sim/server/crash.h"
 #include "sim/server/driver.h"
+#include "sim/server/exits/crash.h"
 #include "sim/server/exits/exits.h"
-#include "sim/server/inputs.h"
+#include "sim/server/host/binaries.h"
+#include "sim/server/host/inputs.h"
+#include "sim/server/protocols/buffer.h"
 #include "sim/world/inside.h"
 
 #define SERVER_MS UINT64_C(1000000)

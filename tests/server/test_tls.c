@@ -1,7 +1,7 @@
 /* The passive decrypter, on a real handshake between two OpenSSL ends and on seeded damage to it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/random.h"
-#include "sim/server/buffer.h"
+#include "sim/server/protocols/buffer.h"
 #include "sim/server/tls/tap.h"
 
 #include <criterion/criterion.h>

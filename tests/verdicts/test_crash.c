@@ -2,8 +2,8 @@
 #include "sim/base/random.h"
 #include "sim/check/signature.h"
 #include "sim/check/utf8.h"
-#include "sim/server/buffer.h"
-#include "sim/server/crash.h"
+#include "sim/server/exits/crash.h"
+#include "sim/server/protocols/buffer.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>

@@ -4,8 +4,8 @@
 #include "sim/server/apps/apps.h"
 
 #include "sim/base/memory.h"
-#include "sim/server/http_parser.h"
 #include "sim/server/others.h"
+#include "sim/server/protocols/http_parser.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

@@ -4,8 +4,8 @@
 #include "sim/server/apps/apps.h"
 
 #include "sim/linux/control.h"
+#include "sim/server/machine/processes.h"
 #include "sim/server/others.h"
-#include "sim/server/processes.h"
 #include "sim/server/sdk/sdk.h"
 #include "sim/server/services/services.h"
 

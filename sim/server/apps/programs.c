@@ -5,9 +5,9 @@
 #include "sim/server/apps/apps.h"
 
 #include "sim/base/memory.h"
-#include "sim/server/identity.h"
-#include "sim/server/images.h"
-#include "sim/server/mounts.h"
+#include "sim/server/host/identity.h"
+#include "sim/server/host/images.h"
+#include "sim/server/host/mounts.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -6,7 +6,7 @@
 #include "sim/check/client/other_clients.h"
 #include "sim/server/etcd/codec.h"
 #include "sim/server/etcd/protobuf.h"
-#include "sim/server/grpc.h"
+#include "sim/server/protocols/grpc.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -6,8 +6,8 @@
 
 #include "sim/server/etcd/etcd.h"
 #include "sim/server/etcd/request_decoder.h"
-#include "sim/server/grpc_tap.h"
 #include "sim/server/others.h"
+#include "sim/server/protocols/grpc_tap.h"
 
 /* One connection. */
 struct etcd_observer {

@@ -2,9 +2,9 @@
 #include "sim/server/etcd/rafthttp.h"
 
 #include "sim/base/memory.h"
-#include "sim/server/buffer.h"
 #include "sim/server/etcd/protobuf.h"
-#include "sim/server/http_parser.h"
+#include "sim/server/protocols/buffer.h"
+#include "sim/server/protocols/http_parser.h"
 
 #include <ctype.h>
 #include <stdio.h>

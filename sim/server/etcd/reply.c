@@ -3,7 +3,7 @@
 #include "sim/server/etcd/codec.h"
 
 #include "sim/server/etcd/protobuf.h"
-#include "sim/server/grpc.h"
+#include "sim/server/protocols/grpc.h"
 
 /* Parts of etcd's error messages; the first match counts. */
 static const struct {

@@ -3,8 +3,8 @@
 
 #include "core/wire/auth.h"
 #include "sim/check/client/other_clients.h"
-#include "sim/server/buffer.h"
 #include "sim/server/etcd/protobuf.h"
+#include "sim/server/protocols/buffer.h"
 
 #define ETCD(name) "etcdserverpb." name
 #define NONE WIRE_REQUEST_KIND_COUNT

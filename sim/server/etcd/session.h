@@ -4,7 +4,7 @@
 #define SIM_SERVER_ETCD_SESSION_H
 
 #include "sim/server/etcd/etcd.h"
-#include "sim/server/grpc.h"
+#include "sim/server/protocols/grpc.h"
 
 enum { ETCD_TOKENS_MAX = 3 }; /* Tried for one request. */
 

@@ -4,8 +4,8 @@
 #include "sim/server/etcd/wal_file.h"
 
 #include "core/base/crc32c.h"
-#include "sim/server/buffer.h"
 #include "sim/server/etcd/protobuf.h"
+#include "sim/server/protocols/buffer.h"
 
 #include <inttypes.h>
 

@@ -3,7 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 
-#include "sim/server/processes.h"
+#include "sim/server/machine/processes.h"
 #include "sim/world/application.h"
 
 #include <assert.h>

@@ -2,7 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 
-#include "sim/server/processes.h"
+#include "sim/server/machine/processes.h"
 #include "sim/server/services/services.h"
 #include "sim/world/application.h"
 #include "sim/world/plant/plant.h"

@@ -5,7 +5,7 @@
 #include "sim/server/state.h"
 
 #include "sim/check/signature.h"
-#include "sim/server/processes.h"
+#include "sim/server/machine/processes.h"
 #include "sim/server/services/services.h"
 #include "sim/world/application.h"
 

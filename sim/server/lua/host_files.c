@@ -3,9 +3,9 @@
 #define _XOPEN_SOURCE 700
 #include "sim/server/lua/lua_driver.h"
 
-#include "sim/server/file_hash.h"
-#include "sim/server/images.h"
-#include "sim/server/mounts.h"
+#include "sim/server/host/file_hash.h"
+#include "sim/server/host/images.h"
+#include "sim/server/host/mounts.h"
 
 #include <dirent.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/lua/lua_driver.h"
 
-#include "sim/server/http_parser.h"
+#include "sim/server/protocols/http_parser.h"
 
 #define PARSER_TYPE "http parser"
 

@@ -6,8 +6,8 @@
 #include "sim/base/memory.h"
 #include "sim/script/bindings/operation.h"
 #include "sim/script/needs.h"
-#include "sim/server/identity.h"
-#include "sim/server/inputs.h"
+#include "sim/server/host/identity.h"
+#include "sim/server/host/inputs.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -6,8 +6,8 @@
 #include "core/base/hash.h"
 #include "sim/base/memory.h"
 #include "sim/check/utf8.h"
-#include "sim/server/cache.h"
-#include "sim/server/mounts.h"
+#include "sim/server/host/cache.h"
+#include "sim/server/host/mounts.h"
 #include "sim/server/sdk/sdk.h"
 
 #include <assert.h>

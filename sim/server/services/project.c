@@ -5,9 +5,9 @@
 
 #include "sim/base/memory.h"
 #include "sim/compose/compose.h"
-#include "sim/server/cache.h"
-#include "sim/server/identity.h"
-#include "sim/server/mounts.h"
+#include "sim/server/host/cache.h"
+#include "sim/server/host/identity.h"
+#include "sim/server/host/mounts.h"
 
 #include <assert.h>
 #include <stdarg.h>

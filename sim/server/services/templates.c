@@ -3,7 +3,7 @@
 #define _GNU_SOURCE
 #include "sim/server/services/inside.h"
 
-#include "sim/server/mounts.h"
+#include "sim/server/host/mounts.h"
 
 #include <dirent.h>
 #include <stdio.h>

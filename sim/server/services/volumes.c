@@ -5,7 +5,7 @@
 #include "sim/server/services/inside.h"
 
 #include "sim/base/memory.h"
-#include "sim/server/mounts.h"
+#include "sim/server/host/mounts.h"
 
 #include <assert.h>
 #include <fts.h>

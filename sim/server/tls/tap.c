@@ -5,7 +5,7 @@
 
 #include "core/base/sha256.h"
 #include "sim/base/memory.h"
-#include "sim/server/buffer.h"
+#include "sim/server/protocols/buffer.h"
 #include "sim/server/tls/key_log.h"
 
 #include <openssl/ec.h>

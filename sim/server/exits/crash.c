@@ -1,0 +1,329 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "sim/server/exits/crash.h"
+
+#include "sim/check/signature.h"
+
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+
+enum { LATER_LINES_MAX = 20 };
+
+#define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.$"
+
+static const char *after_prefix(const char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : NULL;
+}
+
+static const char *after(const char *text, const char *marker)
+{
+    const char *at = text ? strstr(text, marker) : NULL;
+    return at ? at + strlen(marker) : NULL;
+}
+
+static bool starts_with_any(const char *text, const char *const *prefixes)
+{
+    while (*prefixes && !after_prefix(text, *prefixes)) {
+        prefixes++;
+    }
+    return *prefixes != NULL;
+}
+
+static void set_message(struct server_crash *crash, const char *prefix, const char *text, size_t size)
+{
+    (void)snprintf(crash->message, sizeof crash->message, "%s%.*s", prefix, (int)size, text);
+    crash->is_bad_access =
+        strstr(crash->message, "nil pointer dereference") || strstr(crash->message, "NullPointerException") ||
+        strstr(crash->message, "unexpected fault address") || strstr(crash->message, "SIGSEGV");
+}
+
+/* Keeps the end, which names the function or the line. */
+static void set_frame(struct server_crash *crash, const char *text, size_t size)
+{
+    size_t skipped = size >= sizeof crash->frame ? size - sizeof crash->frame + 1 : 0;
+    (void)snprintf(crash->frame, sizeof crash->frame, "%.*s", (int)(size - skipped), text + skipped);
+}
+
+static void begin(struct server_crash *crash, enum server_crash_state state, bool is_final, uint64_t now_ns)
+{
+    *crash =
+        (struct server_crash){.state = state, .is_final = is_final, .seen_ns = now_ns, .error = crash->error};
+}
+
+/* "go.etcd.io/etcd/server/v3/lease.(*lessor).Renew(0xc0, {0x1, 0x2})". The runtime and loggers only raise
+ * the panic, so the frame that matters is their caller. */
+static void see_go_frame(struct server_crash *crash, const char *line)
+{
+    static const char *const raisers[] = {"panic(",
+                                          "runtime.",
+                                          "runtime/",
+                                          "internal/",
+                                          "log.",
+                                          "go.uber.org/zap",
+                                          "github.com/coreos/pkg/capnslog",
+                                          "k8s.io/klog",
+                                          NULL};
+    const char *arguments = strrchr(line, '(');
+    if (line[0] == ' ' || !arguments || starts_with_any(line, raisers) || strstr(line, "Logger).Panic")) {
+        return;
+    }
+    const char *name = line;
+    for (const char *at = line; at < arguments && *at != '[' && *at != '('; at++) {
+        name = *at == '/' ? at + 1 : name;
+    }
+    set_frame(crash, name, (size_t)(arguments - name));
+    crash->state = SERVER_CRASH_COMPLETE;
+}
+
+/* Since Rust 1.73 the place comes first and the message on the next line; before, it was
+ * "'MESSAGE', PLACE". The column is dropped. */
+static void see_rust_panic(struct server_crash *crash, const char *rest, uint64_t now_ns)
+{
+    const char *quote = rest[0] == '\'' ? strrchr(rest, '\'') : NULL;
+    const char *place = quote && quote > rest ? after_prefix(quote, "', ") : NULL;
+    begin(crash, rest[0] == '\'' ? SERVER_CRASH_COMPLETE : SERVER_CRASH_RUST_MESSAGE, false, now_ns);
+    if (rest[0] == '\'') {
+        set_message(crash, "panic: ", rest + 1, place ? (size_t)(quote - rest - 1) : strlen(rest + 1));
+    } else {
+        set_message(crash, "panic", "", 0);
+        place = rest;
+    }
+    if (place) {
+        size_t size = strcspn(place, ":");
+        set_frame(crash, place, size + (place[size] == ':' ? 1 + strcspn(place + size + 1, ":") : 0));
+    }
+}
+
+/* `  File "/app/worker.py", line 12, in main`, innermost last, and then the exception. */
+static void see_python(struct server_crash *crash, const char *line)
+{
+    const char *path = after_prefix(line, "  File \"");
+    const char *number = after(path, "\", line ");
+    if (number) {
+        const char *name = path;
+        char frame[2 * sizeof crash->frame];
+        for (const char *at = path; *at != '"'; at++) {
+            name = *at == '/' ? at + 1 : name;
+        }
+        (void)snprintf(frame, sizeof frame, "%.*s:%.*s", (int)strcspn(name, "\""), name,
+                       (int)strcspn(number, ","), number);
+        set_frame(crash, frame, strlen(frame));
+    } else if (line[0] != ' ') {
+        set_message(crash, "", line, strlen(line));
+        crash->state = SERVER_CRASH_COMPLETE;
+    }
+}
+
+/* The exception that a Java stack trace would start with, or NULL. */
+static const char *java_exception(const char *line)
+{
+    const char *name = after_prefix(line, "Exception in thread \"") ? after(line, "\" ") : NULL;
+    name = name ? name : after_prefix(line, "Caused by: ");
+    name = name ? name : line;
+    size_t size = strspn(name, NAME_CHARACTERS);
+    return size > 0 && (name[size] == ':' || name[size] == '\0') ? name : NULL;
+}
+
+/* The first frame outside the JDK, of the last cause. */
+static bool see_java(struct server_crash *crash, const char *line, uint64_t now_ns)
+{
+    static const char *const libraries[] = {"java.", "javax.", "jdk.", "sun.", NULL};
+    const char *frame = line[0] == ' ' ? after_prefix(line + strspn(line, " "), "at ") : NULL;
+    if (frame && crash->exception[0] != '\0') {
+        char exception[sizeof crash->exception];
+        memcpy(exception, crash->exception, sizeof exception);
+        begin(crash, SERVER_CRASH_JAVA_FRAMES, false, now_ns);
+        set_message(crash, "", exception, strlen(exception));
+    }
+    if (frame && crash->state == SERVER_CRASH_JAVA_FRAMES && !starts_with_any(frame, libraries)) {
+        set_frame(crash, frame, strlen(frame));
+        crash->state = SERVER_CRASH_COMPLETE;
+    }
+    const char *exception = java_exception(line);
+    (void)snprintf(crash->exception, sizeof crash->exception, "%s", exception ? exception : "");
+    return frame != NULL;
+}
+
+/* glibc's assert, libstdc++'s terminate and HotSpot's error report. Returns whether the line was one. */
+static bool see_native(struct server_crash *crash, const char *line, uint64_t now_ns)
+{
+    const char *assertion = strstr(line, ": Assertion `");
+    const char *thrown = after_prefix(line, "terminate called after throwing an instance of ");
+    const char *what = after_prefix(line, "  what():  ");
+    if (assertion) {
+        const char *place = after(line, ": ");
+        begin(crash, SERVER_CRASH_COMPLETE, true, now_ns);
+        set_message(crash, "", assertion + 2, strlen(assertion + 2));
+        set_frame(crash, place, place < assertion ? (size_t)(assertion - place) : 0);
+    } else if (thrown) {
+        begin(crash, SERVER_CRASH_COMPLETE, false, now_ns);
+        set_message(crash, "uncaught ", thrown, strlen(thrown));
+    } else if (what && after_prefix(crash->message, "uncaught ")) {
+        size_t used = strlen(crash->message);
+        (void)snprintf(crash->message + used, sizeof crash->message - used, ": %s", what);
+    } else if (after_prefix(line, "#  SIG")) {
+        begin(crash, SERVER_CRASH_COMPLETE, false, now_ns);
+        set_message(crash, "fatal error in the JVM: ", line + 3, strcspn(line + 3, " "));
+    } else if (after_prefix(line, "# Problematic frame:") && crash->message[0] != '\0') {
+        crash->state = SERVER_CRASH_JVM_FRAME;
+    } else {
+        return false;
+    }
+    return true;
+}
+
+/* The top frame of a panic that was raised again is only the handler. The first panic's frames lie below it. */
+static void pass_recovery(struct server_crash *crash, const char *line)
+{
+    if (after_prefix(line, "goroutine ")) {
+        crash->recovery_count = 0;
+    } else if (crash->recovery_count > 0 && after_prefix(line, "panic(")) {
+        crash->recovery_count--;
+        if (crash->last_frame[0] == '\0') {
+            memcpy(crash->last_frame, crash->frame, sizeof crash->frame);
+        }
+        crash->state = SERVER_CRASH_GO_FRAMES;
+    }
+}
+
+static bool continue_report(struct server_crash *crash, const char *line)
+{
+    switch (crash->state) {
+    case SERVER_CRASH_GO_HEADER:
+        crash->recovery_count += after_prefix(line, " panic: ") != NULL;
+        crash->state = after_prefix(line, "goroutine ") ? SERVER_CRASH_GO_FRAMES : crash->state;
+        crash->is_final = crash->state == SERVER_CRASH_GO_FRAMES;
+        return crash->is_final || (after_prefix(line, "fatal error: ") && crash->is_bad_access);
+    case SERVER_CRASH_GO_FRAMES:
+        see_go_frame(crash, line);
+        return true;
+    case SERVER_CRASH_RUST_MESSAGE:
+        set_message(crash, "panic: ", line, strlen(line));
+        crash->state = SERVER_CRASH_COMPLETE;
+        return true;
+    case SERVER_CRASH_PYTHON_FRAMES:
+        see_python(crash, line);
+        return true;
+    case SERVER_CRASH_JVM_FRAME:
+        line += strspn(line, "# ");
+        set_frame(crash, line, strlen(line));
+        crash->state = SERVER_CRASH_COMPLETE;
+        crash->is_final = true;
+        return true;
+    case SERVER_CRASH_NONE:
+    case SERVER_CRASH_JAVA_FRAMES:
+        break;
+    case SERVER_CRASH_COMPLETE:
+        pass_recovery(crash, line);
+        break;
+    }
+    return crash->is_final;
+}
+
+/* Of fatal lines the first is the cause; of others the last. */
+static void see_error(struct server_error_line *error, const char *line, uint64_t now_ns)
+{
+    enum sim_severity severity = sim_line_severity((const uint8_t *)line, strlen(line));
+    bool is_graver =
+        severity > error->severity || (severity == error->severity && severity != SIM_LINE_FATAL);
+    if (severity != SIM_LINE_PLAIN && (is_graver || now_ns - error->seen_ns > SIM_ERROR_RECENT_NS)) {
+        *error = (struct server_error_line){.severity = severity, .seen_ns = now_ns};
+        (void)snprintf(error->text, sizeof error->text, "%s", line + strspn(line, " "));
+        /* A quotation that does not fit is data, which would give every run its own signature. */
+        char *quote = strrchr(error->text, '"');
+        if (quote && quote > error->text && quote[-1] == ' ' && strlen(line) >= sizeof error->text) {
+            quote[-1] = '\0';
+        }
+    }
+}
+
+void server_crash_see(struct server_crash *crash, const char *line, uint64_t now_ns)
+{
+    static const char *const go_starts[] = {"panic: ", "fatal error: ", "unexpected fault address", NULL};
+    see_error(&crash->error, line, now_ns);
+    if (continue_report(crash, line) || see_native(crash, line, now_ns)) {
+        return;
+    }
+    const char *rust = after_prefix(line, "thread '") ? after(line, " panicked at ") : NULL;
+    if (starts_with_any(line, go_starts)) {
+        begin(crash, SERVER_CRASH_GO_HEADER, false, now_ns);
+        set_message(crash, "", line, strlen(line));
+        crash->recovery_count = strstr(line, " [recovered, repanicked]") != NULL;
+    } else if (rust) {
+        /* Other threads often panic in turn, on a poisoned lock or a closed channel. */
+        if (!after_prefix(crash->message, "panic") || !server_crash_is_recent(crash, now_ns)) {
+            see_rust_panic(crash, rust, now_ns);
+        }
+    } else if (after_prefix(line, "Traceback (most recent call last):")) {
+        begin(crash, SERVER_CRASH_PYTHON_FRAMES, false, now_ns);
+    } else if (!see_java(crash, line, now_ns) && line[0] != ' ' && line[0] != '#') {
+        crash->later_line_count++;
+    }
+}
+
+bool server_crash_is_recent(const struct server_crash *crash, uint64_t now_ns)
+{
+    return crash->message[0] != '\0' && (crash->is_final || (now_ns - crash->seen_ns <= SIM_ERROR_RECENT_NS &&
+                                                             crash->later_line_count <= LATER_LINES_MAX));
+}
+
+void server_crash_signal(struct server_crash *crash, int signal, const char *frame, uint64_t now_ns)
+{
+    bool is_fault = signal == SIGSEGV || signal == SIGBUS || signal == SIGILL || signal == SIGFPE;
+    /* A runtime that has explained itself ends by abort(), whose caller says nothing new. */
+    if (!server_crash_is_recent(crash, now_ns) || (is_fault && !crash->is_final)) {
+        begin(crash, SERVER_CRASH_COMPLETE, true, now_ns);
+        (void)snprintf(crash->message, sizeof crash->message, "signal %d", signal);
+        crash->is_bad_access = is_fault;
+    }
+    if (crash->frame[0] == '\0') {
+        set_frame(crash, frame, strlen(frame));
+    }
+}
+
+const char *server_crash_text(const struct server_crash *crash, const char *exit, uint64_t now_ns, char *out,
+                              size_t size)
+{
+    bool has_frame = crash->frame[0] != '\0';
+    if (!server_crash_is_recent(crash, now_ns)) {
+        (void)snprintf(out, size, "%s", exit);
+        return out;
+    }
+    /* A driver may have found the same message, and may have kept more of it. */
+    const char *text = after_prefix(crash->message, "panic: ");
+    const char *found = after_prefix(exit, "fatal: ");
+    bool is_same = (after_prefix(exit, crash->message) && !after_prefix(exit, "signal ")) ||
+                   (text && found && after_prefix(found, text));
+    bool has_note = !is_same && strcmp(exit, crash->message) != 0;
+    (void)snprintf(out, size, "%s%s%s%s%s%s%s%s", is_same ? exit : crash->message,
+                   has_frame ? CHECK_CRASH_FRAME : "", crash->frame, has_frame ? "]" : "",
+                   crash->last_frame[0] != '\0' ? CHECK_CRASH_HANDLER : "", crash->last_frame,
+                   has_note ? CHECK_CRASH_EXIT : "", has_note ? exit : "");
+    return out;
+}
+
+void server_crash_name_error(const struct server_crash *crash, uint64_t now_ns, char *text, size_t size)
+{
+    enum { ERROR_BYTES_MIN = 40 };
+    const struct server_error_line *error = &crash->error;
+    const char *number = after_prefix(text, "exit status ");
+    bool is_signal = !number;
+    number = number ? number : after_prefix(text, "signal ");
+    /* A signal's frame already tells crashes apart, and an error that the server survived would split them. */
+    if (!number || error->severity < (is_signal ? SIM_LINE_FATAL : SIM_LINE_FAILURE) ||
+        now_ns - error->seen_ns > SIM_ERROR_RECENT_NS || strstr(text, error->text)) {
+        return;
+    }
+    const char *rest = number + strspn(number, "0123456789");
+    bool has_note = strstr(rest, CHECK_CRASH_EXIT) != NULL;
+    char old[1024];
+    (void)snprintf(old, sizeof old, "%s%s", has_note ? "" : CHECK_CRASH_EXIT, has_note ? rest : text);
+    size_t used = (size_t)(rest - text);
+    size_t fixed = used + strlen(CHECK_CRASH_AFTER) + strlen(old) + 1;
+    if (fixed + ERROR_BYTES_MIN <= size) {
+        (void)snprintf(text + used, size - used, CHECK_CRASH_AFTER "%.*s%s", (int)(size - fixed), error->text,
+                       old);
+    }
+}

@@ -1,0 +1,116 @@
+/* Asks a program for its version or usage. It runs simulated, so that a program that ignores the
+ * argument and starts serving touches neither the network nor the files of the host. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/host/binaries.h"
+#include "sim/server/state.h"
+#include "sim/world/date.h"
+
+#include <stdio.h>
+
+enum { OUTPUT_BYTES_MAX = 1 << 20, RUNS_MAX = 2000 };
+
+struct probe {
+    uint64_t now_ns;
+    uint64_t due_ns;
+    bool is_over;
+    struct base_buffer output;
+};
+
+static uint64_t now(void *context)
+{
+    return ((const struct probe *)context)->now_ns;
+}
+
+static int64_t wall(void *context)
+{
+    int64_t epoch_ns = 0;
+    (void)sim_date_parse("", &epoch_ns);
+    return epoch_ns + (int64_t)now(context);
+}
+
+static uint64_t true_time(void *context, uint64_t monotonic_ns)
+{
+    (void)context;
+    return monotonic_ns;
+}
+
+static void arm(void *context, uint64_t time_ns)
+{
+    ((struct probe *)context)->due_ns = time_ns;
+}
+
+static void discard(void *context, uint32_t address, struct base_bytes packet)
+{
+    (void)context;
+    (void)address;
+    (void)packet;
+}
+
+static void output(void *context, int pid, int stream, struct base_bytes line)
+{
+    struct probe *probe = context;
+    (void)pid;
+    (void)stream;
+    server_buffer_add(&probe->output, line);
+    base_put_u8(&probe->output, '\n');
+    probe->is_over |= probe->output.size > OUTPUT_BYTES_MAX;
+}
+
+static struct linux_kernel *boot(struct probe *probe, const struct server_binary *binary)
+{
+    *probe =
+        (struct probe){.now_ns = SERVER_SECOND, .due_ns = UINT64_MAX, .output.allocator = &server_memory};
+    const struct linux_host host = {.context = probe,
+                                    .now = now,
+                                    .monotonic = now,
+                                    .wall = wall,
+                                    .true_time = true_time,
+                                    .arm = arm,
+                                    .transmit = discard,
+                                    .output = output};
+    const struct linux_options options = {.machine = 1, .address = server_address(1, 0), .host_name = "m1"};
+    struct linux_kernel *kernel = linux_kernel_new(&host, &options);
+    server_binaries_mount(binary->owner, kernel);
+    linux_kernel_mount(kernel, binary->path, binary->host_path, true);
+    return kernel;
+}
+
+bool server_probe_check(const struct server_binary *binary, char error[SERVER_ERROR_MAX])
+{
+    struct probe probe;
+    struct linux_error cause = {""};
+    struct linux_kernel *kernel = boot(&probe, binary);
+    bool is_usable = linux_kernel_check_program(kernel, binary->path, &cause);
+    linux_kernel_free(kernel);
+    (void)snprintf(error, SERVER_ERROR_MAX, "%s", cause.text);
+    return is_usable;
+}
+
+static char *run(const struct server_binary *binary, const struct linux_command *command)
+{
+    struct probe probe;
+    struct linux_error error;
+    struct linux_kernel *kernel = boot(&probe, binary);
+    probe.is_over = linux_kernel_spawn(kernel, command, &error) == 0;
+    for (int i = 0; i < RUNS_MAX && !probe.is_over && probe.due_ns != UINT64_MAX; i++) {
+        probe.now_ns = probe.due_ns;
+        probe.due_ns = UINT64_MAX;
+        (void)linux_kernel_run(kernel);
+    }
+    linux_kernel_free(kernel);
+    base_put_u8(&probe.output, '\0');
+    return (char *)probe.output.data;
+}
+
+char *server_probe(const struct server_binary *binary, const char *argument)
+{
+    const struct linux_command command = {.program = binary->path,
+                                          .arguments = (const char *[]){binary->name, argument, NULL}};
+    return run(binary, &command);
+}
+
+char *server_probe_command(const struct server_command *command)
+{
+    const struct linux_command start = server_kernel_command(command);
+    return run(command->binary, &start);
+}

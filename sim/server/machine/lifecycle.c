@@ -1,0 +1,171 @@
+/* Starts and ends a member's process. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/state.h"
+
+#include "core/base/hash.h"
+#include "sim/server/machine/processes.h"
+
+#include <assert.h>
+#include <signal.h>
+#include <stdio.h>
+
+static const struct server_binary *choose_binary(const struct server_node *node)
+{
+    const struct server_binaries *binaries = &node->server->binaries;
+    const char *name = node->machine->options.binary;
+    const struct server_binary *binary = name[0] ? server_binary_named(binaries, name) : binaries->initial;
+    if (!binary) {
+        char names[300];
+        server_binaries_list(binaries, names, sizeof names);
+        sim_world_halt(node->world, SIM_HALT_USAGE,
+                       "binary: found \"%s\", expected one of: %s. Add one with --server-binary NAME=PATH",
+                       name, names);
+    }
+    return binary;
+}
+
+static void check_process_limit(struct sim_world *world)
+{
+    uint32_t count = 0;
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        count += world->machines[number]->is_alive;
+    }
+    if (count > SERVER_PROCESSES_MAX) {
+        sim_world_halt(world, SIM_HALT_USAGE, "found more than %d running members, the limit for --server",
+                       SERVER_PROCESSES_MAX);
+    }
+}
+
+static uint64_t hash_command(const struct server_command *command)
+{
+    uint64_t hash = base_hash_bytes(0, base_bytes_of(command->binary->name));
+    for (uint32_t i = 0; i < command->arguments.count; i++) {
+        hash = base_hash_bytes(hash, base_bytes_of(command->arguments.items[i]));
+    }
+    return hash;
+}
+
+/* An image can also configure it through the environment. */
+static bool may_compact_itself(const struct server_node *node)
+{
+    bool may = node->server->binaries.image != NULL;
+    for (uint32_t i = 0; i < node->next.arguments.count; i++) {
+        const char *argument = node->next.arguments.items[i];
+        may = may || strstr(argument, "auto-compaction") || strstr(argument, "config-file");
+    }
+    return may;
+}
+
+static void spawn_server(struct server_node *node)
+{
+    if (may_compact_itself(node)) {
+        check_unobserved_compactions(node->world->check, node->world->now_ns);
+    }
+    node->command_hash = hash_command(&node->next);
+    node->pid = server_node_spawn(node, &node->next, (struct base_bytes){0});
+    node->server->driver->started(node);
+}
+
+/* A later flag overrides an earlier one, so the most specific come last. */
+static void add_arguments(const struct server_node *node, struct server_command *command)
+{
+    const char *own = node->machine->options.arguments;
+    (void)server_arguments_split(&command->arguments, node->server->options.arguments);
+    if (!server_arguments_split(&command->arguments, own)) {
+        sim_world_halt(node->world, SIM_HALT_USAGE, "args: found an unclosed quote in: %s", own);
+    }
+}
+
+void server_launch(struct server_node *node, struct server_command *command)
+{
+    if (node->pid == 0) {
+        add_arguments(node, command);
+        server_process_keep(node, 0, command);
+        node->pid = server_node_spawn(node, command, (struct base_bytes){0});
+    } else {
+        assert(node->sidecar_count < SERVER_SIDECARS_MAX);
+        server_process_keep(node, 1 + node->sidecar_count, command);
+        int pid = server_node_spawn(node, command, (struct base_bytes){0});
+        node->sidecars[node->sidecar_count++] = (struct server_sidecar){.pid = pid};
+    }
+    if (node->machine->is_leaving) { /* The request to stop came while the driver prepared the start. */
+        server_stop(node->machine);
+    }
+}
+
+void server_start(struct sim_machine *machine)
+{
+    struct sim_world *world = machine->world;
+    struct server_node *node = server_node_of(machine);
+    struct server_command before = {0};
+    server_node_boot(node);
+    server_status_reset(node);
+    server_exits_start(node);
+    if (machine->as_member.restore || machine->as_member.is_forced) {
+        server_forget_cluster(node);
+        node->has_lost_directory = false;
+    }
+    node->next.binary = choose_binary(node);
+    check_process_limit(world);
+    if (world->halt != SIM_HALT_NONE) {
+        return;
+    }
+    if (node->server->driver->start) {
+        node->server->driver->start(node);
+        return;
+    }
+    node->server->driver->command(node, &before, &node->next);
+    add_arguments(node, &node->next);
+    if (machine->as_member.restore) {
+        check_restoring(world->check, machine->number);
+        sim_disaster_started(machine);
+    } else if (machine->as_member.is_forced) {
+        check_forced(world->check, world->now_ns, machine->number);
+    }
+    if (world->halt != SIM_HALT_NONE) {
+        server_command_release(&before);
+    } else if (before.binary) {
+        node->pid = server_node_spawn(node, &before, (struct base_bytes){0});
+    } else {
+        spawn_server(node);
+    }
+}
+
+void server_stop(struct sim_machine *machine)
+{
+    struct server_node *node = server_node_of(machine);
+    (void)linux_kernel_signal(node->kernel, node->pid, SIGTERM);
+    for (uint32_t i = 0; i < node->sidecar_count; i++) {
+        (void)linux_kernel_signal(node->kernel, node->sidecars[i].pid, SIGTERM);
+    }
+}
+
+void server_kill(struct sim_machine *machine)
+{
+    struct server_node *node = machine->target_state;
+    if (!node) {
+        return; /* The end of the run has already freed it. */
+    }
+    server_exits_before_kill(node);
+    node->pid = 0;
+    node->sidecar_count = 0;
+    server_processes_free(node);
+    node->status.is_ready = false;
+    server_command_release(&node->next);
+    node->server->driver->ended(node);
+    linux_kernel_kill_all(node->kernel);
+    server_tools_end(node, true);
+    server_node_record_digest(node);
+}
+
+void server_exited(struct server_node *node)
+{
+    struct sim_machine *machine = node->machine;
+    if (node->next.binary && node->exit_status == 0 && node->exit_signal == 0) {
+        server_exits_accept_step(node);
+        spawn_server(node);
+        return;
+    }
+    server_exits_decide(node);
+    sim_machine_end(machine, SIM_DOOM_NONE, false);
+}

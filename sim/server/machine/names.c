@@ -1,0 +1,122 @@
+/* The names of machines, as /etc/hosts and the name server give them. A name with a fault is left out of the
+ * file, so that programs ask the server. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/machine/names.h"
+
+#include "sim/server/services/services.h"
+#include "sim/server/state.h"
+#include "sim/world/processes.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <strings.h>
+
+enum { NAME_BYTES = 64 };
+
+struct record {
+    char name[NAME_BYTES];
+    uint32_t address;
+    const struct sim_machine *member; /* NULL if it does not exist, or is an application. */
+};
+
+typedef void (*record_visitor)(const struct sim_world *world, const struct record *record, void *context);
+
+/* Includes each member's next address and the applications still to come, because resolvers cache the file. */
+static void visit_records(const struct sim_world *world, record_visitor visit, void *context)
+{
+    for (uint32_t number = 1; number <= SIM_MEMBERS_MAX; number++) {
+        const struct sim_machine *member = world->machines[number];
+        for (uint32_t move = 0; move <= (member ? member->address + 1 : 0); move++) {
+            bool is_in_use = member && move >= member->address; /* Earlier names keep a dead address. */
+            struct record record = {.address =
+                                        server_address(number,
+                                                       move + (is_in_use ? member->readdress_count : 0)),
+                                    .member = member};
+            (void)snprintf(record.name, sizeof record.name, move == 0 ? "m%" PRIu32 : "m%" PRIu32 "-%" PRIu32,
+                           number, move);
+            visit(world, &record, context);
+        }
+    }
+    for (uint32_t i = 1; i <= world->apps.count; i++) {
+        const struct sim_machine *machine = sim_machine_at(world, SIM_MACHINES_MAX + i);
+        const struct server_service *service = server_service_of(machine);
+        const char *name;
+        for (uint32_t slot = 0; service && (name = server_service_name(service, slot)); slot++) {
+            struct record record = {.address = server_address_of(machine)};
+            (void)snprintf(record.name, sizeof record.name, "%s", name);
+            visit(world, &record, context);
+        }
+    }
+    for (uint32_t i = 1; world->apps.count > 0 && i <= SIM_APPS_MAX; i++) {
+        struct record record = {.address = server_address(SIM_MACHINES_MAX + i, 0)};
+        if (i <= world->apps.count) {
+            record.address =
+                server_address_of(sim_machine_at(world, sim_host_of(world, SIM_MACHINES_MAX + i)));
+        }
+        (void)snprintf(record.name, sizeof record.name, "a%" PRIu32, i);
+        visit(world, &record, context);
+    }
+}
+
+static const struct sim_name_fault *fault_of(const struct sim_world *world, const struct record *record)
+{
+    return record->member && sim_is_name_fault(&record->member->name_fault) ? &record->member->name_fault
+                                                                            : &world->name_fault;
+}
+
+static void add_line(const struct sim_world *world, const struct record *record, void *text)
+{
+    char line[NAME_BYTES + 20];
+    uint32_t ip = record->address;
+    if (!(record->member && record->member->is_unresolvable) && !sim_is_name_fault(fault_of(world, record))) {
+        (void)snprintf(line, sizeof line, "%" PRIu32 ".%" PRIu32 ".%" PRIu32 ".%" PRIu32 " %s\n", ip >> 24,
+                       ip >> 16 & 255, ip >> 8 & 255, ip & 255, record->name);
+        server_buffer_add(text, base_bytes_of(line));
+    }
+}
+
+void server_node_write_hosts(const struct server_node *node)
+{
+    if (server_service_of(node->machine)) {
+        return; /* It asks the name server, and may change its own file. */
+    }
+    struct base_buffer text = {.allocator = &server_memory};
+    server_buffer_add(&text, base_bytes_of("127.0.0.1 localhost\n::1 ip6-localhost ip6-loopback\n"));
+    visit_records(node->world, add_line, &text);
+    (void)linux_kernel_write_file(node->kernel, "/etc/hosts", base_buffer_view(&text));
+    base_buffer_release(&text);
+}
+
+struct search {
+    const struct linux_lookup *lookup;
+    struct record found; /* Its address is 0 if there is none. */
+};
+
+static void match(const struct sim_world *world, const struct record *record, void *context)
+{
+    (void)world;
+    struct search *search = context;
+    if (search->found.address == 0 &&
+        (record->address == search->lookup->address || strcasecmp(record->name, search->lookup->name) == 0)) {
+        search->found = *record;
+    }
+}
+
+void server_resolve(void *context, struct linux_lookup *lookup)
+{
+    const struct sim_world *world = ((const struct server_node *)context)->world;
+    struct search search = {.lookup = lookup};
+    visit_records(world, match, &search);
+    const struct record *record = &search.found;
+    const struct sim_name_fault *fault = fault_of(world, record);
+    bool exists = record->address != 0 && !(record->member && record->member->is_unresolvable);
+    lookup->outcome = fault->is_silent ? LINUX_NAME_SILENT
+                      : fault->fails   ? LINUX_NAME_FAILS
+                      : exists         ? LINUX_NAME_FOUND
+                                       : LINUX_NAME_UNKNOWN;
+    lookup->delay_ns = fault->latency_ns;
+    lookup->address = fault->machine != 0   ? server_address_of(sim_machine_find(world, fault->machine))
+                      : fault->address != 0 ? fault->address
+                                            : record->address;
+    (void)snprintf(lookup->name, sizeof lookup->name, "%s", record->name);
+}

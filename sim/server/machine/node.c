@@ -1,0 +1,367 @@
+/* Attaches a simulated kernel to the clock, network and disk of a machine. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#define _POSIX_C_SOURCE 200809L
+#include "sim/server/state.h"
+
+#include "sim/base/memory.h"
+#include "sim/linux/control.h"
+#include "sim/server/apps/apps.h"
+#include "sim/server/host/functions.h"
+#include "sim/server/machine/names.h"
+#include "sim/server/machine/processes.h"
+#include "sim/server/others.h"
+#include "sim/server/services/services.h"
+#include "sim/server/tls/certificates.h"
+#include "sim/world/date.h"
+
+#include <signal.h>
+#include <stdlib.h>
+
+enum { THREAD_DELAY_PPM = 20000, CALL_COST_NS = 1000, WALL_ERROR_NS = 1000000 };
+
+struct sim_machine *server_operator_or(struct sim_world *world, sim_machine_number number)
+{
+    struct server_run *run = world->target_state;
+    if (number == 0 && run->operator_machine == 0) {
+        run->operator_machine = sim_machine_new(world, SIM_ROLE_CLIENT)->number;
+    }
+    return sim_machine_at(world, number != 0 ? number : run->operator_machine);
+}
+
+static uint64_t now(void *context)
+{
+    return ((const struct server_node *)context)->world->now_ns;
+}
+
+static uint64_t monotonic(void *context)
+{
+    return sim_machine_now(((const struct server_node *)context)->machine);
+}
+
+int64_t server_epoch_ns(const struct sim_world *world)
+{
+    int64_t epoch_ns = 0;
+    (void)sim_date_parse(world->options.cluster.date, &epoch_ns); /* The scenario's reader has checked it. */
+    return epoch_ns;
+}
+
+int64_t server_wall_ns(const struct server_node *node)
+{
+    return node->wall_base_ns + sim_clock_wall(&node->machine->clock, node->world->now_ns);
+}
+
+static int64_t wall(void *context)
+{
+    return server_wall_ns(context);
+}
+
+static uint64_t true_time(void *context, uint64_t monotonic_ns)
+{
+    return sim_clock_true(&((const struct server_node *)context)->machine->clock, monotonic_ns);
+}
+
+static void arm(void *context, uint64_t time_ns)
+{
+    struct server_node *node = context;
+    node->due_ns = time_ns < node->world->now_ns ? node->world->now_ns : time_ns;
+    if (node->due_ns < node->event_ns) {
+        node->event_ns = node->due_ns;
+        sim_push(node->world, node->event_ns, SIM_ITEM_WAKE, node->machine->number, NULL, 0);
+    }
+}
+
+static void send_to(const struct server_node *node, uint32_t to, struct base_bytes packet)
+{
+    if (to != 0 && sim_has_link(node->world, node->machine->number, to)) {
+        server_others_packet(node, to);
+        sim_packet_send(node->world, node->machine->number, to, linux_packet_flow(packet), packet);
+    }
+}
+
+static void transmit(void *context, uint32_t address, struct base_bytes packet)
+{
+    const struct server_node *node = context;
+    send_to(node, server_machine_at(node->world, address), packet);
+    for (const struct sim_machine *machine = NULL;
+         address == UINT32_MAX && (machine = sim_machine_next(node->world, machine));) {
+        send_to(node, machine->target_state ? machine->number : 0, packet);
+    }
+}
+
+static bool call(void *context, const struct linux_call *system_call)
+{
+    struct server_node *node = context;
+    const struct server_observer *observer = node->server->observer;
+    if (observer && observer->call && system_call->is_after) {
+        observer->call(observer->context, node->machine->name, node->world->now_ns, system_call->name,
+                       linux_kernel_digest(node->kernel));
+    }
+    if (sim_is_member(node->machine)) {
+        server_pass_call(node, system_call);
+    }
+    return node->machine->doom != SIM_DOOM_NONE || node->deferred != 0;
+}
+
+static void tap(void *context, const struct linux_tap *event)
+{
+    struct server_node *node = context;
+    if (sim_is_member(node->machine) && node->server->driver->traffic) {
+        node->server->driver->traffic(node, event);
+    }
+    server_others_tap(node, event);
+}
+
+static void drew(void *context, struct base_bytes bytes)
+{
+    struct server_node *node = context;
+    if (sim_is_member(node->machine) && node->server->driver->random) {
+        node->server->driver->random(node, bytes);
+    }
+}
+
+static void abandon(void *context, const char *reason)
+{
+    const struct server_node *node = context;
+    sim_world_halt(node->world, SIM_HALT_UNJUDGED, "%s: %s", node->machine->name, reason);
+}
+
+static void update_all_hosts(const struct sim_world *world)
+{
+    for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
+        if (machine->target_state) {
+            server_node_write_hosts(machine->target_state);
+        }
+    }
+}
+
+static bool observes_calls(const struct server_node *node)
+{
+    return node->server->observer && node->server->observer->call;
+}
+
+static void create_kernel(struct server_node *node)
+{
+    const struct sim_machine *machine = node->machine;
+    node->address = server_address_of(machine);
+    struct linux_host host = {.context = node,
+                              .now = now,
+                              .monotonic = monotonic,
+                              .wall = wall,
+                              .true_time = true_time,
+                              .arm = arm,
+                              .transmit = transmit,
+                              .call = call,
+                              .tap = tap,
+                              .random = drew,
+                              .abandon = abandon,
+                              .resolve = server_resolve,
+                              .route = server_route};
+    server_spawn_bind(&host);
+    const struct linux_options options = {.seed = node->world->seed,
+                                          .machine = machine->number,
+                                          .incarnation = machine->life,
+                                          .address = node->address,
+                                          .host_name = machine->name,
+                                          .preemption = &node->server->preemption,
+                                          .disk = machine->disk};
+    node->kernel = linux_kernel_new(&host, &options);
+    server_node_behave(node);
+    server_binaries_mount(&node->server->binaries, node->kernel);
+    linux_kernel_hook_calls(node->kernel, observes_calls(node));
+    server_functions_attach(node);
+}
+
+static void free_kernel(struct server_node *node)
+{
+    if (sim_is_member(node->machine)) {
+        node->server->driver->release(node);
+    }
+    node->server->cpu_ns += linux_kernel_usage(node->kernel).host_cpu_ns;
+    linux_kernel_free(node->kernel);
+}
+
+struct server_node *server_node_of(struct sim_machine *machine)
+{
+    if (machine->target_state) {
+        return machine->target_state;
+    }
+    struct sim_world *world = machine->world;
+    struct server_node *node = sim_allocate(sizeof *node);
+    machine->target_state = node;
+    node->machine = machine;
+    node->world = world;
+    node->server = world->target->context;
+    node->due_ns = UINT64_MAX;
+    node->event_ns = UINT64_MAX;
+    /* Wall clocks start synchronised, but not exactly: etcd seeds its election timeouts from the
+     * time, so members that read the same nanosecond would split every vote. */
+    struct sim_random random;
+    sim_random_init(&random, world->seed, machine->number, 0, SIM_FOR_WORLD);
+    uint64_t wall_ns = world->now_ns + sim_random_below(&random, WALL_ERROR_NS);
+    node->wall_base_ns = server_epoch_ns(world) + (int64_t)wall_ns - (int64_t)sim_machine_now(machine);
+    node->driver_state = sim_is_member(machine) ? sim_allocate(node->server->driver->member_size) : NULL;
+    create_kernel(node);
+    return node;
+}
+
+static void forget_colocated_files(const struct sim_machine *host)
+{
+    for (struct sim_machine *app = NULL; (app = sim_next_colocated(host, app));) {
+        app->as_app.needs_files = true;
+    }
+}
+
+void server_node_boot(struct server_node *node)
+{
+    struct sim_machine *machine = node->machine;
+    if (node->address != server_address_of(machine)) {
+        server_tools_end(node, true);
+        server_http_end(node, true);
+        node->has_programs = false;
+        node->has_sdk = false;
+        node->has_certificate = false;
+        forget_colocated_files(machine);
+        free_kernel(node);
+        create_kernel(node);
+        update_all_hosts(node->world);
+    }
+    tls_install_if_wanted(node);
+    uint64_t delay_ns = machine->options.thread_delay_ns;
+    linux_kernel_power_on(node->kernel, machine->life);
+    server_hook_calls(node);
+    linux_kernel_set_thread_delays(node->kernel, delay_ns > 0 ? THREAD_DELAY_PPM : 0, delay_ns);
+    server_changed(machine, SIM_CHANGE_SPEED);
+}
+
+void server_node_free(struct server_node *node)
+{
+    server_tools_end(node, false);
+    server_http_end(node, false);
+    server_command_release(&node->next);
+    server_processes_free(node);
+    free_kernel(node);
+    node->machine->target_state = NULL;
+    free(node->driver_state);
+    free(node->member_list);
+    free(node->terms);
+    free(node);
+}
+
+void server_node_record_digest(struct server_node *node)
+{
+    node->digest_ns = node->world->now_ns;
+    sim_emit(node->world, SIM_EVENT_SYSCALLS, node->machine->number,
+             (uint64_t[]){linux_kernel_digest(node->kernel)});
+}
+
+void server_changed(struct sim_machine *machine, enum sim_change change)
+{
+    struct server_node *node = server_node_of(machine);
+    if (node->is_in_kernel) {
+        node->deferred |= 1u << change;
+        return;
+    }
+    switch (change) {
+    case SIM_CHANGE_PAUSE:
+        *(machine->is_paused ? &node->evidence.paused_ns : &node->evidence.resumed_ns) = node->world->now_ns;
+        linux_kernel_pause(node->kernel, machine->is_paused);
+        if (server_host_of(node) != node) {
+            linux_kernel_control_family(server_host_of(node)->kernel, node->pid,
+                                        machine->is_paused ? SIGSTOP : SIGCONT);
+        }
+        server_clients_pause(node);
+        break;
+    case SIM_CHANGE_CLOCK:
+        linux_kernel_clock_changed(node->kernel);
+        break;
+    case SIM_CHANGE_SPEED:
+        linux_kernel_set_call_cost(node->kernel,
+                                   (uint64_t)CALL_COST_NS * machine->slow_thousandths / SIM_USUAL_PACE);
+        break;
+    case SIM_CHANGE_FILES:
+        linux_kernel_disk_changed(node->kernel);
+        server_service_note_damage(node);
+        break;
+    case SIM_CHANGE_WIPE:
+        linux_kernel_kill_all(node->kernel); /* A tool may have files open. */
+        server_tools_end(node, true);
+        forget_colocated_files(machine);
+        node->term_count = 0;
+        node->has_lost_directory = machine->has_started;
+        server_forget_cluster(node);
+        break;
+    case SIM_CHANGE_NAME:
+        update_all_hosts(node->world);
+        break;
+    case SIM_CHANGE_CERTIFICATE:
+        node->has_certificate = false;
+        tls_install_if_wanted(node);
+        break;
+    case SIM_CHANGE_POWER_OFF:
+        linux_kernel_power_off(node->kernel);
+        server_note_spared_file(node);
+        server_tools_end(node, true);
+        break;
+    }
+}
+
+/* A scenario's callback may inject a fault from inside the kernel. It takes effect on leaving. */
+static struct server_node *enter(struct sim_machine *machine)
+{
+    struct server_node *node = server_node_of(machine);
+    node->is_in_kernel = true;
+    machine->is_in_step = true;
+    return node;
+}
+
+static void leave(struct server_node *node)
+{
+    node->is_in_kernel = false;
+    node->machine->is_in_step = false;
+    for (uint32_t change = 0; node->deferred != 0; change++) {
+        if ((node->deferred >> change & 1) != 0) {
+            node->deferred &= ~(1u << change);
+            server_changed(node->machine, (enum sim_change)change);
+        }
+    }
+    sim_machine_execute(node->machine);
+    for (const struct sim_machine *app = NULL; (app = sim_next_colocated(node->machine, app));) {
+        if (app->target_state && ((struct server_node *)app->target_state)->has_exited) {
+            server_app_exited(app->target_state);
+        }
+    }
+    if (node->has_exited && node->machine->role == SIM_ROLE_APPLICATION) {
+        server_app_exited(node);
+    } else if (node->has_exited) {
+        server_exited(node);
+    }
+}
+
+void server_wake(struct sim_machine *machine)
+{
+    struct server_node *node = server_node_of(machine);
+    uint64_t now_ns = node->world->now_ns;
+    if (node->event_ns != now_ns) {
+        return; /* Superseded by an earlier wake-up. */
+    }
+    node->event_ns = UINT64_MAX;
+    if (node->due_ns > now_ns) {
+        arm(node, node->due_ns);
+        return;
+    }
+    node->due_ns = UINT64_MAX;
+    (void)linux_kernel_run(enter(machine)->kernel);
+    server_node_plant_exit(node);
+    leave(node);
+    /* Regular digests locate a divergence in time. */
+    if (node->pid != 0 && now_ns - node->digest_ns >= SERVER_SECOND) {
+        server_node_record_digest(node);
+    }
+}
+
+void server_packet(struct sim_machine *machine, struct base_bytes bytes)
+{
+    struct server_node *node = enter(machine);
+    linux_kernel_receive(node->kernel, bytes);
+    leave(node);
+}

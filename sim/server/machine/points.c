@@ -1,0 +1,124 @@
+/* System calls as injection points. File operations also pass the disk points that the built-in
+ * core has, so that one scenario can use them on both targets. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/state.h"
+
+#include "sim/server/host/functions.h"
+
+static const struct {
+    const char *call;
+    enum sim_point_verb verb;
+} disk_calls[] = {
+    {"write", SIM_VERB_APPEND},     {"writev", SIM_VERB_APPEND}, {"pwrite64", SIM_VERB_WRITE},
+    {"read", SIM_VERB_READ},        {"pread64", SIM_VERB_READ},  {"fsync", SIM_VERB_SYNC},
+    {"fdatasync", SIM_VERB_SYNC},   {"rename", SIM_VERB_RENAME}, {"renameat", SIM_VERB_RENAME},
+    {"renameat2", SIM_VERB_RENAME}, {"unlink", SIM_VERB_REMOVE}, {"unlinkat", SIM_VERB_REMOVE},
+};
+
+enum { DISK_CALL_COUNT = sizeof disk_calls / sizeof disk_calls[0] };
+
+static uint64_t file_kinds(const char *path)
+{
+    return sim_point_record(DISK_OTHER, strstr(path, "/wal") ? "wal" : strstr(path, ".snap") ? "snap" : "");
+}
+
+static bool is_passed(const struct sim_world *world, const struct sim_point_match *match)
+{
+    for (size_t i = 0; i < DISK_CALL_COUNT; i++) {
+        if (disk_calls[i].verb == match->verb) {
+            return (match->kinds & ~(file_kinds("/wal") | file_kinds(".snap"))) == 0;
+        }
+    }
+    if (match->verb == SIM_VERB_SEND || match->verb == SIM_VERB_RECEIVE || match->verb == SIM_VERB_COMMIT) {
+        return sim_world_can(world, SIM_CAN_RAFT_MESSAGES) && match->kinds >> RAFT_MSG_COUNT == 0;
+    }
+    return match->verb == SIM_VERB_SYSCALL || match->verb == SIM_VERB_ROLE;
+}
+
+static void want_call(struct server_run *run, const char *name, bool with_sockets)
+{
+    struct server_arguments *list = &run->hooked_calls[with_sockets];
+    for (uint32_t i = 0; i < list->count; i++) {
+        if (strcmp(list->items[i], name) == 0) {
+            return;
+        }
+    }
+    server_arguments_add(list, "%s", name);
+}
+
+/* Hooked calls are slower, so only those that can pass the point are hooked. Points in output or
+ * traffic need the hook too: it ends the burst in which a callback has injected a fault. A role is
+ * inferred after the fact, so a fault there may as well wait for the burst to end. */
+static void want_calls(struct server_run *run, const struct sim_point_match *match)
+{
+    static const char *const output_calls[] = {"write", "writev", "sendto", "sendmsg"};
+    if (match->verb == SIM_VERB_SYSCALL) {
+        want_call(run, match->call, !strchr(match->path, '/'));
+        return;
+    }
+    bool is_traffic =
+        match->verb == SIM_VERB_SEND || match->verb == SIM_VERB_RECEIVE || match->verb == SIM_VERB_COMMIT;
+    for (size_t i = 0; i < sizeof output_calls / sizeof output_calls[0]; i++) {
+        want_call(run, output_calls[i], is_traffic);
+    }
+    for (size_t i = 0; i < DISK_CALL_COUNT; i++) {
+        if (disk_calls[i].verb == match->verb) {
+            want_call(run, disk_calls[i].call, false);
+        }
+    }
+}
+
+void server_hook_calls(const struct server_node *node)
+{
+    const struct server_run *run = node->world->target_state;
+    for (int with_sockets = 0; with_sockets < 2; with_sockets++) {
+        const struct server_arguments *list = &run->hooked_calls[with_sockets];
+        for (uint32_t i = 0; i < list->count; i++) {
+            if (list->items[i][0] == '\0') {
+                linux_kernel_hook_calls(node->kernel, true);
+            } else {
+                linux_kernel_hook_call(node->kernel, list->items[i], with_sockets);
+            }
+        }
+    }
+}
+
+bool server_enable_point(struct sim_world *world, const struct sim_point_match *match)
+{
+    struct server_run *run = world->target_state;
+    if (match->verb == SIM_VERB_FUNCTION) {
+        server_functions_watch(world, match);
+        return true;
+    }
+    if (match->call[0] != '\0' && !linux_is_call_name(match->call)) {
+        sim_world_halt(world, SIM_HALT_USAGE,
+                       "at: found '%s', expected the name of an emulated system call, such as fdatasync",
+                       match->call);
+        return true;
+    }
+    want_calls(run, match);
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        server_hook_calls(server_node_of(world->machines[number]));
+    }
+    return is_passed(world, match);
+}
+
+void server_pass_call(struct server_node *node, const struct linux_call *call)
+{
+    struct sim_point point = {.when = call->is_after ? SIM_POINT_AFTER : SIM_POINT_BEFORE,
+                              .verb = SIM_VERB_SYSCALL,
+                              .machine = node->machine->number,
+                              .word = call->name,
+                              .path = call->path};
+    if (!node->machine->is_alive || !sim_machine_pass(node->machine, &point) ||
+        strncmp(call->path, LINUX_DISK_PATH "/", sizeof LINUX_DISK_PATH) != 0) {
+        return;
+    }
+    for (size_t i = 0; i < DISK_CALL_COUNT; i++) {
+        if (strcmp(disk_calls[i].call, call->name) == 0) {
+            point.verb = disk_calls[i].verb;
+            point.kinds = file_kinds(call->path);
+            (void)sim_machine_pass(node->machine, &point);
+        }
+    }
+}

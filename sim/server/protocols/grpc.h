@@ -1,0 +1,58 @@
+/* A gRPC client connection over simulated TCP, on libnghttp2. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SERVER_PROTOCOLS_GRPC_H
+#define SIM_SERVER_PROTOCOLS_GRPC_H
+
+#include "sim/server/tls/stream.h"
+
+struct grpc_channel;
+struct grpc_stream;
+
+enum grpc_code {
+    GRPC_OK = 0,
+    GRPC_CANCELLED = 1,
+    GRPC_INVALID_ARGUMENT = 3,
+    GRPC_DEADLINE_EXCEEDED = 4,
+    GRPC_UNIMPLEMENTED = 12,
+    GRPC_UNAVAILABLE = 14
+};
+
+/* Callbacks may open, write to and cancel streams, but not free the channel. */
+struct grpc_events {
+    void *context;
+    void (*ready)(void *context);
+    void (*pong)(void *context);
+    void (*message)(void *call, struct base_bytes bytes);
+    /* The stream is freed afterwards. */
+    void (*finished)(void *call, int code, const char *text);
+    /* The last callback: open streams do not finish. `cause` is as in tls_events. */
+    void (*lost)(void *context, const char *cause);
+};
+
+struct grpc_request {
+    const char *path;
+    const char *flag;    /* A metadata key that is sent with the value "true", or NULL. */
+    const char *token;   /* Sent under the key "token", or NULL. */
+    uint64_t timeout_ns; /* 0: none. */
+    bool is_streaming;   /* More messages may follow the first. */
+    struct base_bytes message;
+    void *call; /* Passed to the callbacks. */
+};
+
+struct grpc_channel *grpc_channel_new(struct server_node *node, uint32_t address, uint16_t port,
+                                      const struct tls_options *security, const struct grpc_events *events);
+void grpc_channel_free(struct grpc_channel *channel);
+/* Sends what the functions below have queued. Not needed in a callback. */
+void grpc_channel_flush(struct grpc_channel *channel);
+void grpc_channel_pause(struct grpc_channel *channel, bool is_paused);
+void grpc_channel_ping(struct grpc_channel *channel);
+/* As linux_connection_set_timeout. Only for a channel that is not lost. */
+void grpc_channel_set_timeout(const struct grpc_channel *channel, uint64_t timeout_ns);
+
+/* Returns NULL if the connection takes no more streams. */
+struct grpc_stream *grpc_stream_open(struct grpc_channel *channel, const struct grpc_request *request);
+void grpc_stream_write(struct grpc_stream *stream, struct base_bytes message);
+/* No callback follows, and the stream must not be used again. */
+void grpc_stream_cancel(struct grpc_stream *stream);
+
+#endif
