@@ -91,6 +91,7 @@ faultline_sources(sim
         state.c
         table.c
         utf8.c
+        verdict.c
     HEADERS
         check.h
         histories/configs.h

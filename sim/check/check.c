@@ -6,6 +6,7 @@
 #include "sim/check/raft/peer_traffic.h"
 #include "sim/check/signature.h"
 #include "sim/check/state.h"
+#include "sim/check/verdict.h"
 #include "sim/check/workloads/operations.h"
 
 #include <assert.h>
@@ -55,6 +56,7 @@ void check_free(struct check *check)
     reset_black_box(check, 0);
     check_operations_free(check);
     free(check->limits);
+    free(check->facts);
     free(check);
 }
 
@@ -69,6 +71,7 @@ void check_reset(struct check *check, const struct check_options *options)
     check->is_violated = false;
     check->muted = 0;
     check->limit_count = 0;
+    check_facts_reset(check);
     check->blinded = 0;
     check_operations_free(check);
     check->damage[0] = '\0';

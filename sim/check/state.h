@@ -204,6 +204,8 @@ struct check {
     char damage[160]; /* The latest, or "". */
     struct check_subject subject;
     struct check_workloads *workloads; /* NULL until the first general operation that they know. */
+    struct check_facts *facts;
+    struct check_served *served;
 };
 
 static inline const struct check_options *check_options_of(const struct check *check,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/run.h"
 
+#include "sim/check/verdict.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/catalogue/catalogue.h"
 #include "sim/script/catalogue/evidence.h"
@@ -556,10 +557,29 @@ static void take_halt(const struct script_run *run, struct script_outcome *out)
     }
 }
 
+/* For a run that neither the script nor the target has cut short with an error. */
+static void take_verdict(const struct script_run *run, struct script_outcome *out)
+{
+    struct check *check = sim_world_check(run->world);
+    if (run->until_ns > 0 && sim_world_now(run->world) >= run->until_ns && !check_first(check)) {
+        for (enum check_fact fact = 0; fact < CHECK_FACT_COUNT; fact++) {
+            check_fact_waived(check, fact, "the run was asked to stop early");
+        }
+    }
+    struct check_verdict verdict = check_verdict_give(check);
+    if (verdict.violation) {
+        out->verdict = SCRIPT_VIOLATED;
+        out->violation = *verdict.violation;
+    } else if (verdict.why_not_judged) {
+        out->verdict = SCRIPT_UNJUDGED;
+        (void)snprintf(out->error, sizeof out->error, "%s", verdict.why_not_judged);
+    }
+}
+
 static void fill_outcome(const struct script_run *run, struct script_outcome *out)
 {
     struct sim_world *world = run->world;
-    const struct check *check = sim_world_check(world);
+    struct check *check = sim_world_check(world);
     sim_world_conclude(world);
     take_halt(run, out);
     const struct check_violation *violation = check_first(check);
@@ -569,12 +589,8 @@ static void fill_outcome(const struct script_run *run, struct script_outcome *ou
         out->verdict = SCRIPT_HELD;
         out->error[0] = '\0';
     }
-    if (violation && out->verdict == SCRIPT_HELD) {
-        out->verdict = SCRIPT_VIOLATED;
-        out->violation = *violation;
-    } else if (check_inconclusive(check) && out->verdict == SCRIPT_HELD) {
-        out->verdict = SCRIPT_UNJUDGED;
-        (void)snprintf(out->error, sizeof out->error, "%s", check_inconclusive(check));
+    if (out->verdict == SCRIPT_HELD) {
+        take_verdict(run, out);
     } else if (violation && out->verdict == SCRIPT_UNJUDGED) {
         script_unconfirmed_add(out, violation);
     }
@@ -664,11 +680,9 @@ static void report_trap(struct script_run *run, const struct sim_trap *trap, str
     if (!sim_world_broken(run->world, what, trap->file != NULL) && trap->signal != 0) {
         sim_trap_die(trap->signal);
     }
+    /* This decides if the assertion checker is disabled. */
+    check_fact_missing(sim_world_check(run->world), CHECK_FACT_PROCESSES, "the core failed with %s", what);
     fill_outcome(run, out);
-    if (out->verdict == SCRIPT_HELD) {
-        out->verdict = SCRIPT_UNJUDGED; /* The judge is switched off. */
-        (void)snprintf(out->error, sizeof out->error, "the core failed with %s", what);
-    }
 }
 
 static void run_trapped(const struct setup *setup, struct script_outcome *out)

@@ -4,6 +4,7 @@
 #include "core/base/hash.h"
 #include "sim/base/affinity.h"
 #include "sim/base/memory.h"
+#include "sim/check/verdict.h"
 #include "sim/debug/debug.h"
 #include "sim/server/apps/apps.h"
 #include "sim/server/host/cache.h"
@@ -46,6 +47,7 @@ static void conclude(struct sim_world *world)
         }
     }
     server_exits_conclude(world);
+    check_fact_shown(world->check, CHECK_FACT_PROCESSES);
     server_note_preemption(world);
     server_check_unsupported(world);
     if (driver_of(world)->conclude) {

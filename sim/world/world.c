@@ -1,5 +1,6 @@
 /* The world: the queue, the machines, and nothing that happens beside them. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/verdict.h"
 #include "sim/disk/chosen_files.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/inside.h"
@@ -688,6 +689,13 @@ void sim_world_conclude(struct sim_world *world)
     sim_fault_counts_conclude(world);
     if (world->target->conclude) {
         world->target->conclude(world);
+    }
+    if (world->is_settled) {
+        check_fact_shown(world->check, CHECK_FACT_SERVED);
+        check_fact_shown(world->check, CHECK_FACT_INPUTS);
+    }
+    if (world->is_settled && !sim_world_can(world, SIM_CAN_PROCESSES)) {
+        check_fact_shown(world->check, CHECK_FACT_PROCESSES);
     }
 }
 

@@ -3,6 +3,7 @@
 #include "sim/check/client/state.h"
 #include "sim/check/observe/filter.h"
 #include "sim/check/service/durability.h"
+#include "sim/check/verdict.h"
 #include "sim/check/workloads/operations.h"
 
 void check_settled(struct check *check, uint64_t now, uint32_t number, raft_index applied, int64_t revision,
@@ -24,6 +25,7 @@ void check_end(struct check *check, uint64_t now)
     check_clients_end(check, now);
     check_durability_end(check, now);
     check_operations_end(check, now);
+    check_fact_shown(check, CHECK_FACT_OPERATIONS);
 }
 
 int64_t check_lost(const struct check *check)
