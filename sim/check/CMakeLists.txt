@@ -23,6 +23,8 @@ faultline_sources(sim
         client/versions.c
         client/watches.c
         client/writes.c
+        finding/finding.c
+        finding/sentence.c
         generations.c
         histories/configs.c
         histories/datum.c

@@ -2,6 +2,7 @@
 #include "sim/check/check.h"
 
 #include "sim/check/client/state.h"
+#include "sim/check/finding/finding.h"
 #include "sim/check/plan.h"
 #include "sim/check/raft/peer_traffic.h"
 #include "sim/check/signature.h"
@@ -56,6 +57,8 @@ void check_free(struct check *check)
     reset_black_box(check, 0);
     check_operations_free(check);
     free(check->limits);
+    check_finding_free(check->finding);
+    check_finding_free(check->known_finding);
     free(check->facts);
     free(check);
 }
@@ -102,6 +105,12 @@ const struct check_violation *check_first(const struct check *check)
 const struct check_violation *check_first_known(const struct check *check)
 {
     return check->muted != 0 ? &check->known : NULL;
+}
+
+const struct check_finding *check_finding_of(const struct check *check, const struct check_violation *violation)
+{
+    assert(violation == check_first(check) || violation == check_first_known(check));
+    return violation == &check->known ? check->known_finding : check->finding;
 }
 
 const char *check_inconclusive(const struct check *check)
@@ -183,35 +192,39 @@ static void continue_if_known(struct check *check)
     if (may_continue &&
         check_known_accepts(check->options.known, violation, &check->subject)) {
         check_limit(check, CHECK_LIMIT_KNOWN, consequences, "%s", signature);
-        check->known = check->muted != 0 ? check->known : *violation;
+        if (check->muted == 0) {
+            check->known = *violation;
+            check_finding_free(check->known_finding);
+            check->known_finding = check_finding_copy(check->finding);
+        }
         check->muted |= consequences;
         check->is_violated = false;
     } else if (check->muted != 0) {
-        size_t used = strlen(violation->sentence);
-        (void)snprintf(violation->sentence + used, sizeof violation->sentence - used,
-                       "; note: this follows a known finding of the %s checker",
-                       check_info(check->known.judge)->name);
+        check_finding_note(check->finding, "this follows a known finding of the %s checker",
+                           check_info(check->known.judge)->name);
+        check_finding_render(check->finding, violation);
     }
 }
 
-static void record(struct check *check, enum check_judge judge, uint64_t now, uint32_t machine,
-                   const char *format, va_list arguments) __attribute__((format(printf, 5, 0)));
-
-static void record(struct check *check, enum check_judge judge, uint64_t now, uint32_t machine,
-                   const char *format, va_list arguments)
+void check_report(struct check *check, struct check_finding *take_finding)
 {
-    check->is_violated = true;
-    check->violation.judge = judge;
-    check->violation.time_ns = now;
-    check->violation.machine = machine;
-    (void)vsnprintf(check->violation.sentence, sizeof check->violation.sentence, format, arguments);
-    /* Keys and values may be any bytes; a sentence is one line of print. */
-    for (char *at = check->violation.sentence; *at; at++) {
-        if ((unsigned char)*at < ' ' || (unsigned char)*at == 0x7f) {
-            *at = '?';
-        }
+    if (!is_heard(check, take_finding->checker)) {
+        check_finding_free(take_finding);
+        return;
     }
+    check_finding_free(check->finding);
+    check->finding = take_finding;
+    check->is_violated = true;
+    check_finding_render(check->finding, &check->violation);
     continue_if_known(check);
+}
+
+static void report_prose(struct check *check, const struct check_violation *violation)
+{
+    struct check_finding *finding =
+        check_finding_new(violation->judge, violation->time_ns, violation->machine, NULL);
+    finding->detail = check_finding_text(finding, "%s", violation->sentence);
+    check_report(check, finding);
 }
 
 void check_violate(struct check *check, enum check_judge judge, uint64_t time_ns, uint32_t machine,
@@ -220,10 +233,12 @@ void check_violate(struct check *check, enum check_judge judge, uint64_t time_ns
     if (!is_heard(check, judge)) {
         return;
     }
+    struct check_violation violation = {.judge = judge, .time_ns = time_ns, .machine = machine};
     va_list arguments;
     va_start(arguments, format);
-    record(check, judge, time_ns, machine, format, arguments);
+    (void)vsnprintf(violation.sentence, sizeof violation.sentence, format, arguments);
     va_end(arguments);
+    report_prose(check, &violation);
 }
 
 /* In a lossy world what was synced may be gone. Judges whose findings can follow
@@ -251,11 +266,12 @@ void check_found(struct check *check, struct check_cluster *cluster, enum check_
     if (!is_heard(check, judge)) {
         return;
     }
+    struct check_violation violation = {.judge = judge, .time_ns = now, .machine = machine};
     va_list arguments;
     va_start(arguments, format);
-    record(check, judge, now, machine, format, arguments);
+    (void)vsnprintf(violation.sentence, sizeof violation.sentence, format, arguments);
     va_end(arguments);
-    size_t used = strlen(check->violation.sentence);
-    check_loss_tell(check, cluster, judge, check->violation.sentence + used,
-                    sizeof check->violation.sentence - used);
+    size_t used = strlen(violation.sentence);
+    check_loss_tell(check, cluster, judge, violation.sentence + used, sizeof violation.sentence - used);
+    report_prose(check, &violation);
 }

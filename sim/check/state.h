@@ -204,6 +204,8 @@ struct check {
     char damage[160]; /* The latest, or "". */
     struct check_subject subject;
     struct check_workloads *workloads; /* NULL until the first general operation that they know. */
+    struct check_finding *finding;       /* The record of `violation`, */
+    struct check_finding *known_finding; /* and that of `known`. */
     struct check_facts *facts;
     struct check_served *served;
 };

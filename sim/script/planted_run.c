@@ -3,6 +3,7 @@
 
 #include "core/base/hash.h"
 #include "sim/base/memory.h"
+#include "sim/check/finding/finding.h"
 #include "sim/script/catalogue/note.h"
 #include "sim/script/state.h"
 #include "sim/target/target.h"
@@ -52,6 +53,8 @@ static bool is_noticed(const struct script_file *file, uint32_t number, const st
 static void turn_verdict(const struct plant_record *record, bool is_detected, bool tells,
                          struct script_outcome *out)
 {
+    check_finding_free(out->finding);
+    out->finding = NULL;
     if (is_detected) {
         char text[sizeof out->error];
         bool is_error = out->verdict == SCRIPT_WRONG;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/run.h"
 
+#include "sim/check/finding/finding.h"
 #include "sim/check/verdict.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/catalogue/catalogue.h"
@@ -570,6 +571,7 @@ static void take_verdict(const struct script_run *run, struct script_outcome *ou
     if (verdict.violation) {
         out->verdict = SCRIPT_VIOLATED;
         out->violation = *verdict.violation;
+        out->finding = check_finding_copy(check_finding_of(sim_world_check(run->world), verdict.violation));
     } else if (verdict.why_not_judged) {
         out->verdict = SCRIPT_UNJUDGED;
         (void)snprintf(out->error, sizeof out->error, "%s", verdict.why_not_judged);
@@ -593,6 +595,7 @@ static void fill_outcome(const struct script_run *run, struct script_outcome *ou
         take_verdict(run, out);
     } else if (violation && out->verdict == SCRIPT_UNJUDGED) {
         script_unconfirmed_add(out, violation);
+        out->finding = check_finding_copy(check_finding_of(check, violation));
     }
     if (out->verdict == SCRIPT_VIOLATED || out->verdict == SCRIPT_UNJUDGED) {
         out->log = script_log_tail_text(run->log_tail, out->violation.machine);
@@ -847,6 +850,8 @@ void script_outcome_release(struct script_outcome *outcome)
     }
     sim_impairments_free(outcome->impairments);
     outcome->impairments = NULL;
+    check_finding_free(outcome->finding);
+    outcome->finding = NULL;
     free(outcome->drawn);
     outcome->drawn = NULL;
     outcome->drawn_count = 0;

@@ -228,6 +228,8 @@ struct script_outcome {
     uint32_t limit_count;
     const char *inputs; /* Of a violation on a real server: see sim_target.inputs. Otherwise NULL. */
     const char *log; /* Of a server's failed run: the last lines that its programs wrote. May be NULL. */
+    /* The record of `violation`, also of an unconfirmed one in a run that is not judged. May be NULL. */
+    struct check_finding *finding;
 };
 
 struct plant;

@@ -91,6 +91,7 @@ struct campaign_failure {
     char *log;     /* Likewise. */
     char *stacks;  /* Of a server that hangs, once looked for; else NULL. */
     char *diagram; /* For the campaign's page, if it has been drawn ahead or loaded; else NULL. */
+    struct check_finding *finding; /* The record of the violation, confirmed or not; else NULL. */
 };
 
 /* How much happened in a run. */

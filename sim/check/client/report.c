@@ -19,6 +19,36 @@ void check_clients_limit(struct check_clients *clients, uint64_t checkers, const
     check_limit(clients->check, CHECK_LIMIT_EVIDENCE, checkers & clients->check->plan.black_box, "%s", text);
 }
 
+struct check_finding *check_clients_finding(struct check_clients *clients, enum check_judge checker,
+                                            uint32_t member, const char *rule)
+{
+    struct check_finding *finding = check_finding_new(checker, clients->now, member, rule);
+    check_finding_number(finding, "member", CHECK_OPERAND_MACHINE, member);
+    return finding;
+}
+
+void check_clients_submit(struct check_clients *clients, struct check_finding *take_finding, uint64_t others)
+{
+    struct check *check = clients->check;
+    if (!(check->plan.black_box >> take_finding->checker & 1)) {
+        if (!(others & check->plan.black_box)) {
+            check_finding_free(take_finding);
+            return;
+        }
+        take_finding->checker = (enum check_judge)__builtin_ctzll(others & check->plan.black_box);
+    }
+    uint32_t lost = check->options.is_lossy ? 0 : check->generations->lost_disk;
+    if (lost && take_finding->checker == CHECK_DURABILITY) {
+        check_finding_note(take_finding,
+                           "the disk of m%" PRIu32
+                           " was wiped or ignored syncs (set tolerance = \"lossy\" if data loss is intended)",
+                           lost);
+    } else if (check->damage[0] != '\0') {
+        check_finding_note(take_finding, "%s", check->damage);
+    }
+    check_report(check, take_finding);
+}
+
 void check_clients_report(struct check_clients *clients, enum check_judge checker, uint64_t others,
                           uint32_t member, const char *format, ...)
 {

@@ -12,6 +12,7 @@
 #define SIM_CHECK_CLIENT_STATE_H
 
 #include "sim/check/client/other_clients.h"
+#include "sim/check/finding/finding.h"
 #include "sim/check/generations.h"
 #include "sim/check/state.h"
 
@@ -403,7 +404,11 @@ void check_rechecks_release(struct check_clients *clients);
 /* report.c. Texts are valid for one message. */
 /* Records a limit on those of `checkers` that use client traffic. */
 void check_clients_limit(struct check_clients *clients, uint64_t checkers, const char *text);
-/* Reports under `checker`, or if that is off, under one of `others`, whose property is violated too. */
+/* Starts a finding at the present time, with the operand `member`. */
+struct check_finding *check_clients_finding(struct check_clients *clients, enum check_judge checker,
+                                            uint32_t member, const char *rule);
+/* Reports it under its checker, or if that is off, under one of `others`, whose property is violated too. */
+void check_clients_submit(struct check_clients *clients, struct check_finding *take_finding, uint64_t others);
 void check_clients_report(struct check_clients *clients, enum check_judge checker, uint64_t others,
                           uint32_t member, const char *format, ...) __attribute__((format(printf, 5, 6)));
 void check_clients_arm(struct check_clients *clients, enum check_judge checker);
