@@ -207,7 +207,6 @@ struct check {
     struct check_finding *finding;       /* The record of `violation`, */
     struct check_finding *known_finding; /* and that of `known`. */
     struct check_facts *facts;
-    struct check_served *served;
 };
 
 static inline const struct check_options *check_options_of(const struct check *check,

@@ -82,14 +82,14 @@ static const char *first_reason(const struct check_facts *facts)
     return NULL;
 }
 
-struct check_verdict check_verdict_give(struct check *check)
+struct check_decision check_verdict_give(struct check *check)
 {
     const struct check_facts *facts = check->facts;
     if (check_first(check)) {
-        return (struct check_verdict){.violation = check_first(check)};
+        return (struct check_decision){.violation = check_first(check)};
     }
     if (check_first_known(check)) {
-        return (struct check_verdict){.violation = check_first_known(check)};
+        return (struct check_decision){.violation = check_first_known(check)};
     }
     if (check_inconclusive(check)) {
         check_fact_missing(check, CHECK_FACT_OPERATIONS, "%s", check_inconclusive(check));
@@ -106,7 +106,7 @@ struct check_verdict check_verdict_give(struct check *check)
             check_tally(check, info->waived, 1);
         }
     }
-    return (struct check_verdict){.why_not_judged = reported ? reported : first_reason(facts)};
+    return (struct check_decision){.why_not_judged = reported ? reported : first_reason(facts)};
 }
 
 enum check_fact_state check_fact_state_in(const struct check_limit *limits, uint32_t count, enum check_fact fact)

@@ -24,7 +24,7 @@ enum check_fact {
 
 enum check_fact_state { CHECK_FACT_UNKNOWN, CHECK_FACT_SHOWN, CHECK_FACT_WAIVED, CHECK_FACT_MISSING };
 
-struct check_verdict {
+struct check_decision {
     const struct check_violation *violation; /* Or NULL. */
     const char *why_not_judged;              /* Or NULL. The run holds if both are. */
 };
@@ -42,7 +42,7 @@ void check_fact_missing(struct check *check, enum check_fact fact, const char *f
 
 /* Call it once, when the run is over. Without a violation, it adds a count to check_limits for each fact that is
  * waived or missing; so they reach campaigns and results files. The result is borrowed from `check`. */
-struct check_verdict check_verdict_give(struct check *check);
+struct check_decision check_verdict_give(struct check *check);
 
 /* The state of a fact in a run that held or lacked a fact, from the `limits` of its outcome. */
 enum check_fact_state check_fact_state_in(const struct check_limit *limits, uint32_t count, enum check_fact fact);

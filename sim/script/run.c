@@ -567,7 +567,7 @@ static void take_verdict(const struct script_run *run, struct script_outcome *ou
             check_fact_waived(check, fact, "the run was asked to stop early");
         }
     }
-    struct check_verdict verdict = check_verdict_give(check);
+    struct check_decision verdict = check_verdict_give(check);
     if (verdict.violation) {
         out->verdict = SCRIPT_VIOLATED;
         out->violation = *verdict.violation;

@@ -90,6 +90,8 @@ struct server_driver {
     void (*endpoint)(struct sim_world *world, uint32_t member, char out[64]);
     void (*end_run)(struct sim_world *world); /* After every machine has been freed. */
     void (*free)(struct server *server);
+    /* Do these arguments make a member continue from its data as a cluster of its own? */
+    bool (*forces_new_cluster)(const char *arguments);
 };
 
 extern const struct server_driver etcd_driver;

@@ -139,6 +139,7 @@ struct sim_target {
     int (*list_files)(struct sim_world *world, uint32_t machine, const char *path, struct base_buffer *names);
     /* At the end of a run: lines about the threads of the machine at fault, for free(); or NULL. */
     char *(*stacks)(struct sim_world *world, const struct script_outcome *outcome);
+    bool is_trial; /* A run ends when it asks for an input that the command lacks: see sim/script/inputs.h. */
 };
 
 static inline bool sim_target_can(const struct sim_target *target, enum sim_capability capability)

@@ -370,6 +370,7 @@ struct sim_world {
         uint64_t next_round_ns;
     } final_reads;
     struct plant *plant; /* NULL without --plant. */
+    struct sim_served *served;
 };
 
 /* NULL if no machine has this number. */

@@ -161,6 +161,7 @@ struct campaign_tally {
     struct campaign_limit *counts; /* Those of check_tally. */
     size_t count_count;
     bool is_server; /* The system under test is one. */
+    const char *unused_input; /* One that no run of the campaign used, or NULL; borrowed from `counts`. */
 };
 
 void campaign_tally_init(struct campaign_tally *tally, const struct campaign_unit *unit);
