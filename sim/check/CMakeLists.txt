@@ -7,6 +7,7 @@ faultline_sources(sim
         client/lease_lookups.c
         client/leases.c
         client/members.c
+        client/operands.c
         client/order.c
         client/other_clients.c
         client/permissions.c

@@ -2,6 +2,7 @@
  * so a reply from an older term than clients have seen may be out of date, which is reported as a limit. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/leases.h"
+#include "sim/check/client/operands.h"
 #include "sim/check/client/roles.h"
 
 #include <inttypes.h>
@@ -16,21 +17,41 @@ struct lookup {
     struct seen_lease *lease;
 };
 
-static void report(const struct lookup *lookup, const char *symptom, const char *detail)
+static struct check_finding *lookup_finding(const struct lookup *lookup, const char *rule)
 {
-    struct check_clients *clients = lookup->clients;
-    check_clients_report(clients, CHECK_LEASE, 0, lookup->request->member, "%s: %s for lease %" PRIx64 " %s",
-                         symptom, check_text_request(clients, lookup->request), (uint64_t)lookup->lease->id,
-                         detail);
+    const struct wire_response *response = lookup->response;
+    struct check_finding *finding =
+        check_request_finding(lookup->clients, CHECK_LEASE, lookup->request, rule,
+                              check_text(lookup->clients, "ok, %" PRId64 " s of %" PRId64 " s left",
+                                         response->ttl_s, response->granted_s));
+    check_finding_number(finding, "lease", CHECK_OPERAND_LEASE, lookup->lease->id);
+    check_finding_number(finding, "remaining", CHECK_OPERAND_NUMBER, response->ttl_s);
+    check_finding_number(finding, "ttl", CHECK_OPERAND_NUMBER, lookup->lease->granted_s);
+    check_finding_describe(finding, "for lease %" PRIx64 " ", (uint64_t)lookup->lease->id);
+    return finding;
 }
 
-static void report_unless_deposed(const struct lookup *lookup, const char *symptom, const char *detail)
+static void submit_unless_deposed(const struct lookup *lookup, struct check_finding *take_finding)
 {
     if (lookup->response->term != 0 && lookup->response->term < lookup->cluster->term) {
         check_clients_limit(lookup->clients, CHECK_BIT(LEASE), CHECK_OUTDATED_LOOKUP);
+        check_finding_free(take_finding);
     } else {
-        report(lookup, symptom, detail);
+        check_clients_submit(lookup->clients, take_finding, 0);
     }
+}
+
+static void report_key(const struct lookup *lookup, const struct seen_key *key,
+                       const struct seen_version *version, bool is_listed)
+{
+    struct check_clients *clients = lookup->clients;
+    struct check_finding *finding =
+        lookup_finding(lookup, is_listed ? "lease lists a wrong key" : "lease omits a key");
+    check_finding_bytes(finding, "key", CHECK_OPERAND_KEY, key->name);
+    check_add_version(clients, finding, "other_", lookup->cluster, key, version);
+    check_finding_describe(finding, "%s %s, which is %s", is_listed ? "listed" : "did not list",
+                           check_text_key(clients, key->name), check_text_version(clients, version));
+    submit_unless_deposed(lookup, finding);
 }
 
 static uint64_t seconds_ns(int64_t seconds)
@@ -48,12 +69,14 @@ static void check_not_too_short(const struct lookup *lookup)
     if (promise.ttl_ns > 0 && check_lease_earliest_end(clients, left) +
                                       check_lease_allowance_ns(clients->check, lookup->lease->requested_s) <
                                   end_ns) {
-        report_unless_deposed(lookup, "remaining time too short",
-                              check_text(clients,
-                                         "returned %" PRId64 " s at %s, but it must last until %s (%s)",
-                                         lookup->response->ttl_s, check_seconds(clients->check, clients->now),
-                                         check_seconds(clients->check, end_ns),
-                                         check_text_promise(clients, lookup->lease, promise)));
+        struct check_finding *finding = lookup_finding(lookup, "remaining time too short");
+        const char *renewal =
+            check_add_renewal(clients, finding, lookup->lease, promise, lookup->request->renewal);
+        check_finding_time(finding, "due_at", end_ns);
+        check_finding_describe(finding, "returned %" PRId64 " s at %s, but it must last until %s (%s)",
+                               lookup->response->ttl_s, check_seconds(clients->check, clients->now),
+                               check_seconds(clients->check, end_ns), renewal);
+        submit_unless_deposed(lookup, finding);
     }
 }
 
@@ -70,7 +93,7 @@ void check_clients_role(struct check *check, uint64_t now, enum raft_role role, 
  * two replies. The members' roles do. */
 bool check_has_kept_leader(const struct check_clients *clients, const struct seen_countdown *since)
 {
-    return clients->role_changed_ns <= since->asked_ns && clients->leader_term <= since->term;
+    return clients->role_changed_ns <= since->reply.sent_ns && clients->leader_term <= since->term;
 }
 
 /* Each new leader restarts the TTL and adds an election timeout, and spreads out the expiries of many leases.
@@ -87,22 +110,32 @@ static void check_not_too_long(const struct lookup *lookup)
                        last->term == lookup->response->term && last->term == lookup->cluster->term &&
                        check_has_kept_leader(clients, last) && check->options.drift_ppm < MILLION;
     if (is_counting) {
-        uint64_t passed_ns =
-            (lookup->request->sent_ns - last->time_ns) / MILLION * (MILLION - check->options.drift_ppm);
+        uint64_t passed_ns = (lookup->request->sent_ns - last->reply.returned_ns) / MILLION *
+                             (MILLION - check->options.drift_ppm);
         passed_ns = passed_ns > check->frozen_ns ? passed_ns - check->frozen_ns : 0;
         uint64_t left_ns = seconds_ns(last->ttl_s) + CHECK_SECOND_NS;
         most_ns = left_ns > passed_ns ? left_ns - passed_ns : 0;
     }
-    if (seconds_ns(lookup->response->ttl_s) > most_ns) {
-        report(lookup, "remaining time too long",
-               is_counting ? check_text(clients,
-                                        "returned %" PRId64 " s, but %" PRId64
-                                        " s were left at %s, and no renewal or election came between",
-                                        lookup->response->ttl_s, last->ttl_s,
-                                        check_seconds(clients->check, last->time_ns))
-                           : check_text(clients, "returned %" PRId64 " s, but its TTL is %" PRId64 " s",
-                                        lookup->response->ttl_s, lookup->lease->granted_s));
+    if (seconds_ns(lookup->response->ttl_s) <= most_ns) {
+        return;
     }
+    struct check_finding *finding = lookup_finding(lookup, "remaining time too long");
+    check_finding_describe(finding, "returned %" PRId64 " s, but ", lookup->response->ttl_s);
+    if (is_counting) {
+        check_finding_number(finding, "earlier_remaining", CHECK_OPERAND_NUMBER, last->ttl_s);
+        check_finding_time(finding, "earlier_at", last->reply.returned_ns);
+        check_add_reply(clients, finding, last->reply,
+                        check_text(clients, "lease %" PRIx64 " has %" PRId64 " s left",
+                                   (uint64_t)lookup->lease->id, last->ttl_s));
+        check_finding_describe(finding,
+                               "%" PRId64 " s were left at %s, and no renewal or election came between",
+                               last->ttl_s, check_seconds(clients->check, last->reply.returned_ns));
+    } else {
+        (void)check_add_renewal(clients, finding, lookup->lease, lookup->lease->promise,
+                                lookup->lease->renewal);
+        check_finding_describe(finding, "its TTL is %" PRId64 " s", lookup->lease->granted_s);
+    }
+    check_clients_submit(clients, finding, 0);
 }
 
 /* The key's version, if it was the same for the whole request; otherwise one without `has_lease`. */
@@ -131,10 +164,7 @@ static void check_keys(const struct lookup *lookup)
             check_table_add(&listed, key->number, slot);
         }
         if (version.has_lease && version.lease != lease->id) {
-            report_unless_deposed(lookup, "lease lists a wrong key",
-                                  check_text(clients, "listed %s, which is %s",
-                                             check_text_key(clients, key->name),
-                                             check_text_version(clients, &version)));
+            report_key(lookup, key, &version, true);
         }
     }
     /* A revocation deletes the keys before the lease. */
@@ -146,10 +176,7 @@ static void check_keys(const struct lookup *lookup)
         struct seen_version version = steady_version(lookup, key);
         if (version.has_lease && version.lease == lease->id &&
             check_table_find(&listed, key->number) == CHECK_TABLE_NONE) {
-            report_unless_deposed(lookup, "lease omits a key",
-                                  check_text(clients, "did not list %s, which is %s",
-                                             check_text_key(clients, key->name),
-                                             check_text_version(clients, &version)));
+            report_key(lookup, key, &version, false);
         }
     }
     check_table_release(&listed);
@@ -164,9 +191,11 @@ void check_lease_lookup(struct check_clients *clients, struct seen_cluster *clus
     uint64_t spread_ns = check_ttl_spread_ns(clients->check, lease->requested_s);
     if (seconds_ns(response->granted_s) > seconds_ns(lease->granted_s) + spread_ns ||
         seconds_ns(response->granted_s) + spread_ns < seconds_ns(lease->granted_s)) {
-        report(&lookup, "wrong granted TTL",
-               check_text(clients, "returned %" PRId64 " s, but %" PRId64 " s were granted",
-                          response->granted_s, lease->granted_s));
+        struct check_finding *finding = lookup_finding(&lookup, "wrong granted TTL");
+        (void)check_add_renewal(clients, finding, lease, lease->promise, lease->renewal);
+        check_finding_describe(finding, "returned %" PRId64 " s, but %" PRId64 " s were granted",
+                               response->granted_s, lease->granted_s);
+        check_clients_submit(clients, finding, 0);
     }
     check_not_too_short(&lookup);
     check_not_too_long(&lookup);

@@ -3,6 +3,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/leases.h"
 
+#include "sim/check/client/operands.h"
+
 #include <inttypes.h>
 
 #define MILLION UINT64_C(1000000)
@@ -56,20 +58,100 @@ bool check_leases_outlasts(struct check_clients *clients, int64_t id)
 
 static const char ended_early[] = "lease ended early";
 
-const char *check_text_promise(struct check_clients *clients, const struct seen_lease *lease,
-                               struct check_promise promise)
+const char *check_add_renewal(struct check_clients *clients, struct check_finding *finding,
+                              const struct seen_lease *lease, struct check_promise promise,
+                              struct seen_witness renewal)
 {
-    return check_text(clients, "%s acknowledged a TTL of %" PRIu64 " s for a request sent at %s",
-                      lease->promised_by != 0 ? check_text(clients, "m%" PRIu32, lease->promised_by)
-                                              : "a proxy",
-                      promise.ttl_ns / CHECK_SECOND_NS, check_seconds(clients->check, promise.from_ns));
+    bool is_proxied = check_proxy_port(clients, renewal.client, renewal.member) != 0;
+    int64_t ttl_s = (int64_t)(promise.ttl_ns / CHECK_SECOND_NS);
+    check_finding_number(finding, "lease", CHECK_OPERAND_LEASE, lease->id);
+    check_finding_number(finding, "ttl", CHECK_OPERAND_NUMBER, ttl_s);
+    check_finding_number(finding, "renewal_member", CHECK_OPERAND_MACHINE, is_proxied ? 0 : renewal.member);
+    check_finding_number(finding, "renewal_proxied", CHECK_OPERAND_FLAG, is_proxied);
+    check_finding_time(finding, "renewal_sent_at", promise.from_ns);
+    check_finding_time(finding, "renewal_returned_at", renewal.returned_ns);
+    check_add_reply(clients, finding, renewal,
+                    check_text(clients, "grant or renewal of lease %" PRIx64 " ← ok, TTL %" PRId64 " s",
+                               (uint64_t)lease->id, ttl_s));
+    return check_text(clients, "%s acknowledged a TTL of %" PRId64 " s for a request sent at %s",
+                      is_proxied ? "a proxy" : check_text(clients, "m%" PRIu32, renewal.member), ttl_s,
+                      check_seconds(clients->check, promise.from_ns));
 }
 
-static void check_not_early(struct check_clients *clients, const char *symptom,
-                            const struct seen_lease *lease, struct check_promise promise, uint64_t gone_ns,
-                            uint32_t member, const char *evidence)
+/* How a client learned that a lease had ended, and the grant or renewal that this may contradict. */
+struct ending {
+    enum { ENDING_DENIED, ENDING_UNLISTED, ENDING_KEY_DELETED } evidence;
+    uint64_t gone_ns;
+    struct seen_witness reply;
+    struct seen_key *key; /* The deleted one, if known, */
+    int64_t revision;     /* and the revision by which it was deleted. */
+    struct check_promise promise;
+    struct seen_witness renewal;
+};
+
+static const char *ending_text(struct check_clients *clients, const struct ending *ending)
+{
+    uint32_t member = ending->reply.member;
+    if (ending->evidence == ENDING_DENIED) {
+        return check_text(clients, "m%" PRIu32 " told %s that it does not exist", member,
+                          check_text_client(clients, ending->reply.client));
+    }
+    if (ending->evidence == ENDING_UNLISTED) {
+        return check_text(clients, "m%" PRIu32 " no longer listed it", member);
+    }
+    if (ending->key) {
+        return check_text(clients, "m%" PRIu32 " had deleted its key %s", member,
+                          check_text_key(clients, ending->key->name));
+    }
+    return "its keys were deleted";
+}
+
+static void report_early(struct check_clients *clients, const char *rule, const struct seen_lease *lease,
+                         const struct ending *ending)
+{
+    static const char *const names[] = {
+        [ENDING_DENIED] = "denied", [ENDING_UNLISTED] = "unlisted", [ENDING_KEY_DELETED] = "key deleted"};
+    struct check_finding *finding = check_clients_finding(clients, CHECK_LEASE, ending->reply.member, rule);
+    uint64_t end_ns = check_lease_earliest_end(clients, ending->promise);
+    const char *evidence = check_finding_text(finding, "%s", ending_text(clients, ending));
+    check_add_client(clients, finding, ending->reply.client, ending->reply.member);
+    check_finding_bytes(finding, "evidence", CHECK_OPERAND_TEXT, base_bytes_of(names[ending->evidence]));
+    check_finding_time(finding, "gone_at", ending->gone_ns);
+    check_finding_time(finding, "due_at", end_ns);
+    if (ending->reply.sent_ns != 0) {
+        check_finding_time(finding, "sent_at", ending->reply.sent_ns);
+    }
+    check_add_reply(clients, finding, ending->reply,
+                    check_text(clients, "lease %" PRIx64 " is gone: %s", (uint64_t)lease->id, evidence));
+    if (ending->evidence == ENDING_UNLISTED) {
+        check_add_reply(clients, finding, lease->listing,
+                        check_text(clients, "list leases ← includes %" PRIx64, (uint64_t)lease->id));
+    }
+    if (ending->key) {
+        check_finding_bytes(finding, "key", CHECK_OPERAND_KEY, ending->key->name);
+    }
+    if (ending->key && ending->revision > 0) {
+        struct seen_version attached =
+            check_version_at(clients, lease->cluster, ending->key, ending->revision - 1).version;
+        check_add_origin(clients, finding, lease->cluster, ending->key, &attached);
+    }
+    if (ending->gone_ns < ending->reply.returned_ns) { /* An earlier reply dates the deletion. */
+        check_add_revision(clients, finding, lease->cluster, ending->revision);
+    }
+    const char *renewal = check_add_renewal(clients, finding, lease, ending->promise, ending->renewal);
+    check_finding_describe(finding,
+                           "lease %" PRIx64 " was gone by %s (%s), expected it to last until %s (%s)",
+                           (uint64_t)lease->id, check_seconds(clients->check, ending->gone_ns), evidence,
+                           check_seconds(clients->check, end_ns), renewal);
+    check_clients_submit(clients, finding, 0);
+}
+
+static void check_not_early(struct check_clients *clients, const char *rule, const struct seen_lease *lease,
+                            struct ending ending)
 {
     struct check *check = clients->check;
+    const struct check_promise promise = ending.promise;
+    uint64_t gone_ns = ending.gone_ns;
     bool is_unfenced = check->options.is_lease_unfenced;
     /* Without fencing, a deposed leader renews leases that its successor has already revoked. */
     if (lease->is_revoked || promise.ttl_ns == 0 || (is_unfenced && gone_ns < promise.from_ns)) {
@@ -80,10 +162,7 @@ static void check_not_early(struct check_clients *clients, const char *symptom,
     clients->lease_margin_ns = margin_ns < clients->lease_margin_ns ? margin_ns : clients->lease_margin_ns;
     check_clients_arm(clients, CHECK_LEASE);
     if (gone_ns + check_lease_allowance_ns(check, lease->requested_s) < end_ns) {
-        check_clients_report(clients, CHECK_LEASE, 0, member,
-                             "%s: lease %" PRIx64 " was gone by %s (%s), expected it to last until %s (%s)",
-                             symptom, (uint64_t)lease->id, check_seconds(check, gone_ns), evidence,
-                             check_seconds(check, end_ns), check_text_promise(clients, lease, promise));
+        report_early(clients, rule, lease, &ending);
     }
 }
 
@@ -102,6 +181,7 @@ void check_leases_sent(struct check_clients *clients, struct seen_request *reque
     }
     struct seen_lease *lease = lease_of(clients, named_lease(sent));
     request->promise = lease->promise;
+    request->renewal = lease->renewal;
     lease->grant_count += is_grant;
     if (is_grant && lease->grant_count == 2) {
         check_clients_limit(clients, CHECK_BIT(LEASE), "a lease id that was granted twice is unchecked");
@@ -130,11 +210,16 @@ static void acknowledged(struct check_clients *clients, const struct seen_cluste
     lease->refreshed_ns = clients->now;
     if (check_lease_earliest_end(clients, promise) > check_lease_earliest_end(clients, lease->promise)) {
         lease->promise = promise;
-        lease->promised_by = request->is_proxied ? 0 : request->member;
+        lease->renewal = check_witness_of(request, SEEN_IN_ACK);
     }
     if (lease->gone_ns != 0 && is_tracked(clients, cluster, lease)) {
-        check_not_early(clients, ended_early, lease, promise, lease->gone_ns, request->member,
-                        "its keys were deleted");
+        check_not_early(clients, ended_early, lease,
+                        (struct ending){.evidence = ENDING_KEY_DELETED,
+                                        .gone_ns = lease->gone_ns,
+                                        .reply = lease->gone,
+                                        .revision = lease->gone_revision,
+                                        .promise = promise,
+                                        .renewal = check_witness_of(request, SEEN_IN_ACK)});
     }
 }
 
@@ -154,6 +239,7 @@ static void check_listing(struct check_clients *clients, const struct seen_clust
         struct seen_lease *lease = lease_of(clients, response->leases[slot]);
         lease->listed_by = process;
         lease->listed_stamp = clients->stamp;
+        lease->listing = check_witness_of(request, SEEN_IN_READ);
         check_leases_alive(clients, cluster, request, lease->id);
     }
     for (uint32_t slot = 0; slot < clients->leases.count; slot++) {
@@ -161,10 +247,23 @@ static void check_listing(struct check_clients *clients, const struct seen_clust
         if (lease->listed_by == process && lease->listed_stamp < request->stamp &&
             is_tracked(clients, cluster, lease)) {
             lease->listed_by = 0;
-            check_not_early(clients, ended_early, lease, lease->promise, clients->now, request->member,
-                            check_text(clients, "m%" PRIu32 " no longer listed it", request->member));
+            check_not_early(clients, ended_early, lease,
+                            (struct ending){.evidence = ENDING_UNLISTED,
+                                            .gone_ns = clients->now,
+                                            .reply = check_witness_of(request, SEEN_IN_READ),
+                                            .promise = lease->promise,
+                                            .renewal = lease->renewal});
         }
     }
+}
+
+static void add_revocation(struct check_clients *clients, struct check_finding *finding,
+                           const struct seen_lease *lease)
+{
+    check_finding_number(finding, "other_member", CHECK_OPERAND_MACHINE, lease->revocation.member);
+    check_finding_time(finding, "revoked_at", lease->revocation.returned_ns);
+    check_add_reply(clients, finding, lease->revocation,
+                    check_text(clients, "revoke lease %" PRIx64 " ← ok", (uint64_t)lease->id));
 }
 
 /* The reply shows that the lease exists. */
@@ -185,12 +284,20 @@ static void check_not_revoked(struct check_clients *clients, const struct seen_c
         check_clients_limit(clients, CHECK_BIT(LEASE), CHECK_OUTDATED_LOOKUP);
         return;
     }
-    check_clients_report(clients, CHECK_LEASE, 0, request->member,
-                         "lease %s after its revocation%s: %s returned a TTL of %" PRId64
-                         " s for lease %" PRIx64 ", whose revocation m%" PRIu32 " had acknowledged at %s",
-                         is_renewal ? "renewed" : "found", is_stale ? " in an old term" : "",
-                         check_text_request(clients, request), response->ttl_s, (uint64_t)lease->id,
-                         lease->revoked_by, check_seconds(clients->check, lease->revoked_ns));
+    const char *rule = check_text(clients, "lease %s after its revocation%s",
+                                  is_renewal ? "renewed" : "found", is_stale ? " in an old term" : "");
+    struct check_finding *finding =
+        check_request_finding(clients, CHECK_LEASE, request, rule,
+                              check_text(clients, "ok, TTL %" PRId64 " s", response->ttl_s));
+    check_finding_number(finding, "lease", CHECK_OPERAND_LEASE, lease->id);
+    check_finding_number(finding, "remaining", CHECK_OPERAND_NUMBER, response->ttl_s);
+    add_revocation(clients, finding, lease);
+    check_finding_describe(finding,
+                           "returned a TTL of %" PRId64 " s for lease %" PRIx64 ", whose revocation m%" PRIu32
+                           " had acknowledged at %s",
+                           response->ttl_s, (uint64_t)lease->id, lease->revocation.member,
+                           check_seconds(clients->check, lease->revocation.returned_ns));
+    check_clients_submit(clients, finding, 0);
 }
 
 /* A reply bounds the remaining time only if no other renewal can take effect after it. */
@@ -199,8 +306,8 @@ static void start_countdown(const struct check_clients *clients, const struct se
 {
     if (lease->open_renewals == 0 && lease->renewed_stamp < request->stamp && lease->countdown.stamp == 0 &&
         !request->is_proxied) {
-        lease->countdown = (struct seen_countdown){clients->stamp, clients->now, response->ttl_s,
-                                                   response->term, request->sent_ns};
+        lease->countdown = (struct seen_countdown){clients->stamp, response->ttl_s, response->term,
+                                                   check_witness_of(request, SEEN_IN_READ)};
     }
 }
 
@@ -210,8 +317,7 @@ static void revoked(const struct check_clients *clients, const struct seen_reque
     ended_by(lease, response->revision);
     if (lease->revoked_stamp == 0) {
         lease->revoked_stamp = clients->stamp;
-        lease->revoked_ns = clients->now;
-        lease->revoked_by = request->member;
+        lease->revocation = check_witness_of(request, SEEN_IN_ACK);
     }
 }
 
@@ -257,14 +363,16 @@ void check_leases_replied(struct check_clients *clients, struct seen_cluster *cl
         /* A signature of its own: accepting stale replies must not also accept early revocations. */
         bool is_stale = response->term != 0 && response->term < cluster->term;
         check_not_early(clients, is_stale ? "lease denied in an old term" : ended_early, lease,
-                        request->promise, clients->now, request->member,
-                        check_text(clients, "m%" PRIu32 " told %s that it does not exist", request->member,
-                                   check_text_client(clients, request->client)));
+                        (struct ending){.evidence = ENDING_DENIED,
+                                        .gone_ns = clients->now,
+                                        .reply = check_witness_of(request, SEEN_IN_READ),
+                                        .promise = request->promise,
+                                        .renewal = request->renewal});
     }
 }
 
 void check_leases_key_gone(struct check_clients *clients, struct seen_cluster *cluster, int64_t id,
-                           const struct seen_key *key, int64_t revision, uint32_t member)
+                           struct seen_key *key, int64_t revision, struct seen_witness reply)
 {
     struct seen_lease *lease = lease_of(clients, id);
     const struct seen_revision *entry = check_revision_at(cluster, revision);
@@ -275,9 +383,15 @@ void check_leases_key_gone(struct check_clients *clients, struct seen_cluster *c
     ended_by(lease, revision);
     if (lease->gone_ns == 0 || gone_ns < lease->gone_ns) {
         lease->gone_ns = gone_ns;
-        check_not_early(clients, ended_early, lease, lease->promise, gone_ns, member,
-                        check_text(clients, "m%" PRIu32 " had deleted its key %s", member,
-                                   check_text_key(clients, key->name)));
+        lease->gone = reply;
+        check_not_early(clients, ended_early, lease,
+                        (struct ending){.evidence = ENDING_KEY_DELETED,
+                                        .gone_ns = gone_ns,
+                                        .reply = reply,
+                                        .key = key,
+                                        .revision = revision,
+                                        .promise = lease->promise,
+                                        .renewal = lease->renewal});
     }
 }
 
@@ -287,11 +401,18 @@ void check_leases_key_present(struct check_clients *clients, const struct seen_c
     const struct seen_lease *lease = version->lease != 0 ? lease_of(clients, version->lease) : NULL;
     if (lease && is_tracked(clients, cluster, lease) && lease->gone_revision != 0 &&
         version->until >= lease->gone_revision) {
-        check_clients_report(
-            clients, CHECK_LEASE, 0, version->witness.member,
-            "key outlived its lease: key %s is %s in %s, but the lease had ended by revision %" PRId64,
-            check_text_key(clients, key->name), check_text_version(clients, version),
-            check_text_witness(clients, version->witness), lease->gone_revision);
+        struct check_finding *finding =
+            check_version_finding(clients, CHECK_LEASE, cluster, key, version, "key outlived its lease");
+        check_finding_number(finding, "other_revision", CHECK_OPERAND_REVISION, lease->gone_revision);
+        check_finding_number(finding, "other_member", CHECK_OPERAND_MACHINE, lease->gone.member);
+        check_add_reply(clients, finding, lease->gone,
+                        check_text(clients, "a key of lease %" PRIx64 " is deleted", (uint64_t)lease->id));
+        if (lease->revoked_stamp != 0) {
+            add_revocation(clients, finding, lease);
+        }
+        check_finding_describe(finding, ", but the lease had ended by revision %" PRId64,
+                               lease->gone_revision);
+        check_clients_submit(clients, finding, 0);
     }
 }
 
@@ -317,13 +438,21 @@ void check_leases_alive(struct check_clients *clients, const struct seen_cluster
     clients->needs_final_round = true;
     check_clients_arm(clients, CHECK_LEASE);
     if (request->sent_ns > due_ns) {
-        check_clients_report(clients, CHECK_LEASE, 0, request->member,
-                             "lease did not expire: m%" PRIu32 " still has lease %" PRIx64
-                             " or its keys at %s, expected them gone by %s (TTL %" PRIu64
-                             " s, last renewed at %s, no fault since %s)",
-                             request->member, (uint64_t)id, check_seconds(check, request->sent_ns),
-                             check_seconds(check, due_ns), ttl_ns / CHECK_SECOND_NS,
-                             check_seconds(check, lease->refreshed_ns),
-                             check_seconds(check, clients->final_ns));
+        struct check_finding *finding =
+            check_clients_finding(clients, CHECK_LEASE, request->member, "lease did not expire");
+        check_add_request(clients, finding, request,
+                          check_text(clients, "lease %" PRIx64 " exists", (uint64_t)id));
+        (void)check_add_renewal(clients, finding, lease, lease->promise, lease->renewal);
+        check_finding_time(finding, "renewed_at", lease->refreshed_ns);
+        check_finding_time(finding, "due_at", due_ns);
+        check_finding_describe(finding,
+                               "m%" PRIu32 " still has lease %" PRIx64
+                               " or its keys at %s, expected them gone by %s (TTL %" PRIu64
+                               " s, last renewed at %s, no fault since %s)",
+                               request->member, (uint64_t)id, check_seconds(check, request->sent_ns),
+                               check_seconds(check, due_ns), ttl_ns / CHECK_SECOND_NS,
+                               check_seconds(check, lease->refreshed_ns),
+                               check_seconds(check, clients->final_ns));
+        check_clients_submit(clients, finding, 0);
     }
 }

@@ -10,13 +10,12 @@
 
 #define CHECK_OUTDATED_LOOKUP "a member in an old term answered a lookup of a lease from outdated state"
 
-/* The leader of `term` had less than `ttl_s` + 1 seconds left at `time_ns`. */
+/* The leader of `term` had less than `ttl_s` + 1 seconds left when `reply` arrived. */
 struct seen_countdown {
     uint64_t stamp; /* 0 if a renewal may have taken effect since. */
-    uint64_t time_ns;
     int64_t ttl_s;
     raft_term term;
-    uint64_t asked_ns; /* When the request was sent. */
+    struct seen_witness reply;
 };
 
 struct seen_lease {
@@ -24,14 +23,13 @@ struct seen_lease {
     uint64_t stamp;
     const struct seen_cluster *cluster; /* That acknowledged `promise`. */
     struct check_promise promise;       /* The one that ends last. */
-    uint32_t promised_by;
+    struct seen_witness renewal;        /* The grant or renewal that acknowledged it. */
     int64_t requested_s;
     int64_t granted_s;      /* 0 until the grant is acknowledged. */
     uint32_t grant_count;   /* Above 1, the id may stand for several leases. */
     bool is_revoked;        /* A client has sent a revocation. */
     uint64_t revoked_stamp; /* When the first was acknowledged; 0 before, */
-    uint64_t revoked_ns;
-    uint32_t revoked_by;    /* and by which member. */
+    struct seen_witness revocation; /* and in which reply. */
     bool is_shared;         /* An unobserved client has named it. */
     uint64_t refreshed_ns;  /* The last time that a grant or renewal was sent or acknowledged. */
     uint32_t open_renewals; /* Sent, and not acknowledged. */
@@ -39,16 +37,20 @@ struct seen_lease {
     struct seen_countdown countdown;
     uint64_t gone_ns;      /* It had ended by this time; 0 if unknown. */
     int64_t gone_revision; /* The same as a revision. */
+    struct seen_witness gone; /* The reply that showed one of its keys as deleted. */
     uint64_t listed_by;    /* The process that last listed it, */
     uint64_t listed_stamp; /* and when. */
+    struct seen_witness listing;
 };
 
 /* In true time, on the fastest clock. */
 uint64_t check_lease_earliest_end(const struct check_clients *clients, struct check_promise promise);
-/* Checks a reply to TimeToLive that shows a tracked lease as existing. */
-const char *check_text_promise(struct check_clients *clients, const struct seen_lease *lease,
-                               struct check_promise promise);
+/* Adds the operands and the witness of a grant or renewal. Returns a clause that describes it. */
+const char *check_add_renewal(struct check_clients *clients, struct check_finding *finding,
+                              const struct seen_lease *lease, struct check_promise promise,
+                              struct seen_witness renewal);
 bool check_has_kept_leader(const struct check_clients *clients, const struct seen_countdown *since);
+/* Checks a reply to TimeToLive that shows a tracked lease as existing. */
 void check_lease_lookup(struct check_clients *clients, struct seen_cluster *cluster,
                         const struct seen_request *request, const struct wire_response *response,
                         struct seen_lease *lease);

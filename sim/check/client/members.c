@@ -2,7 +2,7 @@
  * the changes that were sent and not rejected. After healing, all lists must be equal and must show every
  * acknowledged change that no other change can have replaced. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/check/client/state.h"
+#include "sim/check/client/operands.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -24,6 +24,7 @@ struct seen_change {
     uint64_t acknowledged;
     const struct seen_cluster *cluster; /* That acknowledged it. */
     bool is_rejected;
+    struct seen_witness reply;
 };
 
 /* How a member first appeared in a cluster. */
@@ -39,6 +40,7 @@ struct seen_final_lists {
     uint64_t wrong_since_ns;
     struct {
         const struct seen_cluster *cluster;
+        struct seen_witness reply;
         uint32_t count;
         struct listed members[RAFT_MEMBERS_MAX];
     } of[RAFT_MEMBERS_MAX + 1];
@@ -48,6 +50,7 @@ struct list {
     struct check_clients *clients;
     const struct seen_cluster *cluster;
     uint32_t server;
+    struct seen_witness reply;
     uint32_t count;
     struct listed members[RAFT_MEMBERS_MAX];
 };
@@ -142,6 +145,19 @@ static const char *member_text(struct check_clients *clients, const struct liste
                       check_text_key(clients, member->url->name));
 }
 
+/* Starts a finding about one member of a list. `claim` is what the list says about it: "lists voter 1f at …". */
+static struct check_finding *list_finding(struct check_clients *clients, struct seen_witness reply,
+                                          const char *rule, const struct listed *member, const char *claim)
+{
+    struct check_finding *finding = check_clients_finding(clients, CHECK_CONFIGURATION, reply.member, rule);
+    check_finding_number(finding, "listed_id", CHECK_OPERAND_ID, (int64_t)member->id);
+    check_finding_number(finding, "learner", CHECK_OPERAND_FLAG, member->is_learner);
+    check_finding_bytes(finding, "url", CHECK_OPERAND_TEXT, member->url->name);
+    check_add_reply(clients, finding, reply,
+                    check_finding_text(finding, "m%" PRIu32 " %s", reply.member, claim));
+    return finding;
+}
+
 /* `kind` is the change that would explain the list. */
 static void report_unexplained(const struct list *list, enum wire_change_kind kind,
                                const struct listed *member, const char *verb)
@@ -153,12 +169,18 @@ static void report_unexplained(const struct list *list, enum wire_change_kind ki
                                                               [WIRE_CHANGE_UPDATE] = "URL update"};
     struct check_clients *clients = list->clients;
     const struct seen_key *url = kind == WIRE_CHANGE_ADD || kind == WIRE_CHANGE_UPDATE ? member->url : NULL;
-    bool is_rejected = find_change(clients, kind, member->id, url, true) != NULL;
-    check_clients_report(clients, CHECK_CONFIGURATION, 0, list->server,
-                         "%s %s took effect: m%" PRIu32 " %s %s, but %s",
-                         is_rejected ? "rejected" : "unrequested", names[kind], list->server, verb,
-                         member_text(clients, member),
-                         is_rejected ? "that change was rejected" : "no client requested that change");
+    const struct seen_change *rejected = find_change(clients, kind, member->id, url, true);
+    const char *rule =
+        check_text(clients, "%s %s took effect", rejected ? "rejected" : "unrequested", names[kind]);
+    const char *claim = check_text(clients, "%s %s", verb, member_text(clients, member));
+    struct check_finding *finding = list_finding(clients, list->reply, rule, member, claim);
+    if (rejected) {
+        check_finding_time(finding, "changed_at", rejected->reply.returned_ns);
+        check_add_reply(clients, finding, rejected->reply, check_text(clients, "%s ← rejected", names[kind]));
+    }
+    check_finding_describe(finding, "m%" PRIu32 " %s, but %s", list->server, claim,
+                           rejected ? "that change was rejected" : "no client requested that change");
+    check_clients_submit(clients, finding, 0);
 }
 
 static void add_listing(const struct list *list, const struct listed *member, bool is_first_list)
@@ -203,9 +225,12 @@ static void check_forced_list(const struct list *list)
             continue;
         }
         if (survivor) {
-            check_clients_report(clients, CHECK_CONFIGURATION, 0, list->server,
-                                 "member survived a forced restart: m%" PRIu32 " lists %s and %s",
-                                 list->server, member_text(clients, survivor), member_text(clients, member));
+            const char *claim = check_text(clients, "lists %s and %s", member_text(clients, survivor),
+                                           member_text(clients, member));
+            struct check_finding *finding =
+                list_finding(clients, list->reply, "member survived a forced restart", member, claim);
+            check_finding_describe(finding, "m%" PRIu32 " %s", list->server, claim);
+            check_clients_submit(clients, finding, 0);
         }
         survivor = member;
     }
@@ -280,29 +305,49 @@ static const char *lost_change(const struct list *list, const struct seen_change
     return is_lost ? check_text(clients, "lists %s, which was %s", member_text(clients, member), done) : NULL;
 }
 
-/* Describes a member of `members` that `others` lacks or lists differently; NULL if there is none. */
-static const char *first_difference(struct check_clients *clients, const struct listed *members,
-                                    uint32_t count, const struct listed *others, uint32_t other_count)
+/* A member of `members` that `others` lacks or lists differently; NULL if there is none. */
+static const struct listed *first_difference(const struct listed *members, uint32_t count,
+                                             const struct listed *others, uint32_t other_count)
 {
     for (uint32_t slot = 0; slot < count; slot++) {
         const struct listed *other = find_listed(others, other_count, members[slot].id);
         if (!other || other->url != members[slot].url || other->is_learner != members[slot].is_learner) {
-            return member_text(clients, &members[slot]);
+            return &members[slot];
         }
     }
     return NULL;
 }
 
-/* The violation's sentence, or NULL. */
-static const char *final_fault(const struct list *list, const struct seen_final_lists *lists)
+static struct check_finding *difference_finding(struct check_clients *clients, const struct listed *member,
+                                                struct seen_witness with, struct seen_witness without)
+{
+    const char *claim = check_text(clients, "lists %s", member_text(clients, member));
+    struct check_finding *finding = list_finding(clients, with, "member lists differ", member, claim);
+    check_finding_number(finding, "other_member", CHECK_OPERAND_MACHINE, without.member);
+    check_add_reply(clients, finding, without,
+                    check_text(clients, "m%" PRIu32 " does not list %s", without.member,
+                               member_text(clients, member)));
+    check_finding_describe(finding, "after healing, m%" PRIu32 " %s, but m%" PRIu32 " does not", with.member,
+                           claim, without.member);
+    return finding;
+}
+
+/* NULL if the list is right. */
+static struct check_finding *final_fault(const struct list *list, const struct seen_final_lists *lists)
 {
     struct check_clients *clients = list->clients;
     for (uint32_t slot = 0; slot < clients->changes.count && !clients->has_unobserved_membership; slot++) {
         const struct seen_change *change = &clients->changes.at[slot];
         const char *fault = change->cluster == list->cluster ? lost_change(list, change) : NULL;
         if (fault) {
-            return check_text(clients, "acknowledged change lost: after healing, m%" PRIu32 " %s",
-                              list->server, fault);
+            const struct listed *listed = find_listed(list->members, list->count, change->member.id);
+            struct check_finding *finding = list_finding(clients, list->reply, "acknowledged change lost",
+                                                         listed ? listed : &change->member, fault);
+            check_finding_time(finding, "changed_at", change->reply.returned_ns);
+            check_add_reply(clients, finding, change->reply,
+                            check_text(clients, "change of member %" PRIx64 " ← ok", change->member.id));
+            check_finding_describe(finding, "after healing, m%" PRIu32 " %s", list->server, fault);
+            return finding;
         }
     }
     for (uint32_t other = 1; other <= RAFT_MEMBERS_MAX; other++) {
@@ -310,16 +355,15 @@ static const char *final_fault(const struct list *list, const struct seen_final_
             continue;
         }
         const struct listed *theirs = lists->of[other].members;
-        const char *extra =
-            first_difference(clients, list->members, list->count, theirs, lists->of[other].count);
-        const char *lacking =
-            first_difference(clients, theirs, lists->of[other].count, list->members, list->count);
-        if (extra || lacking) {
-            return check_text(clients,
-                              "member lists differ: after healing, m%" PRIu32 " lists %s, but m%" PRIu32
-                              " does not",
-                              extra ? list->server : other, extra ? extra : lacking,
-                              extra ? other : list->server);
+        const struct listed *extra =
+            first_difference(list->members, list->count, theirs, lists->of[other].count);
+        if (extra) {
+            return difference_finding(clients, extra, list->reply, lists->of[other].reply);
+        }
+        const struct listed *lacking =
+            first_difference(theirs, lists->of[other].count, list->members, list->count);
+        if (lacking) {
+            return difference_finding(clients, lacking, lists->of[other].reply, list->reply);
         }
     }
     return NULL;
@@ -333,24 +377,26 @@ static void check_final(const struct list *list)
     }
     struct seen_final_lists *lists = clients->final_lists;
     lists->of[list->server].cluster = list->cluster;
+    lists->of[list->server].reply = list->reply;
     lists->of[list->server].count = list->count;
     memcpy(lists->of[list->server].members, list->members, sizeof list->members);
-    const char *fault = final_fault(list, lists);
+    struct check_finding *fault = final_fault(list, lists);
     if (!fault) {
         return;
     }
     lists->wrong_since_ns = lists->wrong_since_ns != 0 ? lists->wrong_since_ns : clients->now;
     if (clients->now > lists->wrong_since_ns + SETTLE_NS) {
-        check_clients_report(clients, CHECK_CONFIGURATION, 0, list->server, "%s", fault);
+        check_clients_submit(clients, fault, 0);
     } else {
+        check_finding_free(fault);
         clients->needs_final_round = true;
     }
 }
 
-static void check_list(struct check_clients *clients, const struct seen_cluster *cluster, uint32_t server,
-                       const struct wire_response *response, bool is_final)
+static void check_list(struct check_clients *clients, const struct seen_cluster *cluster,
+                       struct seen_witness reply, const struct wire_response *response, bool is_final)
 {
-    struct list list = {.clients = clients, .cluster = cluster, .server = server};
+    struct list list = {.clients = clients, .cluster = cluster, .server = reply.member, .reply = reply};
     if (!(clients->check->plan.black_box & CHECK_BIT(CONFIGURATION))) {
         return;
     }
@@ -396,6 +442,7 @@ void check_members_replied(struct check_clients *clients, const struct seen_clus
             continue;
         }
         is_change = true;
+        change->reply = check_witness_of(request, SEEN_IN_ACK);
         if (response->status != BASE_OK) {
             /* An etcd follower retries a promotion at the leader, and may thus be refused by its own success. */
             change->is_rejected = response->status != BASE_MEMBER_NOT_LEARNER;
@@ -408,7 +455,7 @@ void check_members_replied(struct check_clients *clients, const struct seen_clus
         }
     }
     if (cluster && response->status == BASE_OK && (is_list || (is_change && response->member_count > 0))) {
-        check_list(clients, cluster, request->member, response,
+        check_list(clients, cluster, check_witness_of(request, SEEN_IN_READ), response,
                    is_list && request->stamp > clients->final_stamp);
     }
 }
@@ -421,6 +468,6 @@ void check_member_list(struct check *check, uint64_t now, uint32_t member,
     if (clients && (check->generations->of[member] >= check->generations->intact_from ||
                     (check->generations->lost_disk == 0 && check->damage[0] == '\0'))) {
         check_list(clients, check_seen_cluster(clients, response->cluster_id, check->generations->of[member]),
-                   member, response, false);
+                   (struct seen_witness){.member = member, .returned_ns = now}, response, false);
     }
 }

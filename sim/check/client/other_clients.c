@@ -1,6 +1,6 @@
 /* The names of observed clients, and the proxies through which checked clients reach a member. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/check/client/state.h"
+#include "sim/check/client/operands.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -64,6 +64,23 @@ const char *check_text_place(struct check_clients *clients, uint32_t client, uin
                  : check_text(clients, "on m%" PRIu32, member);
 }
 
+static void report_stale_cache(struct check_clients *clients, const struct seen_cluster *cluster,
+                               const struct seen_request *request, const struct seen_key *key, int64_t missed)
+{
+    struct check_finding *finding =
+        check_request_finding(clients, CHECK_MONOTONE, request, "stale value from a proxy",
+                              check_text(clients, "a result from before revision %" PRId64, missed));
+    check_finding_bytes(finding, "key", CHECK_OPERAND_KEY, key->name);
+    check_finding_number(finding, "expected_revision", CHECK_OPERAND_REVISION, missed);
+    check_add_revision(clients, finding, cluster, missed);
+    check_finding_describe(finding,
+                           "missed the change of %s at revision %" PRId64
+                           ", which clients saw at %s; the proxy asked no member",
+                           check_text_key(clients, key->name), missed,
+                           check_seconds(clients->check, check_revision_at(cluster, missed)->time_ns));
+    check_clients_submit(clients, finding, CHECK_BIT(HISTORY));
+}
+
 /* A proxy may answer a serializable read from a cache, with the revision at which it stored the reply. Any
  * such reply may be old, but a cache that ignores a write for good is no longer a replica. */
 void check_proxy_cache(struct check_clients *clients, const struct seen_cluster *cluster,
@@ -81,12 +98,7 @@ void check_proxy_cache(struct check_clients *clients, const struct seen_cluster 
                                             entry->time_ns + CHECK_GRACE_NS < request->sent_ns;) {
         for (uint32_t slot = 0; slot < entry->keys.count; slot++) {
             if (check_range_has(op->key, op->range_end, entry->keys.at[slot]->name)) {
-                check_clients_report(
-                    clients, CHECK_MONOTONE, CHECK_BIT(HISTORY), request->member,
-                    "stale value from a proxy: %s missed the change of %s at revision %" PRId64
-                    ", which clients saw at %s; the proxy asked no member",
-                    check_text_request(clients, request), check_text_key(clients, entry->keys.at[slot]->name),
-                    revision, check_seconds(clients->check, entry->time_ns));
+                report_stale_cache(clients, cluster, request, entry->keys.at[slot], revision);
                 return;
             }
         }

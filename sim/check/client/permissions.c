@@ -11,6 +11,7 @@
 #include "sim/check/client/permissions.h"
 
 #include "core/wire/auth.h"
+#include "sim/check/client/operands.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -22,7 +23,7 @@ enum { CHANGES_MAX = 1024 }; /* The work per request is quadratic in their numbe
 struct change {
     uint64_t sent;         /* A stamp, like the next. */
     uint64_t acknowledged; /* NEVER while the outcome is unknown. */
-    uint64_t acknowledged_ns;
+    struct seen_witness reply;
     struct wire_message *message;
     struct wire_auth_change what; /* Borrows from the message. */
 };
@@ -266,23 +267,31 @@ static void report(struct check_clients *clients, const struct seen_request *req
                    const struct question *question)
 {
     const char *user = check_text_key(clients, question->user);
-    const char *since =
-        question->basis
-            ? check_text(clients, "; note: the last change that concerns it was acknowledged at %s",
-                         check_seconds(clients->check, question->basis->acknowledged_ns))
-            : "";
+    struct check_finding *finding = NULL;
     if (question->must_allow) {
-        check_violate(clients->check, CHECK_PERMISSION, clients->now, request->member,
-                      "granted access denied: %s was denied, but user %s has the permission%s",
-                      check_text_request(clients, request), user, since);
+        finding = check_request_finding(clients, CHECK_PERMISSION, request, "granted access denied",
+                                        "permission denied");
+        check_finding_describe(finding, "was denied, but user %s has the permission", user);
     } else {
-        check_violate(clients->check, CHECK_PERMISSION, clients->now, request->member,
-                      "access without permission: %s succeeded, but user %s may not %s %s %s%s",
-                      check_text_request(clients, request), user,
-                      question->missing_access == WIRE_ACCESS_READ ? "read" : "write",
-                      question->misses_end ? "the whole range from key" : "key",
-                      check_text_key(clients, question->missing_key), since);
+        const char *access = question->missing_access == WIRE_ACCESS_READ ? "read" : "write";
+        finding =
+            check_request_finding(clients, CHECK_PERMISSION, request, "access without permission", "ok");
+        check_finding_bytes(finding, "access", CHECK_OPERAND_TEXT, base_bytes_of(access));
+        check_finding_bytes(finding, "key", CHECK_OPERAND_KEY, question->missing_key);
+        check_finding_number(finding, "whole_range", CHECK_OPERAND_FLAG, question->misses_end);
+        check_finding_describe(finding, "succeeded, but user %s may not %s %s %s", user, access,
+                               question->misses_end ? "the whole range from key" : "key",
+                               check_text_key(clients, question->missing_key));
     }
+    check_finding_bytes(finding, "user", CHECK_OPERAND_VALUE, question->user);
+    if (question->basis) {
+        const struct seen_witness *change = &question->basis->reply;
+        check_finding_time(finding, "changed_at", change->returned_ns);
+        check_add_reply(clients, finding, *change, "change of permissions ← ok");
+        check_finding_note(finding, "the last change that concerns it was acknowledged at %s",
+                           check_seconds(clients->check, change->returned_ns));
+    }
+    check_report(clients->check, finding);
 }
 
 static void check_access(struct check_clients *clients, const struct seen_request *request, bool is_allowed)
@@ -361,7 +370,7 @@ void check_permissions_replied(struct check_clients *clients, const struct seen_
         struct change *change = &permissions->changes.at[slot];
         if (change->sent == request->stamp && status == BASE_OK) {
             change->acknowledged = clients->stamp;
-            change->acknowledged_ns = clients->now;
+            change->reply = check_witness_of(request, SEEN_IN_ACK);
         } else if (change->sent == request->stamp) {
             free(change->message);
             CHECK_REMOVE(permissions->changes, slot, 1);

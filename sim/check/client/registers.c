@@ -2,7 +2,7 @@
  * linearization. `history` uses all reads. `durability` uses only each key's last final read, so it also
  * suits stores that permit stale reads. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/check/client/state.h"
+#include "sim/check/client/operands.h"
 #include "sim/check/histories/linear.h"
 
 #include <inttypes.h>
@@ -141,7 +141,8 @@ static void record_read(const struct reply *reply, struct seen_key *key, struct 
         check_leases_alive(clients, reply->cluster, request, key->plain.lease);
     } else if (!(clients->check->plan.unsupported & CHECK_BIT(HISTORY)) ||
                (is_final && clients->now > clients->final_ns + CHECK_GRACE_NS)) {
-        check_leases_key_gone(clients, reply->cluster, key->plain.lease, key, 0, request->member);
+        check_leases_key_gone(clients, reply->cluster, key->plain.lease, key, 0,
+                              check_witness_of(request, SEEN_IN_READ));
     } else if (is_final) { /* The read may be stale, so the key has until the end of the grace period. */
         clients->needs_final_round |= check_leases_outlasts(clients, key->plain.lease);
     }

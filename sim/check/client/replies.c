@@ -1,12 +1,15 @@
 /* Turns the result of a range, put, delete or transaction into facts about keys, and checks its counts,
  * order and guards against the known versions. Checking a reply twice is harmless. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/client/operands.h"
 #include "sim/check/client/rewrites.h"
 #include "sim/check/signature.h"
 
 #include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
+
+enum { WITNESSED_KEYS_MAX = 64 };
 
 struct reply {
     struct check_clients *clients;
@@ -46,16 +49,49 @@ int64_t check_reply_changes(const struct kv_op *op, const struct kv_result *resu
     return total;
 }
 
-static void report(const struct reply *reply, const char *detail)
+static struct check_finding *wrong_result(const struct reply *reply, const char *detail)
 {
-    check_clients_report(reply->clients, CHECK_HISTORY, 0, reply->request->member,
-                         "wrong result: %s at revision %" PRId64 " %s",
-                         check_text_request(reply->clients, reply->request), reply->after, detail);
+    struct check_finding *finding =
+        check_request_finding(reply->clients, CHECK_HISTORY, reply->request, "wrong result", detail);
+    check_finding_number(finding, "revision", CHECK_OPERAND_REVISION, reply->after);
+    check_finding_describe(finding, "at revision %" PRId64 " %s", reply->after, detail);
+    return finding;
+}
+
+/* For a reply that contradicts itself or its request. `key` may be NULL. */
+static void report(const struct reply *reply, const struct seen_key *key, const char *detail)
+{
+    struct check_finding *finding = wrong_result(reply, detail);
+    if (key) {
+        check_finding_bytes(finding, "key", CHECK_OPERAND_KEY, key->name);
+    }
+    check_clients_submit(reply->clients, finding, 0);
+}
+
+/* Adds the replies that say what these keys held at `revision`. */
+static void add_range(const struct reply *reply, struct check_finding *finding, struct base_bytes from,
+                      struct base_bytes end, int64_t revision)
+{
+    check_finding_bytes(finding, "key", CHECK_OPERAND_KEY, from);
+    if (end.size > 0) {
+        check_finding_bytes(finding, "range_end", CHECK_OPERAND_TEXT, end);
+    }
+    struct seen_range range = check_seen_range(reply->clients, from, end);
+    uint32_t count = 0;
+    for (struct seen_key *key; (key = check_seen_next(&range)); count++) {
+        if (count == WITNESSED_KEYS_MAX) {
+            check_finding_note(finding, "the witness covers only the first %d keys of the range",
+                               WITNESSED_KEYS_MAX);
+            return;
+        }
+        struct seen_version version = check_version_at(reply->clients, reply->cluster, key, revision).version;
+        check_add_origin(reply->clients, finding, reply->cluster, key, &version);
+    }
 }
 
 static struct seen_witness witness(const struct reply *reply, enum seen_source source)
 {
-    return (struct seen_witness){source, reply->request->member, reply->request->client};
+    return check_witness_of(reply->request, source);
 }
 
 static void learn(const struct reply *reply, struct seen_key *key, struct seen_version version)
@@ -119,10 +155,11 @@ static void learn_found(const struct reply *reply, const struct kv_op *op, struc
     }
     const struct seen_version written = visible_state(reply, op, key).version;
     if (!check_versions_agree(&found, &written)) {
-        report(reply, check_text(reply->clients, "found key %s %s, but had itself left it %s",
-                                 check_text_key(reply->clients, key->name),
-                                 check_text_version(reply->clients, &found),
-                                 check_text_version(reply->clients, &written)));
+        report(reply, key,
+               check_text(reply->clients, "found key %s %s, but had itself left it %s",
+                          check_text_key(reply->clients, key->name),
+                          check_text_version(reply->clients, &found),
+                          check_text_version(reply->clients, &written)));
     }
 }
 
@@ -215,10 +252,15 @@ static void check_omitted_lease(const struct reply *reply, const struct kv_op *o
     struct seen_version known = visible_state(reply, op, key).version;
     if (known.lease != 0 && known.revision == record->mod_revision &&
         reply->request->stamp < reply->clients->final_stamp) {
-        check_clients_report(reply->clients, CHECK_HISTORY, 0, reply->request->member,
-                             CHECK_OMITTED_LEASE ": %s returned key %s without its lease %" PRIx64,
-                             check_text_request(reply->clients, reply->request),
-                             check_text_key(reply->clients, key->name), (uint64_t)known.lease);
+        struct check_clients *clients = reply->clients;
+        struct check_finding *finding =
+            check_request_finding(clients, CHECK_HISTORY, reply->request, CHECK_OMITTED_LEASE, "no lease");
+        check_finding_bytes(finding, "key", CHECK_OPERAND_KEY, key->name);
+        check_finding_number(finding, "lease", CHECK_OPERAND_LEASE, known.lease);
+        check_add_origin(clients, finding, reply->cluster, key, &known);
+        check_finding_describe(finding, "returned key %s without its lease %" PRIx64,
+                               check_text_key(clients, key->name), (uint64_t)known.lease);
+        check_clients_submit(clients, finding, 0);
     }
 }
 
@@ -239,7 +281,7 @@ static void learn_records(struct reply *reply, const struct kv_op *op, const str
                                 ? "outside its revision bounds"
                                 : NULL;
         if (fault) {
-            report(reply,
+            report(reply, key,
                    check_text(clients, "returned key %s %s", check_text_key(clients, key->name), fault));
             check_table_release(&listed);
             return;
@@ -286,10 +328,15 @@ static struct bounds check_count(struct reply *reply, const struct kv_op *op, in
         bounds.most = op->range_end.size > 0 ? INT64_MAX : 1;
     }
     if (count < bounds.least || count > bounds.most) {
-        report(reply, check_text(reply->clients, "%s %" PRId64 " keys, expected at %s %" PRId64,
-                                 op->kind == KV_RANGE ? "counted" : "deleted", count,
-                                 count < bounds.least ? "least" : "most",
-                                 count < bounds.least ? bounds.least : bounds.most));
+        struct check_finding *finding =
+            wrong_result(reply, check_text(reply->clients, "%s %" PRId64 " keys, expected at %s %" PRId64,
+                                           op->kind == KV_RANGE ? "counted" : "deleted", count,
+                                           count < bounds.least ? "least" : "most",
+                                           count < bounds.least ? bounds.least : bounds.most));
+        check_finding_number(finding, "count", CHECK_OPERAND_NUMBER, count);
+        add_range(reply, finding, op->key, op->range_end,
+                  reads_past(reply, op) ? op->revision : reply->before);
+        check_clients_submit(reply->clients, finding, 0);
     }
     return bounds;
 }
@@ -297,15 +344,16 @@ static struct bounds check_count(struct reply *reply, const struct kv_op *op, in
 static void check_record_count(const struct reply *reply, const struct kv_result *result, int64_t expected)
 {
     if (result->record_count != expected) {
-        report(reply, check_text(reply->clients, "returned %" PRIu32 " records, expected %" PRId64,
-                                 result->record_count, expected));
+        report(reply, NULL,
+               check_text(reply->clients, "returned %" PRIu32 " records, expected %" PRId64,
+                          result->record_count, expected));
     }
 }
 
 static void check_range(struct reply *reply, const struct kv_op *op, const struct kv_result *result)
 {
     if (op->revision > reply->after) {
-        report(reply, check_text(reply->clients, "read the future revision %" PRId64, op->revision));
+        report(reply, NULL, check_text(reply->clients, "read the future revision %" PRId64, op->revision));
         return;
     }
     if (op->flags & CHECK_RANGE_FILTERED) { /* The count includes the keys that the bounds exclude. */
@@ -321,8 +369,9 @@ static void check_range(struct reply *reply, const struct kv_op *op, const struc
     bool is_complete = result->record_count == result->count;
     check_record_count(reply, result, op->flags & KV_COUNT_ONLY ? 0 : is_cut_off ? op->limit : result->count);
     if (!(op->flags & KV_COUNT_ONLY) && result->more != is_cut_off) {
-        report(reply, check_text(reply->clients, "returned %" PRIu32 " of %" PRId64 " keys with more = %s",
-                                 result->record_count, result->count, result->more ? "true" : "false"));
+        report(reply, NULL,
+               check_text(reply->clients, "returned %" PRIu32 " of %" PRId64 " keys with more = %s",
+                          result->record_count, result->count, result->more ? "true" : "false"));
     }
     learn_records(reply, op, result, is_complete);
     if (!is_complete) {
@@ -343,7 +392,10 @@ static void check_put(struct reply *reply, const struct kv_op *op, const struct 
         struct seen_state old = visible_state(reply, op, key);
         reply->is_undecided |= old.may_be_put;
         if (!may_exist(&old)) {
-            report(reply, "kept the value or lease of a key that did not exist");
+            struct check_finding *finding =
+                wrong_result(reply, "kept the value or lease of a key that did not exist");
+            add_range(reply, finding, op->key, op->range_end, reply->before);
+            check_clients_submit(reply->clients, finding, 0);
         }
         if (op->flags & KV_IGNORE_VALUE) {
             version.value = old.may_be_put ? (struct seen_value){0} : old.version.value;
@@ -460,16 +512,27 @@ static void check_guards(struct reply *reply, const struct kv_txn *txn, bool has
 {
     enum truth truth = TRUTH_YES;
     struct base_bytes key = {0};
+    struct base_bytes range_end = {0};
     for (uint32_t slot = 0; slot < txn->compare_count && truth != TRUTH_NO; slot++) {
         truth = both(truth, evaluate_guard(reply, &txn->compares[slot]));
         key = txn->compares[slot].key;
+        range_end = txn->compares[slot].range_end;
     }
     reply->is_undecided |= truth == TRUTH_UNKNOWN;
     if (truth == TRUTH_NO && has_succeeded) {
-        report(reply, check_text(reply->clients, "took the success branch, but its guard on key %s was false",
-                                 check_text_key(reply->clients, key)));
+        struct check_finding *finding =
+            wrong_result(reply, check_text(reply->clients,
+                                           "took the success branch, but its guard on key %s was false",
+                                           check_text_key(reply->clients, key)));
+        add_range(reply, finding, key, range_end, reply->before);
+        check_clients_submit(reply->clients, finding, 0);
     } else if (truth == TRUTH_YES && !has_succeeded) {
-        report(reply, "took the failure branch, but all its guards were true");
+        struct check_finding *finding =
+            wrong_result(reply, "took the failure branch, but all its guards were true");
+        for (uint32_t slot = 0; slot < txn->compare_count; slot++) {
+            add_range(reply, finding, txn->compares[slot].key, txn->compares[slot].range_end, reply->before);
+        }
+        check_clients_submit(reply->clients, finding, 0);
     }
 }
 
@@ -505,10 +568,15 @@ bool check_reply_contents(struct check_clients *clients, struct seen_cluster *cl
     cluster->learning = 0;
     const struct seen_revision *entry = changes > 0 ? check_revision_at(cluster, reply.after) : NULL;
     if (entry && entry->keys.count > changes) {
-        report(&reply,
-               check_text(clients,
-                          "changed %" PRId64 " keys, but clients saw %" PRIu32 " change at that revision",
-                          changes, entry->keys.count));
+        struct check_finding *finding =
+            wrong_result(&reply, check_text(clients,
+                                            "changed %" PRId64 " keys, but clients saw %" PRIu32
+                                            " change at that revision",
+                                            changes, entry->keys.count));
+        for (uint32_t slot = 0; slot < entry->keys.count; slot++) {
+            add_range(&reply, finding, entry->keys.at[slot]->name, (struct base_bytes){0}, reply.after);
+        }
+        check_clients_submit(clients, finding, 0);
     }
     if (!reply.has_unknown_deletes) {
         check_write_free(clients, request->write);

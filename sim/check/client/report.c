@@ -138,10 +138,9 @@ const char *check_text_witness(struct check_clients *clients, struct seen_witnes
                       sources[witness.source], check_text_place(clients, witness.client, witness.member));
 }
 
-const char *check_text_request(struct check_clients *clients, const struct seen_request *request)
+const char *check_text_operation(struct check_clients *clients, const struct wire_request *sent)
 {
     static const char *const verbs[] = {[KV_RANGE] = "read", [KV_PUT] = "put", [KV_DELETE_RANGE] = "delete"};
-    const struct wire_request *sent = &request->message->request;
     const struct kv_op *op = &sent->op;
     const char *what = "transaction";
     if (sent->kind != WIRE_KV) {
@@ -152,6 +151,12 @@ const char *check_text_request(struct check_clients *clients, const struct seen_
                           op->range_end.size > 0 && !is_all ? "the range from " : "",
                           is_all ? "all keys" : check_text_key(clients, op->key));
     }
+    return what;
+}
+
+const char *check_text_request(struct check_clients *clients, const struct seen_request *request)
+{
+    const char *what = check_text_operation(clients, &request->message->request);
     return check_text(clients, "%s's %s %s (sent at %s)", check_text_client(clients, request->client), what,
                       check_text_place(clients, request->client, request->member),
                       check_seconds(clients->check, request->sent_ns));

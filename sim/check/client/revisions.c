@@ -1,6 +1,6 @@
 /* Each cluster's table of revisions: when each was first seen, and which still lack an author. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/check/client/state.h"
+#include "sim/check/client/operands.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -89,7 +89,7 @@ int64_t check_revision_gap(const struct seen_cluster *cluster, int64_t revision)
 }
 
 void check_revision_seen(struct check_clients *clients, struct seen_cluster *cluster, int64_t revision,
-                         uint32_t member)
+                         struct seen_witness reply)
 {
     if (revision <= cluster->newest) {
         return;
@@ -98,10 +98,18 @@ void check_revision_seen(struct check_clients *clients, struct seen_cluster *clu
     int64_t limit =
         cluster->newest - cluster->gaps.count + clients->writes.count + (int64_t)clients->grant_count;
     if (revision > limit && check_clients_see_all(clients) && !clients->has_unobserved_revisions) {
-        check_clients_report(clients, CHECK_HISTORY, 0, member,
-                             "revision without a write: m%" PRIu32 " reported revision %" PRId64
-                             ", but all writes and leases so far account for at most revision %" PRId64,
-                             member, revision, limit);
+        struct check_finding *finding =
+            check_clients_finding(clients, CHECK_HISTORY, reply.member, "revision without a write");
+        check_add_client(clients, finding, reply.client, reply.member);
+        check_finding_number(finding, "revision", CHECK_OPERAND_REVISION, revision);
+        check_finding_number(finding, "expected_revision", CHECK_OPERAND_REVISION, limit);
+        check_add_reply(clients, finding, reply,
+                        check_text(clients, "reply shows revision %" PRId64, revision));
+        check_finding_describe(finding,
+                               "m%" PRIu32 " reported revision %" PRId64
+                               ", but all writes and leases so far account for at most revision %" PRId64,
+                               reply.member, revision, limit);
+        check_clients_submit(clients, finding, 0);
     }
     if (revision - cluster->newest > WINDOW) { /* A restore can add billions. */
         drop_through(cluster, cluster->newest);
@@ -116,7 +124,7 @@ void check_revision_seen(struct check_clients *clients, struct seen_cluster *clu
     }
     while (cluster->newest < revision) {
         *CHECK_PUSH(cluster->revisions) =
-            (struct seen_revision){.stamp = clients->stamp, .time_ns = clients->now, .member = member};
+            (struct seen_revision){.stamp = clients->stamp, .time_ns = clients->now, .first = reply};
         *CHECK_PUSH(cluster->gaps) = ++cluster->newest;
     }
 }

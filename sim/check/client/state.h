@@ -70,10 +70,14 @@ struct seen_value {
 
 enum seen_source { SEEN_IN_READ, SEEN_IN_ACK, SEEN_IN_WATCH };
 
+/* The reply or watch event from which a fact is known. All zero if there is none. */
 struct seen_witness {
     enum seen_source source;
     uint32_t member;
     uint32_t client;
+    uint64_t sent_ns; /* 0 for a watch event. */
+    uint64_t returned_ns;
+    bool is_rejected;
 };
 
 /* The state of a key from `revision` through `until`. */
@@ -163,7 +167,7 @@ struct seen_state {
 struct seen_revision {
     uint64_t stamp; /* When a client first saw this revision or a later one, */
     uint64_t time_ns;
-    uint32_t member;                    /* and where. */
+    struct seen_witness first;          /* and in which reply. */
     struct seen_witness author;         /* The acknowledgement; member 0 if there was none. */
     CHECK_LIST(struct seen_key *) keys; /* Known to have changed. */
 };
@@ -184,6 +188,7 @@ struct seen_cluster {
     int64_t watched;      /* No watch has passed this revision. */
     int64_t compacted;    /* The newest acknowledged compaction. */
     uint64_t compacted_stamp;
+    struct seen_witness compaction;
     raft_term term;
     uint64_t term_ns;
 };
@@ -192,6 +197,7 @@ struct seen_member {
     struct seen_cluster *cluster; /* Of its last reply. */
     uint32_t incarnation;
     int64_t revision; /* The newest that this incarnation reported. */
+    struct seen_witness reply;
     uint64_t stamp;
     enum base_status final_error; /* The last one since the final reads began. */
 };
@@ -219,13 +225,16 @@ struct seen_request {
     uint64_t key; /* In check_clients.pending. */
     uint64_t stamp;
     uint64_t sent_ns;
+    uint64_t returned_ns; /* 0 until the reply arrives. */
+    bool is_rejected;
     uint64_t connection;
     uint32_t client;
     uint32_t member;
     uint32_t incarnation;
     uint32_t generation;
     bool is_proxied; /* It has no `write`: the proxy's own request is the author of its changes. */
-    struct check_promise promise; /* For the lease that it names, when it was sent. */
+    struct check_promise promise; /* For the lease that it names, when it was sent, */
+    struct seen_witness renewal;  /* and the reply that had acknowledged it. */
     struct seen_write *write;
     struct wire_message *message; /* Owned. */
 };
@@ -418,6 +427,7 @@ const char *check_text_key(struct check_clients *clients, struct base_bytes key)
 const char *check_text_value(struct check_clients *clients, const struct seen_value *value);
 const char *check_text_version(struct check_clients *clients, const struct seen_version *version);
 const char *check_text_witness(struct check_clients *clients, struct seen_witness witness);
+const char *check_text_operation(struct check_clients *clients, const struct wire_request *sent);
 const char *check_text_request(struct check_clients *clients, const struct seen_request *request);
 
 /* keys.c */
@@ -453,7 +463,7 @@ int64_t check_revision_before(const struct seen_cluster *cluster, uint64_t stamp
 /* The newest gap at or below `revision`; 0 if none. */
 int64_t check_revision_gap(const struct seen_cluster *cluster, int64_t revision);
 void check_revision_seen(struct check_clients *clients, struct seen_cluster *cluster, int64_t revision,
-                         uint32_t member);
+                         struct seen_witness reply);
 void check_revision_assign(struct seen_cluster *cluster, int64_t revision, struct seen_write *write);
 /* Acknowledged revisions that restored and forced clusters lack. */
 int64_t check_revisions_lost(const struct check_clients *clients);
@@ -500,7 +510,7 @@ void check_leases_replied(struct check_clients *clients, struct seen_cluster *cl
                           const struct seen_request *request, const struct wire_response *response);
 /* Only the end of the lease explains why `key` is absent at `revision` (0 without revisions). */
 void check_leases_key_gone(struct check_clients *clients, struct seen_cluster *cluster, int64_t id,
-                           const struct seen_key *key, int64_t revision, uint32_t member);
+                           struct seen_key *key, int64_t revision, struct seen_witness reply);
 void check_leases_key_present(struct check_clients *clients, const struct seen_cluster *cluster,
                               const struct seen_key *key, const struct seen_version *version);
 /* The reply to `request` shows that the lease still exists. */

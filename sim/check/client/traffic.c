@@ -1,6 +1,7 @@
 /* Pairs each request that a client sends with its reply, and passes both to the client-side checkers. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/base/hash.h"
+#include "sim/check/client/operands.h"
 #include "sim/check/client/permissions.h"
 
 #include <assert.h>
@@ -200,9 +201,10 @@ static void on_key_value(struct check_clients *clients, struct seen_cluster *clu
     clients->has_revisions = true;
     int64_t changes = check_reply_changes(&request->message->request.op, &response->result);
     if (changes < 0) {
-        check_clients_report(clients, CHECK_HISTORY, 0, request->member,
-                             "malformed reply: %s did not return one valid result for each operation",
-                             check_text_request(clients, request));
+        struct check_finding *finding =
+            check_request_finding(clients, CHECK_HISTORY, request, "malformed reply", "a malformed result");
+        check_finding_describe(finding, "did not return one valid result for each operation");
+        check_clients_submit(clients, finding, 0);
         return;
     }
     check_order_reply(clients, cluster, request, response->revision, changes > 0);
@@ -275,6 +277,8 @@ void check_client_received(struct check *check, uint64_t now, uint32_t client,
         return;
     }
     struct seen_request request = take_request(clients, slot);
+    request.returned_ns = now;
+    request.is_rejected = message->response.status != BASE_OK;
     if (request.stamp > clients->final_stamp && message->response.status != BASE_OK) {
         clients->members[request.member].final_error = message->response.status;
     }

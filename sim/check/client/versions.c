@@ -1,7 +1,7 @@
 /* The known versions of each key. A new fact must agree with those that it overlaps, and some write or
  * lease expiry must explain each step from one version to the next. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/check/client/state.h"
+#include "sim/check/client/operands.h"
 
 #include <inttypes.h>
 
@@ -128,9 +128,9 @@ bool check_version_may_be_rewritten(const struct check_clients *clients, const s
 }
 
 /* `found` cannot be true together with `known`. Their sources say which properties that violates. */
-static void report_conflict(struct check_clients *clients, const struct seen_key *key,
-                            const struct seen_version *found, const struct seen_version *known,
-                            const char *detail)
+static void report_conflict(struct check_clients *clients, const struct seen_cluster *cluster,
+                            const struct seen_key *key, const struct seen_version *found,
+                            const struct seen_version *known, const char *detail)
 {
     bool has_watch = found->witness.source == SEEN_IN_WATCH || known->witness.source == SEEN_IN_WATCH;
     bool has_two_members = known->witness.member != 0 && known->witness.member != found->witness.member;
@@ -150,11 +150,11 @@ static void report_conflict(struct check_clients *clients, const struct seen_key
     }
     uint64_t others = (has_watch ? CHECK_BIT(WATCH) : 0) | (checker != CHECK_WATCH ? CHECK_BIT(HISTORY) : 0) |
                       (has_two_members ? CHECK_BIT(STORE) : 0) | (is_lost ? CHECK_BIT(DURABILITY) : 0);
-    check_clients_report(clients, checker, others, found->witness.member,
-                         "%s: key %s is %s in %s, but %s in %s%s", symptom,
-                         check_text_key(clients, key->name), check_text_version(clients, found),
-                         check_text_witness(clients, found->witness), check_text_version(clients, known),
-                         check_text_witness(clients, known->witness), detail);
+    struct check_finding *finding = check_version_finding(clients, checker, cluster, key, found, symptom);
+    check_finding_describe(finding, ", but %s in %s%s", check_text_version(clients, known),
+                           check_text_witness(clients, known->witness), detail);
+    check_add_version(clients, finding, "other_", cluster, key, known);
+    check_clients_submit(clients, finding, others);
 }
 
 static void note_change(struct check_clients *clients, struct seen_cluster *cluster, struct seen_key *key,
@@ -202,12 +202,13 @@ static bool find_author(struct check_clients *clients, struct seen_cluster *clus
 }
 
 /* A put increments the version and keeps the create revision; only an existing key can be deleted. */
-static void check_succession(struct check_clients *clients, const struct seen_key *key,
-                             struct seen_version *version, const struct seen_version *before)
+static void check_succession(struct check_clients *clients, const struct seen_cluster *cluster,
+                             const struct seen_key *key, struct seen_version *version,
+                             const struct seen_version *before)
 {
     if (version->is_absent) {
         if (before->is_absent) {
-            report_conflict(clients, key, version, before, ", and no put came between");
+            report_conflict(clients, cluster, key, version, before, ", and no put came between");
         }
         return;
     }
@@ -219,7 +220,7 @@ static void check_succession(struct check_clients *clients, const struct seen_ke
         version->number = before->number + 1;
         version->created = created;
     } else if (version->number != before->number + 1 || version->created != created) {
-        report_conflict(clients, key, version, before,
+        report_conflict(clients, cluster, key, version, before,
                         check_text(clients, "; expected created %" PRId64 ", version %" PRId64, created,
                                    before->number + 1));
     }
@@ -233,19 +234,19 @@ static bool explain_change(struct check_clients *clients, struct seen_cluster *c
     bool starts_again = version->is_absent || (version->number == 1 && version->created == version->revision);
     if (check_state_is_certain(&before) &&
         !(starts_again && check_version_may_be_rewritten(clients, cluster, key, version->revision))) {
-        check_succession(clients, key, version, &before.version);
+        check_succession(clients, cluster, key, version, &before.version);
     }
     bool is_lease_known = !before.may_be_put && before.version.has_lease;
     bool may_be_expiry = version->is_absent && (!is_lease_known || before.version.lease != 0) &&
                          check_revision_gap(cluster, version->revision) == version->revision;
     if (!version->is_explained && !find_author(clients, cluster, key, version, may_be_expiry)) {
         if (!may_be_expiry) {
-            report_conflict(clients, key, version, &before.version,
+            report_conflict(clients, cluster, key, version, &before.version,
                             ", and no request can have made that change");
         } else if (is_lease_known) {
             version->is_explained = true;
             check_leases_key_gone(clients, cluster, before.version.lease, key, version->revision,
-                                  version->witness.member);
+                                  version->witness);
         }
     }
     return version->is_explained && check_state_is_certain(&before);
@@ -260,7 +261,7 @@ static bool explain_absence(struct check_clients *clients, struct seen_cluster *
         return true;
     }
     if (!state.may_be_deleted && !state.may_be_expired) {
-        report_conflict(clients, key, version, &state.version,
+        report_conflict(clients, cluster, key, version, &state.version,
                         ", and no delete or lease expiry came between");
         return true;
     }
@@ -268,7 +269,7 @@ static bool explain_absence(struct check_clients *clients, struct seen_cluster *
         return false;
     }
     int64_t gap = check_revision_gap(cluster, version->revision);
-    check_leases_key_gone(clients, cluster, state.version.lease, key, gap, version->witness.member);
+    check_leases_key_gone(clients, cluster, state.version.lease, key, gap, version->witness);
     if (check_revision_gap(cluster, gap - 1) > state.version.until) {
         return false;
     }
@@ -331,16 +332,16 @@ static void explain_or_defer(struct check_clients *clients, struct seen_cluster 
     }
 }
 
-static bool is_well_formed(struct check_clients *clients, const struct seen_key *key,
-                           const struct seen_version *version)
+static bool is_well_formed(struct check_clients *clients, const struct seen_cluster *cluster,
+                           const struct seen_key *key, const struct seen_version *version)
 {
     if (version->is_change && (version->revision > version->until || version->revision < 2)) {
-        check_clients_report(clients, version->witness.source == SEEN_IN_WATCH ? CHECK_WATCH : CHECK_HISTORY,
-                             0, version->witness.member,
-                             "impossible revision: key %s is %s in %s; expected a modification between "
-                             "revision 2 and revision %" PRId64,
-                             check_text_key(clients, key->name), check_text_version(clients, version),
-                             check_text_witness(clients, version->witness), version->until);
+        enum check_judge checker = version->witness.source == SEEN_IN_WATCH ? CHECK_WATCH : CHECK_HISTORY;
+        struct check_finding *finding =
+            check_version_finding(clients, checker, cluster, key, version, "impossible revision");
+        check_finding_describe(finding, "; expected a modification between revision 2 and revision %" PRId64,
+                               version->until);
+        check_clients_submit(clients, finding, 0);
         return false;
     }
     return true;
@@ -349,7 +350,7 @@ static bool is_well_formed(struct check_clients *clients, const struct seen_key 
 void check_version_learn(struct check_clients *clients, struct seen_cluster *cluster, struct seen_key *key,
                          struct seen_version version)
 {
-    if (!is_well_formed(clients, key, &version) || version.until < cluster->base) {
+    if (!is_well_formed(clients, cluster, key, &version) || version.until < cluster->base) {
         return;
     }
     version.is_acknowledged = version.is_explained =
@@ -364,7 +365,7 @@ void check_version_learn(struct check_clients *clients, struct seen_cluster *clu
             check_clients_arm(clients, CHECK_STORE);
         }
         if (!check_versions_agree(known, &version)) {
-            report_conflict(clients, key, &version, known,
+            report_conflict(clients, cluster, key, &version, known,
                             check_text_difference(clients, &version.value, &known->value));
             return;
         }

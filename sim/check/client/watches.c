@@ -4,7 +4,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/base/hash.h"
 #include "sim/check/client/final_reads.h"
-#include "sim/check/client/state.h"
+#include "sim/check/client/operands.h"
 
 #include <inttypes.h>
 
@@ -23,7 +23,8 @@ struct seen_watch {
     int64_t first; /* It has covered [first, covered]; 0 until its start is known. */
     int64_t covered;
     int64_t requested;     /* The start revision of its latest create request. */
-    uint64_t requested_ns; /* When the client sent that. */
+    struct seen_witness creation; /* The confirmation of that. */
+    uint64_t delivered_ns;        /* Its last batch of events, or progress notification. */
     int64_t last_event;    /* Beyond this revision, only progress notifications advanced it. */
     uint64_t active_ns;    /* Its creation or its last event. */
     /* In how many different seconds its connection has served reads while it owed a message, and the last. */
@@ -69,20 +70,90 @@ static void drop_oldest_closed(struct check_clients *clients)
     clients->watches.count = kept;
 }
 
-static void report(struct check_clients *clients, const struct seen_watch *watch, const char *symptom,
-                   const char *detail)
+/* A message that a watch has delivered or owes. */
+struct change {
+    enum { CHANGE_NONE, CHANGE_PUT, CHANGE_DELETE, CHANGE_CONFIRMATION } kind;
+    struct base_bytes key;
+    int64_t revision;
+    int64_t earliest; /* If not 0, the revision is only known to lie in [earliest, revision]. */
+};
+
+static struct change change_of(struct base_bytes key, bool is_delete, int64_t revision)
 {
-    check_clients_report(clients, CHECK_WATCH, 0, watch->member,
-                         "%s: %s's watch of %s %s (from revision %" PRId64 ") %s", symptom,
-                         check_text_client(clients, watch->client), check_text_key(clients, watch->key),
-                         check_text_place(clients, watch->client, watch->member), watch->first, detail);
+    return (struct change){.kind = is_delete ? CHANGE_DELETE : CHANGE_PUT, .key = key, .revision = revision};
 }
 
-static const char *change_text(struct check_clients *clients, struct base_bytes key, bool is_delete,
-                               int64_t revision)
+static const char *change_text(struct check_clients *clients, struct change change)
 {
-    return check_text(clients, "the %s of %s at revision %" PRId64, is_delete ? "delete" : "put",
-                      check_text_key(clients, key), revision);
+    if (change.kind == CHANGE_CONFIRMATION) {
+        return "the confirmation of its creation";
+    }
+    const char *key = check_text_key(clients, change.key);
+    if (change.earliest != 0) {
+        return check_text(clients, "the delete of %s between revisions %" PRId64 " and %" PRId64, key,
+                          change.earliest, change.revision);
+    }
+    return check_text(clients, "the %s of %s at revision %" PRId64,
+                      change.kind == CHANGE_DELETE ? "delete" : "put", key, change.revision);
+}
+
+static struct seen_witness last_delivery(const struct seen_watch *watch)
+{
+    return (struct seen_witness){.source = SEEN_IN_WATCH,
+                                 .member = watch->member,
+                                 .client = watch->client,
+                                 .returned_ns = watch->delivered_ns};
+}
+
+static void add_change(struct check_clients *clients, struct check_finding *finding,
+                       const struct seen_watch *watch, struct change change)
+{
+    check_finding_bytes(finding, "key", CHECK_OPERAND_KEY, change.key);
+    check_finding_bytes(finding, "event", CHECK_OPERAND_TEXT,
+                        base_bytes_of(change.kind == CHANGE_DELETE ? "delete" : "put"));
+    check_finding_number(finding, "revision", CHECK_OPERAND_REVISION, change.revision);
+    struct seen_key *key = check_seen_key(clients, change.key);
+    struct seen_version version = check_version_at(clients, watch->cluster, key, change.revision).version;
+    if (version.revision == change.revision) {
+        check_finding_number(finding, "other_member", CHECK_OPERAND_MACHINE, version.witness.member);
+        check_add_origin(clients, finding, watch->cluster, key, &version);
+    }
+    if (change.earliest != 0) {
+        version = check_version_at(clients, watch->cluster, key, change.earliest - 1).version;
+        check_finding_number(finding, "earliest_revision", CHECK_OPERAND_REVISION, change.earliest);
+        check_add_origin(clients, finding, watch->cluster, key, &version);
+    }
+}
+
+static const char stalled_rule[] = "watch stalled";
+
+static void report(struct check_clients *clients, const struct seen_watch *watch, const char *rule,
+                   struct change change, const char *detail)
+{
+    struct check_finding *finding = check_clients_finding(clients, CHECK_WATCH, watch->member, rule);
+    const char *key = check_text_key(clients, watch->key);
+    check_finding_describe(finding, "%s's watch of %s %s (from revision %" PRId64 ") %s",
+                           check_text_client(clients, watch->client), key,
+                           check_text_place(clients, watch->client, watch->member), watch->first, detail);
+    check_add_client(clients, finding, watch->client, watch->member);
+    check_finding_bytes(finding, "watch_key", CHECK_OPERAND_KEY, watch->key);
+    check_finding_bytes(finding, "range_end", CHECK_OPERAND_TEXT, watch->range_end);
+    check_finding_number(finding, "start_revision", CHECK_OPERAND_REVISION, watch->first);
+    check_finding_number(finding, "requested_revision", CHECK_OPERAND_NUMBER, watch->requested);
+    check_finding_number(finding, "covered_revision", CHECK_OPERAND_NUMBER, watch->covered);
+    check_finding_number(finding, "last_revision", CHECK_OPERAND_REVISION, watch->last_event);
+    check_finding_number(finding, "progress_requested", CHECK_OPERAND_FLAG, watch->has_asked_progress);
+    check_finding_time(finding, "sent_at", watch->creation.sent_ns);
+    struct seen_witness delivery = last_delivery(watch);
+    if (rule == stalled_rule) {
+        delivery.returned_ns = clients->now;
+    }
+    check_add_reply(clients, finding, delivery, check_finding_text(finding, "watch of %s %s", key, detail));
+    check_add_reply(clients, finding, watch->creation, check_finding_text(finding, "watch %s ← ok", key));
+    if (change.kind == CHANGE_PUT || change.kind == CHANGE_DELETE) {
+        add_change(clients, finding, watch, change);
+    }
+    check_clients_submit(clients, finding, 0);
 }
 
 static bool matches(const struct seen_watch *watch, struct base_bytes key, bool is_delete)
@@ -121,39 +192,40 @@ static bool has_event(struct check_clients *clients, const struct seen_cluster *
     return !is_delete || (!before.version.is_absent && check_state_is_certain(&before));
 }
 
-/* Describes the first known change in (after, through] that matches the watch and is not among `delivered`,
- * and stores its revision. NULL if there is none. */
-static const char *first_missing(struct check_clients *clients, const struct seen_watch *watch, int64_t after,
-                                 int64_t through, const struct check_table *delivered, int64_t *revision)
+/* The first known change in (after, through] that matches the watch and is not among `delivered`. */
+static struct change first_missing(struct check_clients *clients, const struct seen_watch *watch,
+                                   int64_t after, int64_t through, const struct check_table *delivered)
 {
     const struct seen_cluster *cluster = watch->cluster;
-    for (*revision = after > cluster->base ? after : cluster->base;
-         *revision < through && *revision < cluster->newest;) {
-        const struct seen_revision *entry = check_revision_at(cluster, ++*revision);
+    for (int64_t revision = after > cluster->base ? after : cluster->base;
+         revision < through && revision < cluster->newest;) {
+        const struct seen_revision *entry = check_revision_at(cluster, ++revision);
         for (uint32_t slot = 0; slot < entry->keys.count; slot++) {
             struct seen_key *key = entry->keys.at[slot];
             for (int is_delete = 0; is_delete <= 1; is_delete++) {
-                if (matches(watch, key->name, is_delete) && !is_among(delivered, key, *revision, is_delete) &&
-                    has_event(clients, cluster, key, *revision, is_delete)) {
-                    return change_text(clients, key->name, is_delete, *revision);
+                if (matches(watch, key->name, is_delete) && !is_among(delivered, key, revision, is_delete) &&
+                    has_event(clients, cluster, key, revision, is_delete)) {
+                    return change_of(key->name, is_delete, revision);
                 }
             }
         }
     }
-    return NULL;
+    return (struct change){0};
 }
 
-static void report_missing(struct check_clients *clients, const struct seen_watch *watch, const char *change,
-                           int64_t revision)
+static void report_missing(struct check_clients *clients, const struct seen_watch *watch,
+                           struct change change)
 {
-    if (revision > watch->last_event) {
-        report(clients, watch, "progress notification overtook an event",
+    if (change.revision > watch->last_event) {
+        report(clients, watch, "progress notification overtook an event", change,
                check_text(clients, "reported progress to revision %" PRId64 " before it delivered %s%s",
-                          watch->covered, change,
+                          watch->covered, change_text(clients, change),
                           watch->has_asked_progress ? ", after a request for progress" : ""));
     } else {
-        report(clients, watch, revision == watch->last_event ? "incomplete revision" : "missed event",
-               check_text(clients, "delivered revision %" PRId64 " without %s", watch->last_event, change));
+        report(clients, watch, change.revision == watch->last_event ? "incomplete revision" : "missed event",
+               change,
+               check_text(clients, "delivered revision %" PRId64 " without %s", watch->last_event,
+                          change_text(clients, change)));
     }
 }
 
@@ -168,8 +240,7 @@ void check_watches_changed(struct check_clients *clients, const struct seen_clus
             matches(watch, key->name, version->is_absent) &&
             check_table_find(&clients->transient_events,
                              transient_key(watch, key, revision, version->is_absent)) == CHECK_TABLE_NONE) {
-            report_missing(clients, watch, change_text(clients, key->name, version->is_absent, revision),
-                           revision);
+            report_missing(clients, watch, change_of(key->name, version->is_absent, revision));
         }
     }
 }
@@ -221,20 +292,20 @@ static bool is_checked(const struct check_clients *clients, const struct seen_wa
            watch->cluster->generation >= clients->check->generations->intact_from;
 }
 
-/* What the watch has yet to deliver: its confirmation, or a change in (after, through]. NULL if nothing. */
-static const char *owed_message(struct check_clients *clients, const struct seen_watch *watch, int64_t after,
-                                int64_t through)
+/* What the watch has yet to deliver: its confirmation, or a change in (after, through]. */
+static struct change owed_message(struct check_clients *clients, const struct seen_watch *watch,
+                                  int64_t after, int64_t through)
 {
-    int64_t revision = 0;
+    const struct check_generations *generations = clients->check->generations;
     if (watch->is_closed || watch->is_throttled) {
-        return NULL;
+        return (struct change){0};
     }
-    if (!watch->is_created) { /* Replies from a cluster that may have lost data are ignored. */
-        return clients->check->generations->of[watch->member] >= clients->check->generations->intact_from
-                   ? "the confirmation of its creation"
-                   : NULL;
+    /* Replies from a cluster that may have lost data are ignored. */
+    if (!watch->is_created && generations->of[watch->member] >= generations->intact_from) {
+        return (struct change){.kind = CHANGE_CONFIRMATION};
     }
-    return is_checked(clients, watch) ? first_missing(clients, watch, after, through, NULL, &revision) : NULL;
+    return is_checked(clients, watch) ? first_missing(clients, watch, after, through, NULL)
+                                      : (struct change){0};
 }
 
 static bool was_present_at_start(struct check_clients *clients, const struct seen_watch *watch,
@@ -246,8 +317,8 @@ static bool was_present_at_start(struct check_clients *clients, const struct see
 
 /* A key that was present and later absent has been deleted in between, even if no reply shows the revision, as
  * when several leases expire. Had the watch delivered that delete, the key's history would have it. */
-static const char *undated_delete(struct check_clients *clients, const struct seen_watch *watch,
-                                  int64_t through)
+static struct change undated_delete(struct check_clients *clients, const struct seen_watch *watch,
+                                    int64_t through)
 {
     const struct seen_cluster *cluster = watch->cluster;
     struct seen_range range = check_seen_range(clients, watch->key, watch->range_end);
@@ -263,21 +334,20 @@ static const char *undated_delete(struct check_clients *clients, const struct se
                 before->until >= cluster->base && watch->first <= after->revision &&
                 after->revision <= through && matches(watch, key->name, true) &&
                 (watch->first <= before->until + 1 || was_present_at_start(clients, watch, key))) {
-                return check_text(clients, "the delete of %s between revisions %" PRId64 " and %" PRId64,
-                                  check_text_key(clients, key->name), before->until + 1, after->revision);
+                return (struct change){CHANGE_DELETE, key->name, after->revision, before->until + 1};
             }
         }
     }
-    return NULL;
+    return (struct change){0};
 }
 
 /* The same for the changes from before the final reads. */
-static const char *overdue_message(struct check_clients *clients, const struct seen_watch *watch)
+static struct change overdue_message(struct check_clients *clients, const struct seen_watch *watch)
 {
     int64_t through = watch->cluster ? check_revision_before(watch->cluster, clients->final_stamp) : 0;
-    const char *owed = owed_message(clients, watch, watch->covered, through);
+    struct change owed = owed_message(clients, watch, watch->covered, through);
     bool is_open = !watch->is_closed && !watch->is_throttled && is_checked(clients, watch);
-    return !owed && is_open ? undated_delete(clients, watch, through) : owed;
+    return owed.kind == CHANGE_NONE && is_open ? undated_delete(clients, watch, through) : owed;
 }
 
 /* A reply on the watch's own connection proves that events could have arrived too. */
@@ -289,14 +359,15 @@ static void check_not_stalled(struct check_clients *clients, const struct seen_r
         const struct seen_watch *watch = &clients->watches.at[slot];
         if (watch->client == request->client && watch->connection == request->connection) {
             active_ns = watch->active_ns > active_ns ? watch->active_ns : active_ns;
-            stalled = !stalled && overdue_message(clients, watch) ? watch : stalled;
+            stalled = !stalled && overdue_message(clients, watch).kind != CHANGE_NONE ? watch : stalled;
         }
     }
     if (stalled && request->sent_ns > active_ns + CHECK_GRACE_NS) {
-        report(clients, stalled, "watch stalled",
+        struct change owed = overdue_message(clients, stalled);
+        report(clients, stalled, stalled_rule, owed,
                check_text(clients,
                           "has not delivered %s, although its connection works and no fault occurred for %s",
-                          overdue_message(clients, stalled),
+                          change_text(clients, owed),
                           check_seconds(clients->check, request->sent_ns - active_ns)));
     }
 }
@@ -313,17 +384,17 @@ static void count_silence(struct check_clients *clients, const struct seen_reque
             continue;
         }
         int64_t after = watch->idle_through > watch->covered ? watch->idle_through : watch->covered;
-        const char *owed = owed_message(clients, watch, after, revision);
+        struct change owed = owed_message(clients, watch, after, revision);
         watch->tested_ns = request->sent_ns;
-        if (!owed && watch->cluster) {
+        if (owed.kind == CHANGE_NONE && watch->cluster) {
             watch->idle_through = revision;
             watch->cluster->watched = revision > watch->cluster->watched ? revision : watch->cluster->watched;
-        } else if (owed && ++watch->silent_count > SILENT_SECONDS_MAX) {
+        } else if (owed.kind != CHANGE_NONE && ++watch->silent_count > SILENT_SECONDS_MAX) {
             report(
-                clients, watch, "watch stalled",
+                clients, watch, stalled_rule, owed,
                 check_text(clients,
                            "has not delivered %s, although its connection has served requests for %d s since",
-                           owed, SILENT_SECONDS_MAX));
+                           change_text(clients, owed), SILENT_SECONDS_MAX));
         }
     }
 }
@@ -353,7 +424,7 @@ void check_watches_replied(struct check_clients *clients, struct seen_cluster *c
         watch->last_event = 0;
     }
     watch->requested = sent->revision;
-    watch->requested_ns = request->sent_ns;
+    watch->creation = check_witness_of(request, SEEN_IN_ACK);
     watch->is_created = true;
     watch->silent_count = 0;
     watch->active_ns = clients->now;
@@ -368,25 +439,26 @@ static bool is_in_sequence(struct check_clients *clients, const struct seen_watc
     if (is_wanted && !is_repeated && revision > watch->covered && revision >= previous) {
         return true;
     }
-    const char *change = change_text(clients, event->record.key, event->is_delete, revision);
+    const struct change change = change_of(event->record.key, event->is_delete, revision);
+    const char *text = change_text(clients, change);
     if (!is_wanted && watch->requested == 0 && matches(watch, event->record.key, event->is_delete)) {
         report(
-            clients, watch, "unrequested event",
+            clients, watch, "unrequested event", change,
             check_text(clients,
                        "delivered %s, but it asked for \"now\" at %s and was confirmed at revision %" PRId64,
-                       change, check_seconds(clients->check, watch->requested_ns), watch->first - 1));
+                       text, check_seconds(clients->check, watch->creation.sent_ns), watch->first - 1));
     } else if (!is_wanted) {
-        report(clients, watch, "unrequested event",
-               check_text(clients, "delivered %s, which its range, filters or start exclude", change));
+        report(clients, watch, "unrequested event", change,
+               check_text(clients, "delivered %s, which its range, filters or start exclude", text));
     } else if (revision > watch->last_event && revision <= watch->covered) {
-        report_missing(clients, watch, change, revision);
+        report_missing(clients, watch, change);
     } else {
         const char *resumed =
             watch->requested > revision
                 ? check_text(clients, ", although it was resumed at revision %" PRId64, watch->requested)
                 : "";
-        report(clients, watch, "event repeated or out of order",
-               check_text(clients, "delivered %s after revision %" PRId64 "%s", change,
+        report(clients, watch, "event repeated or out of order", change,
+               check_text(clients, "delivered %s after revision %" PRId64 "%s", text,
                           previous > 0 ? previous : watch->last_event, resumed));
     }
     return false;
@@ -407,16 +479,17 @@ static bool may_be_undone(const struct seen_watch *watch, const struct wire_watc
 static void learn_event(struct check_clients *clients, const struct seen_watch *watch, struct seen_key *key,
                         const struct kv_event *event, bool is_rewritten, bool is_transient)
 {
-    const struct seen_witness witness = {SEEN_IN_WATCH, watch->member, watch->client};
+    const struct seen_witness witness = last_delivery(watch);
     int64_t revision = event->record.mod_revision;
-    check_revision_seen(clients, watch->cluster, revision, watch->member);
+    check_revision_seen(clients, watch->cluster, revision, witness);
     (void)check_value_keep(clients, event->record.value);
     bool is_expected = watch->flags & KV_WATCH_PREV_KV && (event->is_delete || event->record.version > 1);
     if (is_expected && !event->has_previous && !(is_rewritten && event->is_delete) &&
         check_revision_is_kept(clients, watch->cluster, revision - 1)) {
-        report(clients, watch, "previous value missing",
+        const struct change change = change_of(event->record.key, event->is_delete, revision);
+        report(clients, watch, "previous value missing", change,
                check_text(clients, "delivered %s without the previous value, which was not compacted",
-                          change_text(clients, event->record.key, event->is_delete, revision)));
+                          change_text(clients, change)));
     }
     if (event->has_previous) {
         check_version_learn(clients, watch->cluster, key,
@@ -435,12 +508,11 @@ static void learn_event(struct check_clients *clients, const struct seen_watch *
 static void advance(struct check_clients *clients, struct seen_watch *watch, int64_t through,
                     const struct check_table *delivered)
 {
-    int64_t revision = 0;
-    const char *change = first_missing(clients, watch, watch->covered, through, delivered, &revision);
+    struct change change = first_missing(clients, watch, watch->covered, through, delivered);
     watch->covered = through > watch->covered ? through : watch->covered;
     watch->cluster->watched = through > watch->cluster->watched ? through : watch->cluster->watched;
-    if (change) {
-        report_missing(clients, watch, change, revision);
+    if (change.kind != CHANGE_NONE) {
+        report_missing(clients, watch, change);
     }
 }
 
@@ -479,10 +551,13 @@ void check_watches_batch(struct check *check, uint64_t now, uint32_t client, uin
 {
     struct check_clients *clients = check_clients_enter(check, now);
     struct seen_watch *watch = clients ? find(clients, client, id) : NULL;
+    if (watch) {
+        watch->delivered_ns = now;
+    }
     if (watch && batch->compact_revision != 0) {
         if (is_checked(clients, watch) && batch->compact_revision > 0 &&
             batch->compact_revision <= watch->requested) {
-            report(clients, watch, "watch canceled early",
+            report(clients, watch, "watch canceled early", (struct change){0},
                    check_text(clients,
                               "from revision %" PRId64 " was canceled by a compaction at %" PRId64
                               ", which keeps that revision",
@@ -541,7 +616,7 @@ bool check_watches_probe(struct check_clients *clients, const struct check_final
         }
         if (reader->has_watch && !reader->has_watch(reader->context, watch.client, watch.id)) {
             close_watch(clients, &clients->watches.at[slot]);
-        } else if (!overdue_message(clients, &watch)) {
+        } else if (overdue_message(clients, &watch).kind == CHANGE_NONE) {
             continue;
         } else if (clients->now >= clients->final_ns + 2 * CHECK_GRACE_NS) {
             check_clients_limit(clients, CHECK_BIT(WATCH),

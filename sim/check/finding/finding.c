@@ -71,6 +71,11 @@ static void add_operand(struct check_finding *finding, struct check_operand oper
     }
     operand.bytes.data = (const uint8_t *)bytes;
     operand.name = copy_text(finding, operand.name);
+    const struct check_operand *earlier = check_finding_operand(finding, operand.name);
+    if (earlier && strcmp(operand.name, "keys") != 0) {
+        finding->operands[earlier - finding->operands] = operand;
+        return;
+    }
     finding->operands = check_resize(finding->operands, finding->operand_count + 1, sizeof operand);
     finding->operands[finding->operand_count++] = operand;
 }

@@ -102,7 +102,7 @@ void check_finding_free(struct check_finding *finding);
 /* Returns one line that lives as long as the finding. Control characters become question marks. */
 const char *check_finding_text(struct check_finding *finding, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-/* Adds an operand, unless it is machine 0 or lease 0. */
+/* Adds or replaces an operand, unless it is machine 0 or lease 0. */
 void check_finding_number(struct check_finding *finding, const char *name, enum check_operand_kind kind,
                           int64_t number);
 void check_finding_time(struct check_finding *finding, const char *name, uint64_t time_ns);

@@ -2,6 +2,7 @@
 #include "sim/check/raft/peer_traffic.h"
 
 #include "core/base/hash.h"
+#include "sim/check/finding/finding.h"
 #include "sim/check/generations.h"
 #include "sim/check/state.h"
 
@@ -96,6 +97,16 @@ static const char *name_of(const struct check_peers *peers, raft_id id, char out
     return out;
 }
 
+static struct check_finding *finding_of(const struct sending *sending, enum check_judge checker,
+                                        const char *rule, uint32_t other_member, raft_term term)
+{
+    struct check_finding *finding = check_finding_new(checker, sending->now, sending->member, rule);
+    check_finding_number(finding, "member", CHECK_OPERAND_MACHINE, sending->member);
+    check_finding_number(finding, "other_member", CHECK_OPERAND_MACHINE, other_member);
+    check_finding_number(finding, "term", CHECK_OPERAND_TERM, (int64_t)term);
+    return finding;
+}
+
 static void voted(const struct sending *sending, raft_id candidate)
 {
     struct check *check = sending->check;
@@ -104,10 +115,13 @@ static void voted(const struct sending *sending, raft_id candidate)
     check_arm(check, CHECK_VOTE);
     if (other) {
         char names[2][NAME_BYTES];
-        check_violate(check, CHECK_VOTE, sending->now, sending->member,
-                      "double vote: m%" PRIu32 " voted for both %s and %s in term %" PRIu64, sending->member,
-                      name_of(check->peers, other->value, names[0]),
-                      name_of(check->peers, candidate, names[1]), message->term);
+        struct check_finding *finding = finding_of(sending, CHECK_VOTE, "double vote", 0, message->term);
+        check_finding_number(finding, "candidate", CHECK_OPERAND_ID, (int64_t)candidate);
+        check_finding_number(finding, "other_candidate", CHECK_OPERAND_ID, (int64_t)other->value);
+        check_finding_describe(finding, "m%" PRIu32 " voted for both %s and %s in term %" PRIu64,
+                               sending->member, name_of(check->peers, other->value, names[0]),
+                               name_of(check->peers, candidate, names[1]), message->term);
+        check_report(check, finding);
     }
 }
 
@@ -117,10 +131,12 @@ static void led(const struct sending *sending)
     const struct fact *other = record(sending, LEADER_OF_TERM, message->term, 0, message->from);
     check_arm(sending->check, CHECK_ELECTION);
     if (other) {
-        check_violate(sending->check, CHECK_ELECTION, sending->now, sending->member,
-                      "two leaders: m%" PRIu32 " and m%" PRIu32
-                      " both sent messages as leader of term %" PRIu64,
-                      other->sender, sending->member, message->term);
+        struct check_finding *finding =
+            finding_of(sending, CHECK_ELECTION, "two leaders", other->sender, message->term);
+        check_finding_describe(finding,
+                               "m%" PRIu32 " and m%" PRIu32 " both sent messages as leader of term %" PRIu64,
+                               other->sender, sending->member, message->term);
+        check_report(sending->check, finding);
     }
     voted(sending, message->from);
 }
@@ -138,17 +154,28 @@ static void replicated(const struct sending *sending)
         check_arm(check, CHECK_LOG_MATCHING);
         const struct fact *other = record(sending, ENTRY_DATA, entry->term, entry->index, digest);
         if (other) {
-            check_violate(check, CHECK_LOG_MATCHING, sending->now, sending->member,
-                          "logs differ: m%" PRIu32 " sent entry %" PRIu64 " of term %" PRIu64
-                          " with digest %016" PRIx64 ", but m%" PRIu32 " sent it with digest %016" PRIx64,
-                          sending->member, entry->index, entry->term, digest, other->sender, other->value);
+            struct check_finding *finding =
+                finding_of(sending, CHECK_LOG_MATCHING, "logs differ", other->sender, entry->term);
+            check_finding_number(finding, "index", CHECK_OPERAND_INDEX, (int64_t)entry->index);
+            check_finding_describe(finding,
+                                   "m%" PRIu32 " sent entry %" PRIu64 " of term %" PRIu64
+                                   " with digest %016" PRIx64 ", but m%" PRIu32
+                                   " sent it with digest %016" PRIx64,
+                                   sending->member, entry->index, entry->term, digest, other->sender,
+                                   other->value);
+            check_report(check, finding);
         }
         other = record(sending, PREVIOUS_TERM, entry->term, entry->index, previous);
         if (other) {
-            check_violate(check, CHECK_LOG_MATCHING, sending->now, sending->member,
-                          "logs differ: entry %" PRIu64 " of term %" PRIu64 " follows term %" PRIu64
-                          " on m%" PRIu32 ", but term %" PRIu64 " on m%" PRIu32,
-                          entry->index, entry->term, previous, sending->member, other->value, other->sender);
+            struct check_finding *finding =
+                finding_of(sending, CHECK_LOG_MATCHING, "logs differ", other->sender, entry->term);
+            check_finding_number(finding, "index", CHECK_OPERAND_INDEX, (int64_t)entry->index);
+            check_finding_describe(finding,
+                                   "entry %" PRIu64 " of term %" PRIu64 " follows term %" PRIu64
+                                   " on m%" PRIu32 ", but term %" PRIu64 " on m%" PRIu32,
+                                   entry->index, entry->term, previous, sending->member, other->value,
+                                   other->sender);
+            check_report(check, finding);
         }
     }
 }
@@ -165,12 +192,19 @@ static void compare_with_commits(const struct sending *sending, raft_index index
         check_arm(sending->check, CHECK_COMPLETENESS);
         if ((index >= commit->index && term < commit->term) ||
             (index <= commit->index && term > commit->term)) {
-            check_violate(sending->check, CHECK_COMPLETENESS, sending->now, sending->member,
-                          "leader lacks a committed entry: m%" PRIu32 " committed entry %" PRIu64
-                          " in term %" PRIu64 ", but m%" PRIu32 " leads term %" PRIu64 " with entry %" PRIu64
-                          " of term %" PRIu64,
-                          member, commit->index, commit->term, sending->member, sending->message->term, index,
-                          term);
+            struct check_finding *finding =
+                finding_of(sending, CHECK_COMPLETENESS, "leader lacks a committed entry", member,
+                           sending->message->term);
+            check_finding_number(finding, "index", CHECK_OPERAND_INDEX, (int64_t)commit->index);
+            check_finding_number(finding, "other_term", CHECK_OPERAND_TERM, (int64_t)commit->term);
+            check_finding_number(finding, "leader_index", CHECK_OPERAND_INDEX, (int64_t)index);
+            check_finding_describe(finding,
+                                   "m%" PRIu32 " committed entry %" PRIu64 " in term %" PRIu64
+                                   ", but m%" PRIu32 " leads term %" PRIu64 " with entry %" PRIu64
+                                   " of term %" PRIu64,
+                                   member, commit->index, commit->term, sending->member,
+                                   sending->message->term, index, term);
+            check_report(sending->check, finding);
         }
     }
 }
