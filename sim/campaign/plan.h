@@ -65,6 +65,7 @@ struct campaign_plan_options {
     const char *images[16];
     const char *allowed_binds[16];
     const char *variables[128];
+    const char *exhaust; /* The argument of --exhaust, or NULL. */
 };
 
 /* One scenario and its seeds, both ends included. */

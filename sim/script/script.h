@@ -114,6 +114,8 @@ struct script_scenario {
     uint32_t figure_count;
     const struct script_figure *figures;
     uint64_t seeds_per_boot; /* 0 or 1: every seed boots in its own way. */
+    /* Set by a plan with --exhaust. The campaign's "seeds" of this scenario are then the numbers of its trials. */
+    const struct exhaust_plan *exhaust;
 };
 
 /* The seed that determines a run until c:end_boot(). */
@@ -262,6 +264,10 @@ struct script_run_options {
     void *context;
     struct plant *plant; /* Set by script_run itself, under --plant. */
     const struct script_observer *observer; /* May be NULL. */
+    /* For --exhaust; each may be NULL. See sim/world/steps/steps.h. */
+    const char *trial;
+    const char *marks; /* In place of --preempt. */
+    struct sim_step_log *step_log;
 };
 
 /* Run one scenario on one seed. `worlds` keeps a world's memory from run to run:

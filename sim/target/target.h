@@ -140,6 +140,9 @@ struct sim_target {
     /* At the end of a run: lines about the threads of the machine at fault, for free(); or NULL. */
     char *(*stacks)(struct sim_world *world, const struct script_outcome *outcome);
     bool is_trial; /* A run ends when it asks for an input that the command lacks: see sim/script/inputs.h. */
+
+    const struct sim_step_host *steps; /* With SIM_CAN_PROCESSES: see sim/world/steps/steps.h. */
+    const char *trial;                 /* The user's --exhaust if it names a single trial; otherwise NULL. */
 };
 
 static inline bool sim_target_can(const struct sim_target *target, enum sim_capability capability)

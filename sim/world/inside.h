@@ -371,6 +371,7 @@ struct sim_world {
     } final_reads;
     struct plant *plant; /* NULL without --plant. */
     struct sim_served *served;
+    struct sim_steps *steps; /* NULL without --exhaust. */
 };
 
 /* NULL if no machine has this number. */

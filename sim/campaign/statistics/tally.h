@@ -162,6 +162,7 @@ struct campaign_tally {
     size_t count_count;
     bool is_server; /* The system under test is one. */
     const char *unused_input; /* One that no run of the campaign used, or NULL; borrowed from `counts`. */
+    struct exhaust_result *trials; /* With --exhaust: by the number of the trial. */
 };
 
 void campaign_tally_init(struct campaign_tally *tally, const struct campaign_unit *unit);

@@ -23,7 +23,7 @@ local NEEDS = {
   queues = { "enqueue", "dequeue" },
 }
 local GUARANTEES = { "history", "durability", "store", "lease", "progress", "failover", "isolation", "log" }
-local FAULTS = { "power_loss", "clock_jumps", "file_damage" }
+local FAULTS = { "power_loss", "clock_jumps", "file_damage", "interrupted_bootstrap" }
 local DAMAGE = { "disk_error", "bad_data", "lost_data" } -- In the order of enum sim_damage_kind.
 local MEMBERS_MAX = 16
 
