@@ -8,6 +8,7 @@
 #include "sim/script/run.h"
 #include "sim/script/text.h"
 #include "sim/script/value.h"
+#include "sim/world/evidence/served.h"
 #include "sim/world/member_options.h"
 
 #include <stdio.h>
@@ -26,6 +27,7 @@ int script_call_expect(lua_State *lua)
 {
     struct script_run *run = script_run_check(lua, "expect(cond, text)");
     run->expects++;
+    sim_served_asserted(run->world);
     if (lua_isnone(lua, 1)) {
         script_argument_error(lua, 1, "expect(cond, text)", "a condition");
     }
@@ -163,6 +165,7 @@ static int begin_poll(lua_State *lua, bool is_always)
         script_fuzz_idle(lua, options.limit_ns);
     }
     run->expects++;
+    sim_served_asserted(run->world);
     struct poll *poll = lua_newuserdatauv(lua, sizeof *poll, 0);
     *poll = (struct poll){.deadline_ns = sim_world_now(run->world) + options.limit_ns,
                           .every_ns = options.every_ns,

@@ -1,6 +1,8 @@
-/* Withholds the verdict of a run whose checkers had nothing to check, and records what they missed. */
+/* Reports the evidence that only a real server can lack, and records what its checkers missed. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
+
+#include "sim/check/verdict.h"
 
 #define STORE_CHECKERS (CHECK_BIT(HISTORY) | CHECK_BIT(DURABILITY) | CHECK_BIT(STORE))
 
@@ -19,8 +21,8 @@ static void check_members(struct sim_world *world, bool has_data)
             continue;
         }
         if (machine->is_alive && node->status.is_ready && !is_recognised(node)) {
-            sim_world_halt(
-                world, SIM_HALT_UNJUDGED,
+            check_fact_missing(
+                world->check, CHECK_FACT_SERVED,
                 "%s accepts connections, but the driver could not learn its identity and member list "
                 "from %s; replay with -v to see the logs",
                 machine->name, world->target->name);
@@ -46,12 +48,12 @@ void server_check_evidence(struct sim_world *world)
     bool should_serve =
         !world->options.tolerance_exceeded && (!world->options.cluster.start_none || world->has_asked_write);
     if (should_serve && !run->was_ready) {
-        sim_world_halt(
-            world, SIM_HALT_UNJUDGED,
+        check_fact_missing(
+            world->check, CHECK_FACT_SERVED,
             "no member of %s ever became ready, so nothing was checked; replay with -v to see the logs",
             world->target->name);
     } else if (should_serve && have_writes_failed) {
-        sim_world_halt(world, SIM_HALT_UNJUDGED,
+        check_fact_missing(world->check, CHECK_FACT_SERVED,
                        "no write succeeded, so nothing was checked; replay with -v to see the errors, or set "
                        "tolerance = \"exceeded\" if the cluster is meant to stay down");
     } else if (!run->was_ready || have_writes_failed) {

@@ -6,6 +6,7 @@
 #include "sim/base/memory.h"
 #include "sim/check/client/other_clients.h"
 #include "sim/linux/contacts.h"
+#include "sim/world/evidence/served.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -164,6 +165,7 @@ void server_other_add_connection(struct server_other *other, const struct linux_
                                      .other = other,
                                      .is_initiator = event->is_initiator};
         base_map_insert(flows, key_of(&flow->connection), flow);
+        sim_served_contacted(other->node->world);
     }
 }
 

@@ -15,6 +15,8 @@ faultline_sources(sim
         delivery.c
         deployment.c
         disaster.c
+        evidence/clusters.c
+        evidence/served.c
         export.c
         fault_counts.c
         fault_text.c

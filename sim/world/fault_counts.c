@@ -56,7 +56,7 @@ void sim_note_disk_fault_end(const struct sim_machine *machine)
     }
 }
 
-static bool has_fault(const struct sim_world *world)
+bool sim_has_fault(const struct sim_world *world)
 {
     for (uint32_t number = 0; sim_coverage_name(number); number++) {
         if (sim_is_injected(number) && sim_coverage_total(&world->coverage, number) > 0) {
@@ -81,7 +81,7 @@ void sim_fault_counts_conclude(struct sim_world *world)
             sim_note_disk_fault_end(machine);
         }
     }
-    if (world->target->is_fuzzing && !has_fault(world)) {
+    if (world->target->is_fuzzing && !sim_has_fault(world)) {
         check_tally(world->check, SIM_RUNS_WITHOUT_FAULT, 1);
     }
 }

@@ -22,6 +22,8 @@ void sim_count_operation(struct sim_world *world, enum sim_ask ask);
 void sim_count_rot(struct sim_machine *machine, bool has_flipped);
 /* The machine's disk is about to stop returning errors. */
 void sim_note_disk_fault_end(const struct sim_machine *machine);
+/* Has any taken effect so far? */
+bool sim_has_fault(const struct sim_world *world);
 void sim_fault_counts_conclude(struct sim_world *world);
 
 #endif

@@ -4,6 +4,7 @@
 #include "core/raft/id_set.h"
 #include "sim/base/memory.h"
 #include "sim/trace/call_text.h"
+#include "sim/world/evidence/served.h"
 #include "sim/world/inside.h"
 
 #include <string.h>
@@ -217,6 +218,7 @@ static void on_step(void *context, const char *word)
         check_joined(machine->world->check, machine->world->now_ns, machine->number);
     }
     if (strcmp(word, "forced") == 0) {
+        sim_served_forced(machine);
         check_forced(machine->world->check, machine->world->now_ns, machine->number);
     }
     const struct sim_point point = {.when = SIM_POINT_AT,

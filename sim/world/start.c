@@ -1,6 +1,7 @@
 /* Creates and starts members. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/application.h"
+#include "sim/world/evidence/served.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
@@ -152,6 +153,7 @@ static void begin(struct sim_machine *machine)
         begin_application(machine);
         return;
     }
+    sim_served_starting(machine);
     begin_incarnation(machine);
     machine->as_member.heals = true;
     machine->as_member.is_booting = true;

@@ -3,6 +3,7 @@
 #include "sim/check/verdict.h"
 #include "sim/disk/chosen_files.h"
 #include "sim/world/client/operation.h"
+#include "sim/world/evidence/served.h"
 #include "sim/world/inside.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/member_options.h"
@@ -416,6 +417,7 @@ static void populate(struct sim_world *world, const struct sim_options *options,
         options_fill(&world->options.member[number]);
     }
     world->seed = seed;
+    world->served = sim_served_new();
     world->watch_looks_to_skip = 0;
     world->target = sim_target_or_default(options->target);
     if (world->target->begin_run) {
@@ -456,6 +458,7 @@ static void depopulate(struct sim_world *world)
         world->target->end_run(world);
     }
     sim_loads_drop(world);
+    sim_served_free(world->served);
     world->holds = NULL;
     struct sim_item item;
     while (sim_queue_pop(world->queue, &item)) {
@@ -691,9 +694,10 @@ void sim_world_conclude(struct sim_world *world)
         world->target->conclude(world);
     }
     if (world->is_settled) {
-        check_fact_shown(world->check, CHECK_FACT_SERVED);
+        sim_served_conclude(world);
         check_fact_shown(world->check, CHECK_FACT_INPUTS);
     }
+    /* A core's exits are checked as they happen, and settling has waited for the members that live. */
     if (world->is_settled && !sim_world_can(world, SIM_CAN_PROCESSES)) {
         check_fact_shown(world->check, CHECK_FACT_PROCESSES);
     }

@@ -8,6 +8,7 @@
 #include "sim/script/api.h"
 #include "sim/script/needs.h"
 #include "sim/script/text.h"
+#include "sim/world/evidence/served.h"
 #include "sim/world/member_options.h"
 
 #include <stdio.h>
@@ -212,5 +213,6 @@ int script_output_await(lua_State *lua, sim_machine_number machine)
     wait->number = machine;
     wait->within_ns = within_ns;
     run->expects++;
+    sim_served_asserted(run->world);
     return script_wait(lua, wait, sim_world_now(run->world) + within_ns, end_await);
 }

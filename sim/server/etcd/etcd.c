@@ -81,6 +81,7 @@ const struct server_driver etcd_driver = {
     .refresh = etcd_refresh,
     .explain_exit = explain_exit,
     .conclude = conclude,
+    .forces_new_cluster = etcd_forces_new_cluster,
     .ended = etcd_monitor_stop,
     .release = release,
     .open = etcd_session_open,

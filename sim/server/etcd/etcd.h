@@ -68,6 +68,7 @@ bool etcd_halt_if_newer(const struct server_node *node, const char *reason);
 
 /* flags.c: halts the run if this version cannot express an option. */
 void etcd_add_options(const struct server_node *node, struct server_command *command);
+bool etcd_forces_new_cluster(const char *arguments);
 
 /* security.c */
 /* Adds the listeners too. */

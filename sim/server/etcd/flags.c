@@ -163,3 +163,26 @@ void etcd_add_options(const struct server_node *node, struct server_command *com
         (void)add_flag(command, "compact-hash-check-enabled", FLAG_BOOL, true);
     }
 }
+
+/* Follows Go's flag package: one or two dashes, an optional Boolean, and the last occurrence counts. */
+bool etcd_forces_new_cluster(const char *arguments)
+{
+    static const char name[] = "force-new-cluster";
+    struct server_arguments words = {0};
+    bool is_set = false;
+    (void)server_arguments_split(&words, arguments);
+    for (uint32_t i = 0; i < words.count; i++) {
+        size_t dashes = strspn(words.items[i], "-");
+        if (dashes == 0 || strncmp(words.items[i] + dashes, name, strlen(name)) != 0) {
+            continue;
+        }
+        const char *rest = words.items[i] + dashes + strlen(name);
+        if (rest[0] == '\0') {
+            is_set = true;
+        } else if (rest[0] == '=') {
+            is_set = strspn(rest + 1, "1tT") > 0;
+        }
+    }
+    server_arguments_release(&words);
+    return is_set;
+}

@@ -7,6 +7,7 @@
 #include "sim/server/etcd/codec.h"
 #include "sim/server/etcd/protobuf.h"
 #include "sim/server/protocols/grpc.h"
+#include "sim/world/evidence/served.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -34,6 +35,12 @@ struct etcd_observed_request *etcd_observed_send(struct etcd_observed_call *call
     request->id = ++((struct server_run *)world->target_state)->observed_count;
     request->watch = request->kind == WIRE_WATCH_CREATE ? request->id : request->watch;
     request->member.peer_url = etcd_peer_urls(world, request->member.peer_url, false, &observer->arena);
+    const struct sim_machine *machine = observer->flow->other->node->machine;
+    call->latest = (struct sim_served_call){.access = sim_access_of(request), .sent_ns = world->now_ns};
+    if (machine->role == SIM_ROLE_APPLICATION && observer->flow->other->pid == observer->flow->other->node->pid) {
+        call->latest.client = machine->number;
+    }
+    sim_served_sent(world, call->latest.client, call->latest.access);
     server_saw_request(observer->flow->other->node, request);
     check_client_sent(world->check, world->now_ns, observer->client, observer->member->machine->number,
                       observer->flow->connection,
@@ -50,6 +57,7 @@ void etcd_observed_reply(const struct etcd_observed_call *call, uint64_t id, str
     struct sim_world *world = world_of(call);
     response->id = id;
     etcd_plain_urls(world, response, &observer->arena);
+    sim_served_returned(world, call->latest, response);
     server_saw_reply(observer->flow->other->node, response);
     check_client_received(world->check, world->now_ns, observer->client,
                           &(struct wire_message){.kind = WIRE_RESPONSE, .response = *response});

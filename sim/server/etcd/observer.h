@@ -8,6 +8,7 @@
 #include "sim/server/etcd/request_decoder.h"
 #include "sim/server/others.h"
 #include "sim/server/protocols/grpc_tap.h"
+#include "sim/world/evidence/served.h"
 
 /* One connection. */
 struct etcd_observer {
@@ -37,6 +38,7 @@ struct etcd_observed_call {
     const struct etcd_method *method;
     struct etcd_observed_request *requests; /* Oldest first. */
     uint32_t count, capacity;
+    struct sim_served_call latest; /* All requests of a stream have the same method. */
     uint32_t progress_requested, progress_answered;
     struct base_buffer fragments;
     bool is_lost; /* A watch stream that cannot be followed any more. */

@@ -4,6 +4,8 @@
 
 #include "core/base/hash.h"
 #include "sim/server/machine/processes.h"
+#include "sim/world/evidence/served.h"
+#include "sim/world/plant/plant.h"
 
 #include <assert.h>
 #include <signal.h>
@@ -93,6 +95,16 @@ void server_launch(struct server_node *node, struct server_command *command)
     }
 }
 
+/* The flag is a request only if the scenario gives it to one member that has served. In the arguments of the whole
+ * cluster it is a mistake, whose consequences the checkers must report. */
+static bool is_forced_by_flag(const struct server_node *node)
+{
+    const struct server_driver *driver = node->server->driver;
+    return driver->forces_new_cluster && node->served_hash != 0 &&
+           driver->forces_new_cluster(node->machine->options.arguments) &&
+           !driver->forces_new_cluster(node->world->options.cluster.arguments);
+}
+
 void server_start(struct sim_machine *machine)
 {
     struct sim_world *world = machine->world;
@@ -101,7 +113,11 @@ void server_start(struct sim_machine *machine)
     server_node_boot(node);
     server_status_reset(node);
     server_exits_start(node);
-    if (machine->as_member.restore || machine->as_member.is_forced) {
+    bool is_forced = machine->as_member.is_forced || is_forced_by_flag(node);
+    if (is_forced && world->plant) {
+        plant_forget(world->plant);
+    }
+    if (machine->as_member.restore || is_forced) {
         server_forget_cluster(node);
         node->has_lost_directory = false;
     }
@@ -119,7 +135,8 @@ void server_start(struct sim_machine *machine)
     if (machine->as_member.restore) {
         check_restoring(world->check, machine->number);
         sim_disaster_started(machine);
-    } else if (machine->as_member.is_forced) {
+    } else if (is_forced) {
+        sim_served_forced(machine);
         check_forced(world->check, world->now_ns, machine->number);
     }
     if (world->halt != SIM_HALT_NONE) {

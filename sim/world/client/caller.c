@@ -10,6 +10,7 @@
 #include "sim/check/workloads/operations.h"
 #include "sim/world/client/final_reads.h"
 #include "sim/world/client/operation.h"
+#include "sim/world/evidence/served.h"
 #include "sim/world/plant/plant.h"
 
 #include <assert.h>
@@ -165,6 +166,12 @@ static void complete_call(struct sim_world *world, struct sim_machine *machine,
         check_unserved(world->check, world->now_ns, machine->number, &call.request->request, response->status,
                        call.began_ns);
     }
+    sim_served_returned(world,
+                        (struct sim_served_call){.client = machine->number,
+                                                 .access = sim_access_of(&call.request->request),
+                                                 .sent_ns = call.began_ns,
+                                                 .is_for_one = call.is_for_one},
+                        response);
     if (is_operation) {
         sim_operation_returned(machine, call.number, response, completion->is_unknown);
     } else {
@@ -258,6 +265,7 @@ static uint64_t call_note(struct sim_machine *machine, const struct wire_request
         .request_bytes = (uint32_t)size,
         .began_ns = world->now_ns,
     };
+    sim_served_sent(world, machine->number, sim_access_of(request));
     world->cost.operator_actions += is_operators(request->kind);
     world->recorder.asked = request;
     sim_emit(world, SIM_EVENT_INVOKE, machine->number,

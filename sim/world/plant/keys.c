@@ -7,6 +7,7 @@
 
 #include "core/base/hash.h"
 #include "sim/check/utf8.h"
+#include "sim/world/evidence/served.h"
 
 #include <assert.h>
 
@@ -165,6 +166,14 @@ static void describe(struct plant *plant, const struct plant_request *request, c
     plant_describe(plant, request->member, "%s the acknowledged put of \"%s\" = \"%s\"", what, key, value);
 }
 
+/* Is it a read of the scenario's own, on a target that guarantees linearizable reads? */
+static bool must_be_fresh(const struct plant *plant, const struct plant_request *request)
+{
+    uint64_t guarantees = plant->world->target->guarantees;
+    return request->is_single_key && !sim_client_is_probe(plant->world, request->client) &&
+           (guarantees == 0 || (guarantees & CHECK_BIT(HISTORY)) != 0);
+}
+
 /* Returns whether the record is to be replaced by `instead`. */
 static bool maybe_hide(struct plant *plant, const struct plant_request *request,
                        const struct kv_record *record, struct wire_response *reply, struct kv_record *instead)
@@ -204,7 +213,7 @@ static bool maybe_hide(struct plant *plant, const struct plant_request *request,
         describe(plant, request, record, "from now on, every read lacks");
         return true;
     }
-    if (request->is_single_key && plant_is_due(plant, PLANT_STALE_READ)) {
+    if (must_be_fresh(plant, request) && plant_is_due(plant, PLANT_STALE_READ)) {
         reply->revision = put->revision > 1 ? put->revision - 1 : reply->revision;
         describe(plant, request, record, "one read returns the state before");
         return true;

@@ -6,7 +6,8 @@ void plant_sent(struct plant *plant, uint32_t client, uint64_t connection, const
 {
     struct plant_attempt *now = &plant->now;
     const struct wire_request *sent = &message->request;
-    if (message->kind != WIRE_REQUEST) {
+    /* The final reads may reveal the loss of a scenario's write, but the final write is no part of the test. */
+    if (message->kind != WIRE_REQUEST || client == plant->world->prober) {
         return;
     }
     struct plant_request *request = &now->requests[now->next_request++ % PLANT_REQUESTS_MAX];

@@ -1,0 +1,189 @@
+/* Decides whether the cluster served.
+ *
+ * The evidence is a successful write of the scenario's workload, or a successful read if no write failed. Faultline's
+ * final write shows only that the cluster works, so it counts only if no request of the scenario had an outcome.
+ *
+ * A scenario may break its cluster on purpose. It says so with tolerance = "exceeded", or by asserting the outcome:
+ * an expectation that follows the bootstrap and the first request. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/world/evidence/served.h"
+
+#include "sim/base/memory.h"
+#include "sim/check/verdict.h"
+#include "sim/check/workloads/writes.h"
+#include "sim/world/evidence/state.h"
+#include "sim/world/fault_counts.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define REMEDY "If that is intended, assert it with expect, or set tolerance = \"exceeded\""
+
+struct sim_served *sim_served_new(void)
+{
+    return sim_allocate(sizeof(struct sim_served));
+}
+
+void sim_served_free(struct sim_served *served)
+{
+    free(served->clients);
+    free(served);
+}
+
+enum sim_access sim_access_of(const struct wire_request *request)
+{
+    if (request->kind == WIRE_KV || request->kind == WIRE_OPERATION) {
+        return check_request_writes(request) ? SIM_ACCESS_WRITE : SIM_ACCESS_READ;
+    }
+    if (request->kind == WIRE_LEASE_GRANT || request->kind == WIRE_LEASE_REVOKE) {
+        return SIM_ACCESS_WRITE;
+    }
+    if (request->kind == WIRE_LEASE_KEEPALIVE || request->kind == WIRE_LEASE_TIME_TO_LIVE ||
+        request->kind == WIRE_LEASE_LEASES) {
+        return SIM_ACCESS_READ;
+    }
+    return SIM_ACCESS_NONE;
+}
+
+bool sim_client_is_probe(const struct sim_world *world, uint32_t client)
+{
+    return client != 0 && (client == world->prober || client == world->final_reads.client);
+}
+
+void sim_served_starting(const struct sim_machine *member)
+{
+    struct sim_served *served = member->world->served;
+    struct served_member *own = &served->members[member->number];
+    served->has_started = true;
+    own->started_empty = !member->has_started || member->is_wiped;
+    if (own->started_empty) {
+        own->epoch = served->epoch;
+        own->is_recovered = member->as_member.restore != NULL;
+        served->is_start_asserted = false;
+    }
+}
+
+void sim_served_forced(const struct sim_machine *member)
+{
+    struct sim_served *served = member->world->served;
+    served->members[member->number] = (struct served_member){.epoch = ++served->epoch, .is_recovered = true};
+}
+
+void sim_served_sent(struct sim_world *world, uint32_t client, enum sim_access access)
+{
+    if (access != SIM_ACCESS_NONE && !sim_client_is_probe(world, client)) {
+        world->served->has_sent = true;
+    }
+}
+
+/* Do the scenario's own conditions explain the failure? A timeout of a driver's client may as well mean that this
+ * client is broken, so there only a fault does. */
+static bool is_hindered(const struct sim_world *world, enum base_status status)
+{
+    bool is_our_client = !sim_world_can(world, SIM_CAN_PROCESSES) || sim_world_can(world, SIM_CAN_ETCD);
+    bool is_late = status == BASE_TIMEOUT || status == BASE_TIMEOUT_CONNECTION_LOST || status == BASE_UNAVAILABLE;
+    return (is_our_client && is_late) || sim_has_fault(world);
+}
+
+void sim_served_returned(struct sim_world *world, struct sim_served_call call, const struct wire_response *response)
+{
+    struct sim_served *served = world->served;
+    if (call.access == SIM_ACCESS_NONE || sim_client_is_probe(world, call.client)) {
+        return;
+    }
+    struct served_outcomes *outcomes = call.access == SIM_ACCESS_WRITE ? &served->writes : &served->reads;
+    if (response->status != BASE_OK) {
+        outcomes->has_failed = true;
+        if (!served->writes.has_succeeded && !served->has_hindered_request) {
+            served->has_hindered_request = is_hindered(world, response->status);
+        }
+        return;
+    }
+    outcomes->has_succeeded = true;
+    if (call.client != 0) {
+        served_check_client(world, call, response);
+    }
+}
+
+void sim_served_contacted(struct sim_world *world)
+{
+    world->served->was_contacted = true;
+}
+
+void sim_served_asserted(struct sim_world *world)
+{
+    world->served->is_start_asserted = true;
+    world->served->is_request_asserted = world->served->has_sent;
+}
+
+bool sim_served_has_workload(const struct sim_world *world)
+{
+    return world->served->has_sent || world->served->was_contacted;
+}
+
+/* Returns false if the scenario has not said that it expects this. */
+static bool maybe_waive(struct sim_world *world, bool is_asserted, const char *what)
+{
+    if (world->options.tolerance_exceeded) {
+        check_fact_waived(world->check, CHECK_FACT_SERVED, "%s, which the scenario's tolerance permits", what);
+    } else if (is_asserted) {
+        check_fact_waived(world->check, CHECK_FACT_SERVED, "%s, and the scenario asserts the outcome", what);
+    }
+    return world->options.tolerance_exceeded || is_asserted;
+}
+
+static void conclude_unserved(struct sim_world *world, const char *what)
+{
+    const struct sim_served *served = world->served;
+    if (maybe_waive(world, served->has_sent ? served->is_request_asserted : served->is_start_asserted, what)) {
+        return;
+    }
+    if (served->has_hindered_request && world->has_probed_write) {
+        check_fact_waived(world->check, CHECK_FACT_SERVED,
+                          "%s under the scenario's faults and deadlines, only Faultline's own final write", what);
+    } else {
+        check_fact_missing(world->check, CHECK_FACT_SERVED,
+                           "%s, so nothing was checked; replay with -v to see why. " REMEDY, what);
+    }
+}
+
+static void conclude_workload(struct sim_world *world)
+{
+    const struct sim_served *served = world->served;
+    struct check *check = world->check;
+    if (served->writes.has_succeeded || (served->reads.has_succeeded && !served->writes.has_failed)) {
+        check_fact_shown(check, CHECK_FACT_SERVED);
+    } else if (served->writes.has_failed) {
+        conclude_unserved(world, "no write succeeded");
+    } else if (served->reads.has_failed) {
+        conclude_unserved(world, "no request succeeded");
+    } else if (world->has_probed_write) {
+        check_fact_shown(check, CHECK_FACT_SERVED);
+        check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL, "no workload was checked, only Faultline's own final write");
+    } else if (!served->has_sent && !served->has_started) {
+        check_fact_waived(check, CHECK_FACT_SERVED, "the scenario started no member");
+    } else if (!served->has_sent && world->led_count > 0 && sim_has_fault(world)) {
+        check_fact_waived(check, CHECK_FACT_SERVED, "the scenario has no workload, and no write followed its faults");
+    } else if (world->options.tolerance_exceeded) {
+        conclude_unserved(world, "no request was answered");
+    } else {
+        conclude_unserved(world, "the cluster never served");
+    }
+}
+
+void sim_served_conclude(struct sim_world *world)
+{
+    struct served_cluster split[2];
+    if (world->member_count == 0) { /* Applications and services alone: their final states are the evidence. */
+        check_fact_shown(world->check, CHECK_FACT_SERVED);
+        return;
+    }
+    if (served_find_split(world, split) &&
+        !maybe_waive(world, world->served->is_start_asserted, "the members formed several clusters")) {
+        check_fact_missing(world->check, CHECK_FACT_SERVED,
+                           "the members formed several clusters: m%" PRIu32 " leads %" PRIx64 ", and m%" PRIu32
+                           " leads %" PRIx64 ". " REMEDY,
+                           split[0].member, split[0].id, split[1].member, split[1].id);
+    }
+    conclude_workload(world);
+}

@@ -1,0 +1,45 @@
+/* The evidence for CHECK_FACT_SERVED: the cluster served, and each client was served by one cluster. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_WORLD_EVIDENCE_SERVED_H
+#define SIM_WORLD_EVIDENCE_SERVED_H
+
+#include "sim/world/world.h"
+
+struct sim_machine;
+
+/* What a request does to the service's data. Administration, such as asking for a status, is no workload. */
+enum sim_access { SIM_ACCESS_NONE, SIM_ACCESS_READ, SIM_ACCESS_WRITE };
+
+struct sim_served_call {
+    uint32_t client; /* Its machine; 0 for a tool, since each run of one has endpoints of its own. */
+    enum sim_access access;
+    uint64_t sent_ns;
+    bool is_for_one; /* The caller chose the member. */
+};
+
+/* For one run. */
+struct sim_served *sim_served_new(void);
+void sim_served_free(struct sim_served *served);
+
+enum sim_access sim_access_of(const struct wire_request *request);
+/* Is it one of Faultline's own clients, which make the final write and reads? */
+bool sim_client_is_probe(const struct sim_world *world, uint32_t client);
+
+/* Call it before the machine's state changes for the start. */
+void sim_served_starting(const struct sim_machine *member);
+/* The scenario has made it continue alone. That is another cluster, although the id stays. */
+void sim_served_forced(const struct sim_machine *member);
+void sim_served_sent(struct sim_world *world, uint32_t client, enum sim_access access);
+/* May find a violation. */
+void sim_served_returned(struct sim_world *world, struct sim_served_call call, const struct wire_response *response);
+/* A program of the scenario has connected to a member. */
+void sim_served_contacted(struct sim_world *world);
+/* The scenario has evaluated an assertion of its own. */
+void sim_served_asserted(struct sim_world *world);
+
+/* Has a client or program of the scenario used any member? */
+bool sim_served_has_workload(const struct sim_world *world);
+/* Reports the fact, for a run that has reached its end. */
+void sim_served_conclude(struct sim_world *world);
+
+#endif

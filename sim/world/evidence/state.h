@@ -1,0 +1,53 @@
+/* What the files of this folder share. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_WORLD_EVIDENCE_STATE_H
+#define SIM_WORLD_EVIDENCE_STATE_H
+
+#include "sim/world/evidence/served.h"
+#include "sim/world/inside.h"
+
+/* A cluster, as seen through one of its members. */
+struct served_cluster {
+    uint64_t id;
+    uint32_t epoch;  /* How many forced restarts preceded it. With the id, this identifies it. */
+    uint32_t member; /* 0: there is no cluster. */
+    uint32_t voter_count;
+};
+
+struct served_member {
+    uint32_t epoch;
+    bool started_empty; /* Its machine then has the former cluster's id while it boots. */
+    bool is_recovered;  /* Its data comes from a restore or forced restart. */
+};
+
+struct served_client {
+    struct served_cluster cluster; /* That served it last, */
+    uint64_t since_ns;             /* and first did so then. */
+};
+
+struct served_outcomes {
+    bool has_succeeded;
+    bool has_failed;
+};
+
+struct sim_served {
+    struct served_member members[SIM_MEMBERS_MAX + 1];
+    struct served_client *clients; /* By machine. */
+    uint32_t client_count, client_capacity;
+    uint32_t epoch;
+    struct served_outcomes reads, writes; /* Of the scenario's workload. */
+    bool has_started;                     /* Any member. */
+    bool has_sent;
+    bool was_contacted;
+    bool has_hindered_request;
+    /* An assertion says nothing about what comes after it. */
+    bool is_start_asserted;   /* One has followed the last start of an empty member, */
+    bool is_request_asserted; /* or the first request. */
+};
+
+/* clusters.c */
+void served_check_client(struct sim_world *world, struct sim_served_call call, const struct wire_response *response);
+/* Finds two clusters with leaders, of which neither has replaced the other. */
+bool served_find_split(const struct sim_world *world, struct served_cluster out[2]);
+
+#endif
