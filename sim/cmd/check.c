@@ -72,27 +72,30 @@ static bool set_allowed(void *target, const char *value)
     struct check_txn_request *own = target;
     bool is_duplicates = strcmp(value, "duplicates") == 0;
     bool is_negative = strcmp(value, "negative-balances") == 0;
+    bool is_stale = strcmp(value, "stale-reads") == 0;
+    own->allows_stale_reads |= is_stale;
     own->allows_duplicates |= is_duplicates;
     own->allows_negative_balances |= is_negative;
-    return is_duplicates || is_negative;
+    return is_duplicates || is_negative || is_stale;
 }
 
 static const struct campaign_argument known[] = {
-    {"--model", "MODEL", "kv, cas-register, etcd, list-append, set, queue, fifo-queue, counter, bank or kafka",
-     set_model, "a model such as cas-register or list-append"},
-    {"--consistency", "LEVEL", "isolation level of list-append, by Elle's name (default: strict-serializable)",
-     set_consistency, "a level such as snapshot-isolation"},
-    {"--initial", "VALUE", "initial value of every register (default: none) or counter (default: 0)", set_initial,
-     "a value"},
+    {"--model", "MODEL",
+     "kv, cas-register, etcd, list-append, set, queue, fifo-queue, counter, bank or kafka", set_model,
+     "a model such as cas-register or list-append"},
+    {"--consistency", "LEVEL",
+     "isolation level of list-append, by Elle's name (default: strict-serializable)", set_consistency,
+     "a level such as snapshot-isolation"},
+    {"--initial", "VALUE", "initial value of every register (default: none) or counter (default: 0)",
+     set_initial, "a value"},
     {"--total", "AMOUNT", "sum of a bank's balances (default: what most reads saw)", set_total, "an integer"},
-    {"--allow", "WHAT", "duplicates in a queue or log, or negative-balances in a bank", set_allowed,
-     "duplicates or negative-balances"},
+    {"--allow", "WHAT", "duplicates (queue, log), negative-balances (bank) or stale-reads (counter)",
+     set_allowed, "duplicates, negative-balances or stale-reads"},
     {"--effort", "DURATION",
      "search budget as an approximate time; the same work on every machine (default: 10s)", set_effort,
      "a duration such as 10s"},
     {"--json", NULL, "print the verdict as JSON", set_json, NULL},
-    {"--html", "FILE", "write an HTML page that draws the violation", set_page,
-     "a file name"},
+    {"--html", "FILE", "write an HTML page that draws the violation", set_page, "a file name"},
 };
 
 static const char looks[] =

@@ -138,6 +138,39 @@ model 1 'read nil as the balance of account 1' bank
 { op 0 ok add 9223372036854775807 && op 0 ok add 1; } >h.edn
 model 2 '^h.edn:3: found a sum beyond 64 bits' counter
 
+# A value is read before its write began.
+{ op 1 ok read nil '#{1}' && op 0 ok add 1 && op 1 ok read nil '#{1}'; } >h.edn
+model 1 '^unexpected: .* before its writer T2 (process 0) began' set --consistency linearizable
+model 1 '^unexpected' set
+# Maelstrom's name for add.
+{ op 0 ok broadcast 4 && final n1 '[4]'; } >h.edn
+model 0 '^valid' set
+# A FIFO queue skips its head, which only an earlier dequeue of unknown outcome explains.
+{ op 0 ok enqueue 1 && op 0 ok enqueue 2 && op 1 ok dequeue nil 2; } >h.edn
+model 1 '^reordered: .*lost or overtaken' fifo-queue
+op 2 info dequeue nil >>h.edn
+model 1 '^reordered' fifo-queue
+{ op 0 ok enqueue 1 && op 0 ok enqueue 2 && op 2 info dequeue nil && op 1 ok dequeue nil 2; } >h.edn
+model 0 '^valid' fifo-queue
+# An eventually consistent counter.
+{ op 0 ok add 2 && op 1 ok read nil 0 && final n1 2; } >h.edn
+model 1 'pass --allow stale-reads' counter
+model 0 '^valid' counter --allow stale-reads
+model 2 '^--allow stale-reads: found --model bank' bank --allow stale-reads
+final n2 0 >>h.edn
+model 1 'allow only 2 to 2$' counter --allow stale-reads
+{ op 0 ok add 2 && op 1 ok read nil 0; } >h.edn
+model 1 '^counter-bounds' counter --allow stale-reads
+# A bank without accounts.
+{ op 0 ok transfer '{:from 0, :to 1, :amount 5}' && op 0 ok read nil '{}' && op 0 ok read nil '{}'; } >h.edn
+model 3 'no read returned a balance' bank
+model 1 '^wrong-total' bank --total 10
+# A failed cas says something about the register only if it is marked.
+{ op 0 ok write 1 && op 0 fail cas '[1 2]'; } >h.edn
+model 0 '^linearizable' cas-register
+op 0 fail cas '[1 2]' '[1 2]' ', :mismatch? true' >>h.edn
+model 1 'not linearizable' cas-register
+
 # consume F FIELDS: a consumer polls a message twice, with an assignment before and another in between.
 consume() {
     op 0 ok send '[[:send 7 1]]' '[[:send 7 [0 1]]]'

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-faultline_test(models . SOURCES store.c test_stores.c)
+faultline_test(models . SOURCES store.c test_stores.c test_reference.c ../check/reference/orders.c)
 faultline_test_program(txn_brute_force check SOURCES models/brute_force.c ARGUMENTS 10000)
 faultline_test_program(txn_fuzz check SOURCES models/fuzz.c models/store.c ARGUMENTS 6000)
 add_executable(txn_generate models/generate.c models/store.c)

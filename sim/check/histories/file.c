@@ -35,7 +35,8 @@ static void show_operation(struct verdict *verdict, const struct check_operation
 static bool is_from_nowhere(const struct check_recording *recording, const struct check_operation *found)
 {
     uint32_t value = found->action == CHECK_CAS ? found->from : found->value;
-    if ((found->action != CHECK_READ && found->action != CHECK_CAS) || value <= CHECK_VALUE_ANY) {
+    if ((found->action != CHECK_READ && found->action != CHECK_CAS) || found->is_refused ||
+        value <= CHECK_VALUE_ANY) {
         return false;
     }
     for (uint32_t i = 0; i < recording->count; i++) {
@@ -62,7 +63,7 @@ static const struct check_operation *failed_source(const struct check_recording 
             last = operation;
         }
     }
-    return last && last->is_refused ? last : NULL;
+    return last && last->is_refused && !found->is_refused ? last : NULL;
 }
 
 static bool has_other_type(struct check_recording *recording, const struct check_operation *found)

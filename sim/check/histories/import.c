@@ -280,6 +280,13 @@ static bool is_denied(const struct reader *reader, const struct check_event *eve
                           "false");
 }
 
+/* A cas may fail for any reason. This mark says that it found another value. */
+static bool is_mismatch(const struct reader *reader)
+{
+    const struct check_data *data = reader->data;
+    return data->count > 0 && check_event_is(check_event_field(data, data->all, "mismatch?"), "true");
+}
+
 /* As in Knossos, the value of a completion replaces that of its invocation. */
 static bool completes(const struct reader *reader, const struct check_event *event, enum function function)
 {
@@ -297,9 +304,11 @@ static bool end_operation(struct reader *reader, const struct check_event *event
     operation->return_line = event->line;
     operation->return_event = reader->first_event + event->number;
     if (event->type == CHECK_EVENT_FAIL || (operation->action == CHECK_CAS && is_denied(reader, event))) {
-        operation->action = CHECK_CAS; /* It had no effect: nothing to explain. */
+        if (operation->action != CHECK_CAS || !is_mismatch(reader)) {
+            operation->from = CHECK_VALUE_ANY; /* It had no effect: nothing to explain. */
+        }
+        operation->action = CHECK_CAS;
         operation->is_refused = true;
-        operation->from = CHECK_VALUE_ANY;
     } else if (operation->action == CHECK_READ && !event->is_missing) {
         const struct check_datum *answer = event->result ? event->result : value_in(reader, event);
         operation->value = is_absent(answer) ? CHECK_VALUE_NONE : value_of(reader, answer);

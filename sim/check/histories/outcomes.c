@@ -34,6 +34,13 @@ static void see(struct check_outcomes *outcomes, uint32_t value, uint32_t when)
 static void count_in(struct check_outcomes *outcomes, const struct check_act *act)
 {
     bool is_open = act->returned == CHECK_NEVER;
+    if (act->is_refused) {
+        sighting_of(outcomes, act->from)->is_refused = true;
+        if (act->returned > outcomes->last_refusal) {
+            outcomes->last_refusal = act->returned;
+        }
+        return;
+    }
     if (act->action != CHECK_READ) {
         sighting_of(outcomes, act->value)->makers++;
     } else if (!is_open) {
@@ -52,7 +59,8 @@ static bool settle(struct check_outcomes *outcomes, struct check_act *act)
     struct check_sighting *made = sighting_of(outcomes, act->value);
     bool is_swap = act->action == CHECK_CAS;
     bool is_idle = is_swap && act->from == act->value;
-    if (is_idle || (made->expecting == 0 && made->last < act->invoked)) {
+    if (is_idle ||
+        (made->expecting == 0 && made->last < act->invoked && outcomes->last_refusal < act->invoked)) {
         act->is_left_out = true;
         made->makers--;
     } else if (made->makers == 1 && made->first != CHECK_NEVER && made->first > act->invoked &&
@@ -71,17 +79,34 @@ static bool settle(struct check_outcomes *outcomes, struct check_act *act)
     return true;
 }
 
+static void merge_unobserved(struct check_outcomes *outcomes, struct check_act *acts, uint32_t count)
+{
+    uint32_t common = CHECK_VALUE_NONE;
+    for (struct check_act *act = acts; act < acts + count; act++) {
+        if (act->returned != CHECK_NEVER || act->is_left_out || act->value <= CHECK_VALUE_ANY) {
+            continue;
+        }
+        const struct check_sighting *made = sighting_of(outcomes, act->value);
+        if (made->first == CHECK_NEVER && made->expecting == 0 && !made->is_refused) {
+            if (common == CHECK_VALUE_NONE) {
+                common = act->value;
+            }
+            act->value = common;
+        }
+    }
+}
+
 void check_outcomes_settle(struct check_outcomes *outcomes, uint32_t value_count, struct check_act *acts,
                            uint32_t count, uint32_t initial)
 {
     bool has_open = false;
-    bool is_plain = true; /* Appends and failed compare-and-swaps do not identify a value. */
+    bool is_plain = true; /* Appends do not identify a value. */
     for (uint32_t i = 0; i < count; i++) {
         bool is_open = acts[i].returned == CHECK_NEVER;
         bool is_idle = acts[i].is_refused && acts[i].from == CHECK_VALUE_ANY; /* It did nothing. */
         acts[i].is_left_out = is_idle || (is_open && acts[i].action == CHECK_READ);
         has_open |= is_open;
-        is_plain &= is_idle || (acts[i].action != CHECK_APPEND && !acts[i].is_refused);
+        is_plain &= acts[i].action != CHECK_APPEND;
     }
     if (!has_open || !is_plain) {
         return;
@@ -94,6 +119,7 @@ void check_outcomes_settle(struct check_outcomes *outcomes, uint32_t value_count
         outcomes->capacity = capacity;
     }
     outcomes->round++;
+    outcomes->last_refusal = 0;
     sighting_of(outcomes, initial)->makers++;
     for (uint32_t i = 0; i < count; i++) {
         if (!acts[i].is_left_out) {
@@ -109,6 +135,7 @@ void check_outcomes_settle(struct check_outcomes *outcomes, uint32_t value_count
             }
         }
     }
+    merge_unobserved(outcomes, acts, count);
 }
 
 /* --- contradictions --- */

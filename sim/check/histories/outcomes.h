@@ -1,5 +1,8 @@
 /* Resolves unknown outcomes before the search. A write whose value was never observed is omitted. A write
- * that is the only source of an observed value completed by that observation. */
+ * that is the only source of an observed value completed by that observation.
+ *
+ * A failed compare-and-swap observes any value but one, so an unobserved write that could explain it stays. Which
+ * value such writes have does not matter. They all get the same, and the search then only counts them. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_HISTORIES_OUTCOMES_H
 #define SIM_CHECK_HISTORIES_OUTCOMES_H
@@ -13,12 +16,14 @@ struct check_sighting {
     uint32_t expecting; /* Open compare-and-swaps that expect it. */
     uint32_t first;     /* Its first observation, or CHECK_NEVER. */
     uint32_t last;      /* Its last observation. */
+    bool is_refused;    /* A failed compare-and-swap expected it. */
 };
 
 struct check_outcomes {
     struct check_sighting *sightings; /* By value. */
     uint32_t capacity;
     uint32_t round;
+    uint32_t last_refusal; /* When the last failed compare-and-swap returned; 0 if there is none. */
 };
 
 void check_outcomes_release(struct check_outcomes *outcomes);

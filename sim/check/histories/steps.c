@@ -34,13 +34,13 @@ static enum verb verb_of(struct base_bytes text)
         const char *name;
         enum verb verb;
     } verbs[] = {
-        {"r", VERB_READ},          {"append", VERB_APPEND},    {"txn", VERB_TXN},
-        {"read", VERB_READ},       {"add", VERB_ADD},          {"send", VERB_SEND},
-        {"poll", VERB_POLL},       {"w", VERB_WRITE},          {"write", VERB_WRITE},
-        {"final-read", VERB_READ}, {"assign", VERB_ASSIGN},    {"subscribe", VERB_SUBSCRIBE},
-        {"seek", VERB_SEEK},       {"crash", VERB_CRASH},      {"debug-topic-partitions", VERB_DEBUG},
-        {"enqueue", VERB_ENQUEUE}, {"dequeue", VERB_DEQUEUE},  {"dequeue-batch", VERB_BATCH},
-        {"drain", VERB_DRAIN},     {"transfer", VERB_TRANSFER}};
+        {"r", VERB_READ},          {"append", VERB_APPEND},     {"txn", VERB_TXN},
+        {"read", VERB_READ},       {"add", VERB_ADD},           {"send", VERB_SEND},
+        {"poll", VERB_POLL},       {"w", VERB_WRITE},           {"write", VERB_WRITE},
+        {"final-read", VERB_READ}, {"assign", VERB_ASSIGN},     {"subscribe", VERB_SUBSCRIBE},
+        {"seek", VERB_SEEK},       {"crash", VERB_CRASH},       {"debug-topic-partitions", VERB_DEBUG},
+        {"enqueue", VERB_ENQUEUE}, {"dequeue", VERB_DEQUEUE},   {"dequeue-batch", VERB_BATCH},
+        {"drain", VERB_DRAIN},     {"transfer", VERB_TRANSFER}, {"broadcast", VERB_ADD}};
     size_t skip = text.size > 0 && text.data[0] == ':'; /* A keyword as a JSON string. */
     for (size_t i = 0; i < sizeof verbs / sizeof verbs[0]; i++) {
         const char *name = verbs[i].name;

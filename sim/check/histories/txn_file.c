@@ -51,6 +51,7 @@ static bool has_only_own_options(const struct check_txn_request *request, const 
          "kv, cas-register, etcd or counter"},
         {request->total != NULL, 1U << CHECK_TXN_BANK, "--total", "bank"},
         {request->allows_negative_balances, 1U << CHECK_TXN_BANK, "--allow negative-balances", "bank"},
+        {request->allows_stale_reads, 1U << CHECK_TXN_COUNTER, "--allow stale-reads", "counter"},
         {request->allows_duplicates, 1U << CHECK_TXN_QUEUE | 1U << CHECK_TXN_LOG, "--allow duplicates",
          "queue, fifo-queue, kafka or log"},
     };
@@ -98,6 +99,7 @@ static bool set_options(const struct check_txn_request *request, const struct mo
     options->effort = request->common.effort ? request->common.effort : CHECK_EFFORT;
     options->is_at_least_once |= request->allows_duplicates;
     options->allows_negative_balances = request->allows_negative_balances;
+    options->allows_stale_reads = request->allows_stale_reads;
     options->has_total = total != NULL;
     if (total && !check_steps_integer(base_bytes_of(total), &options->total)) {
         (void)fprintf(stderr, "%s: found %s, expected an integer\n", request->total ? "--total" : "--initial",
@@ -159,6 +161,9 @@ static int check_model(const struct check_txn_request *request, const struct mod
         options.is_fifo || (options.level && options.level->order == CHECK_ORDER_REALTIME);
     if (read_files(&request->common, &import)) {
         options.is_consumed |= model->model == CHECK_TXN_LOG && !import.is_open_ended;
+        if (options.allows_stale_reads && !import.is_open_ended) {
+            check_txns_finish(import.txns);
+        }
         struct check_anomalies result = check_txns_check(import.txns, &options);
         result.key_count -= import.steps.has_placeholder && result.key_count > 0;
         status = report(&(struct check_txn_show){.request = &request->common,

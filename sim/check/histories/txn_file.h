@@ -11,6 +11,7 @@ struct check_txn_request {
     const char *consistency;
     const char *total;
     bool allows_duplicates;
+    bool allows_stale_reads;
     bool allows_negative_balances;
 };
 

@@ -251,6 +251,24 @@ void check_anomaly_describe(struct check_analysis *analysis, enum check_anomaly_
     }
 }
 
+/* Among transactions on lists, that is a cycle, which only levels with real-time order forbid. */
+static bool is_from_future(struct check_analysis *analysis, uint32_t read, uint32_t write)
+{
+    const struct check_txns *txns = analysis->txns;
+    if (txns->model == CHECK_TXN_LIST_APPEND ||
+        check_txn_of(txns, write)->invoked < check_txn_of(txns, read)->completed) {
+        return false;
+    }
+    if (check_anomaly_count(analysis, CHECK_ANOMALY_UNEXPECTED)) {
+        check_anomaly_describe(analysis, CHECK_ANOMALY_UNEXPECTED, read, write,
+                               "%s read %s from %s before its writer %s began",
+                               check_phrase_txn(txns, read).text,
+                               check_phrase_value(txns, txns->steps[write].value).text,
+                               check_phrase_key(txns, read).text, check_phrase_txn(txns, write).text);
+    }
+    return true;
+}
+
 bool check_anomaly_is_phantom(struct check_analysis *analysis, uint32_t read, int64_t value, uint32_t write)
 {
     const struct check_txns *txns = analysis->txns;
@@ -265,7 +283,7 @@ bool check_anomaly_is_phantom(struct check_analysis *analysis, uint32_t read, in
     }
     uint32_t step = analysis->writes[write].step;
     if (check_txn_of(txns, step)->outcome != CHECK_TXN_FAILED) {
-        return false;
+        return is_from_future(analysis, read, step);
     }
     if (check_anomaly_count(analysis, CHECK_ANOMALY_G1A)) {
         check_anomaly_describe(analysis, CHECK_ANOMALY_G1A, step, read,

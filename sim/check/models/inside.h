@@ -69,12 +69,13 @@ struct check_txns {
 struct check_write {
     int64_t value;
     uint32_t step;
-    bool has_failed;
+    uint32_t txn : 31;
+    bool has_failed : 1;
 };
 
 /* One check of a history. Key k has steps[starts[k]] to steps[starts[k + 1] - 1], in the order of invocation,
  * so those of one transaction are adjacent. Its appends are in `writes` likewise, sorted by value; among equal
- * values, those that did not fail come first. */
+ * values, those that did not fail come first, in the order of invocation. */
 struct check_analysis {
     const struct check_txns *txns;
     const struct check_txn_options *options;
@@ -84,6 +85,12 @@ struct check_analysis {
     uint32_t *write_starts;
     struct check_write *writes;
     struct check_anomaly found[CHECK_ANOMALY_COUNT]; /* Those with a count. */
+};
+
+/* A step or write, and the number by which it is sorted. */
+struct check_ranked {
+    uint32_t rank;
+    uint32_t item;
 };
 
 /* A short text, returned by value so that it can be an argument of printf. */
@@ -127,6 +134,7 @@ const char *check_txns_symbol_text(const struct check_txns *txns, int64_t value)
 
 /* models.c */
 
+void check_ranked_sort(struct check_ranked *all, size_t count);
 /* The slot in `writes` of the first append of a value, or CHECK_TXN_NONE. */
 uint32_t check_write_find(const struct check_analysis *analysis, uint32_t key, int64_t value);
 /* Gives the verdict CHECK_TXN_MALFORMED, and returns false, if a value may have been written twice. */
@@ -156,8 +164,8 @@ void check_anomaly_add_party(struct check_analysis *analysis, enum check_anomaly
 void check_anomaly_add_link(struct check_analysis *analysis, enum check_anomaly_kind kind, uint32_t slot,
                             enum check_edge_kind edge, const char *label, const char *reason);
 void check_anomaly_close_cycle(struct check_analysis *analysis, enum check_anomaly_kind kind);
-/* Reports a value that `read` returned although nobody wrote it (`write` is CHECK_TXN_NONE) or its writer
- * failed. Returns false if neither is the case. */
+/* Reports a value that `read` returned although nobody wrote it (`write` is CHECK_TXN_NONE), its writer
+ * failed, or its writer had not begun. Returns false if none of that is the case. */
 bool check_anomaly_is_phantom(struct check_analysis *analysis, uint32_t read, int64_t value, uint32_t write);
 /* Reports the second occurrence, at `slot` of a read, of the value that the step `write` wrote. */
 void check_anomaly_duplicate(struct check_analysis *analysis, uint32_t write, uint32_t read, uint32_t slot);

@@ -8,6 +8,21 @@
 
 enum { SUFFIX_SIZE = 32 };
 
+static int compare_ranked(const void *a, const void *b)
+{
+    const struct check_ranked *left = a;
+    const struct check_ranked *right = b;
+    if (left->rank != right->rank) {
+        return left->rank < right->rank ? -1 : 1;
+    }
+    return (left->item > right->item) - (left->item < right->item);
+}
+
+void check_ranked_sort(struct check_ranked *all, size_t count)
+{
+    qsort(all, count, sizeof *all, compare_ranked);
+}
+
 static int compare_writes(const void *a, const void *b)
 {
     const struct check_write *left = a;
@@ -17,6 +32,9 @@ static int compare_writes(const void *a, const void *b)
     }
     if (left->has_failed != right->has_failed) {
         return left->has_failed ? 1 : -1;
+    }
+    if (left->txn != right->txn) {
+        return left->txn < right->txn ? -1 : 1;
     }
     return left->step < right->step ? -1 : left->step > right->step;
 }
@@ -58,6 +76,7 @@ static void group_by_key(struct check_analysis *analysis)
                 analysis->writes[write_starts[step->key + 1]++] =
                     (struct check_write){.value = step->value,
                                          .step = i,
+                                         .txn = step->txn & INT32_MAX,
                                          .has_failed = txn->outcome == CHECK_TXN_FAILED};
             }
         }

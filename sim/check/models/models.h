@@ -19,6 +19,9 @@ struct check_txn_options {
     /* Logs and queues may deliver a message twice. A dequeue of unknown outcome then excuses no loss. */
     bool is_at_least_once;
     bool is_fifo; /* A queue must keep the order of messages. */
+    /* More will follow, so a message that a FIFO queue has skipped is not reported yet: it may turn out lost. */
+    bool is_growing;
+    bool allows_stale_reads; /* Only a counter's final reads must include the acknowledged additions. */
     bool allows_negative_balances;
     bool has_total; /* A bank's total is `total`; otherwise it is what most reads saw. */
     int64_t total;  /* Also a counter's initial value. */

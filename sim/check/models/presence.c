@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/models/inside.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 
 /* What is known of one write. Each field is a step, or CHECK_TXN_NONE. */
@@ -13,14 +14,17 @@ struct presence {
     bool is_lost;
 };
 
+static bool is_linearizable(const struct check_analysis *analysis)
+{
+    const struct check_level *level = analysis->options->level;
+    return analysis->txns->model != CHECK_TXN_LIST_APPEND && level && level->order == CHECK_ORDER_REALTIME;
+}
+
 static bool is_checked(const struct check_analysis *analysis, uint32_t read)
 {
     const struct check_txn_step *step = &analysis->txns->steps[read];
-    const struct check_level *level = analysis->options->level;
-    bool is_strict =
-        analysis->txns->model != CHECK_TXN_LIST_APPEND && level && level->order == CHECK_ORDER_REALTIME;
     return step->kind == CHECK_STEP_READ && step->has_result &&
-           (is_strict || check_txn_of(analysis->txns, read)->is_final);
+           (is_linearizable(analysis) || check_txn_of(analysis->txns, read)->is_final);
 }
 
 static void note_read(const struct check_analysis *analysis, struct presence *all, uint32_t read)
@@ -80,6 +84,94 @@ static void report_absence(struct check_analysis *analysis, struct presence *pre
     }
 }
 
+/* Among the values of a read, the write that began last; CHECK_TXN_NONE if there is none. */
+static uint32_t newest_write(const struct check_analysis *analysis, uint32_t read)
+{
+    const struct check_txns *txns = analysis->txns;
+    const struct check_txn_step *step = &txns->steps[read];
+    uint32_t newest = CHECK_TXN_NONE;
+    for (uint32_t i = 0; i < step->count; i++) {
+        uint32_t write = check_write_find(analysis, step->key, check_step_values(txns, step)[i]);
+        if (write != CHECK_TXN_NONE && !analysis->writes[write].has_failed &&
+            (newest == CHECK_TXN_NONE || analysis->writes[write].txn > txns->steps[newest].txn)) {
+            newest = analysis->writes[write].step;
+        }
+    }
+    return newest;
+}
+
+/* The read lacks a write that had taken effect before the write `newest`, which it has, began. */
+static void report_gap(struct check_analysis *analysis, uint32_t write, uint32_t witness, uint32_t newest,
+                       uint32_t read)
+{
+    const struct check_txns *txns = analysis->txns;
+    if (check_anomaly_count(analysis, CHECK_ANOMALY_STALE_READ)) {
+        check_anomaly_describe(analysis, CHECK_ANOMALY_STALE_READ, write, witness,
+                               "%s had %s before %s wrote %s, but the read %s has only the later one",
+                               check_phrase_key(txns, read).text,
+                               check_phrase_value(txns, txns->steps[write].value).text,
+                               check_phrase_txn(txns, newest).text,
+                               check_phrase_value(txns, txns->steps[newest].value).text,
+                               check_phrase_txn(txns, read).text);
+        check_anomaly_add_party(analysis, CHECK_ANOMALY_STALE_READ, txns->steps[newest].txn);
+        check_anomaly_add_party(analysis, CHECK_ANOMALY_STALE_READ, txns->steps[read].txn);
+    }
+}
+
+/* A log's read lacks a concurrent write, which is at `offset`. It must not have gone beyond that. */
+static void check_not_passed(struct check_analysis *analysis, uint32_t write, uint32_t witness,
+                             int64_t offset, uint32_t read)
+{
+    const struct check_txns *txns = analysis->txns;
+    const struct check_txn_step *step = &txns->steps[read];
+    if (!step->has_offsets || offset < 0) {
+        return;
+    }
+    /* Within other reads, consumers.c finds what was skipped. */
+    uint32_t slot = check_txn_of(txns, read)->is_final ? step->count - 1 : 0;
+    int64_t reached = check_step_offset(txns, step, slot);
+    if (offset < reached && check_anomaly_count(analysis, CHECK_ANOMALY_STALE_READ)) {
+        check_anomaly_describe(analysis, CHECK_ANOMALY_STALE_READ, write, witness,
+                               "%s has %s at offset %" PRId64 ", but the read %s reached offset %" PRId64
+                               " without it",
+                               check_phrase_key(txns, read).text,
+                               check_phrase_value(txns, txns->steps[write].value).text, offset,
+                               check_phrase_txn(txns, read).text, reached);
+        check_anomaly_add_party(analysis, CHECK_ANOMALY_STALE_READ, step->txn);
+    }
+}
+
+static void check_read(struct check_analysis *analysis, struct presence *all, uint32_t read,
+                       const int64_t *offsets)
+{
+    const struct check_txns *txns = analysis->txns;
+    const struct check_txn_step *step = &txns->steps[read];
+    uint32_t first = analysis->write_starts[step->key];
+    uint32_t newest = is_linearizable(analysis) ? newest_write(analysis, read) : CHECK_TXN_NONE;
+    bool is_partial = offsets && step->has_offset && step->offset > 0;
+    note_read(analysis, all, read);
+    for (uint32_t slot = first; slot < analysis->write_starts[step->key + 1]; slot++) {
+        struct presence *presence = &all[slot - first];
+        uint32_t write = analysis->writes[slot].step;
+        if (presence->stamp == read) {
+            analysis->result->evidence_count++;
+            continue;
+        }
+        if (presence->witness == CHECK_TXN_NONE || (is_partial && offsets[slot] < step->offset)) {
+            continue;
+        }
+        uint32_t known = check_txn_of(txns, presence->witness)->completed;
+        if (known < check_txn_of(txns, read)->invoked) {
+            analysis->result->evidence_count++;
+            report_absence(analysis, presence, write, read);
+        } else if (newest != CHECK_TXN_NONE && known < check_txn_of(txns, newest)->invoked) {
+            report_gap(analysis, write, presence->witness, newest, read);
+        } else if (offsets) {
+            check_not_passed(analysis, write, presence->witness, offsets[slot], read);
+        }
+    }
+}
+
 void check_presence(struct check_analysis *analysis, uint32_t key, const int64_t *offsets)
 {
     const struct check_txns *txns = analysis->txns;
@@ -87,12 +179,15 @@ void check_presence(struct check_analysis *analysis, uint32_t key, const int64_t
     uint32_t count = analysis->write_starts[key + 1] - analysis->write_starts[key];
     struct presence *all = check_resize(NULL, (size_t)count + 1, sizeof *all);
     for (uint32_t i = 0, first = 0; i < count; i++) {
-        bool is_ok = check_txn_of(txns, writes[i].step)->outcome == CHECK_TXN_OK;
         all[i] =
             (struct presence){.witness = CHECK_TXN_NONE, .holder = CHECK_TXN_NONE, .stamp = CHECK_TXN_NONE};
         /* A set may be given an element twice; the first write stands for all. */
         first = writes[first].value == writes[i].value ? first : i;
-        if (is_ok && all[first].witness == CHECK_TXN_NONE) {
+        uint32_t known = CHECK_TXN_NONE;
+        if (all[first].witness != CHECK_TXN_NONE) {
+            known = check_txn_of(txns, all[first].witness)->completed;
+        }
+        if (check_txn_precedes(check_txn_of(txns, writes[i].step), known)) {
             all[first].witness = writes[i].step;
         }
     }
@@ -105,24 +200,69 @@ void check_presence(struct check_analysis *analysis, uint32_t key, const int64_t
     }
     for (uint32_t i = analysis->starts[key]; i < analysis->starts[key + 1]; i++) {
         uint32_t read = analysis->steps[i];
-        if (!is_checked(analysis, read)) {
-            continue;
-        }
-        const struct check_txn_step *step = &txns->steps[read];
-        note_read(analysis, all, read);
-        for (uint32_t write = 0; write < count; write++) {
-            uint32_t witness = all[write].witness;
-            bool is_due = witness != CHECK_TXN_NONE &&
-                          check_txn_of(txns, witness)->completed < check_txn_of(txns, read)->invoked &&
-                          (!offsets || !step->has_offset || step->offset <= 0 ||
-                           offsets[analysis->write_starts[key] + write] >= step->offset);
-            analysis->result->evidence_count += is_due || all[write].stamp == read;
-            if (is_due && all[write].stamp != read) {
-                report_absence(analysis, &all[write], writes[write].step, read);
-            }
+        if (is_checked(analysis, read)) {
+            check_read(analysis, all, read, offsets);
         }
     }
     free(all);
+}
+
+/* A value of the read `one` that the read `other` lacks, or NULL. `stamps` has an entry for each write. */
+static const int64_t *find_extra(const struct check_analysis *analysis, uint32_t *stamps, uint32_t one,
+                                 uint32_t other)
+{
+    const struct check_txns *txns = analysis->txns;
+    uint32_t key = txns->steps[one].key;
+    for (uint32_t i = 0; i < txns->steps[other].count; i++) {
+        uint32_t write = check_write_find(analysis, key, check_step_values(txns, &txns->steps[other])[i]);
+        if (write != CHECK_TXN_NONE) {
+            stamps[write] = other;
+        }
+    }
+    for (uint32_t i = 0; i < txns->steps[one].count; i++) {
+        const int64_t *value = &check_step_values(txns, &txns->steps[one])[i];
+        uint32_t write = check_write_find(analysis, key, *value);
+        if (write != CHECK_TXN_NONE && stamps[write] != other) {
+            return value;
+        }
+    }
+    return NULL;
+}
+
+/* A linearizable set only grows, so of any two reads, one contains the other. */
+static void check_nesting(struct check_analysis *analysis, uint32_t key, uint32_t *stamps)
+{
+    const struct check_txns *txns = analysis->txns;
+    struct check_ranked *reads =
+        check_resize(NULL, analysis->starts[key + 1] - analysis->starts[key] + 1, sizeof *reads);
+    uint32_t count = 0;
+    for (uint32_t at = analysis->starts[key]; at < analysis->starts[key + 1]; at++) {
+        if (txns->steps[analysis->steps[at]].has_result) {
+            reads[count++] =
+                (struct check_ranked){txns->steps[analysis->steps[at]].count, analysis->steps[at]};
+        }
+    }
+    check_ranked_sort(reads, count);
+    for (uint32_t i = 1; i < count; i++) {
+        uint32_t small = reads[i - 1].item;
+        uint32_t large = reads[i].item;
+        const struct check_txn *one = check_txn_of(txns, small);
+        const struct check_txn *other = check_txn_of(txns, large);
+        if (one->completed < other->invoked || other->completed < one->invoked) {
+            continue; /* check_presence has compared them. */
+        }
+        const int64_t *ours = find_extra(analysis, stamps, small, large);
+        const int64_t *theirs = find_extra(analysis, stamps, large, small);
+        if (ours && theirs && check_anomaly_count(analysis, CHECK_ANOMALY_STALE_READ)) {
+            check_anomaly_describe(analysis, CHECK_ANOMALY_STALE_READ, small, large,
+                                   "%s read %s with %s but without %s, and %s read the opposite",
+                                   check_phrase_txn(txns, small).text, check_phrase_key(txns, small).text,
+                                   check_phrase_value(txns, *ours).text,
+                                   check_phrase_value(txns, *theirs).text,
+                                   check_phrase_txn(txns, large).text);
+        }
+    }
+    free(reads);
 }
 
 void check_set(struct check_analysis *analysis)
@@ -148,6 +288,9 @@ void check_set(struct check_analysis *analysis)
             }
         }
         check_presence(analysis, key, NULL);
+        if (is_linearizable(analysis)) {
+            check_nesting(analysis, key, stamps);
+        }
     }
     free(stamps);
     if (analysis->result->evidence_count == 0) {

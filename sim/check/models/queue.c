@@ -11,6 +11,8 @@ struct delivery {
     uint32_t count;
     uint32_t step; /* The one that began first. */
     uint32_t slot; /* In that step's result. */
+    uint32_t earliest; /* The one that completed first. */
+    uint32_t settled;  /* Of its first so many enqueues, each that is due has a dequeue. */
 };
 
 struct queue {
@@ -19,6 +21,7 @@ struct queue {
     struct delivery *deliveries; /* By write. */
     uint64_t excused_count;
     uint64_t undrained_count;
+    bool has_repeats;
 
     uint32_t begin; /* The current key's writes. */
     uint32_t end;
@@ -27,6 +30,38 @@ struct queue {
     uint32_t unknown_event; /* When the first of them began. */
 };
 
+/* Whether the value whose first write this is may have been enqueued more than `count` times. */
+static bool has_copy(const struct queue *queue, uint32_t write, uint32_t count)
+{
+    const struct check_write *writes = queue->analysis->writes;
+    uint32_t copy = write + count;
+    return copy < queue->end && writes[copy].value == writes[write].value && !writes[copy].has_failed;
+}
+
+/* Whether the enqueue was acknowledged in time for the last drain, if there is one. */
+static bool is_due(const struct queue *queue, uint32_t write)
+{
+    uint32_t event = CHECK_TXN_NONE;
+    if (!queue->analysis->options->is_consumed && queue->drain != CHECK_TXN_NONE) {
+        event = check_txn_of(queue->txns, queue->drain)->invoked;
+    }
+    return check_txn_precedes(check_txn_of(queue->txns, queue->analysis->writes[write].step), event);
+}
+
+/* Credits a dequeue to the oldest enqueue that needs one, unless that began too late. */
+static void settle_copy(struct queue *queue, uint32_t write, uint32_t poll)
+{
+    uint32_t *settled = &queue->deliveries[write].settled;
+    while (has_copy(queue, write, *settled) && !is_due(queue, write + *settled)) {
+        ++*settled;
+    }
+    if (has_copy(queue, write, *settled) &&
+        check_txn_of(queue->txns, queue->analysis->writes[write + *settled].step)->invoked <
+            check_txn_of(queue->txns, poll)->completed) {
+        ++*settled;
+    }
+}
+
 static void deliver(struct queue *queue, uint32_t poll, uint32_t slot)
 {
     struct check_analysis *analysis = queue->analysis;
@@ -34,22 +69,17 @@ static void deliver(struct queue *queue, uint32_t poll, uint32_t slot)
     int64_t value = check_step_values(txns, &txns->steps[poll])[slot];
     uint32_t write = check_write_find(analysis, txns->steps[poll].key, value);
     analysis->result->evidence_count++;
-    if (write != CHECK_TXN_NONE && !analysis->writes[write].has_failed &&
-        check_txn_of(txns, analysis->writes[write].step)->invoked > check_txn_of(txns, poll)->completed) {
-        write = CHECK_TXN_NONE; /* Nobody had enqueued it yet. */
+    if (write != CHECK_TXN_NONE && !analysis->options->is_at_least_once &&
+        has_copy(queue, write, queue->deliveries[write].count) &&
+        check_anomaly_is_phantom(analysis, poll, value, write + queue->deliveries[write].count)) {
+        return;
     }
     if (check_anomaly_is_phantom(analysis, poll, value, write) || write == CHECK_TXN_NONE) {
         return;
     }
     struct delivery *delivery = &queue->deliveries[write];
-    uint32_t copy = write + delivery->count;
-    if (delivery->count++ == 0) {
-        delivery->step = poll;
-        delivery->slot = slot;
-    } else if ((copy >= queue->end || analysis->writes[copy].value != value ||
-                analysis->writes[copy].has_failed) &&
-               !analysis->options->is_at_least_once &&
-               check_anomaly_count(analysis, CHECK_ANOMALY_DUPLICATE)) {
+    if (!has_copy(queue, write, delivery->count) && !analysis->options->is_at_least_once &&
+        check_anomaly_count(analysis, CHECK_ANOMALY_DUPLICATE)) {
         check_anomaly_describe(
             analysis, CHECK_ANOMALY_DUPLICATE, analysis->writes[write].step, delivery->step,
             "%s was dequeued from %s more often than it was enqueued, first by %s and then by %s",
@@ -57,13 +87,25 @@ static void deliver(struct queue *queue, uint32_t poll, uint32_t slot)
             check_phrase_txn(txns, delivery->step).text, check_phrase_txn(txns, poll).text);
         check_anomaly_add_party(analysis, CHECK_ANOMALY_DUPLICATE, txns->steps[poll].txn);
     }
+    settle_copy(queue, write, poll);
+    if (delivery->count == 0) {
+        delivery->earliest = poll;
+    }
+    if (delivery->count++ == 0 || txns->steps[poll].txn < txns->steps[delivery->step].txn) {
+        delivery->step = poll;
+        delivery->slot = slot;
+    }
 }
 
+/* Delivers in the order of completion, so that the nth dequeue of a value is matched with its nth enqueue. */
 static void follow_dequeues(struct queue *queue, uint32_t key)
 {
     const struct check_analysis *analysis = queue->analysis;
     queue->drain = queue->unknown_event = CHECK_TXN_NONE;
     queue->unknown_count = 0;
+    struct check_ranked *polls =
+        check_resize(NULL, analysis->starts[key + 1] - analysis->starts[key] + 1, sizeof *polls);
+    size_t count = 0;
     for (uint32_t at = analysis->starts[key]; at < analysis->starts[key + 1]; at++) {
         uint32_t poll = analysis->steps[at];
         const struct check_txn_step *step = &queue->txns->steps[poll];
@@ -76,11 +118,16 @@ static void follow_dequeues(struct queue *queue, uint32_t key)
             queue->unknown_event = txn->invoked < queue->unknown_event ? txn->invoked : queue->unknown_event;
         } else if (txn->outcome == CHECK_TXN_OK) {
             queue->drain = txn->is_final ? poll : queue->drain;
-            for (uint32_t i = 0; i < step->count; i++) {
-                deliver(queue, poll, i);
-            }
+            polls[count++] = (struct check_ranked){txn->completed, poll};
         }
     }
+    check_ranked_sort(polls, count);
+    for (size_t i = 0; i < count; i++) {
+        for (uint32_t slot = 0; slot < queue->txns->steps[polls[i].item].count; slot++) {
+            deliver(queue, polls[i].item, slot);
+        }
+    }
+    free(polls);
 }
 
 static void check_loss(struct queue *queue)
@@ -88,18 +135,14 @@ static void check_loss(struct queue *queue)
     struct check_analysis *analysis = queue->analysis;
     const struct check_txns *txns = queue->txns;
     bool is_drained = analysis->options->is_consumed || queue->drain != CHECK_TXN_NONE;
-    uint32_t event = analysis->options->is_consumed || !is_drained
-                         ? CHECK_TXN_NONE
-                         : check_txn_of(txns, queue->drain)->invoked;
     uint64_t missing = 0;
     uint32_t example = CHECK_TXN_NONE;
-    for (uint32_t write = queue->begin, first = write, due = 0; write < queue->end; write++) {
+    for (uint32_t write = queue->begin, first = write; write < queue->end; write++) {
         if (analysis->writes[write].value != analysis->writes[first].value) {
             first = write;
-            due = 0;
         }
         uint32_t step = analysis->writes[write].step;
-        if (check_txn_precedes(check_txn_of(txns, step), event) && ++due > queue->deliveries[first].count) {
+        if (is_due(queue, write) && write - first >= queue->deliveries[first].settled) {
             example = missing++ == 0 ? step : example;
         }
     }
@@ -123,22 +166,6 @@ static void check_loss(struct queue *queue)
     }
 }
 
-/* The invocation or acknowledgement of an enqueue. */
-struct moment {
-    uint32_t event;
-    uint32_t write;
-};
-
-static int compare_moments(const void *a, const void *b)
-{
-    const struct moment *left = a;
-    const struct moment *right = b;
-    if (left->event != right->event) {
-        return left->event < right->event ? -1 : 1;
-    }
-    return left->write < right->write ? -1 : left->write > right->write;
-}
-
 static bool begins_later(const struct queue *queue, const struct delivery *one, const struct delivery *other)
 {
     if (one->step == other->step) {
@@ -155,9 +182,9 @@ static void check_overtaking(struct queue *queue, uint32_t early, uint32_t late)
     const struct check_txns *txns = queue->txns;
     const struct delivery *slow = &queue->deliveries[early];
     const struct delivery *fast = &queue->deliveries[late];
-    const struct check_txn *taker = check_txn_of(txns, fast->step);
+    const struct check_txn *taker = check_txn_of(txns, fast->earliest);
     bool may_be_redelivered = analysis->options->is_at_least_once && queue->unknown_event < taker->completed;
-    bool is_overtaken = taker == check_txn_of(txns, slow->step)
+    bool is_overtaken = taker == check_txn_of(txns, slow->step) && fast->step == fast->earliest
                             ? begins_later(queue, slow, fast)
                             : taker->completed < check_txn_of(txns, slow->step)->invoked;
     if (is_overtaken && !may_be_redelivered && check_anomaly_count(analysis, CHECK_ANOMALY_REORDERED)) {
@@ -168,34 +195,22 @@ static void check_overtaking(struct queue *queue, uint32_t early, uint32_t late)
             "%s enqueued %s to %s before %s enqueued %s, but %s dequeued the later one first",
             check_phrase_txn(txns, first->step).text, check_phrase_value(txns, first->value).text,
             check_phrase_key(txns, first->step).text, check_phrase_txn(txns, second->step).text,
-            check_phrase_value(txns, second->value).text, check_phrase_txn(txns, fast->step).text);
-        check_anomaly_add_party(analysis, CHECK_ANOMALY_REORDERED, txns->steps[fast->step].txn);
+            check_phrase_value(txns, second->value).text, check_phrase_txn(txns, fast->earliest).text);
+        check_anomaly_add_party(analysis, CHECK_ANOMALY_REORDERED, txns->steps[fast->earliest].txn);
         check_anomaly_add_party(analysis, CHECK_ANOMALY_REORDERED, txns->steps[slow->step].txn);
     }
 }
 
-/* Only values that were enqueued once have an order. */
-static void check_fifo(struct queue *queue)
+/* `moments` has the invocations and acknowledgements of the enqueues, in order. */
+static void check_delivered(struct queue *queue, const struct check_ranked *moments, size_t count)
 {
-    const struct check_write *writes = queue->analysis->writes;
-    struct moment *moments = check_resize(NULL, 2 * (size_t)(queue->end - queue->begin) + 1, sizeof *moments);
-    size_t count = 0;
-    for (uint32_t write = queue->begin; write < queue->end; write++) {
-        const struct check_txn *txn = check_txn_of(queue->txns, writes[write].step);
-        bool is_repeated = write + 1 < queue->end && writes[write + 1].value == writes[write].value &&
-                           !writes[write + 1].has_failed;
-        if (queue->deliveries[write].count > 0 && !is_repeated) {
-            moments[count++] = (struct moment){txn->invoked, write};
-            if (txn->outcome == CHECK_TXN_OK) {
-                moments[count++] = (struct moment){txn->completed, write};
-            }
-        }
-    }
-    qsort(moments, count, sizeof *moments, compare_moments);
     uint32_t slowest = CHECK_TXN_NONE; /* Of the messages acknowledged so far, the one dequeued last. */
     for (size_t i = 0; i < count; i++) {
-        uint32_t write = moments[i].write;
-        if (moments[i].event == check_txn_of(queue->txns, writes[write].step)->invoked) {
+        uint32_t write = moments[i].item;
+        if (queue->deliveries[write].count == 0) {
+            continue;
+        }
+        if (moments[i].rank == check_txn_of(queue->txns, queue->analysis->writes[write].step)->invoked) {
             if (slowest != CHECK_TXN_NONE) {
                 check_overtaking(queue, slowest, write);
             }
@@ -203,6 +218,92 @@ static void check_fifo(struct queue *queue)
                    begins_later(queue, &queue->deliveries[write], &queue->deliveries[slowest])) {
             slowest = write;
         }
+    }
+}
+
+/* When the first dequeue of unknown outcome from `*at` on began, or CHECK_TXN_NONE. Moves past it, unless it can
+ * have taken further messages. */
+static uint32_t take_unknown(const struct queue *queue, uint32_t key, uint32_t *at)
+{
+    const struct check_analysis *analysis = queue->analysis;
+    for (; *at < analysis->starts[key + 1]; ++*at) {
+        uint32_t poll = analysis->steps[*at];
+        const struct check_txn *txn = check_txn_of(queue->txns, poll);
+        if (queue->txns->steps[poll].kind == CHECK_STEP_POLL && txn->outcome == CHECK_TXN_UNKNOWN) {
+            if (!txn->is_final && !analysis->options->is_at_least_once) {
+                ++*at;
+            }
+            return txn->invoked;
+        }
+    }
+    return CHECK_TXN_NONE;
+}
+
+static void report_skip(struct queue *queue, uint32_t skipped, uint32_t late)
+{
+    struct check_analysis *analysis = queue->analysis;
+    const struct check_txns *txns = queue->txns;
+    const struct check_write *first = &analysis->writes[skipped];
+    const struct check_write *second = &analysis->writes[late];
+    uint32_t poll = queue->deliveries[late].earliest;
+    if (check_anomaly_count(analysis, CHECK_ANOMALY_REORDERED)) {
+        check_anomaly_describe(
+            analysis, CHECK_ANOMALY_REORDERED, first->step, second->step,
+            "%s dequeued %s from %s, but nobody dequeued %s, which %s had enqueued before it: "
+            "that message was lost or overtaken",
+            check_phrase_txn(txns, poll).text, check_phrase_value(txns, second->value).text,
+            check_phrase_key(txns, poll).text, check_phrase_value(txns, first->value).text,
+            check_phrase_txn(txns, first->step).text);
+        check_anomaly_add_party(analysis, CHECK_ANOMALY_REORDERED, txns->steps[poll].txn);
+    }
+}
+
+/* A message that nobody received must have left the queue before any later one did. Each such message therefore
+ * needs a dequeue of unknown outcome that began by then. */
+static void check_skipped(struct queue *queue, uint32_t key, const struct check_ranked *moments, size_t count)
+{
+    uint32_t at = queue->analysis->starts[key];
+    uint32_t skipped = CHECK_TXN_NONE;
+    uint32_t taken = 0; /* No earlier than this can all those acknowledged so far have left. */
+    for (size_t i = 0; i < count; i++) {
+        uint32_t write = moments[i].item;
+        const struct delivery *delivery = &queue->deliveries[write];
+        bool is_invocation =
+            moments[i].rank == check_txn_of(queue->txns, queue->analysis->writes[write].step)->invoked;
+        if (delivery->count == 0 && !is_invocation && taken != CHECK_TXN_NONE) {
+            skipped = write;
+            taken = take_unknown(queue, key, &at);
+        } else if (delivery->count > 0 && is_invocation &&
+                   check_txn_of(queue->txns, delivery->earliest)->completed < taken) {
+            report_skip(queue, skipped, write);
+            return;
+        }
+    }
+}
+
+/* Only values that were enqueued once have an order. */
+static void check_fifo(struct queue *queue, uint32_t key)
+{
+    const struct check_analysis *analysis = queue->analysis;
+    const struct check_write *writes = analysis->writes;
+    struct check_ranked *moments =
+        check_resize(NULL, 2 * (size_t)(queue->end - queue->begin) + 1, sizeof *moments);
+    size_t count = 0;
+    for (uint32_t write = queue->begin; write < queue->end; write++) {
+        const struct check_txn *txn = check_txn_of(queue->txns, writes[write].step);
+        if (has_copy(queue, write, 1)) {
+            queue->has_repeats = true;
+        } else if (write == queue->begin || writes[write - 1].value != writes[write].value) {
+            moments[count++] = (struct check_ranked){txn->invoked, write};
+            if (txn->outcome == CHECK_TXN_OK) {
+                moments[count++] = (struct check_ranked){txn->completed, write};
+            }
+        }
+    }
+    check_ranked_sort(moments, count);
+    check_delivered(queue, moments, count);
+    if (!analysis->options->is_growing && analysis->found[CHECK_ANOMALY_LOST_WRITE].count == 0) {
+        check_skipped(queue, key, moments, count);
     }
     free(moments);
 }
@@ -221,7 +322,7 @@ void check_queue(struct check_analysis *analysis)
         follow_dequeues(&queue, key);
         check_loss(&queue);
         if (analysis->options->is_fifo) {
-            check_fifo(&queue);
+            check_fifo(&queue, key);
         }
     }
     free(queue.deliveries);
@@ -233,5 +334,8 @@ void check_queue(struct check_analysis *analysis)
                        queue.undrained_count + queue.excused_count,
                        queue.undrained_count > 0 ? "the queue was not drained"
                                                  : "at least as many dequeues have an unknown outcome");
+    } else if (queue.has_repeats) {
+        (void)snprintf(result->why, sizeof result->why,
+                       "the order of values that were enqueued twice is unchecked");
     }
 }

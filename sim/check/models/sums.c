@@ -35,16 +35,23 @@ static void check_count(struct check_analysis *analysis, uint32_t read, struct b
 {
     const struct check_txns *txns = analysis->txns;
     int64_t initial = analysis->options->total;
+    bool is_final = check_txn_of(txns, read)->is_final;
+    if (analysis->options->allows_stale_reads && !is_final) {
+        certain = (struct bounds){0};
+    } else {
+        analysis->result->evidence_count++;
+    }
     int64_t low = sum(analysis, read, initial, certain.high + attempted.low);
     int64_t high = sum(analysis, read, initial, certain.low + attempted.high);
     int64_t value = check_step_values(txns, &txns->steps[read])[0];
-    analysis->result->evidence_count++;
+    bool may_be_stale = !is_final && value >= sum(analysis, read, initial, attempted.low) &&
+                        value <= sum(analysis, read, initial, attempted.high);
     if ((value < low || value > high) && check_anomaly_count(analysis, CHECK_ANOMALY_COUNTER_BOUNDS)) {
-        check_anomaly_describe(analysis, CHECK_ANOMALY_COUNTER_BOUNDS, read, CHECK_TXN_NONE,
-                               "%s read %s as %" PRId64 ", but the additions allow only %" PRId64
-                               " to %" PRId64,
-                               check_phrase_txn(txns, read).text, check_phrase_key(txns, read).text, value,
-                               low, high);
+        check_anomaly_describe(
+            analysis, CHECK_ANOMALY_COUNTER_BOUNDS, read, CHECK_TXN_NONE,
+            "%s read %s as %" PRId64 ", but the additions allow only %" PRId64 " to %" PRId64 "%s",
+            check_phrase_txn(txns, read).text, check_phrase_key(txns, read).text, value, low, high,
+            may_be_stale ? "; if only final reads must be current, pass --allow stale-reads" : "");
     }
 }
 
@@ -79,7 +86,8 @@ void check_counter(struct check_analysis *analysis)
     free(counters);
     free(certain);
     if (analysis->result->evidence_count == 0) {
-        check_analysis_abstain(analysis, "no read succeeded");
+        check_analysis_abstain(analysis, analysis->options->allows_stale_reads ? "no final read succeeded"
+                                                                               : "no read succeeded");
     }
 }
 
@@ -100,7 +108,8 @@ static uint32_t find_usual_read(struct check_analysis *analysis, uint32_t count)
     uint32_t usual = CHECK_TXN_NONE;
     int64_t usual_total = 0;
     for (uint32_t i = 0, votes = 0; i < count; i++) {
-        if (analysis->txns->steps[analysis->steps[i]].has_result) {
+        const struct check_txn_step *step = &analysis->txns->steps[analysis->steps[i]];
+        if (step->has_result && step->count > 0) {
             int64_t total = total_of(analysis, analysis->steps[i]);
             if (votes == 0) {
                 usual = analysis->steps[i];
@@ -141,11 +150,13 @@ void check_bank(struct check_analysis *analysis)
     const struct check_txns *txns = analysis->txns;
     uint32_t count = analysis->starts[txns->key_count];
     uint32_t usual = find_usual_read(analysis, count);
-    if (usual == CHECK_TXN_NONE) {
-        check_analysis_abstain(analysis, "no read succeeded");
-        return;
-    }
     bool is_given = analysis->options->has_total;
+    if (usual == CHECK_TXN_NONE) {
+        check_analysis_abstain(analysis, "no read returned a balance");
+        if (!is_given) {
+            return;
+        }
+    }
     int64_t expected = is_given ? analysis->options->total : total_of(analysis, usual);
     for (uint32_t i = 0; i < count; i++) {
         uint32_t read = analysis->steps[i];
