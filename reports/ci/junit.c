@@ -5,6 +5,7 @@
 #include "reports/xml.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/counts.h"
+#include "sim/campaign/inputs.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/verdict.h"
@@ -117,7 +118,18 @@ static bool is_cut_short(const struct campaign_tally *tally)
 
 static bool is_empty(const struct campaign_tally *tally)
 {
-    return campaign_lacks_faults(tally) || campaign_lacks_plants(tally->all, tally->all_count);
+    return tally->unused_input || campaign_lacks_faults(tally) || campaign_lacks_plants(tally->all, tally->all_count);
+}
+
+static const char *why_not_judged(const struct campaign_tally *tally, char text[SCRIPT_TEXT_MAX])
+{
+    if (is_cut_short(tally)) {
+        return "the campaign ended before all seeds had run";
+    }
+    if (tally->unused_input) {
+        return campaign_input_text(tally->unused_input, text);
+    }
+    return campaign_lacks_faults(tally) ? CAMPAIGN_NO_FAULT : "no failure could be planted";
 }
 
 static void write_case(struct report_xml *writer, const struct campaign *campaign,
@@ -139,10 +151,8 @@ static void write_case(struct report_xml *writer, const struct campaign *campaig
     write_unmet(writer, tally);
     if (is_cut_short(tally) || is_empty(tally)) {
         report_xml_open(writer, "error");
-        report_xml_attribute(writer, "message",
-                             is_cut_short(tally)            ? "the campaign ended before all seeds had run"
-                             : campaign_lacks_faults(tally) ? CAMPAIGN_NO_FAULT
-                                                            : "no failure could be planted");
+        char text[SCRIPT_TEXT_MAX];
+        report_xml_attribute(writer, "message", why_not_judged(tally, text));
         report_xml_attribute(writer, "type", "not judged");
         report_xml_close(writer);
     }

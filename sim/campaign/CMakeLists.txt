@@ -13,6 +13,7 @@ faultline_sources(sim
         demand.c
         files.c
         findings.c
+        inputs.c
         known.c
         limits.c
         look.c

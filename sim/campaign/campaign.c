@@ -3,6 +3,7 @@
 
 #include "sim/campaign/confirm.h"
 #include "sim/campaign/counts.h"
+#include "sim/campaign/inputs.h"
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/workers/load_watchdog.h"
@@ -170,7 +171,9 @@ static struct campaign_tally *tally_of(struct campaign *campaign, uint64_t task,
 {
     size_t unit = 0;
     campaign_plan_task(&campaign->plan, task, &unit, seed);
-    while (!campaign->plan.is_by_seed && campaign->closed < unit) {
+    /* A scenario's verdict must wait while it is open whether every input will be used. */
+    while (!campaign->plan.is_by_seed && campaign->closed < unit &&
+           !campaign_unused_input(campaign->tallies, unit + 1)) {
         close_tally(campaign);
     }
     return &campaign->tallies[unit];
@@ -371,6 +374,7 @@ bool campaign_run(struct campaign *campaign, const struct campaign_options *opti
         (void)recall(campaign, UINT64_MAX);
     }
     note_early_end(campaign);
+    campaign_inputs_conclude(campaign);
     while (campaign->closed < campaign->tally_count) {
         close_tally(campaign);
     }
@@ -403,6 +407,10 @@ int campaign_exit_status(const struct campaign *campaign)
         const struct campaign_tally *tally = &campaign->tallies[i];
         is_violated = is_violated || tally->violated > 0 || campaign_demand_fails(tally);
         is_wrong = is_wrong || tally->wrong > 0;
+        if (tally->unused_input) {
+            is_unjudged = true;
+            is_wrong = is_wrong || campaign_input_is_mistake(tally->unused_input);
+        }
         inapplicable += tally->inapplicable;
         is_unjudged = is_unjudged || tally->unjudged > 0 || tally->parted > 0 || campaign_lacks_faults(tally);
     }

@@ -2,6 +2,7 @@
 #include "sim/campaign/counts.h"
 
 #include "sim/campaign/coverage.h"
+#include "sim/campaign/inputs.h"
 #include "sim/campaign/reached.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/plant/kinds.h"
@@ -154,6 +155,11 @@ void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_cou
     const char *warning = campaign_reached_warning(tallies, tally_count);
     if (warning) {
         append(new_line(out), "%s", warning);
+    }
+    const char *unused = campaign_unused_input(tallies, tally_count);
+    if (unused) {
+        char text[SCRIPT_TEXT_MAX];
+        append(new_line(out), "unused input: %s", campaign_input_text(unused, text));
     }
     add_plants(tallies, tally_count, out);
 }

@@ -15,7 +15,7 @@ enum campaign_verdict campaign_verdict_of(const struct campaign_tally *tally)
     if (tally->wrong > 0) {
         return CAMPAIGN_VERDICT_WRONG;
     }
-    if (tally->unjudged > 0 || tally->parted > 0 || campaign_lacks_faults(tally)) {
+    if (tally->unjudged > 0 || tally->parted > 0 || tally->unused_input || campaign_lacks_faults(tally)) {
         return CAMPAIGN_VERDICT_NOT_JUDGED;
     }
     if (tally->known > 0 && tally->held + tally->shown == 0) {

@@ -43,6 +43,7 @@ target_sources(faultline PRIVATE
     skeleton.c
     target.c
     trace.c
+    trial.c
     until_sure.c
     usage.c
     verify.c

@@ -6,10 +6,10 @@
 #include "sim/campaign/run_options.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/plan.h"
+#include "sim/cmd/trial.h"
 #include "sim/script/compose/compose.h"
 
 #include <assert.h>
-#include <glob.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -53,7 +53,7 @@ bool cmd_plan_set_env(void *target, const char *value)
     return text && value[0] != '=' && add(target, "--env", value);
 }
 
-static bool is_same_file(const char *a, const char *b)
+bool cmd_is_same_file(const char *a, const char *b)
 {
     char *real[] = {realpath(a, NULL), realpath(b, NULL)};
     bool is_same = real[0] && real[1] ? strcmp(real[0], real[1]) == 0 : strcmp(a, b) == 0;
@@ -62,17 +62,31 @@ static bool is_same_file(const char *a, const char *b)
     return is_same;
 }
 
-/* Returns a second Compose file, if the path has one. --compose overrides a scenario's literal, which a copy of the
- * scenario in another folder needs. */
-static const char *consider(struct campaign_plan_options *options, const char *path, bool was_given)
+static bool choose_file(struct campaign_plan_options *options, const char *path, char error[SCRIPT_TEXT_MAX])
 {
-    char found[SCRIPT_TEXT_MAX];
-    if ((was_given && !script_is_compose_file(path)) || !script_find_compose_file(path, found)) {
-        return NULL;
+    if (!options->compose) {
+        options->compose = keep(json_string_nocheck(path));
+    } else if (!cmd_is_same_file(options->compose, path)) {
+        (void)snprintf(error, SCRIPT_TEXT_MAX, "found %.450s and %.450s, expected one Compose file", options->compose, path);
+        return false;
     }
-    const char *file = keep(json_string_nocheck(found));
-    options->compose = options->compose ? options->compose : file;
-    return is_same_file(options->compose, file) ? NULL : file;
+    return true;
+}
+
+static bool ask_scenarios(struct campaign_plan_options *options, char error[SCRIPT_TEXT_MAX])
+{
+    struct campaign_plan_options without_faults = *options;
+    struct cmd_trial trial;
+    without_faults.faults = "none";
+    cmd_trial_run(&without_faults, &trial);
+    if (trial.compose[0][0] == '\0') {
+        memcpy(error, trial.error, sizeof trial.error);
+        return error[0] == '\0';
+    }
+    if (!choose_file(options, trial.compose[0], error)) {
+        return false;
+    }
+    return trial.compose[1][0] == '\0' || choose_file(options, trial.compose[1], error);
 }
 
 /* The copy lasts as long as the process. */
@@ -101,39 +115,35 @@ bool cmd_runs_processes(const struct campaign_plan_options *options)
     return options->server || (!options->core && (options->images[0] || cmd_has_applications(options)));
 }
 
-const char *cmd_compose_resolve(struct campaign_plan_options *options)
+bool cmd_compose_resolve(struct campaign_plan_options *options, char error[SCRIPT_TEXT_MAX])
 {
-    bool was_given = options->compose != NULL;
-    const char *second = NULL;
     const char **paths = copy_paths(options);
-    for (uint32_t i = 0; !second && i < options->path_count; i++) {
-        char pattern[SCRIPT_TEXT_MAX];
-        glob_t found = {0};
-        second = consider(options, paths[i], was_given);
-        (void)snprintf(pattern, sizeof pattern, "%s/*.lua", paths[i]);
-        if (options->images[0] && glob(pattern, 0, NULL, &found) == 0) {
-            for (size_t j = 0; !second && j < found.gl_pathc; j++) {
-                second = consider(options, found.gl_pathv[j], was_given);
-            }
+    for (uint32_t i = 0; i < options->path_count; i++) {
+        if (!script_is_compose_file(paths[i])) {
+            continue;
         }
-        globfree(&found);
-        if (script_is_compose_file(paths[i])) {
-            paths[i] = cmd_find_scenarios("compose/fuzzer/fuzz.lua");
-            options->paths = paths;
+        if (!choose_file(options, paths[i], error)) {
+            return false;
         }
+        paths[i] = cmd_find_scenarios("compose/fuzzer/fuzz.lua");
+        options->paths = paths;
+    }
+    /* --compose overrides a scenario's choice, which a copy of the scenario in another folder needs. */
+    bool lacks_file = options->images[0] && !options->compose && !options->core && options->path_count > 0;
+    if (lacks_file && !ask_scenarios(options, error)) {
+        return false;
     }
     if (!options->server && !options->core && cmd_has_applications(options)) {
         options->server = SERVER_NONE;
     }
-    return second;
+    return true;
 }
 
 bool cmd_compose_find(struct campaign_plan_options *options, const char *command)
 {
-    const char *second = cmd_compose_resolve(options);
-    if (second) {
-        fprintf(stderr, "faultline %s: found %s and %s, expected one Compose file\n", command,
-                options->compose, second);
+    char error[SCRIPT_TEXT_MAX];
+    if (!cmd_compose_resolve(options, error)) {
+        fprintf(stderr, "faultline %s: %s\n", command, error);
         return false;
     }
     if (!options->compose && (options->images[0] || options->allowed_binds[0] || options->variables[0])) {

@@ -10,9 +10,10 @@
 bool cmd_has_applications(const struct campaign_plan_options *options);
 /* Will the run have real processes? Unlike `server`, this is known before the Compose file has been found. */
 bool cmd_runs_processes(const struct campaign_plan_options *options);
-/* Sets --compose if a path is a Compose file or names one, and --server none if applications have no other.
- * A Compose file among the paths becomes the shipped fuzzer. Returns NULL, or a second Compose file. */
-const char *cmd_compose_resolve(struct campaign_plan_options *options);
+bool cmd_is_same_file(const char *a, const char *b);
+/* Sets --compose if a path is a Compose file or a trial run asks for one, and --server none if applications have no
+ * other. A Compose file among the paths becomes the shipped fuzzer. Returns false with the cause in `error`. */
+bool cmd_compose_resolve(struct campaign_plan_options *options, char error[SCRIPT_TEXT_MAX]);
 /* The same, but returns false after a message on standard error if the options do not fit. */
 bool cmd_compose_find(struct campaign_plan_options *options, const char *command);
 /* Does the environment say the same as this value of --env? */

@@ -276,7 +276,7 @@ static int explain_plan(struct command *command)
         fprintf(stderr, "faultline explain: %s\n", error);
         return CMD_WRONG;
     }
-    cmd_plan_doubt(&command->plan, &plan);
+    cmd_plan_doubt(&plan);
     if (plan.unit_count == 1) {
         command->options.unit = plan.units;
         command->options.stop_ns =

@@ -120,52 +120,8 @@ bool cmd_plan_find_shard(struct cmd_plan *plan, const char *command)
     return true;
 }
 
-static bool is_asked(const struct campaign_plan *plan, const char *param)
+void cmd_plan_doubt(const struct campaign_plan *plan)
 {
-    size_t i = 0;
-    while (i < plan->file_count && !script_may_ask(plan->files[i], param)) {
-        i++;
-    }
-    return i < plan->file_count;
-}
-
-bool cmd_plan_check_effect(const struct cmd_plan *own, const struct campaign_plan *plan,
-                           char error[SCRIPT_TEXT_MAX])
-{
-    bool all_declare = plan->unit_count > 0;
-    bool has_apps = false;
-    for (size_t i = 0; i < plan->unit_count; i++) {
-        if (i == 0 || plan->units[i].file != plan->units[i - 1].file) {
-            all_declare = all_declare && script_mentions(plan->units[i].file, "declare_param");
-            has_apps = has_apps || script_file_has_apps(plan->units[i].scenario->file) ||
-                       (own->options.compose && script_mentions(plan->units[i].file, "faults"));
-        }
-    }
-    for (uint32_t i = 0; all_declare && i < own->options.param_count; i++) {
-        if (!is_asked(plan, own->options.params[i].name)) {
-            (void)snprintf(error, SCRIPT_TEXT_MAX, "--param: no script uses the parameter \"%s\"",
-                           own->options.params[i].name);
-            return false;
-        }
-    }
-    const char *faults = own->options.faults;
-    if (faults && strcmp(faults, "none") != 0 && !has_apps) {
-        (void)snprintf(error, SCRIPT_TEXT_MAX,
-                       "--faults: found no scenario that calls c:app, so it would inject nothing. The shipped "
-                       "fuzzers take --param faults=LIST, and a scenario can call c:nemesis");
-        return false;
-    }
-    return true;
-}
-
-void cmd_plan_doubt(const struct cmd_plan *own, const struct campaign_plan *plan)
-{
-    for (uint32_t i = 0; i < own->options.param_count; i++) {
-        const char *name = own->options.params[i].name;
-        if (!is_asked(plan, name)) {
-            fprintf(stderr, "--param: warning: no script uses the parameter \"%s\"\n", name);
-        }
-    }
     const struct script_file *last = NULL;
     for (size_t i = 0; i < plan->unit_count; i++) {
         if (plan->units[i].file != last) {

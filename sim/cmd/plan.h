@@ -27,11 +27,8 @@ struct cmd_plan {
     struct sim_target checked_target; /* A copy of the target that carries the choice of --checks. */
 };
 
-/* Returns false, with the cause, if an option cannot take effect on any of the plan's scenarios. */
-bool cmd_plan_check_effect(const struct cmd_plan *own, const struct campaign_plan *plan,
-                           char error[SCRIPT_TEXT_MAX]);
-/* Say to standard error what in the files of a plan, and in parameters for them, may not be meant. */
-void cmd_plan_doubt(const struct cmd_plan *own, const struct campaign_plan *plan);
+/* Say to standard error what in the files of a plan may not be meant. */
+void cmd_plan_doubt(const struct campaign_plan *plan);
 
 /* clang-format off */
 #define CMD_PLAN_IMAGE \
@@ -62,7 +59,7 @@ void cmd_plan_doubt(const struct cmd_plan *own, const struct campaign_plan *plan
     {"--allow-bind", "FOLDER", "let a Compose file read this folder besides its own; repeatable", \
      cmd_plan_set_allow_bind, "a folder, at most 16 times"}, \
     {"--faults", "LIST", "add random faults to scenarios with applications: all (fuzz's default), none or kinds", \
-     cmd_plan_set_faults, "all, none or a comma-separated list of the kinds " SCRIPT_FUZZ_KINDS ",stop"}
+     cmd_plan_set_faults, "all, none or a comma-separated list of the kinds " SCRIPT_FUZZ_KINDS ",stop,delay,loss"}
 /* clang-format on */
 
 #define CMD_SEED_TIME_HELP "CPU budget of a run, beyond which it is not judged (default: 60s; servers: 10min)"
@@ -124,13 +121,15 @@ bool cmd_plan_set_faults(void *target, const char *value);
 bool cmd_plan_set_plant(void *target, const char *value);
 bool cmd_plan_set_server_args(void *target, const char *value);
 bool cmd_plan_set_server_build(void *target, const char *value);
-/* Turns --faults on, unless it was given, if a scenario under these paths has applications. */
+/* Turns --faults on, unless it was given, if a trial run of these paths starts an application. */
 void cmd_plan_default_faults(struct cmd_plan *plan, const char *const *paths, uint32_t count);
 /* Resolves --server to "etcd" or a driver file. Returns NULL for an unknown name. */
 const char *cmd_find_driver(const char *server);
 /* Members run on the core that was named, if one was. false: it cannot, and standard error says
  * why. */
 bool cmd_plan_use_core(struct cmd_plan *plan, const char *command);
+/* For server_open; borrows from `options`. The name is NULL if there is no such driver. */
+struct server_options cmd_server_options(const struct campaign_plan_options *options);
 bool cmd_plan_set_shard(void *target, const char *value);
 bool cmd_plan_set_costs(void *target, const char *value);
 /* Learn which shard this is and how they are dealt, where that was left to the environment and a

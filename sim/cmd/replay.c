@@ -7,6 +7,7 @@
 #include "reports/write_error.h"
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/checkers.h"
+#include "sim/campaign/inputs.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
@@ -619,6 +620,12 @@ static int replay_unit(struct replay *replay, const struct campaign_unit *unit)
     struct overview overview = run_for_verdict(replay, unit, &outcome);
     (void)campaign_tally_add(&tally, replay->plan.options.seed_first,
                              &(struct campaign_result){.outcome = outcome});
+    /* Only a warning: a replay line has all inputs of its campaign, also those that other runs used. */
+    const char *unused = campaign_unused_input(&tally, 1);
+    if (unused && outcome.verdict == SCRIPT_HELD) {
+        char text[SCRIPT_TEXT_MAX];
+        fprintf(stderr, "faultline replay: warning: %s\n", campaign_input_text(unused, text));
+    }
     bool is_same = is_as_recorded(replay, &outcome);
     if (!is_same && tally.failure_count == 0 && outcome.verdict != SCRIPT_INAPPLICABLE) {
         fputs("not judged: the replay differs from the recorded run, and shows no failure. To check this run "
@@ -704,7 +711,7 @@ static int replay_all(struct replay *replay)
         fprintf(stderr, "faultline replay: %s\n", error);
         return CMD_WRONG;
     }
-    cmd_plan_doubt(&replay->plan, &plan);
+    cmd_plan_doubt(&plan);
     bool is_ready = cmd_inspect_check(&plan) && (!replay->plan.options.without || omit_faults(replay, &plan));
     int status = is_ready ? write_files(replay, &plan) : CMD_WRONG;
     for (size_t i = 0; status != CMD_WRONG && i < plan.unit_count; i++) {

@@ -24,7 +24,8 @@ void cmd_request_words(const char *command, const struct campaign_options *optio
     struct campaign_plan_options resolved = options->plan;
     const struct campaign_plan_options *plan = &resolved;
     char text[64];
-    (void)cmd_compose_resolve(&resolved); /* So that a command equals what was stored for it. */
+    char ignored[SCRIPT_TEXT_MAX];
+    (void)cmd_compose_resolve(&resolved, ignored); /* So that a command equals what was stored for it. */
     report_words_add(out, "command", command);
     for (uint32_t i = 0; i < plan->path_count; i++) {
         report_words_add(out, "", plan->paths[i]);

@@ -5,6 +5,7 @@
 #include "reports/origin.h"
 #include "reports/write_error.h"
 #include "sim/campaign/command_line.h"
+#include "sim/campaign/inputs.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/run_options.h"
 #include "sim/campaign/text.h"
@@ -104,10 +105,7 @@ static bool must_stop(void *context)
 static bool on_plan(void *context, const struct campaign_plan *plan, char error[SCRIPT_TEXT_MAX])
 {
     struct run *run = context;
-    if (!cmd_plan_check_effect(&run->plan, plan, error)) {
-        return false;
-    }
-    cmd_plan_doubt(&run->plan, plan);
+    cmd_plan_doubt(plan);
     if (run->figures && !run->has_tables_only && !run->has_planned) {
         warn_without_gnuplot(plan);
     }
@@ -129,12 +127,29 @@ static void on_recall(void *context, const struct campaign_unit *unit, uint64_t 
     run->is_recalled = true;
 }
 
+/* Only the end of a campaign decides, but its user should not wait for hours to learn of a typing error. */
+static void warn_about_inputs(struct run *run, const struct campaign *campaign)
+{
+    enum { RUNS_BEFORE_WARNING = 20 };
+    if (run->has_checked_inputs || campaign->tallies[campaign->tally_count - 1].runs < RUNS_BEFORE_WARNING) {
+        return;
+    }
+    run->has_checked_inputs = true;
+    const char *unused = campaign_unused_input(campaign->tallies, campaign->tally_count);
+    if (unused && campaign_input_is_mistake(unused)) {
+        char text[SCRIPT_TEXT_MAX];
+        campaign_progress_clear(&run->progress);
+        fprintf(stderr, "faultline %s: warning: so far, %s\n", run->command->name, campaign_input_text(unused, text));
+    }
+}
+
 static void on_progress(void *context, const struct campaign *campaign)
 {
     struct run *run = context;
     if (run->db) {
         report_db_keep(run->db);
     }
+    warn_about_inputs(run, campaign);
     campaign_progress_show(&run->progress, campaign);
 }
 
@@ -151,7 +166,6 @@ static const char *default_scenarios(const struct run *run)
 static void prepare(struct run *run)
 {
     run->plan.options.is_endless = run->campaign.time_ns > 0;
-    run->plan.options.kind = run->command->kind;
     run->campaign.plan = run->plan.options;
     if (run->campaign.jobs == 0) {
         run->campaign.jobs = campaign_cpu_count();
@@ -344,6 +358,7 @@ static int campaign_command(int argc, char **argv, const struct command *command
 {
     struct run *run = campaign_alloc(sizeof *run);
     run->command = command;
+    run->plan.options.kind = command->kind;
     run->plan.is_fuzzing = command->adds_faults;
     run->printer.volume = CAMPAIGN_NORMAL;
     struct campaign_arguments arguments = {.command = command->name,

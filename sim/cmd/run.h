@@ -59,6 +59,7 @@ struct run {
     struct report_figures *figures; /* NULL: not asked for. */
     const struct command *command;
     bool may_start; /* --resume-or-start */
+    bool has_checked_inputs;
     bool has_planned;
     bool has_storage_error;
     struct report_db_lock db_lock;

@@ -9,13 +9,14 @@
 #include "sim/cmd/commit.h"
 #include "sim/cmd/compose.h"
 #include "sim/cmd/find.h"
+#include "sim/cmd/trial.h"
 #include "sim/guest/load.h"
 #include "sim/script/catalogue/catalogue.h"
 #include "sim/script/catalogue/note.h"
+#include "sim/script/compose/compose.h"
 #include "sim/server/host/cache.h"
 #include "sim/server/server.h"
 
-#include <glob.h>
 #include <stdio.h>
 #include <unistd.h>
 
@@ -68,21 +69,22 @@ bool cmd_plan_set_faults(void *target, const char *value)
 
 void cmd_plan_default_faults(struct cmd_plan *plan, const char *const *paths, uint32_t count)
 {
-    bool has_apps = false;
-    for (uint32_t i = 0;
-         (plan->options.server || cmd_has_applications(&plan->options)) && !plan->options.faults && i < count;
-         i++) {
-        char pattern[CMD_FOLDER_MAX];
-        glob_t found = {0};
-        (void)snprintf(pattern, sizeof pattern, "%s/*.lua", paths[i]);
-        (void)glob(pattern, 0, NULL, &found);
-        has_apps |= script_file_has_apps(paths[i]);
-        for (size_t j = 0; j < found.gl_pathc; j++) {
-            has_apps |= script_file_has_apps(found.gl_pathv[j]);
-        }
-        globfree(&found);
+    struct campaign_plan_options options = plan->options;
+    char ignored[SCRIPT_TEXT_MAX]; /* Opening the target meets the same error. */
+    bool has_scenario = false;
+    for (uint32_t i = 0; i < count; i++) {
+        has_scenario |= !script_is_compose_file(paths[i]);
     }
-    plan->options.faults = has_apps ? "all" : plan->options.faults;
+    options.paths = paths;
+    options.path_count = count;
+    if (options.faults || !has_scenario || !cmd_runs_processes(&options) || !cmd_compose_resolve(&options, ignored)) {
+        return;
+    }
+    struct cmd_trial trial;
+    cmd_trial_run(&options, &trial);
+    if (trial.wants_faults) {
+        plan->options.faults = "all";
+    }
 }
 
 static uint32_t count_values(const struct campaign_plan_options *options, const char *name)
@@ -177,10 +179,8 @@ static bool open_catalogue(const struct sim_target *target, const char *server, 
     return true;
 }
 
-/* Sets --server-build, which carries the binaries' identity into results and replay lines. */
-static const struct sim_target *open_server(struct campaign_plan_options *options, const char *command)
+struct server_options cmd_server_options(const struct campaign_plan_options *options)
 {
-    char why[SERVER_ERROR_MAX];
     static char build[REPORT_COMMIT_SIZE + 32];
     (void)snprintf(build, sizeof build, "%.30s %.*s", report_version(), REPORT_COMMIT_SIZE, cmd_commit);
     struct server_options server = {.name = cmd_find_driver(options->server),
@@ -193,6 +193,18 @@ static const struct sim_target *open_server(struct campaign_plan_options *option
                                     .program_count = count_values(options, "--program"),
                                     .mounts = options->mounts,
                                     .mount_count = count_values(options, "--mount")};
+    while (server.binary_count < SERVER_BINARIES_MAX && server.binaries[server.binary_count]) {
+        server.binary_count++;
+    }
+    cmd_compose_give(options, &server);
+    return server;
+}
+
+/* Sets --server-build, which carries the binaries' identity into results and replay lines. */
+static const struct sim_target *open_server(struct campaign_plan_options *options, const char *command)
+{
+    char why[SERVER_ERROR_MAX];
+    struct server_options server = cmd_server_options(options);
     if (!server.name) {
         fprintf(
             stderr,
@@ -202,10 +214,6 @@ static const struct sim_target *open_server(struct campaign_plan_options *option
             command, options->server);
         return NULL;
     }
-    while (server.binary_count < SERVER_BINARIES_MAX && server.binaries[server.binary_count]) {
-        server.binary_count++;
-    }
-    cmd_compose_give(options, &server);
     struct sim_target *target = server_open(&server, why);
     if (!target) {
         fprintf(stderr, "faultline %s: %s%s\n", command,

@@ -44,6 +44,7 @@ faultline_sources(sim
         fuzz.c
         globals.c
         handle.c
+        inputs.c
         intercept.c
         json.c
         log_tail.c

@@ -2,39 +2,53 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/fuzz.h"
 
+#include "sim/check/verdict.h"
 #include "sim/script/bindings/application.h"
-#include "sim/script/diagnostics/source.h"
+#include "sim/script/inputs.h"
 #include "sim/script/needs.h"
 #include "sim/script/prelude.h"
+#include "sim/world/fault_counts.h"
 
-#include <stdlib.h>
+#include <assert.h>
 
 enum { RUN_TASK = 1 }; /* The number of the task that executes the scenario's run function. */
 
 static const char fuzzer_key;
 
-/* The current name of a fault that had another in release 0.3, or NULL. */
-static const char *renamed(const char *word, size_t length)
+/* A kind is used once the simulation has counted its effect, whatever a fuzzer claims to have injected. */
+static const struct kind {
+    const char *name;
+    const char *alias; /* Of release 0.3 or of the servers' fuzzers; may be NULL. */
+    uint32_t effect;   /* A number of sim_coverage_name. */
+} kinds[] = {
+    {"crash", NULL, SIM_FAULT_CRASH},
+    {"power_off", NULL, SIM_FAULT_POWER_OFF},
+    {"pause", NULL, SIM_FAULT_PAUSE},
+    {"isolate", NULL, SIM_FAULT_CUT},
+    {"partition", NULL, SIM_FAULT_CUT},
+    {"cut", NULL, SIM_FAULT_CUT},
+    {"disk_stall", "disk", SIM_FAULT_DISK_STALL},
+    {"slow", NULL, SIM_FAULT_SLOW},
+    {"skew", "clock", SIM_FAULT_CLOCK},
+    {"stop", NULL, SIM_FAULT_STOP},
+    {"delay", "hold", SIM_FAULT_HOLD},
+    {"loss", NULL, SIM_FAULT_COUNT + SIM_FRAME_LOSE},
+};
+
+static bool starts_with_word(const char *list, const char *word)
 {
-    static const char *const names[][2] = {{"disk", "disk_stall"}, {"clock", "skew"}};
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        if (strlen(names[i][0]) == length && strncmp(names[i][0], word, length) == 0) {
-            return names[i][1];
+    return word && strlen(word) == strcspn(list, ",") && strncmp(word, list, strlen(word)) == 0;
+}
+
+/* The kind that the list starts with, or NULL. */
+static const struct kind *first_kind(const char *list)
+{
+    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
+        if (starts_with_word(list, kinds[i].name) || starts_with_word(list, kinds[i].alias)) {
+            return &kinds[i];
         }
     }
     return NULL;
-}
-
-static bool is_kind(const char *word, size_t length)
-{
-    for (const char *kind = SCRIPT_FUZZ_KINDS ",stop"; *kind; kind += *kind == ',') {
-        size_t size = strcspn(kind, ",");
-        if (size == length && strncmp(kind, word, length) == 0) {
-            return true;
-        }
-        kind += size;
-    }
-    return renamed(word, length) != NULL;
 }
 
 bool script_fuzz_is_list(const char *list)
@@ -42,7 +56,7 @@ bool script_fuzz_is_list(const char *list)
     if (strcmp(list, "all") == 0 || strcmp(list, "none") == 0) {
         return true;
     }
-    while (is_kind(list, strcspn(list, ","))) {
+    while (first_kind(list)) {
         list += strcspn(list, ",");
         if (*list++ == '\0') {
             return true;
@@ -61,42 +75,34 @@ void script_fuzz_push_list(lua_State *lua, const char *list)
     luaL_buffinit(lua, &text);
     while (*list != '\0') {
         size_t length = strcspn(list, ",");
-        const char *name = renamed(list, length);
-        luaL_addlstring(&text, name ? name : list, name ? strlen(name) : length);
+        const struct kind *kind = first_kind(list);
+        if (kind) {
+            luaL_addstring(&text, kind->name);
+        } else {
+            luaL_addlstring(&text, list, length);
+        }
         luaL_addstring(&text, list[length] == ',' ? "," : "");
         list += length + (list[length] == ',');
     }
     luaL_pushresult(&text);
 }
 
-static bool calls_app(struct base_bytes text)
+void script_fuzz_count_inputs(const struct script_run *run, const char *list)
 {
-    struct script_scanner scanner;
-    bool is_method = false;
-    script_scanner_init(&scanner, text);
-    for (struct script_token token; (token = script_scan(&scanner)).kind != SCRIPT_TOKEN_END;) {
-        if (is_method && script_token_is(&token, "app")) {
-            return true;
-        }
-        is_method = script_token_is(&token, ":") || script_token_is(&token, ".");
+    if (!list || strcmp(list, "none") == 0) {
+        return;
     }
-    return false;
-}
-
-bool script_file_has_apps(const char *path)
-{
-    struct script_sources *sources = base_zalloc(&script_memory, sizeof *sources);
-    char ignored[SCRIPT_TEXT_MAX];
-    bool has_apps = false;
-    if (script_source_add(sources, path, NULL, ignored)) {
-        script_require_ahead(sources);
+    script_input_count(run, SCRIPT_INPUT_FAULTS, "", false); /* A fuzzer that took it has counted that. */
+    if (strcmp(list, "all") == 0) {
+        script_input_count(run, SCRIPT_INPUT_FAULT_KIND, list, sim_has_fault(run->world));
+        return;
     }
-    for (uint32_t i = 0; i < sources->count; i++) {
-        has_apps |= calls_app(base_buffer_view(&sources->items[i].text));
-    }
-    script_sources_release(sources);
-    free(sources);
-    return has_apps;
+    do {
+        const struct kind *kind = first_kind(list);
+        assert(kind);
+        script_input_count(run, SCRIPT_INPUT_FAULT_KIND, kind->name, sim_has_fault_of(run->world, kind->effect));
+        list += strcspn(list, ",");
+    } while (*list++ != '\0');
 }
 
 static int is_running(lua_State *lua)
@@ -148,7 +154,17 @@ static bool push_entry(lua_State *lua, const char *name)
 
 void script_fuzz_add(lua_State *lua, sim_machine_number app)
 {
+    const struct script_run *run = script_state_of(lua)->run;
+    const struct sim_target *target = script_target(lua);
+    if (!target->faults) {
+        script_input_wanted(lua, SCRIPT_WANTS_FAULTS, "");
+    }
+    if (!target->faults && target->is_fuzzing) {
+        check_fact_missing(sim_world_check(run->world), CHECK_FACT_INPUTS,
+                           "an application was not fuzzed, because the first seed started none; pass --faults all or none");
+    }
     if (push_entry(lua, "add")) {
+        script_input_count(run, SCRIPT_INPUT_FAULTS, "", true);
         lua_pushvalue(lua, 1);
         script_push_app(lua, app);
         lua_call(lua, 2, 0);

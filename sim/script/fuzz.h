@@ -8,13 +8,14 @@
 #define SCRIPT_FUZZ_KINDS "crash,power_off,pause,isolate,partition,cut,disk_stall,slow,skew"
 
 struct lua_State;
+struct script_run;
 
 /* Is this a valid argument of --faults? */
 bool script_fuzz_is_list(const char *list);
 /* Pushes such an argument with the current name of each fault, or nil for NULL. */
 void script_fuzz_push_list(struct lua_State *lua, const char *list);
-/* Does the file, or one that it requires, call c:app? */
-bool script_file_has_apps(const char *path);
+/* Counts the argument and each of its kinds as inputs of a run that has ended. Accepts NULL. */
+void script_fuzz_count_inputs(const struct script_run *run, const char *list);
 
 /* Takes the prelude's table of faults from the top of the stack. */
 void script_fuzz_open(struct lua_State *lua);

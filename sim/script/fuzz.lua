@@ -3,11 +3,12 @@
 -- faults and its final checks were written for a healthy system, and would otherwise raise false alarms.
 local faults, list, native = ...
 local choose, ipairs, now, offers, random, sleep, spawn = choose, ipairs, now, offers, random, sleep, spawn
-local min, move = math.min, table.move
+local min, move, shuffle = math.min, table.move, shuffle
 
 local SHORTEST_IDLE, ADDED_IDLE, SHORTEST_FAULT, LONGEST_FAULT = 2, 30, 0.05, 60
 local FAULTY_SHARE = 0.8 -- The rest of an idle period is for recovery.
-local NETWORK = { isolate = true, partition = true, cut = true }
+local NETWORK = { isolate = true, partition = true, cut = true, delay = true }
+local BETWEEN_MACHINES = { partition = true, cut = true, delay = true, loss = true }
 local GUARANTEES = { power_off = "power_loss", skew = "clock_jumps" }
 
 local kinds = {}
@@ -25,6 +26,18 @@ local function members() return c:members() end
 ---@return (faultline.member|faultline.application)[]
 local function machines() return move(apps, 1, #apps, #c + 1, c:members()) end
 
+-- The kinds that c:nemesis lacks, or has under another name.
+local own_faults = { delay = faults.hold }
+
+---@param pool fun(): table[]
+---@return fun()? heal
+function own_faults.loss(_, _, pool)
+  local order, percent = shuffle(pool()), random(5, 50)
+  if not order[2] then return nil end
+  c:link(order[1], order[2], { loss = percent / 100 })
+  return function() c:link(order[1], order[2], { loss = 0 }) end
+end
+
 ---One fault at a time, so that the members keep a quorum outside partitions.
 ---@param pool fun(): table[]
 ---@param duration number
@@ -38,7 +51,7 @@ local function inject(pool, duration, may_cut)
     local length = min(SHORTEST_FAULT + share * share * longest, stop - now())
     local is_claimed = pool ~= members or not GUARANTEES[kind] or offers(GUARANTEES[kind])
     if is_claimed and (may_cut or not NETWORK[kind]) then
-      local heal = faults[kind](c, length, (kind == "partition" or kind == "cut") and machines or pool)
+      local heal = (own_faults[kind] or faults[kind])(c, length, BETWEEN_MACHINES[kind] and machines or pool)
       if heal or kind == "disk_stall" then sleep(length) end
       if heal then heal() end
     end

@@ -6,6 +6,7 @@
 #include "sim/script/bindings/application.h"
 #include "sim/script/catalogue/catalogue.h"
 #include "sim/script/catalogue/evidence.h"
+#include "sim/script/inputs.h"
 #include "sim/script/last_check.h"
 #include "sim/script/log_tail.h"
 #include "sim/script/needs.h"
@@ -264,9 +265,20 @@ _Noreturn void script_fail(lua_State *lua, const char *format, ...)
     script_doom(lua, SCRIPT_VIOLATED, "%s", text);
 }
 
+/* For a run that ends early because its user said so. */
+static void waive_all(struct check *check, const char *why)
+{
+    for (enum check_fact fact = 0; fact < CHECK_FACT_COUNT; fact++) {
+        check_fact_waived(check, fact, "%s", why);
+    }
+}
+
 static void violate(struct script_run *run, const char *text)
 {
     check_violate(sim_world_check(run->world), CHECK_EXPECT, sim_world_now(run->world), 0, "%.500s", text);
+    if (!(check_plan_of(sim_world_check(run->world)).running & CHECK_BIT(EXPECT))) {
+        waive_all(sim_world_check(run->world), "a failed expectation ended the run, and its checker is disabled");
+    }
 }
 
 /* --- the loop --- */
@@ -563,9 +575,7 @@ static void take_verdict(const struct script_run *run, struct script_outcome *ou
 {
     struct check *check = sim_world_check(run->world);
     if (run->until_ns > 0 && sim_world_now(run->world) >= run->until_ns && !check_first(check)) {
-        for (enum check_fact fact = 0; fact < CHECK_FACT_COUNT; fact++) {
-            check_fact_waived(check, fact, "the run was asked to stop early");
-        }
+        waive_all(check, "the run was asked to stop early");
     }
     struct check_decision verdict = check_verdict_give(check);
     if (verdict.violation) {
@@ -583,6 +593,7 @@ static void fill_outcome(const struct script_run *run, struct script_outcome *ou
     struct sim_world *world = run->world;
     struct check *check = sim_world_check(world);
     sim_world_conclude(world);
+    script_inputs_conclude(run);
     take_halt(run, out);
     const struct check_violation *violation = check_first(check);
     if (!violation && check_first_known(check)) {

@@ -56,6 +56,18 @@ void sim_note_disk_fault_end(const struct sim_machine *machine)
     }
 }
 
+static bool has_count(const struct sim_world *world, const char *prefix)
+{
+    uint32_t count = 0;
+    const struct check_limit *all = check_limits(world->check, &count);
+    for (uint32_t i = 0; i < count; i++) {
+        if (all[i].kind == CHECK_LIMIT_TALLY && strncmp(all[i].text, prefix, strlen(prefix)) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool sim_has_fault(const struct sim_world *world)
 {
     for (uint32_t number = 0; sim_coverage_name(number); number++) {
@@ -63,15 +75,14 @@ bool sim_has_fault(const struct sim_world *world)
             return true;
         }
     }
-    uint32_t count = 0;
-    const struct check_limit *all = check_limits(world->check, &count);
-    for (uint32_t i = 0; i < count; i++) {
-        if (all[i].kind == CHECK_LIMIT_TALLY &&
-            strncmp(all[i].text, SIM_FAULT_PREFIX, strlen(SIM_FAULT_PREFIX)) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return has_count(world, SIM_FAULT_PREFIX);
+}
+
+bool sim_has_fault_of(const struct sim_world *world, uint32_t number)
+{
+    char name[64]; /* The coverage has no place for a fault of a packet. */
+    (void)snprintf(name, sizeof name, SIM_FAULT_PREFIX "%s", sim_coverage_name(number));
+    return sim_coverage_total(&world->coverage, number) > 0 || has_count(world, name);
 }
 
 void sim_fault_counts_conclude(struct sim_world *world)

@@ -24,6 +24,8 @@ void sim_count_rot(struct sim_machine *machine, bool has_flipped);
 void sim_note_disk_fault_end(const struct sim_machine *machine);
 /* Has any taken effect so far? */
 bool sim_has_fault(const struct sim_world *world);
+/* The same for one of the numbers of sim_coverage_name. */
+bool sim_has_fault_of(const struct sim_world *world, uint32_t number);
 void sim_fault_counts_conclude(struct sim_world *world);
 
 #endif

@@ -695,7 +695,6 @@ void sim_world_conclude(struct sim_world *world)
     }
     if (world->is_settled) {
         sim_served_conclude(world);
-        check_fact_shown(world->check, CHECK_FACT_INPUTS);
     }
     /* A core's exits are checked as they happen, and settling has waited for the members that live. */
     if (world->is_settled && !sim_world_can(world, SIM_CAN_PROCESSES)) {

@@ -194,9 +194,8 @@ end
 function workloads.proxy(swarm)
   local c = swarm.c
   if swarm.world.cluster.tls then return record("skipped_proxies", 1) end -- Its clients have no certificates.
-  -- --faults applies to any script whose text calls c:app, but this fuzzer has its own faults and must refuse it.
-  local proxy = c["app"](c, { "etcd", "grpc-proxy", "start", "--endpoints=" .. c:endpoints(),
-                              "--listen-addr=0.0.0.0:23790", "--data-dir=/tmp/proxy", fuzz = false })
+  local proxy = c:app { "etcd", "grpc-proxy", "start", "--endpoints=" .. c:endpoints(),
+                        "--listen-addr=0.0.0.0:23790", "--data-dir=/tmp/proxy", fuzz = false }
   for _ = 1, 2 do
     local cli = c:client { endpoints = proxy.name .. ":23790", timeout = 3*s, reconnect = 1*s }
     spawn(function()

@@ -3,8 +3,8 @@
 
 #include "sim/script/api.h"
 #include "sim/script/bindings/application.h"
-#include "sim/script/diagnostics/source.h"
 #include "sim/script/fuzz.h"
+#include "sim/script/inputs.h"
 #include "sim/script/json.h"
 #include "sim/script/needs.h"
 #include "sim/script/sandbox/sandbox.h"
@@ -21,51 +21,6 @@ bool script_is_compose_file(const char *path)
 {
     const char *dot = strrchr(path, '.');
     return dot && (strcmp(dot, ".yaml") == 0 || strcmp(dot, ".yml") == 0);
-}
-
-static bool find_literal(struct base_bytes text, struct base_bytes *out)
-{
-    struct script_scanner scanner;
-    bool is_method = false;
-    script_scanner_init(&scanner, text);
-    for (struct script_token token; (token = script_scan(&scanner)).kind != SCRIPT_TOKEN_END;) {
-        if (is_method && script_token_is(&token, "compose")) {
-            token = script_scan(&scanner);
-            token = script_token_is(&token, "(") ? script_scan(&scanner) : token;
-            if (token.kind == SCRIPT_TOKEN_STRING) {
-                *out = token.text;
-                return true;
-            }
-        }
-        is_method = script_token_is(&token, ":");
-    }
-    return false;
-}
-
-/* A scenario chooses no host file outside its own folder; --compose does that. */
-bool script_find_compose_file(const char *path, char out[SCRIPT_TEXT_MAX])
-{
-    if (script_is_compose_file(path)) {
-        return snprintf(out, SCRIPT_TEXT_MAX, "%s", path) < SCRIPT_TEXT_MAX;
-    }
-    struct script_sources *sources = base_zalloc(&script_memory, sizeof *sources);
-    const char *slash = strrchr(path, '/');
-    int folder = slash ? (int)(slash - path) + 1 : 0;
-    struct base_bytes name = {0};
-    bool is_found = false;
-    if (script_source_add(sources, path, NULL, out)) {
-        script_require_ahead(sources);
-    }
-    for (uint32_t i = 0; i < sources->count && !is_found; i++) {
-        is_found = find_literal(base_buffer_view(&sources->items[i].text), &name);
-    }
-    is_found = is_found &&
-               snprintf(out, SCRIPT_TEXT_MAX, "%.*s%.*s", folder, path, (int)name.size,
-                        (const char *)name.data) < SCRIPT_TEXT_MAX &&
-               out[folder] != '/' && !strstr(out + folder, "..");
-    script_sources_release(sources);
-    free(sources);
-    return is_found;
 }
 
 /* --- methods --- */
@@ -87,6 +42,7 @@ int script_cluster_service(lua_State *lua)
     struct script_run *run = script_cluster_self(lua, "service");
     sim_machine_number number = 0;
     script_check_done(lua, call, host_of(lua)->create(run->world, script_check_text(lua, 2, call), &number));
+    script_input_count(run, SCRIPT_INPUT_COMPOSE, "", true);
     script_app_adopt(lua, number);
     script_push_app(lua, number);
     return 1;
@@ -164,6 +120,7 @@ static int view_sdk(lua_State *lua)
 
 static int get_faults(lua_State *lua)
 {
+    script_input_count(script_state_of(lua)->run, SCRIPT_INPUT_FAULTS, "", true);
     script_fuzz_push_list(lua, script_target(lua)->faults);
     return 1;
 }
@@ -224,9 +181,13 @@ int script_cluster_compose(lua_State *lua)
     const struct sim_target *target = script_target(lua);
     const char *description = target->apps ? target->apps->services->describe(target) : NULL;
     lua_settop(lua, NAME);
+    const char *name = lua_isnil(lua, NAME) ? NULL : script_check_text(lua, NAME, "c:compose(file)");
     if (!description) {
-        script_error(lua, "c:compose: expected the name of a file in the scenario's folder as a literal, or "
-                          "--compose FILE");
+        /* A scenario chooses no host file outside its own folder; --compose does that. */
+        if (name && name[0] != '/' && !strstr(name, "..")) {
+            script_input_wanted(lua, SCRIPT_WANTS_COMPOSE, name);
+        }
+        script_error(lua, "c:compose: expected --images, and the name of a file in the scenario's folder or --compose FILE");
     }
     if (!run->current || run->current->number != RUN_TASK) {
         script_error(lua, "c:compose: call it from run");
@@ -234,7 +195,6 @@ int script_cluster_compose(lua_State *lua)
     lua_pushcfunction(lua, script_json_decode);
     (void)lua_pushstring(lua, description);
     lua_call(lua, 1, 1);
-    const char *name = lua_isnil(lua, NAME) ? NULL : script_check_text(lua, NAME, "c:compose(file)");
     const char *base = name && strrchr(name, '/') ? strrchr(name, '/') + 1 : name;
     if (base && lua_getfield(lua, DESCRIPTION, "file") == LUA_TSTRING &&
         strcmp(base, lua_tostring(lua, -1)) != 0) {

@@ -10,8 +10,6 @@ extern const unsigned char script_compose_services_text[];
 
 /* Does the name end with .yaml or .yml? */
 bool script_is_compose_file(const char *path);
-/* The Compose file that a scenario file is, or names in c:compose("…"). Returns false if there is none. */
-bool script_find_compose_file(const char *path, char out[SCRIPT_TEXT_MAX]);
 
 int script_app_command(lua_State *lua);
 int script_app_health(lua_State *lua);

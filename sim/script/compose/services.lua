@@ -230,9 +230,11 @@ end
 ---@return faultline.project
 return function(c, services)
   local apps, project = {}, {
-    c = c, services = services, by_name = {}, faults = native.faults(), await = await, start = start,
+    c = c, services = services, by_name = {}, await = await, start = start,
     note = native.note, give_up = native.give_up, refuse = native.refuse,
   }
+  -- Reading the field counts as a use of --faults.
+  setmetatable(project, { __index = function(_, key) return key == "faults" and native.faults() or nil end })
   function project.is_quiet() return now() < select(3, native.sdk()) end
   function project.await_recovery(healed_at, linger) await_recovery(project, healed_at, linger) end
   for _, service in ipairs(services) do

@@ -269,17 +269,3 @@ bool script_may_ask(const struct script_file *file, const char *param)
     }
     return false;
 }
-
-bool script_mentions(const struct script_file *file, const char *identifier)
-{
-    for (uint32_t i = 0; i < file->sources->count; i++) {
-        struct script_scanner scanner;
-        script_scanner_init(&scanner, base_buffer_view(&file->sources->items[i].text));
-        for (struct script_token token; (token = script_scan(&scanner)).kind != SCRIPT_TOKEN_END;) {
-            if (token.kind == SCRIPT_TOKEN_NAME && script_token_is(&token, identifier)) {
-                return true;
-            }
-        }
-    }
-    return false;
-}

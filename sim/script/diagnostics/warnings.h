@@ -9,9 +9,7 @@
 
 /* Print a line per undefined name, suspicious duration and duplicate scenario name. */
 void script_doubt(const struct script_file *file, FILE *out);
-/* True if the file might read this parameter. Conservative, since names can be computed. */
+/* Deprecated: a guess from the text. Faultline itself uses the parameters that runs have read. */
 bool script_may_ask(const struct script_file *file, const char *param);
-/* Does the file or one that it requires have this identifier? */
-bool script_mentions(const struct script_file *file, const char *identifier);
 
 #endif

@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/cmd/trial.h"
+
+#include "sim/campaign/campaign.h"
+#include "sim/cmd/compose.h"
+#include "sim/cmd/plan.h"
+#include "sim/script/inputs.h"
+
+#include <stdio.h>
+#include <string.h>
+
+static void add_compose_file(struct cmd_trial *trial, const char *scenario_file, const char *name)
+{
+    char path[SCRIPT_TEXT_MAX];
+    const char *slash = strrchr(scenario_file, '/');
+    int folder_size = slash ? (int)(slash - scenario_file) + 1 : 0;
+    (void)snprintf(path, sizeof path, "%.*s%s", folder_size, scenario_file, name);
+    if (trial->compose[0][0] == '\0') {
+        memcpy(trial->compose[0], path, sizeof path);
+    } else if (trial->compose[1][0] == '\0' && !cmd_is_same_file(trial->compose[0], path)) {
+        memcpy(trial->compose[1], path, sizeof path);
+    }
+}
+
+static void on_run(void *context, const struct campaign_unit *unit, uint64_t seed, const struct campaign_result *result)
+{
+    struct cmd_trial *trial = context;
+    const struct script_outcome *outcome = &result->outcome;
+    (void)seed;
+    for (uint32_t i = 0; i < outcome->limit_count; i++) {
+        const char *count = outcome->limits[i].text;
+        if (outcome->limits[i].kind != CHECK_LIMIT_TALLY) {
+            continue;
+        }
+        if (strncmp(count, SCRIPT_WANTS_COMPOSE, strlen(SCRIPT_WANTS_COMPOSE)) == 0) {
+            add_compose_file(trial, unit->scenario->file, count + strlen(SCRIPT_WANTS_COMPOSE));
+        }
+        trial->wants_faults |= strcmp(count, SCRIPT_WANTS_FAULTS) == 0;
+    }
+    if (trial->error[0] == '\0' && outcome->verdict != SCRIPT_INAPPLICABLE) {
+        (void)snprintf(trial->error, sizeof trial->error, "%s",
+                       outcome->verdict == SCRIPT_VIOLATED ? outcome->violation.sentence : outcome->error);
+    }
+}
+
+void cmd_trial_run(const struct campaign_plan_options *options, struct cmd_trial *out)
+{
+    struct campaign_options trial = {.plan = *options, .jobs = 1, .context = out, .run_done = on_run};
+    struct campaign_plan_options *plan = &trial.plan;
+    *out = (struct cmd_trial){0};
+    if (!plan->server) {
+        plan->server = SERVER_NONE;
+    }
+    if (!plan->has_seeds) {
+        plan->has_seeds = true;
+        plan->seed_first = 1;
+    }
+    plan->seed_last = plan->seed_first;
+    plan->is_endless = false;
+    plan->shard = plan->shard_count = 0; /* All shards must come to the same options. */
+
+    char why[SERVER_ERROR_MAX] = "--server: found no such driver";
+    struct server_options server = cmd_server_options(plan);
+    struct sim_target *target = server.name ? server_open(&server, why) : NULL;
+    if (!target) {
+        (void)snprintf(out->error, sizeof out->error, "%.1000s", why);
+        return;
+    }
+    target->is_trial = true;
+    target->faults = plan->faults;
+    plan->target = target;
+    struct campaign campaign;
+    char error[SCRIPT_TEXT_MAX];
+    if (campaign_run(&campaign, &trial, error)) {
+        campaign_release(&campaign);
+    } else {
+        memcpy(out->error, error, sizeof error);
+    }
+    sim_target_close(target);
+}

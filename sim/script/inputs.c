@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/inputs.h"
+
+#include "sim/check/verdict.h"
+#include "sim/script/fuzz.h"
+#include "sim/script/needs.h"
+#include "sim/script/run.h"
+#include "sim/world/application.h"
+#include "sim/world/evidence/served.h"
+#include "sim/world/services.h"
+
+#include <assert.h>
+#include <stdio.h>
+
+/* Results files store these. */
+static const char *const prefixes[SCRIPT_INPUT_COUNT] = {[SCRIPT_INPUT_PARAM] = "used param: ",
+                                                         [SCRIPT_INPUT_COMPOSE] = "used compose",
+                                                         [SCRIPT_INPUT_SERVER] = "used server",
+                                                         [SCRIPT_INPUT_FAULTS] = "used faults",
+                                                         [SCRIPT_INPUT_FAULT_KIND] = "used fault: "};
+
+static void add_count(const struct script_run *run, const char *prefix, const char *name, uint64_t count)
+{
+    char text[CHECK_LIMIT_TEXT_MAX];
+    (void)snprintf(text, sizeof text, "%s%.290s", prefix, name);
+    check_tally(sim_world_check(run->world), text, count);
+}
+
+void script_input_count(const struct script_run *run, enum script_input input, const char *name, bool is_used)
+{
+    assert(input < SCRIPT_INPUT_COUNT);
+    add_count(run, prefixes[input], name, is_used);
+}
+
+void script_input_wanted(lua_State *lua, const char *count, const char *name)
+{
+    if (script_target(lua)->is_trial) {
+        add_count(script_state_of(lua)->run, count, name, 1);
+        script_doom(lua, SCRIPT_INAPPLICABLE, "the trial run is over");
+    }
+}
+
+static bool has_read_param(const struct script_state *state, const char *name)
+{
+    for (uint32_t i = 0; i < state->drawn_count; i++) {
+        const char *alias = state->aliases[i].name;
+        if (strcmp(state->drawn[i].name, name) == 0 || (alias && strcmp(alias, name) == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void script_inputs_conclude(const struct script_run *run)
+{
+    const struct script_state *state = run->state;
+    const struct sim_target *target = sim_target_or_default(state->sources->target);
+    for (uint32_t i = 0; i < state->param_count; i++) {
+        const char *name = state->params[i].name;
+        script_input_count(run, SCRIPT_INPUT_PARAM, name, has_read_param(state, name));
+    }
+    if (target->apps && target->apps->services->describe(target)) {
+        script_input_count(run, SCRIPT_INPUT_COMPOSE, "", false); /* c:service has counted its uses. */
+        if (sim_member_count(run->world) > 0) {
+            script_input_count(run, SCRIPT_INPUT_SERVER, "", sim_served_has_workload(run->world));
+        }
+    }
+    script_fuzz_count_inputs(run, target->faults);
+    check_fact_shown(sim_world_check(run->world), CHECK_FACT_INPUTS);
+}
+
+enum script_input script_input_of(const char *count, const char **name)
+{
+    for (enum script_input input = 0; input < SCRIPT_INPUT_COUNT; input++) {
+        if (strncmp(count, prefixes[input], strlen(prefixes[input])) == 0) {
+            *name = count + strlen(prefixes[input]);
+            return input;
+        }
+    }
+    return SCRIPT_INPUT_COUNT;
+}

@@ -1,0 +1,40 @@
+/* The evidence for CHECK_FACT_INPUTS: which inputs of the command a run has used.
+ *
+ * One run cannot decide this fact, since another scenario or seed may use what it did not. It therefore gets a count
+ * (check_tally) for each input that was given, which is 0 if it was not used. sim/campaign/inputs.h adds them up.
+ *
+ * Two inputs may come from the scenario instead: its Compose file, and faults for its applications. The target needs
+ * both before it is opened, so a command makes a trial run (sim/cmd/trial.h), which ends where it asks for one. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SCRIPT_INPUTS_H
+#define SIM_SCRIPT_INPUTS_H
+
+#include "sim/check/check.h"
+
+struct lua_State;
+struct script_run;
+
+enum script_input {
+    SCRIPT_INPUT_PARAM,      /* One --param. */
+    SCRIPT_INPUT_COMPOSE,    /* The Compose file. */
+    SCRIPT_INPUT_SERVER,     /* The members of --server, beside a Compose file. */
+    SCRIPT_INPUT_FAULTS,     /* --faults, which a fuzzer must take. */
+    SCRIPT_INPUT_FAULT_KIND, /* One word of it, which must take effect. */
+    SCRIPT_INPUT_COUNT
+};
+
+/* The names of a trial run's counts. The first is followed by the file's name. */
+#define SCRIPT_WANTS_COMPOSE "wants compose: "
+#define SCRIPT_WANTS_FAULTS "wants faults"
+
+/* `name` is that of a parameter or fault, and "" otherwise. */
+void script_input_count(const struct script_run *run, enum script_input input, const char *name, bool is_used);
+/* Ends a trial run with that count. Does nothing in any other run. */
+void script_input_wanted(struct lua_State *lua, const char *count, const char *name);
+/* Gives every input its count, at the end of a run. */
+void script_inputs_conclude(const struct script_run *run);
+
+/* Which input has the count of this name? Returns SCRIPT_INPUT_COUNT for none. */
+enum script_input script_input_of(const char *count, const char **name);
+
+#endif
