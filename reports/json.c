@@ -3,7 +3,7 @@
  *   faultline    the version              build    the compiler
  *   schema       1                        status   the exit status
  *   made         what made the results: a list, as origin.h has it
- *   claims       a list: {claim promise verdict scenarios runs notes
+ *   claims       a list: {claim promise verdict scenarios runs notes main_figure broken_by: [{id title fix}]
  *                  figures: [{scenario metric count min median p99 max}]}
  *   findings     a list: {signature checker known count}, and of the shortest run
  *                  {file scenario seed time_ns sentence replay}
@@ -405,6 +405,16 @@ static json_t *claim_figures(const struct campaign *campaign, const char *claim)
     return all;
 }
 
+static json_t *claim_bugs(const struct campaign *campaign, const char *claim)
+{
+    json_t *all = json_array();
+    size_t slot = 0;
+    for (const struct script_listed_bug *bug; (bug = script_bugs_next(campaign->options->bugs, claim, &slot));) {
+        json_array_append_new(all, json_pack("{sososo}", "id", text(bug->id), "title", text(bug->title), "fix", text(bug->fix)));
+    }
+    return all;
+}
+
 static json_t *claims_of(const struct campaign *campaign)
 {
     struct campaign_claims claims;
@@ -426,6 +436,9 @@ static json_t *claims_of(const struct campaign *campaign)
         json_object_set_new(one, "runs", number(claim->runs));
         json_object_set_new(one, "notes", notes);
         json_object_set_new(one, "figures", claim_figures(campaign, claim->id));
+        const char *main_metric = campaign_claim_main_metric(campaign, claim->id);
+        json_object_set_new(one, "main_figure", main_metric ? text(main_metric) : json_null());
+        json_object_set_new(one, "broken_by", claim_bugs(campaign, claim->id));
         json_array_append_new(all, one);
     }
     campaign_claims_release(&claims);

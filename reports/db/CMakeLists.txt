@@ -2,6 +2,7 @@
 faultline_sources(reports
     SOURCES
         db.c
+        db_bugs.c
         db_checkers.c
         db_conflicts.c
         db_costs.c

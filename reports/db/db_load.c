@@ -2,6 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "reports/db/db.h"
 
+#include "reports/db/db_bugs.h"
 #include "reports/db/db_coverage.h"
 #include "reports/db/db_functions.h"
 #include "reports/db/db_read.h"
@@ -41,6 +42,7 @@ struct report_loaded {
     struct check_known known;
     sqlite3 *handle;
     struct report_functions functions;
+    struct script_bugs bugs;
 };
 
 static char *column_text_or_null(sqlite3_stmt *statement, int place)
@@ -312,6 +314,8 @@ struct report_loaded *report_db_load_known(const char *path, const char *known, 
     for (size_t i = 0; i < all->options.plan.by_scenario_count; i++) {
         all->campaign.tallies[i].is_server = all->options.plan.by_scenario[i].server != NULL;
     }
+    report_db_read_bugs(all->handle, &all->bugs);
+    all->options.bugs = &all->bugs;
     report_db_read_functions(all->handle, &all->functions);
     all->options.functions = all->functions.count > 0 ? &all->functions : NULL;
     report_db_find_gaps(all->handle, &all->campaign);
@@ -372,6 +376,7 @@ void report_loaded_free(struct report_loaded *loaded)
     free(loaded->params);
     campaign_known_release(&loaded->known);
     free(loaded->made);
+    script_bugs_release(&loaded->bugs);
     report_functions_release(&loaded->functions);
     report_db_release_settings(&loaded->options.plan);
     free(loaded->scenarios);

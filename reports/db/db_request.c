@@ -3,6 +3,7 @@
 #include "reports/db/db_request.h"
 
 #include "core/base/hash.h"
+#include "reports/db/db_bugs.h"
 #include "reports/db/db_settings.h"
 #include "reports/db/db_state.h"
 #include "reports/origin.h"
@@ -215,6 +216,7 @@ void report_db_put_plan(struct report_db *db, const struct campaign_plan *plan,
     }
     put_ranges(db, plan);
     put_system(db, plan);
+    report_db_put_bugs(db, plan);
     report_db_put_settings(db, plan, words);
     report_db_put_origin(db, plan, words);
     report_db_put_views(db);

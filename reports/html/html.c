@@ -105,12 +105,16 @@ static void write_verdict(const struct campaign *campaign, size_t held, size_t f
 {
     char time[32];
     campaign_text_time(campaign->time_ns, time);
+    size_t broken = campaign_claims_with_bugs(campaign);
     fputs("<header>\n<p class=\"brand\">Faultline</p>\n<h1>", out);
     if (failed == 0 && campaign->gap_count > 0) {
         fputs("<span class=\"open\">Incomplete campaign</span>", out);
     } else if (failed == 0 && campaign_known_runs(campaign) > 0) {
         fprintf(out, "<span class=\"open\">Known findings in %" PRIu64 " of %" PRIu64 " run%s</span>, and no new one",
                 campaign_known_runs(campaign), campaign->tallied, campaign->tallied == 1 ? "" : "s");
+    } else if (failed == 0 && broken > 0) {
+        fprintf(out, "%zu of %zu scenario%s held, but <span class=\"open\">known bugs break %zu guarantee%s</span>", held,
+                campaign->tally_count, campaign->tally_count == 1 ? "" : "s", broken, broken == 1 ? "" : "s");
     } else if (failed == 0 && held == campaign->tally_count) {
         fprintf(out, "<span class=\"good\">%s held</span>: %zu scenario%s",
                 held == 1 ? "It" : "All", held, held == 1 ? "" : "s");
@@ -131,6 +135,9 @@ static void write_verdict(const struct campaign *campaign, size_t held, size_t f
         free(line);
     }
     write_wall(campaign, out);
+    if (broken > 0) {
+        report_html_broken_claims(campaign, out);
+    }
     fputs("</header>\n<main>\n", out);
 }
 

@@ -36,6 +36,11 @@ void report_html_limits(const struct campaign *campaign, FILE *out);
 /* A table of what each checker examined, and its exemptions. */
 void report_html_evidence(const struct campaign_tally *tally, FILE *out);
 void report_html_claims(const struct campaign *campaign, FILE *out);
+struct campaign_claim;
+/* The claim's verdict, which is not shown as good if a catalogued bug breaks the claim. */
+void report_html_claim_tag(const struct campaign_claim *claim, FILE *out);
+/* Lists the claims that catalogued bugs break, for the page's header. */
+void report_html_broken_claims(const struct campaign *campaign, FILE *out);
 
 /* --- html_model.c --- */
 

@@ -57,6 +57,13 @@ static void write_some(const struct campaign *campaign, const char *claim, bool 
 static void write_figures(const struct campaign *campaign, const char *claim, FILE *out)
 {
     struct names names = {0};
+    const char *main_metric = campaign_claim_main_metric(campaign, claim);
+    if (main_metric) {
+        struct campaign_metric all = campaign_claim_pool(campaign, claim, main_metric);
+        (void)add_name(&names, main_metric);
+        report_html_figure(&all, out);
+        free(all.values);
+    }
     write_some(campaign, claim, true, &names, out);
     write_some(campaign, claim, false, &names, out);
     fputs(names.count > 1 ? "</details>\n" : "", out);
@@ -90,6 +97,73 @@ static void write_carriers(const struct campaign *campaign, const struct campaig
     fputs("</p></details>\n", out);
 }
 
+static void write_bug(const struct script_listed_bug *bug, FILE *out)
+{
+    /* Other links are relative to the catalogue, or could run a script. */
+    bool has_url = strncmp(bug->link, "https://", 8) == 0 || strncmp(bug->link, "http://", 7) == 0;
+    fputs("<li>", out);
+    if (has_url) {
+        fputs("<a href=\"", out);
+        report_text_escape(out, bug->link);
+        fputs("\">", out);
+    }
+    report_text_escape(out, bug->id);
+    fputs(has_url ? "</a>: " : ": ", out);
+    report_text_escape(out, bug->title);
+    fputs(" <span class=\"soft\">(", out);
+    report_text_escape(out, bug->fix);
+    fputs(")</span></li>\n", out);
+}
+
+static void write_bugs_of(const struct campaign *campaign, const struct campaign_claim *claim, FILE *out)
+{
+    fprintf(out, "<div class=\"bugs\"><p>%s by known bugs of this version:</p>\n<ul>",
+            claim->verdict == CAMPAIGN_VERDICT_HELD ? "Held in these scenarios; broken" : "Broken");
+    size_t slot = 0;
+    for (const struct script_listed_bug *bug; (bug = script_bugs_next(campaign->options->bugs, claim->id, &slot));) {
+        write_bug(bug, out);
+    }
+    fputs("</ul></div>\n", out);
+}
+
+static void write_all_bugs(const struct script_bugs *bugs, FILE *out)
+{
+    fprintf(out,
+            "<h2 id=\"bugs\">Known bugs of this version: %zu</h2>\n<section class=\"card\" aria-labelledby=\"bugs\">\n"
+            "<p class=\"soft\">From the driver's catalogue, whether or not a run here met them.</p>\n<ul>",
+            bugs->count);
+    for (size_t i = 0; i < bugs->count; i++) {
+        write_bug(&bugs->items[i], out);
+    }
+    fputs("</ul></section>\n", out);
+}
+
+void report_html_claim_tag(const struct campaign_claim *claim, FILE *out)
+{
+    if (claim->has_bugs && claim->verdict == CAMPAIGN_VERDICT_HELD) {
+        fputs("<span class=\"tag open\">held here</span>", out);
+        return;
+    }
+    fprintf(out, "<span class=\"tag %s\">%s</span>", report_html_class(claim->verdict),
+            campaign_verdict_word(claim->verdict));
+}
+
+void report_html_broken_claims(const struct campaign *campaign, FILE *out)
+{
+    struct campaign_claims claims;
+    campaign_claims_init(&claims, campaign);
+    fputs("<div class=\"bugs\"><p><a href=\"#bugs\">Known bugs of this version</a> break these guarantees:</p>\n<ul>", out);
+    for (size_t i = 0; i < claims.count; i++) {
+        if (claims.rows[i].has_bugs) {
+            fprintf(out, "<li><a href=\"#claim%zu\">", i + 1);
+            report_text_escape(out, campaign_claim_sentence(&claims.rows[i]));
+            fputs("</a></li>\n", out);
+        }
+    }
+    fputs("</ul></div>\n", out);
+    campaign_claims_release(&claims);
+}
+
 void report_html_claims(const struct campaign *campaign, FILE *out)
 {
     struct campaign_claims claims;
@@ -101,15 +175,22 @@ void report_html_claims(const struct campaign *campaign, FILE *out)
     }
     for (size_t i = 0; i < claims.count; i++) {
         const struct campaign_claim *claim = &claims.rows[i];
-        fprintf(out, "<article class=\"claim\"><span class=\"tag %s\">%s</span><div><p class=\"promise\">",
-                report_html_class(claim->verdict), campaign_verdict_word(claim->verdict));
-        report_text_escape(out, claim->promise[0] != '\0' ? claim->promise : claim->id);
+        fprintf(out, "<article class=\"claim\" id=\"claim%zu\">", i + 1);
+        report_html_claim_tag(claim, out);
+        fputs("<div><p class=\"promise\">", out);
+        report_text_escape(out, campaign_claim_sentence(claim));
         fputs("</p>\n", out);
+        if (claim->has_bugs) {
+            write_bugs_of(campaign, claim, out);
+        }
         write_figures(campaign, claim->id, out);
         write_notes(campaign, claim->id, out);
         write_carriers(campaign, claim, out);
         fputs("</div></article>\n", out);
     }
     fputs(claims.count > 0 ? "</section>\n" : "", out);
+    if (claims.count > 0 && campaign->options->bugs && campaign->options->bugs->count > 0) {
+        write_all_bugs(campaign->options->bugs, out);
+    }
     campaign_claims_release(&claims);
 }

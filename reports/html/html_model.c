@@ -6,16 +6,14 @@
 
 #include <stdlib.h>
 
-static void write_verdict(enum campaign_verdict verdict, FILE *out)
+/* Verdict and figure share a cell, so that neither seems to belong to the other system. */
+static void write_result(const struct campaign *campaign, const struct campaign_claim *claim,
+                         const char *name, FILE *out)
 {
-    fprintf(out, "<td><span class=\"tag %s\">%s</span></td>", report_html_class(verdict),
-            campaign_verdict_word(verdict));
-}
-
-static void write_value(const struct campaign *campaign, const char *claim, const char *name, FILE *out)
-{
-    struct campaign_metric pooled = campaign_claim_pool(campaign, claim, name);
-    fputs("<td>", out);
+    struct campaign_metric pooled = campaign_claim_pool(campaign, claim->id, name);
+    fputs("<td class=\"result\">", out);
+    report_html_claim_tag(claim, out);
+    fputs(" ", out);
     if (pooled.count > 0) {
         struct campaign_quantiles all;
         campaign_metric_quantiles(&pooled, &all);
@@ -41,26 +39,27 @@ void report_html_model(const struct campaign *campaign, const struct campaign *m
     fputs("<h2 id=\"model\">Comparison with the model</h2>\n<section class=\"card\" "
           "aria-labelledby=\"model\">\n"
           "<p class=\"soft\">The same scenarios and seeds on the built-in model. Figures are medians, with "
-          "their range.</p>\n<table><tr><th>claim</th><th>main figure</th><th colspan=\"2\">",
+          "their range. The model's own report, of scenarios/failures, has other faults and so other "
+          "figures.</p>\n"
+          "<div class=\"wide\" tabindex=\"0\" role=\"region\" aria-label=\"comparison\">"
+          "<table><tr><th>claim</th><th>main figure</th><th class=\"result\">",
           out);
     report_text_escape(out, campaign_system(campaign));
-    fputs("</th><th colspan=\"2\">model</th></tr>\n", out);
+    fputs("</th><th class=\"result\">model</th></tr>\n", out);
     for (size_t i = 0; i < claims.count && i < modelled.count; i++) {
         const char *id = claims.rows[i].id;
         const char *metric = campaign_claim_main_metric(campaign, id);
         metric = metric ? metric : "";
-        fputs("<tr><td><code>", out);
-        report_text_escape(out, id);
-        fputs("</code></td><td>", out);
+        fputs("<tr><td class=\"promise\">", out);
+        report_text_escape(out, campaign_claim_sentence(&claims.rows[i]));
+        fputs("</td><td>", out);
         report_html_name(metric, out);
         fputs("</td>", out);
-        write_verdict(claims.rows[i].verdict, out);
-        write_value(campaign, id, metric, out);
-        write_verdict(modelled.rows[i].verdict, out);
-        write_value(model, id, metric, out);
+        write_result(campaign, &claims.rows[i], metric, out);
+        write_result(model, &modelled.rows[i], metric, out);
         fputs("</tr>\n", out);
     }
-    fputs("</table></section>\n", out);
+    fputs("</table></div></section>\n", out);
     campaign_claims_release(&claims);
     campaign_claims_release(&modelled);
 }

@@ -4,14 +4,22 @@
 #include "reports/text.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/text.h"
+#include "sim/campaign/units.h"
 
 #include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { BINS = 30, BIN_WIDTH = 6, BAR_HEIGHT = 28 };
+enum { BINS = 30, BIN_WIDTH = 6, BAR_HEIGHT = 28, SCALE_HEIGHT = 14 };
 enum { LANES_MAX = 24, LANE_HEIGHT = 26, LANE_TOP = 8, LANE_LEFT = 64, LANE_WIDTH = 820, AXIS_HEIGHT = 24 };
+
+static void write_scale_label(const char *metric, double value, int x, const char *anchor, FILE *out)
+{
+    char text[CAMPAIGN_VALUE_TEXT_MAX];
+    fprintf(out, "<text x=\"%d\" y=\"%d\" text-anchor=\"%s\">%s</text>", x, BAR_HEIGHT + SCALE_HEIGHT - 2, anchor,
+            campaign_value_text(metric, value, text));
+}
 
 void report_svg_distribution(const struct campaign_metric *metric, FILE *out)
 {
@@ -33,7 +41,7 @@ void report_svg_distribution(const struct campaign_metric *metric, FILE *out)
     double middle = span > 0 ? (all.median - low) / span : 0.5;
     int width = BINS * BIN_WIDTH;
     fprintf(out, "<svg class=\"dist\" viewBox=\"0 0 %d %d\" width=\"%d\" height=\"%d\" role=\"img\">", width,
-            BAR_HEIGHT + 2, width, BAR_HEIGHT + 2);
+            BAR_HEIGHT + SCALE_HEIGHT, width, BAR_HEIGHT + SCALE_HEIGHT);
     fprintf(out, "<title>%zu values from %.6g to %.6g, median %.6g</title>", metric->count, all.min, all.max,
             all.median);
     for (size_t i = 0; i < BINS; i++) {
@@ -43,6 +51,12 @@ void report_svg_distribution(const struct campaign_metric *metric, FILE *out)
             fprintf(out, "<rect x=\"%zu\" y=\"%.1f\" width=\"%d\" height=\"%.1f\"/>", i * BIN_WIDTH,
                     BAR_HEIGHT - height, BIN_WIDTH - 1, height);
         }
+    }
+    if (span > 0) {
+        write_scale_label(metric->name, all.min, 0, "start", out);
+        write_scale_label(metric->name, all.max, width, "end", out);
+    } else {
+        write_scale_label(metric->name, all.min, width / 2, "middle", out);
     }
     fprintf(out, "<path class=\"base\" d=\"M0 %d.5H%d\"/><path class=\"median\" d=\"M%.1f 0V%d\"/></svg>",
             BAR_HEIGHT, width, middle * width, BAR_HEIGHT + 2);

@@ -11,26 +11,26 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum {
-    CLAIM_COLUMNS = 24,
-    SCENARIO_COLUMNS = 48,
-    METRIC_COLUMNS = 30,
-    VALUE_COLUMNS = 12,
-    LINE_COLUMNS = 100
-};
+enum { SCENARIO_COLUMNS = 48, METRIC_COLUMNS = 22, VALUE_COLUMNS = 11, LINE_COLUMNS = 100 };
 
 static bool starts_character(char byte)
 {
     return ((unsigned char)byte & 0xc0) != 0x80;
 }
 
-/* Prints at most `columns` characters, and returns how many. */
-static int print_cut(FILE *out, const char *text, int columns)
+static int columns_of(const char *text)
 {
     int length = 0;
     for (const char *at = text; *at != '\0'; at++) {
         length += starts_character(*at);
     }
+    return length;
+}
+
+/* Prints at most `columns` characters, and returns how many. */
+static int print_cut(FILE *out, const char *text, int columns)
+{
+    int length = columns_of(text);
     int kept = length > columns ? columns - 1 : length;
     size_t size = 0;
     for (int seen = 0; text[size] != '\0' && (seen < kept || !starts_character(text[size])); size++) {
@@ -81,54 +81,141 @@ static void print_pooled(struct line *line, const struct campaign *campaign, con
     free(pooled.values);
 }
 
-static void print_heading(FILE *out, const struct campaign *campaign, const char *subject, int columns,
-                          bool has_model)
+static void print_system(FILE *out, const struct campaign *campaign)
 {
     fputs("system: ", out);
     (void)print_cut(out, campaign_system(campaign), LINE_COLUMNS - 8);
-    struct line line = {out, 2};
     fputc('\n', out);
-    print_cell(&line, "verdict", 11);
-    print_cell(&line, subject, columns);
-    print_cell(&line, "main figure", columns == CLAIM_COLUMNS ? METRIC_COLUMNS : METRIC_COLUMNS - 8);
-    print_cell(&line, "median", VALUE_COLUMNS);
-    if (has_model) {
-        print_cell(&line, "in the model", LINE_COLUMNS);
+}
+
+/* A row has the verdict, the sentence, and the figure's name and values. The name ends where the values begin,
+ * and moves to the next line with them if the sentence leaves no room. */
+struct claim_table {
+    const struct campaign_printer *printer;
+    const struct campaign *campaign;
+    const struct campaign *model; /* May be NULL. */
+    int indent;                   /* Of the sentences. */
+    int name_end;
+};
+
+static void print_sentence_and_name(const struct claim_table *table, struct line *line, const char *sentence,
+                                    const char *name)
+{
+    int used = table->indent + print_cut(line->out, sentence, LINE_COLUMNS - table->indent);
+    int columns = columns_of(name);
+    if (columns > table->name_end - table->indent) {
+        columns = table->name_end - table->indent;
     }
+    if (used + 2 + columns > table->name_end) {
+        fputc('\n', line->out);
+        used = 0;
+    }
+    line->padding = table->name_end - columns - used;
+    print_metric_name(line, name, columns);
+}
+
+static void print_bugs(const struct claim_table *table, const struct campaign_claim *claim)
+{
+    FILE *out = table->printer->out;
+    const struct script_bugs *bugs = table->campaign->options->bugs;
+    int used = fprintf(out, "%*s! %sbroken by", table->indent, "",
+                       claim->verdict == CAMPAIGN_VERDICT_HELD ? "held in these scenarios; " : "");
+    const char *separator = "";
+    size_t slot = 0;
+    for (const struct script_listed_bug *bug; (bug = script_bugs_next(bugs, claim->id, &slot));
+         separator = ",") {
+        used += fprintf(out, "%s", separator);
+        if (used + columns_of(bug->id) + 2 > LINE_COLUMNS) {
+            fputc('\n', out);
+            used = fprintf(out, "%*s", table->indent + 1, "");
+        }
+        used += fprintf(out, " %s", bug->id);
+    }
+    fputc('\n', out);
+}
+
+static void print_claim(const struct claim_table *table, const struct campaign_claim *claim,
+                        enum campaign_verdict on_model)
+{
+    const char *metric = campaign_claim_main_metric(table->campaign, claim->id);
+    struct line line = {table->printer->out, 0};
+    campaign_print_verdict_in(table->printer, claim->verdict, table->indent - 4);
+    if (metric) {
+        print_sentence_and_name(table, &line, campaign_claim_sentence(claim), metric);
+        print_pooled(&line, table->campaign, claim->id, metric);
+    } else {
+        (void)print_cut(line.out, campaign_claim_sentence(claim), LINE_COLUMNS - table->indent);
+    }
+    if (metric && table->model) {
+        print_pooled(&line, table->model, claim->id, metric);
+    }
+    fputc('\n', line.out);
+    if (on_model != claim->verdict) {
+        fprintf(line.out, "%*son the model: %s\n", table->indent, "", campaign_verdict_word(on_model));
+    }
+    if (claim->has_bugs) {
+        print_bugs(table, claim);
+    }
+}
+
+/* Two sets of scenarios test the claims, with different faults, so a figure means little without its source. */
+static void print_source(FILE *out, const struct campaign *campaign)
+{
+    const char *first = campaign->tallies[0].scenario->file;
+    int size = (int)strlen(first);
+    for (size_t i = 1; i < campaign->tally_count; i++) {
+        while (size > 0 && (strncmp(campaign->tallies[i].scenario->file, first, (size_t)size) != 0 ||
+                            (first[size] != '\0' && first[size - 1] != '/'))) {
+            size--;
+        }
+    }
+    char text[SCRIPT_TEXT_MAX];
+    (void)snprintf(text, sizeof text, "figures depend on the scenarios, which are %s%.*s",
+                   size > 0 ? "those of " : "from several files", size, first);
+    (void)print_cut(out, text, LINE_COLUMNS);
     fputc('\n', out);
 }
 
 static void print_claims(const struct campaign_printer *printer, const struct campaign *campaign,
                          const struct campaign_claims *claims, const struct campaign *model)
 {
+    struct claim_table table = {printer, campaign, model, 0, LINE_COLUMNS - VALUE_COLUMNS - 1};
+    for (size_t i = 0; i < claims->count; i++) {
+        int indent = columns_of(campaign_verdict_word(claims->rows[i].verdict)) + 4;
+        table.indent = indent > table.indent ? indent : table.indent;
+    }
     struct campaign_claims modelled = {0};
     if (model) {
         campaign_claims_init(&modelled, model);
+        table.name_end -= VALUE_COLUMNS + 1;
     }
-    print_heading(printer->out, campaign, "claim", CLAIM_COLUMNS, model != NULL);
+    struct line line = {printer->out, 0};
+    print_source(line.out, campaign);
+    fprintf(line.out, "%*s", table.indent, "");
+    print_sentence_and_name(&table, &line, "claim", "main figure");
+    print_cell(&line, "median", VALUE_COLUMNS);
+    if (model) {
+        print_cell(&line, "model", VALUE_COLUMNS);
+    }
+    fputc('\n', line.out);
     for (size_t i = 0; i < claims->count; i++) {
-        const struct campaign_claim *claim = &claims->rows[i];
-        const char *metric = campaign_claim_main_metric(campaign, claim->id);
-        struct line line = {printer->out, 0};
-        campaign_print_verdict(printer, claim->verdict);
-        print_cell(&line, claim->id, CLAIM_COLUMNS);
-        if (metric) {
-            print_metric_name(&line, metric, METRIC_COLUMNS);
-            print_pooled(&line, campaign, claim->id, metric);
-        }
-        if (i < modelled.count && modelled.rows[i].verdict != claim->verdict) {
-            print_cell(&line, campaign_verdict_word(modelled.rows[i].verdict), VALUE_COLUMNS + 4);
-        } else if (model && metric) {
-            print_pooled(&line, model, claim->id, metric);
-        }
-        fputc('\n', printer->out);
+        print_claim(&table, &claims->rows[i],
+                    i < modelled.count ? modelled.rows[i].verdict : claims->rows[i].verdict);
     }
     campaign_claims_release(&modelled);
+    const struct script_bugs *bugs = campaign->options->bugs;
+    if (bugs && bugs->count > 0) {
+        fprintf(line.out,
+                "known bugs of this version: %zu, which break %zu of these claims; see the report or list "
+                "--bugs\n",
+                bugs->count, campaign_claims_with_bugs(campaign));
+    }
 }
 
 static void print_scenarios(const struct campaign_printer *printer, const struct campaign *campaign)
 {
-    print_heading(printer->out, campaign, "scenario", SCENARIO_COLUMNS, false);
+    fprintf(printer->out, "  %-11s %-*s %-*s median\n", "verdict", SCENARIO_COLUMNS, "scenario",
+            METRIC_COLUMNS, "main figure");
     for (size_t i = 0; i < campaign->tally_count; i++) {
         const struct campaign_tally *tally = &campaign->tallies[i];
         enum campaign_verdict verdict = campaign_verdict_of(tally);
@@ -142,7 +229,7 @@ static void print_scenarios(const struct campaign_printer *printer, const struct
         print_cell(&line, tally->scenario->name,
                    tally->metric_count > 0 ? SCENARIO_COLUMNS : LINE_COLUMNS - 16);
         if (tally->metric_count > 0) {
-            print_metric_name(&line, tally->metrics[0].name, METRIC_COLUMNS - 8);
+            print_metric_name(&line, tally->metrics[0].name, METRIC_COLUMNS);
             print_median(&line, &tally->metrics[0]);
         }
         fputc('\n', printer->out);
@@ -185,6 +272,7 @@ void campaign_print_brief(const struct campaign_printer *printer, const struct c
 {
     struct campaign_claims claims;
     campaign_claims_init(&claims, campaign);
+    print_system(printer->out, campaign);
     if (claims.count > 0) {
         print_claims(printer, campaign, &claims, model);
     } else {

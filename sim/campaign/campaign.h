@@ -12,6 +12,8 @@ struct campaign;
 
 struct report_functions;
 
+struct script_bugs;
+
 struct campaign_options {
     struct campaign_plan_options plan;
     uint32_t jobs;    /* Worker processes. */
@@ -45,6 +47,7 @@ struct campaign_options {
     bool (*must_stop)(void *context);
     const struct report_functions *functions; /* Coverage, for the reports; may be NULL. */
     bool avoids_checkpoints;                  /* Seeds that share a boot each simulate it. */
+    const struct script_bugs *bugs;           /* Of the system's version, for the reports; may be NULL. */
 };
 
 /* A run that had begun when the campaign was ended from outside. */

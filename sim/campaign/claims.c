@@ -8,7 +8,7 @@
 #include <string.h>
 
 static const struct campaign_promise promises[] = {
-#define CLAIM(id, promise, without) {id, promise, without},
+#define CLAIM(id, promise, without, on_model, on_both) {id, promise, without, {on_model, on_both}},
 #include "sim/campaign/claims.def"
 };
 
@@ -98,7 +98,7 @@ static size_t other_uses(const struct campaign *campaign, const char *claim, con
     return count;
 }
 
-const char *campaign_claim_main_metric(const struct campaign *campaign, const char *claim)
+static const char *most_specific_metric(const struct campaign *campaign, const char *claim)
 {
     const char *best = NULL;
     size_t best_rank = SIZE_MAX;
@@ -115,6 +115,44 @@ const char *campaign_claim_main_metric(const struct campaign *campaign, const ch
         }
     }
     return best;
+}
+
+const char *campaign_claim_main_metric(const struct campaign *campaign, const char *claim)
+{
+    const struct campaign_promise *promise = campaign_promise(place_of(claim));
+    for (size_t i = 0; promise && i < sizeof promise->figures / sizeof promise->figures[0]; i++) {
+        struct campaign_metric pooled = campaign_claim_pool(campaign, claim, promise->figures[i]);
+        free(pooled.values);
+        if (pooled.count > 0) {
+            return promise->figures[i];
+        }
+    }
+    return most_specific_metric(campaign, claim);
+}
+
+const char *campaign_claim_sentence(const struct campaign_claim *claim)
+{
+    return claim->promise[0] != '\0' ? claim->promise : claim->id;
+}
+
+size_t campaign_claims_with_bugs(const struct campaign *campaign)
+{
+    struct campaign_claims claims;
+    size_t count = 0;
+    campaign_claims_init(&claims, campaign);
+    for (size_t i = 0; i < claims.count; i++) {
+        count += claims.rows[i].has_bugs;
+    }
+    campaign_claims_release(&claims);
+    return count;
+}
+
+void campaign_claim_print_bugs(FILE *out, const struct campaign *campaign, const char *claim, int indent)
+{
+    size_t slot = 0;
+    for (const struct script_listed_bug *bug; (bug = script_bugs_next(campaign->options->bugs, claim, &slot));) {
+        fprintf(out, "%*sbroken by %s: %s (%s)\n", indent, "", bug->id, bug->title, bug->fix);
+    }
 }
 
 const char *campaign_system(const struct campaign *campaign)
@@ -177,6 +215,7 @@ void campaign_claims_init(struct campaign_claims *claims, const struct campaign 
             row->scenario_count++;
             row->runs += tally->runs;
             row->known_runs += tally->known;
+            row->has_bugs = script_bugs_next(campaign->options->bugs, *id, &(size_t){0}) != NULL;
         }
     }
 }

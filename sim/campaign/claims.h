@@ -6,6 +6,9 @@
 
 #include "sim/campaign/campaign.h"
 #include "sim/campaign/verdict.h"
+#include "sim/script/catalogue/bugs.h"
+
+#include <stdio.h>
 
 struct campaign_claim {
     const char *id;
@@ -14,6 +17,7 @@ struct campaign_claim {
     size_t scenario_count;
     uint64_t runs;
     uint64_t known_runs;
+    bool has_bugs; /* A catalogued bug of this version breaks it, whatever the runs showed. */
 };
 
 struct campaign_claims {
@@ -33,7 +37,14 @@ bool campaign_claim_is_measured(const struct script_scenario *scenario, const ch
                                 const char *metric);
 /* The metric's values in all scenarios that report it for the claim; free() its `values`. */
 struct campaign_metric campaign_claim_pool(const struct campaign *campaign, const char *claim, const char *metric);
-/* The metric that says most about the claim, preferably one with a unit; or NULL. */
+/* The claim's sentence, or its id if it has none. */
+const char *campaign_claim_sentence(const struct campaign_claim *claim);
+/* How many of the campaign's claims a catalogued bug breaks. */
+size_t campaign_claims_with_bugs(const struct campaign *campaign);
+/* A line for each bug that breaks the claim. */
+void campaign_claim_print_bugs(FILE *out, const struct campaign *campaign, const char *claim, int indent);
+/* The figure that claims.def names, if a scenario recorded it. Otherwise the metric that says most about the
+ * claim, preferably one with a unit; or NULL. */
 const char *campaign_claim_main_metric(const struct campaign *campaign, const char *claim);
 /* The system under test with its version, as reports name it. */
 const char *campaign_system(const struct campaign *campaign);
@@ -45,6 +56,7 @@ struct campaign_promise {
     const char *id;
     const char *promise;
     const char *without; /* Mechanisms without which it falls, separated by ", ". */
+    const char *figures[2]; /* Its main figure in each shipped set of scenarios. */
 };
 const struct campaign_promise *campaign_promise(size_t slot);
 

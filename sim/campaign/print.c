@@ -35,17 +35,22 @@ const char *campaign_verdict_text(const struct campaign_tally *tally)
     return campaign_verdict_word(campaign_verdict_of(tally));
 }
 
-void campaign_print_verdict(const struct campaign_printer *printer, enum campaign_verdict verdict)
+void campaign_print_verdict_in(const struct campaign_printer *printer, enum campaign_verdict verdict, int columns)
 {
     const char *word = campaign_verdict_word(verdict);
     const char *colour = verdict == CAMPAIGN_VERDICT_HELD ? "\033[32m"
                          : verdict == CAMPAIGN_VERDICT_KNOWN ? "\033[33m"
                                                              : "\033[31m";
     if (printer->has_colour) {
-        fprintf(printer->out, "  %s%-10s\033[0m  ", colour, word);
+        fprintf(printer->out, "  %s%-*s\033[0m  ", colour, columns, word);
     } else {
-        fprintf(printer->out, "  %-10s  ", word);
+        fprintf(printer->out, "  %-*s  ", columns, word);
     }
+}
+
+void campaign_print_verdict(const struct campaign_printer *printer, enum campaign_verdict verdict)
+{
+    campaign_print_verdict_in(printer, verdict, 10);
 }
 
 static void print_unjudged(FILE *out, const struct campaign_failure *failure)
@@ -343,6 +348,7 @@ static void print_claim(const struct campaign_printer *printer, const struct cam
         fprintf(out, ", %" PRIu64 " with known findings", claim->known_runs);
     }
     fputs(")\n", out);
+    campaign_claim_print_bugs(out, campaign, claim->id, 14);
     for (size_t i = 0; i < campaign->tally_count; i++) {
         if (campaign_claim_is_carried(campaign->tallies[i].scenario, claim->id)) {
             print_claim_figures(out, &campaign->tallies[i], claim->id, &has_head);

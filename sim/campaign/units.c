@@ -15,7 +15,8 @@ static bool ends_with(const char *text, const char *end)
 static bool is_time(const char *metric)
 {
     static const char *const ends[] = {"_time",   "_in",      "_for",  "_gap",      "_margin",
-                                       "_lasted", "_latency", "_life", "_to_write", "_to_first_write"};
+                                       "_lasted", "_latency", "_life", "_to_write", "_to_first_write",
+                                       "_to_exit"};
     bool is_one =
         strncmp(metric, "latency", 7) == 0 || strncmp(metric, "slowest_", 8) == 0 || strstr(metric, "_after");
     for (size_t i = 0; i < sizeof ends / sizeof ends[0]; i++) {

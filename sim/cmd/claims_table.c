@@ -46,6 +46,10 @@ void cmd_print_claims_beside_model(const struct campaign *model, const struct ca
         const char *id = right.rows[row].id;
         fprintf(out, "%-28s %-32s %s\n", id, campaign_verdict_word(left.rows[row].verdict),
                 campaign_verdict_word(right.rows[row].verdict));
+        if (right.rows[row].promise[0] != '\0') {
+            fprintf(out, "  %s\n", right.rows[row].promise);
+        }
+        campaign_claim_print_bugs(out, server, id, 2);
         for (size_t i = 0; i < server->tally_count; i++) {
             if (campaign_claim_is_carried(server->tallies[i].scenario, id)) {
                 print_figures(&model->tallies[i], &server->tallies[i], id, out);

@@ -6,6 +6,7 @@
  * that 7 divides, and so on below. Stands in for sim/script, so that campaigns and
  * reports can be tested for what no cluster does on demand. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/catalogue/catalogue.h"
 #include "sim/campaign/memory.h"
 #include "sim/script/script.h"
 #include "sim/target/target.h"
@@ -67,6 +68,12 @@ static void add(struct script_file *file, const char *line, uint32_t number)
         .expects = &file->expects[slot],
         .expect_count = strstr(file->words[slot], "expect ") ? 1 : 0,
     };
+}
+
+const struct script_bugs *script_catalogue_bugs(const struct sim_target *target)
+{
+    (void)target;
+    return NULL;
 }
 
 const struct sim_target *script_file_target(const struct script_file *file)

@@ -17,4 +17,8 @@ diff "$page" rewritten || fail "the table is out of date; run this test with REW
 
 is 'the reproductions' "$(cd "$root/scenarios/servers/etcd" && printf '%s\n' *-*.lua | sort)" \
     "$(grep -o '[[:alnum:]-]*\.lua' table | sort)"
+
+"$faultline" list --claims >claims
+grep 'breaks = ' "$root/scenarios/servers/etcd/known_bugs.lua" | grep -o '[a-z]*\.[a-z-]*' >broken
+while read -r claim; do has "^$claim " claims; done <broken
 finish

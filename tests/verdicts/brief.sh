@@ -10,19 +10,42 @@ fits() {
     [ "$(wc -l <out)" -le 40 ] || fail "more than 40 lines"
 }
 
-gives 0 '^  held  *leader.election-time  *election time  *[0-9.]* m\?s$' run "$root/scenarios/failures" --claims --brief \
-    --seeds 1 --param quick=true --html page.html
+failover='failover lasts roughly one election timeout  *election time [0-9.]* m\?s'
+gives 0 "^  held  $failover\$" run "$root/scenarios/failures" --claims --brief \
+    --seeds 3 --param quick=true --html page.html --json report.json
 fits
+python3 "$here/claim_reports.py" "$root/sim/campaign/claims.def" 0 out page.html report.json || fail "the model's reports"
+has '<h1>.*All held' page.html
 has '<title>Faultline: .* held on the built-in core</title>' page.html
 gives 0 'figure  *count  *min' run "$root/scenarios/failures" --claim leader.elected --claims --brief -v --seeds 1
-gives 0 '^  held  *leader.elected' run "$root/scenarios/failures" --claim leader.elected --claims --brief -q --seeds 1
+gives 0 '^  held  a failed leader is replaced' run "$root/scenarios/failures" --claim leader.elected --claims --brief -q --seeds 1
 ! grep -q 'figure  *count' out || fail "-q prints more than --brief alone"
 
-on_etcd 0 'leader.election-time  *election time  *[0-9.]* m\?s  *[0-9.]* m\?s$' run "$root/scenarios/servers/claims" \
+on_etcd 0 "$failover  *[0-9.]* m\?s\$" run "$root/scenarios/servers/claims" \
     --claim leader.election-time --claims --brief --seeds 1 --html page.html
 fits
 has '<h1>.* on etcd 3\.[0-9.]*</h1>' page.html
 has 'Comparison with the model' page.html
+
+# The scenarios that the model shares with etcd have their main figures too.
+gives 0 '^figures depend on the scenarios' run "$root/scenarios/servers/claims" \
+    --claims --brief --seeds 1 --html page.html --json report.json
+python3 "$here/claim_reports.py" "$root/sim/campaign/claims.def" 1 out page.html report.json || fail "the shared reports"
+
+# A claim that held is shown with the bugs that break it in this version, and with no others.
+broken=renewal-by-deposed-leader absent='#15247'
+if "$etcd" --version | grep -q 'Version: 3\.4\.23'; then broken='#15247' absent=renewal-by-deposed-leader; fi
+on_etcd 0 '! held in these scenarios; broken by' run "$root/scenarios/servers/claims" --claim leader.lease-kept \
+    --claims --brief --seeds 1 --html page.html --json report.json --db results.db
+fits
+cp out console
+"$faultline" report results.db -o stored.html
+for report in console page.html stored.html report.json; do
+    has "$broken" $report
+    ! grep -q "$absent" $report || fail "$report has $absent, which does not affect this version"
+done
+has '<h1>.*known bugs break 1 guarantee<' page.html
+has '<h1>.*known bugs break 1 guarantee<' stored.html
 
 echo "scenario '$(printf 'é%.0s' $(seq 120))' { run = function() expect(false, ('x'):rep(150)) end }" >case.lua
 gives 1 '^  violated  *é*…$' run case.lua --brief --seeds 1

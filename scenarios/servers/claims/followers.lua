@@ -30,6 +30,8 @@ scenario "a follower fails and the others keep serving" {
 scenario "reads move to the surviving members" {
   claims = { "minority.reads-hidden", "minority.load-shift" },
   measures = { ["minority.reads-hidden"] = { "slowest_read" }, ["minority.load-shift"] = { "load_ratio" } },
+  note = "the follower crashes, which resets its connections; after a power loss, as in scenarios/failures, a read "
+    .. "waits 10 s for a ping",
   seeds = common.SEEDS,
   cluster = common.cluster(),
   run = function(c)

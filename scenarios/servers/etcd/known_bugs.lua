@@ -24,6 +24,7 @@ local bugs = {
   {
     id = "#14370", title = "A single member loses an acknowledged write", fixed = { "3.4.21", "3.5.5" },
     symptoms = { "durability: acknowledged write lost" }, reproductions = { "14370-lost-write.lua" },
+    breaks = { "several.at-once" },
   },
   {
     id = "#15220", title = "A progress notification overtakes events", fixed = { "3.4.25", "3.5.8" },
@@ -34,6 +35,7 @@ local bugs = {
     id = "#15247", title = "A deposed leader renews and revokes leases", fixed = { "3.4.31", "3.5.13" },
     symptoms = { EARLY, DENIED, TOO_SHORT }, cause = causes.no_leadership_check,
     reproductions = { "15247-revoked-lease.lua" },
+    breaks = { "leader.lease-kept" },
   },
   {
     id = "#15271", title = "A watch repeats events after a snapshot", fixed = { "3.4.25", "3.5.8" },
@@ -54,12 +56,14 @@ local bugs = {
     id = "#17780", title = "The revision decreases after an interrupted compaction", fixed = { "3.4.32", "3.5.14" },
     symptoms = { "monotone: revision decreased" }, cause = causes.compaction_loses_revision,
     reproductions = { "17780-revision-decreases.lua", "17780-by-snapshot.lua" },
+    breaks = { "partition.heal" },
   },
   {
     id = "#18055", title = "A member panics when it receives two snapshots in quick succession",
     symptoms = { "assertion: *failed to open snapshot backend*", "assertion: *file doesn't exist*applySnapshot]" },
     cause = causes.two_snapshots, reproductions = { "18055-two-snapshots.lua" },
     detection = "12 on 3.5.16",
+    breaks = { "partition.heal" },
   },
   {
     id = "#18089", title = "A watch misses a deletion at the compaction revision", fixed = { "3.4.34", "3.5.16" },
@@ -102,6 +106,7 @@ local bugs = {
     cause = causes.defragmentation_during_snapshot,
     reproductions = { "20271-defrag-during-snapshot.lua" },
     detection = "6.0 on 3.5.16",
+    breaks = { "several.at-once", "partition.heal" },
   },
   {
     id = "#20418", title = "A resumed leader serves a stale read", since = { "3.4.20" },
@@ -160,6 +165,7 @@ local bugs = {
     id = "#22442", title = "A leader is elected without committed entries",
     symptoms = { "completeness: leader lacks a committed entry" }, cause = causes.truncated_entries_return,
     reproductions = { "22442-truncated-entries-return.lua" },
+    breaks = { "leader.uncommitted", "several.at-once" },
   },
   {
     id = "GHSA-rfx7-8w68-q57q", title = "A nested transaction skips the permission check",
@@ -179,12 +185,14 @@ local bugs = {
     symptoms = { "assertion: *nil pointer dereference [at bbolt.*", "assertion: *tx closed [at bbolt.*" },
     cause = causes.permission_check_during_snapshot, reproductions = { "auth-during-snapshot.lua" },
     detection = "8.1 on 3.5.30",
+    breaks = { "partition.heal" },
   },
   {
     id = "checkpoint-after-renewal", title = "A lease checkpoint undoes a renewal",
     link = report "checkpoint-after-renewal", symptoms = { TOO_SHORT }, consequences = { EARLY },
     cause = causes.checkpoint_after_renewal, reproductions = { "checkpoint-after-renewal.lua" },
     detection = "29 on 3.7.1",
+    breaks = { "leader.lease-kept" },
   },
   {
     id = "compaction-before-start", title = "Automatic compaction panics during the initial corruption check",
@@ -199,6 +207,7 @@ local bugs = {
     link = report "leadership-shortcut", symptoms = { DENIED }, cause = causes.denied_lease,
     reproductions = { "denied-lease.lua" },
     detection = "0.1 on 3.7.1",
+    breaks = { "leader.lease-kept" },
   },
   {
     id = "dropped-change", title = "A dropped membership change extends every lease",
@@ -218,18 +227,21 @@ local bugs = {
     link = "https://github.com/etcd-io/etcd/pull/20055", fixed = { "3.5.22", "3.6.1" },
     symptoms = { "monotone: revision decreased" }, cause = causes.forced_cluster,
     reproductions = { "forced-cluster-diverges.lua" },
+    breaks = { "majority.disaster" },
   },
   {
     id = "lease-before-apply", title = "A member reports a lease as expired before it has applied the grant",
     link = report "lease-before-apply", symptoms = { EARLY }, cause = causes.lookup_before_commit,
     reproductions = { "lease-before-apply.lua" },
     detection = "18 on 3.5.16",
+    breaks = { "leader.lease-kept" },
   },
   {
     id = "promotion-after-demotion", title = "A former leader keeps revoking leases that its successor renews",
     since = SHORTCUT, link = report "promotion-after-demotion", symptoms = { EARLY },
     cause = causes.promotion_after_demotion, reproductions = { "promotion-after-demotion.lua" },
     detection = "6.6 on 3.5.30",
+    breaks = { "leader.lease-kept" },
   },
   {
     id = "proxy-renewal", title = "The gRPC proxy acknowledges a renewal with the reply to an earlier one",
@@ -241,6 +253,7 @@ local bugs = {
     id = "queued-revocations", title = "A deposed leader revokes renewed leases", since = SHORTCUT,
     link = report "queued-revocations", symptoms = { EARLY }, cause = causes.queued_revocations,
     reproductions = { "queued-revocations.lua" },
+    breaks = { "leader.lease-kept" },
   },
   {
     id = "rejected-update", title = "A rejected member update takes effect after a restart", since = { "3.7.0" },
@@ -259,6 +272,7 @@ local bugs = {
     cause = causes.renewal_by_deposed_leader,
     reproductions = { "renewal-by-deposed-leader.lua" },
     detection = "9.4 on 3.5.16",
+    breaks = { "leader.lease-kept" },
   },
   {
     -- PromoteMember retries a forwarded promotion, and returns the error of its last attempt.
@@ -270,11 +284,13 @@ local bugs = {
     id = "revocation-after-reelection", title = "A stalled leader is elected again, and revokes a renewed lease",
     since = { "3.4.31", "3.5.13" }, link = report "revocation-after-reelection", symptoms = { EARLY },
     cause = causes.revocation_after_reelection, reproductions = { "revocation-after-reelection.lua" },
+    breaks = { "leader.lease-kept" },
   },
   {
     id = "revocation-after-stall", title = "A stalled leader revokes a renewed lease", since = SHORTCUT,
     link = report "leadership-shortcut", symptoms = { EARLY }, cause = causes.revocation_after_stall,
     reproductions = { "revocation-after-stall.lua" },
+    breaks = { "leader.lease-kept" },
   },
   {
     id = "snapshots-out-of-order", title = "A member cannot restart after it has saved two snapshots out of order",

@@ -14,6 +14,7 @@
 
 static const struct sim_target *covered;
 static struct script_sources sources;
+static struct script_bugs affecting;
 
 /* A call of a function of matching.lua, which returns text. */
 struct request {
@@ -35,12 +36,26 @@ static int matches(lua_State *lua)
     return 1;
 }
 
+/* native.add_bug(id, title, fix, link, claim…) */
+static int add_bug(lua_State *lua)
+{
+    struct script_listed_bug *bug =
+        script_bugs_add(&affecting, luaL_checkstring(lua, 1), luaL_checkstring(lua, 2),
+                        luaL_checkstring(lua, 3), luaL_checkstring(lua, 4));
+    for (int i = 5; i <= lua_gettop(lua); i++) {
+        script_bug_add_claim(bug, luaL_checkstring(lua, i));
+    }
+    return 0;
+}
+
 static void push_natives(lua_State *lua)
 {
     const struct script_source *source = &sources.items[0];
     lua_newtable(lua);
     lua_pushcfunction(lua, matches);
     lua_setfield(lua, -2, "matches");
+    lua_pushcfunction(lua, add_bug);
+    lua_setfield(lua, -2, "add_bug");
     set_text(lua, "system", covered->name);
     set_text(lua, "path", source->path);
     (void)lua_pushlstring(lua, (const char *)source->text.data, source->text.size);
@@ -120,13 +135,14 @@ bool script_catalogue_open(const struct sim_target *target, const char *path, ch
 {
     script_sources_release(&sources);
     memset(&sources, 0, sizeof sources);
+    script_bugs_release(&affecting);
     covered = NULL;
     if (!script_source_add(&sources, path, NULL, error)) {
         return false;
     }
     script_require_ahead(&sources);
     covered = target;
-    char *text = script_catalogue_list(false, error);
+    char *text = call((struct request){.function = "export"}, error);
     covered = text ? target : NULL;
     free(text);
     return covered != NULL;
@@ -135,6 +151,11 @@ bool script_catalogue_open(const struct sim_target *target, const char *path, ch
 bool script_catalogue_covers(const struct sim_target *target)
 {
     return covered && target && target->context == covered->context;
+}
+
+const struct script_bugs *script_catalogue_bugs(const struct sim_target *target)
+{
+    return script_catalogue_covers(target) ? &affecting : NULL;
 }
 
 void script_catalogue_identify(const struct script_evidence *evidence, struct check_violation *violation)

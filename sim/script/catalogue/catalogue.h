@@ -3,6 +3,7 @@
 #ifndef SIM_SCRIPT_CATALOGUE_CATALOGUE_H
 #define SIM_SCRIPT_CATALOGUE_CATALOGUE_H
 
+#include "sim/script/catalogue/bugs.h"
 #include "sim/script/script.h"
 
 /* The name of the file, which lies beside the driver. */
@@ -17,6 +18,8 @@ extern const unsigned char script_catalogue_matching[]; /* matching.lua */
 bool script_catalogue_open(const struct sim_target *target, const char *path, char error[SCRIPT_TEXT_MAX]);
 /* `target` may be NULL. */
 bool script_catalogue_covers(const struct sim_target *target);
+/* The entries that affect the target's version, or all if that is unknown. NULL without a catalogue. */
+const struct script_bugs *script_catalogue_bugs(const struct sim_target *target);
 /* Adds a note to the violation (see note.h) if it matches or resembles an entry, or if a condition fails. */
 void script_catalogue_identify(const struct script_evidence *evidence, struct check_violation *violation);
 /* The entries by whether they affect the target's version, or a Markdown table of all. For free().

@@ -10,13 +10,14 @@ local native, bugs = ...
 ---@field fixed? string[]
 ---@field symptoms string[]
 ---@field consequences? string[]
+---@field breaks? string[]
 ---@field cause? fun(run: table): any
 ---@field reproductions? string[]
 ---@field detection? string
 
 local FIELDS = {
   id = "string", title = "string", link = "string", since = "table", fixed = "table", symptoms = "table",
-  consequences = "table", cause = "function", reproductions = "table", detection = "string",
+  consequences = "table", breaks = "table", cause = "function", reproductions = "table", detection = "string",
 }
 local VERSION = "^%d+[%d.]*$"
 local RESEMBLED_MAX = 4
@@ -50,7 +51,7 @@ local function check_entry(bug)
   check(type(bug) == "table", bug, "entry", bug, "a table")
   for key, value in pairs(bug) do
     check(FIELDS[key], bug, "field", key,
-      "id, title, link, since, fixed, symptoms, consequences, cause, reproductions or detection")
+      "id, title, link, since, fixed, symptoms, consequences, breaks, cause, reproductions or detection")
     check(type(value) == FIELDS[key], bug, key, value, "a " .. FIELDS[key])
   end
   check(bug.id and bug.id:find("^[%w#._-]+$") and #bug.id <= 40, bug, "id", bug.id, "1 to 40 letters, digits or #._-")
@@ -60,6 +61,7 @@ local function check_entry(bug)
   for _, field in ipairs { "since", "fixed" } do
     check_list(bug, field, function(text) return text:find(VERSION) end, 'a version such as "3.5.0"')
   end
+  check_list(bug, "breaks", function(text) return text ~= "" end, "the id of a claim")
   check_list(bug, "reproductions", function(text) return text ~= "" end, "a file name")
   for _, field in ipairs { "symptoms", "consequences" } do
     check_list(bug, field, function(text) return native.checkers[text:match("^(.-): ") or ""] end,
@@ -212,6 +214,14 @@ function catalogue.identify(run)
   for i = 1, math.min(#resembled, RESEMBLED_MAX) do texts[i] = resembled[i].text end
   local rest = #resembled > #texts and (" and %d more"):format(#resembled - #texts) or ""
   return #texts > 0 and "resembles " .. table.concat(texts, ", ") .. rest or ""
+end
+
+function catalogue.export()
+  for _, bug in ipairs(bugs) do
+    if not (own_version and exemption(bug, own_version)) then
+      native.add_bug(bug.id, bug.title, fix_text(bug), bug.link or "", table.unpack(bug.breaks or {}))
+    end
+  end
 end
 
 ---@return string

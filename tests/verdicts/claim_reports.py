@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: Apache-2.0
+"""claim_reports.py CLAIMS_DEF SET CONSOLE PAGE JSON: each report has every claim's sentence and its main figure.
+
+SET is 0 for scenarios/failures, and 1 for scenarios/servers/claims.
+"""
+
+import html
+import json
+import re
+import sys
+from pathlib import Path
+
+
+def main(definitions: str, scenario_set: str, *reports: str) -> None:
+    console, page, report = (Path(path).read_text(encoding="utf-8") for path in reports)
+    claims = {claim["claim"]: claim for claim in json.loads(report)["claims"]}
+    on_page = dict(re.findall(r'<p class="promise">(.*?)</p>.*?<b>(.*?)</b>', html.unescape(page), re.DOTALL))
+    rows = re.findall(r'^CLAIM\(([^)]*)\)', Path(definitions).read_text(encoding="utf-8"), re.MULTILINE)
+    assert len(rows) == len(claims) > 0
+    for row in rows:
+        name, sentence, _, *figures = re.findall(r'"([^"]*)"', row)
+        figure = figures[int(scenario_set)]
+        label = figure.replace("_", " ")
+        assert claims[name]["main_figure"] == figure, f"JSON: {name}"
+        assert re.search(rf"{re.escape(sentence)}\s+{re.escape(label)} -?\d", console), f"console: {name}"
+        assert on_page[sentence] == label, f"page: {name}"
+
+
+main(*sys.argv[1:])
