@@ -344,9 +344,12 @@ static void tell_role(struct report_perfetto *perfetto, const struct sim_event *
     end(perfetto, event->machine, RAFT, &member->has_role, event->time_ns);
     (void)snprintf(text, sizeof text, "%s, term %" PRIu64, sim_role_text((enum raft_role)event->fields[0]),
                    event->fields[1]);
-    begin(perfetto, event, RAFT, text);
+    bool has_term = event->text.size == 0;
+    begin(perfetto, event, RAFT, has_term ? text : sim_role_text((enum raft_role)event->fields[0]));
     member->has_role = true;
-    count(perfetto, event, "term", event->fields[1]);
+    if (has_term) {
+        count(perfetto, event, "term", event->fields[1]);
+    }
     count(perfetto, event, "leader", event->fields[0] == RAFT_LEADER);
 }
 

@@ -106,7 +106,7 @@ const char *report_svg_class(const char *text)
             return "fault";
         }
     }
-    return strncmp(text, "leads term", 10) == 0 ? "leader" : "mark";
+    return strncmp(text, "leads", 5) == 0 ? "leader" : "mark";
 }
 
 void report_svg_seeds(const struct campaign_metric *metric, FILE *out)

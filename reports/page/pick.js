@@ -62,7 +62,8 @@ function pickSpan(lane, time, y) {
   }
   const role = lane.roles.find(holds);
   if (role && Math.abs(y - middleOf(lane)) <= 8) {
-    return { slot: role.slot, title: `${lane.name}: ${words.roles[role.role]} in term ${role.term}`, rest: during(role) };
+    const term = role.term ? ` in term ${role.term}` : "";
+    return { slot: role.slot, title: `${lane.name}: ${words.roles[role.role]}${term}`, rest: during(role) };
   }
   const down = lane.downs.find(holds);
   const pause = lane.pauses.find(holds);

@@ -172,7 +172,7 @@ function drawRoles(lane) {
     const height = span.role === 0 ? 12 : 14;
     context.fillStyle = palette[ROLE_COLOURS[span.role] ?? "follower"];
     context.fillRect(left, y - height / 2, right - left, height);
-    const text = `${words.roles[span.role] ?? "?"} · term ${span.term}`;
+    const text = `${words.roles[span.role] ?? "?"}${span.term ? ` · term ${span.term}` : ""}`;
     const font = `${span.role === 0 ? "" : "600 "}10.5px system-ui, sans-serif`;
     context.font = font;
     if (right - left > 60 && context.measureText(text).width < right - left - 10) {

@@ -50,6 +50,19 @@ void server_saw_identity(struct server_node *node, uint64_t cluster_id, raft_id 
     sim_emit(node->world, SIM_EVENT_IDENTITY, machine->number, (uint64_t[]){cluster_id, member_id});
 }
 
+/* A Lua driver knows no terms. It numbers the leaderships that it sees, and that number must not pass for the server's. */
+static void emit_role(const struct server_node *node, enum raft_role role, raft_term term, raft_id leader)
+{
+    uint32_t member = node->machine->number;
+    if (sim_world_can(node->world, SIM_CAN_RAFT_MESSAGES)) {
+        sim_emit(node->world, SIM_EVENT_ROLE, member, (uint64_t[]){role, term, leader});
+        return;
+    }
+    const char *text = leader != RAFT_NONE ? "follows" : "knows no leader";
+    sim_emit_text(node->world, SIM_EVENT_ROLE, member, (uint64_t[]){role, 0, leader},
+                  base_bytes_of(role == RAFT_LEADER ? "leads" : text));
+}
+
 void server_saw_role(struct server_node *node, enum raft_role role, raft_term term, raft_id leader)
 {
     struct raft_status_report *raft = &node->status.raft;
@@ -62,7 +75,7 @@ void server_saw_role(struct server_node *node, enum raft_role role, raft_term te
     raft->role = role;
     raft->leader = leader;
     update_station(node);
-    sim_emit(node->world, SIM_EVENT_ROLE, node->machine->number, (uint64_t[]){role, term, leader});
+    emit_role(node, role, term, leader);
     check_role(node->world->check, node->world->now_ns, node->machine->number, role, term, leader);
     if (role == RAFT_LEADER && !node->machine->as_member.is_booting) {
         sim_host_led(node->world, node->machine->as_member.cluster_id);

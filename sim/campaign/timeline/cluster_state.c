@@ -148,8 +148,10 @@ void campaign_standing_print(const struct campaign_standing *standing, char out[
     put(&line, "now ");
     for (uint32_t i = 1; i <= standing->member_count; i++) {
         if (standing->members[i].is_leader) {
-            put(&line, "%sm%" PRIu32 " leads term %" PRIu64, leaders++ > 0 ? ", " : "", i,
-                standing->members[i].term);
+            put(&line, "%sm%" PRIu32 " leads", leaders++ > 0 ? ", " : "", i);
+            if (standing->members[i].term != 0) {
+                put(&line, " term %" PRIu64, standing->members[i].term);
+            }
         }
     }
     if (leaders == 0) {

@@ -6,6 +6,7 @@
 #include "sim/script/needs.h"
 #include "sim/script/object.h"
 #include "sim/script/text.h"
+#include "sim/target/target.h"
 #include "sim/world/member_options.h"
 
 #include <stdio.h>
@@ -30,6 +31,9 @@ uint64_t script_cluster_live(struct sim_world *world)
 
 void script_cluster_print(struct sim_world *world, char out[320])
 {
+    const struct sim_target *target = sim_target_or_default(sim_world_options(world)->target);
+    bool has_terms =
+        !sim_target_can(target, SIM_CAN_PROCESSES) || sim_target_can(target, SIM_CAN_RAFT_MESSAGES);
     size_t used = 0;
     out[0] = '\0';
     for (sim_machine_number member = 1; member <= sim_member_count(world) && used < 240; member++) {
@@ -37,9 +41,9 @@ void script_cluster_print(struct sim_world *world, char out[320])
         sim_member_view(world, member, false, &view);
         used += (size_t)snprintf(out + used, 320 - used, "%s%.16s %.16s", member > 1 ? ", " : "", view.name,
                                  view.paused ? "paused" : view.role);
-        if (view.alive) {
+        if (view.alive && has_terms) {
             used += (size_t)snprintf(out + used, 320 - used, " in term %llu", (unsigned long long)view.term);
-        } else if (view.exit && view.exit[0]) {
+        } else if (!view.alive && view.exit && view.exit[0]) {
             used += (size_t)snprintf(out + used, 320 - used, " (%.30s)", view.exit);
         }
     }
