@@ -61,6 +61,14 @@ void check_fact_waived(struct check *check, enum check_fact fact, const char *fo
     check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL, "not shown that %s: %s", check_fact_info(fact)->statement, how);
 }
 
+void check_facts_waived(struct check *check, const char *why)
+{
+    for (enum check_fact fact = 0; fact < CHECK_FACT_COUNT; fact++) {
+        (void)maybe_worsen(check, fact, CHECK_FACT_WAIVED);
+    }
+    check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL, "recovery and the final state were not checked: %s", why);
+}
+
 void check_fact_missing(struct check *check, enum check_fact fact, const char *format, ...)
 {
     if (!maybe_worsen(check, fact, CHECK_FACT_MISSING)) {

@@ -29,13 +29,15 @@ struct check_decision {
     const char *why_not_judged;              /* Or NULL. The run holds if both are. */
 };
 
-/* For check_reset. check_free frees the result. */
+/* Makes every fact unknown; for check_reset. */
 void check_facts_reset(struct check *check);
 
 void check_fact_shown(struct check *check, enum check_fact fact);
 /* The text says how the scenario waived it, and nothing that varies by seed. Reports list it with the exemptions. */
 void check_fact_waived(struct check *check, enum check_fact fact, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+/* Waives all four, for a run that ends early because its user said so. */
+void check_facts_waived(struct check *check, const char *why);
 /* The text says what is missing and what the user can do. Evidence of a failure goes to check_violate instead. */
 void check_fact_missing(struct check *check, enum check_fact fact, const char *format, ...)
     __attribute__((format(printf, 3, 4)));

@@ -3,7 +3,7 @@
  *
  * A client may move on to a cluster that has replaced its former one. That takes a request of the scenario:
  *
- *     a restore or forced restart    which made the new cluster
+ *     a restore or forced restart    which made the new cluster; there is no way back
  *     a new bootstrap                after which no majority of the former voters has its data
  *
  * A crash or a partition replaces nothing. One member that returns empty and founds a cluster is therefore a
@@ -43,17 +43,26 @@ static bool has_data_of(const struct sim_world *world, uint32_t member, struct s
     return !is_empty && machine->end != MEMBER_END_REMOVED && is_same(cluster_of(world, member), cluster);
 }
 
+/* When a restore or forced restart made the cluster; 0 if it was bootstrapped. */
+static uint64_t recovery_ns(const struct sim_world *world, struct served_cluster cluster)
+{
+    uint64_t latest_ns = 0;
+    for (uint32_t member = 1; member <= world->member_count; member++) {
+        uint64_t own_ns = world->served->members[member].recovered_ns;
+        if (own_ns > latest_ns && has_data_of(world, member, cluster)) {
+            latest_ns = own_ns;
+        }
+    }
+    return latest_ns;
+}
+
 static bool has_replaced(const struct sim_world *world, struct served_cluster later, struct served_cluster former)
 {
     uint32_t intact_count = 0;
     for (uint32_t member = 1; member <= world->member_count; member++) {
-        if (world->served->members[member].is_recovered && has_data_of(world, member, later) &&
-            later.epoch >= former.epoch) {
-            return true;
-        }
         intact_count += has_data_of(world, member, former);
     }
-    return intact_count <= former.voter_count / 2;
+    return intact_count <= former.voter_count / 2 || recovery_ns(world, later) > recovery_ns(world, former);
 }
 
 static bool is_leader(const struct sim_machine *machine)

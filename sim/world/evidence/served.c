@@ -58,7 +58,7 @@ void sim_served_starting(const struct sim_machine *member)
     own->started_empty = !member->has_started || member->is_wiped;
     if (own->started_empty) {
         own->epoch = served->epoch;
-        own->is_recovered = member->as_member.restore != NULL;
+        own->recovered_ns = member->as_member.restore ? member->world->now_ns : 0;
         served->is_start_asserted = false;
     }
 }
@@ -66,7 +66,7 @@ void sim_served_starting(const struct sim_machine *member)
 void sim_served_forced(const struct sim_machine *member)
 {
     struct sim_served *served = member->world->served;
-    served->members[member->number] = (struct served_member){.epoch = ++served->epoch, .is_recovered = true};
+    served->members[member->number] = (struct served_member){.epoch = ++served->epoch, .recovered_ns = member->world->now_ns};
 }
 
 void sim_served_sent(struct sim_world *world, uint32_t client, enum sim_access access)

@@ -17,7 +17,7 @@ struct served_cluster {
 struct served_member {
     uint32_t epoch;
     bool started_empty; /* Its machine then has the former cluster's id while it boots. */
-    bool is_recovered;  /* Its data comes from a restore or forced restart. */
+    uint64_t recovered_ns; /* When a restore or forced restart made its data; 0 if none did. */
 };
 
 struct served_client {

@@ -57,9 +57,18 @@ end)
 
 case("split", "a forced restart leaves the old majority serving", {}, function(c)
   local client = served_client(c)
+  sleep(2*s) -- The survivor keeps only what it knows to be committed.
   c:partition({ c[1] }, { c[2], c[3] })
   c[1]:crash()
   expect(c:force_new_cluster(c[1]))
+  read_later(client)
+end)
+
+case("split", "two members are restored as a cluster each", {}, function(c)
+  local client = served_client(c, { endpoints = { 1, 2 } })
+  local backup = c:backup(c:await_leader())
+  wipe(c:members())
+  for i = 1, 2 do expect(c:restore(backup, { members = { i } })) end
   read_later(client)
 end)
 

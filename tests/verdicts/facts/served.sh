@@ -13,8 +13,8 @@ not_shown() {
 
 set -- run "$here/clusters.lua" --jobs 1 --json r.json --html r.html
 for target in gives on_etcd; do
-    $target 1 '4 scenarios: 0 held' "$@" --tag split
-    is 'findings that name two clusters' 4 "$(grep -c '^bootstrap: .*cluster [0-9a-f]* .* [0-9a-f]\{12,\} ' out)"
+    $target 1 '5 scenarios: 0 held' "$@" --tag split
+    is 'findings that name two clusters' 5 "$(grep -c '^bootstrap: .*cluster [0-9a-f]* .* [0-9a-f]\{12,\} ' out)"
     $target 3 '2 scenarios: 0 held' "$@" --tag missing
     not_shown '{"served":{"waived":0,"missing":1}}'
     $target 0 'not shown that one cluster served each client' "$@" --tag waived
