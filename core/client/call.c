@@ -272,3 +272,9 @@ void client_calls_release(struct client *client)
         base_free(&client->allocator, call, sizeof *call);
     }
 }
+
+uint64_t client_call_of(const struct client *client, uint64_t request_id)
+{
+    const struct client_item *item = client_item_find(client, request_id);
+    return item && item->kind == CLIENT_CALL ? ((const struct client_call *)item)->number : 0;
+}

@@ -77,6 +77,8 @@ uint64_t client_call(struct client *client, uint64_t now_ns, const struct wire_r
 /* The same over one endpoint only, at once: a pause between attempts to connect there ends. */
 uint64_t client_call_at(struct client *client, uint64_t now_ns, uint32_t endpoint,
                         const struct wire_request *request);
+/* The open call whose latest attempt has this request id; 0 if there is none. */
+uint64_t client_call_of(const struct client *client, uint64_t request_id);
 
 /* Watches of the client's own (for locks) have numbers from here on. */
 #define CLIENT_OWN_WATCHES (UINT64_C(1) << 63)

@@ -69,6 +69,10 @@ static void take(void *context, const struct sim_event *event)
 {
     struct report_export *export = context;
     campaign_names_learn(&export->names, event);
+    if (export->form->attempt && export->sink.recorder) {
+        export->sink.recorder->attempt = export->form->attempt;
+        export->sink.recorder->attempt_context = export->state;
+    }
     export->form->event(export->state, event, export->sink.recorder, &export->names, export->out);
 }
 

@@ -15,6 +15,7 @@ struct report_form {
     /* `recorder` and `names` already reflect the event. */
     void (*event)(void *state, const struct sim_event *event, const struct sim_recorder *recorder,
                   const struct campaign_names *names, FILE *out);
+    void (*attempt)(void *state, const struct sim_attempt *attempt); /* Optional. */
     /* Optional. Returns a warning about what the file cannot express, or NULL. */
     const char *(*finish)(void *state, FILE *out);
     void (*release)(void *state); /* Optional. */

@@ -4,6 +4,7 @@
 #include "sim/campaign/coverage.h"
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/reached.h"
+#include "sim/check/ledger.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/plant/kinds.h"
 
@@ -86,7 +87,42 @@ bool campaign_lacks_plants(const struct campaign_tally *tallies, size_t tally_co
     return was_asked && planted == 0;
 }
 
+const char *campaign_exempt_reason(const struct check_limit *count)
+{
+    const size_t prefix = strlen(CHECK_OPERATIONS_EXEMPT);
+    return strncmp(count->text, CHECK_OPERATIONS_EXEMPT, prefix) == 0 ? count->text + prefix : NULL;
+}
+
+uint64_t campaign_exempt_operations(const struct campaign_tally *tally)
+{
+    uint64_t sum = 0;
+    for (size_t i = 0; i < tally->count_count; i++) {
+        if (campaign_exempt_reason(&tally->counts[i].limit)) {
+            sum += tally->counts[i].limit.count;
+        }
+    }
+    return sum;
+}
+
 /* --- sentences --- */
+
+void campaign_operations_print(FILE *out, const char *indent, const struct campaign_tally *tally)
+{
+    uint64_t recorded = campaign_count(tally, 1, CHECK_OPERATIONS_RECORDED, NULL);
+    if (recorded == 0) {
+        return;
+    }
+    fprintf(out, "%soperations: %" PRIu64 " recorded, %" PRIu64 " checked, %" PRIu64 " exempt", indent,
+            recorded, campaign_count(tally, 1, CHECK_OPERATIONS_CHECKED, NULL),
+            campaign_exempt_operations(tally));
+    for (size_t i = 0; i < tally->count_count; i++) {
+        const struct check_limit *one = &tally->counts[i].limit;
+        if (campaign_exempt_reason(one)) {
+            fprintf(out, "; %s: %" PRIu64, campaign_exempt_reason(one), one->count);
+        }
+    }
+    fputc('\n', out);
+}
 
 static void append(char line[SCRIPT_TEXT_MAX], const char *format, ...) __attribute__((format(printf, 2, 3)));
 

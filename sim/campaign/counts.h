@@ -31,6 +31,11 @@ size_t campaign_fault_counts(const struct campaign_tally *tallies, size_t tally_
 bool campaign_lacks_faults(const struct campaign_tally *tally);
 /* Was --plant given, and did no run plant a failure? */
 bool campaign_lacks_plants(const struct campaign_tally *tallies, size_t tally_count);
+/* The reason, if this count is one of exempt operations; otherwise NULL. */
+const char *campaign_exempt_reason(const struct check_limit *count);
+uint64_t campaign_exempt_operations(const struct campaign_tally *tally);
+/* Prints "operations: 9 recorded, 9 checked, 0 exempt" after `indent`, unless there were none. */
+void campaign_operations_print(FILE *out, const char *indent, const struct campaign_tally *tally);
 /* The sentences that reports show. */
 void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_count,
                           struct campaign_count_lines *out);

@@ -12,6 +12,7 @@ faultline_sources(sim
         client/other_clients.c
         client/permissions.c
         client/recheck.c
+        client/register_findings.c
         client/registers.c
         client/replicas.c
         client/replies.c
@@ -50,6 +51,8 @@ faultline_sources(sim
         histories/txn_show.c
         histories/unpack.c
         histories/value.c
+        histories/witness.c
+        ledger.c
         limits.c
         liveness/catchup.c
         liveness/fault_free.c

@@ -3,6 +3,7 @@
 
 #include "sim/check/client/state.h"
 #include "sim/check/finding/finding.h"
+#include "sim/check/ledger.h"
 #include "sim/check/plan.h"
 #include "sim/check/raft/peer_traffic.h"
 #include "sim/check/signature.h"
@@ -56,6 +57,7 @@ void check_free(struct check *check)
     check_watch_release(&check->watch);
     reset_black_box(check, 0);
     check_operations_free(check);
+    free(check->ledger);
     free(check->limits);
     check_finding_free(check->finding);
     check_finding_free(check->known_finding);
@@ -73,6 +75,7 @@ void check_reset(struct check *check, const struct check_options *options)
     reset_black_box(check, check->plan.black_box);
     check->is_violated = false;
     check->muted = 0;
+    check_ledger_reset(check);
     check->limit_count = 0;
     check_facts_reset(check);
     check->blinded = 0;

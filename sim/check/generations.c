@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/generations.h"
 
+#include "sim/check/ledger.h"
 #include "sim/check/state.h"
 
 #include <assert.h>
@@ -14,6 +15,7 @@ static uint64_t bit_of(uint32_t member)
 static void excuse_if_lossy(struct check *check, uint32_t generation)
 {
     if (check->options.is_lossy && check->generations->intact_from <= generation) {
+        check_last_pass(check);
         check->generations->intact_from = generation + 1;
     }
 }

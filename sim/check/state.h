@@ -207,6 +207,7 @@ struct check {
     struct check_finding *finding;       /* The record of `violation`, */
     struct check_finding *known_finding; /* and that of `known`. */
     struct check_facts *facts;
+    struct check_ledger *ledger;
 };
 
 static inline const struct check_options *check_options_of(const struct check *check,

@@ -100,6 +100,14 @@ struct sim_triggering {
     const char *point; /* As the scenario wrote it; NULL if none has run. */
 };
 
+/* A request that a client sends, or a reply that reaches it, possibly after its call has ended. Likewise not an event. */
+struct sim_attempt {
+    uint64_t time_ns;
+    uint32_t client;
+    uint64_t call; /* Of a request, as in its INVOKE event; 0 if it has none. */
+    const struct wire_message *message;
+};
+
 struct sim_recorder {
     uint64_t digest[2];
     uint64_t count;
@@ -121,6 +129,8 @@ struct sim_recorder {
     struct sim_recovered recovered;
     struct sim_reply_source reply;
     struct sim_triggering triggering;
+    void (*attempt)(void *context, const struct sim_attempt *attempt); /* Optional; a sink may set it. */
+    void *attempt_context;
 };
 
 void sim_recorder_init(struct sim_recorder *recorder, uint64_t seed);

@@ -1,11 +1,12 @@
 /* The world: the queue, the machines, and nothing that happens beside them. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/ledger.h"
 #include "sim/check/verdict.h"
 #include "sim/disk/chosen_files.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/evidence/served.h"
-#include "sim/world/inside.h"
 #include "sim/world/fault_counts.h"
+#include "sim/world/inside.h"
 #include "sim/world/member_options.h"
 
 #include "sim/base/memory.h"
@@ -688,6 +689,7 @@ enum sim_halt sim_world_halted(const struct sim_world *world, const char **reaso
 
 void sim_world_conclude(struct sim_world *world)
 {
+    check_ledger_close(world->check);
     sim_operations_explain(world);
     sim_fault_counts_conclude(world);
     if (world->target->conclude) {

@@ -141,10 +141,13 @@ function driver.delete(connection, key) return store(connection.socket, path_of(
 function driver.cas(connection, key, expected, value)
   local socket, path = connection.socket, path_of(key)
   set(socket, "/", "")
-  local found, version = read(socket, path)
-  if found ~= expected then return false end
-  if version then return set(socket, path, "=" .. value, version) ~= nil end
-  return create(socket, path, "=" .. value, PERSISTENT) ~= nil
+  -- A write of the same value changes the version too, so only a read may end the swap with a mismatch.
+  while true do
+    local found, version = read(socket, path)
+    if found ~= expected then return false end
+    if version and set(socket, path, "=" .. value, version) then return true end
+    if not version and create(socket, path, "=" .. value, PERSISTENT) then return true end
+  end
 end
 
 ---@type fun(connection: zookeeper.connection, ttl: integer): zookeeper.session, integer

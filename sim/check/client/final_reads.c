@@ -81,9 +81,8 @@ bool check_final_round(struct check *check, uint64_t now, const struct check_fin
     }
     unread &= ~clients->final_refusers;
     if (now - clients->final_ns > reader->limit_ns) {
-        if (check->plan.black_box & CHECK_BIT(WATCH) && check_watches_probe(clients, reader, false)) {
-            check_clients_limit(clients, CHECK_BIT(WATCH),
-                                "the final reads ran out of time while a watch lagged");
+        if (check->plan.black_box & CHECK_BIT(WATCH)) {
+            (void)check_watches_probe(clients, reader, false);
         }
         check_replicas_report(clients, check_replicas_unread(clients, reader));
         check_clients_end(check, now);

@@ -15,6 +15,11 @@ struct seen_value check_seen_value(struct base_bytes value)
     return seen;
 }
 
+struct seen_value check_seen_expected(const struct kv_compare *compare)
+{
+    return compare->target == KV_COMPARE_VALUE ? check_seen_value(compare->value) : (struct seen_value){0};
+}
+
 struct seen_key *check_seen_key(struct check_clients *clients, struct base_bytes name)
 {
     struct seen_key *key = base_map_get(&clients->keys, name);

@@ -26,6 +26,11 @@ void check_client_proxy(struct check *check, uint32_t client, uint32_t member, c
 /* The evidence that the report gives for the allowances that follow: "sh changed a member's files". */
 void check_unobserved_because(struct check *check, const char *evidence);
 
+/* Whether a request that ended with this status may still take effect. */
+bool check_outcome_is_unknown(enum base_status status);
+/* Either side has closed the connection. */
+void check_client_disconnected(struct check *check, uint64_t now, uint32_t client, uint64_t connection);
+
 /* Fragments must have been joined. */
 void check_watches_batch(struct check *check, uint64_t now, uint32_t client, uint64_t id,
                          const struct wire_watch *batch);

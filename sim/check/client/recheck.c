@@ -48,6 +48,7 @@ void check_recheck_reply(struct check_clients *clients, struct seen_cluster *clu
     struct seen_recheck *recheck = check_resize(NULL, 1, sizeof *recheck);
     *recheck = (struct seen_recheck){
         .cluster = cluster,
+        .is_unsettled = true,
         .request = *request,
         .reply = check_message_copy(reply),
         .size_bytes = sizeof *recheck + wire_flat_size(request->message) + wire_flat_size(reply),
@@ -68,6 +69,23 @@ static bool is_decided(struct check_clients *clients, struct seen_recheck *reche
     return check_reply_contents(clients, recheck->cluster, &recheck->request, &recheck->reply->response);
 }
 
+static void settle(struct check_clients *clients, struct seen_recheck *recheck)
+{
+    /* Where data loss has ended checking, a last pass must have done this. */
+    if (recheck->is_unsettled && recheck->cluster->generation >= clients->check->generations->intact_from) {
+        check_clients_settle(clients);
+        recheck->is_unsettled = false;
+    }
+}
+
+void check_rechecks_hasten(struct check_clients *clients)
+{
+    for (struct seen_recheck *recheck = clients->rechecks; recheck; recheck = recheck->next) {
+        (void)is_decided(clients, recheck);
+        settle(clients, recheck);
+    }
+}
+
 void check_rechecks_run(struct check_clients *clients, bool is_last)
 {
     while (clients->rechecks) {
@@ -80,8 +98,12 @@ void check_rechecks_run(struct check_clients *clients, bool is_last)
             check_clients_limit(
                 clients, CHECK_STORE_CHECKERS,
                 "over 64 MiB of replies awaited writes in flight, so some were checked only in part");
+            check_ledger_settle(clients->check, CHECK_ACCOUNT_TRAFFIC, CHECK_EXEMPT_CAPACITY,
+                                recheck->is_unsettled);
+            recheck->is_unsettled = false;
         }
         if (is_decided(clients, recheck) || is_forced || ++recheck->attempts == ATTEMPTS_MAX) {
+            settle(clients, recheck);
             discard(recheck);
         } else {
             enqueue(clients, recheck);

@@ -2,33 +2,20 @@
  * linearization. `history` uses all reads. `durability` uses only each key's last final read, so it also
  * suits stores that permit stale reads. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/check/client/operands.h"
-#include "sim/check/histories/linear.h"
+#include "sim/check/client/registers.h"
 
-#include <inttypes.h>
+#include "sim/check/client/operands.h"
+#include "sim/check/client/swap.h"
+
 #include <stdlib.h>
 
 enum { ACCESSES_MAX = 1000000, CONFIRMATIONS = 16 };
-
-#define STILL_OPEN UINT64_MAX
-
-/* A value that is not `is_known` stands for an absent key here. */
-struct seen_access {
-    struct seen_key *key;
-    enum check_action action;
-    struct seen_value value;
-    struct seen_value expected; /* CHECK_CAS */
-    uint64_t sent;              /* Stamps. */
-    uint64_t returned;
-    uint64_t returned_ns;
-    uint32_t client;
-    uint32_t member;
-};
 
 struct reply {
     struct check_clients *clients;
     struct seen_cluster *cluster;
     const struct seen_request *request;
+    enum check_exemption exemption; /* Why some of it is left out. */
 };
 
 static struct seen_access *add(const struct reply *reply, struct seen_key *key, enum check_action action,
@@ -36,14 +23,14 @@ static struct seen_access *add(const struct reply *reply, struct seen_key *key, 
 {
     struct check_clients *clients = reply->clients;
     struct seen_access *access = CHECK_PUSH(clients->accesses);
-    *access = (struct seen_access){.key = key,
-                                   .action = action,
-                                   .value = value,
-                                   .sent = reply->request->stamp,
-                                   .returned = clients->stamp,
-                                   .returned_ns = clients->now,
-                                   .client = reply->request->client,
-                                   .member = reply->request->member};
+    *access =
+        (struct seen_access){.key = key,
+                             .action = action,
+                             .value = value,
+                             .sent = reply->request->stamp,
+                             .returned = clients->stamp,
+                             .reply = check_witness_of(reply->request,
+                                                       action == CHECK_READ ? SEEN_IN_READ : SEEN_IN_ACK)};
     return access;
 }
 
@@ -51,7 +38,7 @@ static void add_open_write(struct check_clients *clients, struct seen_key *key, 
                            uint64_t sent)
 {
     *CHECK_PUSH(clients->accesses) = (struct seen_access){
-        .key = key, .action = CHECK_WRITE, .value = value, .sent = sent, .returned = STILL_OPEN};
+        .key = key, .action = CHECK_WRITE, .value = value, .sent = sent, .returned = CHECK_STILL_OPEN};
 }
 
 /* After an unobserved client, the first value found in a key (NULL for a blind write) may be that client's. */
@@ -67,25 +54,6 @@ static void adopt_value(const struct reply *reply, struct seen_key *key, const s
     if (found && reply->request->stamp < key->plain.known_stamp) {
         add_open_write(clients, key, *found, 0);
     }
-}
-
-static const char *value_text(struct check_clients *clients, const struct seen_value *value)
-{
-    return value->is_known ? check_text_value(clients, value) : "no value";
-}
-
-static void report_disagreement(struct check_clients *clients, const struct seen_key *key,
-                                struct seen_copy found)
-{
-    struct seen_copy other = {key->plain.final_member, key->plain.final_value};
-    const char *place = check_replicas_differ(key, &found, &other) ? "on" : "in a read through";
-    check_clients_report(clients, CHECK_STORE, 0, found.member,
-                         "members disagree: key %s has %s %s m%" PRIu32 ", but %s %s m%" PRIu32
-                         ", %s after all faults healed%s",
-                         check_text_key(clients, key->name), value_text(clients, &found.value), place,
-                         found.member, value_text(clients, &other.value), place, other.member,
-                         check_seconds(clients->check, clients->now - clients->final_ns),
-                         check_text_difference(clients, &found.value, &other.value));
 }
 
 /* Replicas may lag, so only a difference that outlasts the grace period is a violation. */
@@ -105,7 +73,7 @@ static void compare_final(const struct reply *reply, struct seen_key *key, struc
             if (clients->now <= plain->differs_since_ns + CHECK_GRACE_NS) {
                 clients->needs_final_round = true;
             } else {
-                report_disagreement(clients, key, (struct seen_copy){member, value});
+                check_registers_report_disagreement(clients, key, (struct seen_copy){member, value});
             }
         } else if (plain->unconfirmed > 0) {
             /* If any replica may answer a read, one round can agree by chance. */
@@ -119,12 +87,13 @@ static void compare_final(const struct reply *reply, struct seen_key *key, struc
     check_clients_arm(clients, CHECK_DURABILITY);
 }
 
-static void record_read(const struct reply *reply, struct seen_key *key, struct seen_value value)
+static void record_read(struct reply *reply, struct seen_key *key, struct seen_value value)
 {
     struct check_clients *clients = reply->clients;
     const struct seen_request *request = reply->request;
     bool is_final = request->stamp > clients->final_stamp;
     if (key->unobserved_from != 0) {
+        reply->exemption = CHECK_EXEMPT_UNOBSERVED;
         return;
     }
     (void)add(reply, key, CHECK_READ, value);
@@ -148,9 +117,10 @@ static void record_read(const struct reply *reply, struct seen_key *key, struct 
     }
 }
 
-static void record_range(const struct reply *reply, const struct kv_op *op, const struct kv_result *result)
+static void record_range(struct reply *reply, const struct kv_op *op, const struct kv_result *result)
 {
     struct check_table listed = {0};
+    (void)check_seen_key(reply->clients, op->key);
     for (uint32_t slot = 0; slot < result->record_count; slot++) {
         struct seen_key *key =
             check_seen_key(reply->clients, op->range_end.size > 0 ? result->records[slot].key : op->key);
@@ -170,12 +140,13 @@ static void record_range(const struct reply *reply, const struct kv_op *op, cons
 }
 
 /* `guards` is the transaction whose guards held, or NULL. */
-static void record_write(const struct reply *reply, struct seen_key *key, const struct kv_op *op,
+static void record_write(struct reply *reply, struct seen_key *key, const struct kv_op *op,
                          const struct kv_txn *guards)
 {
     struct check_clients *clients = reply->clients;
     uint64_t sent = reply->request->stamp;
     if (key->unobserved_from != 0) { /* Earlier reads may have seen the write, but it constrains nothing. */
+        reply->exemption = CHECK_EXEMPT_UNOBSERVED;
         add_open_write(clients, key,
                        op->kind == KV_PUT ? check_seen_value(op->value) : (struct seen_value){0}, sent);
         return;
@@ -184,19 +155,17 @@ static void record_write(const struct reply *reply, struct seen_key *key, const 
         add(reply, key, CHECK_WRITE,
             op->kind == KV_PUT ? check_seen_value(op->value) : (struct seen_value){0});
     if (sent < clients->unobserved_until) {
-        access->returned = STILL_OPEN; /* An unobserved write may have replaced it. */
+        access->returned = CHECK_STILL_OPEN; /* An unobserved write may have replaced it. */
+        reply->exemption = CHECK_EXEMPT_UNOBSERVED;
         guards = NULL;
     } else if (key->plain.written_stamp == clients->stamp) {
         guards = NULL; /* They describe the key before the transaction's first write. */
     }
     for (uint32_t slot = 0; guards && slot < guards->compare_count; slot++) {
         const struct kv_compare *compare = &guards->compares[slot];
-        bool is_value = compare->target == KV_COMPARE_VALUE;
-        if (compare->relation == KV_EQUAL && compare->range_end.size == 0 &&
-            base_bytes_equal(compare->key, key->name) &&
-            (is_value || (compare->target != KV_COMPARE_LEASE && compare->number == 0))) {
+        if (check_compare_is_plain(compare) && base_bytes_equal(compare->key, key->name)) {
             access->action = CHECK_CAS;
-            access->expected = is_value ? check_seen_value(compare->value) : (struct seen_value){0};
+            access->expected = check_seen_expected(compare);
         }
     }
     adopt_value(reply, key, access->action == CHECK_CAS ? &access->expected : NULL);
@@ -207,7 +176,23 @@ static void record_write(const struct reply *reply, struct seen_key *key, const 
     key->plain.written_stamp = clients->stamp;
 }
 
-static void record(const struct reply *reply, const struct kv_op *op, const struct kv_result *result,
+/* The swap found any value but the one that it expected. */
+static void record_refusal(struct reply *reply, const struct kv_txn *swap)
+{
+    struct check_clients *clients = reply->clients;
+    struct seen_key *key = check_seen_key(clients, swap->compares->key);
+    bool is_revealed =
+        key->plain.known_stamp > clients->unobserved_until && key->plain.known_stamp < reply->request->stamp;
+    if (key->unobserved_from != 0 || (clients->unobserved_until != 0 && !is_revealed)) {
+        reply->exemption = CHECK_EXEMPT_UNOBSERVED;
+        return;
+    }
+    struct seen_access *access = add(reply, key, CHECK_CAS, check_seen_value(swap->success->value));
+    access->is_refused = true;
+    access->expected = check_seen_expected(swap->compares);
+}
+
+static void record(struct reply *reply, const struct kv_op *op, const struct kv_result *result,
                    const struct kv_txn *guards)
 {
     if (op->kind == KV_TXN) {
@@ -215,16 +200,26 @@ static void record(const struct reply *reply, const struct kv_op *op, const stru
         bool has_succeeded = result && result->succeeded;
         const struct kv_op *ops = has_succeeded ? op->txn->success : op->txn->failure;
         uint32_t count = has_succeeded ? op->txn->success_count : op->txn->failure_count;
+        if (!result || !check_op_is_swap(op)) {
+            reply->exemption = CHECK_EXEMPT_NO_REGISTER;
+        } else if (!has_succeeded) {
+            record_refusal(reply, op->txn);
+        }
         for (uint32_t slot = 0; result && slot < count; slot++) {
             record(reply, &ops[slot], slot < result->result_count ? &result->results[slot] : NULL,
                    has_succeeded ? op->txn : NULL);
         }
     } else if (op->kind == KV_RANGE) {
-        if (result && !(op->flags & (KV_SERIALIZABLE | KV_KEYS_ONLY | KV_COUNT_ONLY)) &&
-            reply->request->stamp > reply->clients->unobserved_until) {
+        if (!result || op->flags & (KV_SERIALIZABLE | KV_KEYS_ONLY | KV_COUNT_ONLY)) {
+            reply->exemption = CHECK_EXEMPT_NO_REGISTER;
+        } else if (reply->request->stamp <= reply->clients->unobserved_until) {
+            reply->exemption = CHECK_EXEMPT_UNOBSERVED;
+        } else {
             record_range(reply, op, result);
         }
-    } else if (!(op->flags & KV_IGNORE_VALUE)) {
+    } else if (op->flags & KV_IGNORE_VALUE) {
+        reply->exemption = CHECK_EXEMPT_NO_REGISTER;
+    } else {
         struct seen_range range = check_seen_range(reply->clients, op->key, op->range_end);
         for (struct seen_key *key; (key = check_seen_next(&range));) {
             record_write(reply, key, op, guards);
@@ -235,13 +230,24 @@ static void record(const struct reply *reply, const struct kv_op *op, const stru
 void check_registers_reply(struct check_clients *clients, struct seen_cluster *cluster,
                            const struct seen_request *request, const struct kv_result *result)
 {
-    const struct reply reply = {clients, cluster, request};
+    struct reply reply = {clients, cluster, request, CHECK_EXEMPT_NONE};
     if (clients->register_cluster && clients->register_cluster != cluster) {
         check_registers_forget(clients);
         clients->unobserved_until = clients->unobserved_count > 0 ? UINT64_MAX : clients->stamp;
     }
     clients->register_cluster = cluster;
+    uint32_t first = clients->accesses.count;
     record(&reply, &request->message->request.op, result, NULL);
+    if (reply.exemption == CHECK_EXEMPT_NO_REGISTER) {
+        check_clients_limit(
+            clients, CHECK_BIT(HISTORY),
+            "without revisions, serializable reads and transactions other than swaps are unchecked");
+    }
+    if (reply.exemption != CHECK_EXEMPT_NONE) {
+        check_ledger_settle(clients->check, CHECK_ACCOUNT_TRAFFIC, reply.exemption, 1);
+    } else if (first < clients->accesses.count) {
+        clients->accesses.at[first].is_unsettled = true;
+    }
 }
 
 static void add_unfinished_writes(struct check_clients *clients)
@@ -251,6 +257,13 @@ static void add_unfinished_writes(struct check_clients *clients)
         uint32_t slot = 0;
         for (const struct seen_intent *intent; (intent = check_intent_next(clients, key, &slot));) {
             add_open_write(clients, key, intent->value, intent->write->stamp);
+            struct seen_access *access = &clients->accesses.at[clients->accesses.count - 1];
+            access->reply = intent->write->request;
+            /* Otherwise it may have found a value that no reply shows. */
+            if (intent->write->is_swap && clients->unobserved_until == 0 && key->unobserved_from == 0) {
+                access->action = CHECK_CAS;
+                access->expected = intent->write->expected;
+            }
             if (intent->lease != 0) {
                 add_open_write(clients, key, (struct seen_value){0}, intent->write->stamp);
             }
@@ -283,6 +296,14 @@ static uint32_t value_number(struct check_recording *recording, const struct see
                            : CHECK_VALUE_NONE;
 }
 
+static bool shows_durability(const struct seen_access *access)
+{
+    if (access->action == CHECK_READ) {
+        return access->returned == access->key->plain.final_stamp;
+    }
+    return !access->is_refused;
+}
+
 /* Each operation's `event` is the slot of its access. */
 static void fill_recording(const struct check_clients *clients, enum check_judge checker,
                            struct check_recording *recording)
@@ -292,14 +313,13 @@ static void fill_recording(const struct check_clients *clients, enum check_judge
     uint32_t count = 0;
     for (uint32_t slot = 0; slot < clients->accesses.count; slot++) {
         const struct seen_access *access = &clients->accesses.at[slot];
-        if (checker == CHECK_HISTORY || access->action != CHECK_READ ||
-            access->returned == access->key->plain.final_stamp) {
+        if (checker == CHECK_HISTORY || shows_durability(access)) {
             events[count++] = (struct event){access->sent, slot};
             events[count++] = (struct event){access->returned, slot};
         }
     }
     qsort(events, count, sizeof *events, compare_events);
-    for (uint32_t at = 0; at < count && events[at].stamp != STILL_OPEN; at++) {
+    for (uint32_t at = 0; at < count && events[at].stamp != CHECK_STILL_OPEN; at++) {
         uint32_t slot = events[at].access;
         const struct seen_access *access = &clients->accesses.at[slot];
         recording->event_count++;
@@ -315,6 +335,7 @@ static void fill_recording(const struct check_clients *clients, enum check_judge
         operation->value = value_number(recording, &access->value);
         operation->from =
             operation->action == CHECK_CAS ? value_number(recording, &access->expected) : CHECK_VALUE_NONE;
+        operation->is_refused = access->is_refused;
         operation->invoked = at;
         operation->event = slot;
     }
@@ -323,38 +344,30 @@ static void fill_recording(const struct check_clients *clients, enum check_judge
     free(events);
 }
 
-static void report(struct check_clients *clients, enum check_judge checker, const struct seen_access *culprit)
+static bool is_heard(const struct check_clients *clients, enum check_judge checker)
 {
-    const struct seen_access *last = NULL;
-    for (const struct seen_access *access = clients->accesses.at; access < culprit; access++) {
-        if (access->key == culprit->key && access->returned < culprit->sent &&
-            (checker == CHECK_HISTORY || access->action != CHECK_READ)) {
-            last = access;
-        }
+    return (clients->check->plan.black_box & ~clients->check->muted) >> checker & 1;
+}
+
+static void settle(struct check_clients *clients, struct seen_access *access, enum check_exemption exemption)
+{
+    if (access->is_unsettled) {
+        check_ledger_settle(clients->check, CHECK_ACCOUNT_TRAFFIC, exemption, 1);
+        access->is_unsettled = false;
     }
-    const char *context = "no order of the writes explains that";
-    if (last) {
-        context =
-            check_text(clients,
-                       "m%" PRIu32 " had %s %s at %s, and no order of the other writes explains that",
-                       last->member, last->action == CHECK_READ ? "returned" : "acknowledged a write of",
-                       value_text(clients, &last->value), check_seconds(clients->check, last->returned_ns));
+}
+
+/* After the last search. */
+static void exempt_if_disabled(struct check_clients *clients)
+{
+    for (uint32_t slot = 0; slot < clients->accesses.count && !is_heard(clients, CHECK_HISTORY); slot++) {
+        settle(clients, &clients->accesses.at[slot], CHECK_EXEMPT_DISABLED);
     }
-    bool is_swap = culprit->action == CHECK_CAS;
-    check_clients_report(clients, checker, 0, culprit->member,
-                         "%s: client %" PRIu32 "'s %s of %s on m%" PRIu32 " found %s at %s, but %s%s",
-                         checker == CHECK_DURABILITY && last ? "acknowledged write lost" : "not linearizable",
-                         check_client_number(culprit->client), is_swap ? "compare-and-swap" : "read",
-                         check_text_key(clients, culprit->key->name), culprit->member,
-                         value_text(clients, is_swap ? &culprit->expected : &culprit->value),
-                         check_seconds(clients->check, culprit->returned_ns), context,
-                         last && !is_swap ? check_text_difference(clients, &culprit->value, &last->value)
-                                          : "");
 }
 
 static void search(struct check_clients *clients, enum check_judge checker, bool is_last)
 {
-    if (!(clients->check->plan.black_box >> checker & 1) || clients->check->is_violated) {
+    if (!is_heard(clients, checker) || clients->check->is_violated) {
         return;
     }
     struct check_recording recording;
@@ -363,8 +376,12 @@ static void search(struct check_clients *clients, enum check_judge checker, bool
     struct check_linear_result result =
         check_linear_within(&recording, is_last ? CHECK_EFFORT : CHECK_EFFORT / 1000);
     if (result.verdict == CHECK_NOT_LINEARIZABLE) {
-        report(clients, checker, &clients->accesses.at[recording.operations[result.culprit].event]);
-    } else if (result.verdict == CHECK_NOT_JUDGED && is_last) {
+        check_registers_report(clients, checker, &recording, result.culprit);
+    } else if (result.verdict == CHECK_LINEARIZABLE) {
+        for (uint32_t slot = 0; slot < recording.count; slot++) {
+            settle(clients, &clients->accesses.at[recording.operations[slot].event], CHECK_EXEMPT_NONE);
+        }
+    } else if (is_last) {
         clients->check->inconclusive =
             "the linearizability search reached its step limit; use more keys or fewer concurrent writes";
     }
@@ -388,10 +405,25 @@ void check_registers_search(struct check_clients *clients, bool is_last)
     }
     search(clients, CHECK_HISTORY, is_last);
     clients->accesses.count = clients->accesses_checked = count;
+    if (is_last) {
+        clients->searched_stamp = clients->stamp;
+    }
     if (is_full) {
         clients->check->inconclusive =
             "the client-side checkers keep at most 1,000,000 operations of a store without revisions";
     }
+}
+
+void check_registers_last_pass(struct check_clients *clients)
+{
+    uint32_t count = clients->accesses.count;
+    if (count > 0 && clients->searched_stamp != clients->stamp) {
+        add_unfinished_writes(clients);
+        search(clients, CHECK_HISTORY, true);
+        clients->accesses.count = count;
+        clients->searched_stamp = clients->stamp;
+    }
+    exempt_if_disabled(clients);
 }
 
 bool check_registers_may_lag(struct check_clients *clients, uint64_t now)
@@ -415,5 +447,7 @@ bool check_registers_may_lag(struct check_clients *clients, uint64_t now)
 void check_registers_forget(struct check_clients *clients)
 {
     check_registers_search(clients, true);
+    exempt_if_disabled(clients);
     clients->accesses.count = clients->accesses_checked = 0;
+    clients->searched_stamp = 0;
 }

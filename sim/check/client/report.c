@@ -49,34 +49,6 @@ void check_clients_submit(struct check_clients *clients, struct check_finding *t
     check_report(check, take_finding);
 }
 
-void check_clients_report(struct check_clients *clients, enum check_judge checker, uint64_t others,
-                          uint32_t member, const char *format, ...)
-{
-    struct check *check = clients->check;
-    if (!(check->plan.black_box >> checker & 1)) {
-        if (!(others & check->plan.black_box)) {
-            return;
-        }
-        checker = (enum check_judge)__builtin_ctzll(others & check->plan.black_box);
-    }
-    char sentence[sizeof check->violation.sentence];
-    va_list arguments;
-    va_start(arguments, format);
-    (void)vsnprintf(sentence, sizeof sentence, format, arguments);
-    va_end(arguments);
-    uint32_t lost = check->options.is_lossy ? 0 : check->generations->lost_disk;
-    const char *note = "";
-    if (lost && checker == CHECK_DURABILITY) {
-        note = check_text(clients,
-                          "; note: the disk of m%" PRIu32
-                          " was wiped or ignored syncs (set tolerance = \"lossy\" if data loss is intended)",
-                          lost);
-    } else if (check->damage[0] != '\0') {
-        note = check_text(clients, "; note: %s", check->damage);
-    }
-    check_violate(check, checker, clients->now, member, "%s%s", sentence, note);
-}
-
 const char *check_text(struct check_clients *clients, const char *format, ...)
 {
     char *text = clients->texts[clients->text++ % SEEN_TEXTS];

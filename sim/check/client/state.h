@@ -14,6 +14,7 @@
 #include "sim/check/client/other_clients.h"
 #include "sim/check/finding/finding.h"
 #include "sim/check/generations.h"
+#include "sim/check/ledger.h"
 #include "sim/check/state.h"
 
 #define CHECK_SECOND_NS UINT64_C(1000000000)
@@ -122,6 +123,9 @@ struct seen_write {
     struct seen_cluster *cluster; /* Where it took effect; NULL until that is known. */
     int64_t revision;
     CHECK_LIST(struct seen_intent) intents;
+    struct seen_witness request; /* Without a reply. */
+    bool is_swap;
+    struct seen_value expected; /* By a swap; not `is_known` for an absent key. */
 };
 
 /* A key of a store without revisions. */
@@ -250,6 +254,7 @@ struct seen_recheck {
     struct seen_request request;
     struct wire_message *reply; /* Owned. */
     size_t size_bytes;
+    bool is_unsettled; /* A reply that the ledger still waits for. */
 };
 
 /* The progress of replicas.c. */
@@ -280,6 +285,7 @@ struct check_clients {
     struct check_table pending; /* To slots of `requests`. */
     CHECK_LIST(struct seen_request) requests;
     uint64_t sweep_ns;
+    struct check_table expired; /* The key-value requests that were pending for too long. */
     CHECK_LIST(struct seen_write *) writes;
     struct seen_intents range_deletes;
     int64_t compaction_requested;
@@ -322,6 +328,7 @@ struct check_clients {
     CHECK_LIST(struct seen_access) accesses; /* Only for stores without revisions. */
     const struct seen_cluster *register_cluster;
     uint32_t accesses_checked;
+    uint64_t searched_stamp; /* Of the last search with full effort. */
 
     uint64_t final_stamp; /* When the final reads began; UINT64_MAX before. */
     uint64_t final_ns;
@@ -360,6 +367,9 @@ void check_clients_free(struct check_clients *clients);
 /* Advances time and stamp. Returns NULL if there is nothing to check any more. */
 struct check_clients *check_clients_enter(struct check *check, uint64_t now);
 void check_clients_end(struct check *check, uint64_t now);
+void check_clients_last_pass(struct check *check);
+/* Enters a key-value reply in the ledger, once the rules of `history` were applied to it. */
+void check_clients_settle(struct check_clients *clients);
 struct wire_message *check_message_copy(const struct wire_message *message);
 
 /* unobserved.c */
@@ -408,6 +418,8 @@ void check_recheck_version(struct check_clients *clients, struct seen_cluster *c
 void check_recheck_reply(struct check_clients *clients, struct seen_cluster *cluster,
                          struct seen_request *request, const struct wire_message *reply);
 void check_rechecks_run(struct check_clients *clients, bool is_last);
+/* Checks each once more, ahead of its time. */
+void check_rechecks_hasten(struct check_clients *clients);
 void check_rechecks_release(struct check_clients *clients);
 
 /* report.c. Texts are valid for one message. */
@@ -418,8 +430,6 @@ struct check_finding *check_clients_finding(struct check_clients *clients, enum 
                                             uint32_t member, const char *rule);
 /* Reports it under its checker, or if that is off, under one of `others`, whose property is violated too. */
 void check_clients_submit(struct check_clients *clients, struct check_finding *take_finding, uint64_t others);
-void check_clients_report(struct check_clients *clients, enum check_judge checker, uint64_t others,
-                          uint32_t member, const char *format, ...) __attribute__((format(printf, 5, 6)));
 void check_clients_arm(struct check_clients *clients, enum check_judge checker);
 const char *check_text(struct check_clients *clients, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
@@ -437,6 +447,8 @@ struct seen_range {
     struct base_bytes end;
 };
 struct seen_value check_seen_value(struct base_bytes value);
+/* What a plain comparison expects; not `is_known` for an absent key. */
+struct seen_value check_seen_expected(const struct kv_compare *compare);
 struct seen_key *check_seen_key(struct check_clients *clients, struct base_bytes name);
 struct seen_range check_seen_range(const struct check_clients *clients, struct base_bytes key,
                                    struct base_bytes end);
@@ -545,6 +557,8 @@ void check_registers_reply(struct check_clients *clients, struct seen_cluster *c
                            const struct seen_request *request, const struct kv_result *result);
 /* Searches for a linearization of the accesses so far. */
 void check_registers_search(struct check_clients *clients, bool is_last);
+/* The same for `history` alone, with full effort, unless nothing has happened since the last. */
+void check_registers_last_pass(struct check_clients *clients);
 /* Searches one last time, and discards the accesses. */
 void check_registers_forget(struct check_clients *clients);
 /* Whether the final reads lack a write that a store with stale reads still has time to show. */

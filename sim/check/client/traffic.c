@@ -43,6 +43,7 @@ void check_clients_free(struct check_clients *clients)
     check_seen_keys_release(clients);
     check_seen_clusters_release(clients);
     check_table_release(&clients->pending);
+    check_table_release(&clients->expired);
     check_table_release(&clients->lease_table);
     check_table_release(&clients->watch_table);
     check_table_release(&clients->transient_events);
@@ -101,7 +102,11 @@ static void drop_old_requests(struct check_clients *clients)
     clients->sweep_ns = clients->now + PENDING_NS / 10;
     for (uint32_t slot = clients->requests.count; slot-- > 0;) {
         if (clients->requests.at[slot].sent_ns + PENDING_NS < clients->now) {
-            free(take_request(clients, slot).message);
+            struct seen_request request = take_request(clients, slot);
+            if (request.message->request.kind == WIRE_KV) {
+                check_table_add(&clients->expired, request.key, 0);
+            }
+            free(request.message);
         }
     }
 }
@@ -110,6 +115,9 @@ void check_client_sent(struct check *check, uint64_t now, uint32_t client, uint3
                        uint64_t connection, const struct wire_message *message)
 {
     struct check_clients *clients = check_clients_enter(check, now);
+    if (message->kind == WIRE_GOODBYE) {
+        check_client_disconnected(check, now, client, connection);
+    }
     if (!clients || message->kind != WIRE_REQUEST || member > RAFT_MEMBERS_MAX) {
         return;
     }
@@ -136,7 +144,10 @@ void check_client_sent(struct check *check, uint64_t now, uint32_t client, uint3
     if (sent->kind == WIRE_COMPACT && sent->revision > clients->compaction_requested) {
         clients->compaction_requested = sent->revision;
     }
-    clients->write_count += request->write != NULL;
+    if (request->write) {
+        request->write->request = check_witness_of(request, SEEN_IN_ACK);
+        clients->write_count++;
+    }
     if (check_client_is_observed(client) && sent->kind == WIRE_KV && sent->op.kind == KV_RANGE) {
         check_seen_key(clients, sent->op.key)->forwarded_stamp = clients->stamp;
     }
@@ -149,7 +160,7 @@ void check_client_sent(struct check *check, uint64_t now, uint32_t client, uint3
 }
 
 /* The checkers keep their own list, so that a mistake in the client library's cannot hide a violation. */
-static bool is_outcome_unknown(enum base_status status)
+bool check_outcome_is_unknown(enum base_status status)
 {
     static const bool unknown[BASE_STATUS_COUNT] = {
         [BASE_TIMEOUT] = true,
@@ -187,6 +198,14 @@ static struct seen_cluster *cluster_of(struct check_clients *clients, const stru
     return cluster;
 }
 
+void check_clients_settle(struct check_clients *clients)
+{
+    struct check *check = clients->check;
+    bool is_heard = check->plan.black_box & ~check->muted & CHECK_BIT(HISTORY);
+    check_ledger_settle(check, CHECK_ACCOUNT_TRAFFIC, is_heard ? CHECK_EXEMPT_NONE : CHECK_EXEMPT_DISABLED,
+                        1);
+}
+
 static void on_key_value(struct check_clients *clients, struct seen_cluster *cluster,
                          struct seen_request *request, const struct wire_message *reply)
 {
@@ -205,11 +224,47 @@ static void on_key_value(struct check_clients *clients, struct seen_cluster *clu
             check_request_finding(clients, CHECK_HISTORY, request, "malformed reply", "a malformed result");
         check_finding_describe(finding, "did not return one valid result for each operation");
         check_clients_submit(clients, finding, 0);
+        check_clients_settle(clients);
         return;
     }
     check_order_reply(clients, cluster, request, response->revision, changes > 0);
-    if (!check_reply_contents(clients, cluster, request, response)) {
+    if (check_reply_contents(clients, cluster, request, response)) {
+        check_clients_settle(clients);
+    } else {
         check_recheck_reply(clients, cluster, request, reply);
+    }
+}
+
+/* A process may reject a request before any reply has named its cluster. Then that is the one in which the write was
+ * seen, or else the only one of its generation. NULL if there is none. */
+static struct seen_cluster *likely_cluster(const struct check_clients *clients,
+                                           const struct seen_request *request)
+{
+    if (request->write && request->write->cluster) {
+        return request->write->cluster;
+    }
+    struct seen_cluster *only = NULL;
+    for (uint32_t slot = 0; slot < clients->clusters.count; slot++) {
+        if (clients->clusters.at[slot]->generation == request->generation) {
+            if (only) {
+                return NULL;
+            }
+            only = clients->clusters.at[slot];
+        }
+    }
+    return only;
+}
+
+/* Without a cluster, only later replies can contradict it, by showing the write. */
+static void on_rejection(struct check_clients *clients, struct seen_cluster *cluster,
+                         struct seen_request *request, enum base_status status)
+{
+    if (cluster) {
+        check_order_rejection(clients, cluster, request, status);
+    }
+    check_write_free(clients, request->write);
+    if (request->message->request.kind == WIRE_KV) {
+        check_clients_settle(clients);
     }
 }
 
@@ -235,12 +290,15 @@ static void on_reply(struct check_clients *clients, struct seen_request *request
         check_members_replied(clients, is_intact ? cluster : NULL, request, response);
     }
     check_permissions_replied(clients, request, response->status);
+    if (!cluster && request->generation >= clients->check->generations->intact_from) {
+        on_rejection(clients, likely_cluster(clients, request), request, response->status);
+        return;
+    }
     if (!is_intact) {
-        if (cluster) {
-            check_clients_limit(
-                clients, CHECK_STORE_CHECKERS | CHECK_BIT(MONOTONE) | CHECK_BIT(CONFIGURATION),
-                "the scenario permits data loss, so replies after a restart or wipe are unchecked");
-        }
+        check_clients_limit(
+            clients, CHECK_STORE_CHECKERS | CHECK_BIT(MONOTONE) | CHECK_BIT(CONFIGURATION),
+            "the scenario permits data loss, so replies after a restart or wipe are unchecked");
+        check_ledger_settle(clients->check, CHECK_ACCOUNT_TRAFFIC, CHECK_EXEMPT_DATA_LOSS, kind == WIRE_KV);
         if (cluster && cluster == clients->register_cluster) {
             check_registers_forget(clients);
         }
@@ -255,8 +313,7 @@ static void on_reply(struct check_clients *clients, struct seen_request *request
     check_leases_replied(clients, cluster, request, response);
     check_watches_replied(clients, cluster, request, response);
     if (response->status != BASE_OK) {
-        check_order_rejection(clients, cluster, request, response->status);
-        check_write_free(clients, request->write);
+        on_rejection(clients, cluster, request, response->status);
     } else if (kind == WIRE_KV) {
         on_key_value(clients, cluster, request, reply);
     } else if ((kind == WIRE_COMPACT || kind == WIRE_STATUS) && response->revision > 0 &&
@@ -272,7 +329,14 @@ void check_client_received(struct check *check, uint64_t now, uint32_t client,
     if (!clients || message->kind != WIRE_RESPONSE) {
         return;
     }
-    uint32_t slot = check_table_find(&clients->pending, request_key(client, message->response.id));
+    uint64_t key = request_key(client, message->response.id);
+    bool is_known = !check_outcome_is_unknown(message->response.status);
+    if (is_known && check_table_find(&clients->expired, key) != CHECK_TABLE_NONE) {
+        check_ledger_record(check, CHECK_ACCOUNT_TRAFFIC);
+        check_ledger_settle(check, CHECK_ACCOUNT_TRAFFIC, CHECK_EXEMPT_CAPACITY, 1);
+        check_clients_limit(clients, CHECK_STORE_CHECKERS, "a reply that took over 300 s is unchecked");
+    }
+    uint32_t slot = check_table_find(&clients->pending, key);
     if (slot == CHECK_TABLE_NONE) {
         return;
     }
@@ -282,7 +346,10 @@ void check_client_received(struct check *check, uint64_t now, uint32_t client,
     if (request.stamp > clients->final_stamp && message->response.status != BASE_OK) {
         clients->members[request.member].final_error = message->response.status;
     }
-    if (!is_outcome_unknown(message->response.status)) {
+    if (is_known && request.message->request.kind == WIRE_KV) {
+        check_ledger_record(check, CHECK_ACCOUNT_TRAFFIC);
+    }
+    if (is_known) {
         on_reply(clients, &request, message);
     }
     free(request.message);
@@ -293,6 +360,15 @@ uint64_t check_write_counts(const struct check *check, uint64_t *acknowledged)
 {
     *acknowledged = check->clients ? check->clients->acknowledged_count : 0;
     return check->clients ? check->clients->write_count : 0;
+}
+
+/* If the run is inconclusive, recording has stopped, but what was recorded until then can still be checked. */
+void check_clients_last_pass(struct check *check)
+{
+    if (check->clients && !check->is_violated) {
+        check_rechecks_hasten(check->clients);
+        check_registers_last_pass(check->clients);
+    }
 }
 
 void check_clients_end(struct check *check, uint64_t now)

@@ -5,6 +5,7 @@
 #include "core/base/hash.h"
 #include "sim/check/client/final_reads.h"
 #include "sim/check/client/operands.h"
+#include "sim/check/verdict.h"
 
 #include <inttypes.h>
 
@@ -31,6 +32,7 @@ struct seen_watch {
     uint32_t silent_count;
     uint64_t tested_ns;
     int64_t idle_through; /* No change that was known when it was last tested matches up to here. */
+    uint64_t disconnected_ns; /* When its connection ended; 0 while that is open. */
     bool is_throttled;
     bool has_asked_progress;
     bool is_created;
@@ -281,6 +283,7 @@ void check_watches_sent(struct check_clients *clients, const struct seen_request
     }
     watch->member = request->member;
     watch->connection = request->connection;
+    watch->disconnected_ns = 0;
     watch->create_stamp = request->stamp;
     watch->is_created = false;
     watch->idle_through = 0;
@@ -538,6 +541,16 @@ void check_watch_closed(struct check *check, uint32_t client, uint64_t id)
     }
 }
 
+void check_client_disconnected(struct check *check, uint64_t now, uint32_t client, uint64_t connection)
+{
+    for (uint32_t slot = 0; check->clients && slot < check->clients->watches.count; slot++) {
+        struct seen_watch *watch = &check->clients->watches.at[slot];
+        if (watch->client == client && watch->connection == connection && watch->disconnected_ns == 0) {
+            watch->disconnected_ns = now;
+        }
+    }
+}
+
 void check_watch_throttled(struct check *check, uint32_t client, uint64_t id)
 {
     struct seen_watch *watch = check->clients ? find(check->clients, client, id) : NULL;
@@ -599,6 +612,35 @@ void check_watches_batch(struct check *check, uint64_t now, uint32_t client, uin
     check_table_release(&delivered);
 }
 
+/* The watch still lags, and no reply has shown that its connection works. It is excused only if that connection, or
+ * the run, ended before the message was overdue. */
+static void give_up(struct check_clients *clients, const struct seen_watch *watch)
+{
+    struct change owed = overdue_message(clients, watch);
+    uint64_t since_ns = watch->active_ns;
+    uint64_t until_ns = watch->disconnected_ns != 0 ? watch->disconnected_ns : clients->now;
+    const struct seen_revision *entry =
+        watch->cluster ? check_revision_at(watch->cluster, owed.revision) : NULL;
+    if (entry && entry->time_ns > since_ns) {
+        since_ns = entry->time_ns;
+    }
+    if (until_ns <= since_ns + CHECK_GRACE_NS) {
+        check_clients_limit(
+            clients, CHECK_BIT(WATCH),
+            watch->disconnected_ns != 0
+                ? "a watch lost its connection and never got another, so its last events are unchecked"
+                : "the final reads ran out of time while a watch lagged");
+        return;
+    }
+    check_fact_missing(
+        clients->check, CHECK_FACT_OPERATIONS,
+        "%s's watch of %s %s owed a message for %s on an open connection, which then answered no "
+        "read; the watch may have stalled",
+        check_text_client(clients, watch->client), check_text_key(clients, watch->key),
+        check_text_place(clients, watch->client, watch->member),
+        check_seconds(clients->check, until_ns - since_ns));
+}
+
 bool check_watches_probe(struct check_clients *clients, const struct check_final_reader *reader,
                          bool may_send)
 {
@@ -618,9 +660,9 @@ bool check_watches_probe(struct check_clients *clients, const struct check_final
             close_watch(clients, &clients->watches.at[slot]);
         } else if (overdue_message(clients, &watch).kind == CHANGE_NONE) {
             continue;
-        } else if (clients->now >= clients->final_ns + 2 * CHECK_GRACE_NS) {
-            check_clients_limit(clients, CHECK_BIT(WATCH),
-                                "a watch still lagged after 60 s, but its connection was not shown to work");
+        } else if (clients->now >= clients->final_ns + 2 * CHECK_GRACE_NS ||
+                   clients->now > clients->final_ns + reader->limit_ns) {
+            give_up(clients, &watch);
         } else {
             check_table_add(&probed, path, slot);
             if (may_send) {

@@ -1,6 +1,7 @@
 /* Writes that were sent and whose effects are not fully known, indexed by the keys that they may change. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/rewrites.h"
+#include "sim/check/client/swap.h"
 #include "sim/check/service/answer.h"
 
 #include <stdlib.h>
@@ -49,6 +50,10 @@ struct seen_write *check_write_new(struct check_clients *clients, const struct k
     *write = (struct seen_write){.stamp = clients->stamp, .slot = clients->writes.count};
     *CHECK_PUSH(clients->writes) = write;
     add_intents(clients, write, op);
+    if (check_op_is_swap(op)) {
+        write->is_swap = true;
+        write->expected = check_seen_expected(op->txn->compares);
+    }
     check_rewrites_mark(write);
     for (uint32_t slot = 0; slot < write->intents.count; slot++) {
         struct seen_intents *index = index_of(clients, &write->intents.at[slot]);

@@ -209,6 +209,19 @@ void check_anomaly_add_party(struct check_analysis *analysis, enum check_anomaly
     check_anomaly_add_link(analysis, kind, slot, CHECK_EDGE_NONE, "", "");
 }
 
+void check_anomaly_add_key(struct check_analysis *analysis, enum check_anomaly_kind kind, uint32_t step)
+{
+    struct check_anomaly *anomaly = &analysis->found[kind];
+    int64_t key = analysis->txns->keys[analysis->txns->steps[step].key].name;
+    for (uint32_t i = 0; i < anomaly->key_count; i++) {
+        if (anomaly->keys[i] == key) {
+            return;
+        }
+    }
+    anomaly->keys = check_resize(anomaly->keys, anomaly->key_count + 1, sizeof key);
+    anomaly->keys[anomaly->key_count++] = key;
+}
+
 void check_anomaly_close_cycle(struct check_analysis *analysis, enum check_anomaly_kind kind)
 {
     struct check_anomaly *anomaly = &analysis->found[kind];
@@ -246,6 +259,7 @@ void check_anomaly_describe(struct check_analysis *analysis, enum check_anomaly_
     va_end(arguments);
     analysis->found[kind].message = copy_of(message);
     check_anomaly_add_party(analysis, kind, analysis->txns->steps[step].txn);
+    check_anomaly_add_key(analysis, kind, step);
     if (other_step != CHECK_TXN_NONE) {
         check_anomaly_add_party(analysis, kind, analysis->txns->steps[other_step].txn);
     }
@@ -316,6 +330,7 @@ void check_anomaly_release(struct check_anomaly *anomaly)
         free(party->label);
         free(party->reason);
     }
+    free(anomaly->keys);
     free(anomaly->parties);
     free(anomaly->message);
     *anomaly = (struct check_anomaly){0};

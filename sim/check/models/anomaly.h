@@ -45,6 +45,8 @@ struct check_anomaly {
     char *message;   /* One line: the class, then the evidence with transactions, clients and members. */
     struct check_party *parties;
     uint32_t party_count;
+    int64_t *keys; /* Those on which the evidence rests, each once. */
+    uint32_t key_count;
 };
 
 enum check_txn_verdict {

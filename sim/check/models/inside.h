@@ -160,6 +160,7 @@ void check_anomaly_describe(struct check_analysis *analysis, enum check_anomaly_
                             uint32_t other_step, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
 void check_anomaly_add_party(struct check_analysis *analysis, enum check_anomaly_kind kind, uint32_t slot);
+void check_anomaly_add_key(struct check_analysis *analysis, enum check_anomaly_kind kind, uint32_t step);
 /* Adds a party of a cycle; after the last one, call check_anomaly_close_cycle. */
 void check_anomaly_add_link(struct check_analysis *analysis, enum check_anomaly_kind kind, uint32_t slot,
                             enum check_edge_kind edge, const char *label, const char *reason);

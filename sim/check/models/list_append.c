@@ -171,6 +171,7 @@ static void explain(struct check_lists *lists, enum check_anomaly_kind kind, con
     const struct check_txn_step *step = &txns->steps[link->step];
     uint32_t place = lists->places[link->step];
     struct check_phrase key = check_phrase_key(txns, link->step);
+    check_anomaly_add_key(lists->analysis, kind, link->step);
     uint32_t append = link->kind == CHECK_EDGE_WR ? append_from(lists, link->txn, step->key, place - 1)
                                                   : append_from(lists, next, step->key, place);
     struct check_phrase value = check_phrase_value(txns, txns->steps[append].value);

@@ -25,6 +25,9 @@ void check_return(struct check *check, uint64_t now, uint32_t client, uint64_t c
         return;
     }
     if (is_told(check, CHECK_HISTORY)) {
+        if (request->kind == WIRE_KV && !is_unknown) {
+            check_ledger_record(check, CHECK_ACCOUNT_APPLIED);
+        }
         check_history_return(check, now, client, call, request, response, is_unknown);
     }
 }

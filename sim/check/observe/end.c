@@ -25,7 +25,7 @@ void check_end(struct check *check, uint64_t now)
     check_clients_end(check, now);
     check_durability_end(check, now);
     check_operations_end(check, now);
-    check_fact_shown(check, CHECK_FACT_OPERATIONS);
+    check_fact_shown(check, CHECK_FACT_OPERATIONS); /* Unless check_ledger_close finds otherwise. */
 }
 
 int64_t check_lost(const struct check *check)

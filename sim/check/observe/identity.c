@@ -1,6 +1,7 @@
 /* Tracks which cluster each member belongs to, across joins, restores and forced restarts. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/generations.h"
+#include "sim/check/ledger.h"
 #include "sim/check/observe/filter.h"
 
 void check_identity(struct check *check, uint64_t now, uint32_t number, uint64_t cluster_id, raft_id id)
@@ -33,6 +34,7 @@ static bool has_running_peer(const struct check *check, const struct check_membe
 
 void check_restoring(struct check *check, uint32_t number)
 {
+    check_last_pass(check);
     check_generations_replaced(check, number, true);
     if (!sees(check, CHECK_SEES_APPLY)) {
         return;
@@ -64,6 +66,7 @@ static struct check_cluster *cluster_before(const struct check *check, const str
 
 void check_restored(struct check *check, uint64_t now, uint32_t number, const struct check_restored *restored)
 {
+    check_last_pass(check);
     check_generations_backup(check, restored->revision);
     if (!sees(check, CHECK_SEES_APPLY)) {
         return;
@@ -84,6 +87,7 @@ void check_restored(struct check *check, uint64_t now, uint32_t number, const st
 
 void check_forced(struct check *check, uint64_t now, uint32_t number)
 {
+    check_last_pass(check);
     check_generations_replaced(check, number, false);
     if (!sees(check, CHECK_SEES_APPLY)) {
         return;

@@ -1,11 +1,15 @@
 /* Observations of processes, disks and clocks: starts, exits and faults. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/generations.h"
+#include "sim/check/ledger.h"
 #include "sim/check/liveness/survival.h"
 #include "sim/check/observe/filter.h"
 
 void check_start(struct check *check, uint64_t now, uint32_t number, uint32_t incarnation)
 {
+    if (check->options.is_lossy && incarnation > 1) {
+        check_last_pass(check);
+    }
     check_generations_started(check, number);
     struct check_member *member = check_member(check, number);
     check_arm(check, CHECK_ASSERTION);

@@ -2,6 +2,7 @@
 #include "sim/check/service/history.h"
 
 #include "core/kv/kv.h"
+#include "sim/check/ledger.h"
 #include "sim/check/service/answer.h"
 #include "sim/check/state.h"
 
@@ -320,6 +321,18 @@ static void judge_refusal(struct check *check, uint64_t now, uint32_t client, co
     }
 }
 
+/* Enters a checked call in the ledger. It is exempt if a violation would not have been reported. */
+static void settle_call(struct check *check, const struct wire_request *request,
+                        const struct check_cluster *cluster, enum check_exemption exemption)
+{
+    if (!(check->plan.running & ~check->muted & CHECK_BIT(HISTORY))) {
+        exemption = CHECK_EXEMPT_DISABLED;
+    } else if (check->options.is_lossy && cluster && cluster->is_damaged) {
+        exemption = CHECK_EXEMPT_DATA_LOSS;
+    }
+    check_ledger_settle(check, CHECK_ACCOUNT_APPLIED, exemption, request->kind == WIRE_KV);
+}
+
 static void judge_answer(struct check *check, uint64_t now, uint32_t client, const struct check_call *call,
                          const struct wire_request *request, const struct wire_response *response,
                          struct check_cluster *cluster)
@@ -337,6 +350,8 @@ static void judge_answer(struct check *check, uint64_t now, uint32_t client, con
     } else if (call->is_write && trial.is_writer && trial.sub > 0) {
         judge_writer(check, now, client, call, request, cluster, response->revision);
     }
+    settle_call(check, request, cluster,
+                verdict == CHECK_OPEN ? CHECK_EXEMPT_UNKNOWN_STATE : CHECK_EXEMPT_NONE);
 }
 
 void check_history_return(struct check *check, uint64_t now, uint32_t client, uint64_t number,
@@ -359,6 +374,7 @@ void check_history_return(struct check *check, uint64_t now, uint32_t client, ui
         settle_write(check, now, client, &call, request, cluster, is_ok);
     }
     if (!cluster) {
+        settle_call(check, request, NULL, CHECK_EXEMPT_NONE);
         return;
     }
     check_lease_return(check, now, client, &call, request, response, cluster);
@@ -378,9 +394,14 @@ void check_history_return(struct check *check, uint64_t now, uint32_t client, ui
     }
     if (!is_ok) {
         judge_refusal(check, now, client, &call, request, response, cluster);
+        settle_call(check, request, cluster, CHECK_EXEMPT_NONE);
         return;
     }
-    if (response->revision <= 0 || !bounds_hold(check, now, client, &call, request, response, cluster)) {
+    if (response->revision <= 0) {
+        return;
+    }
+    if (!bounds_hold(check, now, client, &call, request, response, cluster)) {
+        settle_call(check, request, cluster, CHECK_EXEMPT_NONE);
         return;
     }
     if (request->kind == WIRE_KV) {

@@ -2,7 +2,10 @@
  *
  * A round asks one member after the other, because a driver may have to make each the leader first. A replica may
  * still be catching up, so the reads of a round enter the history only if they are complete and equal, or if the
- * round began after a grace period. A queue is drained instead, and each of its dequeues is recorded. */
+ * round began after a grace period. A queue is drained instead, and each of its dequeues is recorded.
+ *
+ * A healthy member may fail a read now and then. Such reads are repeated, and the member has failed the round only
+ * once it answers none. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/base/hash.h"
 #include "sim/check/workloads/state.h"
@@ -10,7 +13,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-enum { GRACE_ELECTIONS = 10, DEQUEUES_AT_ONCE = 8 };
+enum { GRACE_ELECTIONS = 10, DEQUEUES_AT_ONCE = 8, STALLS_MAX = 3 };
 
 static uint64_t bit_of(uint32_t member)
 {
@@ -22,17 +25,38 @@ void check_workload_read_returned(struct check_workloads *workloads, struct work
 {
     enum check_workload kind = call->function->workload;
     struct workload_reads *reads = &workloads->all[kind].reads;
-    reads->failed |= outcome == CHECK_TXN_OK ? 0 : bit_of(call->member);
+    reads->has_answered |= outcome == CHECK_TXN_OK;
+    reads->has_timed_out |= outcome == CHECK_TXN_UNKNOWN;
     if (kind == CHECK_QUEUES) {
-        reads->has_emptied |= json_is_null(call->result);
+        uint64_t key = (uint64_t)check_workload_steps(workloads, call).at->key;
+        if (json_is_null(call->result) && check_table_find(&reads->emptied, key) == CHECK_TABLE_NONE) {
+            check_table_add(&reads->emptied, key, 0);
+        }
         check_workload_complete(workloads, call, member, outcome, now);
+        if (outcome == CHECK_TXN_UNKNOWN && workloads->all[kind].value_count > 0) {
+            reads->failed |= bit_of(call->member); /* It may hold a message that will be delivered again. */
+        }
     } else if (outcome == CHECK_TXN_OK) {
         struct workload_call *held = check_workload_push(&reads->held);
         *held = *call;
         held->returned_ns = now;
         held->server = member != 0 ? member : call->member;
         call->arguments = call->result = NULL;
+    } else {
+        *check_workload_push(&reads->unanswered) = *call;
+        call->arguments = NULL;
     }
+}
+
+static void send_read(const struct check_final_reader *reader, enum check_workload kind, uint32_t member,
+                      const json_t *arguments)
+{
+    char *text = json_dumps(arguments, JSON_COMPACT);
+    const struct wire_request request = {.kind = WIRE_OPERATION,
+                                         .operation = {base_bytes_of(check_workload_kinds[kind].read),
+                                                       base_bytes_of(text)}};
+    reader->send(reader->context, 0, member, &request);
+    free(text);
 }
 
 static void read_member(struct check_workloads *workloads, enum check_workload kind,
@@ -40,19 +64,14 @@ static void read_member(struct check_workloads *workloads, enum check_workload k
 {
     struct workload *workload = &workloads->all[kind];
     const struct workload_kind *own = &check_workload_kinds[kind];
-    workload->reads.has_emptied = false;
     for (uint32_t first = 0; first < workload->key_count; first += own->keys_per_read) {
         uint32_t left = workload->key_count - first;
         json_t *value = check_workload_read_value(kind, workload->keys + first,
                                                   left < own->keys_per_read ? left : own->keys_per_read);
         json_t *arguments = json_pack("[o,{s:b,s:O*}]", value, "final", 1, "isolation", workload->isolation);
-        char *text = json_dumps(arguments, JSON_COMPACT);
-        const struct wire_request request = {.kind = WIRE_OPERATION,
-                                             .operation = {base_bytes_of(own->read), base_bytes_of(text)}};
         for (uint32_t i = 0; i < (kind == CHECK_QUEUES ? DEQUEUES_AT_ONCE : 1); i++) {
-            reader->send(reader->context, 0, workload->reads.member, &request);
+            send_read(reader, kind, workload->reads.member, arguments);
         }
-        free(text);
         json_decref(arguments);
     }
 }
@@ -130,6 +149,33 @@ static void end_round(struct check_workloads *workloads, enum check_workload kin
     check_workload_drop_calls(&reads->held);
 }
 
+/* Sends the next batch to the current member. Returns false if it has been read, or has failed. */
+static bool continue_member(struct check_workloads *workloads, enum check_workload kind, uint64_t now,
+                            const struct check_final_reader *reader)
+{
+    struct workload *workload = &workloads->all[kind];
+    struct workload_reads *reads = &workload->reads;
+    struct workload_calls unanswered = reads->unanswered;
+    bool is_done = kind == CHECK_QUEUES ? reads->emptied.count == workload->key_count : unanswered.count == 0;
+    reads->stalls = reads->has_answered ? 0 : reads->stalls + 1;
+    bool is_silent = reads->stalls == STALLS_MAX || (reads->stalls > 0 && reads->has_timed_out);
+    bool is_late = now - reads->began_ns > reader->limit_ns;
+    reads->unanswered = (struct workload_calls){0};
+    reads->has_answered = reads->has_timed_out = false;
+    if (!is_done && (is_silent || is_late)) {
+        reads->failed |= bit_of(reads->member);
+        is_done = true;
+    }
+    if (!is_done && kind == CHECK_QUEUES) {
+        read_member(workloads, kind, reader);
+    }
+    for (uint32_t slot = 0; !is_done && slot < unanswered.count; slot++) {
+        send_read(reader, kind, reads->member, unanswered.at[slot].arguments);
+    }
+    check_workload_drop_calls(&unanswered);
+    return !is_done;
+}
+
 /* Returns false once the workload has been read. */
 static bool continue_reads(struct check_workloads *workloads, enum check_workload kind, uint64_t now,
                            const struct check_final_reader *reader, bool may_begin_round)
@@ -147,14 +193,14 @@ static bool continue_reads(struct check_workloads *workloads, enum check_workloa
         reads->round_ns = now;
         reads->failed = 0;
     }
-    bool is_draining = kind == CHECK_QUEUES && reads->member != 0 &&
-                       !(reads->failed & bit_of(reads->member)) && !reads->has_emptied &&
-                       now - reads->began_ns <= reader->limit_ns;
-    if (!is_draining) {
-        do {
-            reads->member++;
-        } while (reads->member <= RAFT_MEMBERS_MAX && !(reader->members & bit_of(reads->member)));
+    if (reads->member != 0 && continue_member(workloads, kind, now, reader)) {
+        return true;
     }
+    do {
+        reads->member++;
+    } while (reads->member <= RAFT_MEMBERS_MAX && !(reader->members & bit_of(reads->member)));
+    reads->stalls = 0;
+    check_table_reset(&reads->emptied);
     if (reads->member <= RAFT_MEMBERS_MAX) {
         read_member(workloads, kind, reader);
         return true;

@@ -1,7 +1,7 @@
 /* The checkers of general operations: list-append transactions, logs, sets and queues.
  *
  * Their arguments are the JSON array [value, options], and their results are JSON. kinds.c has the functions.
- * An operation with any other function is ignored. */
+ * An operation with any other function is exempt. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_WORKLOADS_OPERATIONS_H
 #define SIM_CHECK_WORKLOADS_OPERATIONS_H
@@ -24,6 +24,8 @@ struct wire_request check_operation_probe(struct check *check, enum check_worklo
 /* Reads every replica in turn. Call it while none of its requests is in flight, until it returns false. */
 bool check_operations_read(struct check *check, uint64_t now, const struct check_final_reader *reader,
                            bool may_begin_round);
+/* Checks each history that has unchecked operations. */
+void check_operations_last_pass(struct check *check);
 void check_operations_end(struct check *check, uint64_t now);
 void check_operations_free(struct check *check);
 

@@ -1,4 +1,7 @@
-/* Records invocations and outcomes in the history of their workload. */
+/* Records invocations and outcomes in the history of their workload.
+ *
+ * A check reads the whole history, so it runs only when the history has grown by an eighth. All checks together then
+ * cost about nine times the last one. In return, whatever ends checking must call check_last_pass first. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/base/hash.h"
 #include "sim/check/workloads/state.h"
@@ -60,9 +63,11 @@ void check_operations_free(struct check *check)
         json_decref(workload->isolation);
         check_table_release(&workload->key_table);
         check_table_release(&workload->values);
+        check_table_release(&workload->reads.emptied);
         check_workload_drop_calls(&workload->reads.held);
+        check_workload_drop_calls(&workload->reads.unanswered);
         free(workload->keys);
-        free(workload->clients);
+        free(workload->ends);
     }
     check_workload_drop_calls(&workloads->calls);
     base_arena_release(&workloads->arena);
@@ -160,9 +165,16 @@ void check_workload_begin(struct check_workloads *workloads, struct workload_cal
     struct workload_steps steps = check_workload_steps(workloads, &invocation);
     note_keys(workload, steps);
     call->slot = check_txns_invoke(workload->txns, &start, steps.at, steps.count);
-    workload->clients =
-        grow(workload->clients, &workload->client_capacity, call->slot + 1, sizeof *workload->clients);
-    workload->clients[call->slot] = call->client;
+    workload->ends = grow(workload->ends, &workload->end_capacity, call->slot + 1, sizeof *workload->ends);
+    workload->ends[call->slot] = (struct workload_ends){.client = call->client};
+}
+
+static void record_in_ledger(struct check *check, enum check_exemption exemption)
+{
+    check_ledger_record(check, CHECK_ACCOUNT_WORKLOADS);
+    if (exemption != CHECK_EXEMPT_NONE) {
+        check_ledger_settle(check, CHECK_ACCOUNT_WORKLOADS, exemption, 1);
+    }
 }
 
 void check_workload_complete(struct check_workloads *workloads, const struct workload_call *call,
@@ -180,16 +192,25 @@ void check_workload_complete(struct check_workloads *workloads, const struct wor
         char name[16];
         (void)snprintf(name, sizeof name, "m%" PRIu32, member);
         check_txns_set_member(workload->txns, call->slot, name);
+        workload->ends[call->slot].member = member;
     }
     check_txns_complete(workload->txns, call->slot, outcome, now, steps.at, steps.count);
     workloads->sessions[call->session].is_idle = outcome != CHECK_TXN_UNKNOWN;
     workload->completed_count++;
+    if (now > workload->completed_ns) {
+        workload->completed_ns = now;
+    }
+    if (outcome != CHECK_TXN_UNKNOWN) {
+        record_in_ledger(workloads->check,
+                         check_workload_exemption(workloads->check, call->function->workload));
+    }
 }
 
 static void open_workload(struct check_workloads *workloads, enum check_workload kind)
 {
     struct workload *workload = &workloads->all[kind];
     bool is_linearizable = (workloads->check->plan.running & CHECK_BIT(HISTORY)) != 0;
+    workload->options.is_growing = true;
     workload->txns = check_txns_new(check_workload_kinds[kind].model);
     if (kind == CHECK_LISTS || is_linearizable) {
         /* A scenario's transactions name their own level. The probe does not. */
@@ -256,6 +277,9 @@ void check_operation_returned(struct check *check, uint64_t now, uint64_t call, 
         slot++;
     }
     if (!workloads || slot == workloads->calls.count) {
+        if (!is_unknown) {
+            record_in_ledger(check, CHECK_EXEMPT_CUSTOM);
+        }
         return;
     }
     struct workload_call own = workloads->calls.at[slot];

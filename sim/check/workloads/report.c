@@ -1,6 +1,6 @@
-/* Checks a workload's history, and reports its anomalies. A message starts with the class, which so becomes the
- * signature. */
+/* Checks a workload's history, and reports its anomalies. The class of an anomaly is the rule of its finding. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/finding/finding.h"
 #include "sim/check/generations.h"
 #include "sim/check/signature.h"
 #include "sim/check/workloads/state.h"
@@ -13,33 +13,39 @@ enum { PARTIES_MAX = 16 };
 static_assert(CHECK_ANOMALY_COUNT <= 64, "known_classes has a bit for each class");
 
 /* Data that a scenario gives up on purpose would look like any anomaly. */
-static const char *why_unchecked(const struct check *check)
+enum check_exemption check_workload_exemption(const struct check *check, enum check_workload workload)
 {
+    if (!((check->plan.running & ~check->muted) >> check_workload_kinds[workload].checker & 1)) {
+        return CHECK_EXEMPT_DISABLED;
+    }
     for (uint32_t number = 0; check->options.is_lossy && number < check->member_capacity; number++) {
         if (check->members[number] && check->members[number]->incarnation > 1) {
-            return "the scenario permits data loss, so operations after a restart are unchecked";
+            return CHECK_EXEMPT_DATA_LOSS;
         }
     }
     bool is_restored = check->generations && check->generations->newest > 0;
     for (uint32_t slot = 0; slot < check->cluster_count; slot++) {
         is_restored |= check->clusters[slot]->parent != NULL;
     }
-    return is_restored ? "a restore or forced restart began a new history, whose operations are unchecked"
-                       : NULL;
+    return is_restored ? CHECK_EXEMPT_NEW_HISTORY : CHECK_EXEMPT_NONE;
 }
 
 bool check_workload_is_checked(const struct check_workloads *workloads, enum check_workload workload)
 {
     struct check *check = workloads->check;
     uint64_t checker = UINT64_C(1) << check_workload_kinds[workload].checker;
-    if (!workloads->all[workload].txns || check->is_violated ||
-        !(check->plan.running & ~check->muted & checker)) {
+    if (!workloads->all[workload].txns || check->is_violated) {
         return false;
     }
-    if (why_unchecked(check)) {
-        check_limit(check, CHECK_LIMIT_EVIDENCE, checker, "%s", why_unchecked(check));
+    enum check_exemption exemption = check_workload_exemption(check, workload);
+    if (exemption == CHECK_EXEMPT_DATA_LOSS) {
+        check_limit(check, CHECK_LIMIT_EVIDENCE, checker,
+                    "the scenario permits data loss, so operations after a restart are unchecked");
+    } else if (exemption == CHECK_EXEMPT_NEW_HISTORY) {
+        check_limit(check, CHECK_LIMIT_EVIDENCE, checker,
+                    "a restore or forced restart began a new history, whose operations are unchecked");
     }
-    return !why_unchecked(check);
+    return exemption == CHECK_EXEMPT_NONE;
 }
 
 static void keep_lines(struct check_workloads *workloads, const struct workload *workload,
@@ -55,7 +61,7 @@ static void keep_lines(struct check_workloads *workloads, const struct workload 
         const struct check_party *next = &anomaly->parties[(i % count + 1) % anomaly->party_count];
         struct check_anomaly_line *line = &workloads->lines[workloads->line_count++];
         *line = (struct check_anomaly_line){.call = party->id,
-                                            .client = workload->clients[party->slot],
+                                            .client = workload->ends[party->slot].client,
                                             .party = i % count + 1,
                                             .is_edge = i >= count};
         if (line->is_edge) {
@@ -69,20 +75,47 @@ static void keep_lines(struct check_workloads *workloads, const struct workload 
     }
 }
 
+static void add_party(struct check_finding *finding, const struct workload *workload,
+                      const struct check_party *party)
+{
+    struct check_witness operation = {.client = workload->ends[party->slot].client,
+                                      .member = workload->ends[party->slot].member,
+                                      .sent_ns = party->invoked_ns,
+                                      .outcome = party->outcome,
+                                      .text = party->steps,
+                                      .id = party->id,
+                                      .edge = party->edge};
+    if (party->outcome != CHECK_TXN_UNKNOWN) {
+        operation.returned_ns = party->completed_ns;
+    }
+    if (party->edge != CHECK_EDGE_NONE) {
+        operation.label = party->label;
+        operation.reason = party->reason;
+    }
+    check_finding_witness(finding, operation);
+}
+
 static void report(struct check_workloads *workloads, enum check_workload kind,
                    const struct check_anomaly *anomaly, uint64_t now)
 {
     struct check *check = workloads->check;
     struct workload *workload = &workloads->all[kind];
     bool is_first = !check_first_known(check);
-    uint32_t client = anomaly->party_count > 0 ? workload->clients[anomaly->parties[0].slot] : 0;
-    int room = (int)(sizeof check->violation.sentence - sizeof "…; note: " - strlen(check->damage));
-    bool is_cut = strlen(anomaly->message) > (size_t)room;
-    while (is_cut && anomaly->message[room] != ' ' && room > 0) {
-        room--;
+    uint32_t client = anomaly->party_count > 0 ? workload->ends[anomaly->parties[0].slot].client : 0;
+    const char *rule = check_anomaly_name(anomaly->kind);
+    struct check_finding *finding = check_finding_new(check_workload_kinds[kind].checker, now, client, rule);
+    finding->detail = check_finding_text(finding, "%s", anomaly->message + strlen(rule));
+    for (uint32_t i = 0; i < anomaly->party_count; i++) {
+        add_party(finding, workload, &anomaly->parties[i]);
     }
-    check_violate(check, check_workload_kinds[kind].checker, now, client, "%.*s%s%s%s", room,
-                  anomaly->message, is_cut ? "…" : "", check->damage[0] ? "; note: " : "", check->damage);
+    for (uint32_t i = 0; i < anomaly->key_count; i++) {
+        check_finding_bytes(finding, "keys", CHECK_OPERAND_TEXT,
+                            base_bytes_of(check_finding_text(finding, "%" PRId64, anomaly->keys[i])));
+    }
+    if (check->damage[0] != '\0') {
+        check_finding_note(finding, "%s", check->damage);
+    }
+    check_report(check, finding);
     workload->known_classes |= UINT64_C(1) << anomaly->kind; /* Otherwise the run ends here. */
     if (check->is_violated || is_first) {
         workloads->violated = workload;
@@ -115,6 +148,14 @@ void check_workload_check(struct check_workloads *workloads, enum check_workload
             report(workloads, kind, &found.all[i], now);
         }
     }
+    bool is_undecided =
+        found.verdict == CHECK_TXN_NOT_JUDGED && found.evidence_count > 0; /* A search ran out. */
+    if (found.verdict != CHECK_TXN_MALFORMED && !is_undecided) {
+        uint32_t count = found.ok_count + found.failed_count;
+        check_ledger_settle(check, CHECK_ACCOUNT_WORKLOADS, CHECK_EXEMPT_NONE,
+                            count - workload->settled_count);
+        workload->settled_count = count;
+    }
     if (is_last && !check->inconclusive &&
         (found.verdict == CHECK_TXN_NOT_JUDGED || found.verdict == CHECK_TXN_MALFORMED)) {
         if (check->options.is_exceeded && found.verdict == CHECK_TXN_NOT_JUDGED) {
@@ -132,6 +173,26 @@ void check_workload_check(struct check_workloads *workloads, enum check_workload
     check_anomalies_release(&found);
 }
 
+/* No later operation will show whether a message that a queue has skipped is lost. */
+static void check_whole(struct check_workloads *workloads, enum check_workload kind, uint64_t now,
+                        bool is_last)
+{
+    struct workload *workload = &workloads->all[kind];
+    workload->options.is_growing = false;
+    workload->passed_count = workload->completed_count;
+    check_workload_check(workloads, kind, now, is_last);
+}
+
+void check_operations_last_pass(struct check *check)
+{
+    for (int kind = 0; check->workloads && kind < CHECK_WORKLOAD_COUNT; kind++) {
+        const struct workload *workload = &check->workloads->all[kind];
+        if (workload->passed_count != workload->completed_count) {
+            check_whole(check->workloads, (enum check_workload)kind, workload->completed_ns, false);
+        }
+    }
+}
+
 void check_operations_end(struct check *check, uint64_t now)
 {
     struct check_workloads *workloads = check->workloads;
@@ -141,7 +202,7 @@ void check_operations_end(struct check *check, uint64_t now)
     workloads->has_ended = true;
     for (int i = 0; i < CHECK_WORKLOAD_COUNT; i++) {
         enum check_workload kind = (enum check_workload)i;
-        check_workload_check(workloads, kind, now, true);
+        check_whole(workloads, kind, now, true);
         if (workloads->all[kind].reads.is_over || workloads->all[kind].key_count == 0 ||
             !check_workload_is_checked(workloads, kind)) {
             continue;

@@ -7,6 +7,7 @@
 #define SIM_CHECK_WORKLOADS_STATE_H
 
 #include "core/base/arena.h"
+#include "sim/check/ledger.h"
 #include "sim/check/models/models.h"
 #include "sim/check/state.h"
 #include "sim/check/workloads/operations.h"
@@ -61,6 +62,12 @@ struct workload_session {
     bool is_idle;
 };
 
+/* The machines of an operation. */
+struct workload_ends {
+    uint32_t client;
+    uint32_t member; /* 0 if not known. */
+};
+
 struct workload_reads {
     bool has_begun;
     bool is_over;
@@ -68,7 +75,11 @@ struct workload_reads {
     uint64_t round_ns;
     uint32_t member;  /* Who is being read; 0 between rounds. */
     uint64_t failed;  /* Members, in this round. */
-    bool has_emptied; /* A dequeue on `member` has found nothing. */
+    struct check_table emptied;       /* The queues in which a dequeue on `member` has found nothing. */
+    bool has_answered;                /* A read of the latest batch has succeeded. */
+    bool has_timed_out;               /* One has an unknown outcome. */
+    uint32_t stalls;                  /* Batches in a row without a success. */
+    struct workload_calls unanswered; /* Of the latest batch. */
     struct workload_calls held;
 };
 
@@ -82,10 +93,13 @@ struct workload {
     /* The values that were acknowledged or read, and that no dequeue has returned. */
     struct check_table values;
     uint32_t value_count;
-    uint32_t *clients; /* By slot. */
-    uint32_t client_capacity;
+    struct workload_ends *ends; /* By slot. */
+    uint32_t end_capacity;
     uint32_t completed_count;
     uint32_t checked_count;
+    uint32_t settled_count; /* Operations that the ledger has as checked. */
+    uint32_t passed_count;  /* completed_count at the last check that assumed no further operations. */
+    uint64_t completed_ns;  /* Of the latest operation. */
     uint64_t known_classes;
     struct workload_reads reads;
 };
@@ -127,6 +141,7 @@ void check_workload_complete(struct check_workloads *workloads, const struct wor
                              uint32_t member, enum check_txn_outcome outcome, uint64_t now);
 
 /* report.c */
+enum check_exemption check_workload_exemption(const struct check *check, enum check_workload workload);
 bool check_workload_is_checked(const struct check_workloads *workloads, enum check_workload workload);
 void check_workload_check(struct check_workloads *workloads, enum check_workload workload, uint64_t now,
                           bool is_last);

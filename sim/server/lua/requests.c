@@ -1,6 +1,7 @@
 /* Maps the built-in client's requests to a driver's operations, and results back. Replies carry no
  * revision, so the checkers treat each key as a register. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/client/swap.h"
 #include "sim/server/lua/lua_driver.h"
 
 static void set_bytes(lua_State *lua, const char *name, struct base_bytes bytes)
@@ -15,25 +16,12 @@ static void set_integer(lua_State *lua, const char *name, int64_t number)
     lua_setfield(lua, -2, name);
 }
 
-static bool is_swap(const struct kv_txn *txn)
-{
-    if (txn->compare_count != 1 || txn->success_count != 1 || txn->failure_count != 0) {
-        return false;
-    }
-    const struct kv_compare *compare = txn->compares;
-    const struct kv_op *put = txn->success;
-    bool wants_absence = compare->target != KV_COMPARE_LEASE && compare->number == 0;
-    return compare->relation == KV_EQUAL && compare->range_end.size == 0 &&
-           (compare->target == KV_COMPARE_VALUE || wants_absence) && put->kind == KV_PUT && put->flags == 0 &&
-           put->lease == 0 && base_bytes_equal(compare->key, put->key);
-}
-
 /* Sets the operands. Returns the operation's name, or a description of what no driver can do. */
 static const char *describe_op(lua_State *lua, const struct kv_op *op)
 {
     static const char *const names[] = {[KV_RANGE] = "get", [KV_PUT] = "put", [KV_DELETE_RANGE] = "delete"};
     if (op->kind == KV_TXN) {
-        if (!is_swap(op->txn)) {
+        if (!check_op_is_swap(op)) {
             return "locks or transactions other than a compare-and-swap of one key";
         }
         if (op->txn->compares->target == KV_COMPARE_VALUE) {

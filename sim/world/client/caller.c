@@ -7,6 +7,7 @@
 #include "sim/world/inside.h"
 
 #include "sim/base/memory.h"
+#include "sim/check/client/other_clients.h"
 #include "sim/check/workloads/operations.h"
 #include "sim/world/client/final_reads.h"
 #include "sim/world/client/operation.h"
@@ -35,6 +36,27 @@ static bool lives_there(const struct sim_machine *machine, uint32_t endpoint)
            sim_machine_at(machine->world, member)->address == machine->as_client.endpoint_addresses[endpoint];
 }
 
+static void record_attempt(const struct sim_machine *machine, const struct wire_message *message)
+{
+    const struct sim_recorder *recorder = &machine->world->recorder;
+    if (!recorder->attempt) {
+        return;
+    }
+    struct sim_attempt attempt = {.time_ns = machine->world->now_ns,
+                                  .client = machine->number,
+                                  .message = message};
+    uint64_t own =
+        message->kind == WIRE_REQUEST ? client_call_of(machine->as_client.client, message->request.id) : 0;
+    for (uint32_t slot = 0; own != 0 && slot < machine->as_client.call_count; slot++) {
+        const struct sim_call *call = &machine->as_client.calls[slot];
+        /* A call that is sent at once has not been given the client's number yet. */
+        if (call->call == own || (call->call == 0 && attempt.call == 0)) {
+            attempt.call = call->number;
+        }
+    }
+    recorder->attempt(recorder->attempt_context, &attempt);
+}
+
 static void client_send(void *context, uint32_t endpoint, uint64_t connection,
                         const struct wire_message *message)
 {
@@ -56,6 +78,7 @@ static void client_send(void *context, uint32_t endpoint, uint64_t connection,
         check_deserted(world->check, world->now_ns, member, machine->number,
                        world->now_ns - machine->as_client.notice_ns);
     }
+    record_attempt(machine, message);
     check_client_sent(world->check, world->now_ns, machine->number, member, connection, message);
     if (world->plant) {
         plant_sent(world->plant, machine->number, connection, message);
@@ -632,6 +655,8 @@ void sim_client_arrive(struct sim_machine *machine, const struct sim_frame *fram
     }
     uint64_t local_ns = sim_machine_now(machine);
     if (frame->is_reset) {
+        check_client_disconnected(machine->world->check, machine->world->now_ns, machine->number,
+                                  frame->connection);
         client_reset(machine->as_client.client, local_ns, endpoint, frame->connection);
         return;
     }
@@ -640,6 +665,7 @@ void sim_client_arrive(struct sim_machine *machine, const struct sim_frame *fram
         plant ? plant_received(plant, machine->number, frame->from, frame->connection, frame->message)
               : frame->message;
     if (message) {
+        record_attempt(machine, message);
         check_client_received(machine->world->check, machine->world->now_ns, machine->number, message);
         client_receive(machine->as_client.client, local_ns, endpoint, frame->connection, message);
     }
