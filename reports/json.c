@@ -39,14 +39,14 @@
 #include "reports/report.h"
 #include "reports/text.h"
 #include "sim/campaign/checkers.h"
+#include "sim/campaign/claims.h"
 #include "sim/campaign/counts.h"
+#include "sim/campaign/finding_json.h"
+#include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/memory.h"
-#include "sim/world/plant/kinds.h"
-#include "sim/campaign/claims.h"
-#include "sim/campaign/findings.h"
 #include "sim/campaign/print.h"
-#include "sim/script/catalogue/note.h"
+#include "sim/world/plant/kinds.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -212,6 +212,18 @@ static json_t *lines(const char *all)
     return list;
 }
 
+/* A finding without a rule would only repeat its sentence. */
+static void add_record(json_t *object, const struct check_finding *finding)
+{
+    if (finding && finding->rule) {
+        char *encoded = campaign_finding_encode(finding);
+        json_t *record = json_loads(encoded, 0, NULL);
+        (void)json_object_del(record, "released");
+        json_object_set_new(object, "finding", record);
+        free(encoded);
+    }
+}
+
 static json_t *failures(const struct campaign *campaign, const struct campaign_tally *tally)
 {
     json_t *all = json_array();
@@ -228,9 +240,14 @@ static json_t *failures(const struct campaign *campaign, const struct campaign_t
         json_object_set_new(one, "sentence", text(failure->sentence));
         if (has_judge) {
             char signature[CHECK_SIGNATURE_MAX];
-            check_signature(failure->judge, failure->sentence, signature);
+            if (failure->finding) {
+                check_finding_signature(failure->finding, signature);
+            } else {
+                check_signature(failure->judge, failure->sentence, signature);
+            }
             json_object_set_new(one, "signature", text(signature));
         }
+        add_record(one, failure->finding);
         json_object_set_new(one, "drawn", text(failure->drawn ? failure->drawn : ""));
         json_object_set_new(one, "replay",
                             own_text(report_text_replay(campaign, tally->scenario, failure->seed)));
@@ -445,14 +462,15 @@ static json_t *claims_of(const struct campaign *campaign)
     return all;
 }
 
-static void add_bug(json_t *finding, const char *sentence)
+static void add_bug(json_t *finding, const struct check_bug *bug)
 {
-    struct script_bug bug;
-    if (script_bug_read(sentence, &bug)) {
+    if (bug->id) {
         json_object_set_new(finding, "bug",
-                            json_pack("{sososo}", "id", text(bug.id), "title", text(bug.title), "fix", text(bug.fix)));
-    } else if (script_bug_resembled(sentence)) {
-        json_object_set_new(finding, "resembles", text(script_bug_resembled(sentence)));
+                            json_pack("{sososo}", "id", text(bug->id), "title",
+                                      text(bug->title ? bug->title : ""), "fix",
+                                      text(bug->fix ? bug->fix : "")));
+    } else if (bug->resembles) {
+        json_object_set_new(finding, "resembles", text(bug->resembles));
     }
 }
 
@@ -467,13 +485,17 @@ static json_t *findings_of(const struct campaign *campaign)
         json_object_set_new(one, "signature", text(finding->signature));
         json_object_set_new(one, "checker", text(check_info(finding->violation.judge)->name));
         json_object_set_new(one, "known", json_boolean(finding->is_known));
-        add_bug(one, finding->violation.sentence);
+        if (finding->is_known_loosely) {
+            json_object_set_new(one, "known_by_old_signature", json_true());
+        }
+        add_bug(one, &finding->record->bug);
         json_object_set_new(one, "count", number(finding->count));
         json_object_set_new(one, "file", text(finding->scenario->file));
         json_object_set_new(one, "scenario", text(finding->scenario->name));
         json_object_set_new(one, "seed", number(finding->seed));
         json_object_set_new(one, "time_ns", number(finding->violation.time_ns));
         json_object_set_new(one, "sentence", text(finding->violation.sentence));
+        add_record(one, finding->record);
         json_object_set_new(one, "replay",
                             own_text(report_text_replay(campaign, finding->scenario, finding->seed)));
         json_array_append_new(all, one);

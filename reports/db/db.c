@@ -10,6 +10,7 @@
 #include "reports/db/db_state.h"
 #include "reports/report.h"
 #include "reports/write_error.h"
+#include "sim/campaign/finding_json.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/statistics/grid.h"
 #include "sim/campaign/workers/pool.h"
@@ -36,6 +37,7 @@ static const char *const statements[DB_STATEMENTS] = {
     [DB_PUT_MARKS] = "INSERT OR REPLACE INTO marks VALUES(?,?,?)",
     [DB_PUT_COVERAGE] = "INSERT OR REPLACE INTO coverage VALUES(?,?,?)",
     [DB_PUT_LIMIT] = "INSERT OR REPLACE INTO limitation VALUES(?,?,?,?,?,?,?)",
+    [DB_PUT_FINDING] = "INSERT OR REPLACE INTO finding VALUES(?,?,?)",
     [DB_PUT_LOG] = "INSERT OR REPLACE INTO log VALUES(?,?,?)",
     [DB_PUT_STACKS] = "INSERT OR REPLACE INTO stacks VALUES(?,?,?)",
     [DB_PUT_DIAGRAM] = "INSERT OR REPLACE INTO diagram VALUES(?,?,?)",
@@ -372,6 +374,9 @@ void report_db_put_run(struct report_db *db, const struct script_scenario *scena
     put_lists(db, id, seed, result);
     put_word(db, DB_PUT_INPUTS, id, seed, outcome->inputs);
     put_word(db, DB_PUT_MARKS, id, seed, outcome->marks[0] != '\0' ? outcome->marks : NULL);
+    char *finding = campaign_finding_encode(outcome->finding);
+    put_word(db, DB_PUT_FINDING, id, seed, finding);
+    free(finding);
     put_word(db, DB_PUT_LOG, id, seed, outcome->log);
     put_coverage(db, id, seed, outcome->coverage);
 }

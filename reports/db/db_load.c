@@ -13,7 +13,7 @@
 #include "reports/scripts.h"
 #include "sim/campaign/known.h"
 #include "sim/campaign/memory.h"
-#include "sim/script/catalogue/note.h"
+#include "sim/check/signature.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -256,7 +256,8 @@ static void load_own_known(struct report_loaded *all)
     char *path = report_db_next(row) ? report_db_text(row, 0) : NULL;
     char error[REPORT_TEXT_MAX];
     struct stat facts;
-    if (path && (strcmp(path, SCRIPT_KNOWN_SHIPPED) == 0 || (stat(path, &facts) == 0 && S_ISREG(facts.st_mode)))) {
+    if (path &&
+        (strcmp(path, CHECK_KNOWN_SHIPPED) == 0 || (stat(path, &facts) == 0 && S_ISREG(facts.st_mode)))) {
         (void)campaign_known_read(path, &all->known, error, sizeof error);
     }
     free(path);

@@ -6,6 +6,7 @@
 #include "reports/db/db_functions.h"
 #include "reports/db/db_state.h"
 #include "reports/write_error.h"
+#include "sim/campaign/finding_json.h"
 #include "sim/campaign/look.h"
 #include "sim/check/signature.h"
 
@@ -35,6 +36,7 @@ static const char superseding[] =
                 "DELETE FROM main.drawn WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.inputs WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.marks WHERE (scenario, seed) IN superseded;"
+                "DELETE FROM main.finding WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.log WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.stacks WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.diagram WHERE (scenario, seed) IN superseded;"
@@ -72,19 +74,28 @@ static const struct {
               " FROM other.drawn JOIN same ON scenario = old;"},
     {"limitation", "INSERT OR IGNORE INTO limitation SELECT new, seed, place, kind, checkers, count, text"
                    " FROM other.limitation JOIN same ON scenario = old;"},
-    {"marks", "INSERT OR IGNORE INTO marks SELECT new, seed, word FROM other.marks JOIN same ON scenario = old;"},
-    {"inputs", "INSERT OR IGNORE INTO inputs SELECT new, seed, word FROM other.inputs JOIN same ON scenario = old;"},
+    {"marks",
+     "INSERT OR IGNORE INTO marks SELECT new, seed, word FROM other.marks JOIN same ON scenario = old;"},
+    {"inputs",
+     "INSERT OR IGNORE INTO inputs SELECT new, seed, word FROM other.inputs JOIN same ON scenario = old;"},
     {"log", "INSERT OR IGNORE INTO log SELECT new, seed, text FROM other.log JOIN same ON scenario = old;"},
-    {"stacks", "INSERT OR IGNORE INTO stacks SELECT new, seed, text FROM other.stacks JOIN same ON scenario = old;"},
-    {"diagram", "INSERT OR IGNORE INTO diagram SELECT new, seed, json FROM other.diagram JOIN same ON scenario = old;"},
-    {"covered", "INSERT OR IGNORE INTO covered SELECT new, seed FROM other.covered JOIN same ON scenario = old;"},
+    {"finding", "INSERT OR IGNORE INTO finding SELECT new, seed, json FROM other.finding"
+                " JOIN other.run AS theirs USING(scenario, seed) JOIN same ON scenario = old"
+                " WHERE theirs.sentence = (SELECT ours.sentence FROM main.run AS ours"
+                " WHERE ours.scenario = new AND ours.seed = theirs.seed);"},
+    {"stacks",
+     "INSERT OR IGNORE INTO stacks SELECT new, seed, text FROM other.stacks JOIN same ON scenario = old;"},
+    {"diagram",
+     "INSERT OR IGNORE INTO diagram SELECT new, seed, json FROM other.diagram JOIN same ON scenario = old;"},
+    {"covered",
+     "INSERT OR IGNORE INTO covered SELECT new, seed FROM other.covered JOIN same ON scenario = old;"},
     {"coverage",
      "INSERT OR IGNORE INTO coverage SELECT new, seed, counts FROM other.coverage"
      " JOIN same ON scenario = old"
      " WHERE EXISTS (SELECT 1 FROM other.about AS theirs JOIN main.about AS ours USING(name, value)"
      " WHERE name = 'coverage');"},
-    {"function",
-     REPORT_DB_FUNCTION_TABLE "INSERT INTO main.function SELECT * FROM other.function WHERE 1" REPORT_DB_FUNCTION_CONFLICT},
+    {"function", REPORT_DB_FUNCTION_TABLE
+     "INSERT INTO main.function SELECT * FROM other.function WHERE 1" REPORT_DB_FUNCTION_CONFLICT},
     {"part", "INSERT OR IGNORE INTO part SELECT * FROM other.part;"
              "UPDATE part SET state = 'done' WHERE id IN (SELECT id FROM other.part WHERE state = 'done');"
              "INSERT OR IGNORE INTO asked SELECT * FROM other.asked;"
@@ -104,8 +115,9 @@ static const char settling[] =
     "DELETE FROM event WHERE (scenario, seed) IN (SELECT scenario, seed FROM"
     " (SELECT scenario, seed, row_number() OVER (PARTITION BY scenario ORDER BY seed) AS place"
     " FROM (SELECT DISTINCT scenario, seed FROM event)) WHERE place > %d)"
-    " AND (scenario, seed) NOT IN (SELECT scenario, min(seed) FROM run WHERE verdict = 1"
-    " GROUP BY scenario, signature(judge, sentence));"
+    " AND (scenario, seed) NOT IN (SELECT scenario, min(seed) FROM run"
+    " LEFT JOIN finding USING(scenario, seed) WHERE verdict = 1"
+    " GROUP BY scenario, signature(judge, sentence, json));"
     "CREATE TEMP TABLE whole AS SELECT campaign, shards, min(id) AS old, substr(campaign, 1, 16) || ' 1/1' "
     "AS new"
     " FROM part GROUP BY campaign, shards HAVING count(*) = shards AND min(state = 'done') AND"
@@ -135,11 +147,16 @@ static void signature_of(sqlite3_context *context, int count, sqlite3_value **va
     const char *checker = (const char *)sqlite3_value_text(values[0]);
     const char *sentence = (const char *)sqlite3_value_text(values[1]);
     (void)count;
-    for (int i = 0; checker && sentence && i < CHECK_COUNT; i++) {
+    struct check_finding *finding = campaign_finding_decode((const char *)sqlite3_value_text(values[2]));
+    if (finding) {
+        check_finding_signature(finding, signature);
+    }
+    for (int i = 0; !finding && checker && sentence && i < CHECK_COUNT; i++) {
         if (strcmp(check_info((enum check_judge)i)->name, checker) == 0) {
             check_signature((enum check_judge)i, sentence, signature);
         }
     }
+    check_finding_free(finding);
     sqlite3_result_text(context, signature, -1, SQLITE_TRANSIENT);
 }
 
@@ -148,7 +165,8 @@ void report_db_settle(struct report_db *db)
     char text[sizeof settling + 16];
     (void)snprintf(text, sizeof text, settling, (int)CAMPAIGN_LOOKS_MAX);
     /* The first failure of each signature keeps its timeline, however many others precede it. */
-    report_db_check(db, sqlite3_create_function(db->handle, "signature", 2, SQLITE_UTF8, NULL, signature_of, NULL, NULL));
+    report_db_check(db, sqlite3_create_function(db->handle, "signature", 3, SQLITE_UTF8, NULL, signature_of,
+                                                NULL, NULL));
     report_db_execute(db, "BEGIN");
     report_db_execute(db, text);
     report_db_put_views(db);

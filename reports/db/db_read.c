@@ -3,6 +3,7 @@
 
 #include "reports/db/db_checkers.h"
 #include "reports/db/db_coverage.h"
+#include "sim/campaign/finding_json.h"
 #include "sim/campaign/memory.h"
 
 #include <stdio.h>
@@ -72,6 +73,8 @@ void report_db_reader_init(struct report_db_reader *reader, sqlite3 *handle)
         [DB_MARKS] =
             "SELECT seed, word FROM marks WHERE scenario = ? AND seed >= ? AND seed <= ? ORDER BY seed",
         [DB_LOG] = "SELECT seed, text FROM log WHERE scenario = ? AND seed >= ? AND seed <= ? ORDER BY seed",
+        [DB_FINDING] =
+            "SELECT seed, json FROM finding WHERE scenario = ? AND seed >= ? AND seed <= ? ORDER BY seed",
         [DB_INPUTS] = "SELECT seed, word FROM inputs WHERE scenario = ? AND seed >= ? AND seed <= ?"
                       " ORDER BY seed",
         [DB_COVERAGE] = "SELECT seed, counts FROM coverage WHERE scenario = ? AND seed >= ? AND seed <= ?"
@@ -227,6 +230,10 @@ static void read_lists(struct report_db_reader *reader, sqlite3_int64 seed, stru
     while ((row = take(reader, DB_LOG, seed, &is_taken)) != NULL) {
         free_text(outcome->log);
         outcome->log = report_db_text(row, 1);
+    }
+    while ((row = take(reader, DB_FINDING, seed, &is_taken)) != NULL) {
+        check_finding_free(outcome->finding);
+        outcome->finding = campaign_finding_decode((const char *)sqlite3_column_text(row, 1));
     }
     while ((row = take(reader, DB_MARKS, seed, &is_taken)) != NULL) {
         char *marks = report_db_text(row, 1);

@@ -30,6 +30,7 @@ enum report_db_list {
     DB_INPUTS,
     DB_MARKS,
     DB_LOG,
+    DB_FINDING,
     DB_LISTS
 };
 

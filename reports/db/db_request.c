@@ -228,7 +228,8 @@ void report_db_put_plan(struct report_db *db, const struct campaign_plan *plan,
  * of worker.c, watchdog.c and linux_process_lost, which released versions stored too. */
 static void forget_killed_runs(struct report_db *db)
 {
-    static const char *const tables[] = {"metric", "sometimes", "drawn", "coverage", "limitation", "run"};
+    static const char *const tables[] = {"metric",     "sometimes", "drawn", "coverage",
+                                         "limitation", "finding",   "run"};
     for (size_t i = 0; i < sizeof tables / sizeof tables[0]; i++) {
         char text[512];
         (void)snprintf(

@@ -23,6 +23,7 @@ enum report_db_statement {
     DB_PUT_COVERAGE,
     DB_FIND_SCENARIO,
     DB_PUT_LIMIT,
+    DB_PUT_FINDING,
     DB_PUT_LOG,
     DB_PUT_DIAGRAM,
     DB_PUT_STACKS,

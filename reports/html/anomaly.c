@@ -1,136 +1,93 @@
-/* The rows are "T1 on m2: STEPS" for each transaction, and "T1 → T3 (LABEL): REASON" for each edge of a cycle. */
+/* Draws an anomaly from its finding's witness. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "reports/html/anomaly.h"
 
 #include "reports/text.h"
 #include "sim/campaign/memory.h"
+#include "sim/check/finding/prose.h"
 #include "sim/check/models/models.h"
+#include "sim/world/options.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define ARROW " → T"
+static char *clean(const char *text)
+{
+    return report_text_clean(text ? text : "");
+}
 
-/* A row that has been cut into its parts. */
-struct row {
-    char *text;
+static struct check_party party_of(const struct check_witness *operation)
+{
     char client[24];
-    struct check_party party;
-    bool is_edge;
-};
-
-static char nothing[] = "";
-
-static char *cut(char *text, const char *separator)
-{
-    char *at = strstr(text, separator);
-    if (!at) {
-        return NULL;
+    char member[24] = "";
+    (void)snprintf(client, sizeof client, "client %" PRIu32, sim_client_number(operation->client));
+    if (operation->member != 0) {
+        (void)snprintf(member, sizeof member, "m%" PRIu32, operation->member);
     }
-    *at = '\0';
-    return at + strlen(separator);
+    return (struct check_party){.id = operation->id,
+                                .client = clean(client),
+                                .member = clean(member),
+                                .steps = clean(operation->text),
+                                .outcome = operation->outcome,
+                                .edge = operation->label ? operation->edge : CHECK_EDGE_NONE,
+                                .label = clean(operation->label),
+                                .reason = clean(operation->reason)};
 }
 
-static bool read_row(const struct campaign_event *event, struct row *row)
-{
-    char *head = NULL;
-    *row = (struct row){.text = report_text_clean(event->text)};
-    if (row->text[0] != 'T') {
-        return false;
-    }
-    row->party = (struct check_party){.id = strtoull(row->text + 1, &head, 10),
-                                      .client = row->client,
-                                      .member = nothing,
-                                      .edge = CHECK_EDGE_NONE,
-                                      .label = nothing,
-                                      .reason = nothing};
-    row->is_edge = strncmp(head, ARROW, strlen(ARROW)) == 0;
-    char *rest = cut(head, row->is_edge ? "): " : ": ");
-    char *detail = cut(head, row->is_edge ? " (" : " on ");
-    if (!rest || (row->is_edge && !detail)) {
-        return false;
-    }
-    if (row->is_edge) {
-        row->party.label = detail;
-        row->party.reason = rest;
-        return true;
-    }
-    (void)cut(rest, ", took ");
-    (void)snprintf(row->client, sizeof row->client, "client %.15s",
-                   event->member + (event->member[0] != '\0'));
-    row->party.member = detail ? detail : nothing;
-    row->party.steps = rest;
-    return true;
-}
-
-static struct check_party with_edge(struct check_party party, const struct check_party *edge)
-{
-    party.label = edge->label;
-    party.reason = edge->reason;
-    for (int kind = 0; kind < CHECK_EDGE_NONE; kind++) {
-        const char *name = check_edge_name((enum check_edge_kind)kind);
-        party.edge = strncmp(edge->label, name, strlen(name)) == 0 ? (enum check_edge_kind)kind : party.edge;
-    }
-    return party;
-}
-
-/* The edges give the order of a cycle. */
-static void collect_parties(const struct row *rows, size_t count, struct check_anomaly *anomaly)
-{
-    for (size_t i = 0; i < count; i++) {
-        anomaly->is_cycle |= rows[i].is_edge;
-    }
-    for (size_t i = 0; i < count; i++) {
-        for (size_t k = 0; k < count && rows[i].is_edge == anomaly->is_cycle; k++) {
-            if (!rows[k].is_edge && rows[k].party.id == rows[i].party.id) {
-                anomaly->parties[anomaly->party_count++] = with_edge(rows[k].party, &rows[i].party);
-                break;
-            }
-        }
-    }
-}
-
-static bool read_class(const char *sentence, enum check_anomaly_kind *out)
-{
-    for (int kind = 0; kind < CHECK_ANOMALY_COUNT; kind++) {
-        const char *name = check_anomaly_name(*out = (enum check_anomaly_kind)kind);
-        if (strncmp(sentence, name, strlen(name)) == 0 && sentence[strlen(name)] == ':') {
-            return true;
-        }
-    }
-    return false;
-}
-
-char *report_anomaly_svg(const struct campaign_failure *failure)
+static char *draw(const struct check_finding *finding)
 {
     struct check_anomaly anomaly = {0};
-    if ((failure->judge != CHECK_ISOLATION && failure->judge != CHECK_LOG) || failure->event_count == 0 ||
-        !read_class(failure->sentence, &anomaly.kind)) {
+    if (!finding->rule || finding->witness_count == 0) {
         return NULL;
     }
-    struct row *rows = campaign_alloc(failure->event_count * sizeof *rows);
-    size_t count = 0;
-    for (size_t i = 0; i < failure->event_count; i++) {
-        if (read_row(&failure->events[i], &rows[count])) {
-            count++;
-        } else {
-            free(rows[count].text);
+    while (strcmp(check_anomaly_name(anomaly.kind), finding->rule) != 0) {
+        if (++anomaly.kind == CHECK_ANOMALY_COUNT) {
+            return NULL;
         }
     }
-    anomaly.parties = campaign_alloc(failure->event_count * sizeof *anomaly.parties);
-    collect_parties(rows, count, &anomaly);
+    anomaly.is_cycle = finding->witness[0].label != NULL;
+    anomaly.parties = campaign_alloc(finding->witness_count * sizeof *anomaly.parties);
+    for (uint32_t slot = 0; slot < finding->witness_count; slot++) {
+        if (!anomaly.is_cycle || finding->witness[slot].label) {
+            anomaly.parties[anomaly.party_count++] = party_of(&finding->witness[slot]);
+        }
+    }
     char *text = NULL;
     size_t size = 0;
-    FILE *out = anomaly.party_count > 0 ? open_memstream(&text, &size) : NULL;
+    FILE *out = open_memstream(&text, &size);
     if (out) {
         check_anomaly_write_svg(&anomaly, out);
         (void)fclose(out);
     }
-    while (count > 0) {
-        free(rows[--count].text);
+    for (const struct check_party *party = anomaly.parties; party < anomaly.parties + anomaly.party_count;
+         party++) {
+        free(party->client);
+        free(party->member);
+        free(party->steps);
+        free(party->label);
+        free(party->reason);
     }
-    free(rows);
     free(anomaly.parties);
+    return text;
+}
+
+char *report_anomaly_svg(const struct campaign_failure *failure)
+{
+    if ((failure->judge != CHECK_ISOLATION && failure->judge != CHECK_LOG) || failure->event_count == 0 ||
+        !failure->finding) {
+        return NULL;
+    }
+    if (failure->finding->rule) {
+        return draw(failure->finding);
+    }
+    /* An older results file has the witness only in its timeline. */
+    struct check_finding *finding = check_finding_copy(failure->finding);
+    for (size_t slot = 0; slot < failure->event_count; slot++) {
+        check_prose_anomaly_row(finding, failure->events[slot].machine, failure->events[slot].text);
+    }
+    char *text = draw(finding);
+    check_finding_free(finding);
     return text;
 }

@@ -6,7 +6,6 @@
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/reached.h"
-#include "sim/script/catalogue/note.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -30,7 +29,7 @@ static void write_known(const struct campaign *campaign, FILE *out)
     for (size_t i = 0; i < count; i++) {
         if (findings[i].is_known) {
             write_note(&heading, campaign_finding_text(&findings[i], text), out);
-        } else if (script_bug_matched(findings[i].violation.sentence)) {
+        } else if (findings[i].record->bug.id) {
             write_note(&bugs_heading, campaign_finding_text(&findings[i], text), out);
         }
     }

@@ -12,6 +12,7 @@ faultline_sources(sim
         coverage.c
         demand.c
         files.c
+        finding_json.c
         findings.c
         inputs.c
         known.c

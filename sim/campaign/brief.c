@@ -5,7 +5,6 @@
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/units.h"
-#include "sim/script/catalogue/note.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -241,10 +240,9 @@ static void print_findings(FILE *out, const struct campaign *campaign)
     size_t count = 0;
     struct campaign_finding *all = campaign_findings(campaign, &count);
     for (size_t i = 0; i < count; i++) {
-        const char *bug = script_bug_matched(all[i].violation.sentence);
         int used = fprintf(out, "%s in %" PRIu64 " run%s: ", campaign_finding_kind(&all[i]), all[i].count,
                            all[i].count == 1 ? "" : "s");
-        (void)print_cut(out, bug ? bug : all[i].signature, LINE_COLUMNS - used);
+        (void)print_cut(out, all[i].record->bug.id ? all[i].bug : all[i].signature, LINE_COLUMNS - used);
         fputc('\n', out);
     }
     free(all);

@@ -35,14 +35,15 @@ void campaign_confirm_prepare(void)
     }
 }
 
-static bool needs_confirmation(const struct campaign_unit *unit, const struct check_violation *violation)
+static bool needs_confirmation(const struct campaign_unit *unit, const struct script_outcome *outcome)
 {
+    const struct check_violation *violation = &outcome->violation;
     if (failures->unit != unit) {
         memset(failures, 0, sizeof *failures);
         failures->unit = unit;
     }
     struct seen fresh = {.shortest_ns = UINT64_MAX};
-    check_signature(violation->judge, violation->sentence, fresh.signature);
+    script_outcome_signature(outcome, fresh.signature);
     size_t slot = 0;
     while (slot < failures->count && strcmp(failures->seen[slot].signature, fresh.signature) != 0) {
         slot++;
@@ -62,7 +63,7 @@ static bool needs_confirmation(const struct campaign_unit *unit, const struct ch
 void campaign_confirm_failure(const struct campaign_unit *unit, const struct script_run_options *options,
                               struct script_worlds **worlds, struct script_outcome *outcome)
 {
-    if (!needs_confirmation(unit, &outcome->violation)) {
+    if (!needs_confirmation(unit, outcome)) {
         return;
     }
     struct script_outcome again = {0};
@@ -72,12 +73,13 @@ void campaign_confirm_failure(const struct campaign_unit *unit, const struct scr
         failures->has_diverged = true;
         outcome->verdict = SCRIPT_UNJUDGED;
         if (again.verdict == SCRIPT_UNJUDGED) {
+            again.error[script_unconfirmed_reason_size(again.error, again.finding)] = '\0';
             (void)snprintf(outcome->error, sizeof outcome->error,
                            "the replay of a failure was cut short: %.900s", again.error);
-            if (!script_unconfirmed_find(outcome->error, NULL)) {
-                script_unconfirmed_add(outcome, &outcome->violation);
-            }
+            script_unconfirmed_add(outcome, &outcome->violation);
         } else {
+            check_finding_free(outcome->finding); /* No replay could give it a timeline. */
+            outcome->finding = NULL;
             (void)snprintf(
                 outcome->error, sizeof outcome->error,
                 "the replay of a failure diverged, so the server is not deterministic here (--verify "

@@ -3,7 +3,7 @@
 
 #include "sim/campaign/memory.h"
 #include "sim/campaign/text.h"
-#include "sim/script/catalogue/note.h"
+#include "sim/script/unconfirmed.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -14,15 +14,18 @@ enum { SIGNATURES_MAX = 256 };
 
 enum group { GROUP_NEW, GROUP_BUG, GROUP_ACCEPTED };
 
-static const char *bug_of(const struct campaign_finding *finding)
+static void write_bug(const struct check_bug *bug, char out[CHECK_SIGNATURE_MAX])
 {
-    const char *bug = script_bug_matched(finding->violation.sentence);
-    return bug ? bug : "";
+    if (bug->id && bug->title && bug->fix) {
+        (void)snprintf(out, CHECK_SIGNATURE_MAX, "%.40s: %.100s (%.100s)", bug->id, bug->title, bug->fix);
+    } else {
+        (void)snprintf(out, CHECK_SIGNATURE_MAX, "%s", bug->id ? bug->id : "");
+    }
 }
 
 static enum group group_of(const struct campaign_finding *finding)
 {
-    return finding->is_known ? GROUP_ACCEPTED : bug_of(finding)[0] != '\0' ? GROUP_BUG : GROUP_NEW;
+    return finding->is_known ? GROUP_ACCEPTED : finding->bug[0] != '\0' ? GROUP_BUG : GROUP_NEW;
 }
 
 static size_t slot_of(const struct campaign_finding *all, size_t count, const struct campaign_finding *one)
@@ -30,7 +33,7 @@ static size_t slot_of(const struct campaign_finding *all, size_t count, const st
     size_t slot = 0;
     while (slot < count &&
            (all[slot].is_known != one->is_known || strcmp(all[slot].signature, one->signature) != 0 ||
-            strcmp(bug_of(&all[slot]), bug_of(one)) != 0)) {
+            strcmp(all[slot].bug, one->bug) != 0)) {
         slot++;
     }
     return slot;
@@ -59,19 +62,28 @@ static struct check_subject subject_of(const struct campaign_tally *tally)
 }
 
 const struct campaign_finding *campaign_finding_add(struct campaign_tally *tally, uint64_t seed,
-                                                    const struct check_violation *violation)
+                                                    const struct script_outcome *outcome)
 {
+    const struct check_violation *violation = &outcome->violation;
     struct campaign_finding one = {.count = 1,
                                    .scenario = tally->scenario,
                                    .seed = seed,
-                                   .violation = *violation};
-    check_signature(violation->judge, violation->sentence, one.signature);
+                                   .violation = *violation,
+                                   .record = script_outcome_finding(outcome)};
+    check_finding_signature(one.record, one.signature);
+    write_bug(&one.record->bug, one.bug);
     const struct check_subject subject = subject_of(tally);
-    one.is_known = script_known_accepts(tally->accepted, violation, &subject);
+    enum check_match match = check_known_accepts(tally->accepted, one.record, &subject);
+    one.is_known = match != CHECK_MATCH_NONE;
+    one.is_known_loosely = match == CHECK_MATCH_RELEASED;
     if (slot_of(tally->findings, tally->finding_count, &one) >= SIGNATURES_MAX) {
         (void)snprintf(one.signature, sizeof one.signature, "%s: *", check_info(violation->judge)->name);
     }
-    return merge(&tally->findings, &tally->finding_count, &one);
+    size_t slot = slot_of(tally->findings, tally->finding_count, &one);
+    struct check_finding *earlier = slot < tally->finding_count ? tally->findings[slot].record : NULL;
+    const struct campaign_finding *group = merge(&tally->findings, &tally->finding_count, &one);
+    check_finding_free(group->record == one.record ? earlier : one.record);
+    return group;
 }
 
 static int compare(const void *a, const void *b)
@@ -85,7 +97,7 @@ static int compare(const void *a, const void *b)
         return left->count < right->count ? 1 : -1;
     }
     int order = strcmp(left->signature, right->signature);
-    return order != 0 ? order : strcmp(bug_of(left), bug_of(right));
+    return order != 0 ? order : strcmp(left->bug, right->bug);
 }
 
 struct campaign_finding *campaign_findings(const struct campaign *campaign, size_t *count)
@@ -111,8 +123,8 @@ const char *campaign_finding_kind(const struct campaign_finding *finding)
 
 const char *campaign_finding_text(const struct campaign_finding *finding, char out[SCRIPT_TEXT_MAX])
 {
-    const char *resembled = script_bug_resembled(finding->violation.sentence);
-    const char *bug = bug_of(finding);
+    const char *resembled = finding->record->bug.resembles;
+    const char *bug = finding->bug;
     (void)snprintf(out, SCRIPT_TEXT_MAX,
                    "%s: %.240s%s%s (%" PRIu64 " run%s; shortest: seed %" PRIu64 ")%s%.240s",
                    campaign_finding_kind(finding), bug, bug[0] != '\0' ? ", as " : "", finding->signature,
@@ -125,12 +137,13 @@ static bool is_used(const struct campaign_tally *tally, size_t slot)
 {
     const struct check_subject subject = subject_of(tally);
     /* The catalogue is not the user's to keep up to date. */
-    if (strcmp(tally->accepted->patterns[slot], SCRIPT_KNOWN_SHIPPED) == 0) {
+    if (strcmp(tally->accepted->patterns[slot], CHECK_KNOWN_SHIPPED) == 0) {
         return true;
     }
     bool has_match = false;
     for (size_t i = 0; i < tally->finding_count; i++) {
-        has_match |= check_known_matches(tally->accepted, slot, &tally->findings[i].violation);
+        has_match |= check_finding_matches(tally->findings[i].record, tally->accepted->patterns[slot]) !=
+                     CHECK_MATCH_NONE;
     }
     /* A run counts for its first finding, but may have continued past others. */
     for (size_t i = 0; i < tally->limit_count; i++) {
@@ -176,17 +189,22 @@ void campaign_findings_print(FILE *out, const struct campaign *campaign)
     for (size_t i = 0; i < count; i++) {
         const struct campaign_finding *finding = &all[i];
         char when[32];
-        const char *resembled = script_bug_resembled(finding->violation.sentence);
+        const char *resembled = finding->record->bug.resembles;
         if (i == 0 || group_of(finding) != group_of(&all[i - 1])) {
             fputs(headings[group_of(finding)], out);
         }
-        if (bug_of(finding)[0] != '\0') {
-            fprintf(out, "  %s\n  ", bug_of(finding));
+        if (finding->bug[0] != '\0') {
+            fprintf(out, "  %s\n  ", finding->bug);
         }
         campaign_text_time(finding->violation.time_ns, when);
         fprintf(out, "  %s\n    %" PRIu64 " run%s; shortest: seed %" PRIu64 " of \"%s\", at %s\n",
                 finding->signature, finding->count, finding->count == 1 ? "" : "s", finding->seed,
                 finding->scenario->name, when);
+        if (finding->is_known_loosely) {
+            fputs("    accepted by an earlier release's signature, which other failures may share; use the "
+                  "one above\n",
+                  out);
+        }
         if (resembled) {
             fprintf(out, "    resembles %s\n", resembled);
         }

@@ -10,17 +10,20 @@
 
 struct campaign_finding {
     char signature[CHECK_SIGNATURE_MAX];
+    char bug[CHECK_SIGNATURE_MAX]; /* "ID: TITLE (FIX)" if a catalogue has identified it; otherwise "". */
     bool is_known;
+    bool is_known_loosely; /* Only by the signature of an earlier release. */
     uint64_t count;
     /* The run that reached the violation in the least simulated time. */
     const struct script_scenario *scenario;
     uint64_t seed;
     struct check_violation violation;
+    struct check_finding *record; /* Owned by the scenario's tally. */
 };
 
 /* Counts a violation. The result is valid until the next call. */
 const struct campaign_finding *campaign_finding_add(struct campaign_tally *tally, uint64_t seed,
-                                                    const struct check_violation *violation);
+                                                    const struct script_outcome *outcome);
 /* The findings of all scenarios, for free(): new ones, known bugs and accepted ones, each by decreasing count. */
 struct campaign_finding *campaign_findings(const struct campaign *campaign, size_t *count);
 /* "new finding", "known bug" if the catalogue has identified it, or "known finding" if it is accepted. */

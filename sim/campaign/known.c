@@ -3,8 +3,8 @@
 
 #include "sim/base/encoding.h"
 #include "sim/campaign/memory.h"
+#include "sim/check/signature.h"
 #include "sim/check/utf8.h"
-#include "sim/script/catalogue/note.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -21,8 +21,8 @@ static const char *read_text(const char *path, char **text)
     *text = campaign_alloc(BYTES_MAX + 1);
     struct stat facts;
     /* A user's file of that name keeps its meaning. */
-    if (strcmp(path, SCRIPT_KNOWN_SHIPPED) == 0 && (stat(path, &facts) != 0 || S_ISDIR(facts.st_mode))) {
-        memcpy(*text, SCRIPT_KNOWN_SHIPPED, sizeof SCRIPT_KNOWN_SHIPPED);
+    if (strcmp(path, CHECK_KNOWN_SHIPPED) == 0 && (stat(path, &facts) != 0 || S_ISDIR(facts.st_mode))) {
+        memcpy(*text, CHECK_KNOWN_SHIPPED, sizeof CHECK_KNOWN_SHIPPED);
         return NULL;
     }
     FILE *file = fopen(path, "rb");
@@ -111,7 +111,7 @@ static const char *add_entry(struct check_known *known, char *line, unsigned num
 {
     struct check_scope scope = {.line = number};
     const char *expected = read_scope(&line, &scope);
-    if (!expected && !names_checker(line) && strcmp(line, SCRIPT_KNOWN_SHIPPED) != 0) {
+    if (!expected && !names_checker(line) && strcmp(line, CHECK_KNOWN_SHIPPED) != 0) {
         expected = "a signature such as \"lease: lease ended early\"";
     } else if (!expected && !has_text(line) && !(scope.scenario && has_text(scope.scenario)) &&
                !(scope.file && has_text(scope.file))) {

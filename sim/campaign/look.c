@@ -3,12 +3,12 @@
 
 #include "sim/campaign/memory.h"
 #include "sim/campaign/part.h"
-#include "sim/campaign/workers/pool.h"
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/timeline/timeline.h"
+#include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/campaign/workers/worker.h"
-#include "sim/script/unconfirmed.h"
+#include "sim/check/finding/prose.h"
 #include "sim/target/target.h"
 
 #include <assert.h>
@@ -86,18 +86,17 @@ static uint64_t time_of_asking(const struct campaign_tally *tally, const struct 
 static bool has_timeline(const struct campaign_failure *failure)
 {
     return failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN ||
-           (failure->kind == CAMPAIGN_UNJUDGED && script_unconfirmed_find(failure->sentence, NULL));
+           (failure->kind == CAMPAIGN_UNJUDGED && failure->finding);
 }
 
 bool campaign_is_hang(const struct campaign_failure *failure)
 {
     bool is_violation = failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN;
-    if (is_violation && failure->judge == CHECK_EXPECT) {
-        return strstr(failure->sentence, " exceeded the time limit of ") ||
-               strstr(failure->sentence, "deadlock: no events are pending");
+    if (is_violation &&
+        (failure->judge == CHECK_PROGRESS || (failure->finding && failure->finding->is_hang))) {
+        return true;
     }
-    return (is_violation && failure->judge == CHECK_PROGRESS) ||
-           strstr(failure->sentence, "spins or computes without a system call");
+    return !(is_violation && failure->judge == CHECK_EXPECT) && check_prose_is_spin(failure->sentence);
 }
 
 static void skip_step(void *context, struct sim_world *world)

@@ -104,3 +104,11 @@ void campaign_names_print(const char *text, int indent, FILE *out)
     }
     fprintf(out, "%s\n", text);
 }
+
+uint64_t campaign_machine_number(char letter, uint64_t number)
+{
+    if (letter == 'a') {
+        return SIM_MACHINES_MAX + number;
+    }
+    return letter == 'c' ? SIM_MEMBERS_MAX + number : number;
+}

@@ -55,15 +55,17 @@ void campaign_print_verdict(const struct campaign_printer *printer, enum campaig
 
 static void print_unjudged(FILE *out, const struct campaign_failure *failure)
 {
-    struct script_unconfirmed found;
+    struct check_violation found;
     char when[32];
-    if (!script_unconfirmed_find(failure->sentence, &found)) {
+    if (!failure->finding) {
         fprintf(out, "not judged: %s\n", failure->sentence);
         return;
     }
     campaign_text_time(failure->time_ns, when);
-    fprintf(out, "not judged: %.*s\n" SCRIPT_UNCONFIRMED "%s: %s\nat %s of simulated time\n", (int)found.reason_size,
-            failure->sentence, check_info(found.checker)->name, found.sentence, when);
+    check_finding_render(failure->finding, &found);
+    fprintf(out, "not judged: %.*s\n" CHECK_UNCONFIRMED "%s: %s\nat %s of simulated time\n",
+            (int)script_unconfirmed_reason_size(failure->sentence, failure->finding), failure->sentence,
+            check_info(found.judge)->name, found.sentence, when);
 }
 
 /* The line that names what was broken, or why nothing was judged. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/result.h"
 
+#include "sim/campaign/finding_json.h"
 #include "sim/campaign/memory.h"
 
 #include <assert.h>
@@ -128,6 +129,9 @@ void campaign_result_put(struct base_buffer *buffer, const struct script_outcome
         base_put_u64(buffer, outcome->violation.time_ns);
         base_put_u32(buffer, outcome->violation.machine);
     }
+    char *finding = campaign_finding_encode(outcome->finding);
+    put_text(buffer, finding ? finding : "");
+    free(finding);
     put_text(buffer, outcome->log ? outcome->log : "");
     put_text(buffer, outcome->error);
     put_text(buffer, outcome->digest);
@@ -214,6 +218,7 @@ void campaign_result_get(struct campaign_result *result, struct base_bytes bytes
         outcome->violation.time_ns = base_get_u64(&reader);
         outcome->violation.machine = base_get_u32(&reader);
     }
+    outcome->finding = campaign_finding_decode(get_text(&reader));
     const char *log = get_text(&reader);
     outcome->log = log[0] != '\0' ? log : NULL;
     get_text_into(&reader, outcome->error, sizeof outcome->error);
@@ -241,5 +246,6 @@ void campaign_result_release(struct campaign_result *result)
     free(result->outcome.drawn);
     free(result->outcome.coverage);
     free(result->outcome.limits);
+    check_finding_free(result->outcome.finding);
     *result = (struct campaign_result){0};
 }

@@ -26,6 +26,7 @@ faultline_sources(sim
         client/watches.c
         client/writes.c
         finding/finding.c
+        finding/prose.c
         finding/sentence.c
         generations.c
         histories/configs.c

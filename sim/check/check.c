@@ -188,12 +188,11 @@ static void continue_if_known(struct check *check)
 {
     struct check_violation *violation = &check->violation;
     char signature[CHECK_SIGNATURE_MAX];
-    bool is_harmless = strncmp(violation->sentence, CHECK_OMITTED_LEASE, strlen(CHECK_OMITTED_LEASE)) == 0;
+    bool is_harmless = check->finding->rule && strcmp(check->finding->rule, CHECK_OMITTED_LEASE) == 0;
     uint64_t consequences = is_harmless ? CHECK_BIT(EXPECT) : check_consequences(violation->judge);
     bool may_continue = consequences != UINT64_MAX && !(check->options.shown >> violation->judge & 1);
-    check_signature(violation->judge, violation->sentence, signature);
-    if (may_continue &&
-        check_known_accepts(check->options.known, violation, &check->subject)) {
+    check_finding_signature(check->finding, signature);
+    if (may_continue && check_known_accepts(check->options.known, check->finding, &check->subject)) {
         check_limit(check, CHECK_LIMIT_KNOWN, consequences, "%s", signature);
         if (check->muted == 0) {
             check->known = *violation;

@@ -1,22 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/signature.h"
 
+#include "core/base/hash.h"
+#include "sim/check/finding/prose.h"
+#include "sim/check/table.h"
 #include "sim/check/utf8.h"
 
+#include <assert.h>
+#include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define BIT(name) (UINT64_C(1) << CHECK_##name)
 #define DIGITS "0123456789"
 #define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-
-static void cut_at(char *text, const char *mark)
-{
-    char *at = strstr(text, mark);
-    if (at) {
-        *at = '\0';
-    }
-}
 
 /* The size of the number, duration or hexadecimal id that `at` starts with, or 0. */
 static size_t number_size(const char *at, bool starts_word)
@@ -40,8 +38,7 @@ static size_t number_size(const char *at, bool starts_word)
     return size;
 }
 
-/* Replaces each number with N, and optionally each quoted string with S. */
-static void generalize(char *text, bool hides_strings)
+void check_generalize(char *text, bool hides_strings)
 {
     char *to = text;
     for (const char *at = text; *at != '\0';) {
@@ -69,107 +66,78 @@ static void generalize(char *text, bool hides_strings)
     *to = '\0';
 }
 
-/* Keeps the file's name and the line: two `expect(ok)` differ in nothing else. */
-static const char *expectation(char *text)
+/* Appends printable text. `part` may be NULL. */
+static void put_part(struct base_buffer *out, const char *before, const char *part, bool hides_numbers)
 {
-    char *rest = strstr(text, ": ");
-    const char *name = text;
-    rest = rest ? rest : text;
-    for (const char *at = text; at < rest; at++) {
-        name = *at == '/' ? at + 1 : name;
+    if (!part) {
+        return;
     }
-    cut_at(rest, " (found ");
-    cut_at(rest, "; ");
-    cut_at(rest + (*rest != '\0'), ": found ");
-    generalize(rest, false);
-    return name;
+    size_t size = strlen(part) + 1;
+    char *copy = memcpy(check_resize(NULL, size, 1), part, size);
+    char *printable = check_resize(NULL, size, sizeof "\\xff");
+    if (hides_numbers) {
+        check_generalize(copy, false);
+    }
+    size = check_utf8_print(printable, size * sizeof "\\xff", (const unsigned char *)copy, strlen(copy));
+
+    uint8_t *end = base_buffer_extend(out, strlen(before) + size + 1);
+    (void)snprintf((char *)end, strlen(before) + size + 1, "%s%s", before, printable);
+    out->size--;
+    while (out->size > 0 && out->data[out->size - 1] == ' ') { /* Lines of --known files are trimmed. */
+        out->size--;
+    }
+    free(printable);
+    free(copy);
 }
 
-static const char *symptom(enum check_judge checker, char *text)
+/* The signature of a finding with a rule, at any length and with a terminator. A location and a frame keep their numbers,
+ * because a line may be all that tells two failures apart. So does the class of an anomaly. */
+static struct base_buffer whole_signature(const struct check_finding *finding)
 {
-    cut_at(text, "; note: ");
-    if (checker == CHECK_EXPECT) {
-        return expectation(text);
+    struct base_buffer out = {.allocator = &check_memory};
+    const char *slash = finding->location ? strrchr(finding->location, '/') : NULL;
+    bool is_anomaly = finding->checker == CHECK_ISOLATION || finding->checker == CHECK_LOG;
+    put_part(&out, "", check_info(finding->checker)->name, false);
+    put_part(&out, ": ", slash ? slash + 1 : finding->location, false);
+    put_part(&out, ": ", finding->subject, true);
+    put_part(&out, finding->subject ? " " : ": ", finding->rule, !is_anomaly);
+    put_part(&out, ": ", finding->message, true);
+    if (finding->frame) {
+        put_part(&out, CHECK_CRASH_FRAME, finding->frame, false);
+        base_put_u8(&out, ']');
     }
-    if (checker == CHECK_ISOLATION || checker == CHECK_LOG) {
-        cut_at(text, ": "); /* The anomaly class keeps its digits. */
-        return text;
-    }
-    /* The system's own message tells crashes apart. Other checkers start with a label. */
-    bool is_crash = checker == CHECK_ASSERTION || checker == CHECK_SURVIVAL || checker == CHECK_ADAPTER;
-    char *excuse = checker == CHECK_SURVIVAL ? strstr(text, ", although ") : NULL;
-    char *reason = excuse ? strstr(excuse, ": ") : NULL;
-    text = reason ? reason + 2 : text;
-    generalize(text, !is_crash);
-    if (!is_crash) {
-        cut_at(text, ": ");
-    }
-    return text;
+    base_put_u8(&out, 0);
+    return out;
 }
 
-static size_t append(char out[CHECK_SIGNATURE_MAX], size_t size, size_t room, const char *text)
+static size_t character_start(const char *text, size_t at)
 {
-    size += check_utf8_print(out + size, room - size, (const unsigned char *)text, strlen(text));
-    while (out[size - 1] == ' ') {
-        out[--size] = '\0';
+    while ((text[at] & 0xc0) == 0x80) {
+        at--;
     }
-    return size;
+    return at;
 }
 
-void check_signature(enum check_judge checker, const char *sentence, char out[CHECK_SIGNATURE_MAX])
+void check_finding_signature(const struct check_finding *finding, char out[CHECK_SIGNATURE_MAX])
 {
-    char text[512];
-    char frame[CHECK_SIGNATURE_MAX / 2] = "";
-    (void)snprintf(text, sizeof text, "%s", sentence);
-    cut_at(text, "; note: ");
-    /* A frame keeps its numbers, because a line may be all that tells two crashes apart. */
-    char *at = checker == CHECK_ASSERTION ? strstr(text, CHECK_CRASH_FRAME) : NULL;
-    if (at) {
-        (void)snprintf(frame, sizeof frame, "%.*s", (int)sizeof frame - 1, at);
-        *at = '\0';
+    enum { HEAD_BYTES = 120, TAIL_BYTES = 100 };
+    if (!finding->rule) {
+        assert(finding->detail);
+        check_signature(finding->checker, finding->detail, out);
+        return;
     }
-    size_t size = (size_t)snprintf(out, CHECK_SIGNATURE_MAX, "%s: ", check_info(checker)->name);
-    size = append(out, size, CHECK_SIGNATURE_MAX - strlen(frame), symptom(checker, text));
-    (void)append(out, size, CHECK_SIGNATURE_MAX, frame);
-}
-
-/* Version 0.2.0 described a crash by its exit alone, and its known-findings files must keep their meaning. */
-static void released_signature(const struct check_violation *violation, char out[CHECK_SIGNATURE_MAX])
-{
-    char text[sizeof violation->sentence];
-    (void)snprintf(text, sizeof text, "%s", violation->sentence);
-    char *message = violation->judge == CHECK_ASSERTION ? strstr(text, CHECK_CRASH_MESSAGE) : NULL;
-    const char *note = message ? strstr(message, CHECK_CRASH_EXIT) : NULL;
-    if (note) {
-        note += strlen(CHECK_CRASH_EXIT);
-        memmove(message + strlen(CHECK_CRASH_MESSAGE), note, strlen(note) + 1);
-    } else if (message) {
-        cut_at(message, CHECK_CRASH_FRAME);
+    struct base_buffer whole = whole_signature(finding);
+    const char *text = (const char *)whole.data;
+    if (whole.size <= CHECK_SIGNATURE_MAX) {
+        memcpy(out, text, whole.size);
+    } else {
+        char head[HEAD_BYTES + 1] = "";
+        memcpy(head, text, character_start(text, HEAD_BYTES));
+        (void)snprintf(out, CHECK_SIGNATURE_MAX, "%s…%016" PRIx64 "…%.104s", head,
+                       base_hash_bytes(0, base_buffer_view(&whole)),
+                       text + character_start(text, whole.size - TAIL_BYTES));
     }
-    check_signature(violation->judge, text, out);
-}
-
-/* Version 0.3.0 described a signal by its frame alone, and took a panic's frame from the handler that raised it
- * again. For an exit status, it agreed with 0.2.0. */
-static void signature_of_0_3(const struct check_violation *violation, char out[CHECK_SIGNATURE_MAX])
-{
-    char text[sizeof violation->sentence];
-    const char *sentence = violation->sentence;
-    const char *message = violation->judge == CHECK_ASSERTION ? strstr(sentence, CHECK_CRASH_MESSAGE) : NULL;
-    const char *handler = message ? strstr(message, CHECK_CRASH_HANDLER) : NULL;
-    const char *frame = message ? strstr(message, CHECK_CRASH_FRAME) : NULL;
-    const char *note = message ? strstr(message, CHECK_CRASH_EXIT) : NULL;
-    const char *error = note ? strstr(message, CHECK_CRASH_AFTER) : NULL;
-    (void)snprintf(text, sizeof text, "%s", sentence);
-    if (handler && frame) {
-        handler += strlen(CHECK_CRASH_HANDLER);
-        (void)snprintf(text + (frame - sentence), sizeof text - (size_t)(frame - sentence),
-                       CHECK_CRASH_FRAME "%.*s]", (int)strcspn(handler, ";"), handler);
-    } else if (error && error < note && strncmp(message + strlen(CHECK_CRASH_MESSAGE), "signal ", 7) == 0) {
-        const char *rest = frame && frame > error && frame < note ? frame : note;
-        memcpy(text + (error - sentence), rest, strlen(rest) + 1);
-    }
-    check_signature(violation->judge, text, out);
+    base_buffer_release(&whole);
 }
 
 /* Not fnmatch: signatures contain brackets and backslashes, and must match themselves. */
@@ -225,29 +193,53 @@ bool check_known_covers(const struct check_known *known, size_t slot, const stru
            (!scope->server || (subject->server && matches_server(scope->server, subject->server)));
 }
 
-bool check_known_matches(const struct check_known *known, size_t slot,
-                         const struct check_violation *violation)
+static bool matches_current(const struct check_finding *finding, const char *pattern)
 {
     char signature[CHECK_SIGNATURE_MAX];
-    char released[CHECK_SIGNATURE_MAX];
-    char of_0_3[CHECK_SIGNATURE_MAX];
-    check_signature(violation->judge, violation->sentence, signature);
-    released_signature(violation, released);
-    signature_of_0_3(violation, of_0_3);
-    return check_signature_matches(known->patterns[slot], signature) ||
-           check_signature_matches(known->patterns[slot], released) ||
-           check_signature_matches(known->patterns[slot], of_0_3);
+    check_finding_signature(finding, signature);
+    bool is_match = check_signature_matches(pattern, signature);
+    if (!is_match && finding->rule) { /* A pattern may name words that the digest has replaced. */
+        struct base_buffer whole = whole_signature(finding);
+        is_match = check_signature_matches(pattern, (const char *)whole.data);
+        base_buffer_release(&whole);
+    }
+    return is_match;
 }
 
-bool check_known_accepts(const struct check_known *known, const struct check_violation *violation,
-                         const struct check_subject *subject)
+enum check_match check_finding_matches(const struct check_finding *finding, const char *pattern)
 {
+    if (matches_current(finding, pattern)) {
+        return CHECK_MATCH_CURRENT;
+    }
+    struct check_violation released = {.judge = finding->checker};
+    if (finding->released || !finding->rule) {
+        (void)snprintf(released.sentence, sizeof released.sentence, "%s",
+                       finding->released ? finding->released : finding->detail);
+    } else {
+        struct check_finding bare = *finding;
+        bare.bug = (struct check_bug){0};
+        check_finding_render(&bare, &released);
+    }
+    return check_prose_matches(&released, pattern) ? CHECK_MATCH_RELEASED : CHECK_MATCH_NONE;
+}
+
+enum check_match check_known_accepts(const struct check_known *known, const struct check_finding *finding,
+                                     const struct check_subject *subject)
+{
+    enum check_match best = CHECK_MATCH_NONE;
     for (size_t slot = 0; known && slot < known->count; slot++) {
-        if (check_known_covers(known, slot, subject) && check_known_matches(known, slot, violation)) {
-            return true;
+        if (!check_known_covers(known, slot, subject)) {
+            continue;
+        }
+        if (finding->bug.id && strcmp(known->patterns[slot], CHECK_KNOWN_SHIPPED) == 0) {
+            return CHECK_MATCH_CURRENT;
+        }
+        enum check_match match = check_finding_matches(finding, known->patterns[slot]);
+        if (match > best) {
+            best = match;
         }
     }
-    return false;
+    return best;
 }
 
 uint64_t check_consequences(enum check_judge checker)

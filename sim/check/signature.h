@@ -3,11 +3,14 @@
 #ifndef SIM_CHECK_SIGNATURE_H
 #define SIM_CHECK_SIGNATURE_H
 
-#include "sim/check/check.h"
+#include "sim/check/finding/finding.h"
 
 enum { CHECK_SIGNATURE_MAX = 256 };
 
-/* Starts a violation of `history` that misleads no checker afterwards. */
+/* The entry of a list of known findings that accepts every bug that a catalogue identifies. No signature equals it. */
+#define CHECK_KNOWN_SHIPPED "shipped"
+
+/* The rule of a violation of `history` that misleads no checker afterwards. */
 #define CHECK_OMITTED_LEASE "keys-only read omits the lease"
 
 /* Part of why a run is not judged: it ran to its end, with too few operations. */
@@ -23,7 +26,12 @@ enum { CHECK_SIGNATURE_MAX = 256 };
 /* Before the other note: the frame of a handler that raised the panic again. */
 #define CHECK_CRASH_HANDLER "; note: raised again at "
 
-/* "lease: lease ended early": the checker and symptom, without what varies by seed. One line of UTF-8. */
+/* "lease: lease ended early": the checker and rule, without what varies by seed. One line of UTF-8. If it is too long,
+ * a digest of the whole replaces its middle. */
+void check_finding_signature(const struct check_finding *finding, char out[CHECK_SIGNATURE_MAX]);
+/* Replaces each number with N, and optionally each quoted string with S. */
+void check_generalize(char *text, bool hides_strings);
+/* The signature that version 0.4.0 gave a sentence; see finding/prose.h. */
 void check_signature(enum check_judge checker, const char *sentence, char out[CHECK_SIGNATURE_MAX]);
 
 /* Where an entry applies. Each is a pattern, or NULL for anywhere. */
@@ -44,12 +52,16 @@ struct check_known {
 
 bool check_signature_matches(const char *pattern, const char *signature);
 bool check_known_covers(const struct check_known *known, size_t slot, const struct check_subject *subject);
-/* Whether its pattern matches the violation's signature, or the one that an earlier release gave it. */
-bool check_known_matches(const struct check_known *known, size_t slot,
-                         const struct check_violation *violation);
-/* Whether any entry does both. `known` may be NULL. */
-bool check_known_accepts(const struct check_known *known, const struct check_violation *violation,
-                         const struct check_subject *subject);
+
+enum check_match {
+    CHECK_MATCH_NONE,
+    CHECK_MATCH_RELEASED, /* Only by the signature of an earlier release, which other failures may share. */
+    CHECK_MATCH_CURRENT
+};
+enum check_match check_finding_matches(const struct check_finding *finding, const char *pattern);
+/* The best match among the entries that cover the subject. `known` may be NULL. */
+enum check_match check_known_accepts(const struct check_known *known, const struct check_finding *finding,
+                                     const struct check_subject *subject);
 /* The checkers that may fail merely because `checker` did. UINT64_MAX if any may. */
 uint64_t check_consequences(enum check_judge checker);
 

@@ -28,7 +28,6 @@
 #include "sim/cmd/plan.h"
 #include "sim/cmd/recorded.h"
 #include "sim/cmd/usage.h"
-#include "sim/script/unconfirmed.h"
 #include "sim/trace/format.h"
 #include "sim/trace/trace.h"
 
@@ -437,8 +436,7 @@ static bool write_page(struct replay *replay, const struct campaign_unit *unit,
 
 static bool has_violation(const struct script_outcome *outcome)
 {
-    return outcome->verdict == SCRIPT_VIOLATED ||
-           (outcome->verdict == SCRIPT_UNJUDGED && script_unconfirmed_find(outcome->error, NULL));
+    return outcome->verdict == SCRIPT_VIOLATED || (outcome->verdict == SCRIPT_UNJUDGED && outcome->finding);
 }
 
 /* The run once more, for what led to its end. */

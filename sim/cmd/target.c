@@ -6,13 +6,13 @@
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/known.h"
 #include "sim/campaign/run_options.h"
+#include "sim/check/signature.h"
 #include "sim/cmd/commit.h"
 #include "sim/cmd/compose.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/trial.h"
 #include "sim/guest/load.h"
 #include "sim/script/catalogue/catalogue.h"
-#include "sim/script/catalogue/note.h"
 #include "sim/script/compose/compose.h"
 #include "sim/server/host/cache.h"
 #include "sim/server/server.h"
@@ -315,7 +315,7 @@ static bool accept_known(struct cmd_plan *plan, const char *command)
         fprintf(stderr, "faultline %s: --known: %s\n", command, error);
         return false;
     }
-    if (known.count == 1 && strcmp(known.patterns[0], SCRIPT_KNOWN_SHIPPED) == 0 &&
+    if (known.count == 1 && strcmp(known.patterns[0], CHECK_KNOWN_SHIPPED) == 0 &&
         !script_catalogue_covers(plan->options.target)) {
         fprintf(stderr,
                 "faultline %s: --known: %s has no catalogue of known bugs (" SCRIPT_CATALOGUE_FILE ")\n",

@@ -3,6 +3,7 @@
 
 #include "sim/campaign/workers/copies.h"
 #include "sim/campaign/workers/watchdog.h"
+#include "sim/script/unconfirmed.h"
 #include "sim/target/target.h"
 
 #include <string.h>
@@ -48,7 +49,7 @@ static struct explain_branch summarize(const struct script_outcome *outcome, boo
                                     .time_ns = outcome->time_ns};
     memcpy(branch.digest, outcome->digest, sizeof branch.digest);
     if (outcome->verdict == SCRIPT_VIOLATED) {
-        check_signature(outcome->violation.judge, outcome->violation.sentence, branch.signature);
+        script_outcome_signature(outcome, branch.signature);
     }
     return branch;
 }

@@ -5,6 +5,7 @@
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/campaign/timeline/ring.h"
 #include "sim/explain/experiments.h"
+#include "sim/script/unconfirmed.h"
 
 #include <stdlib.h>
 
@@ -67,7 +68,7 @@ void explain_init(struct explanation *explanation, const struct explain_options 
 {
     *explanation = (struct explanation){.options = *options, .outcome = outcome, .faults = *faults};
     explanation->tests = campaign_alloc(((size_t)faults->count + 1) * sizeof *explanation->tests);
-    check_signature(outcome->violation.judge, outcome->violation.sentence, explanation->signature);
+    script_outcome_signature(outcome, explanation->signature);
     explain_test_faults(explanation);
     explanation->has_tested_faults = !explanation->is_stopped;
     explain_find_rise(explanation);

@@ -1,6 +1,7 @@
 /* What a scenario demands: expect, eventually, always. A broken demand shows the
  * expression as its author wrote it, and the values in it. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/finding/finding.h"
 #include "sim/script/api.h"
 #include "sim/script/diagnostics/expect_values.h"
 #include "sim/script/diagnostics/operand.h"
@@ -21,6 +22,42 @@ static const char *demand_text(lua_State *lua, char error[80])
         return error;
     }
     return lua_type(lua, 2) == LUA_TSTRING ? lua_tostring(lua, 2) : "";
+}
+
+/* Scenarios append what varies by seed to their message after one of two marks. That part is no part of the signature. */
+static void set_message(struct check_finding *finding, const char *text, const char *values)
+{
+    static const char *const marks[] = {": found ", " (found "};
+    const char *whole = check_finding_text(finding, "%s%s", text[0] ? ": " : "", text);
+    const char *end = whole + strlen(whole);
+    for (size_t slot = 0; slot < sizeof marks / sizeof marks[0]; slot++) {
+        const char *mark = strstr(whole, marks[slot]);
+        if (mark && mark < end) {
+            end = mark;
+        }
+    }
+    if (end > whole + 2) {
+        finding->message = check_finding_text(finding, "%.*s", (int)(end - whole) - 2, whole + 2);
+    }
+    finding->detail = values[0] ? check_finding_text(finding, "%s (found %s)", end, values) : end;
+}
+
+static _Noreturn void fail_expectation(lua_State *lua, const char *condition, const char *text,
+                                       const char *values)
+{
+    struct script_run *run = script_state_of(lua)->run;
+    struct check_finding *finding = check_finding_new(CHECK_EXPECT, sim_world_now(run->world), 0, NULL);
+    struct script_place place;
+    struct check_violation unplaced;
+    check_finding_free(run->failed_expectation);
+    run->failed_expectation = finding;
+    finding->rule = check_finding_text(finding, "expected %s", condition);
+    set_message(finding, text, values);
+    check_finding_render(finding, &unplaced);
+    if (script_where(lua, &place, NULL)) {
+        finding->location = check_finding_text(finding, "%s:%u", place.source->path, (unsigned)place.line);
+    }
+    script_doom(lua, SCRIPT_VIOLATED, "%s", unplaced.sentence);
 }
 
 int script_call_expect(lua_State *lua)
@@ -52,8 +89,7 @@ int script_call_expect(lua_State *lua)
             .place = &place, .expression = expression, .record = &record, .is_said = error[0] != '\0'};
         script_found_print(lua, &found, values, sizeof values);
     }
-    script_fail(lua, "expected %s%s%s%s%s%s", written[0] ? written : "a true condition", text[0] ? ": " : "",
-                text, values[0] ? " (found " : "", values, values[0] ? ")" : "");
+    fail_expectation(lua, written[0] ? written : "a true condition", text, values);
 }
 
 /* --- eventually, always --- */

@@ -4,7 +4,7 @@
 #include "core/base/hash.h"
 #include "sim/base/memory.h"
 #include "sim/check/finding/finding.h"
-#include "sim/script/catalogue/note.h"
+#include "sim/check/signature.h"
 #include "sim/script/state.h"
 #include "sim/target/target.h"
 #include "sim/world/plant/plant.h"
@@ -47,7 +47,7 @@ static bool is_noticed(const struct script_file *file, uint32_t number, const st
     const struct check_subject subject = {scenario->name, scenario->file, target->name};
     return outcome->verdict == SCRIPT_WRONG ||
            (outcome->verdict == SCRIPT_VIOLATED &&
-            !script_known_accepts(target->checks.known, &outcome->violation, &subject));
+            !check_known_accepts(target->checks.known, outcome->finding, &subject));
 }
 
 static void turn_verdict(const struct plant_record *record, bool is_detected, bool tells,

@@ -262,6 +262,11 @@ _Noreturn void script_fail(lua_State *lua, const char *format, ...)
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
+    struct script_run *run = script_state_of(lua)->run;
+    if (run) {
+        check_finding_free(run->failed_expectation);
+        run->failed_expectation = NULL;
+    }
     script_doom(lua, SCRIPT_VIOLATED, "%s", text);
 }
 
@@ -273,9 +278,16 @@ static void waive_all(struct check *check, const char *why)
     }
 }
 
-static void violate(struct script_run *run, const char *text)
+static struct check_finding *finding_of_text(const struct script_run *run, const char *text)
 {
-    check_violate(sim_world_check(run->world), CHECK_EXPECT, sim_world_now(run->world), 0, "%.500s", text);
+    struct check_finding *finding = check_finding_new(CHECK_EXPECT, sim_world_now(run->world), 0, NULL);
+    finding->detail = check_finding_text(finding, "%.500s", text);
+    return finding;
+}
+
+static void violate(struct script_run *run, struct check_finding *take_finding)
+{
+    check_report(sim_world_check(run->world), take_finding);
     if (!(check_plan_of(sim_world_check(run->world)).running & CHECK_BIT(EXPECT))) {
         waive_all(sim_world_check(run->world), "a failed expectation ended the run, and its checker is disabled");
     }
@@ -293,7 +305,9 @@ static void take_failure(struct script_run *run, struct script_outcome *out)
 {
     const struct script_state *state = run->state;
     if (state->is_doomed && state->doom == SCRIPT_VIOLATED) {
-        violate(run, run->failure);
+        struct check_finding *finding = run->failed_expectation;
+        run->failed_expectation = NULL;
+        violate(run, finding ? finding : finding_of_text(run, run->failure));
     } else {
         out->verdict = state->is_doomed ? state->doom : SCRIPT_WRONG;
         memcpy(out->error, run->failure, sizeof out->error);
@@ -382,7 +396,9 @@ static void give_up(struct script_run *run, const char *why)
 {
     char text[512];
     tell_waits(run, why, text);
-    violate(run, text);
+    struct check_finding *finding = finding_of_text(run, text);
+    finding->is_hang = true;
+    violate(run, finding);
 }
 
 static void branch_if_due(const struct script_run *run, const struct script_variation *variation,
@@ -762,7 +778,8 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
     setup.evidence = script_catalogue_covers(script_file_target(file)) ? script_evidence_new() : NULL;
     run_trapped(&setup, out);
     if (setup.evidence && out->verdict == SCRIPT_VIOLATED) {
-        script_catalogue_identify(setup.evidence, &out->violation);
+        script_catalogue_identify(setup.evidence, out->finding);
+        check_finding_render(out->finding, &out->violation);
     }
     script_evidence_free(setup.evidence);
     if (options->observer && out->digest[0] != '\0') {
@@ -785,6 +802,7 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
     run.state->drawn = NULL; /* The outcome's from here on. */
     run.state->drawn_count = 0;
     drop_answers(&run);
+    check_finding_free(run.failed_expectation);
     script_state_free(run.state);
     script_log_tail_free(run.log_tail);
     script_intercept_free(run.intercept);

@@ -89,6 +89,7 @@ struct script_run {
     uint64_t until_ns; /* That of the options, unless a branch point has changed it. */
     bool has_ended_boot;
     struct script_log_tail *log_tail; /* NULL unless the target has processes. */
+    struct check_finding *failed_expectation; /* The record of the latest failure, if `expect` raised it. */
 };
 
 /* The run under way; an error when a file is only read. */

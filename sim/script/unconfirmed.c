@@ -5,15 +5,42 @@
 #include <stdio.h>
 #include <string.h>
 
-#define MARK "; " SCRIPT_UNCONFIRMED
+enum { SUFFIX_BYTES = sizeof((struct check_violation){0}).sentence + 64 };
+
+struct check_finding *script_outcome_finding(const struct script_outcome *outcome)
+{
+    if (outcome->verdict != SCRIPT_VIOLATED && outcome->verdict != SCRIPT_UNJUDGED) {
+        return NULL;
+    }
+    if (outcome->finding) {
+        return check_finding_copy(outcome->finding);
+    }
+    if (outcome->verdict == SCRIPT_VIOLATED) {
+        return check_prose_finding(&outcome->violation);
+    }
+    return check_prose_unconfirmed(outcome->error, outcome->violation.time_ns, outcome->violation.machine);
+}
+
+void script_outcome_signature(const struct script_outcome *outcome, char out[CHECK_SIGNATURE_MAX])
+{
+    assert(outcome->verdict == SCRIPT_VIOLATED);
+    struct check_finding *finding = script_outcome_finding(outcome);
+    check_finding_signature(finding, out);
+    check_finding_free(finding);
+}
+
+static void write_suffix(const struct check_violation *violation, char out[SUFFIX_BYTES])
+{
+    (void)snprintf(out, SUFFIX_BYTES, "; " CHECK_UNCONFIRMED "%.30s: %s", check_info(violation->judge)->name,
+                   violation->sentence);
+}
 
 void script_unconfirmed_add(struct script_outcome *outcome, const struct check_violation *violation)
 {
     static const char ellipsis[] = "…";
-    char text[sizeof violation->sentence + 64];
+    char text[SUFFIX_BYTES];
     assert(outcome->verdict == SCRIPT_UNJUDGED);
-    (void)snprintf(text, sizeof text, MARK "%.30s: %s", check_info(violation->judge)->name,
-                   violation->sentence);
+    write_suffix(violation, text);
     size_t used = strlen(outcome->error);
     size_t room = sizeof outcome->error - strlen(text) - 1;
     if (used > room) {
@@ -28,20 +55,18 @@ void script_unconfirmed_add(struct script_outcome *outcome, const struct check_v
     outcome->violation = *violation;
 }
 
-bool script_unconfirmed_find(const char *error, struct script_unconfirmed *out)
+size_t script_unconfirmed_reason_size(const char *error, const struct check_finding *finding)
 {
-    const char *mark = strstr(error, MARK);
-    for (int i = 0; mark && i < CHECK_COUNT; i++) {
-        const char *name = check_info((enum check_judge)i)->name;
-        const char *at = mark + strlen(MARK);
-        if (strncmp(at, name, strlen(name)) != 0 || strncmp(at + strlen(name), ": ", 2) != 0) {
-            continue;
-        }
-        if (out) {
-            *out = (struct script_unconfirmed){(size_t)(mark - error), (enum check_judge)i,
-                                               at + strlen(name) + 2};
-        }
-        return true;
+    size_t size = strlen(error);
+    if (!finding) {
+        return size;
     }
-    return false;
+    struct check_violation violation;
+    char suffix[SUFFIX_BYTES];
+    check_finding_render(finding, &violation);
+    write_suffix(&violation, suffix);
+    if (size >= strlen(suffix) && strcmp(error + size - strlen(suffix), suffix) == 0) {
+        return size - strlen(suffix);
+    }
+    return size;
 }

@@ -5,6 +5,7 @@
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/worker.h"
 #include "sim/check/signature.h"
+#include "sim/script/unconfirmed.h"
 
 #include <stdlib.h>
 
@@ -183,6 +184,9 @@ static void draw(struct search *search)
     memcpy(params, pins->params, pins->count * sizeof params[0]);
     free(pins->params);
     pins->params = params;
+    if (search->trials.signature[0] == '\0' && outcome.verdict == SCRIPT_VIOLATED) { /* The original run. */
+        script_outcome_signature(&outcome, search->trials.signature);
+    }
     script_outcome_release(&outcome);
     script_worlds_free(worlds);
 }
@@ -198,7 +202,6 @@ void campaign_pins_init(struct campaign_pins *pins, const struct campaign_shrink
     *pins = (struct campaign_pins){.count = options->param_count};
     base_arena_init(&pins->texts, &campaign_memory);
     campaign_trial_demand(sentence, search.trials.demand);
-    check_signature(judge, sentence, search.trials.signature);
     char *found =
         strstr(search.trials.demand, " (found "); /* The observed values change with the parameters. */
     if (found) {

@@ -7,12 +7,13 @@
 #include "sim/shrink/shrink.h"
 
 #include "sim/campaign/memory.h"
-#include "sim/check/signature.h"
-#include "sim/target/target.h"
 #include "sim/campaign/workers/pool.h"
+#include "sim/check/signature.h"
+#include "sim/script/unconfirmed.h"
 #include "sim/shrink/reduce.h"
 #include "sim/shrink/setup.h"
 #include "sim/shrink/transactions.h"
+#include "sim/target/target.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -561,7 +562,7 @@ static bool make_focused(void *context, size_t number, struct campaign_schedule 
     (void)number;
     (void)seed;
     campaign_schedule_copy(out, best(search));
-    if (!campaign_transactions_focus(out, search->shrink->sentence)) {
+    if (!campaign_transactions_focus(out, search->shrink->finding)) {
         campaign_schedule_release(out);
         return false;
     }
@@ -626,6 +627,7 @@ static bool materialise(struct campaign_shrink *shrink, const struct campaign_sh
     script_run(options->file, options->scenario->number, &run, &worlds, &outcome);
     shrink->run_count = 1;
     shrink->violation = outcome.violation;
+    shrink->finding = script_outcome_finding(&outcome);
     memcpy(shrink->why, outcome.error, sizeof shrink->why);
     switch (outcome.verdict) {
     case SCRIPT_HELD:
@@ -681,7 +683,7 @@ void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_
     memcpy(search.used_wait, used_wait, sizeof used_wait);
     search.trials.slack_ns += time_ns > end_ns ? 2 * (time_ns - end_ns) : 0;
     campaign_trial_demand(shrink->violation.sentence, search.trials.demand);
-    check_signature(shrink->violation.judge, shrink->violation.sentence, search.trials.signature);
+    check_finding_signature(shrink->finding, search.trials.signature);
     /* Candidates have another name and file, but must pass the same known findings. */
     struct sim_target target = *search.trials.target;
     struct check_known known = target.checks.known ? *target.checks.known : (struct check_known){0};
@@ -707,5 +709,6 @@ void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_
 void campaign_shrink_release(struct campaign_shrink *shrink)
 {
     campaign_schedule_release(&shrink->schedule);
+    check_finding_free(shrink->finding);
     base_arena_release(&shrink->texts);
 }

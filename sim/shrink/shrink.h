@@ -54,6 +54,7 @@ struct campaign_shrink {
     size_t seeds_tried;
     struct base_arena texts;
     uint64_t lost_count; /* Trials without a verdict; not counted in `seeds_tried`. */
+    struct check_finding *finding; /* The record of `violation`. */
 };
 
 void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_shrink_options *options);

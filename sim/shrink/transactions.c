@@ -15,11 +15,13 @@ static bool has_number_after(const char *text, const char *mark, unsigned long n
     return false;
 }
 
-static bool is_unrelated(const char *act, const char *sentence)
+static bool is_unrelated(const char *act, const struct check_finding *finding)
 {
-    for (const char *at = sentence; (at = strstr(at, "key "));) {
-        at += strlen("key ");
-        unsigned long key = strtoul(at, NULL, 10);
+    for (uint32_t slot = 0; slot < finding->operand_count; slot++) {
+        if (strcmp(finding->operands[slot].name, "keys") != 0) {
+            continue;
+        }
+        unsigned long key = strtoul((const char *)finding->operands[slot].bytes.data, NULL, 10);
         if (has_number_after(act, "\"read\", ", key) || has_number_after(act, "\"append\", ", key)) {
             return false;
         }
@@ -27,12 +29,12 @@ static bool is_unrelated(const char *act, const char *sentence)
     return strstr(act, ":transact") != NULL;
 }
 
-bool campaign_transactions_focus(struct campaign_schedule *schedule, const char *sentence)
+bool campaign_transactions_focus(struct campaign_schedule *schedule, const struct check_finding *finding)
 {
     size_t kept = 0;
     size_t count = schedule->act_count;
     for (size_t i = 0; i < count; i++) {
-        if (!is_unrelated(schedule->acts[i].text, sentence)) {
+        if (!is_unrelated(schedule->acts[i].text, finding)) {
             schedule->acts[kept++] = schedule->acts[i];
         }
     }

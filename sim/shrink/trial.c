@@ -6,6 +6,8 @@
 #include "sim/campaign/workers/sharing.h"
 #include "sim/campaign/workers/worker.h"
 #include "sim/check/signature.h"
+#include "sim/check/verdict.h"
+#include "sim/script/unconfirmed.h"
 #include "sim/shrink/family.h"
 #include "sim/target/target.h"
 
@@ -67,7 +69,7 @@ bool campaign_trial_breaks(const struct campaign_trials *trials, const struct sc
     }
     if (trials->judge != CHECK_EXPECT) {
         char signature[CHECK_SIGNATURE_MAX];
-        check_signature(trials->judge, outcome->violation.sentence, signature);
+        script_outcome_signature(outcome, signature);
         return trials->signature[0] == '\0' || strcmp(signature, trials->signature) == 0;
     }
     campaign_trial_demand(outcome->violation.sentence, demand);
@@ -77,11 +79,22 @@ bool campaign_trial_breaks(const struct campaign_trials *trials, const struct sc
 
 /* --- in a worker --- */
 
+/* Such a run came to its end, but the candidate has left it too little to check. */
+static bool lacks_fact(const struct script_outcome *outcome)
+{
+    for (enum check_fact fact = 0; fact < CHECK_FACT_COUNT; fact++) {
+        if (check_fact_state_in(outcome->limits, outcome->limit_count, fact) == CHECK_FACT_MISSING) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void put_outcome(const struct round *round, const struct script_outcome *outcome, uint64_t seed,
                         struct base_buffer *result)
 {
     bool fails = campaign_trial_breaks(round->trials, outcome);
-    bool is_lost = outcome->verdict == SCRIPT_UNJUDGED && !strstr(outcome->error, CHECK_NOTHING_TO_CHECK);
+    bool is_lost = outcome->verdict == SCRIPT_UNJUDGED && !lacks_fact(outcome);
     base_put_u8(result, is_lost ? TRIAL_LOST
                         : fails                             ? TRIAL_FAILED
                                                             : TRIAL_PASSED);

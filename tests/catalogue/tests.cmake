@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
-faultline_test(catalogue . SOURCES test_note.c NEEDS faultline::sim)
 faultline_test_script(catalogue_drivers "server" catalogue/drivers.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(catalogue_etcd "server;unsanitized" catalogue/etcd.sh $<TARGET_FILE:faultline>)
 faultline_test_script(catalogue_table "server;unsanitized" catalogue/table.sh $<TARGET_FILE:faultline>)

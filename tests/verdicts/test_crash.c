@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/random.h"
-#include "sim/check/signature.h"
+#include "sim/check/finding/prose.h"
 #include "sim/check/utf8.h"
 #include "sim/server/exits/crash.h"
 #include "sim/server/protocols/buffer.h"
@@ -93,9 +93,8 @@ Test(verdicts_crash, a_panic_that_is_raised_again_has_its_first_frame)
                      "assertion: mN exited unexpectedly: panic: no backend [at server.applySnapshot]");
     char released[] = "assertion: mN exited unexpectedly: panic: no backend [at schedule.execute.func1]";
     char other[] = "assertion: mN exited unexpectedly: panic: no backend [at other.run]";
-    const struct check_known known = {.patterns = (char *[]){released, other}, .count = 2};
-    cr_expect(check_known_matches(&known, 0, &violation));
-    cr_expect(!check_known_matches(&known, 1, &violation));
+    cr_expect(check_prose_matches(&violation, released));
+    cr_expect(!check_prose_matches(&violation, other));
 }
 
 Test(verdicts_crash, signature_keeps_the_frame_and_released_entries_still_match)
@@ -106,11 +105,10 @@ Test(verdicts_crash, signature_keeps_the_frame_and_released_entries_still_match)
                     "status 101 after: note: run with `RUST_BACKTRACE=1`"};
     char released[] =
         "assertion: mN exited unexpectedly: exit status N after: note: run with `RUST_BACKTRACE=N`";
-    const struct check_known known = {.patterns = (char *[]){released}, .count = 1};
     char signature[CHECK_SIGNATURE_MAX];
     check_signature(violation.judge, violation.sentence, signature);
     cr_assert_str_eq(signature, "assertion: mN exited unexpectedly: panic: entry N is gone [at log.rs:6]");
-    cr_assert(check_known_matches(&known, 0, &violation));
+    cr_assert(check_prose_matches(&violation, released));
 }
 
 Test(verdicts_crash, log_lines_lose_escape_sequences_and_invalid_bytes)

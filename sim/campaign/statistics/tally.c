@@ -35,6 +35,7 @@ static void release_failure(struct campaign_failure *failure)
     free(failure->log);
     free(failure->stacks);
     free(failure->diagram);
+    check_finding_free(failure->finding);
 }
 
 void campaign_tally_release(struct campaign_tally *tally)
@@ -55,6 +56,9 @@ void campaign_tally_release(struct campaign_tally *tally)
     }
     for (size_t i = 0; i < tally->failure_count; i++) {
         release_failure(&tally->failures[i]);
+    }
+    for (size_t i = 0; i < tally->finding_count; i++) {
+        check_finding_free(tally->findings[i].record);
     }
     free(tally->findings);
     free(tally->limits);
@@ -244,11 +248,11 @@ static void add_failure(struct campaign_tally *tally, enum campaign_failure_kind
         .inputs = violation && outcome->inputs ? campaign_text_copy(outcome->inputs) : NULL,
         .marks = violation && outcome->marks[0] != '\0' ? campaign_text_copy(outcome->marks) : NULL,
         .log = outcome->log ? campaign_text_copy(outcome->log) : NULL,
+        .finding = kind == CAMPAIGN_PARTED ? NULL : script_outcome_finding(outcome),
     };
-    struct script_unconfirmed unconfirmed;
-    if (kind == CAMPAIGN_UNJUDGED && script_unconfirmed_find(sentence, &unconfirmed)) {
-        failure->judge = unconfirmed.checker;
-        failure->time_ns = outcome->violation.time_ns;
+    if (failure->finding) {
+        failure->judge = failure->finding->checker;
+        failure->time_ns = failure->finding->time_ns;
     }
     memcpy(failure->digest, outcome->digest, sizeof failure->digest);
 }
@@ -272,7 +276,7 @@ static bool add_violation(struct campaign_tally *tally, uint64_t seed, const str
         add_failure(tally, CAMPAIGN_SHOWN, seed, violation, violation->sentence, outcome, tally->shown == 1);
         return true;
     }
-    const struct campaign_finding *finding = campaign_finding_add(tally, seed, violation);
+    const struct campaign_finding *finding = campaign_finding_add(tally, seed, outcome);
     if (finding->is_known) {
         tally->known++;
         return true;

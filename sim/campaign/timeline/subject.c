@@ -2,6 +2,8 @@
 #include "sim/campaign/timeline/subject.h"
 
 #include "core/raft/types.h"
+#include "sim/campaign/names.h"
+#include "sim/check/finding/prose.h"
 #include "sim/world/options.h"
 
 #include <inttypes.h>
@@ -33,79 +35,67 @@ void campaign_subject_add_machine(struct campaign_subject *subject, uint64_t num
     }
 }
 
-static bool is_word_byte(char byte)
+static void add_key(struct campaign_subject *subject, struct base_bytes key)
 {
-    return (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z') || (byte >= '0' && byte <= '9') ||
-           byte == '_';
+    if (key.size > 0 && key.size < CAMPAIGN_SUBJECT_TEXT && key.data[0] != 0 &&
+        subject->key_count < CAMPAIGN_SUBJECTS_MAX) {
+        char *copy = subject->keys[subject->key_count++];
+        memcpy(copy, key.data, key.size);
+        copy[key.size] = '\0';
+    }
 }
 
-/* Starts after an opening quote, and returns the rest of the text. */
-static const char *read_key(struct campaign_subject *subject, const char *at)
+static void add_operand(struct campaign_subject *subject, const struct check_operand *operand)
 {
-    const char *end = strchr(at, '"');
-    size_t size = end ? (size_t)(end - at) : 0;
-    if (!end) {
-        return at;
+    struct campaign_numbers *const lists[CHECK_OPERAND_KIND_COUNT] = {
+        [CHECK_OPERAND_MACHINE] = &subject->machines,
+        [CHECK_OPERAND_LEASE] = &subject->leases,
+        [CHECK_OPERAND_INDEX] = &subject->entries,
+        [CHECK_OPERAND_REVISION] = &subject->revisions,
+        [CHECK_OPERAND_TERM] = &subject->terms};
+    if (lists[operand->kind]) {
+        add(lists[operand->kind], (uint64_t)operand->number);
+    } else if (operand->kind == CHECK_OPERAND_KEY || operand->kind == CHECK_OPERAND_VALUE) {
+        add_key(subject, operand->bytes);
     }
-    if (size > 0 && size < CAMPAIGN_SUBJECT_TEXT && subject->key_count < CAMPAIGN_SUBJECTS_MAX) {
-        char *key = subject->keys[subject->key_count++];
-        memcpy(key, at, size);
-        key[size] = '\0';
-    }
-    return end + 1;
 }
 
-/* Parses the number in "lease 8b7e…", "entry 12" or "client 2". */
-static void read_number(struct campaign_subject *subject, const char *word, size_t size, const char *at)
+static void add_mention(void *subject, struct check_mention mention)
 {
-    const struct {
-        const char *word;
-        struct campaign_numbers *numbers;
-        int base;
-    } kinds[] = {{"lease", &subject->leases, 16},  {"entry", &subject->entries, 10},
-                 {"index", &subject->entries, 10}, {"revision", &subject->revisions, 10},
-                 {"term", &subject->terms, 10},    {"member", &subject->machines, 10}};
-    if (size == 6 && strncmp(word, "client", size) == 0) {
-        add(&subject->machines, SIM_MEMBERS_MAX + strtoull(at, NULL, 10));
-        return;
+    if (mention.kind == CHECK_OPERAND_MACHINE) {
+        mention.number = campaign_machine_number(mention.letter, mention.number);
     }
-    /* "a change at 15", "committed up to 15", but not "at 15.2 s". */
-    if (size == 2 && (strncmp(word, "at", size) == 0 || strncmp(word, "to", size) == 0)) {
-        char *end = NULL;
-        uint64_t index = strtoull(at, &end, 10);
-        if (end != at && *end != '.' && strncmp(end, " s", 2) != 0 && !is_word_byte(*end)) {
-            add(&subject->entries, index);
-        }
-        return;
-    }
-    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
-        if (strlen(kinds[i].word) == size && strncmp(word, kinds[i].word, size) == 0) {
-            char *end = NULL;
-            uint64_t number = strtoull(at, &end, kinds[i].base);
-            if (end != at && !is_word_byte(*end)) {
-                add(kinds[i].numbers, number);
-            }
-        }
-    }
+    add_operand(subject, &(struct check_operand){.kind = mention.kind,
+                                                 .number = (int64_t)mention.number,
+                                                 .bytes = mention.key});
 }
 
 void campaign_subject_read(struct campaign_subject *subject, const char *sentence)
 {
-    for (const char *at = sentence; *at != '\0';) {
-        const char *word = at;
-        while (is_word_byte(*at)) {
-            at++;
+    check_prose_mentions(sentence, add_mention, subject);
+}
+
+void campaign_subject_add_finding(struct campaign_subject *subject, const struct check_finding *finding)
+{
+    if (finding->rule) {
+        campaign_subject_add_machine(subject, finding->machine);
+    }
+    for (uint32_t slot = 0; slot < finding->operand_count; slot++) {
+        const struct check_operand *operand = &finding->operands[slot];
+        if (operand->number != 0 || operand->bytes.size > 0) {
+            add_operand(subject, operand);
         }
-        size_t size = (size_t)(at - word);
-        if (size == 0) {
-            at = *at == '"' ? read_key(subject, at + 1) : at + 1;
-        } else if ((word[0] == 'm' || word[0] == 'c' || word[0] == 'a') && size > 1 && size < 8 &&
-                   strspn(word + 1, "0123456789") >= size - 1) {
-            uint64_t before = word[0] == 'c' ? SIM_MEMBERS_MAX : word[0] == 'a' ? SIM_MACHINES_MAX : 0;
-            add(&subject->machines, before + strtoull(word + 1, NULL, 10));
-        } else if (*at == ' ' && is_word_byte(at[1])) {
-            read_number(subject, word, size, at + 1);
-        }
+    }
+    /* Only a server's or a scenario's own words can tell what its assertion concerns. */
+    bool is_expectation = finding->checker == CHECK_EXPECT;
+    if (finding->rule && is_expectation) {
+        campaign_subject_read(subject, finding->rule);
+    }
+    if (finding->message) {
+        campaign_subject_read(subject, finding->message);
+    }
+    if (finding->detail && (!finding->rule || is_expectation)) {
+        campaign_subject_read(subject, finding->detail);
     }
 }
 

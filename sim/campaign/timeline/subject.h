@@ -1,4 +1,4 @@
-/* The members, clients, keys, leases, entries, revisions and terms that a violation message names. */
+/* The members, clients, keys, leases, entries, revisions and terms that a finding concerns. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_TIMELINE_SUBJECT_H
 #define SIM_CAMPAIGN_TIMELINE_SUBJECT_H
@@ -24,9 +24,12 @@ struct campaign_subject {
     uint32_t key_count;
 };
 
+struct check_finding;
+
+void campaign_subject_add_finding(struct campaign_subject *subject, const struct check_finding *finding);
+/* For a violation without a record. */
 void campaign_subject_read(struct campaign_subject *subject, const char *sentence);
 /* Ignores 0. */
-/* Deprecated: unused, and kept only because it was released. */
 void campaign_subject_add_machine(struct campaign_subject *subject, uint64_t number);
 bool campaign_subject_has(const struct campaign_numbers *numbers, uint64_t number);
 /* Does the event concern the subject? Client calls are matched separately, by key or lease. */

@@ -10,7 +10,6 @@
 #include "sim/campaign/timeline/cluster_state.h"
 #include "sim/campaign/timeline/commits.h"
 #include "sim/campaign/timeline/relevant.h"
-#include "sim/script/unconfirmed.h"
 #include "sim/trace/call_text.h"
 #include "sim/world/impairments.h"
 
@@ -476,10 +475,10 @@ void campaign_story_init(struct campaign_story *timeline, const struct campaign_
     timeline->calls = campaign_calls_new();
     if (failure->judge == CHECK_ISOLATION || failure->judge == CHECK_LOG) {
         timeline->anomaly = campaign_anomaly_new();
+    } else if (failure->finding) {
+        campaign_subject_add_finding(&timeline->subject, failure->finding);
     } else {
-        struct script_unconfirmed violation = {.sentence = failure->sentence};
-        (void)script_unconfirmed_find(failure->sentence, &violation);
-        campaign_subject_read(&timeline->subject, violation.sentence);
+        campaign_subject_read(&timeline->subject, failure->sentence);
     }
     /* A scenario's own assertion quotes values as well as keys. */
     timeline->has_object =

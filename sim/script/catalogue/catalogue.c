@@ -2,8 +2,8 @@
 #include "sim/script/catalogue/catalogue.h"
 
 #include "sim/base/memory.h"
+#include "sim/check/signature.h"
 #include "sim/script/catalogue/evidence.h"
-#include "sim/script/catalogue/note.h"
 #include "sim/script/state.h"
 #include "sim/target/target.h"
 
@@ -20,7 +20,7 @@ static struct script_bugs affecting;
 struct request {
     const char *function;
     const struct script_evidence *evidence; /* Both NULL, except for "identify". */
-    const struct check_violation *violation;
+    struct check_finding *finding;
 };
 
 static void set_text(lua_State *lua, const char *field, const char *text)
@@ -29,11 +29,30 @@ static void set_text(lua_State *lua, const char *field, const char *text)
     lua_setfield(lua, -2, field);
 }
 
-/* native.matches(pattern, signature) */
+/* The next three have the run's finding as their upvalue. native.matches(pattern) */
 static int matches(lua_State *lua)
 {
-    lua_pushboolean(lua, check_signature_matches(luaL_checkstring(lua, 1), luaL_checkstring(lua, 2)));
+    const struct check_finding *finding = lua_touserdata(lua, lua_upvalueindex(1));
+    lua_pushboolean(lua, check_finding_matches(finding, luaL_checkstring(lua, 1)) != CHECK_MATCH_NONE);
     return 1;
+}
+
+/* native.set_bug(id, title, fix) */
+static int set_bug(lua_State *lua)
+{
+    struct check_finding *finding = lua_touserdata(lua, lua_upvalueindex(1));
+    finding->bug.id = check_finding_text(finding, "%s", luaL_checkstring(lua, 1));
+    finding->bug.title = check_finding_text(finding, "%s", luaL_checkstring(lua, 2));
+    finding->bug.fix = check_finding_text(finding, "%s", luaL_checkstring(lua, 3));
+    return 0;
+}
+
+/* native.set_resembles(text) */
+static int set_resembles(lua_State *lua)
+{
+    struct check_finding *finding = lua_touserdata(lua, lua_upvalueindex(1));
+    finding->bug.resembles = check_finding_text(finding, "%s", luaL_checkstring(lua, 1));
+    return 0;
 }
 
 /* native.add_bug(id, title, fix, link, claim…) */
@@ -48,12 +67,16 @@ static int add_bug(lua_State *lua)
     return 0;
 }
 
-static void push_natives(lua_State *lua)
+static void push_natives(lua_State *lua, struct check_finding *finding)
 {
+    static const luaL_Reg on_finding[] = {{"matches", matches},
+                                          {"set_bug", set_bug},
+                                          {"set_resembles", set_resembles},
+                                          {NULL, NULL}};
     const struct script_source *source = &sources.items[0];
     lua_newtable(lua);
-    lua_pushcfunction(lua, matches);
-    lua_setfield(lua, -2, "matches");
+    lua_pushlightuserdata(lua, finding);
+    luaL_setfuncs(lua, on_finding, 1);
     lua_pushcfunction(lua, add_bug);
     lua_setfield(lua, -2, "add_bug");
     set_text(lua, "system", covered->name);
@@ -70,16 +93,18 @@ static void push_natives(lua_State *lua)
 
 static void push_run(lua_State *lua, const struct request *request)
 {
-    const struct check_violation *violation = request->violation;
+    const struct check_finding *finding = request->finding;
+    struct check_violation violation;
     char signature[CHECK_SIGNATURE_MAX];
-    check_signature(violation->judge, violation->sentence, signature);
+    check_finding_render(finding, &violation);
+    check_finding_signature(finding, signature);
     lua_newtable(lua);
     set_text(lua, "signature", signature);
-    set_text(lua, "sentence", violation->sentence);
-    script_evidence_set_machine(lua, "machine", violation->machine);
-    lua_pushnumber(lua, (double)violation->time_ns / 1e9);
+    set_text(lua, "sentence", violation.sentence);
+    script_evidence_set_machine(lua, "machine", finding->machine);
+    lua_pushnumber(lua, (double)finding->time_ns / 1e9);
     lua_setfield(lua, -2, "time");
-    script_evidence_push(lua, request->evidence, violation->time_ns);
+    script_evidence_push(lua, request->evidence, finding->time_ns);
     lua_setfield(lua, -2, "events");
 }
 
@@ -90,15 +115,15 @@ static int serve(lua_State *lua)
     if (luaL_loadbufferx(lua, text, strlen(text), "=catalogue", "t") != LUA_OK) {
         return lua_error(lua);
     }
-    push_natives(lua);
+    push_natives(lua, request->finding);
     script_source_load(lua, &sources.items[0]);
     lua_call(lua, 0, 1);
     lua_call(lua, 2, 1);
     (void)lua_getfield(lua, -1, request->function);
-    if (request->violation) {
+    if (request->finding) {
         push_run(lua, request);
     }
-    lua_call(lua, request->violation ? 1 : 0, 1);
+    lua_call(lua, request->finding ? 1 : 0, 1);
     return 1;
 }
 
@@ -158,16 +183,14 @@ const struct script_bugs *script_catalogue_bugs(const struct sim_target *target)
     return script_catalogue_covers(target) ? &affecting : NULL;
 }
 
-void script_catalogue_identify(const struct script_evidence *evidence, struct check_violation *violation)
+void script_catalogue_identify(const struct script_evidence *evidence, struct check_finding *finding)
 {
     char error[SCRIPT_TEXT_MAX];
-    char failure[SCRIPT_TEXT_MAX + 32];
-    char *note = call((struct request){"identify", evidence, violation}, error);
-    if (!note) {
-        (void)snprintf(failure, sizeof failure, "the catalogue failed: %s", error);
+    char *result = call((struct request){"identify", evidence, finding}, error);
+    if (!result) {
+        check_finding_note(finding, "the catalogue failed: %s", error);
     }
-    script_bug_note_add(violation, note ? note : failure);
-    free(note);
+    free(result);
 }
 
 char *script_catalogue_list(bool is_table, char error[SCRIPT_TEXT_MAX])

@@ -20,8 +20,8 @@ bool script_catalogue_open(const struct sim_target *target, const char *path, ch
 bool script_catalogue_covers(const struct sim_target *target);
 /* The entries that affect the target's version, or all if that is unknown. NULL without a catalogue. */
 const struct script_bugs *script_catalogue_bugs(const struct sim_target *target);
-/* Adds a note to the violation (see note.h) if it matches or resembles an entry, or if a condition fails. */
-void script_catalogue_identify(const struct script_evidence *evidence, struct check_violation *violation);
+/* Sets the finding's `bug` if it matches or resembles an entry. Adds a note if a condition fails. */
+void script_catalogue_identify(const struct script_evidence *evidence, struct check_finding *finding);
 /* The entries by whether they affect the target's version, or a Markdown table of all. For free().
  * Returns NULL, with the cause in `error`, on failure. */
 char *script_catalogue_list(bool is_table, char error[SCRIPT_TEXT_MAX]);

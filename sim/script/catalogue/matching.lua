@@ -139,11 +139,10 @@ local function fix_text(bug)
 end
 
 ---@param patterns? string[]
----@param signature string
 ---@return boolean
-local function any_matches(patterns, signature)
+local function any_matches(patterns)
   for _, pattern in ipairs(patterns or {}) do
-    if native.matches(pattern, signature) then return true end
+    if native.matches(pattern) then return true end
   end
   return false
 end
@@ -190,13 +189,12 @@ end
 local catalogue = {}
 
 ---@param run table
----@return string note
 function catalogue.identify(run)
   if run.events then prepare(run) end
   local versions, matches, resembled = versions_of(run), {}, {}
   for index, bug in ipairs(bugs) do
-    local has_symptom, reason = any_matches(bug.symptoms, run.signature), doubt(bug, versions)
-    local is_possible = has_symptom or any_matches(bug.consequences, run.signature)
+    local has_symptom, reason = any_matches(bug.symptoms), doubt(bug, versions)
+    local is_possible = has_symptom or any_matches(bug.consequences)
     local has_cause = is_possible and run.events and bug.cause and bug.cause(run)
     if has_cause and not reason then matches[#matches + 1] = bug end
     if has_symptom or has_cause then
@@ -207,13 +205,13 @@ function catalogue.identify(run)
     end
   end
   if #matches == 1 then
-    return ("known bug %s: %s (%s)"):format(matches[1].id, matches[1].title, fix_text(matches[1]))
+    return native.set_bug(matches[1].id, matches[1].title, fix_text(matches[1]))
   end
   table.sort(resembled, function(a, b) return a.order < b.order end)
   local texts = {}
   for i = 1, math.min(#resembled, RESEMBLED_MAX) do texts[i] = resembled[i].text end
   local rest = #resembled > #texts and (" and %d more"):format(#resembled - #texts) or ""
-  return #texts > 0 and "resembles " .. table.concat(texts, ", ") .. rest or ""
+  if #texts > 0 then native.set_resembles(table.concat(texts, ", ") .. rest) end
 end
 
 function catalogue.export()

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/sdk/sdk.h"
 
+#include "sim/check/finding/finding.h"
 #include "sim/server/services/services.h"
 #include "sim/world/application.h"
 
@@ -22,11 +23,19 @@ static void violate(const struct server_node *node, const json_t *assertion, con
     const char *file = text_of(location, "file");
     const char *slash = strrchr(file, '/');
     char *found = json_object_size(details) > 0 ? json_dumps(details, JSON_COMPACT | JSON_SORT_KEYS) : NULL;
-    check_violate(node->world->check, CHECK_EXPECT, node->world->now_ns, node->machine->number,
-                  "%.80s:%.0f: expected %s %s: %.200s%s%.150s%s", slash ? slash + 1 : file,
-                  json_number_value(json_object_get(location, "begin_line")), node->machine->name, expected,
-                  text_of(assertion, "message"), found ? " (found " : "", found ? found : "",
-                  found ? ")" : "");
+    const char *name = node->machine->name;
+    struct check_finding *finding =
+        check_finding_new(CHECK_EXPECT, node->world->now_ns, node->machine->number, NULL);
+    finding->location = check_finding_text(finding, "%.80s:%.0f", slash ? slash + 1 : file,
+                                           json_number_value(json_object_get(location, "begin_line")));
+    finding->rule = check_finding_text(finding, "expected %s %s", name, expected);
+    finding->message = check_finding_text(finding, "%s", text_of(assertion, "message"));
+    finding->released =
+        check_finding_text(finding, "%s: %s: %.200s", finding->location, finding->rule, finding->message);
+    if (found) {
+        finding->detail = check_finding_text(finding, " (found %.150s)", found);
+    }
+    check_report(node->world->check, finding);
     free(found);
 }
 
