@@ -34,7 +34,6 @@ faultline_sources(sim
         statistics/student.c
         statistics/tally.c
         text.c
-        timeline/anomaly.c
         timeline/calls.c
         timeline/causes.c
         timeline/cluster_state.c
@@ -43,6 +42,7 @@ faultline_sources(sim
         timeline/ring.c
         timeline/subject.c
         timeline/timeline.c
+        timeline/witness.c
         service_names.c
         units.c
         verdict.c

@@ -85,14 +85,38 @@ static const struct kv_op *first_write(const struct kv_op *ops, uint32_t count)
     return NULL;
 }
 
-/* Summarize a transaction by its first operation and its first write. */
+static void put_comparison(struct line *line, const struct kv_compare *compare)
+{
+    static const char *const targets[] = {[KV_COMPARE_VERSION] = "version",
+                                          [KV_COMPARE_CREATE] = "create revision",
+                                          [KV_COMPARE_MOD] = "mod revision"};
+    static const char *const relations[] = {
+        [KV_EQUAL] = "=", [KV_NOT_EQUAL] = "!=", [KV_LESS] = "<", [KV_GREATER] = ">"};
+    put(line, "%s", compare->range_end.size > 0 ? "the range from " : "");
+    put_quoted(line, compare->key, KEY_MAX);
+    if (compare->target == KV_COMPARE_VALUE) {
+        put(line, " %s ", relations[compare->relation]);
+        put_quoted(line, compare->value, VALUE_MAX);
+    } else if (compare->target == KV_COMPARE_LEASE) {
+        put(line, " has lease %s %" PRIx64, relations[compare->relation], (uint64_t)compare->number);
+    } else if (compare->relation == KV_EQUAL && compare->number == 0) {
+        put(line, " is absent");
+    } else {
+        put(line, " has %s %s %" PRId64, targets[compare->target], relations[compare->relation],
+            compare->number);
+    }
+}
+
+/* Summarize a transaction by its first comparison, its first operation and its first write. */
 static void put_transaction(struct line *line, const struct kv_txn *txn)
 {
     put(line, "txn");
     if (txn->compare_count > 0) {
         put(line, " if ");
-        put_quoted(line, txn->compares[0].key, KEY_MAX);
-        put(line, txn->compare_count > 1 ? " and other keys match" : " matches");
+        put_comparison(line, &txn->compares[0]);
+    }
+    if (txn->compare_count > 1) {
+        put(line, " and %" PRIu32 " more", txn->compare_count - 1);
     }
     if (txn->success_count == 0) {
         return;
@@ -242,7 +266,7 @@ void sim_call_name(const struct wire_request *request, uint64_t call, char text[
     }
 }
 
-/* Describe the result of a read or grant. */
+/* Describe the result of a read, a comparison or a grant. */
 static void put_found(struct line *line, const struct wire_request *request,
                       const struct wire_response *response)
 {
@@ -250,6 +274,9 @@ static void put_found(struct line *line, const struct wire_request *request,
     bool is_plain = request->kind == WIRE_KV && request->op.kind != KV_TXN;
     if (response->lease != 0) {
         put(line, ", lease %" PRIx64, (uint64_t)response->lease);
+    } else if (request->kind == WIRE_KV && !is_plain && request->op.txn &&
+               request->op.txn->compare_count > 0) {
+        put(line, ", comparison %s", result->succeeded ? "held" : "failed");
     } else if (is_plain && request->op.kind == KV_DELETE_RANGE) {
         put(line, ", %" PRId64 " deleted", result->count);
     } else if (is_plain && request->op.kind == KV_RANGE && result->record_count > 0) {

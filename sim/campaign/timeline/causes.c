@@ -5,10 +5,10 @@
 #include "sim/campaign/timeline/causes.h"
 
 #include "sim/campaign/memory.h"
-#include "sim/campaign/timeline/anomaly.h"
 #include "sim/campaign/timeline/calls.h"
 #include "sim/campaign/timeline/cluster_state.h"
 #include "sim/campaign/timeline/relevant.h"
+#include "sim/campaign/timeline/witness.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -233,7 +233,7 @@ static bool returns_named_revision(const struct walk *walk, const struct row *ro
 /* Selects the first and the latest events on the named keys, leases and entries. */
 static void step_to_object(struct walk *walk)
 {
-    uint32_t distance = 0;
+    uint32_t distance = campaign_witness_span(walk->timeline->witness).is_history ? 6 : 0;
     struct row *first = NULL;
     bool has_revocation = false;
     bool has_missed = false;
@@ -300,19 +300,34 @@ static void step_to_faults(struct walk *walk)
     }
 }
 
-/* Selects what can have destroyed an anomaly's first write: the earliest such faults after it. */
+/* A checker may notice a violation long after its witness ended, so this selects the faults up to then. */
+static void step_to_witness(struct walk *walk)
+{
+    const struct campaign_numbers *machines = &walk->timeline->subject.machines;
+    uint64_t last = campaign_witness_span(walk->timeline->witness).last;
+    size_t end = walk->count;
+    while (end > 0 && walk->rows[end - 1].kept->event.number > last) {
+        end--;
+    }
+    for (uint32_t i = 0; i < machines->count; i++) {
+        blame(walk, machines->items[i], 0, end, 1);
+    }
+}
+
+/* Selects what can have destroyed the witness's first write: the earliest such faults after it. Replication rarely hides
+ * a crash of several members at once. */
 static void step_to_losses(struct walk *walk)
 {
-    const struct campaign_anomaly *anomaly = walk->timeline->anomaly;
-    uint64_t since = anomaly ? campaign_anomaly_loss_since(anomaly) : UINT64_MAX;
+    const struct campaign_witness_span span = campaign_witness_span(walk->timeline->witness);
     uint32_t damage = 0;
     uint32_t crash = 1;
     for (struct row *row = walk->rows; row < walk->rows + walk->count; row++) {
         const struct sim_event *event = &row->kept->event;
-        if (event->number < since) {
+        if (!span.may_be_loss || event->number < span.first || event->number > span.last) {
             continue;
         }
         if (event->kind == SIM_EVENT_POWER_OFF ||
+            (event->kind == SIM_EVENT_CRASH && row->machine_count > 1) ||
             strncmp(row->kept->text, "bits rot", strlen("bits rot")) == 0) {
             lower_distance(row, damage++);
         } else if (event->kind == SIM_EVENT_CRASH) {
@@ -529,6 +544,7 @@ size_t campaign_causes_find(const struct campaign_story *timeline, struct campai
     step_to_votes(&walk);
     step_to_leaders(&walk);
     step_to_faults(&walk);
+    step_to_witness(&walk);
     step_to_losses(&walk);
     step_to_calls(&walk);
     step_to_operations(&walk);

@@ -4,12 +4,12 @@
 #include "sim/base/error_line.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/service_names.h"
-#include "sim/campaign/timeline/anomaly.h"
 #include "sim/campaign/timeline/calls.h"
 #include "sim/campaign/timeline/causes.h"
 #include "sim/campaign/timeline/cluster_state.h"
 #include "sim/campaign/timeline/commits.h"
 #include "sim/campaign/timeline/relevant.h"
+#include "sim/campaign/timeline/witness.h"
 #include "sim/trace/call_text.h"
 #include "sim/world/impairments.h"
 
@@ -18,12 +18,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* At KEPT_MAX events the older half is dropped, except faults that are still in effect. */
+/* At KEPT_MAX events the older half is dropped, except faults that are still in effect and the first
+ * LOSSES_MAX crashes within the witness. */
 enum {
     TEXT_MAX = 512,
     LINKS_SIZE = 60,
     LOSS_SIZE = 200,
     KEPT_MAX = 1 << 15,
+    LOSSES_MAX = 256,
     OPEN_MAX = 64,
     STATE_MAX = 2000
 };
@@ -62,10 +64,15 @@ static void join(struct campaign_kept *row, const struct sim_event *event)
 static void forget_older_half(struct campaign_story *timeline)
 {
     size_t left = 0;
+    size_t loss_count = 0;
+    uint64_t since = campaign_witness_span(timeline->witness).first;
     assert(timeline->kept && timeline->standing);
     for (size_t i = 0; i < timeline->kept_count; i++) {
         struct campaign_kept *row = &timeline->kept[i];
-        if (i >= timeline->kept_count / 2 ||
+        bool is_loss = row->event.number >= since && loss_count < LOSSES_MAX &&
+                       (row->event.kind == SIM_EVENT_CRASH || row->event.kind == SIM_EVENT_POWER_OFF);
+        loss_count += is_loss;
+        if (i >= timeline->kept_count / 2 || is_loss ||
             campaign_standing_is_in_force(timeline->standing, row->event.number)) {
             timeline->kept[left++] = *row;
         } else {
@@ -202,6 +209,7 @@ static void end_call(struct campaign_story *timeline, const struct sim_event *ev
 {
     enum campaign_reason reason = CAMPAIGN_OF_FAILED_CALL;
     bool is_open = end_open(timeline, event, &reason);
+    bool is_wanted = true;
     char call[SIM_CALL_TEXT];
     char answer[SIM_CALL_TEXT];
     char text[TEXT_MAX];
@@ -210,6 +218,9 @@ static void end_call(struct campaign_story *timeline, const struct sim_event *ev
     } else if (timeline->has_log && campaign_call_is_maintenance(recorder->asked)) {
         reason = CAMPAIGN_OF_OPERATION;
     } else if (!is_open && recorder->answer->status == BASE_OK) {
+        is_wanted = false;
+    }
+    if (!is_wanted && !campaign_witness_overlaps(timeline->witness, recorder, event)) {
         return;
     }
     sim_call_text(recorder->asked, call);
@@ -224,7 +235,10 @@ static void end_call(struct campaign_story *timeline, const struct sim_event *ev
                                             event->fields[2] != 0) |
                     campaign_call_add_source(timeline, event, text, sizeof text);
     }
-    keep(timeline, reason, event, text)->suspicion = suspicion;
+    campaign_witness_learn_call(timeline->witness, recorder, event, text);
+    if (is_wanted) {
+        keep(timeline, reason, event, text)->suspicion = suspicion;
+    }
 }
 
 /* --- events --- */
@@ -395,6 +409,11 @@ static void keep_revocation(struct campaign_story *timeline, const struct sim_ev
     keep(timeline, is_named ? CAMPAIGN_OF_OBJECT : CAMPAIGN_OF_JUDGE, event, text);
 }
 
+static bool is_anomaly(enum check_judge checker)
+{
+    return checker == CHECK_ISOLATION || checker == CHECK_LOG;
+}
+
 static void take(void *context, const struct sim_event *event)
 {
     struct campaign_story *timeline = context;
@@ -404,6 +423,7 @@ static void take(void *context, const struct sim_event *event)
     if (event->time_ns > timeline->until_ns || is_void) {
         return;
     }
+    campaign_witness_learn(timeline->witness, event);
     campaign_commits_learn(timeline, event);
     campaign_service_names_learn(&timeline->services, event);
     if (event->kind == SIM_EVENT_RESTART &&
@@ -411,13 +431,8 @@ static void take(void *context, const struct sim_event *event)
         timeline->fatal_count = 0; /* The error was the previous process's. */
     }
     bool is_call = event->kind == SIM_EVENT_INVOKE || event->kind == SIM_EVENT_RETURN;
-    if (event->kind == SIM_EVENT_ANOMALY || (timeline->anomaly && is_call)) {
-        /* Other calls would only distract from the anomaly's own. */
-        if (timeline->anomaly &&
-            (!is_call || (recorder && recorder->asked && recorder->asked->kind == WIRE_OPERATION))) {
-            campaign_anomaly_learn(timeline->anomaly, event);
-        }
-        return;
+    if (event->kind == SIM_EVENT_ANOMALY || (is_anomaly(timeline->judge) && is_call)) {
+        return; /* Other calls would only distract from those of the witness. */
     }
     if (is_call) {
         if (recorder && recorder->answer) {
@@ -473,9 +488,11 @@ void campaign_story_init(struct campaign_story *timeline, const struct campaign_
     timeline->standing = campaign_alloc(sizeof *timeline->standing);
     timeline->commits = campaign_commits_new();
     timeline->calls = campaign_calls_new();
-    if (failure->judge == CHECK_ISOLATION || failure->judge == CHECK_LOG) {
-        timeline->anomaly = campaign_anomaly_new();
-    } else if (failure->finding) {
+    timeline->witness = campaign_witness_new(failure->finding);
+    if (is_anomaly(failure->judge)) {
+        return;
+    }
+    if (failure->finding) {
         campaign_subject_add_finding(&timeline->subject, failure->finding);
     } else {
         campaign_subject_read(&timeline->subject, failure->sentence);
@@ -506,7 +523,7 @@ void campaign_story_release(struct campaign_story *timeline)
     free(timeline->commits);
     free(timeline->calls);
     free(timeline->services);
-    campaign_anomaly_free(timeline->anomaly);
+    campaign_witness_free(timeline->witness);
     campaign_names_release(&timeline->names);
     *timeline = (struct campaign_story){0};
 }
@@ -522,7 +539,8 @@ static size_t merge_commit(const struct campaign_story *timeline, struct campaig
     while (slot < count && rows[slot].number <= row.number) {
         slot++;
     }
-    if (slot > 0 && rows[slot - 1].number == row.number && row.machine <= SIM_MEMBERS_MAX) {
+    if (slot > 0 && rows[slot - 1].number == row.number && rows[slot - 1].machine == row.machine &&
+        row.machine <= SIM_MEMBERS_MAX) {
         free(rows[--slot].text);
     } else {
         memmove(rows + slot + 1, rows + slot, (count++ - slot) * sizeof row);
@@ -556,14 +574,15 @@ static void describe_state(const struct campaign_story *timeline, char text[STAT
 
 struct campaign_event *campaign_story_take(struct campaign_story *timeline, size_t *count)
 {
-    struct campaign_event *events = campaign_alloc(
-        (CAMPAIGN_STORY_ROWS + CAMPAIGN_SUSPECT_ROWS + CAMPAIGN_LOG_ROWS + CAMPAIGN_ANOMALY_ROWS + 1) *
-        sizeof events[0]);
+    struct campaign_event *events =
+        campaign_alloc((CAMPAIGN_STORY_ROWS + CAMPAIGN_SUSPECT_ROWS + CAMPAIGN_LOG_ROWS +
+                        campaign_witness_rows_max(timeline->witness) + 1) *
+                       sizeof events[0]);
     format_message(timeline, &timeline->heard);
     format_message(timeline, &timeline->received);
     size_t taken = campaign_causes_find(timeline, events, CAMPAIGN_STORY_ROWS - 1 + CAMPAIGN_SUSPECT_ROWS);
-    taken = merge_commit(timeline, events, merge_log(timeline, events, taken));
-    taken = timeline->anomaly ? campaign_anomaly_merge(timeline->anomaly, events, taken) : taken;
+    taken = campaign_witness_merge(timeline->witness, events, merge_log(timeline, events, taken));
+    taken = merge_commit(timeline, events, taken);
     if (taken > 0) {
         char text[STATE_MAX];
         describe_state(timeline, text);

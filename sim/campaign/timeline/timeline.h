@@ -60,15 +60,16 @@ struct campaign_story {
     struct campaign_commits *commits;
     /* Borrowed from the run's outcome. Set it before campaign_story_take to list all faults in force. */
     const struct sim_impairments *impairments;
-    struct campaign_anomaly *anomaly; /* NULL unless a checker of general operations has failed. */
+    struct campaign_anomaly *anomaly; /* Deprecated: always NULL. */
     struct campaign_calls *calls;
     struct campaign_service_names *services; /* NULL without a Compose file. */
+    struct campaign_witness *witness;
 };
 
 /* `failure` is borrowed for the call. */
 void campaign_story_init(struct campaign_story *timeline, const struct campaign_failure *failure);
 void campaign_story_release(struct campaign_story *timeline);
-/* At most CAMPAIGN_STORY_ROWS rows plus suspects, log lines, a commit and an anomaly, oldest first, for campaign_events_free. */
+/* At most CAMPAIGN_STORY_ROWS rows plus suspects, log lines, a commit and the witness, oldest first, for campaign_events_free. */
 struct campaign_event *campaign_story_take(struct campaign_story *timeline, size_t *count);
 
 #endif
