@@ -165,6 +165,8 @@ void server_other_add_connection(struct server_other *other, const struct linux_
                                      .other = other,
                                      .is_initiator = event->is_initiator};
         base_map_insert(flows, key_of(&flow->connection), flow);
+    }
+    if (!other->is_servers_own) {
         sim_served_contacted(other->node->world);
     }
 }

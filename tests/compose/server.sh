@@ -25,4 +25,9 @@ set -- --images images --server etcd --server-binary "$etcd" --seeds 1 --jobs 1
 gives 0 '1  health check of one' run case.lua "$@"
 gives 0 '^faults injected: .*cut' fuzz compose.yaml "$@" --faults partition --param duration=10s
 has '^checkers: .* ran black-box'
+
+# The members' checkers say nothing about services that never meet them, or that never start.
+echo 'services: {one: {image: "base:1"}}' >apart.yaml
+gives 2 'no service or client used its members' fuzz apart.yaml "$@" --param duration=5s
+gives 2 '^bootstrap.all .* not judged' run "$root/scenarios/servers/claims" --claim bootstrap.all --claims --compose apart.yaml "$@"
 finish
