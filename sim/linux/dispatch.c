@@ -145,11 +145,21 @@ void linux_call_stop(struct linux_thread *thread)
     }
 }
 
+/* The numbers that Linux 6.1 leaves free for later calls. Libraries try those whatever uname says, and fall back. */
+static bool is_later_call(uint32_t number)
+{
+    enum { FIRST_COMMON = 424, LAST_OF_6_1 = 450, LAST_PLAUSIBLE = 1023 };
+    return (number > SYS_rseq && number < FIRST_COMMON) || (number > LAST_OF_6_1 && number <= LAST_PLAUSIBLE);
+}
+
 static int64_t handle(struct linux_thread *thread)
 {
     const struct entry *entry = entry_of(thread);
     if (thread->wait.was_stopped) {
         return -EINTR;
+    }
+    if (!entry->name && is_later_call(thread->call)) {
+        return -ENOSYS;
     }
     if (!entry->name) {
         char *name = thread->call <= INT_MAX

@@ -195,6 +195,12 @@ static int set_owner(struct linux_file *file, int pid)
     return 0;
 }
 
+/* Linux 6.1 does not know these either. F_DUPFD_QUERY and F_CREATED_QUERY later filled a gap after F_NOTIFY. */
+static bool is_later_command(int command)
+{
+    return command == F_NOTIFY + 1 || command == F_NOTIFY + 2 || command > F_SET_FILE_RW_HINT;
+}
+
 int64_t linux_sys_fcntl(struct linux_thread *thread)
 {
     struct linux_descriptor *descriptor = &thread->process->descriptors[thread->arg[0].i32];
@@ -240,7 +246,31 @@ int64_t linux_sys_fcntl(struct linux_thread *thread)
     case F_SETPIPE_SZ:
         return linux_pipe_control(thread->file, command, (uint32_t)value);
     default:
+        if (is_later_command(command)) {
+            return -EINVAL;
+        }
         return linux_unsupported(thread->kernel, EINVAL, "fcntl %d", command);
+    }
+}
+
+/* The kernel's structures, which differ from the C library's. */
+enum { TERMIO_BYTES = 18, TERMIOS_BYTES = 36, TERMIOS2_BYTES = 44 };
+
+/* The size of the reply to a request by which some C library recognises a terminal; otherwise 0. The report file must
+ * pass for one, or a program would keep its assertions in a buffer. */
+static size_t terminal_reply_size(uint32_t request)
+{
+    switch (request) {
+    case TCGETA:
+        return TERMIO_BYTES;
+    case TCGETS:
+        return TERMIOS_BYTES;
+    case _IOC(_IOC_READ, 'T', 0x2a, TERMIOS2_BYTES): /* TCGETS2 */
+        return TERMIOS2_BYTES;
+    case TIOCGWINSZ:
+        return sizeof(struct winsize);
+    default:
+        return 0;
     }
 }
 
@@ -269,10 +299,9 @@ int64_t linux_sys_ioctl(struct linux_thread *thread)
     case FICLONE:
         return -EOPNOTSUPP;
     default:
-        if (linux_is_report_file(file) && (request == TCGETS || request == TIOCGWINSZ)) {
-            static const uint8_t zeros[36]; /* The kernel's struct termios. */
-            return linux_copy_out(thread, thread->arg[2].u64, zeros,
-                                  request == TCGETS ? sizeof zeros : sizeof(struct winsize));
+        if (linux_is_report_file(file) && terminal_reply_size(request) > 0) {
+            static const uint8_t zeros[TERMIOS2_BYTES];
+            return linux_copy_out(thread, thread->arg[2].u64, zeros, terminal_reply_size(request));
         }
         if (_IOC_TYPE(request) == _IOC_TYPE(TCGETS) && !(request == TIOCOUTQ && linux_socket_of(file))) {
             return -ENOTTY;
