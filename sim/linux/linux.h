@@ -86,11 +86,15 @@ struct linux_child_exit {
 
 enum linux_name_outcome { LINUX_NAME_UNKNOWN, LINUX_NAME_FOUND, LINUX_NAME_FAILS, LINUX_NAME_SILENT };
 
+enum { LINUX_FURTHER_ADDRESSES_MAX = 24 }; /* A reply has 512 bytes. */
+
 /* A question to the name server has a name or an address, or neither if no machine can be meant. The answer
  * has both if it is LINUX_NAME_FOUND. */
 struct linux_lookup {
     char name[64];
     uint32_t address;
+    uint32_t further_addresses[LINUX_FURTHER_ADDRESSES_MAX]; /* Of a name that machines share. */
+    uint32_t further_count;
     enum linux_name_outcome outcome;
     uint64_t delay_ns;
 };

@@ -86,6 +86,16 @@ static void put_record(struct linux_name_reply *reply, int type, const void *dat
     reply->bytes[7]++;
 }
 
+/* An address that does not fit is left out, because a client could not repeat its question over TCP. */
+static void put_address(struct linux_name_reply *reply, int type, uint32_t address)
+{
+    struct in6_addr raw = linux_ip_raw((struct linux_ip){LINUX_IPV6_PREFIX, address});
+    size_t size = type == ns_t_aaaa ? sizeof raw : sizeof(in_addr_t);
+    if (reply->size + NS_INT16SZ + NS_RRFIXEDSZ + size <= sizeof reply->bytes) {
+        put_record(reply, type, raw.s6_addr + sizeof raw - size, size);
+    }
+}
+
 /* Adds the answer, if the name has one of that type, and returns what the host said. */
 static struct linux_lookup look_up(struct linux_kernel *kernel, struct question *question,
                                    struct linux_name_reply *reply)
@@ -111,9 +121,10 @@ static struct linux_lookup look_up(struct linux_kernel *kernel, struct question 
         memcpy(label + 1, lookup.name, label[0]);
         put_record(reply, type, label, label[0] + 2u);
     } else {
-        struct in6_addr raw = linux_ip_raw((struct linux_ip){LINUX_IPV6_PREFIX, lookup.address});
-        size_t size = is_ipv6 ? sizeof raw : sizeof(in_addr_t);
-        put_record(reply, type, raw.s6_addr + sizeof raw - size, size);
+        put_address(reply, type, lookup.address);
+        for (uint32_t i = 0; i < lookup.further_count; i++) {
+            put_address(reply, type, lookup.further_addresses[i]);
+        }
     }
     return lookup;
 }

@@ -1,5 +1,8 @@
 /* The names of machines, as /etc/hosts and the name server give them. A name with a fault is left out of the
- * file, so that programs ask the server. */
+ * file, so that programs ask the server.
+ *
+ * A service may be called "m1" or "a1", and several may share an alias. A service's name hides the simulation's own,
+ * except that machines other than services still reach a member that exists. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/machine/names.h"
 
@@ -21,9 +24,34 @@ struct record {
 
 typedef void (*record_visitor)(const struct sim_world *world, const struct record *record, void *context);
 
-/* Includes each member's next address and the applications still to come, because resolvers cache the file. */
-static void visit_records(const struct sim_world *world, record_visitor visit, void *context)
+static bool is_service_named(const struct sim_machine *machine, const char *wanted)
 {
+    const struct server_service *service = server_service_of(machine);
+    const char *name;
+    for (uint32_t slot = 0; service && (name = server_service_name(service, slot)); slot++) {
+        if (strcasecmp(name, wanted) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether a service has taken the name or the address of one of the simulation's own records. */
+static bool is_taken(const struct sim_world *world, const struct record *record)
+{
+    for (uint32_t i = 1; i <= world->apps.count; i++) {
+        const struct sim_machine *machine = sim_machine_at(world, SIM_MACHINES_MAX + i);
+        if (is_service_named(machine, record->name) || server_service_address(machine) == record->address) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Includes each member's next address and the applications still to come, because resolvers cache the file. */
+static void visit_records(const struct server_node *asker, record_visitor visit, void *context)
+{
+    const struct sim_world *world = asker->world;
     for (uint32_t number = 1; number <= SIM_MEMBERS_MAX; number++) {
         const struct sim_machine *member = world->machines[number];
         for (uint32_t move = 0; move <= (member ? member->address + 1 : 0); move++) {
@@ -34,7 +62,9 @@ static void visit_records(const struct sim_world *world, record_visitor visit, v
                                     .member = member};
             (void)snprintf(record.name, sizeof record.name, move == 0 ? "m%" PRIu32 : "m%" PRIu32 "-%" PRIu32,
                            number, move);
-            visit(world, &record, context);
+            if ((member && !server_service_of(asker->machine)) || !is_taken(world, &record)) {
+                visit(world, &record, context);
+            }
         }
     }
     for (uint32_t i = 1; i <= world->apps.count; i++) {
@@ -54,7 +84,9 @@ static void visit_records(const struct sim_world *world, record_visitor visit, v
                 server_address_of(sim_machine_at(world, sim_host_of(world, SIM_MACHINES_MAX + i)));
         }
         (void)snprintf(record.name, sizeof record.name, "a%" PRIu32, i);
-        visit(world, &record, context);
+        if (!is_taken(world, &record)) {
+            visit(world, &record, context);
+        }
     }
 }
 
@@ -82,7 +114,7 @@ void server_node_write_hosts(const struct server_node *node)
     }
     struct base_buffer text = {.allocator = &server_memory};
     server_buffer_add(&text, base_bytes_of("127.0.0.1 localhost\n::1 ip6-localhost ip6-loopback\n"));
-    visit_records(node->world, add_line, &text);
+    visit_records(node, add_line, &text);
     (void)linux_kernel_write_file(node->kernel, "/etc/hosts", base_buffer_view(&text));
     base_buffer_release(&text);
 }
@@ -102,11 +134,29 @@ static void match(const struct sim_world *world, const struct record *record, vo
     }
 }
 
+/* As in Docker, a shared name stands for the services that run. If none does, the first keeps it. */
+static void list_running_services(const struct sim_world *world, struct linux_lookup *lookup)
+{
+    bool is_first = true;
+    for (uint32_t i = 1; i <= world->apps.count; i++) {
+        const struct sim_machine *machine = sim_machine_at(world, SIM_MACHINES_MAX + i);
+        if (!machine->is_alive || !is_service_named(machine, lookup->name)) {
+            continue;
+        }
+        if (is_first) {
+            lookup->address = server_address_of(machine);
+        } else if (lookup->further_count < LINUX_FURTHER_ADDRESSES_MAX) {
+            lookup->further_addresses[lookup->further_count++] = server_address_of(machine);
+        }
+        is_first = false;
+    }
+}
+
 void server_resolve(void *context, struct linux_lookup *lookup)
 {
     const struct sim_world *world = ((const struct server_node *)context)->world;
     struct search search = {.lookup = lookup};
-    visit_records(world, match, &search);
+    visit_records(context, match, &search);
     const struct record *record = &search.found;
     const struct sim_name_fault *fault = fault_of(world, record);
     bool exists = record->address != 0 && !(record->member && record->member->is_unresolvable);
@@ -118,5 +168,8 @@ void server_resolve(void *context, struct linux_lookup *lookup)
     lookup->address = fault->machine != 0   ? server_address_of(sim_machine_find(world, fault->machine))
                       : fault->address != 0 ? fault->address
                                             : record->address;
+    if (!record->member && fault->machine == 0 && fault->address == 0) {
+        list_running_services(world, lookup);
+    }
     (void)snprintf(lookup->name, sizeof lookup->name, "%s", record->name);
 }
