@@ -30,6 +30,7 @@ struct compose_options {
  *                                  `test` is as in an image's configuration, and times are in seconds
  *   depends_on                     a list of {service, condition}, without cycles
  *   restart, restart_limit         "no", "always" or "on-failure"; a number, if given
+ *   exits                          if given: {final; stop, a list of numbers; a list of messages by kind of damage}
  *   stop_grace_period, read_only
  *   excluded                       an object with true for "network", "kill", "pause" or "stop" */
 json_t *compose_read(const struct compose_options *options, char error[COMPOSE_ERROR_MAX]);

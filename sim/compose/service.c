@@ -308,6 +308,63 @@ static void read_exclusions(const struct service *service, const char *key, json
     }
 }
 
+static json_t *read_stop_statuses(struct compose_reader *reader, const struct compose_node *node)
+{
+    json_t *list = compose_texts(reader, node, "stop");
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        json_t *status =
+            compose_count(reader, node->line, json_string_value(json_array_get(list, i)), "stop");
+        if (json_integer_value(status) > UINT8_MAX) {
+            compose_fail(reader, node->line,
+                         "stop: expected an exit status from 0 to 255, or a list of them");
+        }
+        (void)json_array_set(list, i, status);
+    }
+    return list;
+}
+
+static json_t *read_exit_messages(struct compose_reader *reader, const struct compose_item *item)
+{
+    json_t *list = compose_texts(reader, item->value, item->key);
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const char *message = json_string_value(json_array_get(list, i));
+        if (message[strspn(message, "* ")] == '\0') {
+            compose_fail(reader, item->line, "%s: found \"%.60s\", expected a part of a message", item->key,
+                         message);
+        }
+    }
+    return list;
+}
+
+/* Docker ignores keys that start with "x-". */
+static void read_exits(const struct service *service)
+{
+    struct compose_reader *reader = service->reader;
+    const struct compose_node *extension = compose_get(service->node, "x-faultline");
+    compose_check_keys(reader, extension, "x-faultline", "exits");
+    const struct compose_node *map = compose_get(extension, "exits");
+    if (!map) {
+        return;
+    }
+    compose_check_keys(reader, map, "exits", "final stop disk_error bad_data lost_data");
+    json_t *exits = compose_own(reader, json_object());
+    set(service, "exits", exits);
+    for (const struct compose_item *item = map->items; item; item = item->next) {
+        if (strcmp(item->key, "final") == 0) {
+            const char *state = compose_text(reader, item->value, "final");
+            if (!compose_is_among(state, "running completed any")) {
+                compose_fail(reader, item->line, "final: found \"%.60s\", expected running, completed or any",
+                             state);
+            }
+            (void)json_object_set(exits, "final", compose_string(reader, item->line, state));
+        } else if (strcmp(item->key, "stop") == 0) {
+            (void)json_object_set(exits, "stop", read_stop_statuses(reader, item->value));
+        } else {
+            (void)json_object_set(exits, item->key, read_exit_messages(reader, item));
+        }
+    }
+}
+
 json_t *compose_read_service(struct compose_reader *reader, const struct compose_node *top,
                              const struct compose_item *entry)
 {
@@ -329,6 +386,7 @@ json_t *compose_read_service(struct compose_reader *reader, const struct compose
     read_health(&service);
     read_dependencies(&service);
     read_restart(&service);
+    read_exits(&service);
     read_names(&service);
     read_hosts(&service);
     read_exclusions(&service, "labels", excluded);

@@ -77,7 +77,10 @@ add_library(faultline_server STATIC
     evidence.c
     exits/crash.c
     exits/damage.c
+    exits/final.c
     exits/planted.c
+    exits/programs.c
+    exits/record.c
     exits/removals.c
     exits/table.c
     host/binaries.c

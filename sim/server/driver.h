@@ -10,6 +10,7 @@
 
 struct server;
 struct server_binary;
+struct server_exit_words;
 struct server_flow;
 struct server_node;
 
@@ -46,7 +47,8 @@ struct server_driver {
     uint32_t observations; /* For check_options. */
     uint64_t guarantees;
     struct sim_exit_messages exits;
-    size_t member_size; /* Of the zeroed state in server_node.driver_state. */
+    enum sim_final_state client_final; /* Of its client programs. */
+    size_t member_size;                /* Of the zeroed state in server_node.driver_state. */
 
     /* Fills in the version, and whatever else the driver needs to know about a binary. */
     void (*inspect)(struct server_binary *binary);
@@ -71,9 +73,8 @@ struct server_driver {
     void (*replied)(struct server_node *node, const struct wire_response *response);
     /* The member's status may have changed. */
     void (*refresh)(struct server_node *node);
-    /* Explains an exit as "CLASS: detail", with the classes of member_end_of. Any other text
-     * means that the exit is unexplained. */
-    void (*explain_exit)(const struct server_node *node, char *out, size_t size);
+    /* Returns the class of an exit, never MEMBER_END_STOPPED. Sets `out` if it knows the cause or the fatal message. */
+    enum member_end (*explain_exit)(struct server_node *node, struct server_exit_words *out);
     void (*ended)(struct server_node *node);   /* The process is about to be killed, or has exited. */
     void (*release)(struct server_node *node); /* The kernel is about to be freed. */
 

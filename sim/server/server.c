@@ -4,7 +4,6 @@
 #include "core/base/hash.h"
 #include "sim/base/affinity.h"
 #include "sim/base/memory.h"
-#include "sim/check/verdict.h"
 #include "sim/debug/debug.h"
 #include "sim/server/apps/apps.h"
 #include "sim/server/host/cache.h"
@@ -47,7 +46,7 @@ static void conclude(struct sim_world *world)
         }
     }
     server_exits_conclude(world);
-    check_fact_shown(world->check, CHECK_FACT_PROCESSES);
+    server_check_final_states(world);
     server_note_preemption(world);
     server_check_unsupported(world);
     if (driver_of(world)->conclude) {

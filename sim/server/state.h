@@ -17,7 +17,6 @@
 enum {
     SERVER_PROCESSES_MAX = 16, /* Members that run at once, and likewise tools: within 1 GiB. */
     SERVER_SIDECARS_MAX = 7,
-    SERVER_LINE_MAX = 2048, /* Longer log lines are cut. */
     SERVER_HOST_MAX = 24,
     SERVER_LOOPBACK = 0x7f000001
 };
@@ -67,7 +66,7 @@ struct server_backup {
 /* A further process that a member needs. */
 struct server_sidecar {
     int pid;
-    char last_line[256];
+    char last_line[SERVER_LINE_MAX];
 };
 
 /* One machine, in sim_machine.target_state. */
@@ -102,9 +101,10 @@ struct server_node {
     int exited_pid;
     int exit_status;
     int exit_signal;
-    char last_line[256];
+    char last_line[SERVER_LINE_MAX];
     struct server_crash crash;
     struct server_exit_evidence evidence;
+    struct server_exit_history history;
     uint64_t command_hash;
     uint64_t served_hash;    /* The command that was last ready on this directory; 0 if none. */
     bool has_lost_directory; /* Under its present member id. */
@@ -160,9 +160,11 @@ void server_changed(struct sim_machine *machine, enum sim_change change);
 void server_spawn_bind(struct linux_host *host);
 /* Ends the machine's process, if --plant wants that now. */
 void server_node_plant_exit(struct server_node *node);
-/* Is this the member's or application's process, or a sidecar that must stay? */
+/* Is this the member's or application's process, or a sidecar? */
 bool server_node_needs(struct server_node *node, int pid);
-/* Records a log line, and leaves its printable form in `text`. */
+/* The last line of such a process; NULL for any other. */
+char *server_last_line_of(struct server_node *node, int pid);
+/* Records a log line, and leaves its printable form in `text`: of a line that is too long, both ends. */
 void server_node_log(const struct server_node *node, struct base_bytes line, char text[SERVER_LINE_MAX]);
 /* Starts and releases the command. Returns its pid, or 0 after halting the run. */
 int server_node_spawn(struct server_node *node, struct server_command *command, struct base_bytes input);
@@ -218,8 +220,9 @@ void server_tool_converse(struct server_node *node, int pid,
 /* Kills it. Its callback is not called. */
 void server_tool_cancel(struct server_node *node, int pid);
 /* Both return false if `pid` is not a tool's. */
-bool server_tool_output(struct server_node *node, int pid, int stream, struct base_bytes line);
-bool server_tool_exited(struct server_node *node, int pid, int status);
+bool server_tool_output(struct server_node *node, int pid, int stream, struct base_bytes line,
+                        const char *text);
+bool server_tool_exited(struct server_node *node, int pid, int status, int signal);
 /* The machine's processes are gone. `tells` is false when the run is over. */
 void server_tools_end(struct server_node *node, bool tells);
 

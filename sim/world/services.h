@@ -3,6 +3,7 @@
 #ifndef SIM_WORLD_SERVICES_H
 #define SIM_WORLD_SERVICES_H
 
+#include "sim/world/exit_messages.h"
 #include "sim/world/world.h"
 
 /* Names of tallies. Each counts 1 in a run that reached it, and 0 in one that only declared it. */
@@ -30,6 +31,14 @@ struct sim_services_view {
     uint64_t quiet_until_ns;
 };
 
+/* The present or last process of a service. */
+struct sim_service_life {
+    enum sim_final_state expected;
+    uint64_t uptime_ns;
+    uint64_t interrupted_ns; /* The longest that any had run when the scenario ended it; 0 if it never did. */
+    bool was_ended;          /* It is down because the scenario has ended it. */
+};
+
 /* Returned texts are refusals, unless noted; NULL is none. */
 struct sim_service_host {
     /* The services as JSON (see sim/script/compose/services.lua), or NULL without a Compose file. */
@@ -40,6 +49,9 @@ struct sim_service_host {
     /* Kills every test command, with its descendants. */
     void (*kill_commands)(struct sim_world *world);
     struct sim_services_view (*view)(const struct sim_world *world);
+    struct sim_service_life (*life)(struct sim_world *world, sim_machine_number service);
+    /* Whether a fault is in effect that may keep services from recovering, or the tolerance is exceeded. */
+    bool (*has_lasting_fault)(struct sim_world *world);
 };
 
 #endif

@@ -4,6 +4,8 @@ faultline_test(verdicts . SOURCES sdk/test_lenient_json.c test_crash.c test_memb
 faultline_test_script(verdicts_known "campaign" verdicts/known.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_drivers "server" verdicts/drivers.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(verdicts_exit_table "server" verdicts/exits/table.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(verdicts_exit_matrix "server;unsanitized" verdicts/exits/matrix.sh $<TARGET_FILE:faultline>
+    ${CMAKE_C_COMPILER})
 faultline_test_script(verdicts_assertions "server" verdicts/sdk/assertions.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(verdicts_faults "server;unsanitized" verdicts/faults.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(verdicts_plants "server" verdicts/plants.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})

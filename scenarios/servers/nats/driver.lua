@@ -11,7 +11,7 @@ local driver = {
   guarantees = { "durability", "store", "progress", "failover", "log" },
   tolerates = { file_damage = true },
   data_files = "/streams/logs/msgs/",
-  exits = { bad_data = "[FTL] Can't start JetStream: * corrupt" },
+  exits = { stop = 1, bad_data = "[FTL] Can't start JetStream: * corrupt" },
   cluster = { election = 4*s }, -- Fixed in the server.
   ready = CLIENTS,
   poll = 500*ms,

@@ -99,7 +99,8 @@ int64_t linux_sys_newfstatat(struct linux_thread *thread)
         .st_blksize = BLOCK_BYTES,
     };
     if (S_ISDIR(node.mode) && linux_proc_covers(node.path)) {
-        status.st_size = 0; /* Since Linux 6.2, any other size of /proc/PID/fd is the number of descriptors. */
+        status.st_size =
+            0; /* Since Linux 6.2, any other size of /proc/PID/fd is the number of descriptors. */
     }
     status.st_atime = status.st_mtime = status.st_ctime = LINUX_HOST_FILE_SECONDS;
     for (struct linux_inode *inode = node.volume->inodes; inode; inode = inode->next) {

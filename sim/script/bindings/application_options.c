@@ -137,16 +137,51 @@ static void read_files(const struct reading *reading, int table, struct sim_app_
     out->file_count = (uint32_t)count;
 }
 
+static enum sim_final_state read_final_state(const struct reading *reading, int index)
+{
+    static const char *const names[SIM_FINAL_COUNT] = {SIM_FINAL_STATE_NAMES};
+    const char *name = lua_tostring(reading->lua, index);
+    for (int state = SIM_FINAL_RUNNING; name && state < SIM_FINAL_COUNT; state++) {
+        if (strcmp(name, names[state]) == 0) {
+            return (enum sim_final_state)state;
+        }
+    }
+    refuse(reading, "final", index, "one of: running, completed, any");
+}
+
+static void read_stop_statuses(const struct reading *reading, int index, struct sim_exit_messages *out)
+{
+    for (const char *const *text = read_list(reading, "stop", index); *text; text++) {
+        (void)lua_pushstring(reading->lua, *text);
+        int is_whole = 0;
+        lua_Integer status = lua_tointegerx(reading->lua, -1, &is_whole);
+        if (!is_whole || status < 0 || status > SIM_EXIT_STATUS_MAX) {
+            refuse(reading, "stop", lua_gettop(reading->lua),
+                   "an exit status from 0 to 255, or a list of them");
+        }
+        out->is_stop_status[status] = true;
+        lua_pop(reading->lua, 1);
+    }
+}
+
 static struct sim_exit_messages read_exits(const struct reading *outer, int table)
 {
     static const char *const names[SIM_DAMAGE_KIND_COUNT] = {SIM_DAMAGE_KIND_NAMES};
     const struct reading reading = {outer->lua, outer->arena, script_path_in(&outer->path, "exits")};
-    struct script_key keys[SIM_DAMAGE_KIND_COUNT];
+    struct script_key keys[] = {[SIM_DAMAGE_KIND_COUNT] = {"final", SCRIPT_ANY, 0, 0, 0, NULL},
+                                {"stop", SCRIPT_ANY, 0, 0, 0, NULL}};
     struct sim_exit_messages messages = {0};
     for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
         keys[kind] = (struct script_key){names[kind], SCRIPT_ANY, 0, 0, 0, NULL};
     }
-    script_read_table(reading.lua, table, &reading.path, keys, SIM_DAMAGE_KIND_COUNT, &messages);
+    script_read_table(reading.lua, table, &reading.path, keys, sizeof keys / sizeof keys[0], &messages);
+    if (lua_getfield(reading.lua, table, "final") != LUA_TNIL) {
+        messages.final = read_final_state(&reading, lua_gettop(reading.lua));
+    }
+    if (lua_getfield(reading.lua, table, "stop") != LUA_TNIL) {
+        read_stop_statuses(&reading, lua_gettop(reading.lua), &messages);
+    }
+    lua_pop(reading.lua, 2);
     for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
         if (lua_getfield(reading.lua, table, names[kind]) != LUA_TNIL) {
             messages.after[kind] = read_list(&reading, names[kind], lua_gettop(reading.lua));
@@ -232,6 +267,10 @@ const struct sim_app_options *script_app_read(lua_State *lua, const struct sim_a
     }
     if (lua_getfield(lua, NAMED, "exits") != LUA_TNIL) {
         options->exits = read_exits(&reading, EXITS);
+    }
+    if (options->may_exit && options->exits.final != SIM_FINAL_UNDECLARED &&
+        options->exits.final != SIM_FINAL_ANY) {
+        script_path_error(lua, &reading.path, "found both may_exit and exits.final, expected one of them");
     }
     if (lua_getfield(lua, NAMED, "on") != LUA_TNIL) {
         options->host = script_check_member(lua, lua_gettop(lua), "c:app: on");

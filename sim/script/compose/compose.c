@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/compose/compose.h"
 
+#include "sim/check/verdict.h"
 #include "sim/script/api.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/fuzz.h"
@@ -118,6 +119,35 @@ static int view_sdk(lua_State *lua)
     return 3;
 }
 
+/* native.life(application) returns the fields of struct sim_service_life. */
+static int view_life(lua_State *lua)
+{
+    static const char *const states[SIM_FINAL_COUNT] = {SIM_FINAL_STATE_NAMES};
+    struct sim_service_life life = host_of(lua)->life(world_of(lua), script_app_self(lua, "life"));
+    lua_createtable(lua, 0, 4);
+    (void)lua_pushstring(lua, states[life.expected]);
+    lua_setfield(lua, -2, "expected");
+    script_push_ns(lua, life.uptime_ns);
+    lua_setfield(lua, -2, "uptime");
+    script_push_ns(lua, life.interrupted_ns);
+    lua_setfield(lua, -2, "interrupted");
+    lua_pushboolean(lua, life.was_ended);
+    lua_setfield(lua, -2, "was_ended");
+    return 1;
+}
+
+static int has_lasting_fault(lua_State *lua)
+{
+    lua_pushboolean(lua, host_of(lua)->has_lasting_fault(world_of(lua)));
+    return 1;
+}
+
+static int waive(lua_State *lua)
+{
+    check_fact_waived(sim_world_check(world_of(lua)), CHECK_FACT_PROCESSES, "%s", luaL_checkstring(lua, 1));
+    return 0;
+}
+
 static int get_faults(lua_State *lua)
 {
     script_input_count(script_state_of(lua)->run, SCRIPT_INPUT_FAULTS, "", true);
@@ -151,6 +181,9 @@ static void load_services(lua_State *lua)
 {
     static const luaL_Reg native[] = {{"is_running", is_running},
                                       {"sdk", view_sdk},
+                                      {"life", view_life},
+                                      {"has_lasting_fault", has_lasting_fault},
+                                      {"waive", waive},
                                       {"faults", get_faults},
                                       {"note", note},
                                       {"fail", fail},

@@ -1,5 +1,8 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- What Compose and Docker do for services: start them in order, check their health and restart them.
+--
+-- Supervision outlasts the scenario's run function until every service is in its final state: healthy by a check that
+-- began afterwards, and no longer restarting. sim/server/exits/final.c decides whether one may stay down.
 local native = ...
 local ipairs, now, sleep, spawn = ipairs, now, sleep, spawn
 local concat, format, max, min = table.concat, string.format, math.max, math.min
@@ -8,7 +11,7 @@ local TICK = 0.05
 local SETUP_LIMIT, SDK_GRACE = 300, 5
 local FIRST_BACKOFF, LONGEST_BACKOFF, STABLE_UPTIME = 0.1, 60, 10
 local RECOVERY_LIMIT, LONGEST_PROBATION = 120, 60
-local ENDED_FROM_OUTSIDE = { crashed = true, ["powered off"] = true, stopped = true }
+local SHORTEST_ROUND = 1
 
 ---The settings of sim/compose/compose.h, without mounts, and the state of one run.
 ---@class faultline.compose_service
@@ -30,6 +33,8 @@ local ENDED_FROM_OUTSIDE = { crashed = true, ["powered off"] = true, stopped = t
 ---@field is_slow? boolean It exited during that fault.
 ---@field has_restarted? boolean After a fault.
 ---@field probation? number How long it must stay up to count as recovered.
+---@field has_rounds? boolean It has done some work, exited with 0 and been restarted.
+---@field is_resting? boolean It is between two such rounds.
 ---@field is_urgent? boolean Its health is awaited, so checks come at the rate of the start period.
 
 ---The second result of c:compose, for schedulers such as scenarios/compose/fuzzer.
@@ -46,25 +51,49 @@ local ENDED_FROM_OUTSIDE = { crashed = true, ["powered off"] = true, stopped = t
 ---@field give_up fun(text: string) Ends the run as not judged.
 ---@field refuse fun(text: string) Ends the run with a usage error.
 
----Waits until `is_over` returns true, the duration has passed or the scenario's run function has returned.
+---Waits until `is_over` returns true, the duration has passed or `may_wait` returns false.
+---@param may_wait fun(): boolean
 ---@param duration number
 ---@param is_over fun(): any
 ---@return boolean is_over
-local function await(duration, is_over)
+local function await_while(may_wait, duration, is_over)
   local deadline = now() + duration
   while not is_over() do
-    if now() >= deadline or not native.is_running() then return false end
+    if now() >= deadline or not may_wait() then return false end
     sleep(min(TICK, max(deadline - now(), 1e-6)))
   end
   return true
 end
+
+---The same, at most until the scenario's run function returns.
+---@param duration number
+---@param is_over fun(): any
+---@return boolean is_over
+local function await_in_run(duration, is_over) return await_while(native.is_running, duration, is_over) end
+
+-- Each call of c:compose loads this file again, so these belong to one project.
+local is_concluded = false
+local recovered_at = -math.huge -- When all services were last seen in their final state.
+
+---A run function that ends with await_recovery has left nothing to check.
+---@return boolean
+local function is_supervising()
+  if not native.is_running() and now() - recovered_at <= 2 * TICK then is_concluded = true end
+  return not is_concluded
+end
+
+---The same, at most until supervision ends.
+---@param duration number
+---@param is_over fun(): any
+---@return boolean is_over
+local function await(duration, is_over) return await_while(is_supervising, duration, is_over) end
 
 ---@param service faultline.compose_service
 local function start(service)
   if service.app.alive then return end
   service.app:restart()
   if service.is_slow then service.app:slow(1) end
-  service.is_slow = false
+  service.is_slow, service.is_resting = false, false
   service.started_at, service.healthy_at, service.is_unhealthy, service.is_complete = now(), nil, false, false
 end
 
@@ -106,8 +135,20 @@ local function check_health(service)
       service.healthy_at = is_healthy and began or service.healthy_at
       service.is_unhealthy = failures >= health.retries
     end
-    if not native.is_running() then return end
+    if not is_supervising() then return end
   end
+end
+
+---A worker may exit with 0 after each round of work, and rely on `restart: always`. A server that cannot start does the
+---same, but at once, or much sooner than it ran before a fault.
+---@param service faultline.compose_service
+---@return boolean
+local function has_finished_round(service)
+  local life = native.life(service.app)
+  if service.app.status ~= 0 then return false end
+  if life.expected == "completed" or life.uptime >= STABLE_UPTIME then return true end
+  if life.expected == "running" or life.uptime < SHORTEST_ROUND then return false end
+  return service.has_rounds or life.uptime >= life.interrupted / 2
 end
 
 ---A service that a scenario has ended stays down, as after `docker stop`.
@@ -115,25 +156,28 @@ end
 local function apply_restart_policy(service)
   local app, backoff, failures = service.app, FIRST_BACKOFF, 0
   local function has_exited()
-    return not (app.alive or service.is_held or service.is_complete or ENDED_FROM_OUTSIDE[app.exit])
+    if app.alive then service.is_complete = false end -- The scenario may have restarted it.
+    return not (app.alive or service.is_held or service.is_complete or native.life(app).was_ended)
   end
   while await(math.huge, has_exited) do
     local uptime = now() - service.started_at
-    if app.status ~= 0 then
-      failures = failures + 1
-      service.probation = min(max(STABLE_UPTIME, 2 * uptime), LONGEST_PROBATION)
+    if app.status ~= 0 then failures = failures + 1 end
+    service.is_resting = service.restart == "always" and has_finished_round(service)
+    if service.is_resting then
+      native.note(service.name .. " exited with status 0, and its policy restarted it")
+      service.has_rounds, service.probation = true, nil
     else
-      service.probation = nil
+      service.probation = min(max(STABLE_UPTIME, 2 * native.life(app).uptime), LONGEST_PROBATION)
     end
     local may_retry = (service.restart_limit or 0) == 0 or failures <= service.restart_limit
     if service.restart == "always" or (service.restart == "on-failure" and app.status ~= 0 and may_retry) then
       backoff = uptime >= STABLE_UPTIME and FIRST_BACKOFF or backoff
       await(backoff, function() return app.alive end)
       backoff = min(2 * backoff, LONGEST_BACKOFF)
-      if not native.is_running() then return end
+      if not is_supervising() then return end
       start(service)
     else
-      service.is_complete = true
+      service.is_complete, service.probation = true, nil
     end
   end
 end
@@ -178,15 +222,54 @@ local function await_setup(project)
   native.give_up(format("the set-up has not ended after %d minutes: %s", SETUP_LIMIT // 60, concat(causes, "; ")))
 end
 
+---Returns why the service is not in its final state now, if it is not.
 ---@param service faultline.compose_service
----@param healed_at number
+---@param since number Earlier health checks do not count.
 ---@return string?
-local function unrecovered(service, healed_at)
-  if service.is_complete then return nil end
+local function unrecovered(service, since)
+  local life = native.life(service.app)
+  if life.expected == "any" or life.was_ended or (service.is_complete and not service.app.alive) then return nil end
   if not service.started_at then return "has not started" end
-  local uptime = service.app.alive and now() - service.started_at or 0
-  if service.probation and uptime < service.probation then return "keeps restarting" end
-  if service.health and (service.healthy_at or -1) < healed_at then return "is not healthy" end
+  if life.expected == "completed" then
+    if service.has_rounds and not service.probation then return nil end
+    return "has not completed"
+  end
+  local may_rest = service.is_resting and life.expected ~= "running"
+  if not service.app.alive and not may_rest then return "keeps restarting" end
+  if service.probation and life.uptime < service.probation then return "keeps restarting" end
+  if service.health and (service.is_unhealthy or (service.healthy_at or -1) < since) then return "is not healthy" end
+end
+
+---Waits until all services are in their final state at once. Otherwise returns one that is not, and why.
+---@param project faultline.project
+---@param since number
+---@param limit number
+---@return faultline.compose_service?
+---@return string?
+local function await_final_states(project, since, limit)
+  local late, why
+  local function are_final()
+    late, why = nil, nil
+    for _, service in ipairs(project.services) do
+      local reason = unrecovered(service, since)
+      service.is_urgent = reason ~= nil
+      if reason and not late then late, why = service, reason end
+    end
+    return not late
+  end
+  if await(limit, are_final) then return nil end
+  -- A service that has just come up for good needs its probation to show that.
+  local candidate, started_at = late, late.started_at
+  if candidate.probation and candidate.app.alive then
+    await(candidate.probation, function() return are_final() or candidate.started_at ~= started_at end)
+  end
+  return late, why
+end
+
+---@param service faultline.compose_service?
+---@param why string?
+local function fail_if_late(service, why)
+  if service then native.fail(format("the service %s %s 2 minutes after the last fault", service.name, why)) end
 end
 
 ---Also gives a service that a fault has restarted the time to fail, and `linger` to workloads that run as services.
@@ -194,34 +277,39 @@ end
 ---@param healed_at number
 ---@param linger number
 local function await_recovery(project, healed_at, linger)
-  local recovered = {}
-  local function first_unrecovered()
-    for _, service in ipairs(project.services) do
-      local why = unrecovered(service, healed_at)
-      service.is_urgent = why ~= nil
-      if why and not (recovered[service] and why == "is not healthy") then return service, why end
-      recovered[service] = true
+  fail_if_late(await_final_states(project, healed_at, max(healed_at + RECOVERY_LIMIT - now(), STABLE_UPTIME)))
+  if linger > 0 then sleep(linger) end
+  fail_if_late(await_final_states(project, now(), RECOVERY_LIMIT))
+  recovered_at = now()
+end
+
+---How long the services that the scenario has just restarted still need to show that they stay up.
+---@param project faultline.project
+---@return number
+local function time_to_fail(project)
+  local longest = 0
+  for _, service in ipairs(project.services) do
+    local life = native.life(service.app)
+    if service.app.alive and life.interrupted > 0 then longest = max(longest, STABLE_UPTIME - life.uptime) end
+  end
+  return longest
+end
+
+---Nothing heals a scenario's faults for services, so recovery can be demanded only if it has left none in effect.
+---@param project faultline.project
+local function conclude(project)
+  await_in_run(math.huge, function() return false end)
+  if not is_supervising() then return end
+  if not await(time_to_fail(project), native.has_lasting_fault) then
+    local late, why = await_final_states(project, now(), RECOVERY_LIMIT)
+    if not native.has_lasting_fault() then fail_if_late(late, why) end -- Another task may have injected one.
+  end
+  for _, service in ipairs(native.has_lasting_fault() and project.services or {}) do
+    if unrecovered(service, now()) then
+      native.waive(format("the scenario ends with a fault in effect, so %s need not recover", service.name))
     end
   end
-  local function check()
-    local limit = max(healed_at + RECOVERY_LIMIT - now(), STABLE_UPTIME)
-    if await(limit, function() return not first_unrecovered() end) then return end
-    -- A service that has just come up for good needs its probation to show that.
-    local late = first_unrecovered()
-    local started_at = late.started_at
-    if late.probation and late.app.alive then
-      await(late.probation, function() return late.started_at ~= started_at or not first_unrecovered() end)
-    end
-    local service, why = first_unrecovered()
-    if service then
-      native.fail(format("the service %s %s 2 minutes after the last fault", service.name, why))
-    end
-  end
-  check()
-  if linger > 0 then
-    sleep(linger)
-    check()
-  end
+  is_concluded = true
 end
 
 ---@param c faultline.cluster
@@ -230,7 +318,7 @@ end
 ---@return faultline.project
 return function(c, services)
   local apps, project = {}, {
-    c = c, services = services, by_name = {}, await = await, start = start,
+    c = c, services = services, by_name = {}, await = await_in_run, start = start,
     note = native.note, give_up = native.give_up, refuse = native.refuse,
   }
   -- Reading the field counts as a use of --faults.
@@ -243,5 +331,6 @@ return function(c, services)
   end
   for _, service in ipairs(services) do spawn(supervise, project, service) end
   await_setup(project)
+  spawn(conclude, project)
   return apps, project
 end

@@ -146,11 +146,12 @@ static void start(struct sim_machine *machine)
 
 static void send_signal(struct sim_machine *machine, int signal)
 {
+    struct server_node *node = server_node_of(machine);
+    server_exits_see_signal(node, signal);
     if (server_service_of(machine) && machine->is_leaving && signal == SIGTERM) {
         signal = server_service_stop_signal(server_service_of(machine));
         machine->as_app.signals |= UINT64_C(1) << signal;
     }
-    const struct server_node *node = server_node_of(machine);
     (void)linux_kernel_signal(server_host_of(node)->kernel, node->pid, signal);
 }
 
@@ -185,7 +186,7 @@ void server_app_output(struct server_node *node, int pid, struct base_bytes line
         return;
     }
     if (line.size > 1 || (line.size == 1 && line.data[0] != '\r')) {
-        (void)snprintf(node->last_line, sizeof node->last_line, "%.255s", text);
+        (void)snprintf(node->last_line, sizeof node->last_line, "%s", text);
         server_crash_see(&node->crash, text, node->world->now_ns);
         server_exits_see_line(node, text);
     }

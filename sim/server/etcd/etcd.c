@@ -20,19 +20,19 @@ static void release(struct server_node *node)
 }
 
 /* Neither the user nor etcd is to blame if a newer version rejects what the driver passes. */
-static void explain_exit(const struct server_node *node, char *out, size_t size)
+static enum member_end explain_exit(struct server_node *node, struct server_exit_words *out)
 {
-    etcd_explain_exit(node, out, size);
+    enum member_end end = etcd_explain_exit(node, out);
     bool has_own_flags =
         node->server->options.arguments[0] != '\0' || node->machine->options.arguments[0] != '\0';
-    enum member_end end = member_end_of(base_bytes_of(out));
     bool never_served = end == MEMBER_END_OTHER && node->served_hash == 0 && !node->machine->is_leaving;
     if ((end == MEMBER_END_OPTIONS && !has_own_flags) || never_served) {
         char reason[400];
         (void)snprintf(reason, sizeof reason, "%s did not start: %.300s", node->machine->name,
-                       out[0] != '\0' ? out : node->last_line);
+                       out->brief[0] != '\0' ? out->brief : node->last_line);
         (void)etcd_halt_if_newer(node, reason);
     }
+    return end;
 }
 
 /* A member that the monitor cannot read looks like one that makes no progress. */
@@ -63,8 +63,8 @@ const struct server_driver etcd_driver = {
                     SIM_CAN(BACKUP) | SIM_CAN(RAFT_MESSAGES) | SIM_CAN(CONFIGURATION) | SIM_CAN(ROLE) |
                     SIM_CAN(ETCD) | SIM_CAN(TLS) | SIM_CAN(AUTH),
     .observations = CHECK_SEES_SERVER | CHECK_SEES_PEER_TRAFFIC | CHECK_SEES_USERS,
-    .exits =
-        {{[SIM_DAMAGE_BAD_DATA] = etcd_bad_data_messages, [SIM_DAMAGE_LOST_DATA] = etcd_lost_data_messages}},
+    .exits = {.after = {[SIM_DAMAGE_BAD_DATA] = etcd_bad_data_messages,
+                        [SIM_DAMAGE_LOST_DATA] = etcd_lost_data_messages}},
     .member_size = sizeof(struct etcd_member),
     .inspect = etcd_inspect,
     .command = etcd_command,

@@ -19,7 +19,7 @@ struct etcd_log {
     raft_index snapshot_index; /* Of the last one that it has installed. */
     bool is_poll_fatal;        /* The monitor's own request has made it panic. */
     bool is_removed;
-    char fatal[224]; /* The first fatal error. */
+    char fatal[SERVER_LINE_MAX]; /* The first fatal error. */
 };
 
 struct etcd_monitor {
@@ -95,7 +95,7 @@ bool etcd_keeps_data(const struct server_command *command);
 
 /* log.c */
 void etcd_output(struct server_node *node, const char *line);
-void etcd_explain_exit(const struct server_node *node, char *out, size_t size);
+enum member_end etcd_explain_exit(const struct server_node *node, struct server_exit_words *out);
 
 /* monitor.c */
 void etcd_monitor_start(struct server_node *node);

@@ -60,42 +60,17 @@ void etcd_output(struct server_node *node, const char *line)
     }
 }
 
-/* Fatal errors with a known cause, by a part of their text. */
-static const struct {
-    const char *text;
-    const char *class;
-} causes[] = {
-    {"flag provided but not defined", "options"},
-    {"flag needs an argument", "options"},
-    {"bad flag syntax", "options"},
-    {"for flag -", "options"},
-    {"invalid boolean ", "options"},
-    {"verify flags", "options"},
-    {"verifying flags", "options"},
-    {"error parsing CompactionRetention", "options"},
-    {"unsupported compaction mode", "options"},
-    {"has already been bootstrapped", "bootstrap"},
-    {"couldn't find local name", "bootstrap"},
-    {"--initial-", "bootstrap"},
-    {"initial cluster", "bootstrap"},
-    {"member exists with identical ID", "bootstrap"},
-    {"cannot fetch cluster info", "bootstrap"},
-    {"error validating peerURLs", "bootstrap"},
-    {"incompatible with current running cluster", "bootstrap"},
-    {"downgrade", "bootstrap"},
-    {".0\\\" is not supported", "bootstrap"}, /* The version of its data is newer. */
-    {"no space left on device", "disk"},
-    {"input/output error", "disk"},
-};
-
-void etcd_explain_exit(const struct server_node *node, char *out, size_t size)
+enum member_end etcd_explain_exit(const struct server_node *node, struct server_exit_words *out)
 {
+    enum { BRIEF_BYTES = 223 };
+    static const char *const labels[MEMBER_END_COUNT] = {[MEMBER_END_OPTIONS] = "options: ",
+                                                         [MEMBER_END_BOOTSTRAP] = "bootstrap: ",
+                                                         [MEMBER_END_DISK] = "disk: "};
     const struct etcd_log *log = &((const struct etcd_member *)node->driver_state)->log;
-    for (size_t i = 0; i < sizeof causes / sizeof causes[0]; i++) {
-        if (strstr(log->fatal, causes[i].text)) {
-            (void)snprintf(out, size, "%s: %s", causes[i].class, log->fatal);
-            return;
-        }
+    enum member_end end = etcd_fatal_class(log->fatal);
+    if (end != MEMBER_END_OTHER) {
+        server_exit_words_set(out, labels[end], log->fatal, BRIEF_BYTES);
+        return end;
     }
     bool is_panic = server_crash_is_recent(&node->crash, node->world->now_ns);
     if (log->is_poll_fatal) {
@@ -103,9 +78,12 @@ void etcd_explain_exit(const struct server_node *node, char *out, size_t size)
                            log->fatal);
     }
     if (log->is_poll_fatal || (log->is_removed && !is_panic)) {
-        (void)snprintf(out, size, "removed");
-    } else if (log->fatal[0] != '\0') {
-        bool is_named = strncmp(log->fatal, "panic: ", 7) == 0 || strncmp(log->fatal, "fatal ", 6) == 0;
-        (void)snprintf(out, size, "%s%s", is_named ? "" : "fatal: ", log->fatal);
+        server_exit_words_set(out, "removed", "", 0);
+        return MEMBER_END_REMOVED;
     }
+    if (log->fatal[0] != '\0') {
+        bool is_named = strncmp(log->fatal, "panic: ", 7) == 0 || strncmp(log->fatal, "fatal ", 6) == 0;
+        server_exit_words_set(out, is_named ? "" : "fatal: ", log->fatal, BRIEF_BYTES);
+    }
+    return MEMBER_END_OTHER;
 }

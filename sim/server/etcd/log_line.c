@@ -166,3 +166,42 @@ void etcd_line_parse(const char *line, struct etcd_line *out)
         take_raft(message + strspn(message, "0123456789abcdef"), out);
     }
 }
+
+/* Fatal errors with a known cause, by a part of their text. */
+static const struct {
+    const char *text;
+    enum member_end class;
+} causes[] = {
+    {"flag provided but not defined", MEMBER_END_OPTIONS},
+    {"flag needs an argument", MEMBER_END_OPTIONS},
+    {"bad flag syntax", MEMBER_END_OPTIONS},
+    {"for flag -", MEMBER_END_OPTIONS},
+    {"invalid boolean ", MEMBER_END_OPTIONS},
+    {"verify flags", MEMBER_END_OPTIONS},
+    {"verifying flags", MEMBER_END_OPTIONS},
+    {"error parsing CompactionRetention", MEMBER_END_OPTIONS},
+    {"unsupported compaction mode", MEMBER_END_OPTIONS},
+    {"has already been bootstrapped", MEMBER_END_BOOTSTRAP},
+    {"couldn't find local name", MEMBER_END_BOOTSTRAP},
+    {"--initial-", MEMBER_END_BOOTSTRAP},
+    {"initial cluster", MEMBER_END_BOOTSTRAP},
+    {"member exists with identical ID", MEMBER_END_BOOTSTRAP},
+    {"cannot fetch cluster info", MEMBER_END_BOOTSTRAP},
+    {"error validating peerURLs", MEMBER_END_BOOTSTRAP},
+    {"incompatible with current running cluster", MEMBER_END_BOOTSTRAP},
+    {"invalid downgrade; server version is ", MEMBER_END_BOOTSTRAP},
+    {"cluster cannot be downgraded (current version: ", MEMBER_END_BOOTSTRAP},
+    {".0\\\" is not supported", MEMBER_END_BOOTSTRAP}, /* The version of its data is newer. */
+    {"no space left on device", MEMBER_END_DISK},
+    {"input/output error", MEMBER_END_DISK},
+};
+
+enum member_end etcd_fatal_class(const char *text)
+{
+    for (size_t i = 0; i < sizeof causes / sizeof causes[0]; i++) {
+        if (strstr(text, causes[i].text)) {
+            return causes[i].class;
+        }
+    }
+    return MEMBER_END_OTHER;
+}

@@ -3,6 +3,7 @@
 #ifndef SIM_SERVER_ETCD_LOG_LINE_H
 #define SIM_SERVER_ETCD_LOG_LINE_H
 
+#include "core/member/member.h"
 #include "core/raft/types.h"
 
 enum etcd_line_kind {
@@ -26,9 +27,11 @@ struct etcd_line {
     raft_index commit;
     raft_index last_index;
     struct raft_conf_state configuration;
-    char text[224];
+    char text[2048];
 };
 
 void etcd_line_parse(const char *line, struct etcd_line *out);
+/* The class of the text of an ETCD_LINE_FATAL. */
+enum member_end etcd_fatal_class(const char *text);
 
 #endif

@@ -34,6 +34,7 @@ static bool starts_with_any(const char *text, const char *const *prefixes)
 static void set_message(struct server_crash *crash, const char *prefix, const char *text, size_t size)
 {
     (void)snprintf(crash->message, sizeof crash->message, "%s%.*s", prefix, (int)size, text);
+    (void)snprintf(crash->whole_message, sizeof crash->whole_message, "%s%.*s", prefix, (int)size, text);
     crash->is_bad_access =
         strstr(crash->message, "nil pointer dereference") || strstr(crash->message, "NullPointerException") ||
         strstr(crash->message, "unexpected fault address") || strstr(crash->message, "SIGSEGV");
@@ -163,6 +164,8 @@ static bool see_native(struct server_crash *crash, const char *line, uint64_t no
     } else if (what && after_prefix(crash->message, "uncaught ")) {
         size_t used = strlen(crash->message);
         (void)snprintf(crash->message + used, sizeof crash->message - used, ": %s", what);
+        used = strlen(crash->whole_message);
+        (void)snprintf(crash->whole_message + used, sizeof crash->whole_message - used, ": %s", what);
     } else if (after_prefix(line, "#  SIG")) {
         begin(crash, SERVER_CRASH_COMPLETE, false, now_ns);
         set_message(crash, "fatal error in the JVM: ", line + 3, strcspn(line + 3, " "));
@@ -222,6 +225,18 @@ static bool continue_report(struct server_crash *crash, const char *line)
     return crash->is_final;
 }
 
+/* A short quotation, or one in a structured line, may be the message itself. What follows it stays. */
+static void drop_long_quotation(char *line, size_t start)
+{
+    enum { DATA_BYTES_MIN = 128 };
+    const char *content = line + start + 1;
+    size_t size = strcspn(content, "\"");
+    if (line[0] != '{' && size >= DATA_BYTES_MIN) {
+        const char *rest = content + size + (content[size] == '"');
+        memmove(line + start - 1, rest, strlen(rest) + 1);
+    }
+}
+
 /* Of fatal lines the first is the cause; of others the last. */
 static void see_error(struct server_error_line *error, const char *line, uint64_t now_ns)
 {
@@ -231,10 +246,12 @@ static void see_error(struct server_error_line *error, const char *line, uint64_
     if (severity != SIM_LINE_PLAIN && (is_graver || now_ns - error->seen_ns > SIM_ERROR_RECENT_NS)) {
         *error = (struct server_error_line){.severity = severity, .seen_ns = now_ns};
         (void)snprintf(error->text, sizeof error->text, "%s", line + strspn(line, " "));
+        (void)snprintf(error->whole, sizeof error->whole, "%s", line + strspn(line, " "));
         /* A quotation that does not fit is data, which would give every run its own signature. */
         char *quote = strrchr(error->text, '"');
         if (quote && quote > error->text && quote[-1] == ' ' && strlen(line) >= sizeof error->text) {
             quote[-1] = '\0';
+            drop_long_quotation(error->whole, (size_t)(quote - error->text));
         }
     }
 }
@@ -276,11 +293,28 @@ void server_crash_signal(struct server_crash *crash, int signal, const char *fra
     if (!server_crash_is_recent(crash, now_ns) || (is_fault && !crash->is_final)) {
         begin(crash, SERVER_CRASH_COMPLETE, true, now_ns);
         (void)snprintf(crash->message, sizeof crash->message, "signal %d", signal);
+        memcpy(crash->whole_message, crash->message, sizeof crash->message);
+        crash->is_only_signal = true;
         crash->is_bad_access = is_fault;
     }
     if (crash->frame[0] == '\0') {
         set_frame(crash, frame, strlen(frame));
     }
+}
+
+bool server_crash_is_repeated_by(const struct server_crash *crash, const char *exit)
+{
+    const char *text = after_prefix(crash->message, "panic: ");
+    const char *found = after_prefix(exit, "fatal: ");
+    return (after_prefix(exit, crash->message) && !crash->is_only_signal) ||
+           (text && found && after_prefix(found, text));
+}
+
+/* A signal's frame already tells crashes apart, and an error that the server survived would split them. */
+bool server_crash_has_error(const struct server_crash *crash, bool is_signal, uint64_t now_ns)
+{
+    return crash->error.severity >= (is_signal ? SIM_LINE_FATAL : SIM_LINE_FAILURE) &&
+           now_ns - crash->error.seen_ns <= SIM_ERROR_RECENT_NS;
 }
 
 const char *server_crash_text(const struct server_crash *crash, const char *exit, uint64_t now_ns, char *out,
@@ -291,11 +325,7 @@ const char *server_crash_text(const struct server_crash *crash, const char *exit
         (void)snprintf(out, size, "%s", exit);
         return out;
     }
-    /* A driver may have found the same message, and may have kept more of it. */
-    const char *text = after_prefix(crash->message, "panic: ");
-    const char *found = after_prefix(exit, "fatal: ");
-    bool is_same = (after_prefix(exit, crash->message) && !after_prefix(exit, "signal ")) ||
-                   (text && found && after_prefix(found, text));
+    bool is_same = server_crash_is_repeated_by(crash, exit);
     bool has_note = !is_same && strcmp(exit, crash->message) != 0;
     (void)snprintf(out, size, "%s%s%s%s%s%s%s%s", is_same ? exit : crash->message,
                    has_frame ? CHECK_CRASH_FRAME : "", crash->frame, has_frame ? "]" : "",
@@ -311,9 +341,7 @@ void server_crash_name_error(const struct server_crash *crash, uint64_t now_ns, 
     const char *number = after_prefix(text, "exit status ");
     bool is_signal = !number;
     number = number ? number : after_prefix(text, "signal ");
-    /* A signal's frame already tells crashes apart, and an error that the server survived would split them. */
-    if (!number || error->severity < (is_signal ? SIM_LINE_FATAL : SIM_LINE_FAILURE) ||
-        now_ns - error->seen_ns > SIM_ERROR_RECENT_NS || strstr(text, error->text)) {
+    if (!number || !server_crash_has_error(crash, is_signal, now_ns) || strstr(text, error->text)) {
         return;
     }
     const char *rest = number + strspn(number, "0123456789");

@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 
+#include "sim/check/finding/finding.h"
 #include "sim/server/machine/processes.h"
 #include "sim/world/application.h"
 
@@ -12,6 +13,8 @@
 
 /* A server that gives up because of an I/O error does so at once, or after an orderly shutdown. */
 #define EFFECT_NS (15 * SERVER_SECOND)
+/* An application does not say when it has read its files after a restart, so it gets this long. */
+#define RECOVERY_NS (60 * SERVER_SECOND)
 
 /* How C, Go, Java and Node.js word the two errors that a simulated disk returns. */
 static const char *const system_errors[] = {
@@ -60,34 +63,32 @@ static bool matches_any(const char *text, const char *const *patterns)
     return patterns && *patterns;
 }
 
-static const struct sim_exit_messages *messages_of(const struct server_node *node)
-{
-    const struct sim_machine *machine = node->machine;
-    return machine->role == SIM_ROLE_APPLICATION ? &machine->as_app.options->exits
-                                                 : &node->server->driver->exits;
-}
-
 void server_damage_see_line(struct server_node *node, const char *line)
 {
     if (node->server->driver->output && sim_is_member(node->machine)) {
         return; /* Such a driver finds the fatal message itself. */
     }
     for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
-        if (matches_any(line, messages_of(node)->after[kind])) {
+        if (matches_any(line, server_declared_exits(node)->after[kind])) {
             node->evidence.declared_line_ns[kind] = node->world->now_ns;
         }
     }
 }
 
 /* A paused process cannot react, so its last pause does not count. */
-static bool is_recent(const struct server_node *node, uint64_t time_ns)
+bool server_ran_at_most(const struct server_node *node, uint64_t time_ns, uint64_t limit_ns)
 {
     const struct server_exit_evidence *evidence = &node->evidence;
     assert(time_ns <= node->world->now_ns);
     assert(evidence->resumed_ns <= node->world->now_ns);
     bool was_paused = evidence->paused_ns >= time_ns && evidence->resumed_ns > evidence->paused_ns;
     uint64_t paused_ns = was_paused ? evidence->resumed_ns - evidence->paused_ns : 0;
-    return node->world->now_ns - time_ns <= EFFECT_NS + paused_ns;
+    return node->world->now_ns - time_ns <= limit_ns + paused_ns;
+}
+
+static bool is_recent(const struct server_node *node, uint64_t time_ns)
+{
+    return server_ran_at_most(node, time_ns, EFFECT_NS);
 }
 
 static const struct sim_disk_damage *damage_of(const struct server_node *node)
@@ -99,6 +100,24 @@ static bool has_recent_error(const struct server_node *node)
 {
     const struct sim_disk_damage *damage = damage_of(node);
     return damage->error_count > node->evidence.error_count_at_start && is_recent(node, damage->error_ns);
+}
+
+static bool is_recovering(const struct server_node *node)
+{
+    if (sim_is_member(node->machine)) {
+        return !node->status.is_ready;
+    }
+    return node->machine->life > 1 && server_ran_at_most(node, node->evidence.started_ns, RECOVERY_NS);
+}
+
+/* A recovery shows that earlier errors have left the files usable, until a power loss drops what was only cached. */
+void server_damage_end_incarnation(struct server_node *node)
+{
+    if (node->machine->killed_by == SIM_DOOM_POWER_OFF) {
+        node->history.survived_error_count = 0;
+    } else if (!is_recovering(node)) {
+        node->history.survived_error_count = node->evidence.error_count_at_start;
+    }
 }
 
 static const char *delivered_error(const struct server_exit *exit)
@@ -113,8 +132,8 @@ static const char *delivered_bad_data(const struct server_exit *exit)
     if (damage->has_bad_data) {
         return "its disk lost or corrupted synced data";
     }
-    bool is_recovering = sim_is_member(node->machine) ? !node->status.is_ready : node->machine->life > 1;
-    bool is_incomplete = damage->error_count > 0 && (is_recovering || has_recent_error(node));
+    bool has_new_error = damage->error_count > node->history.survived_error_count;
+    bool is_incomplete = (has_new_error && is_recovering(node)) || has_recent_error(node);
     return is_incomplete && !exit->is_bad_access ? "a failed write left its files incomplete" : NULL;
 }
 
@@ -151,7 +170,7 @@ static bool is_declared(const struct server_exit *exit, enum sim_damage_kind kin
 {
     const struct server_node *node = exit->node;
     uint64_t line_ns = node->evidence.declared_line_ns[kind];
-    return matches_any(exit->text, messages_of(node)->after[kind]) ||
+    return matches_any(exit->text, server_declared_exits(node)->after[kind]) ||
            (kind == SIM_DAMAGE_DISK_ERROR && matches_any(exit->text, system_errors)) ||
            (!exit->has_message && line_ns != 0 && is_recent(node, line_ns));
 }
@@ -167,16 +186,14 @@ const char *server_damage_explaining(const struct server_exit *exit)
     return NULL;
 }
 
-void server_damage_add_note(struct server_exit *exit)
+void server_damage_add_note(const struct server_exit *exit, struct check_finding *finding)
 {
     static const char *const names[] = {SIM_DAMAGE_KIND_NAMES};
     for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
         const char *cause = delivered[kind](exit);
         if (cause) {
-            size_t used = strlen(exit->text);
-            (void)snprintf(exit->text + used, sizeof exit->text - used,
-                           "; note: %s, but exits.%s of the %s does not declare this message", cause,
-                           names[kind], sim_is_member(exit->node->machine) ? "driver" : "application");
+            check_finding_note(finding, "%s, but exits.%s of the %s does not declare this message", cause,
+                               names[kind], sim_is_member(exit->node->machine) ? "driver" : "application");
             return;
         }
     }

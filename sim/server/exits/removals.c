@@ -5,6 +5,7 @@
 #include "sim/server/state.h"
 
 #include "sim/base/memory.h"
+#include "sim/check/finding/finding.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -48,7 +49,7 @@ void server_removals_add(const struct server_exit *exit)
                                        .id = machine->as_member.member_id,
                                        .cluster_id = machine->as_member.cluster_id,
                                        .has_evidence = has_evidence(exit)};
-    memcpy(removal->text, exit->text, sizeof removal->text);
+    removal->finding = server_exit_finding(exit);
     ledger->removals = removal;
     server_removals_confirm(machine->world);
 }
@@ -82,6 +83,7 @@ static void close_removal(struct server_removal **at)
 {
     struct server_removal *removal = *at;
     *at = removal->next;
+    check_finding_free(removal->finding);
     free(removal);
 }
 
@@ -101,18 +103,19 @@ static void decide_unconfirmed(struct sim_world *world, const struct server_remo
 {
     assert(world->is_settled);
     assert(find_listing(world, removal) != NOT_LISTED);
-    char text[SERVER_EXIT_TEXT_MAX + 64];
     /* Only the final write shows that the leader is current. */
     bool is_listed = world->has_probed_write && find_listing(world, removal) == LISTED;
     if (is_listed || !removal->has_evidence) {
-        (void)snprintf(text, sizeof text, "%s; note: %s", removal->text,
-                       is_listed ? "it is still in the member list" : "no member list shows its removal");
-        server_report_exit(world, removal->machine, text);
+        struct check_finding *finding = check_finding_copy(removal->finding);
+        finding->time_ns = world->now_ns;
+        check_finding_note(finding, "%s",
+                           is_listed ? "it is still in the member list" : "no member list shows its removal");
+        check_report(world->check, finding);
     } else if (!check_first(world->check)) {
         sim_world_halt(world, SIM_HALT_UNJUDGED,
                        "%s exited as a removed member does (%.300s), but the run ended before a member list "
                        "confirmed the removal",
-                       world->machines[removal->machine]->name, removal->text);
+                       world->machines[removal->machine]->name, removal->finding->message);
     }
 }
 

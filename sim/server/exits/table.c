@@ -4,6 +4,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/server/state.h"
 
+#include "sim/check/finding/finding.h"
 #include "sim/check/signature.h"
 #include "sim/server/machine/processes.h"
 #include "sim/server/services/services.h"
@@ -12,6 +13,9 @@
 #include <assert.h>
 #include <signal.h>
 #include <stdio.h>
+
+/* A declared status is usually also that of a fatal error, so it counts only this soon after a request to stop. */
+#define SHUTDOWN_NS (60 * SERVER_SECOND)
 
 static struct server_exit_ledger *ledger_of(const struct sim_world *world)
 {
@@ -34,7 +38,10 @@ static void check_exit(const struct server_exit *exit)
     bool is_member = sim_is_member(exit->node->machine);
     assert(is_member || exit->node->machine->role == SIM_ROLE_APPLICATION);
     assert(exit->text[0] != '\0');
-    assert(exit->is_requested == (exit->end == MEMBER_END_STOPPED));
+    if (exit->is_requested && exit->signal == 0 && exit->status > 0 && exit->status <= 128) {
+        bool is_declared = server_declared_exits(exit->node)->is_stop_status[exit->status];
+        assert((is_declared && !exit->is_crash) || exit->node->evidence.has_quit);
+    }
     assert(is_member || exit->is_requested ||
            exit->end == MEMBER_END_OTHER); /* Only a driver knows classes. */
     assert(!exit->child || exit->is_crash);
@@ -50,12 +57,6 @@ void server_excuse_exit(const struct server_node *node, const char *cause, const
     check_signature(CHECK_ASSERTION, text, signature);
     check_limit(node->world->check, CHECK_LIMIT_EXIT, CHECK_BIT(ASSERTION) | CHECK_BIT(SURVIVAL), "%s: %s",
                 cause, strchr(signature, ' ') + 1);
-}
-
-void server_report_exit(struct sim_world *world, uint32_t machine, const char *text)
-{
-    check_violate(world->check, CHECK_ASSERTION, world->now_ns, machine, "%s" CHECK_CRASH_MESSAGE "%s",
-                  sim_machine_at(world, machine)->name, text);
 }
 
 /* --- the rows; each returns whether it has accounted for the exit --- */
@@ -74,15 +75,33 @@ static bool requested(struct server_exit *exit)
 static bool declared(struct server_exit *exit)
 {
     const struct sim_machine *machine = exit->node->machine;
-    const struct server_process *process =
-        exit->child ? NULL : server_process_of(exit->node, exit->node->exited_pid);
-    bool may_exit = sim_is_member(machine) ? process && process->may_exit : machine->as_app.options->may_exit;
-    if (may_exit && exit->is_crash) {
-        server_excuse_exit(exit->node,
-                           process ? "the scenario called may_exit" : "the application has may_exit",
-                           exit->text);
+    const struct server_process *process = exit->child ? NULL : server_process_of(exit->node, exit->pid);
+    const char *cause = NULL;
+    if (process && process->may_exit) {
+        cause = "the scenario called may_exit";
+    } else if (!sim_is_member(machine) && machine->as_app.options->may_exit) {
+        cause = "the application has may_exit";
+    } else if (server_expected_state(exit->node) == SIM_FINAL_ANY) {
+        server_excuse_exit(exit->node, "its exits.final is \"any\"", exit->text);
+        return true;
     }
-    return may_exit;
+    if (cause && exit->is_crash) {
+        server_excuse_exit(exit->node, cause, exit->text);
+    }
+    return cause != NULL;
+}
+
+/* Any service may complete for now, since a restart may follow. */
+static bool completed(struct server_exit *exit)
+{
+    struct server_node *node = exit->node;
+    bool may_complete =
+        server_service_of(node->machine) || server_expected_state(node) == SIM_FINAL_COMPLETED;
+    if (exit->child || !exit->is_clean || !may_complete) {
+        return false;
+    }
+    node->evidence.has_completed = true;
+    return true;
 }
 
 static bool damaged(struct server_exit *exit)
@@ -142,19 +161,20 @@ static bool finding(struct server_exit *exit)
                            node->machine->is_alive &&
                            (check_plan_of(node->world->check).running & CHECK_BIT(SURVIVAL));
     if (!is_for_survival) {
-        /* Only now, so that the line cannot excuse the exit. The sentence must hold all of the text. */
-        size_t room = sizeof((struct check_violation){0}).sentence - strlen(node->machine->name) -
-                      strlen(CHECK_CRASH_MESSAGE);
-        server_crash_name_error(&node->crash, node->world->now_ns, exit->text,
-                                room < sizeof exit->text ? room : sizeof exit->text);
-        server_damage_add_note(exit);
-        server_report_exit(node->world, node->machine->number, exit->text);
+        struct check_finding *record = server_exit_finding(exit);
+        server_damage_add_note(exit, record);
+        if (node->machine->is_leaving && exit->has_only_status && !exit->is_crash &&
+            !server_declared_exits(node)->is_stop_status[exit->status]) {
+            check_finding_note(record, "it was asked to stop, but exits.stop does not declare this status");
+        }
+        check_report(node->world->check, record);
     }
     return true;
 }
 
 static bool (*const table[])(struct server_exit *exit) = {
-    starved, requested, declared, server_service_accepts, damaged, misconfigured, refused, removed, finding};
+    starved, requested,     declared, completed, server_service_accepts,
+    damaged, misconfigured, refused,  removed,   finding};
 
 static void decide(struct server_exit *exit)
 {
@@ -171,77 +191,78 @@ static void decide(struct server_exit *exit)
 
 /* --- describing an exit --- */
 
-static void describe_status(int status, int signal, const char *last_line, char *out, size_t size)
+/* Servers log exceptions while they shut down, so a report does not spoil status 0 or 143. With a declared status,
+ * which may equal that of an uncaught exception, it does. */
+static bool has_declared_stop_status(const struct server_node *node)
 {
-    (void)snprintf(out, size, "%s %d%s%.200s", signal != 0 ? "signal" : "exit status",
-                   signal != 0 ? signal : status, last_line[0] ? " after: " : "", last_line);
+    assert(node->exit_status >= 0 && node->exit_status <= SIM_EXIT_STATUS_MAX);
+    return node->exit_signal == 0 && server_declared_exits(node)->is_stop_status[node->exit_status] &&
+           !server_crash_is_recent(&node->crash, node->world->now_ns) &&
+           server_ran_at_most(node, node->evidence.stop_ns, SHUTDOWN_NS);
 }
 
-static void take_crash(struct server_exit *exit, struct server_crash *crash, int pid, int signal,
-                       const char *words)
-{
-    const struct server_node *node = exit->node;
-    uint64_t now_ns = node->world->now_ns;
-    exit->has_message |= crash->is_final;
-    if (signal != 0 && signal != SIGTERM) {
-        bool has_place = pid == node->evidence.fatal_pid;
-        server_crash_signal(crash, signal, has_place ? node->evidence.fatal_place : "", now_ns);
-    }
-    exit->is_crash = server_crash_is_recent(crash, now_ns) || (signal != 0 && !exit->is_clean);
-    exit->is_bad_access = server_crash_is_recent(crash, now_ns) && crash->is_bad_access;
-    exit->has_message |= exit->is_bad_access;
-    (void)server_crash_text(crash, words, now_ns, exit->text, sizeof exit->text);
-}
-
-/* Runtimes such as the JVM, and shells, turn a fatal signal into the status 128 + its number. */
-static bool was_signalled(struct server_node *node)
+/* Whether the process has ended as one of these signals demands. Runtimes such as the JVM, and shells, turn a fatal
+ * signal into the status 128 + its number. */
+static bool obeys(const struct server_node *node, uint64_t signals)
 {
     enum { GO_QUIT_STATUS = 2 };
     const uint64_t stops = UINT64_C(1) << SIGTERM | UINT64_C(1) << SIGINT;
-    const struct server_process *process = server_process_of(node, node->exited_pid);
-    uint64_t signals = process ? process->signals : node->machine->as_app.signals;
-    int signal = node->exit_signal != 0 ? node->exit_signal : node->exit_status - 128;
-    if (node->exit_signal == 0 && node->exit_status == 0) {
+    if ((node->exit_signal == 0 && node->exit_status == 0) ||
+        ((signals & stops) && has_declared_stop_status(node))) {
         return (signals & stops) != 0;
     }
-    signal = node->evidence.has_quit && node->exit_status == GO_QUIT_STATUS ? SIGQUIT : signal;
+    int signal = node->exit_signal != 0 ? node->exit_signal : node->exit_status - 128;
+    if (node->evidence.has_quit && node->exit_status == GO_QUIT_STATUS) {
+        signal = SIGQUIT;
+    }
     return signal > 0 && signal < 64 && (signals >> signal & 1) != 0;
+}
+
+/* By m:signal, or by any request to an application. */
+static bool was_signalled(struct server_node *node)
+{
+    const struct server_process *process = server_process_of(node, node->exited_pid);
+    return obeys(node, process ? process->signals : node->machine->as_app.signals);
 }
 
 /* Whether the scenario has asked for, or allowed, the end of this process of a member. */
 static bool is_wanted(struct server_node *node)
 {
     const struct server_process *process = server_process_of(node, node->exited_pid);
-    return process && (process->may_exit || was_signalled(node));
+    return process &&
+           (process->may_exit || server_expected_state(node) == SIM_FINAL_ANY || was_signalled(node));
 }
 
-/* Leaves what a scenario sees as the machine's `exit` in `words`. */
-static struct server_exit describe(struct server_node *node, char *words, size_t size)
+static struct server_exit describe(struct server_node *node)
 {
+    enum { BRIEF_LINE_BYTES = 200 };
     const struct sim_machine *machine = node->machine;
     bool is_member = sim_is_member(machine);
     struct server_exit exit = {.node = node,
-                               .is_clean = node->exit_signal == 0
-                                               ? node->exit_status == 0
-                                               : node->exit_signal == SIGTERM && machine->is_leaving};
-    words[0] = '\0';
+                               .pid = node->exited_pid,
+                               .status = node->exit_status,
+                               .signal = node->exit_signal,
+                               .crash = &node->crash};
+    exit.is_clean = exit.signal == 0 ? exit.status == 0 : exit.signal == SIGTERM && machine->is_leaving;
     bool is_signalled = was_signalled(node);
     if (is_member && !node->next.binary && !is_signalled) {
-        node->server->driver->explain_exit(node, words, size);
+        exit.end = node->server->driver->explain_exit(node, &exit.words);
+        assert(exit.end != MEMBER_END_STOPPED);
     }
-    exit.has_message = words[0] != '\0';
-    bool is_stopped =
-        is_signalled || (is_member && machine->is_leaving && exit.is_clean && !server_is_removed(node));
-    if (!exit.has_message && is_stopped) {
-        (void)snprintf(words, size, "stopped");
-    } else if (!exit.has_message && node->next.binary) {
-        (void)snprintf(words, size, "restore: %.200s", node->last_line);
+    exit.has_message = exit.words.brief[0] != '\0';
+    bool is_stopped = is_member && machine->is_leaving && obeys(node, UINT64_C(1) << SIGTERM) &&
+                      (exit.is_clean || !node->crash.is_final) && !server_is_removed(node);
+    exit.is_requested = !exit.has_message && (is_signalled || is_stopped);
+    if (exit.is_requested) {
+        exit.end = MEMBER_END_STOPPED;
+        server_exit_words_set(&exit.words, "stopped", "", 0);
+    } else if (node->next.binary) {
+        exit.end = MEMBER_END_RESTORE;
+        server_exit_words_set(&exit.words, "restore: ", node->last_line, BRIEF_LINE_BYTES);
     } else if (!exit.has_message) {
-        describe_status(node->exit_status, node->exit_signal, node->last_line, words, size);
+        server_exit_take_status(&exit, server_last_line_of(node, exit.pid));
     }
-    exit.end = member_end_of(base_bytes_of(words));
-    exit.is_requested = exit.end == MEMBER_END_STOPPED;
-    take_crash(&exit, &node->crash, node->exited_pid, node->exit_signal, words);
+    server_exit_take_crash(&exit);
     return exit;
 }
 
@@ -252,8 +273,10 @@ void server_exits_start(struct server_node *node)
     assert(!node->has_exited);
     node->last_line[0] = '\0';
     node->crash = (struct server_crash){0};
-    node->evidence = (struct server_exit_evidence){
-        .error_count_at_start = sim_disk_damage(server_host_of(node)->machine->disk)->error_count};
+    node->evidence =
+        (struct server_exit_evidence){.started_ns = node->world->now_ns,
+                                      .error_count_at_start =
+                                          sim_disk_damage(server_host_of(node)->machine->disk)->error_count};
 }
 
 void server_exits_expect_refusal(struct server_node *node, struct server_refusal refusal)
@@ -261,6 +284,13 @@ void server_exits_expect_refusal(struct server_node *node, struct server_refusal
     assert(node->machine->as_member.restore);
     assert(node->evidence.refusal_count < SERVER_REFUSALS_MAX);
     node->evidence.refusals[node->evidence.refusal_count++] = refusal;
+}
+
+void server_exits_see_signal(struct server_node *node, int signal)
+{
+    if (signal == SIGTERM || signal == SIGINT) {
+        node->evidence.stop_ns = node->world->now_ns;
+    }
 }
 
 void server_exits_see_line(struct server_node *node, const char *line)
@@ -276,19 +306,26 @@ void server_exits_see_line(struct server_node *node, const char *line)
 
 static void decide_one_process(struct server_node *node)
 {
-    char words[sizeof node->machine->exit];
-    char text[sizeof words + 40];
+    char text[sizeof node->machine->exit + 40];
     struct server_process *process = server_process_of(node, node->exited_pid);
     assert(process);
     assert(node->has_exited);
-    struct server_exit exit = describe(node, words, sizeof words);
+    struct server_exit exit = describe(node);
     node->has_exited = false;
     decide(&exit);
     process->is_down = true;
     node->crash = (struct server_crash){0};
     (void)snprintf(text, sizeof text, "process %d has ended: %s", (int)(process - node->processes) + 1,
-                   words);
+                   exit.words.brief);
     sim_emit_text(node->world, SIM_EVENT_FAULT, node->machine->number, NULL, base_bytes_of(text));
+}
+
+static void decide_open_exit(struct server_node *node)
+{
+    assert(node->has_exited);
+    node->has_exited = false;
+    struct server_exit exit = describe(node);
+    decide(&exit);
 }
 
 void server_exits_see(struct server_node *node, int pid, int status, int signal)
@@ -303,6 +340,8 @@ void server_exits_see(struct server_node *node, int pid, int status, int signal)
     node->exit_signal = signal;
     if (is_wanted(node) && !node->machine->is_leaving && server_has_other_process(node, pid)) {
         decide_one_process(node);
+    } else if (node->machine->is_leaving && pid != node->pid && !server_is_first_process_down(node)) {
+        decide_open_exit(node); /* A sidecar. The member lasts until its server has shut down too. */
     }
 }
 
@@ -312,7 +351,9 @@ void server_exits_decide(struct server_node *node)
     assert(node->has_exited);
     assert(machine->is_alive);
     node->has_exited = false;
-    struct server_exit exit = describe(node, machine->exit, sizeof machine->exit);
+    struct server_exit exit = describe(node);
+    (void)snprintf(machine->exit, sizeof machine->exit, "%s", exit.words.brief);
+    node->evidence.has_ended_itself = true;
     decide(&exit);
     machine->end = exit.end;
     assert(machine->exit[0] != '\0');
@@ -337,22 +378,30 @@ void server_exits_accept_step(struct server_node *node)
     ledger_of(node->world)->decided++;
 }
 
-void server_exits_before_kill(struct server_node *node)
+static void decide_if_open(struct server_node *node)
 {
-    char words[sizeof node->machine->exit];
     if (node->has_exited && node->next.binary && node->exit_status == 0 && node->exit_signal == 0) {
         server_exits_accept_step(node);
     } else if (node->has_exited) {
-        node->has_exited = false;
-        struct server_exit exit = describe(node, words, sizeof words);
-        decide(&exit);
+        node->evidence.has_ended_itself = true;
+        decide_open_exit(node);
     }
 }
 
-static bool is_crash_signal(int signal)
+void server_exits_before_kill(struct server_node *node)
 {
-    return signal == SIGSEGV || signal == SIGBUS || signal == SIGILL || signal == SIGFPE ||
-           signal == SIGABRT || signal == SIGTRAP || signal == SIGSYS;
+    const struct sim_machine *machine = node->machine;
+    struct server_exit_evidence *evidence = &node->evidence;
+    decide_if_open(node);
+    bool is_killed = machine->killed_by != SIM_DOOM_NONE;
+    bool is_stopped = evidence->has_ended_itself && machine->end == MEMBER_END_STOPPED;
+    evidence->ended_ns = node->world->now_ns;
+    evidence->has_outlived_scenario = !is_killed && !evidence->has_ended_itself;
+    uint64_t uptime_ns = evidence->ended_ns - evidence->started_ns;
+    if ((is_killed || is_stopped) && uptime_ns > node->history.interrupted_ns) {
+        node->history.interrupted_ns = uptime_ns;
+    }
+    server_damage_end_incarnation(node);
 }
 
 /* A parent decides what its child's status means, so only crashes concern the table. Scripts often let an
@@ -363,15 +412,20 @@ void server_exits_child(struct server_node *node, const struct linux_child_exit 
     bool is_own = server_node_needs(node, child->spawned_pid);
     bool has_report = is_own && server_crash_is_recent(&node->crash, world->now_ns) &&
                       node->crash.seen_ns != node->evidence.child_report_ns;
-    if (!is_crash_signal(child->signal) && !(has_report && child->signal == 0)) {
+    if (!server_is_crash_signal(child->signal) && !(has_report && child->signal == 0)) {
         return;
     }
     const char *slash = strrchr(child->program, '/');
-    struct server_exit exit = {.node = node, .child = slash ? slash + 1 : child->program};
     struct server_crash crash = has_report ? node->crash : (struct server_crash){0};
+    struct server_exit exit = {.node = node,
+                               .child = slash ? slash + 1 : child->program,
+                               .pid = child->pid,
+                               .status = child->status,
+                               .signal = child->signal,
+                               .crash = &crash};
     char text[sizeof exit.text];
-    describe_status(child->status, child->signal, is_own ? node->last_line : "", text, sizeof text);
-    take_crash(&exit, &crash, child->pid, child->signal, text);
+    server_exit_take_status(&exit, is_own ? node->last_line : "");
+    server_exit_take_crash(&exit);
     if (has_report) { /* It may still explain the parent's exit, but only for a moment. */
         node->evidence.child_report_ns = node->crash.seen_ns;
         node->crash.is_final = false;
@@ -398,7 +452,13 @@ void server_exits_out_of_memory(struct server_node *node, int pid, const char *p
                    slash ? slash + 1 : program, (unsigned)(limit_bytes >> 20));
     node->evidence.starved_pid = pid;
     sim_emit_text(node->world, SIM_EVENT_NOTE, node->machine->number, NULL, base_bytes_of(text));
-    server_report_exit(node->world, node->machine->number, text);
+    struct server_exit exit = {.node = node,
+                               .pid = pid,
+                               .signal = SIGKILL,
+                               .crash = &(struct server_crash){0}};
+    server_exit_words_set(&exit.words, text, "", 0);
+    (void)snprintf(exit.text, sizeof exit.text, "%s", text);
+    check_report(node->world->check, server_exit_finding(&exit));
 }
 
 void server_exits_conclude(struct sim_world *world)
@@ -406,7 +466,7 @@ void server_exits_conclude(struct sim_world *world)
     check_ledger(world);
     for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
         if (machine->target_state) {
-            server_exits_before_kill(machine->target_state);
+            decide_if_open(machine->target_state);
         }
     }
     server_removals_conclude(world);

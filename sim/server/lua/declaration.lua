@@ -25,13 +25,16 @@ local NEEDS = {
 local GUARANTEES = { "history", "durability", "store", "lease", "progress", "failover", "isolation", "log" }
 local FAULTS = { "power_loss", "clock_jumps", "file_damage", "interrupted_bootstrap" }
 local DAMAGE = { "disk_error", "bad_data", "lost_data" } -- In the order of enum sim_damage_kind.
+-- Drivers that were copied from a release without exits.stop must keep working.
+local USUAL_STOP_STATUSES = { ["nats-server"] = 1 }
 local MEMBERS_MAX = 16
 
 ---Tables record no lines, so this looks for the field in the text.
 ---@param key any
 ---@return string
 local function at(key)
-  if type(driver[key]) == "function" then return ("%s: %s"):format(native.place(driver[key]), key) end
+  local place = type(driver[key]) == "function" and native.place(driver[key])
+  if place then return ("%s: %s"):format(place, key) end
   local code = shared.text:gsub("%f[%S]%-%- [^\n]*", "")
   local offset = code:find("%f[%w_]" .. tostring(key):gsub("%p", "%%%0") .. "%s*=") or 1
   return ("%s:%d: %s"):format(shared.path, select(2, code:sub(1, offset):gsub("\n", "")) + 1, key)
@@ -154,8 +157,26 @@ local function declare()
   for _, name in ipairs(list("optional_calls")) do native.add_optional_call(name) end
 end
 
+---Members and client programs serve until the run ends, so neither can be "completed".
+---@param what string
+---@param final any
+---@return string
+local function final_state(what, final)
+  if final ~= nil then check.one_of(what .. ".final", final, { "running", "any" }) end
+  return final or "undeclared"
+end
+
 local function declare_exits()
-  local exits = check.options(at("exits"), driver.exits, DAMAGE)
+  local exits = check.options(at("exits"), driver.exits, { "final", "stop", table.unpack(DAMAGE) })
+  local in_client = at("client") .. ".exits"
+  local client_exits = check.options(in_client, driver.client and driver.client.exits, { "final" })
+  native.set_final_states(final_state(at("exits"), exits.final), final_state(in_client, client_exits.final))
+  local stop = exits.stop or USUAL_STOP_STATUSES[driver.programs[1]:match("[^/]*$")]
+  for index, status in pairs(type(stop) == "table" and stop or { stop }) do
+    check.that(math.type(index) == "integer" and math.type(status) == "integer" and status >= 0 and status <= 255,
+      at("exits") .. ".stop", status, "an exit status from 0 to 255, or a list of them")
+    native.add_stop_status(status)
+  end
   for kind, name in ipairs(DAMAGE) do
     local messages = type(exits[name]) == "table" and exits[name] or { exits[name] }
     for index, message in pairs(messages) do

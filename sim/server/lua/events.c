@@ -167,24 +167,21 @@ static void end_member(struct server_node *node)
     }
 }
 
-/* Exit statuses after SIGTERM vary: the JVM's is 143, and some servers use 1. */
-static void explain_exit(const struct server_node *node, char *out, size_t size)
+/* A driver in Lua knows no classes. But a server that never gets going has probably been given a wrong command. */
+static enum member_end explain_exit(struct server_node *node, struct server_exit_words *out)
 {
     const struct driver_run *run = run_of(node);
-    /* Servers log exceptions while they shut down, but a panic is a crash at any time. */
-    if (node->exit_signal != 0 || (node->machine->is_leaving && node->crash.is_final)) {
-        return;
-    }
-    if (node->machine->is_leaving) {
-        (void)snprintf(out, size, "stopped");
-    } else if (!run->was_ready && node->machine->life == 1 &&
-               sim_disk_damage(node->machine->disk)->error_count == 0 && !server_has_unsupported(node)) {
+    const char *line = server_last_line_of(node, node->exited_pid);
+    (void)out;
+    if (node->exit_signal == 0 && !node->machine->is_leaving && !run->was_ready && node->machine->life == 1 &&
+        sim_disk_damage(node->machine->disk)->error_count == 0 && !server_has_unsupported(node)) {
         sim_world_halt(node->world, SIM_HALT_USAGE,
                        "%s: start: %s exited with status %d before any member was ready%s. Last output: %s",
                        run->file->sources.items[0].path, node->machine->name, node->exit_status,
                        node->exit_status == 0 ? " (a server must stay in the foreground)" : "",
-                       node->last_line[0] ? node->last_line : "none");
+                       line && line[0] ? line : "none");
     }
+    return MEMBER_END_OTHER;
 }
 
 static struct server_session *open_session(const struct server_session *settings)

@@ -98,6 +98,25 @@ static int add_exit_message(lua_State *lua)
     return 0;
 }
 
+/* native.set_final_states(that of members, that of client programs) */
+static int set_final_states(lua_State *lua)
+{
+    static const char *const names[] = {SIM_FINAL_STATE_NAMES, NULL};
+    struct driver_file *file = driver_context(lua);
+    file->table.exits.final = (enum sim_final_state)luaL_checkoption(lua, 1, NULL, names);
+    file->table.client_final = (enum sim_final_state)luaL_checkoption(lua, 2, NULL, names);
+    return 0;
+}
+
+static int add_stop_status(lua_State *lua)
+{
+    struct driver_file *file = driver_context(lua);
+    lua_Integer status = luaL_checkinteger(lua, 1);
+    assert(status >= 0 && status <= SIM_EXIT_STATUS_MAX);
+    file->table.exits.is_stop_status[status] = true;
+    return 0;
+}
+
 /* native.place_programs() returns why one of them cannot be loaded, or nothing. */
 static int place_programs(lua_State *lua)
 {
@@ -180,6 +199,8 @@ bool server_open_lua_driver(struct server *server, char error[SERVER_ERROR_MAX])
                                        {"add_program", driver_add_program},
                                        {"add_optional_call", add_optional_call},
                                        {"add_exit_message", add_exit_message},
+                                       {"set_final_states", set_final_states},
+                                       {"add_stop_status", add_stop_status},
                                        {"place_programs", place_programs},
                                        {"probe", probe},
                                        {"finish", finish},

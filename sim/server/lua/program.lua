@@ -21,7 +21,7 @@ end
 function program.command(what)
   local command = {}
   for key, value in pairs(shared.driver.client) do command[key] = value end
-  command.operations = nil
+  command.operations, command.exits = nil, nil
   return check.command(what, command)
 end
 

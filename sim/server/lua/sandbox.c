@@ -61,11 +61,15 @@ static int locate_error(lua_State *lua)
     return 1;
 }
 
-/* native.place(function) returns "FILE:LINE". */
+/* native.place(function) returns "FILE:LINE", or false for a function that is not from a file of the driver. */
 static int place(lua_State *lua)
 {
     lua_Debug record;
     (void)lua_getinfo(lua, ">S", &record);
+    if (record.source[0] != '@') {
+        lua_pushboolean(lua, false);
+        return 1;
+    }
     (void)lua_pushfstring(lua, "%s:%d", record.source + 1, record.linedefined);
     return 1;
 }

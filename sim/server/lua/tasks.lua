@@ -60,7 +60,8 @@ function tasks.try(fn, ...)
   local results = table.pack(xpcall(fn, on_error, ...))
   local err = results[2]
   if not results[1] and getmetatable(err) ~= Failure then
-    error(err:find("^[^\n]*%.lua:%d+:") and err or native.place(fn) .. ": " .. err, 0) -- A tail call left no line.
+    local place = not err:find("^[^\n]*%.lua:%d+:") and native.place(fn) -- A tail call left no line.
+    error(place and place .. ": " .. err or err, 0)
   end
   return table.unpack(results, 1, results.n)
 end

@@ -151,6 +151,7 @@ void server_start(struct sim_machine *machine)
 void server_stop(struct sim_machine *machine)
 {
     struct server_node *node = server_node_of(machine);
+    server_exits_see_signal(node, SIGTERM);
     (void)linux_kernel_signal(node->kernel, node->pid, SIGTERM);
     for (uint32_t i = 0; i < node->sidecar_count; i++) {
         (void)linux_kernel_signal(node->kernel, node->sidecars[i].pid, SIGTERM);

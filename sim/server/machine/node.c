@@ -299,6 +299,7 @@ void server_changed(struct sim_machine *machine, enum sim_change change)
         break;
     case SIM_CHANGE_POWER_OFF:
         linux_kernel_power_off(node->kernel);
+        node->history.survived_error_count = 0;
         server_note_spared_file(node);
         server_tools_end(node, true);
         break;

@@ -175,6 +175,7 @@ static const char *send_signal(struct sim_machine *machine, const struct sim_pro
     if (!refusal) {
         struct server_process *own = server_process_of(node, process.spawned_pid);
         *(own ? &own->signals : &machine->as_app.signals) |= UINT64_C(1) << signal;
+        server_exits_see_signal(node, signal);
         linux_kernel_control(server_host_of(node)->kernel, process.pid, signal);
     }
     return refusal;

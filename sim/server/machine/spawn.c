@@ -10,6 +10,23 @@
 
 #include <stdio.h>
 
+/* A structured line may have its message last. */
+static void keep_end(struct base_bytes line, char text[SERVER_LINE_MAX])
+{
+    enum { END_BYTES = 600 };
+    static const char gap[] = "…";
+    size_t kept = SERVER_LINE_MAX - END_BYTES - sizeof gap;
+    if (strlen(text) <= kept) {
+        return;
+    }
+    while ((text[kept] & 0xc0) == 0x80) { /* Inside a UTF-8 character. */
+        kept--;
+    }
+    memcpy(text + kept, gap, sizeof gap);
+    (void)server_printable((struct base_bytes){line.data + line.size - END_BYTES, END_BYTES},
+                           text + kept + strlen(gap), END_BYTES + 1);
+}
+
 void server_node_log(const struct server_node *node, struct base_bytes line, char text[SERVER_LINE_MAX])
 {
     const struct server_observer *observer = node->server->observer;
@@ -20,16 +37,16 @@ void server_node_log(const struct server_node *node, struct base_bytes line, cha
     if (size > 0 && observer) {
         observer->log(observer->context, node->machine->name, text);
     }
+    if (line.size >= SERVER_LINE_MAX) {
+        keep_end(line, text);
+    }
 }
 
-/* NULL unless the member needs the process. Sidecars are expected to exit during a graceful stop. */
-static char *last_line_of(struct server_node *node, int pid)
+char *server_last_line_of(struct server_node *node, int pid)
 {
     for (uint32_t i = 0; i < node->sidecar_count; i++) {
         if (node->sidecars[i].pid == pid) {
-            return node->machine->is_leaving && !server_is_first_process_down(node)
-                       ? NULL
-                       : node->sidecars[i].last_line;
+            return node->sidecars[i].last_line;
         }
     }
     return pid == node->pid ? node->last_line : NULL;
@@ -37,7 +54,7 @@ static char *last_line_of(struct server_node *node, int pid)
 
 bool server_node_needs(struct server_node *node, int pid)
 {
-    return pid != 0 && !node->has_exited && last_line_of(node, pid);
+    return pid != 0 && !node->has_exited && server_last_line_of(node, pid);
 }
 
 static void output(void *context, int pid, int stream, struct base_bytes line)
@@ -49,8 +66,8 @@ static void output(void *context, int pid, int stream, struct base_bytes line)
         server_sdk_line(node, line);
         return;
     }
-    char *last_line = node->has_exited ? NULL : last_line_of(node, pid);
-    if (server_tool_output(node, pid, stream, line)) {
+    char *last_line = node->has_exited ? NULL : server_last_line_of(node, pid);
+    if (server_tool_output(node, pid, stream, line, text)) {
         return;
     }
     if (node->machine->role == SIM_ROLE_APPLICATION) {
@@ -61,7 +78,7 @@ static void output(void *context, int pid, int stream, struct base_bytes line)
         server_app_tell_line(node, line);
     }
     if (last_line && line.size > 0) {
-        (void)snprintf(last_line, sizeof node->last_line, "%.255s", text);
+        (void)snprintf(last_line, sizeof node->last_line, "%s", text);
         server_crash_see(&node->crash, text, node->world->now_ns);
         server_exits_see_line(node, text);
         if (node->server->driver->output) {
@@ -91,8 +108,7 @@ static void fatal(void *context, int pid, const char *place)
 static void exited(void *context, int pid, int status, int signal)
 {
     struct server_node *node = server_owner_of(context, pid);
-    if (!server_tool_exited(node, pid, signal != 0 ? 128 + signal : status) && server_node_needs(node, pid)) {
-        memmove(node->last_line, last_line_of(node, pid), sizeof node->last_line);
+    if (!server_tool_exited(node, pid, status, signal) && server_node_needs(node, pid)) {
         server_exits_see(node, pid, status, signal);
     }
 }
@@ -121,7 +137,7 @@ void server_node_plant_exit(struct server_node *node)
     const char *planted = node->machine->doom == SIM_DOOM_NONE ? server_exits_planted_line(node) : NULL;
     if (planted) {
         output(node, node->pid, 2, base_bytes_of(planted));
-        exited(node, node->pid, 1, 0);
+        exited(node, node->pid, 1, server_exits_planted_signal(node));
     }
 }
 

@@ -20,6 +20,7 @@ struct server_tool {
     int pid;
     struct server_other *other; /* NULL if a driver has started it. */
     uint64_t timer;
+    struct server_program_evidence evidence;
     struct base_buffer streams[2];
     void (*line)(void *context, struct base_bytes text); /* NULL unless the driver converses with it. */
 };
@@ -79,6 +80,8 @@ int server_tool_start(struct server_node *node, struct server_command *start,
                                  .command = *command,
                                  .streams = {{.allocator = &server_memory}, {.allocator = &server_memory}}};
     node->tools = tool;
+    (void)server_printable(base_bytes_of(start->arguments.items[0]), tool->evidence.name,
+                           sizeof tool->evidence.name);
     tool->pid = server_node_spawn(node, start, command->input);
     return tool->pid;
 }
@@ -89,6 +92,7 @@ void server_tool_converse(struct server_node *node, int pid,
     struct server_tool *tool = *find(node, pid);
     assert(tool);
     tool->line = line;
+    tool->evidence.is_client = true;
     linux_kernel_feed(node->kernel, pid, (struct base_bytes){0});
 }
 
@@ -157,9 +161,13 @@ const char *server_execute(struct sim_world *world, const struct sim_command *co
     return NULL;
 }
 
-bool server_tool_output(struct server_node *node, int pid, int stream, struct base_bytes line)
+bool server_tool_output(struct server_node *node, int pid, int stream, struct base_bytes line,
+                        const char *text)
 {
     struct server_tool *tool = *find(node, pid);
+    if (tool && stream == 2) {
+        server_program_see_line(&tool->evidence, text, node->world->now_ns);
+    }
     if (tool && tool->line) {
         if (stream == 1 && tool->command.done) {
             tool->line(tool->command.context, line);
@@ -176,13 +184,16 @@ bool server_tool_output(struct server_node *node, int pid, int stream, struct ba
     return tool != NULL;
 }
 
-bool server_tool_exited(struct server_node *node, int pid, int status)
+bool server_tool_exited(struct server_node *node, int pid, int status, int signal)
 {
     struct server_tool **at = find(node, pid);
     if (!*at) {
         return false;
     }
-    finish(at, status, true);
+    if ((*at)->command.done) {
+        server_program_exited(node, &(*at)->evidence, pid, status, signal);
+    }
+    finish(at, signal != 0 ? 128 + signal : status, true);
     return true;
 }
 

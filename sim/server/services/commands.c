@@ -4,6 +4,7 @@
 #include "sim/server/services/inside.h"
 
 #include "sim/base/memory.h"
+#include "sim/check/finding/finding.h"
 #include "sim/linux/control.h"
 #include "sim/server/others.h"
 
@@ -48,20 +49,40 @@ static struct base_bytes telling_line(struct base_bytes text)
     return found;
 }
 
+static void report_failure(const struct service_command *command, int status, struct base_bytes line)
+{
+    enum { RELEASED_LINE_BYTES = 200 };
+    const struct server_node *node = command->node;
+    size_t capacity = 3 * line.size + RELEASED_LINE_BYTES; /* An invalid byte is replaced with three. */
+    char *text = sim_allocate(capacity);
+    char rule[40];
+    (void)server_printable(line, text, capacity);
+    (void)snprintf(rule, sizeof rule, "exited with status %d%s", status, text[0] ? " after" : "");
+    struct check_finding *finding =
+        check_finding_new(CHECK_EXPECT, node->world->now_ns, node->machine->number, rule);
+    finding->subject =
+        check_finding_text(finding, "the command %s in %s", command->request.name, node->machine->name);
+    check_finding_number(finding, "status", CHECK_OPERAND_NUMBER, status);
+    if (text[0] != '\0') {
+        finding->message = check_finding_text(finding, "%s", text);
+    }
+    (void)server_printable(line, text, RELEASED_LINE_BYTES);
+    finding->released =
+        check_finding_text(finding, "%s %s%s%s", finding->subject, rule, text[0] ? ": " : "", text);
+    free(text);
+    check_report(node->world->check, finding);
+}
+
 static void report(const struct service_command *command, int status, struct base_bytes output,
                    struct base_bytes errors)
 {
     const struct server_node *node = command->node;
-    char line[200];
     char note[300];
-    (void)server_printable(telling_line(errors.size > 0 ? errors : output), line, sizeof line);
     (void)snprintf(note, sizeof note, "%.200s %s", command->request.name,
                    status == SIM_COMMAND_KILLED ? "is killed" : "ends");
     sim_app_note(node->world, node->machine->number, base_bytes_of(note));
     if (status > 0) {
-        check_violate(node->world->check, CHECK_EXPECT, node->world->now_ns, node->machine->number,
-                      "the command %s in %s exited with status %d%s%s", command->request.name,
-                      node->machine->name, status, line[0] ? " after: " : "", line);
+        report_failure(command, status, telling_line(errors.size > 0 ? errors : output));
     }
 }
 
@@ -81,6 +102,7 @@ static void on_end(void *context, int status, struct base_bytes output, struct b
     if (command->request.name) {
         report(command, status, output, errors);
     } else if (status == 0) {
+        command->node->history.was_healthy = true;
         service_tally(world, true, SIM_REACHED_HEALTH "%s", command->node->machine->name);
     }
     command->request.done(command->request.context, status);

@@ -98,6 +98,11 @@ bool server_service_restarts(const struct server_service *service)
     return strcmp(service_text(service->settings, "restart"), "no") != 0;
 }
 
+bool server_service_always_restarts(const struct server_service *service)
+{
+    return strcmp(service_text(service->settings, "restart"), "always") == 0;
+}
+
 const char *server_service_check(struct sim_world *world, const struct sim_app_options *options)
 {
     const struct server_service *service = options->service;
@@ -113,8 +118,8 @@ bool server_service_accepts(struct server_exit *exit)
 {
     const struct server_node *node = exit->node;
     const struct server_service *service = server_service_of(node->machine);
-    if (!service || exit->child || node->exit_signal != 0 || node->exit_status == 0) {
-        return service && !exit->child && exit->is_clean;
+    if (!service || exit->child || node->exit_signal != 0) {
+        return false;
     }
     json_int_t limit = json_integer_value(json_object_get(service->settings, "restart_limit"));
     uint32_t count =
@@ -423,7 +428,9 @@ const struct sim_service_host server_service_host = {.describe = describe,
                                                      .create = create,
                                                      .run = service_run_command,
                                                      .kill_commands = service_kill_commands,
-                                                     .view = view_of};
+                                                     .view = view_of,
+                                                     .life = service_life,
+                                                     .has_lasting_fault = service_has_lasting_fault};
 
 static void complete_nothing(struct server_node *node, struct server_command *command)
 {

@@ -28,7 +28,8 @@ struct server_service {
     struct sim_app_options options;
     struct server_arguments arguments;
     struct server_arguments environment;
-    struct server_arguments health; /* Empty without a health check. */
+    struct server_arguments health;                               /* Empty without a health check. */
+    struct server_arguments exit_messages[SIM_DAMAGE_KIND_COUNT]; /* For `options`. */
     const char *directory;
     const char *host_name;
     struct linux_user user;
@@ -71,6 +72,14 @@ bool service_fail(const struct server_project *project, const struct server_serv
 /* settings.c: combines a service's settings with its image's. */
 bool service_resolve(const struct server_project *project, struct server_service *service,
                      char error[SERVER_ERROR_MAX]);
+
+/* recovery.c */
+
+/* Sets options.exits. `has_own_health` says whether the Compose file, and not just the image, gives a health check. */
+void service_resolve_exits(const struct server_project *project, struct server_service *service,
+                           bool has_own_health);
+struct sim_service_life service_life(struct sim_world *world, sim_machine_number number);
+bool service_has_lasting_fault(struct sim_world *world);
 
 /* volumes.c */
 

@@ -191,6 +191,9 @@ void server_project_close(struct server *server)
         server_arguments_release(&project->services[i].arguments);
         server_arguments_release(&project->services[i].environment);
         server_arguments_release(&project->services[i].health);
+        for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
+            server_arguments_release(&project->services[i].exit_messages[kind]);
+        }
         free(project->services[i].mounts);
         image_details_release(&project->images[i]);
     }

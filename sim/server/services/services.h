@@ -25,6 +25,8 @@ const char *server_service_name(const struct server_service *service, uint32_t s
 uint32_t server_service_address(const struct sim_machine *machine);
 int server_service_stop_signal(const struct server_service *service);
 bool server_service_restarts(const struct server_service *service);
+/* Also after status 0. */
+bool server_service_always_restarts(const struct server_service *service);
 /* Refuses a restart with other settings. */
 const char *server_service_check(struct sim_world *world, const struct sim_app_options *options);
 /* Starts the container's first process on a kernel that has booted. */
@@ -34,7 +36,7 @@ const char *server_service_prepare(struct server_node *node, const char *const *
                                    struct server_binary *binary, struct server_command *out);
 /* Call after rot, truncation or removal, which reach only the machine's own disk. */
 void server_service_note_damage(const struct server_node *node);
-/* The row of the exit table: a service may complete, and may fail if its `restart` covers that. */
+/* The row of the exit table: a service may fail if its `restart` covers that. */
 bool server_service_accepts(struct server_exit *exit);
 /* Takes every record of an SDK, which is a json_t. */
 void server_services_see_record(struct server_node *node, const void *record);

@@ -206,7 +206,9 @@ static void resolve_health(struct server_service *service)
     }
     if (strcmp(kind, "CMD-SHELL") == 0) {
         add_words(&service->health, json_object_get(service->image->settings, "Shell"), 0);
-        (void)(service->health.count > 0 || server_arguments_split(&service->health, "/bin/sh -c"));
+        if (service->health.count == 0) { /* The image names no shell. */
+            (void)server_arguments_split(&service->health, "/bin/sh -c");
+        }
     }
     add_words(&service->health, test, 1);
     json_t *health = json_object();
@@ -258,11 +260,13 @@ bool service_resolve(const struct server_project *project, struct server_service
     service->stop_signal = signal_named(signal);
     resolve_arguments(service);
     resolve_environment(service, home);
+    bool has_own_test = json_object_get(json_object_get(place, "health"), "test") != NULL;
     resolve_health(service);
     service->options = (struct sim_app_options){.arguments = (const char *const *)service->arguments.items,
                                                 .environment = none,
                                                 .optional_calls = none,
                                                 .service = service};
+    service_resolve_exits(project, service, has_own_test && service->health.count > 0);
     if (strlen(service->name) >= sizeof((struct sim_machine *)NULL)->name) {
         return service_fail(project, service, place, error,
                             "found a name of more than %zu bytes, which is the limit",
