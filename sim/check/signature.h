@@ -13,9 +13,6 @@ enum { CHECK_SIGNATURE_MAX = 256 };
 /* The rule of a violation of `history` that misleads no checker afterwards. */
 #define CHECK_OMITTED_LEASE "keys-only read omits the lease"
 
-/* Part of why a run is not judged: it ran to its end, with too few operations. */
-#define CHECK_NOTHING_TO_CHECK " checker had nothing to check: "
-
 /* The parts of a crash's sentence: "m1 exited unexpectedly: MESSAGE [at FRAME]; note: it ended with EXIT".
  * The frame and the note are optional. */
 #define CHECK_CRASH_MESSAGE " exited unexpectedly: "

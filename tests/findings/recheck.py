@@ -23,9 +23,12 @@ class Operation(NamedTuple):
 
 
 def row_of(failure: dict, witness: dict) -> str:
-    time = witness.get("returned_ns") or witness.get("sent_ns", 0)
-    rows = [row["text"] for row in failure["events"] if row["time_ns"] == time and row["member"] == witness.get("client", "world")]
-    rows = [row for row in rows if "action" not in witness or ROW.match(row)]
+    events = [row for row in failure["events"] if row["member"] == witness.get("client", "world")]
+    if "returned_ns" in witness:
+        rows = [row["what"] for row in events if row["time_ns"] == witness["returned_ns"]]
+    else:
+        rows = [row["what"] for row in events if row["time_ns"] >= witness.get("sent_ns", 0) and "outcome unknown" in row["what"]]
+    rows = [row for row in rows if "text" in witness or (ROW.match(row) and witness.get("value", "") in row)]
     assert rows, f"seed {failure['seed']}: no row for {witness}"
     return rows[0]
 
@@ -54,7 +57,7 @@ def is_linearizable(value: Optional[str], left: frozenset[Operation]) -> bool:
 def recheck(failure: dict) -> None:
     witness = failure.get("finding", {}).get("witness", [])
     rows = [row_of(failure, one) for one in witness]
-    if not witness or "action" not in witness[0] or failure["judge"] == "store":
+    if not witness or any("text" in one for one in witness) or failure["judge"] == "store":
         return
     history = {parse(row, one) for row, one in zip(rows, witness)}
     written = {one.value for one in history if one.kind in ("write", "swap")} | {None}

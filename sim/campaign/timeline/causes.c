@@ -556,7 +556,8 @@ size_t campaign_causes_find(const struct campaign_story *timeline, struct campai
                            timeline->open[i].reason == CAMPAIGN_OF_OBJECT ? 2 : 6);
         }
     }
-    if (timeline->heard.text && timeline->judge != CHECK_EXPECT) {
+    if (timeline->heard.text && timeline->judge != CHECK_EXPECT &&
+        !campaign_witness_span(timeline->witness).is_history) {
         add(&walk, &timeline->heard);
         lower_distance(&walk.rows[walk.count - 1], 0);
     }

@@ -3,7 +3,8 @@
  * of an application.
  *
  * So an operation's row comes from the finding. Only if exactly one call ended with that reply does the row use the call's
- * words, as the rest of the timeline does. A row stands at the time of the reply, or of the request if there was none. */
+ * words, as the rest of the timeline does. A row stands at the time of the reply. Without one, it stands where the call
+ * gave up, or else at the request. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/timeline/witness.h"
 
@@ -24,11 +25,12 @@ struct entry {
     const struct check_witness *operation;
     uint64_t time_ns;
     uint64_t number; /* Of the last event up to that time. */
-    uint32_t
-        call_count; /* Calls of its client that ended when the reply arrived. The next four describe the last. */
+    uint64_t invocation; /* The event that began its call, if it has no reply; otherwise 0. */
+    uint32_t call_count; /* Calls that may be its own. The next five describe the last. */
     char *call_text;
     uint64_t call_number;
     uint64_t invoked_ns;
+    uint64_t ended_ns;
     bool is_abridged;      /* The call's words may leave out what the operation shows. */
     uint64_t abandoned_ns; /* When a call that was open during the request gave up; 0 if none did. */
 };
@@ -92,6 +94,14 @@ void campaign_witness_learn(struct campaign_witness *witness, const struct sim_e
         witness->entries[witness->passed++].number = witness->last_number;
     }
     witness->last_number = event->number;
+    for (uint32_t slot = witness->passed;
+         slot < witness->count && witness->entries[slot].time_ns == event->time_ns; slot++) {
+        const struct check_witness *operation = witness->entries[slot].operation;
+        if (event->kind == SIM_EVENT_INVOKE && operation->client == event->machine &&
+            operation->returned_ns == 0) {
+            witness->entries[slot].invocation = event->number;
+        }
+    }
 }
 
 static bool was_sent_during(const struct check_witness *operation, const struct sim_recorder *recorder,
@@ -104,7 +114,7 @@ static bool was_sent_during(const struct check_witness *operation, const struct 
 bool campaign_witness_overlaps(const struct campaign_witness *witness, const struct sim_recorder *recorder,
                                const struct sim_event *event)
 {
-    for (uint32_t slot = witness->passed; slot < witness->count; slot++) {
+    for (uint32_t slot = 0; slot < witness->count; slot++) {
         if (was_sent_during(witness->entries[slot].operation, recorder, event)) {
             return true;
         }
@@ -129,19 +139,22 @@ static bool is_abridged(const struct wire_request *request)
 void campaign_witness_learn_call(struct campaign_witness *witness, const struct sim_recorder *recorder,
                                  const struct sim_event *event, const char *text)
 {
-    for (uint32_t slot = witness->passed; slot < witness->count; slot++) {
+    for (uint32_t slot = 0; slot < witness->count; slot++) {
         struct entry *entry = &witness->entries[slot];
         if (!was_sent_during(entry->operation, recorder, event)) {
             continue;
         }
-        if (entry->operation->returned_ns == event->time_ns) {
+        bool is_unanswered = entry->operation->returned_ns == 0 && event->fields[2] != 0 &&
+                             entry->operation->sent_ns + recorder->took_ns == event->time_ns;
+        if (entry->operation->returned_ns == event->time_ns || is_unanswered) {
             free(entry->call_text);
             entry->call_count++;
             entry->call_text = campaign_text_copy(text);
             entry->call_number = event->number;
             entry->invoked_ns = event->time_ns - recorder->took_ns;
+            entry->ended_ns = event->time_ns;
             entry->is_abridged = is_abridged(recorder->asked);
-        } else if (recorder->answer->status != BASE_OK) {
+        } else if (recorder->answer->status != BASE_OK && event->time_ns < entry->operation->returned_ns) {
             entry->abandoned_ns = event->time_ns;
         }
     }
@@ -150,7 +163,7 @@ void campaign_witness_learn_call(struct campaign_witness *witness, const struct 
 static uint64_t number_of(const struct campaign_witness *witness, uint32_t slot)
 {
     assert(slot < witness->count);
-    if (witness->entries[slot].call_count == 1) {
+    if (witness->entries[slot].call_count == 1 && witness->entries[slot].operation->returned_ns != 0) {
         return witness->entries[slot].call_number;
     }
     return slot < witness->passed ? witness->entries[slot].number : witness->last_number;
@@ -274,12 +287,17 @@ static void put_entry(char text[TEXT_BYTES], const struct entry *entry)
     }
 }
 
+static bool is_later(const struct campaign_event *a, const struct campaign_event *b)
+{
+    return a->time_ns > b->time_ns || (a->time_ns == b->time_ns && a->number > b->number);
+}
+
 /* Returns the new count. */
 static size_t insert_row(struct campaign_event *rows, size_t count, struct campaign_event row,
                          const char *text)
 {
     size_t slot = count;
-    for (; slot > 0 && rows[slot - 1].number > row.number; slot--) {
+    for (; slot > 0 && is_later(&rows[slot - 1], &row); slot--) {
         rows[slot] = rows[slot - 1];
     }
     row.text = campaign_text_copy(text);
@@ -291,7 +309,9 @@ static size_t insert_row(struct campaign_event *rows, size_t count, struct campa
 static bool is_witnessed_call(const struct campaign_witness *witness, const struct campaign_event *row)
 {
     for (uint32_t slot = 0; slot < witness->count; slot++) {
-        if (witness->entries[slot].call_count == 1 && witness->entries[slot].call_number == row->number) {
+        const struct entry *entry = &witness->entries[slot];
+        if ((entry->call_count == 1 && entry->call_number == row->number) ||
+            (entry->invocation != 0 && entry->invocation == row->number)) {
             return true;
         }
     }
@@ -316,8 +336,10 @@ size_t campaign_witness_merge(const struct campaign_witness *witness, struct cam
     }
     for (uint32_t slot = 0; slot < witness->count; slot++) {
         const struct entry *entry = &witness->entries[slot];
-        const struct campaign_event row = {.time_ns = entry->time_ns,
-                                           .number = number_of(witness, slot),
+        const struct campaign_event row = {.time_ns =
+                                               entry->call_count == 1 ? entry->ended_ns : entry->time_ns,
+                                           .number = entry->call_count == 1 ? entry->call_number
+                                                                            : number_of(witness, slot),
                                            .machine = entry->operation->client};
         char text[TEXT_BYTES] = "";
         if (slot > 0 && entry->call_count == 1 && !entry->is_abridged &&

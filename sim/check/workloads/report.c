@@ -127,8 +127,8 @@ static void withhold_verdict(struct check_workloads *workloads, enum check_workl
 {
     struct check *check = workloads->check;
     (void)snprintf(workloads->inconclusive, sizeof workloads->inconclusive,
-                   "the %s" CHECK_NOTHING_TO_CHECK "%s", check_info(check_workload_kinds[kind].checker)->name,
-                   why);
+                   "the %s checker had nothing to check: %s",
+                   check_info(check_workload_kinds[kind].checker)->name, why);
     check->inconclusive = workloads->inconclusive;
 }
 

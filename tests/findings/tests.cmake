@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: Apache-2.0
+faultline_test_script(findings_timelines "server" findings/timelines.sh $<TARGET_FILE:faultline>)
