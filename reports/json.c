@@ -6,7 +6,7 @@
  *   claims       a list: {claim promise verdict scenarios runs notes main_figure broken_by: [{id title fix}]
  *                  figures: [{scenario metric count min median p99 max}]}
  *   findings     a list: {signature checker known count}, and of the shortest run
- *                  {file scenario seed time_ns sentence replay}
+ *                  {file scenario seed time_ns sentence finding replay}; formats.md describes `finding`
  *   unused_known a list: {line pattern}, of the known-findings file
  *   functions    with --coverage, a list: {package functions reached never_reached}
  *   scenarios    a list, in the order they were run, each with
@@ -26,7 +26,7 @@
  *     excused_exits a count
  *     events simulated_ns cost digest lease_margin_ns (null: none measured)
  *     failed_seeds  the first of them
- *     failures      [{kind seed judge promise sentence drawn time_ns replay
+ *     failures      [{kind seed judge promise sentence finding drawn time_ns replay
  *                     events: [{time_ns member what}]}]; judge, promise and
  *                   time_ns are null where no judge found it
  *
