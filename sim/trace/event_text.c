@@ -461,6 +461,15 @@ size_t sim_event_print_as(const struct sim_recorder *recorder, const struct sim_
     return line.length;
 }
 
+void sim_field_print(const struct sim_recorder *recorder, enum sim_field_type type, uint64_t value, char *out,
+                     size_t size)
+{
+    assert(size > 0);
+    struct line line = {.out = out, .size = size};
+    put_value(&line, recorder, type, value);
+    out[line.length < size ? line.length : size - 1] = '\0';
+}
+
 size_t sim_event_print(const struct sim_recorder *recorder, const struct sim_event *event, char *out,
                        size_t size)
 {

@@ -131,6 +131,8 @@ struct sim_recorder {
     struct sim_triggering triggering;
     void (*attempt)(void *context, const struct sim_attempt *attempt); /* Optional; a sink may set it. */
     void *attempt_context;
+    /* While sinks hear of a disk operation, a stall, a held goroutine or a clock's jump: its length; else 0. */
+    int64_t span_ns;
 };
 
 void sim_recorder_init(struct sim_recorder *recorder, uint64_t seed);
@@ -147,5 +149,8 @@ void sim_recorder_digest(const struct sim_recorder *recorder, char out[33]);
  * the length it would have; writes at most `size` bytes, terminated. */
 size_t sim_event_print(const struct sim_recorder *recorder, const struct sim_event *event, char *out,
                        size_t size);
+/* One field's value as that line has it: "leader". Writes at most `size` > 0 bytes, terminated. */
+void sim_field_print(const struct sim_recorder *recorder, enum sim_field_type type, uint64_t value, char *out,
+                     size_t size);
 
 #endif

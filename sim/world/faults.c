@@ -268,7 +268,9 @@ const char *sim_member_stall_disk(struct sim_world *world, sim_machine_number me
     if (part != SIM_DISK_PART_COUNT && !sim_disk_is_log_apart(machine->disk)) {
         return "stalling one device needs disk = { log_apart = true }";
     }
+    world->recorder.span_ns = (int64_t)duration_ns;
     sim_emit_text(world, SIM_EVENT_FAULT, member, NULL, base_bytes_of(texts[part]));
+    world->recorder.span_ns = 0;
     sim_cover(machine, SIM_FAULT_DISK_STALL);
     sim_disturb(machine, world->now_ns + duration_ns);
     if (part == SIM_DISK_PART_COUNT) {
@@ -391,6 +393,7 @@ static void clock_changed(struct sim_machine *machine, const char *words)
 {
     struct sim_world *world = machine->world;
     sim_emit_words(world, SIM_EVENT_CLOCK, machine->number, NULL, "", words);
+    world->recorder.span_ns = 0;
     sim_cover(machine, SIM_FAULT_CLOCK);
     sim_machine_changed(machine, SIM_CHANGE_CLOCK);
     bool has_timers = !machine->disk || sim_world_can(world, SIM_CAN_INTERNALS);
@@ -444,6 +447,7 @@ const char *sim_machine_jump(struct sim_world *world, sim_machine_number number,
     machine->clock.wall_offset_ns += jump_ns; /* The wall clock only: no member asks it. */
     char words[SIM_FAULT_WORDS];
     sim_shift_words("wall clock jumps by", jump_ns, words);
+    world->recorder.span_ns = jump_ns;
     clock_changed(machine, words);
     return NULL;
 }

@@ -598,7 +598,9 @@ static void tell_disk_done(struct sim_machine *machine, const struct sim_disk_do
         return;
     }
     sim_disk_done_words(done, words);
+    machine->world->recorder.span_ns = (int64_t)done->took_ns;
     sim_emit_words(machine->world, SIM_EVENT_DISK_DONE, machine->number, fields, "", words);
+    machine->world->recorder.span_ns = 0;
 }
 
 static void disk_event(struct sim_machine *machine)
