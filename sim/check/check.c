@@ -183,16 +183,49 @@ uint64_t check_room(enum check_judge judge)
     return 0;
 }
 
+void check_set_identifier(struct check *check, uint64_t (*identify)(void *context, struct check_finding *finding),
+                          void *context)
+{
+    check->identify = identify;
+    check->identify_context = context;
+}
+
+static bool accepts_catalogue(const struct check *check)
+{
+    const struct check_known *known = check->options.known;
+    for (size_t slot = 0; known && slot < known->count; slot++) {
+        if (strcmp(known->patterns[slot], CHECK_KNOWN_SHIPPED) == 0 && check_known_covers(known, slot, &check->subject)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The checkers without which the run continues past its finding; UINT64_MAX if it ends. */
+static uint64_t consequences_if_known(struct check *check)
+{
+    struct check_finding *finding = check->finding;
+    if (check->options.shown >> finding->checker & 1) {
+        return UINT64_MAX;
+    }
+    if (check_known_accepts(check->options.known, finding, &check->subject)) {
+        bool is_harmless = finding->rule && strcmp(finding->rule, CHECK_OMITTED_LEASE) == 0;
+        return is_harmless ? CHECK_BIT(EXPECT) : check_consequences(finding->checker);
+    }
+    if (check->identify && accepts_catalogue(check)) {
+        return check->identify(check->identify_context, finding);
+    }
+    return UINT64_MAX;
+}
+
 /* Sets a known violation aside, so that it cannot hide an unrelated one later in the run. */
 static void continue_if_known(struct check *check)
 {
     struct check_violation *violation = &check->violation;
     char signature[CHECK_SIGNATURE_MAX];
-    bool is_harmless = check->finding->rule && strcmp(check->finding->rule, CHECK_OMITTED_LEASE) == 0;
-    uint64_t consequences = is_harmless ? CHECK_BIT(EXPECT) : check_consequences(violation->judge);
-    bool may_continue = consequences != UINT64_MAX && !(check->options.shown >> violation->judge & 1);
+    uint64_t consequences = consequences_if_known(check);
     check_finding_signature(check->finding, signature);
-    if (may_continue && check_known_accepts(check->options.known, check->finding, &check->subject)) {
+    if (consequences != UINT64_MAX) {
         check_limit(check, CHECK_LIMIT_KNOWN, consequences, "%s", signature);
         if (check->muted == 0) {
             check->known = *violation;

@@ -142,6 +142,7 @@ static void describe(struct check_clients *clients, struct check_finding *findin
         return;
     }
     check_finding_number(finding, "other_member", CHECK_OPERAND_MACHINE, other->reply.member);
+    check_finding_time(finding, "other_returned_at", other->reply.returned_ns);
     if (is_rival(other, culprit)) {
         check_finding_describe(finding,
                                "%s's compare-and-swap on m%" PRIu32 " also found it, and replaced it with",

@@ -39,6 +39,7 @@ void check_clients_submit(struct check_clients *clients, struct check_finding *t
     }
     uint32_t lost = check->options.is_lossy ? 0 : check->generations->lost_disk;
     if (lost && take_finding->checker == CHECK_DURABILITY) {
+        check_finding_number(take_finding, "lost_disk", CHECK_OPERAND_MACHINE, lost);
         check_finding_note(take_finding,
                            "the disk of m%" PRIu32
                            " was wiped or ignored syncs (set tolerance = \"lossy\" if data loss is intended)",

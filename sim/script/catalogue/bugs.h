@@ -4,6 +4,7 @@
 #define SIM_SCRIPT_CATALOGUE_BUGS_H
 
 #include <stddef.h>
+#include <stdint.h>
 
 struct script_listed_bug {
     char *id;
@@ -12,6 +13,7 @@ struct script_listed_bug {
     char *link;    /* "" if it has none. */
     char **claims; /* Those that it breaks. */
     size_t claim_count;
+    uint64_t checkers; /* Bits of those that it can trip. Results files do not keep them. */
 };
 
 struct script_bugs {

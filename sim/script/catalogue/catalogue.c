@@ -4,6 +4,7 @@
 #include "sim/base/memory.h"
 #include "sim/check/signature.h"
 #include "sim/script/catalogue/evidence.h"
+#include "sim/script/catalogue/fields.h"
 #include "sim/script/state.h"
 #include "sim/target/target.h"
 
@@ -22,12 +23,6 @@ struct request {
     const struct script_evidence *evidence; /* Both NULL, except for "identify". */
     struct check_finding *finding;
 };
-
-static void set_text(lua_State *lua, const char *field, const char *text)
-{
-    (void)lua_pushstring(lua, text);
-    lua_setfield(lua, -2, field);
-}
 
 /* The next three have the run's finding as their upvalue. native.matches(pattern) */
 static int matches(lua_State *lua)
@@ -55,13 +50,14 @@ static int set_resembles(lua_State *lua)
     return 0;
 }
 
-/* native.add_bug(id, title, fix, link, claim…) */
+/* native.add_bug(id, title, fix, link, checkers, claim…) */
 static int add_bug(lua_State *lua)
 {
     struct script_listed_bug *bug =
         script_bugs_add(&affecting, luaL_checkstring(lua, 1), luaL_checkstring(lua, 2),
                         luaL_checkstring(lua, 3), luaL_checkstring(lua, 4));
-    for (int i = 5; i <= lua_gettop(lua); i++) {
+    bug->checkers = (uint64_t)luaL_checkinteger(lua, 5);
+    for (int i = 6; i <= lua_gettop(lua); i++) {
         script_bug_add_claim(bug, luaL_checkstring(lua, i));
     }
     return 0;
@@ -79,14 +75,13 @@ static void push_natives(lua_State *lua, struct check_finding *finding)
     luaL_setfuncs(lua, on_finding, 1);
     lua_pushcfunction(lua, add_bug);
     lua_setfield(lua, -2, "add_bug");
-    set_text(lua, "system", covered->name);
-    set_text(lua, "path", source->path);
+    script_field_text(lua, "system", covered->name);
+    script_field_text(lua, "path", source->path);
     (void)lua_pushlstring(lua, (const char *)source->text.data, source->text.size);
     lua_setfield(lua, -2, "text");
     lua_newtable(lua);
     for (int i = 0; i < CHECK_COUNT; i++) {
-        lua_pushboolean(lua, true);
-        lua_setfield(lua, -2, check_info((enum check_judge)i)->name);
+        script_field_integer(lua, check_info((enum check_judge)i)->name, (lua_Integer)(UINT64_C(1) << i));
     }
     lua_setfield(lua, -2, "checkers");
 }
@@ -99,11 +94,11 @@ static void push_run(lua_State *lua, const struct request *request)
     check_finding_render(finding, &violation);
     check_finding_signature(finding, signature);
     lua_newtable(lua);
-    set_text(lua, "signature", signature);
-    set_text(lua, "sentence", violation.sentence);
-    script_evidence_set_machine(lua, "machine", finding->machine);
-    lua_pushnumber(lua, (double)finding->time_ns / 1e9);
-    lua_setfield(lua, -2, "time");
+    script_field_text(lua, "signature", signature);
+    script_field_text(lua, "sentence", violation.sentence);
+    script_field_machine(lua, "machine", finding->machine);
+    script_field_seconds(lua, "time", (int64_t)finding->time_ns);
+    script_field_finding(lua, "finding", finding);
     script_evidence_push(lua, request->evidence, finding->time_ns);
     lua_setfield(lua, -2, "events");
 }
@@ -185,6 +180,9 @@ const struct script_bugs *script_catalogue_bugs(const struct sim_target *target)
 
 void script_catalogue_identify(const struct script_evidence *evidence, struct check_finding *finding)
 {
+    if (finding->bug.id) {
+        return; /* It was identified when it occurred. */
+    }
     char error[SCRIPT_TEXT_MAX];
     char *result = call((struct request){"identify", evidence, finding}, error);
     if (!result) {

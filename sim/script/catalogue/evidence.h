@@ -16,7 +16,5 @@ void script_evidence_listen(struct script_evidence *evidence, struct sim_recorde
 void script_evidence_free(struct script_evidence *evidence);
 /* Pushes the list of events up to that time, or nil if there were too many to keep. */
 void script_evidence_push(lua_State *lua, const struct script_evidence *evidence, uint64_t until_ns);
-/* Sets a field of the table on top of the stack to "m1", "c2" or the like, unless `machine` is 0. */
-void script_evidence_set_machine(lua_State *lua, const char *field, uint64_t machine);
 
 #endif

@@ -147,6 +147,17 @@ local function any_matches(patterns)
   return false
 end
 
+---@param event table
+---@param filter? string|table a pattern for its text, or values of its fields
+---@return boolean
+local function passes(event, filter)
+  if type(filter) ~= "table" then return not filter or event.text:find(filter) ~= nil end
+  for field, value in pairs(filter) do
+    if event[field] ~= value then return false end
+  end
+  return true
+end
+
 ---Adds `run:select`, and joins the events of each call.
 ---@param run table
 local function prepare(run)
@@ -163,10 +174,10 @@ local function prepare(run)
       calls[event.call].reply, event.member = event, reply and reply.time == event.time and reply.from or nil
     end
   end
-  function run:select(kind, pattern, machine)
+  function run:select(kind, filter, machine)
     local found = {}
     for _, event in ipairs(by_kind[kind] or {}) do
-      if (not machine or event.machine == machine) and (not pattern or event.text:find(pattern)) then
+      if (not machine or event.machine == machine) and passes(event, filter) then
         found[#found + 1] = event
       end
     end
@@ -186,6 +197,17 @@ local function versions_of(run)
   return versions
 end
 
+---@param bug catalogue.bug
+---@param run table
+---@param has_cause any
+---@return string
+local function why_unmatched(bug, run, has_cause)
+  if has_cause then return "one of several causes" end
+  if not bug.cause then return "symptom only" end
+  if not run.events then return "run too long to tell" end
+  return "cause not seen"
+end
+
 local catalogue = {}
 
 ---@param run table
@@ -199,8 +221,7 @@ function catalogue.identify(run)
     if has_cause and not reason then matches[#matches + 1] = bug end
     if has_symptom or has_cause then
       local rank = (has_cause and 0 or 2) + (reason and 1 or 0)
-      reason = reason or has_cause and "one of several causes" or not bug.cause and "symptom only"
-        or run.events and "cause not seen" or "run too long to tell"
+      reason = reason or why_unmatched(bug, run, has_cause)
       resembled[#resembled + 1] = { order = rank * #bugs + index, text = ("%s (%s)"):format(bug.id, reason) }
     end
   end
@@ -214,10 +235,19 @@ function catalogue.identify(run)
   if #texts > 0 then native.set_resembles(table.concat(texts, ", ") .. rest) end
 end
 
+---@param patterns? string[]
+---@return integer bits
+local function checkers_of(patterns)
+  local bits = 0
+  for _, pattern in ipairs(patterns or {}) do bits = bits | native.checkers[pattern:match "^(.-): "] end
+  return bits
+end
+
 function catalogue.export()
   for _, bug in ipairs(bugs) do
     if not (own_version and exemption(bug, own_version)) then
-      native.add_bug(bug.id, bug.title, fix_text(bug), bug.link or "", table.unpack(bug.breaks or {}))
+      local checkers = checkers_of(bug.symptoms) | checkers_of(bug.consequences)
+      native.add_bug(bug.id, bug.title, fix_text(bug), bug.link or "", checkers, table.unpack(bug.breaks or {}))
     end
   end
 end

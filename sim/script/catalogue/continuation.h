@@ -1,0 +1,16 @@
+/* Lets a run continue past a catalogued bug that --known accepts, so that the bug hides no later failure. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SCRIPT_CATALOGUE_CONTINUATION_H
+#define SIM_SCRIPT_CATALOGUE_CONTINUATION_H
+
+#include "sim/script/catalogue/catalogue.h"
+
+struct script_continuation;
+
+/* Applies until it is freed. The arguments must outlive it. */
+struct script_continuation *script_continuation_new(struct check *check, const struct script_evidence *evidence,
+                                                    const struct script_bugs *bugs);
+/* NULL is ignored. */
+void script_continuation_free(struct script_continuation *continuation);
+
+#endif

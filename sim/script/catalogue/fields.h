@@ -1,0 +1,23 @@
+/* How values appear in a catalogue's conditions. Each function sets a field of the table on top of the stack. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SCRIPT_CATALOGUE_FIELDS_H
+#define SIM_SCRIPT_CATALOGUE_FIELDS_H
+
+#include "sim/check/finding/finding.h"
+
+#include <lua.h>
+
+void script_field_bytes(lua_State *lua, const char *field, struct base_bytes bytes);
+/* NULL leaves it nil. */
+void script_field_text(lua_State *lua, const char *field, const char *text);
+void script_field_integer(lua_State *lua, const char *field, lua_Integer value);
+void script_field_flag(lua_State *lua, const char *field, bool value);
+void script_field_seconds(lua_State *lua, const char *field, int64_t time_ns);
+/* In hexadecimal, as servers log it. 0 leaves it nil. */
+void script_field_id(lua_State *lua, const char *field, uint64_t id);
+/* "m1", "c2" or the like. 0 leaves it nil. */
+void script_field_machine(lua_State *lua, const char *field, uint64_t machine);
+/* A table with the rule, the operands by name, and the witness. */
+void script_field_finding(lua_State *lua, const char *field, const struct check_finding *finding);
+
+#endif
