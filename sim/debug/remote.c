@@ -20,14 +20,16 @@ static struct conversation {
     int selected_tid;
     int resumed_tid;
     int alone_tid;       /* The only thread that gdb has resumed, or 0. */
+    bool has_yielded;    /* The last stop was SIGALRM; see maybe_yield in travel.c. */
     bool has_moved;      /* By a monitor command, which gdb learns of at its next resume. */
     uint64_t files_hash; /* Of the program and libraries when that command came. */
 } * conversation;
 
-/* gdb's numbers for the signals that a thread can bring on itself, and for Ctrl-C. */
+/* gdb's numbers for the signals that a thread can bring on itself, for Ctrl-C, and for a step that yields. */
 static const struct {
     int of_linux, of_gdb;
-} signals[] = {{SIGINT, 2}, {SIGILL, 4}, {SIGABRT, 6}, {SIGFPE, 8}, {SIGBUS, 10}, {SIGSEGV, 11}};
+} signals[] = {{SIGINT, 2},  {SIGILL, 4},   {SIGABRT, 6}, {SIGFPE, 8},
+               {SIGBUS, 10}, {SIGSEGV, 11}, {SIGALRM, 14}};
 
 void debug_remote_init(void)
 {
@@ -56,6 +58,7 @@ static void send_stop(const struct debug_stop *stop)
     /* gdb aborts if another thread answers for one that it has resumed alone. */
     int tid = conversation->alone_tid != 0 ? conversation->alone_tid : shown_tid(0);
     conversation->selected_tid = tid;
+    conversation->has_yielded = stop->kind == DEBUG_STOP_SIGNAL && stop->signal == SIGALRM;
     conversation->state = AWAITS_NOTHING;
     debug_link_flush();
     debug_link_reply("T%02xthread:%x;%s", signal, tid,
@@ -307,9 +310,16 @@ static bool resume(const struct gdb_request *request)
         conversation->alone_tid = 0;
         debug_travel_back();
     }
-    /* With scheduler-locking, gdb continues one thread alone. The seed decides that, so all are heeded. */
-    conversation->alone_tid = request->kind == GDB_STEP ? conversation->alone_tid : 0;
-    debug_travel_forward(request->kind == GDB_STEP ? tid : 0, conversation->alone_tid != 0);
+    /* With scheduler-locking, gdb continues one thread alone. The seed decides that, so all are heeded,
+     * unless it only wants to finish a step that has yielded. */
+    bool steps = request->kind == GDB_STEP || (conversation->has_yielded && request->is_alone);
+    conversation->alone_tid = steps ? conversation->alone_tid : 0;
+    debug_state.session->may_yield = conversation->alone_tid != 0 && !conversation->has_yielded;
+    debug_travel_forward(steps ? tid : 0, conversation->alone_tid != 0);
+    if (debug_state.session->may_yield && debug_is_shown_running() && debug_state.thread.tid != tid) {
+        send_stop(&(struct debug_stop){.kind = DEBUG_STOP_SIGNAL, .signal = SIGALRM});
+        return false;
+    }
     return true;
 }
 

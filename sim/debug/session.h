@@ -69,6 +69,7 @@ struct debug_session {
     uint64_t generation;    /* Counts the rewinds. */
     int tid;                /* DEBUG_RUNS: to step, or 0. DEBUG_FINDS_THREAD: to find. */
     bool is_alone;          /* gdb expects no stop of another thread. */
+    bool may_yield;         /* Such a step ends with SIGALRM when another thread is about to run. */
     uint64_t time_ns;       /* DEBUG_FINDS_TIME */
     bool chooses_process;   /* On arrival, by `pid`. */
     bool steps_back;        /* DEBUG_SEEKS: on arrival. */

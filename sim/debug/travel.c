@@ -502,6 +502,9 @@ void debug_travel_at_end(void)
     if (SESSION->mode == DEBUG_SURVEYS) {
         finish_survey();
     }
+    if (SESSION->mode == DEBUG_RUNS && SESSION->may_yield) { /* gdb hangs if history ends in such a step. */
+        serve((struct debug_stop){.kind = DEBUG_STOP_SIGNAL, .signal = SIGALRM});
+    }
     bool is_in_time = SESSION->mode != DEBUG_FINDS_TIME || SESSION->time_ns <= debug_state.world->now_ns;
     if (SESSION->chooses_process && !(is_in_time && debug_choose_process(SESSION->pid))) {
         char time[32];
@@ -532,8 +535,8 @@ void debug_travel_at_end(void)
 
 static void note_heeded(void)
 {
-    bool is_other =
-        SESSION->mode == DEBUG_RUNS && SESSION->is_alone && SESSION->tid != debug_state.thread.tid;
+    bool is_other = SESSION->mode == DEBUG_RUNS && SESSION->is_alone && !SESSION->may_yield &&
+                    SESSION->tid != debug_state.thread.tid;
     own.is_heeded = (SESSION->mode == DEBUG_RUNS || SESSION->mode == DEBUG_SCANS) && !is_other &&
                     debug_is_shown_running();
 }
@@ -623,8 +626,21 @@ static bool find_hit(const struct linux_trap *trap, struct hit *hit)
     return hit->stop.kind != DEBUG_STOP_PLAIN;
 }
 
+/* gdb steps over a breakpoint by removing it, and expects the other threads to stand still. They cannot, and the stepped
+ * one may wait in a call for ever. A signal that gdb passes silently makes it put the breakpoint back, resume all
+ * threads, and finish the step later. */
+static void maybe_yield(const struct linux_trap *trap)
+{
+    if (trap->kind == LINUX_TRAP_BEGIN && own.is_heeded && SESSION->may_yield &&
+        SESSION->tid != debug_state.thread.tid) {
+        serve((struct debug_stop){.kind = DEBUG_STOP_SIGNAL, .signal = SIGALRM});
+        note_heeded();
+    }
+}
+
 static void run_to(const struct linux_trap *trap)
 {
+    maybe_yield(trap);
     struct hit hit = {0};
     bool steps = own.is_heeded && SESSION->tid == debug_state.thread.tid && trap->kind != LINUX_TRAP_END;
     if (!own.is_heeded || (!find_hit(trap, &hit) && !steps)) {

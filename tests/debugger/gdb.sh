@@ -61,6 +61,30 @@ in_order '^m1:100 /opt/bin/subject at 1\.' 'Thread 102 "subject" \(m1:100, in cl
 is 'the digest after a session' "$plain" "$(digest out)"
 has m2 hosts
 
+# A breakpoint behind a call in which one thread waits for ever still stops the others.
+cat >waits.c <<'END'
+#include <pthread.h>
+#include <unistd.h>
+int count;
+static void *tick(void *unused) { for (;; count++) sleep(1); }
+int main(void) { pthread_t thread; pthread_create(&thread, 0, tick, 0); sleep(1000); }
+END
+"$2" -g -pthread -o waits waits.c
+echo 'scenario "waits" { run = function(c) c:app { "waits" }; sleep(5*s) end }' >waits.lua
+session waits.lua --seed 1 --program ./waits --at a1@1.5s <<'END'
+thread 1
+break *$pc
+continue
+continue
+print count
+reverse-continue
+print count
+set scheduler-locking on
+thread 1
+stepi
+END
+in_order 'Thread 2 .* hit Breakpoint 1' 'Thread 2 .* hit Breakpoint 1' '^[$]1 = 2$' 'hit Breakpoint 1' '^[$]2 = 1$'
+
 # Other machines, processes and times. The second process runs another program.
 subject_session --at m1@1.5s <<'END'
 print put_count
