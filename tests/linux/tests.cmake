@@ -27,3 +27,4 @@ faultline_test_script(linux_memory "linux;unsanitized" linux/memory.sh $<TARGET_
 # It takes minutes.
 add_test(NAME linux_cpython COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/linux/cpython.sh $<TARGET_FILE:faultline>)
 set_tests_properties(linux_cpython PROPERTIES LABELS "linux;unsanitized" TIMEOUT 3600)
+faultline_test_script(linux_newer_library "server" linux/newer_library.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})

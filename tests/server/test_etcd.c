@@ -187,3 +187,11 @@ Test(server_etcd, decoders_survive_mutated_input)
     base_arena_release(&arena);
     cr_assert_eq(mismatches, 0);
 }
+
+Test(server_etcd, only_etcds_own_refusal_of_a_downgrade_is_a_refusal_to_start)
+{
+    cr_assert_eq(etcd_fatal_class(
+                     "invalid downgrade; server version is lower than determined cluster version"),
+                 MEMBER_END_BOOTSTRAP);
+    cr_assert_eq(etcd_fatal_class("failed to unmarshal downgrade information"), MEMBER_END_OTHER);
+}

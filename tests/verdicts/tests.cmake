@@ -6,6 +6,7 @@ faultline_test_script(verdicts_drivers "server" verdicts/drivers.sh $<TARGET_FIL
 faultline_test_script(verdicts_exit_table "server" verdicts/exits/table.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(verdicts_exit_matrix "server;unsanitized" verdicts/exits/matrix.sh $<TARGET_FILE:faultline>
     ${CMAKE_C_COMPILER})
+faultline_test_script(verdicts_exit_messages "server" verdicts/exits/messages.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_assertions "server" verdicts/sdk/assertions.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(verdicts_faults "server;unsanitized" verdicts/faults.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(verdicts_plants "server" verdicts/plants.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})

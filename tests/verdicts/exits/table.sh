@@ -52,6 +52,14 @@ exits 0 "$excused" "local a = app('sleep:1;write;die:no cache', { exits = { disk
 exits 0 '1 excused exit: the application has may_exit: signal 6' "app('abort', { may_exit = true }) sleep(1*s)"
 exits 2 'exits.disk_error: found "\*", expected a part of a message' "app('', { exits = { disk_error = '*' } })"
 exits 2 'disk_eror' "app('', { exits = { disk_eror = 'x' } })"
+exits 2 'exits.final: found "gone"' "app('', { exits = { final = 'gone' } })"
+exits 2 'exits.stop: found "256"' "app('', { exits = { stop = 256 } })"
+
+# A failed write excuses bad data during the next recovery, but neither long after it nor after a successful one.
+failed="local a = app('sleep:1;write', { exits = { bad_data = 'bad sum' } }) $handled a:crash()"
+exits 0 'excused exit: a failed write' "$failed a:restart { 'server', 'sleep:50;die:bad sum' } sleep(51*s)"
+exits 1 "$found" "$failed a:restart { 'server', 'sleep:70;die:bad sum' } sleep(71*s)"
+exits 1 "$found" "$failed a:restart() sleep(70*s) a:crash() a:restart { 'server', 'die:bad sum' } sleep(1*s)"
 
 # Child processes.
 exits 1 "$found: child process server: signal 6 \[at take_steps" "app('fork;abort') sleep(1*s)"
@@ -62,6 +70,7 @@ exits 0 '1 held' "send('fork;die:no such file')"
 exits 0 "$excused: child process" "$error send('fork;say:giving up;abort')"
 exits 0 '1 excused exit: its parent gets the status' "send('fork;say:Traceback (most recent call last):;die:KeyError: 1')"
 exits 0 '1 excused exit: it belongs to a tool' "c:exec({ 'server', 'fork;abort' }, { on = m })"
+exits 0 '1 excused exit: server crashed, and its caller' "c:exec({ 'server', 'abort' }, { on = m })"
 
 sed 's/"giving up"/{ 7 }/' driver.lua >wrong.lua
 gives 2 'wrong.lua:4: exits.disk_error: found 7' run case.lua --server ./wrong.lua
