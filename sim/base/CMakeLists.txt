@@ -6,6 +6,7 @@ faultline_sources(sim
         csv.c
         dist.c
         encoding.c
+        environment.c
         error_line.c
         exhaustion.c
         memory.c

@@ -1,5 +1,6 @@
 /* The record of what weakened the checkers in a run, and the names of what they examine. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/environment.h"
 #include "sim/check/state.h"
 #include "sim/check/utf8.h"
 
@@ -57,6 +58,7 @@ void check_limit(struct check *check, enum check_limit_kind kind, uint64_t check
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
+    sim_environment_hide_in(text, sizeof text, SIM_HIDE_LONG);
     (void)check_utf8_print(limit.text, sizeof limit.text, (const unsigned char *)text, strlen(text));
     if (!find(check, &limit) && count_causes(check) >= LIMITS_MAX) {
         (void)snprintf(limit.text, sizeof limit.text, "other causes");

@@ -2,6 +2,7 @@
 #define _XOPEN_SOURCE 700
 #include "sim/cmd/compose.h"
 
+#include "sim/base/environment.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/run_options.h"
 #include "sim/cmd/find.h"
@@ -67,7 +68,8 @@ static bool choose_file(struct campaign_plan_options *options, const char *path,
     if (!options->compose) {
         options->compose = keep(json_string_nocheck(path));
     } else if (!cmd_is_same_file(options->compose, path)) {
-        (void)snprintf(error, SCRIPT_TEXT_MAX, "found %.450s and %.450s, expected one Compose file", options->compose, path);
+        (void)snprintf(error, SCRIPT_TEXT_MAX, "found %.450s and %.450s, expected one Compose file",
+                       options->compose, path);
         return false;
     }
     return true;
@@ -139,6 +141,63 @@ bool cmd_compose_resolve(struct campaign_plan_options *options, char error[SCRIP
     return true;
 }
 
+static const char *setting_at(const struct campaign_plan_options *options, size_t slot)
+{
+    return campaign_run_option_value(campaign_run_option_named("--env"), options, slot);
+}
+
+static const char *name_of(const char *setting)
+{
+    return keep(json_stringn_nocheck(setting, sim_setting_name_size(setting)));
+}
+
+static const char *pin_of(const char *name, const char *value)
+{
+    size_t size = strlen(name) + strlen(value) + 2;
+    char *setting = campaign_alloc(size);
+    (void)snprintf(setting, size, "%s=%s", name, value);
+    char *pin = sim_setting_pin(setting);
+    const char *copy = keep(json_string_nocheck(pin));
+    free(pin);
+    free(setting);
+    return copy;
+}
+
+/* The variables that --env sets or unsets. A pin does neither: the file then reads the environment again. */
+static json_t *given_variables(const struct campaign_plan_options *options)
+{
+    json_t *variables = json_object();
+    const char *setting;
+    (void)keep(variables);
+    for (size_t i = 0; (setting = setting_at(options, i)); i++) {
+        const char *equals = strchr(setting, '=');
+        if (!sim_setting_is_pin(setting)) {
+            (void)json_object_set_new(variables, name_of(setting),
+                                      equals ? json_string(equals + 1) : json_null());
+        }
+    }
+    return variables;
+}
+
+static bool check_pins(const struct campaign_plan_options *options, const char *command)
+{
+    const json_t *given = given_variables(options);
+    const char *setting;
+    bool is_good = true;
+    for (size_t i = 0; (setting = setting_at(options, i)); i++) {
+        const char *name = name_of(setting);
+        if (!json_object_get(given, name) && !cmd_compose_is_in_environment(setting)) {
+            fprintf(
+                stderr,
+                "faultline %s: the environment variable %s %s; export the value that the recorded run had, "
+                "which is not stored\n",
+                command, name, getenv(name) ? "has changed" : "is not set");
+            is_good = false;
+        }
+    }
+    return is_good;
+}
+
 bool cmd_compose_find(struct campaign_plan_options *options, const char *command)
 {
     char error[SCRIPT_TEXT_MAX];
@@ -151,13 +210,16 @@ bool cmd_compose_find(struct campaign_plan_options *options, const char *command
                 command);
         return false;
     }
-    return true;
+    return check_pins(options, command);
 }
 
 bool cmd_compose_is_in_environment(const char *setting)
 {
-    size_t size = strcspn(setting, "=");
-    const char *value = getenv(keep(json_stringn_nocheck(setting, size)));
+    size_t size = sim_setting_name_size(setting);
+    const char *value = getenv(name_of(setting));
+    if (sim_setting_is_pin(setting)) {
+        return value && strcmp(pin_of(name_of(setting), value), setting) == 0;
+    }
     return setting[size] == '=' ? value && strcmp(value, setting + size + 1) == 0 : !value;
 }
 
@@ -172,30 +234,40 @@ void cmd_compose_give(const struct campaign_plan_options *options, struct server
     server->compose = options->compose;
     server->images = images;
     server->allowed_binds = allowed_binds;
-    server->variables = json_object();
-    (void)keep(server->variables);
-    const char *setting;
-    for (size_t i = 0; (setting = campaign_run_option_value(campaign_run_option_named("--env"), options, i));
-         i++) {
-        size_t size = strcspn(setting, "=");
-        (void)json_object_setn_new(server->variables, setting, size,
-                                   setting[size] ? json_string(setting + size + 1) : json_null());
-    }
+    server->variables = given_variables(options);
 }
 
-/* An unset project name is left out, since every file asks for it. */
+/* Pins come last, so that a resumed campaign has the same order. An unset project name is left out, since every file
+ * asks for it. */
+static json_t *list_settings(json_t *variables, const json_t *given)
+{
+    json_t *settings = json_array();
+    json_t *pins = json_array();
+    for (void *at = json_object_iter(variables); at; at = json_object_iter_next(variables, at)) {
+        const char *name = json_object_iter_key(at);
+        const char *value = json_string_value(json_object_iter_value(at));
+        if (value && json_object_get(given, name)) {
+            (void)json_array_append_new(settings, json_sprintf("%s=%s", name, value));
+        } else if (value) {
+            (void)json_array_append_new(pins, json_string(pin_of(name, value)));
+        } else if (strcmp(name, "COMPOSE_PROJECT_NAME") != 0) {
+            (void)json_array_append_new(settings, json_string(name));
+        }
+    }
+    (void)json_array_extend(settings, pins);
+    json_decref(pins);
+    (void)keep(settings);
+    return settings;
+}
+
 bool cmd_compose_keep_variables(struct campaign_plan_options *options, const struct server_options *server,
                                 const char *command)
 {
     const struct campaign_run_option *option = campaign_run_option_named("--env");
+    const json_t *settings = list_settings(server->variables, given_variables(options));
     memset(options->variables, 0, sizeof options->variables);
-    for (void *at = json_object_iter(server->variables); at;
-         at = json_object_iter_next(server->variables, at)) {
-        const char *name = json_object_iter_key(at);
-        const char *value = json_string_value(json_object_iter_value(at));
-        if ((value || strcmp(name, "COMPOSE_PROJECT_NAME") != 0) &&
-            !campaign_run_option_add(
-                option, options, keep(json_sprintf("%s%s%s", name, value ? "=" : "", value ? value : "")))) {
+    for (size_t i = 0; i < json_array_size(settings); i++) {
+        if (!campaign_run_option_add(option, options, json_string_value(json_array_get(settings, i)))) {
             fprintf(stderr, "faultline %s: %s: found more than %zu variables, which is the limit\n", command,
                     options->compose, option->capacity);
             return false;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/request.h"
 
+#include "sim/base/environment.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/run_options.h"
 #include "sim/cmd/compose.h"
@@ -103,12 +104,24 @@ static size_t count(const struct report_words *words, const char *option)
     return found;
 }
 
+/* Without a value, which the files of version 0.4.0 took from the environment. */
+static bool refuse_variable(const char *setting, char error[REPORT_TEXT_MAX])
+{
+    (void)snprintf(error, REPORT_TEXT_MAX,
+                   "the campaign in the results file was started with another setting of the variable %.*s",
+                   (int)sim_setting_name_size(setting), setting);
+    return false;
+}
+
 bool cmd_request_agrees(const struct report_words *given, const struct report_words *stored,
                         char error[REPORT_TEXT_MAX])
 {
     for (size_t i = 0; i < given->count; i++) {
         const struct report_word *word = &given->items[i];
         if (!has(stored, word)) {
+            if (strcmp(word->option, "--env") == 0) {
+                return refuse_variable(word->value, error);
+            }
             size_t at = 0;
             const char *before = next(stored, word->option, &at);
             (void)snprintf(
@@ -137,6 +150,9 @@ bool cmd_request_is_complete(const struct report_words *given, const struct repo
         bool is_implied = strcmp(word->option, "--server-build") == 0 ||
                           (strcmp(word->option, "--env") == 0 && cmd_compose_is_in_environment(word->value));
         if (!has(given, word) && !is_implied) {
+            if (strcmp(word->option, "--env") == 0) {
+                return refuse_variable(word->value, error);
+            }
             (void)snprintf(error, REPORT_TEXT_MAX,
                            "the campaign in the results file was started with %s%s%.300s", word->option,
                            word->option[0] != '\0' && word->value[0] != '\0' ? " " : "", word->value);

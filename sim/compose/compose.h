@@ -11,7 +11,8 @@ enum { COMPOSE_ERROR_MAX = 1024, COMPOSE_PATH_MAX = 4096, COMPOSE_SERVICES_MAX =
 struct compose_options {
     const char *path;
     /* An object of variables that take precedence over .env: a string, or null for one that is unset. Other
-     * names are looked up in the environment, and added with what was found. */
+     * names are looked up in the environment, and added with what was found. From then on,
+     * sim/base/environment.h hides those values. */
     json_t *variables;
     const char *const *allowed_folders; /* Besides the file's own, for binds and env_file; ended by NULL. */
 };

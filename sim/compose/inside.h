@@ -41,6 +41,7 @@ struct compose_reader {
     const char *path; /* Of the file that is being read. */
     char folder[COMPOSE_PATH_MAX];
     const char *project;
+    json_t *given;      /* The variables of the options, before any came from the environment. */
     json_t *defaults;   /* From .env. */
     json_t *needs;      /* By name in .env, the outside variables that its value has taken. */
     json_t *line_needs; /* Those of the line of .env that is being read, or NULL. */
@@ -77,6 +78,8 @@ const struct compose_node *compose_get(const struct compose_node *map, const cha
 
 /* NULL if it is unset. */
 const char *compose_variable(struct compose_reader *reader, const char *name);
+/* Passes the variables that came from the environment to sim/base/environment.h. `services` may be NULL. */
+void compose_hide_inherited(const struct compose_reader *reader, const json_t *services);
 /* `locals` may be NULL. They count where compose_variable finds nothing. */
 const char *compose_interpolate(struct compose_reader *reader, uint32_t line, const char *text,
                                 const json_t *locals);

@@ -171,7 +171,11 @@ json_t *compose_read(const struct compose_options *options, char error[COMPOSE_E
     reader->path = options->path;
     reader->values = json_array();
     reader->error = error;
+    reader->given = compose_own(reader, json_copy(options->variables));
     json_t *services = try_reading(reader);
+    if (services) {
+        compose_hide_inherited(reader, services);
+    }
     compose_reader_release(reader);
     free(reader);
     return services;

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/compose/inside.h"
 
+#include "sim/base/environment.h"
 #include "sim/base/memory.h"
 
 #include <errno.h>
@@ -25,6 +26,8 @@ _Noreturn void compose_fail(struct compose_reader *reader, uint32_t line, const 
     va_start(list, format);
     (void)vsnprintf(reader->error + used, COMPOSE_ERROR_MAX - (size_t)used, format, list);
     va_end(list);
+    compose_hide_inherited(reader, NULL);
+    sim_environment_hide_in(reader->error + used, COMPOSE_ERROR_MAX - (size_t)used, SIM_HIDE_ALL);
     for (char *at = reader->error; *at != '\0'; at++) {
         *at = (char)((unsigned char)*at < ' ' ? '?' : *at);
     }

@@ -2,6 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/compose/inside.h"
 
+#include "sim/base/environment.h"
+
 #include <stdlib.h>
 
 #define NAME_BYTES "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_0123456789"
@@ -15,7 +17,7 @@ struct expansion {
     size_t capacity;
 };
 
-/* Replay lines show what is recorded. What a line of .env takes from the environment counts only once it is used. */
+/* Replay lines name what is recorded. What a line of .env takes from the environment counts only once it is used. */
 static json_t *record_of(const struct compose_reader *reader)
 {
     return reader->line_needs ? reader->line_needs : reader->options->variables;
@@ -40,6 +42,29 @@ const char *compose_variable(struct compose_reader *reader, const char *name)
         value = json_string_value(json_object_get(reader->defaults, name));
     }
     return !value && strcmp(name, "COMPOSE_PROJECT_NAME") == 0 ? reader->project : value;
+}
+
+/* Such a value is no secret, and reports must be able to name the service. */
+static bool is_in_service_name(const json_t *services, const char *value)
+{
+    for (size_t i = 0; i < json_array_size(services); i++) {
+        if (strstr(json_string_value(json_object_get(json_array_get(services, i), "name")), value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void compose_hide_inherited(const struct compose_reader *reader, const json_t *services)
+{
+    json_t *variables = reader->options->variables;
+    for (void *at = json_object_iter(variables); at; at = json_object_iter_next(variables, at)) {
+        const char *name = json_object_iter_key(at);
+        const char *value = json_string_value(json_object_iter_value(at));
+        if (value && !json_object_get(reader->given, name) && !is_in_service_name(services, value)) {
+            sim_environment_add(name, value);
+        }
+    }
 }
 
 static void put(struct expansion *out, const char *text, size_t size)

@@ -2,6 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/script/state.h"
 
+#include "sim/base/environment.h"
 #include "sim/script/api.h"
 #include "sim/script/diagnostics/expect_values.h"
 #include "sim/script/diagnostics/hint.h"
@@ -532,6 +533,7 @@ _Noreturn void script_doom(lua_State *lua, enum script_verdict verdict, const ch
     va_start(arguments, format);
     (void)vsnprintf(text + size, sizeof state->doom_text - size, format, arguments);
     va_end(arguments);
+    sim_environment_hide_in(text + size, sizeof state->doom_text - size, SIM_HIDE_LONG);
     state->is_doomed = true;
     state->doom = verdict;
     (void)lua_pushstring(lua, "the run is over");
@@ -616,6 +618,8 @@ void script_error_text(lua_State *lua, const struct script_place *fallback, char
     } else {
         (void)snprintf(out, SCRIPT_TEXT_MAX, "%s", text);
     }
+    size_t path_size = place.source ? strcspn(out, ":") : 0;
+    sim_environment_hide_in(out + path_size, SCRIPT_TEXT_MAX - path_size, SIM_HIDE_LONG);
     if (strstr(text, "not enough memory")) {
         size_t size = strlen(out);
         (void)snprintf(out + size, SCRIPT_TEXT_MAX - size, ": a script's limit is %d MiB", SCRIPT_MEMORY_MAX >> 20);

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/trace/record.h"
 
+#include "sim/base/environment.h"
+
 #include <assert.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 __extension__ typedef unsigned __int128 wide;
 
@@ -116,8 +119,9 @@ __attribute__((noinline)) static void tell_sinks(const struct sim_recorder *reco
     }
 }
 
-static inline void chain_event(uint64_t digest[2], uint64_t time_ns, enum sim_event_kind kind, uint32_t machine,
-                               const uint64_t *fields, uint32_t field_count, struct base_bytes text)
+static inline void chain_event(uint64_t digest[2], uint64_t time_ns, enum sim_event_kind kind,
+                               uint32_t machine, const uint64_t *fields, uint32_t field_count,
+                               struct base_bytes text)
 {
     wide sum = (wide)(time_ns ^ time_key) * (((uint64_t)machine << 32 | (uint32_t)kind) ^ kind_key);
     sum += sum_of_fields(fields, field_count);
@@ -136,10 +140,15 @@ void sim_record(struct sim_recorder *recorder, uint64_t time_ns, enum sim_event_
                 const uint64_t *fields, struct base_bytes text)
 {
     assert(kind < SIM_EVENT_COUNT);
+    char *hidden =
+        text.size > 0 && sim_environment_is_used() ? sim_environment_hide(&text, SIM_HIDE_LONG) : NULL;
     chain_event(recorder->digest, time_ns, kind, machine, fields, field_counts[kind], text);
     recorder->count++;
     if (recorder->sinks) {
         tell_sinks(recorder, time_ns, kind, machine, fields, text);
+    }
+    if (hidden) {
+        free(hidden);
     }
 }
 

@@ -27,12 +27,12 @@ failure='the command main/serial_driver_fail in tester exited with status 4 afte
 # A replay shows a service's stacks, without --server.
 gives 0 '^tester:1 .*/bin/busybox at ' replay project/compose.yaml "$@" --seed 1 --at tester@3s --stacks
 
-# Of the environment, only the variables that the file uses are printed and stored.
+# Of the environment, only the variables that the file uses are named.
 printf 'UNUSED=$UNRELATED\nFIRST=$INDIRECT\nSECOND=$FIRST\n' >project/.env
 export STATUS=4 UNRELATED=unrelated-value INDIRECT=used
 gives 1 "$failure" fuzz project/compose.yaml "$@" --seeds 4 --jobs 1 --db whole.db --json whole.json --html whole.html
-has 'replay .* --env STATUS=4'
-has 'replay .* --env INDIRECT=used'
+has 'replay .* --env STATUS@'
+has 'replay .* --env INDIRECT@'
 ! grep -a UNRELATED out whole.* || fail "a variable that the file does not use was kept"
 
 # Timelines and events have the services' names.
@@ -40,8 +40,8 @@ has 's  tester  *note: main/serial_driver_fail ends'
 has 's  world .* a-service-with-a-long-name'
 ! grep '^ .*s  .*\<a[12]\>' out || fail "the timeline has numbers for names"
 signature=$(sed -n '/^new findings/{n;p;q;}' out)
-unset STATUS
 replays 1 "$failure"
+unset STATUS
 set -- "$@" --env STATUS=4
 gives 1 's  tester  .*log' replay project/compose.yaml "$@" --seed 1 -v --html run.html
 has 's  ~th-a-long-name  .*runs the service'
@@ -69,9 +69,11 @@ export STATUS=4
 gives 1 '(2 runs)' fuzz "$@" --shard 1/2 --db 1.db --resume-or-start
 gives 1 '(2 runs)' fuzz "$@" --shard 2/2 --db 2.db --resume-or-start
 STATUS=5
-gives 2 'was started with --env STATUS=4' fuzz "$@" --shard 2/2 --db 2.db --resume-or-start
-unset STATUS
+gives 2 'was started with another setting of the variable STATUS$' fuzz "$@" --shard 2/2 --db 2.db --resume-or-start
+gives 2 'variable STATUS has changed' fuzz --db 2.db --resume
+STATUS=4
 gives 1 '(2 runs)' fuzz --db 2.db --resume
+unset STATUS
 gives 1 '(4 runs)' merge 1.db 2.db -o merged.db
 has '4  command main/serial_driver_fail in tester'
 

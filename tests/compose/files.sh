@@ -43,7 +43,8 @@ show='command: [sh, -c, "echo $$V; exit 1"]
 environment: {V: "$A|${B}|$C|${EMPTY:-d}|${EMPTY-d}|${UNSET:-${A:+nested}}|$$"}'
 with 1 'exit status 1 after: file|b file|$A|d||nested|\$' "$show"
 A=shell && export A
-with 1 'replay .* --env A=shell' "$show"
+with 1 'after: shell|' "$show"
+has 'replay .* --env A@[0-9a-f]\{12\}'
 with 1 'after: option|' "$show" --env A=option
 
 # What the report says was not done.

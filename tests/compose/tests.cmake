@@ -2,6 +2,8 @@
 faultline_test_script(compose_files "server" compose/files.sh $<TARGET_FILE:faultline>)
 faultline_test_script(compose_containers "server" compose/containers.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(compose_campaigns "server" compose/campaigns.sh $<TARGET_FILE:faultline>)
+faultline_test_script(compose_environment "server" compose/environment.sh $<TARGET_FILE:faultline>)
+faultline_test_script(compose_recovery "server" compose/recovery.sh $<TARGET_FILE:faultline>)
 faultline_test_script(compose_server "server;unsanitized" compose/server.sh $<TARGET_FILE:faultline>)
 foreach(name orders rules postgres)
     faultline_test_script(compose_${name} "server;unsanitized" compose/acceptance.sh $<TARGET_FILE:faultline> ${name})

@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/finding/finding.h"
 
+#include "sim/base/environment.h"
 #include "sim/check/table.h"
 
 #include <assert.h>
@@ -180,6 +181,41 @@ void check_finding_note(struct check_finding *finding, const char *format, ...)
     va_end(arguments);
     finding->notes = check_resize(finding->notes, finding->note_count + 1, sizeof *finding->notes);
     finding->notes[finding->note_count++] = note;
+}
+
+static void hide_environment(struct check_finding *finding, const char **text)
+{
+    struct base_bytes bytes = base_bytes_of(*text ? *text : "");
+    char *hidden = sim_environment_hide(&bytes, SIM_HIDE_LONG);
+    if (hidden) {
+        *text = copy_text(finding, hidden);
+        free(hidden);
+    }
+}
+
+void check_finding_hide_environment(struct check_finding *finding)
+{
+    hide_environment(finding, &finding->message);
+    hide_environment(finding, &finding->detail);
+    hide_environment(finding, &finding->released);
+    for (uint32_t slot = 0; slot < finding->note_count; slot++) {
+        hide_environment(finding, &finding->notes[slot]);
+    }
+    for (uint32_t slot = 0; slot < finding->operand_count; slot++) {
+        struct base_bytes *bytes = &finding->operands[slot].bytes;
+        char *hidden = sim_environment_hide(bytes, SIM_HIDE_LONG);
+        if (hidden) {
+            bytes->data = memcpy(allocate_text(finding, bytes->size), hidden, bytes->size);
+            free(hidden);
+        }
+    }
+    for (uint32_t slot = 0; slot < finding->witness_count; slot++) {
+        struct check_witness *operation = &finding->witness[slot];
+        hide_environment(finding, &operation->text);
+        hide_environment(finding, &operation->key);
+        hide_environment(finding, &operation->value);
+        hide_environment(finding, &operation->expected);
+    }
 }
 
 const struct check_operand *check_finding_operand(const struct check_finding *finding, const char *name)

@@ -115,6 +115,9 @@ void check_finding_describe(struct check_finding *finding, const char *format, .
 void check_finding_note(struct check_finding *finding, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
+/* Filters the texts that may come from a program or a scenario; see sim/base/environment.h. */
+void check_finding_hide_environment(struct check_finding *finding);
+
 /* The first operand with this name, or NULL. */
 const struct check_operand *check_finding_operand(const struct check_finding *finding, const char *name);
 /* Writes the sentence. If it is too long, the message and detail give way to the frame, the notes and the bug. */

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 
+#include "sim/base/environment.h"
 #include "sim/server/apps/apps.h"
 #include "sim/server/machine/processes.h"
 #include "sim/server/sdk/sdk.h"
@@ -9,6 +10,7 @@
 #include "sim/server/tls/certificates.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 /* A structured line may have its message last. */
 static void keep_end(struct base_bytes line, char text[SERVER_LINE_MAX])
@@ -30,6 +32,8 @@ static void keep_end(struct base_bytes line, char text[SERVER_LINE_MAX])
 void server_node_log(const struct server_node *node, struct base_bytes line, char text[SERVER_LINE_MAX])
 {
     const struct server_observer *observer = node->server->observer;
+    /* Before anything cuts the line. A member gets no variables, and its driver must read its log unchanged. */
+    char *hidden = sim_is_member(node->machine) ? NULL : sim_environment_hide(&line, SIM_HIDE_LONG);
     size_t size = server_printable(line, text, SERVER_LINE_MAX);
     if (size > 0) {
         sim_emit_text(node->world, SIM_EVENT_LOG, node->machine->number, NULL, base_bytes_of(text));
@@ -40,6 +44,7 @@ void server_node_log(const struct server_node *node, struct base_bytes line, cha
     if (line.size >= SERVER_LINE_MAX) {
         keep_end(line, text);
     }
+    free(hidden);
 }
 
 char *server_last_line_of(struct server_node *node, int pid)
@@ -171,7 +176,10 @@ int server_node_spawn(struct server_node *node, struct server_command *command, 
         base_put_u8(&line, ' ');
         server_buffer_add(&line, base_bytes_of(command->arguments.items[i]));
     }
-    output(node, -1, 0, base_buffer_view(&line));
+    struct base_bytes shown = base_buffer_view(&line);
+    char *hidden = server_service_of(node->machine) ? sim_environment_hide(&shown, SIM_HIDE_ALL) : NULL;
+    output(node, -1, 0, shown);
+    free(hidden);
     base_buffer_release(&line);
     server_node_write_hosts(node);
     tls_install_if_wanted(node);

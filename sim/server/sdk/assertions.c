@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/sdk/sdk.h"
 
+#include "sim/base/environment.h"
 #include "sim/check/finding/finding.h"
 #include "sim/server/services/services.h"
 #include "sim/world/application.h"
@@ -42,10 +43,13 @@ static void violate(const struct server_node *node, const json_t *assertion, con
 static void tell(const struct server_node *node, enum sim_app_report_kind kind, const char *name,
                  bool is_true)
 {
+    struct base_bytes text = base_bytes_of(name);
+    char *hidden = sim_environment_hide(&text, SIM_HIDE_LONG);
     sim_app_tell(node->world, &(struct sim_app_report){.kind = kind,
                                                        .app = node->machine->number,
-                                                       .text = base_bytes_of(name),
+                                                       .text = text,
                                                        .is_true = is_true});
+    free(hidden);
 }
 
 /* Returns false for an unknown type of assertion. */

@@ -4,6 +4,7 @@
 #include "sim/server/services/inside.h"
 
 #include "core/base/hash.h"
+#include "sim/base/environment.h"
 #include "sim/base/memory.h"
 #include "sim/check/utf8.h"
 #include "sim/server/host/cache.h"
@@ -58,6 +59,8 @@ void service_tally(struct sim_world *world, bool is_reached, const char *format,
     va_start(list, format);
     (void)vsnprintf(text, sizeof text, format, list);
     va_end(list);
+    size_t kept = strcspn(text, "\""); /* An assertion's name follows. */
+    sim_environment_hide_in(text + kept, sizeof text - kept, SIM_HIDE_LONG);
     (void)check_utf8_print(name, sizeof name, (const unsigned char *)text, strlen(text));
     json_t *reached = server_services_of(world)->reached;
     const json_t *before = json_object_get(reached, name);
@@ -289,7 +292,9 @@ const char *server_service_prepare(struct server_node *node, const char *const *
     }
     if (!linux_kernel_find_program(node->kernel, arguments[0], folders, path) ||
         strlen(path) >= sizeof binary->path) {
-        return sim_refuse(node->world, "%s has no executable file \"%.100s\"", service->name, arguments[0]);
+        (void)snprintf(path, sizeof path, "%s", arguments[0]);
+        sim_environment_hide_in(path, sizeof path, SIM_HIDE_ALL);
+        return sim_refuse(node->world, "%s has no executable file \"%.100s\"", service->name, path);
     }
     *binary = (struct server_binary){0};
     memcpy(binary->path, path, strlen(path) + 1);

@@ -3,6 +3,7 @@
 #define _GNU_SOURCE
 #include "sim/server/services/inside.h"
 
+#include "sim/base/environment.h"
 #include "sim/base/memory.h"
 #include "sim/compose/compose.h"
 #include "sim/server/host/cache.h"
@@ -27,6 +28,7 @@ bool service_fail(const struct server_project *project, const struct server_serv
     va_start(list, format);
     (void)vsnprintf(error + used, SERVER_ERROR_MAX - (size_t)used, format, list);
     va_end(list);
+    sim_environment_hide_in(error + used, SERVER_ERROR_MAX - (size_t)used, SIM_HIDE_ALL);
     return false;
 }
 

@@ -1,0 +1,204 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/environment.h"
+
+#include "core/base/sha256.h"
+#include "sim/base/memory.h"
+
+#include <assert.h>
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+    PIN_DIGITS = 12,
+    LONG_BYTES_MIN = 6,
+    CUT_BYTES_MIN = 10,  /* The start of a value counts from this size on where a message may have cut it, */
+    START_BYTES_MIN = 32 /* and from this size on anywhere. */
+};
+
+/* One way in which a value may be written. */
+struct form {
+    char *replacement;
+    char *text;
+    size_t size;
+};
+
+static struct form *forms;
+static uint32_t form_count, form_capacity;
+
+/* --- pins --- */
+
+bool sim_setting_is_pin(const char *setting)
+{
+    const char *mark = strrchr(setting, '@');
+    return mark && mark > setting && !strchr(setting, '=') && strlen(mark + 1) == PIN_DIGITS &&
+           strspn(mark + 1, "0123456789abcdef") == PIN_DIGITS;
+}
+
+size_t sim_setting_name_size(const char *setting)
+{
+    return sim_setting_is_pin(setting) ? strlen(setting) - PIN_DIGITS - 1 : strcspn(setting, "=");
+}
+
+char *sim_setting_pin(const char *setting)
+{
+    size_t size = strcspn(setting, "=");
+    char *pin = memcpy(sim_allocate(size + PIN_DIGITS + 2), setting, size);
+    if (setting[size] == '=') {
+        struct base_sha256 sha;
+        uint8_t digest[BASE_SHA256_SIZE];
+        base_sha256_init(&sha);
+        base_sha256_put(&sha, base_bytes_of(setting));
+        base_sha256_end(&sha, digest);
+        pin[size] = '@';
+        for (size_t i = 0; i < PIN_DIGITS / 2; i++) {
+            (void)snprintf(pin + size + 1 + 2 * i, 3, "%02x", digest[i]);
+        }
+    }
+    return pin;
+}
+
+/* --- the list --- */
+
+static void add_form(const char *name, const char *text, size_t size)
+{
+    assert(size > 0);
+    size_t capacity = strlen(name) + sizeof "${}";
+    struct form form = {sim_allocate(capacity), memcpy(sim_allocate(size + 1), text, size), size};
+    (void)snprintf(form.replacement, capacity, "${%s}", name);
+    forms = sim_grow(forms, &form_capacity, form_count + 1, sizeof *forms);
+    forms[form_count++] = form;
+}
+
+/* As in a string of JSON or of most languages. */
+static void add_escaped_form(const char *name, const char *text, size_t size)
+{
+    char *escaped = sim_allocate(2 * size);
+    size_t used = 0;
+    for (size_t i = 0; i < size; i++) {
+        if (text[i] == '"' || text[i] == '\\') {
+            escaped[used++] = '\\';
+        }
+        escaped[used++] = text[i];
+    }
+    if (used > size) {
+        add_form(name, escaped, used);
+    }
+    free(escaped);
+}
+
+/* Output arrives line by line, so each line of a value counts alone. */
+void sim_environment_add(const char *name, const char *value)
+{
+    static const char separators[] = "\r\n\t";
+    while (*(value += strspn(value, separators)) != '\0') {
+        size_t size = strcspn(value, separators);
+        add_form(name, value, size);
+        add_escaped_form(name, value, size);
+        value += size;
+    }
+}
+
+bool sim_environment_is_used(void)
+{
+    return form_count > 0;
+}
+
+/* --- filtering --- */
+
+static size_t common_size(struct base_bytes text, size_t at, const char *wanted)
+{
+    size_t size = 0;
+    while (wanted[size] != '\0' && at + size < text.size && text.data[at + size] == (uint8_t)wanted[size]) {
+        size++;
+    }
+    return size;
+}
+
+static bool is_at(struct base_bytes text, size_t at, const char *wanted)
+{
+    return wanted[common_size(text, at, wanted)] == '\0';
+}
+
+/* How many bytes from `at` on the form replaces. Its own replacement counts, so that filtering twice changes nothing. */
+static size_t match_size(const struct form *form, struct base_bytes text, size_t at, enum sim_hiding hiding)
+{
+    if (is_at(text, at, form->replacement)) {
+        return strlen(form->replacement);
+    }
+    size_t size = common_size(text, at, form->text);
+    size_t end = at + size;
+    if (size < form->size) {
+        bool is_cut =
+            end == text.size || is_at(text, end, "\"") || is_at(text, end, "…") || is_at(text, end, "...");
+        return size >= (is_cut ? CUT_BYTES_MIN : START_BYTES_MIN) ? size : 0;
+    }
+    bool is_word = (at == 0 || !isalnum(text.data[at - 1])) && (end == text.size || !isalnum(text.data[end]));
+    return size >= LONG_BYTES_MIN || (hiding == SIM_HIDE_ALL && is_word) ? size : 0;
+}
+
+/* The longest match wins, and then the first name, so the order of the list does not matter. */
+static const struct form *find_form(struct base_bytes text, size_t at, enum sim_hiding hiding, size_t *size)
+{
+    const struct form *best = NULL;
+    *size = 0;
+    for (uint32_t slot = 0; slot < form_count; slot++) {
+        const struct form *form = &forms[slot];
+        if (text.data[at] != '$' && text.data[at] != (uint8_t)form->text[0]) {
+            continue;
+        }
+        size_t found = match_size(form, text, at, hiding);
+        if (found > *size || (best && found == *size && strcmp(form->replacement, best->replacement) < 0)) {
+            best = form;
+            *size = found;
+        }
+    }
+    return best;
+}
+
+struct output {
+    char *text;
+    uint32_t size, capacity;
+};
+
+static void put(struct output *out, const void *bytes, size_t size)
+{
+    out->text = sim_grow(out->text, &out->capacity, out->size + (uint32_t)size + 1, 1);
+    memcpy(out->text + out->size, bytes, size);
+    out->size += (uint32_t)size;
+    out->text[out->size] = '\0';
+}
+
+char *sim_environment_hide(struct base_bytes *text, enum sim_hiding hiding)
+{
+    struct output out = {0};
+    size_t copied = 0;
+    for (size_t at = 0; form_count > 0 && at < text->size;) {
+        size_t size = 0;
+        const struct form *form = find_form(*text, at, hiding, &size);
+        if (form) {
+            put(&out, text->data + copied, at - copied);
+            put(&out, form->replacement, strlen(form->replacement));
+            at += size;
+            copied = at;
+        } else {
+            at++;
+        }
+    }
+    if (out.text) {
+        put(&out, text->data + copied, text->size - copied);
+        *text = (struct base_bytes){(const uint8_t *)out.text, out.size};
+    }
+    return out.text;
+}
+
+void sim_environment_hide_in(char *text, size_t capacity, enum sim_hiding hiding)
+{
+    struct base_bytes bytes = base_bytes_of(text);
+    char *hidden = sim_environment_hide(&bytes, hiding);
+    if (hidden) {
+        (void)snprintf(text, capacity, "%s", hidden);
+        free(hidden);
+    }
+}
