@@ -357,7 +357,7 @@
 ---@field on? faultline.any_member `on = nil`: the member whose machine it shares; it ends and starts with that member
 ---@field keys? string|string[] `keys = nil`: prefixes of the keys that it writes; the checkers stay strict elsewhere. nil: any key
 ---@field may_exit? boolean `may_exit = false`: an exit is not a finding
----@field exits? table<string, string|string[]> `exits = {}`: the messages with which it may exit after disk_error, bad_data or lost_data
+---@field exits? table<string, string|integer|string[]|integer[]> `exits = {}`: its final state, its statuses after stop, and the messages with which it may exit after disk_error, bad_data or lost_data
 ---@field optional_calls? string|string[] `optional_calls = {}`: unsupported system calls that it copes without, as Faultline names them
 ---@field fuzz? boolean `fuzz = true`: false spares it from --faults, as for a workload or an observer
 

@@ -185,6 +185,6 @@ session late.lua --seed 1 <<'END'
 continue
 bt
 END
-in_order '^expect: .*wrong' 'SIGTRAP' 'sim_world_step' 'Breakpoint 2, .*check_violate'
+in_order '^expect: .*wrong' 'SIGTRAP' 'sim_world_step' 'Breakpoint 2, .*check_report'
 ends_saying 2 'no violation to stop at' debug restart.lua --seed 1 -- -nx -batch
 finish
