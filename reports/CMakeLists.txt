@@ -53,6 +53,7 @@ faultline_sources(reports
         report.c
         run.c
         scripts.c
+        steps.c
         text.c
         trend.c
         trend_write.c

@@ -25,6 +25,7 @@
  *     limits        [{kind checkers text count runs first_seed}]
  *     excused_exits a count
  *     events simulated_ns cost digest lease_margin_ns (null: none measured)
+ *     steps         with --exhaust: see steps.c
  *     failed_seeds  the first of them
  *     failures      [{kind seed judge promise sentence finding drawn time_ns replay
  *                     events: [{time_ns member what}]}]; judge, promise and
@@ -37,12 +38,14 @@
 #include "reports/functions.h"
 #include "reports/json_values.h"
 #include "reports/report.h"
+#include "reports/steps.h"
 #include "reports/text.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/finding_json.h"
 #include "sim/campaign/findings.h"
+#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
@@ -233,7 +236,7 @@ static json_t *failures(const struct campaign *campaign, const struct campaign_t
         const struct check_info *info = check_info(failure->judge);
         json_t *one = json_object();
         json_object_set_new(one, "kind", json_string(report_text_kind(failure->kind)));
-        json_object_set_new(one, "seed", number(failure->seed));
+        json_object_set_new(one, "seed", number(exhaust_seed_of(tally->scenario, failure->seed)));
         json_object_set_new(one, "judge", has_judge ? json_string(info->name) : json_null());
         json_object_set_new(one, "promise", has_judge ? json_string(info->promise) : json_null());
         json_object_set_new(one, "time_ns", has_judge ? number(failure->time_ns) : json_null());
@@ -390,6 +393,9 @@ static json_t *scenario(const struct campaign *campaign, const struct campaign_t
                         tally->lease_margin_ns == INT64_MAX ? json_null()
                                                             : json_integer(tally->lease_margin_ns));
     json_object_set_new(one, "failed_seeds", failed);
+    if (tally->scenario->exhaust) {
+        json_object_set_new(one, "steps", report_steps_json(campaign, tally));
+    }
     json_object_set_new(one, "failures", failures(campaign, tally));
     return one;
 }
@@ -492,7 +498,7 @@ static json_t *findings_of(const struct campaign *campaign)
         json_object_set_new(one, "count", number(finding->count));
         json_object_set_new(one, "file", text(finding->scenario->file));
         json_object_set_new(one, "scenario", text(finding->scenario->name));
-        json_object_set_new(one, "seed", number(finding->seed));
+        json_object_set_new(one, "seed", number(exhaust_seed_of(finding->scenario, finding->seed)));
         json_object_set_new(one, "time_ns", number(finding->violation.time_ns));
         json_object_set_new(one, "sentence", text(finding->violation.sentence));
         add_record(one, finding->record);

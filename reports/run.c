@@ -4,6 +4,7 @@
 
 #include "reports/text.h"
 #include "sim/campaign/command_line.h"
+#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/print.h"
 
 #include <stdlib.h>
@@ -54,6 +55,7 @@ void report_run_play(const struct report_run *run, const struct script_file *fil
                                          .params = run->plan->params,
                                          .param_count = run->plan->param_count,
                                          .sink = sink};
+    exhaust_select(run->scenario, &options);
     *outcome = (struct script_outcome){0};
     script_run(file, run->scenario->number, &options, &worlds, outcome);
     script_worlds_free(worlds);

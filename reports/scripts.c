@@ -53,7 +53,7 @@ void report_scripts_find(struct report_scripts *scripts, struct campaign *campai
         if (report_html_has_failed(&campaign->tallies[i])) {
             failed++;
             /* A server is never started here, so its diagram comes from the results file. */
-            if (!campaign->tallies[i].is_server) {
+            if (!campaign->tallies[i].is_server && !campaign->tallies[i].scenario->exhaust) {
                 find(scripts, campaign, &campaign->tallies[i]);
             }
         }

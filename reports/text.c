@@ -3,6 +3,7 @@
 #include "reports/text.h"
 
 #include "sim/campaign/command_line.h"
+#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/check/utf8.h"
@@ -102,7 +103,8 @@ char *report_text_unfinished(const struct campaign *campaign, size_t slot)
         return report_text_clean(campaign->gaps[slot - campaign->undone_count]);
     }
     char line[SCRIPT_TEXT_MAX];
-    (void)snprintf(line, sizeof line, "seed %" PRIu64 " of \"%s\"", campaign->undone[slot].seed,
+    (void)snprintf(line, sizeof line, "%s of \"%s\"",
+                   exhaust_run_name(campaign->undone[slot].scenario, campaign->undone[slot].seed).text,
                    campaign->undone[slot].scenario->name);
     return report_text_clean(line);
 }

@@ -6,6 +6,7 @@
 
 #include "reports/html/html.h"
 #include "reports/text.h"
+#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
 
 #include <inttypes.h>
@@ -103,7 +104,7 @@ static char *failure_reason(const struct campaign_tally *tally)
             char *what = report_text_failure(&tally->failures[i]);
             size_t size = strlen(what) + 40;
             char *text = campaign_alloc(size);
-            (void)snprintf(text, size, "seed %" PRIu64 ": %s", tally->failures[i].seed, what);
+            (void)snprintf(text, size, "%s: %s", exhaust_run_name(tally->scenario, tally->failures[i].seed).text, what);
             free(what);
             return text;
         }

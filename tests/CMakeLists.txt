@@ -174,6 +174,7 @@ include(catalogue/tests.cmake)
 include(clients/tests.cmake)
 include(compose/tests.cmake)
 include(debugger/tests.cmake)
+include(exhaust/tests.cmake)
 include(models/tests.cmake)
 include(workloads/tests.cmake)
 

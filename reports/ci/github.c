@@ -5,6 +5,7 @@
 
 #include "reports/text.h"
 #include "sim/campaign/counts.h"
+#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/verdict.h"
@@ -111,7 +112,7 @@ static void put_timeline(const struct campaign *campaign, const struct campaign_
     }
     fputs("\n<details><summary>", out);
     report_text_escape(out, tally->scenario->name);
-    fprintf(out, ", seed %" PRIu64 "</summary>\n\n<pre>\n", failure->seed);
+    fprintf(out, ", seed %" PRIu64 "</summary>\n\n<pre>\n", exhaust_seed_of(tally->scenario, failure->seed));
     report_text_escape(out, timeline);
     fputs("</pre></details>\n", out);
     free(timeline);

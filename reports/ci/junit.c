@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "reports/report.h"
+#include "reports/steps.h"
 #include "reports/text.h"
 #include "reports/xml.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/counts.h"
+#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/findings.h"
@@ -77,12 +79,20 @@ static void write_unmet(struct report_xml *writer, const struct campaign_tally *
 }
 
 /* How many seeds, and what they measured. */
-static void write_figures(struct report_xml *writer, const struct campaign_tally *tally)
+static void write_figures(struct report_xml *writer, const struct campaign *campaign,
+                          const struct campaign_tally *tally)
 {
     report_xml_open(writer, "system-out");
     char text[96];
-    (void)snprintf(text, sizeof text, "%" PRIu64 " seed%s", tally->runs, tally->runs == 1 ? "" : "s");
+    (void)snprintf(text, sizeof text, "%" PRIu64 " %s%s", tally->runs, exhaust_run_noun(tally->scenario),
+                   tally->runs == 1 ? "" : "s");
     report_xml_text(writer, text);
+    if (tally->scenario->exhaust) {
+        char *steps = report_steps_text(campaign, tally);
+        report_xml_text(writer, "\n");
+        report_xml_text(writer, steps);
+        free(steps);
+    }
     for (size_t i = 0; i < tally->metric_count; i++) {
         struct campaign_quantiles all;
         campaign_metric_quantiles(&tally->metrics[i], &all);
@@ -156,7 +166,7 @@ static void write_case(struct report_xml *writer, const struct campaign *campaig
         report_xml_attribute(writer, "type", "not judged");
         report_xml_close(writer);
     }
-    write_figures(writer, tally);
+    write_figures(writer, campaign, tally);
     report_xml_close(writer);
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/report.h"
 #include "reports/text.h"
+#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/verdict.h"
 
@@ -49,7 +50,7 @@ static void print_failure(FILE *out, const struct campaign *campaign, const stru
         char *what = report_text_failure(failure);
         char *replay = report_text_replay(campaign, tally->scenario, failure->seed);
         print_string(out, "message", what);
-        fprintf(out, "  seed: %" PRIu64 "\n", failure->seed);
+        fprintf(out, "  seed: %" PRIu64 "\n", exhaust_seed_of(tally->scenario, failure->seed));
         print_string(out, "replay", replay);
         free(what);
         free(replay);

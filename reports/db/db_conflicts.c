@@ -37,6 +37,11 @@ static const struct {
                " AND (SELECT count(DISTINCT json_extract(text, '$.commit')) <> 1"
                " OR max(json_extract(text, '$.tree') NOT IN ('clean', 'archive'))"
                " FROM (SELECT text FROM main.origin UNION SELECT text FROM other.origin))"},
+    /* With --exhaust, runs are known by their place in the list of trials. */
+    {"word", "SELECT printf('\"%.100s\" has other seeds or steps in the two files', name) FROM same"
+             " JOIN main.scenario ON id = new JOIN other.word AS theirs ON theirs.scenario = old"
+             " JOIN main.word AS ours ON ours.scenario = new AND ours.kind = theirs.kind"
+             " WHERE ours.kind = 'steps' AND ours.word <> theirs.word"},
     /* Verdict 3 is "not judged": such a run has no result to contradict. */
     {"run",
      "SELECT printf('seed %u of \"%.100s\" has different results in two files', ours.seed, name)"

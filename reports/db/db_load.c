@@ -11,6 +11,7 @@
 #include "reports/db/db_state.h"
 #include "reports/origin.h"
 #include "reports/scripts.h"
+#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/known.h"
 #include "sim/campaign/memory.h"
 #include "sim/check/signature.h"
@@ -22,7 +23,7 @@
 #include <sys/stat.h>
 
 enum { WORD_CLAIMS, WORD_TAGS, WORD_SHOWS, WORD_MEASURES, WORD_NOTE, WORD_ARMS, WORD_EXPERIMENT, WORD_SYSTEM,
-       WORD_KINDS };
+       WORD_STEPS, WORD_KINDS };
 
 /* A scenario of a results file: what the tally's pointers point to. */
 struct loaded_scenario {
@@ -143,7 +144,7 @@ static const char *const *as_words(char **words)
 static void load_scenario(struct report_loaded *all, sqlite3_stmt *row)
 {
     static const char *const kinds[WORD_KINDS] = {"claim", "tag", "shows", "measures", "note", "arms", "experiment",
-                                                  "system"};
+                                                  "system", "steps"};
     all->scenarios = campaign_grow(all->scenarios, all->count, sizeof all->scenarios[0]);
     struct loaded_scenario *loaded = &all->scenarios[all->count++];
     sqlite3_int64 id = sqlite3_column_int64(row, 0);
@@ -166,6 +167,9 @@ static void load_scenario(struct report_loaded *all, sqlite3_stmt *row)
                                                 .is_experiment = loaded->words[WORD_EXPERIMENT][0] != NULL};
     if (loaded->words[WORD_ARMS][0] && report_db_coverage_is_compatible(all->handle)) {
         loaded->scenario.arms = as_words(loaded->words[WORD_ARMS]);
+    }
+    if (loaded->words[WORD_STEPS][0]) {
+        loaded->scenario.exhaust = exhaust_plan_read(loaded->words[WORD_STEPS][0]);
     }
     load_expects(all->handle, id, loaded);
 }
@@ -367,6 +371,7 @@ void report_loaded_free(struct report_loaded *loaded)
             free_curve(one->expects[j].curve);
         }
         free(one->expects);
+        exhaust_plan_free(one->scenario.exhaust);
         free_text(one->scenario.file);
         free_text(one->scenario.name);
     }

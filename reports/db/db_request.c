@@ -8,6 +8,7 @@
 #include "reports/db/db_state.h"
 #include "reports/origin.h"
 #include "reports/report.h"
+#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
 #include "sim/target/target.h"
 
@@ -160,6 +161,12 @@ static void campaign_key(const struct campaign_plan *plan, const struct report_w
     }
     for (size_t i = 0; i < plan->file_count; i++) {
         hash = base_hash_u64(hash, script_digest(plan->files[i]));
+    }
+    for (size_t i = 0; i < plan->unit_count; i++) {
+        const struct exhaust_plan *steps = plan->units[i].scenario->exhaust;
+        for (uint32_t slot = 0; steps && slot < steps->trial_count; slot++) {
+            hash = base_hash_bytes(hash, base_bytes_of(steps->trials[slot].text));
+        }
     }
     int used = snprintf(out, REPORT_KEY_MAX, "%016" PRIx64, hash);
     for (size_t i = 0; i < plan->unit_count; i++) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "reports/db/db_state.h"
+#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/statistics/grid.h"
 
@@ -141,6 +142,11 @@ sqlite3_int64 report_db_scenario(struct report_db *db, const struct script_scena
     put_words(db, id, "arms", scenario->arms);
     const char *note[] = {scenario->note, NULL};
     put_words(db, id, "note", note);
+    if (scenario->exhaust) {
+        char *steps = exhaust_plan_write(scenario->exhaust);
+        put_words(db, id, "steps", (const char *[]){steps, NULL});
+        free(steps);
+    }
     put_expects(db, id, scenario);
     put_point(db, id, scenario);
     return id;

@@ -12,6 +12,7 @@ faultline_sources(reports
         html_origin.c
         html_runs.c
         html_scenario.c
+        html_steps.c
         page.c
         svg.c
     HEADERS

@@ -9,6 +9,7 @@
 #include "reports/html/page_text.h"
 #include "reports/html/svg.h"
 #include "reports/report.h"
+#include "reports/steps.h"
 #include "reports/text.h"
 #include "reports/trend.h"
 #include "sim/campaign/claims.h"
@@ -159,6 +160,7 @@ void report_html_page(const struct campaign *campaign, const struct report_files
     (void)fwrite(report_campaign_style, 1, report_campaign_style_size, out);
     fputs("</style></head>\n<body>\n", out);
     write_verdict(campaign, held, failed, out);
+    report_steps_html(campaign, out);
     report_html_failures(campaign, out);
     report_html_limits(campaign, out);
     if (files->trend) {

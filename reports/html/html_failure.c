@@ -4,6 +4,7 @@
 #include "reports/html/html_runs.h"
 #include "reports/html/svg.h"
 #include "reports/text.h"
+#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/ring.h"
 
@@ -53,7 +54,8 @@ void report_html_failure(const struct campaign *campaign, const struct campaign_
                          const struct campaign_failure *failure, uint32_t diagram, FILE *out)
 {
     char *replay = report_text_replay(campaign, tally->scenario, failure->seed);
-    fprintf(out, "<p class=\"soft\">seed %" PRIu64, failure->seed);
+    fputs("<p class=\"soft\">", out);
+    report_text_escape(out, exhaust_run_name(tally->scenario, failure->seed).text);
     if (has_checker(failure)) {
         char when[32];
         campaign_text_time(failure->time_ns, when);
@@ -93,7 +95,7 @@ void report_html_failure(const struct campaign *campaign, const struct campaign_
 
 static void write_seeds(const struct campaign_tally *tally, FILE *out)
 {
-    if (tally->runs == 1) {
+    if (tally->runs == 1 || tally->scenario->exhaust) {
         return;
     }
     fprintf(out, "<p class=\"soft\">%zu%s of %" PRIu64 " seeds:", tally->failed_seed_count,

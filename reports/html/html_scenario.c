@@ -4,6 +4,7 @@
 #include "reports/text.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/coverage.h"
+#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/text.h"
 
@@ -159,7 +160,7 @@ static void write_scenario(const struct campaign *campaign, size_t slot, FILE *o
             continue;
         }
         fprintf(out, "<details class=\"more\"><summary>%s with seed %" PRIu64 "</summary>\n",
-                report_text_kind(failure->kind), failure->seed);
+                report_text_kind(failure->kind), exhaust_seed_of(tally->scenario, failure->seed));
         report_html_sentence(failure, out);
         report_html_failure(campaign, tally, failure, 0, out);
         fputs("</details>\n", out);

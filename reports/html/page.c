@@ -17,6 +17,7 @@
 #include "reports/html/page_text.h"
 #include "reports/report.h"
 #include "reports/text.h"
+#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/names.h"
 #include "sim/campaign/timeline/relevant.h"
@@ -337,7 +338,7 @@ static json_t *about(const struct report_page *page)
     uint32_t groups =
         report_run_has_judge(run) ? campaign_relevant(run->failure->judge) : campaign_overview();
     char seed[24];
-    (void)snprintf(seed, sizeof seed, "%" PRIu64, run->seed);
+    (void)snprintf(seed, sizeof seed, "%" PRIu64, exhaust_seed_of(run->scenario, run->seed));
     json_t *all = json_object();
     json_object_set_new(all, "schema", json_integer(SCHEMA));
     json_object_set_new(all, "faultline", json_string(report_version()));
@@ -425,7 +426,7 @@ struct report_page *report_page_new(const struct report_run *run, const struct r
           "<meta name=\"viewport\" content=\"width=device-width,initial-scale=1\">\n<title>Faultline: ",
           out);
     report_text_escape(out, run->scenario->name);
-    fprintf(out, ", seed %" PRIu64 "</title>\n<meta name=\"generator\" content=\"", run->seed);
+    fprintf(out, ", seed %" PRIu64 "</title>\n<meta name=\"generator\" content=\"", exhaust_seed_of(run->scenario, run->seed));
     report_origin_print(out);
     fputs("\">\n<style>\n", out);
     put_part(out, report_page_style, report_page_style_size);

@@ -11,6 +11,13 @@ faultline_sources(sim
         counts.c
         coverage.c
         demand.c
+        exhaust/listing.c
+        exhaust/map.c
+        exhaust/plan.c
+        exhaust/print.c
+        exhaust/stored.c
+        exhaust/task.c
+        exhaust/trials.c
         files.c
         finding_json.c
         findings.c

@@ -3,6 +3,8 @@
 
 #include "sim/campaign/confirm.h"
 #include "sim/campaign/counts.h"
+#include "sim/campaign/exhaust/listing.h"
+#include "sim/campaign/exhaust/task.h"
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
@@ -75,6 +77,30 @@ static uint64_t count_same_boot(void *context, uint64_t number)
     return count;
 }
 
+static bool may_use_checkpoints(const struct campaign_options *options)
+{
+    return sim_target_or_default(options->plan.target)->fork && !options->avoids_checkpoints && !options->verify;
+}
+
+static const struct campaign_unit *find_trial(const void *context, uint64_t number, uint64_t *run)
+{
+    return unit_of(context, number, run);
+}
+
+static struct exhaust_tasks trials_of(const struct campaign *campaign)
+{
+    return (struct exhaust_tasks){.context = campaign,
+                                  .count = campaign->plan.task_count - campaign->options->known_count,
+                                  .find = find_trial,
+                                  .may_share = may_use_checkpoints(campaign->options)};
+}
+
+static uint64_t count_same_run(void *context, uint64_t number)
+{
+    const struct exhaust_tasks trials = trials_of(context);
+    return exhaust_count_together(&trials, number);
+}
+
 static bool shares_boots(const struct campaign *campaign)
 {
     const struct campaign_options *options = campaign->options;
@@ -82,8 +108,7 @@ static bool shares_boots(const struct campaign *campaign)
     for (size_t i = 0; i < campaign->plan.unit_count; i++) {
         has_groups = has_groups || campaign->plan.units[i].scenario->seeds_per_boot > 1;
     }
-    return has_groups && sim_target_or_default(options->plan.target)->fork && !options->avoids_checkpoints &&
-           !options->verify;
+    return has_groups && may_use_checkpoints(options) && !options->plan.exhaust;
 }
 
 struct boot {
@@ -122,8 +147,13 @@ static void run_task(void *context, uint64_t number, struct base_buffer *result)
     if (campaign->options->verify) {
         sim_target_repeat(plan->target, false);
     }
-    script_run(at->file, at->scenario->number, &options, &worker_worlds, &outcome);
-    options.seed = boot.seed;
+    if (at->scenario->exhaust) {
+        const struct exhaust_tasks trials = trials_of(campaign);
+        exhaust_run_task(&trials, number, &options, &worker_worlds, &outcome);
+    } else {
+        script_run(at->file, at->scenario->number, &options, &worker_worlds, &outcome);
+        options.seed = boot.seed;
+    }
     options.at_boot_end = NULL; /* A second run starts from the beginning, as a replay does. */
     if (campaign->options->verify) {
         campaign_watch_begin();
@@ -172,7 +202,7 @@ static struct campaign_tally *tally_of(struct campaign *campaign, uint64_t task,
     size_t unit = 0;
     campaign_plan_task(&campaign->plan, task, &unit, seed);
     /* A scenario's verdict must wait while it is open whether every input will be used. */
-    while (!campaign->plan.is_by_seed && campaign->closed < unit &&
+    while (!campaign->plan.is_by_seed && !campaign->plan.order && campaign->closed < unit &&
            !campaign_unused_input(campaign->tallies, unit + 1)) {
         close_tally(campaign);
     }
@@ -341,7 +371,8 @@ bool campaign_run(struct campaign *campaign, const struct campaign_options *opti
     if (!campaign_plan_init(&campaign->plan, &options->plan, error)) {
         return false;
     }
-    if (options->planned && !options->planned(options->context, &campaign->plan, error)) {
+    if (!exhaust_expand(&campaign->plan, options, seed_ns(options), error) ||
+        (options->planned && !options->planned(options->context, &campaign->plan, error))) {
         campaign_plan_release(&campaign->plan);
         return false;
     }
@@ -367,6 +398,9 @@ bool campaign_run(struct campaign *campaign, const struct campaign_options *opti
                                  .undone = note_undone,
                                  .together = shares_boots(campaign) ? count_same_boot : NULL,
                                  .idle = options->progress ? look_around : NULL};
+    if (campaign->plan.units[0].scenario->exhaust && may_use_checkpoints(options)) {
+        pool.together = count_same_run;
+    }
     if (pool.workers > 0) {
         (void)campaign_pool_run(&pool);
     }

@@ -2,6 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/command_line.h"
 
+#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/run_options.h"
@@ -134,7 +135,13 @@ void campaign_print_core(FILE *out, const struct campaign_plan_options *plan)
 void campaign_print_command(FILE *out, const char *command, const struct campaign_plan_options *plan,
                             const struct script_scenario *scenario, uint64_t seed)
 {
-    plan = campaign_run_options_of(plan, scenario);
+    struct campaign_plan_options own = *campaign_run_options_of(plan, scenario);
+    const struct exhaust_trial *trial = exhaust_trial_of(scenario, seed);
+    if (trial) {
+        own.exhaust = trial->text;
+        seed = exhaust_seed_of(scenario, seed);
+    }
+    plan = &own;
     campaign_print_program(out);
     fprintf(out, " %s ", command);
     campaign_print_path(out, scenario->file);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/findings.h"
 
+#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/text.h"
 #include "sim/script/unconfirmed.h"
@@ -126,9 +127,9 @@ const char *campaign_finding_text(const struct campaign_finding *finding, char o
     const char *resembled = finding->record->bug.resembles;
     const char *bug = finding->bug;
     (void)snprintf(out, SCRIPT_TEXT_MAX,
-                   "%s: %.240s%s%s (%" PRIu64 " run%s; shortest: seed %" PRIu64 ")%s%.240s",
+                   "%s: %.240s%s%s (%" PRIu64 " run%s; shortest: %s)%s%.240s",
                    campaign_finding_kind(finding), bug, bug[0] != '\0' ? ", as " : "", finding->signature,
-                   finding->count, finding->count == 1 ? "" : "s", finding->seed,
+                   finding->count, finding->count == 1 ? "" : "s", exhaust_run_name(finding->scenario, finding->seed).text,
                    resembled ? "; resembles " : "", resembled ? resembled : "");
     return out;
 }
@@ -197,8 +198,8 @@ void campaign_findings_print(FILE *out, const struct campaign *campaign)
             fprintf(out, "  %s\n  ", finding->bug);
         }
         campaign_text_time(finding->violation.time_ns, when);
-        fprintf(out, "  %s\n    %" PRIu64 " run%s; shortest: seed %" PRIu64 " of \"%s\", at %s\n",
-                finding->signature, finding->count, finding->count == 1 ? "" : "s", finding->seed,
+        fprintf(out, "  %s\n    %" PRIu64 " run%s; shortest: %s of \"%s\", at %s\n",
+                finding->signature, finding->count, finding->count == 1 ? "" : "s", exhaust_run_name(finding->scenario, finding->seed).text,
                 finding->scenario->name, when);
         if (finding->is_known_loosely) {
             fputs("    accepted by an earlier release's signature, which other failures may share; use the "

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/look.h"
 
+#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/part.h"
 #include "sim/campaign/timeline/ring.h"
@@ -131,6 +132,7 @@ static void look_at(void *context, uint64_t task, struct base_buffer *result)
                                          .param_count = view->look->param_count,
                                          .steps = &campaign_worker_steps};
     const struct campaign_tally *tally = view->tally;
+    exhaust_select(tally->scenario, &options);
     char sentence[CAMPAIGN_PART_MAX] = "";
     if (failure->kind == CAMPAIGN_PARTED) {
         campaign_part(tally->file, tally->scenario->number, &options, &campaign_worker_steps, sentence);

@@ -2,6 +2,7 @@
 #include "sim/campaign/plan.h"
 
 #include "sim/campaign/claims.h"
+#include "sim/campaign/exhaust/listing.h"
 #include "sim/campaign/files.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/sharding.h"
@@ -240,16 +241,25 @@ bool campaign_plan_init(struct campaign_plan *plan, const struct campaign_plan_o
         campaign_plan_release(plan);
         return false;
     }
-    if (!plan->is_by_seed) {
-        plan->is_dealt = options->cost_count > 0;
-        campaign_deal(plan, options->costs, options->cost_count);
+    if (plan->is_by_seed) {
+        plan->task_count = count_tasks(plan, !options->has_seeds);
+    } else {
+        campaign_plan_recount(plan, options);
     }
-    plan->task_count = count_tasks(plan, options->is_endless && !options->has_seeds);
     return true;
+}
+
+void campaign_plan_recount(struct campaign_plan *plan, const struct campaign_plan_options *options)
+{
+    plan->is_by_seed = false;
+    plan->is_dealt = options->cost_count > 0;
+    campaign_deal(plan, options->costs, options->cost_count);
+    plan->task_count = count_tasks(plan, false);
 }
 
 void campaign_plan_release(struct campaign_plan *plan)
 {
+    exhaust_release(plan);
     for (size_t i = 0; i < plan->file_count; i++) {
         script_close(plan->files[i]);
     }
@@ -265,6 +275,7 @@ void campaign_plan_release(struct campaign_plan *plan)
 void campaign_plan_task(const struct campaign_plan *plan, uint64_t task, size_t *unit, uint64_t *seed)
 {
     assert(task < plan->task_count);
+    task = plan->order ? plan->order[task] : task;
     if (plan->is_by_seed) {
         uint64_t number = task * plan->shard_count + plan->shard;
         *unit = (size_t)(number % plan->unit_count);
@@ -296,7 +307,9 @@ bool campaign_plan_find(const struct campaign_plan *plan, size_t unit, uint64_t 
     uint64_t place = seed - of->seed_first;
     if (!plan->is_by_seed) {
         *task = of->before + place / plan->shard_count;
-        return (of->start + place) % plan->shard_count == plan->shard;
+        bool is_ours = (of->start + place) % plan->shard_count == plan->shard;
+        *task = is_ours && plan->order ? plan->places[*task] : *task;
+        return is_ours;
     }
     if (place > (UINT64_MAX - unit) / plan->unit_count) {
         return false;

@@ -93,11 +93,16 @@ struct campaign_plan {
     uint32_t shard_count;
     bool is_by_seed;
     bool is_dealt; /* By what runs cost. */
+    /* Both NULL, or the tasks are permuted: task i is the one that would be order[i], and places is the inverse. */
+    uint64_t *order;
+    uint64_t *places;
 };
 
 /* Read all files. false: `error` says what is wrong; nothing is to be released. */
 bool campaign_plan_init(struct campaign_plan *plan, const struct campaign_plan_options *options,
                         char error[SCRIPT_TEXT_MAX]);
+/* Call when the units have other seeds. Tasks then go scenario by scenario. */
+void campaign_plan_recount(struct campaign_plan *plan, const struct campaign_plan_options *options);
 void campaign_plan_release(struct campaign_plan *plan);
 /* The unit (its slot) and the seed that a task is. */
 void campaign_plan_task(const struct campaign_plan *plan, uint64_t task, size_t *unit, uint64_t *seed);

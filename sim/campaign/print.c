@@ -7,6 +7,7 @@
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/coverage.h"
+#include "sim/campaign/exhaust/map.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/look.h"
@@ -22,7 +23,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { SEEDS = 10 };
+enum { SEEDS = 10, WINDOWS = 12 };
 
 bool campaign_wants_colour(FILE *out)
 {
@@ -109,7 +110,8 @@ void campaign_print_failure(const struct campaign_printer *printer, const struct
     FILE *out = printer->out;
     const char *on = printer->has_colour ? "\033[1m" : "";
     const char *off = printer->has_colour ? "\033[0m" : "";
-    fprintf(out, "%sscenario \"%s\", seed %" PRIu64 "%s\n", on, tally->scenario->name, failure->seed, off);
+    fprintf(out, "%sscenario \"%s\", %s%s\n", on, tally->scenario->name,
+            exhaust_run_name(tally->scenario, failure->seed).text, off);
     print_what(out, failure);
     if (failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN) {
         char when[32];
@@ -126,7 +128,8 @@ void campaign_print_failure(const struct campaign_printer *printer, const struct
         fprintf(out, "stacks at the end, in brief; replay --stacks prints them whole\n%s", failure->stacks);
     }
     bool is_violation = failure->kind == CAMPAIGN_VIOLATED || failure->kind == CAMPAIGN_SHOWN;
-    if (is_violation && !printer->is_explaining && !plan->branch && !plan->without && !plan->plant) {
+    if (is_violation && !printer->is_explaining && !plan->branch && !plan->without && !plan->plant &&
+        !plan->exhaust) {
         fprintf(out, "find its cause with\n  ");
         campaign_print_command(out, "explain", plan, tally->scenario, failure->seed);
         fprintf(out, "\n");
@@ -266,7 +269,7 @@ static void print_counts(FILE *out, const struct campaign_tally *tally)
         {tally->unjudged, "not judged"}, {tally->parted, "not deterministic"},
         {tally->inapplicable, "do not apply to this core"}, {tally->known, "known"},
     };
-    fprintf(out, "  (%" PRIu64 " seed%s", tally->runs, tally->runs == 1 ? "" : "s");
+    fprintf(out, "  (%" PRIu64 " %s%s", tally->runs, exhaust_run_noun(tally->scenario), tally->runs == 1 ? "" : "s");
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
         if (parts[i].count > 0) {
             fprintf(out, ", %" PRIu64 " %s", parts[i].count, parts[i].text);
@@ -301,6 +304,9 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
     }
     if (campaign_lacks_faults(tally)) {
         fprintf(out, "              %s\n", CAMPAIGN_NO_FAULT);
+    }
+    if (tally->scenario->exhaust) {
+        exhaust_print(out, "    ", &campaign->options->plan, tally, printer->volume == CAMPAIGN_LOUD ? SIZE_MAX : WINDOWS);
     }
     print_demands(printer, tally);
     if (printer->volume != CAMPAIGN_QUIET) {

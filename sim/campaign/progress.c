@@ -48,8 +48,9 @@ void campaign_progress_show(struct campaign_progress *progress, const struct cam
         fprintf(progress->out, "/%" PRIu64, campaign->plan.task_count);
     }
     fprintf(progress->out,
-            "  %.0f seeds/s  %.0f simulated s/s  %" PRIu64 " violations  %" PRIu64 ":%02" PRIu64 " left",
-            (double)campaign->finished / seconds, (double)campaign->time_ns / (double)took_ns,
+            "  %.0f %s/s  %.0f simulated s/s  %" PRIu64 " violations  %" PRIu64 ":%02" PRIu64 " left",
+            (double)campaign->finished / seconds, campaign->options->plan.exhaust ? "trials" : "seeds",
+            (double)campaign->time_ns / (double)took_ns,
             campaign->failures, left / 60, left % 60);
     (void)fflush(progress->out);
     progress->is_there = true;

@@ -24,6 +24,7 @@ const struct campaign_run_option campaign_run_options[] = {
     {"--env", CAMPAIGN_OPTION_TEXT, FIELD(variables), 128},
     {"--faults", CAMPAIGN_OPTION_TEXT, FIELD(faults), 1},
     {"--plant", CAMPAIGN_OPTION_TEXT, FIELD(plant), 1},
+    {"--exhaust", CAMPAIGN_OPTION_TEXT, FIELD(exhaust), 1},
     {"--known", CAMPAIGN_OPTION_TEXT, FIELD(known), 1},
     {.name = NULL},
 };

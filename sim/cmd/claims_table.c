@@ -79,6 +79,7 @@ bool cmd_run_model(const struct campaign *server, struct campaign_options *optio
     *options = (struct campaign_options){.plan = server->options->plan, .jobs = server->options->jobs};
     options->plan.target = &sim_target_builtin;
     options->plan.is_endless = false;
+    options->plan.exhaust = NULL;
     (void)fflush(stdout);
     if (server->stopped != 0 || !campaign_run(model, options, error)) {
         return false;

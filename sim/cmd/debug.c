@@ -73,6 +73,7 @@ static const struct campaign_argument known[] = {
     {"--scenario", "NAME", CMD_ONE_SCENARIO_HELP, cmd_plan_set_scenario, "a scenario name"},
     {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
     CMD_PLAN_CORE,
+    CMD_PLAN_TRIAL,
     CMD_RECORDED,
     {"--branch", "TIME:SEED", "continue from this simulated time with other random choices", pass_on, NULL},
     {"--without", "LIST", "skip these faults, numbered as by faultline explain", pass_on, NULL},

@@ -85,6 +85,12 @@ void cmd_plan_doubt(const struct campaign_plan *plan);
             cmd_plan_set_plant, "all or a comma-separated list of " PLANT_KIND_LIST                          \
     }
 
+#define CMD_PLAN_TRIAL                                                                                       \
+    {                                                                                                        \
+        "--exhaust", "TRIAL", "inject the fault of one trial of run --exhaust", cmd_plan_set_trial,          \
+            "one trial from a replay line, such as crash@m1:after-17"                                        \
+    }
+
 /* And those that choose a part of a campaign. */
 #define CMD_PLAN_SHARD                                                                                       \
     {"--shard", "I/N|auto", "run shard I of N; auto and auto/N take I from the CI system or scheduler",      \
@@ -119,6 +125,8 @@ bool cmd_plan_set_allow_bind(void *target, const char *value);
 bool cmd_plan_set_env(void *target, const char *value);
 bool cmd_plan_set_faults(void *target, const char *value);
 bool cmd_plan_set_plant(void *target, const char *value);
+bool cmd_plan_set_trial(void *target, const char *value);
+bool cmd_plan_set_exhaust(void *target, const char *value);
 bool cmd_plan_set_server_args(void *target, const char *value);
 bool cmd_plan_set_server_build(void *target, const char *value);
 /* Turns --faults on, unless it was given, if a trial run of these paths starts an application. */

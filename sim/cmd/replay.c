@@ -179,6 +179,7 @@ static const struct campaign_argument known[] = {
     {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
     CMD_PLAN_CORE,
     CMD_PLAN_PLANT,
+    CMD_PLAN_TRIAL,
     CMD_RECORDED,
     {"--branch", "TIME:SEED", "continue from this simulated time with other random choices", set_branch,
      "one TIME:SEED, such as 3.5s:7"},

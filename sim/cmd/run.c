@@ -248,7 +248,7 @@ static int refuse(struct run *run, const char *error)
     fprintf(stderr, "faultline %s: %s\n", run->command->name, error);
     report_figures_free(run->figures);
     run->figures = NULL;
-    return run->has_storage_error ? CMD_UNJUDGED : CMD_WRONG;
+    return run->has_storage_error || campaign_stop_signal() != 0 ? CMD_UNJUDGED : CMD_WRONG;
 }
 
 /* Opening the system under test sets options that identify it, such as --server-build. */

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/run.h"
 
+#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/cmd/coverage.h"
@@ -196,6 +197,8 @@ static const struct campaign_argument known[] = {
     {"--param", "NAME=VALUE", "override a script's param()", cmd_plan_set_param, "name=value"},
     CMD_PLAN_CORE,
     CMD_PLAN_PLANT,
+    {"--exhaust", "FAULTS", "run once for each step and fault: all, or kinds; add twice to fail each recovery too",
+     cmd_plan_set_exhaust, "all or a comma-separated list of " EXHAUST_FAULT_LIST ", and optionally twice"},
     CMD_PLAN_SHARD,
     {"--verify", NULL, "test determinism: run each seed twice and report the first divergence", set_verify,
      NULL},

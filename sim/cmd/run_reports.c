@@ -8,6 +8,7 @@
 #include "reports/write_error.h"
 #include "sim/campaign/brief.h"
 #include "sim/campaign/command_line.h"
+#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/cmd/claims_table.h"
@@ -51,8 +52,9 @@ static void explain_stop(const struct run *run, const struct campaign *campaign)
     fprintf(stderr, "faultline %s: stopped by %s after %" PRIu64 " run%s", run->command->name,
             campaign_stop_name(campaign->stopped), campaign->tallied, campaign->tallied == 1 ? "" : "s");
     for (size_t i = 0; i < campaign->undone_count; i++) {
-        fprintf(stderr, "%s \"%s\" seed %" PRIu64, i == 0 ? "; in flight:" : ",",
-                campaign->undone[i].scenario->name, campaign->undone[i].seed);
+        fprintf(stderr, "%s \"%s\" %s", i == 0 ? "; in flight:" : ",",
+                campaign->undone[i].scenario->name,
+                exhaust_run_name(campaign->undone[i].scenario, campaign->undone[i].seed).text);
     }
     fprintf(stderr, "\n");
     if (run->db) {

@@ -4,6 +4,7 @@
 
 #include "reports/report.h"
 #include "sim/campaign/checkers.h"
+#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/known.h"
 #include "sim/campaign/run_options.h"
 #include "sim/check/signature.h"
@@ -366,6 +367,35 @@ static bool select_plants(struct cmd_plan *plan, const char *command)
     return true;
 }
 
+bool cmd_plan_set_trial(void *target, const char *value)
+{
+    struct sim_trial trial;
+    ((struct cmd_plan *)target)->options.exhaust = value;
+    return sim_trial_parse(&trial, value);
+}
+
+bool cmd_plan_set_exhaust(void *target, const char *value)
+{
+    struct exhaust_request request;
+    return cmd_plan_set_trial(target, value) || exhaust_request_parse(&request, value);
+}
+
+/* A list of faults is for the campaign, which gives each run its trial. */
+static bool select_trial(struct cmd_plan *plan, const char *command)
+{
+    struct sim_trial trial;
+    if (plan->options.plant) {
+        fprintf(stderr, "faultline %s: found --exhaust and --plant, expected one of them\n", command);
+        return false;
+    }
+    if (sim_trial_parse(&trial, plan->options.exhaust)) {
+        plan->checked_target = *sim_target_or_default(plan->options.target);
+        plan->checked_target.trial = plan->options.exhaust;
+        plan->options.target = &plan->checked_target;
+    }
+    return true;
+}
+
 bool cmd_plan_use_core(struct cmd_plan *plan, const char *command)
 {
     if (!open_target(plan, command)) {
@@ -377,5 +407,6 @@ bool cmd_plan_use_core(struct cmd_plan *plan, const char *command)
     }
     return (!plan->options.checks || select_checks(plan, command)) &&
            (!plan->options.known || accept_known(plan, command)) &&
+           (!plan->options.exhaust || select_trial(plan, command)) &&
            ((!plan->options.plant && !plan->is_fuzzing) || select_plants(plan, command));
 }

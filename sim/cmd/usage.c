@@ -25,7 +25,7 @@ static const struct task tasks[] = {
     {"Target applications", "--program --mount --app-image ", .is_target = true},
     {"Target a Compose file", "--compose --images --env --allow-bind ", .is_target = true},
     {"Target an external core", "--core --core-options ", .is_target = true},
-    {"Choose faults and checks", .options = "--faults --plant --checks --known --verify "},
+    {"Choose faults and checks", .options = "--faults --exhaust --plant --checks --known --verify "},
     {"Set budgets and workers",
      .options = "--time --seed-time --runs --sample --fail-fast --jobs --no-checkpoints "},
     {"Store, resume and split a campaign", .options = "--db --resume --resume-or-start --shard --costs "},

@@ -3,11 +3,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/debug/machines.h"
 
-#include "core/base/hash.h"
 #include "sim/debug/stack_list.h"
-#include "sim/symbols/debugging.h"
+#include "sim/debug/unwinder.h"
 
-#include <fcntl.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -16,84 +14,22 @@
 
 enum { FRAME_COUNT_MAX = 256, SUMMARY_LINES = 12, SUMMARY_PROCESS_COUNT_MAX = 12 };
 
-enum runtime { RUNTIME_NONE, RUNTIME_GO, RUNTIME_JAVA };
-
 struct job {
     struct debug_subject subject;
     bool is_summary;
     bool may_dump;
     uint32_t process_count;
-    struct symbols_unwinder *unwinder; /* For the last process; */
-    uint64_t files_hash;               /* others that map the same files share it. */
-    enum runtime runtime;
+    struct debug_unwinder unwinder;
 };
 
 struct process {
     struct server_node *node;
     int pid;
-    enum runtime runtime;
+    enum debug_runtime runtime;
     struct debug_stack_list list;
 };
 
 /* --- threads --- */
-
-/* Advances to the next file of the host whose start is mapped. */
-static bool next_file(const struct process *process, struct linux_mapping_view *mapping,
-                      struct linux_file_view *file)
-{
-    struct linux_kernel *kernel = process->node->kernel;
-    while (linux_inspect_mapping(kernel, process->pid, mapping->end, mapping)) {
-        if (mapping->offset == 0 && linux_inspect_file(kernel, mapping->path, file) == 0 &&
-            file->host_path[0] != '\0') {
-            return true;
-        }
-    }
-    return false;
-}
-
-static int open_with_symbols(const char *path, enum symbols_go go)
-{
-    int fd = go == SYMBOLS_GO_STRIPPED ? memfd_create("symbols", MFD_CLOEXEC) : -1;
-    if (fd >= 0 && symbols_write_unstripped(path, fd) == 0) {
-        return fd;
-    }
-    if (fd >= 0) {
-        (void)close(fd);
-    }
-    return open(path, O_RDONLY | O_CLOEXEC);
-}
-
-static void prepare_unwinder(struct job *job, const struct process *process, const char *program)
-{
-    struct linux_file_view file;
-    uint64_t hash = 1;
-    for (struct linux_mapping_view mapping = {0}; next_file(process, &mapping, &file);) {
-        hash = base_hash_bytes(base_hash_u64(hash, mapping.start), base_bytes_of(file.host_path));
-    }
-    if (job->unwinder && hash == job->files_hash) {
-        return;
-    }
-    symbols_unwinder_free(job->unwinder);
-    job->unwinder = symbols_unwinder_new();
-    job->files_hash = hash;
-    job->runtime = RUNTIME_NONE;
-    for (struct linux_mapping_view mapping = {0}; next_file(process, &mapping, &file);) {
-        const char *name = basename(mapping.path);
-        enum symbols_go go =
-            strcmp(mapping.path, program) == 0 ? symbols_go_kind(file.host_path) : SYMBOLS_NOT_GO;
-        job->runtime = go != SYMBOLS_NOT_GO             ? RUNTIME_GO
-                       : strcmp(name, "libjvm.so") == 0 ? RUNTIME_JAVA
-                                                        : job->runtime;
-        symbols_unwinder_add(job->unwinder, name, open_with_symbols(file.host_path, go), mapping.start);
-    }
-}
-
-static bool read_word(void *context, uint64_t address, uint64_t *word)
-{
-    const struct process *process = context;
-    return linux_inspect_memory(process->node->kernel, process->pid, address, word, sizeof *word) ==
-           sizeof *word;
-}
 
 static void add_printable(struct server_arguments *list, const char *text)
 {
@@ -126,20 +62,13 @@ static bool add_frame(void *context, const struct symbols_frame *frame)
 
 static void add_thread(const struct job *job, struct process *process, const struct linux_thread_view *thread)
 {
-    struct linux_registers r = {0};
     struct debug_stack *stack = debug_stack_add(&process->list);
     char name[32];
     (void)server_printable(base_bytes_of(thread->name), name, sizeof name);
     (void)snprintf(stack->label, sizeof stack->label, "%d \"%s\"", thread->tid, name);
     (void)snprintf(stack->state, sizeof stack->state, "%s%s", thread->call ? "in " : "running",
                    thread->call ? thread->call : "");
-    (void)linux_inspect_registers(process->node->kernel, thread->tid, &r);
-    symbols_unwind(job->unwinder,
-                   &(struct symbols_thread){{r.rax, r.rdx, r.rcx, r.rbx, r.rsi, r.rdi, r.rbp, r.rsp, r.r8,
-                                             r.r9, r.r10, r.r11, r.r12, r.r13, r.r14, r.r15, r.rip},
-                                            process,
-                                            read_word,
-                                            add_frame});
+    debug_unwinder_walk(&job->unwinder, process->node->kernel, thread, add_frame, process);
 }
 
 /* --- runtimes --- */
@@ -151,13 +80,14 @@ static void take_line(void *context, struct base_bytes line)
     size_t indent = line.size > 0 && line.data[0] == '\t';
     (void)server_printable((struct base_bytes){line.data + indent, line.size - indent}, text + indent,
                            sizeof text - indent);
-    (process->runtime == RUNTIME_GO ? debug_stack_parse_go : debug_stack_parse_java)(&process->list, text);
+    (process->runtime == DEBUG_RUNTIME_GO ? debug_stack_parse_go : debug_stack_parse_java)(&process->list,
+                                                                                           text);
 }
 
 /* Programs catch SIGQUIT for their own ends, which Go allows. SIGSTKFLT has the same effect, and is unused. */
 static void dump(struct process *process, int tid)
 {
-    bool is_go = process->runtime == RUNTIME_GO;
+    bool is_go = process->runtime == DEBUG_RUNTIME_GO;
     (void)linux_discard_dump(process->node->kernel,
                              &(struct linux_dump){.pid = process->pid,
                                                   .tid = tid,
@@ -189,7 +119,7 @@ static void print_process(struct job *job, struct server_node *node, const struc
     char time[32];
     fprintf(out, "%s:%d %s at %s%s\n", node->machine->name, first->pid, first->program,
             debug_time_text(node->world->now_ns, time), node->machine->is_paused ? ", paused" : "");
-    prepare_unwinder(job, &process, first->program);
+    debug_unwinder_prepare(&job->unwinder, node->kernel, first);
     for (uint32_t i = 0; i < count; i++) {
         if (threads[i].pid == process.pid) {
             add_thread(job, &process, &threads[i]);
@@ -199,17 +129,17 @@ static void print_process(struct job *job, struct server_node *node, const struc
     }
     free(threads);
     struct debug_stack_list of_threads = process.list;
-    const char *noun = job->runtime == RUNTIME_GO ? "goroutine" : "Java thread";
+    const char *noun = job->unwinder.runtime == DEBUG_RUNTIME_GO ? "goroutine" : "Java thread";
     process.list = (struct debug_stack_list){0};
-    process.runtime = job->runtime;
-    if (process.runtime != RUNTIME_NONE && job->may_dump) {
+    process.runtime = job->unwinder.runtime;
+    if (process.runtime != DEBUG_RUNTIME_NONE && job->may_dump) {
         dump(&process, chosen);
     }
     if (!job->is_summary || process.list.count == 0) {
         print_list(job, &of_threads, "thread");
     }
     print_list(job, &process.list, noun);
-    if (process.runtime != RUNTIME_NONE && process.list.count == 0) {
+    if (process.runtime != DEBUG_RUNTIME_NONE && process.list.count == 0) {
         fprintf(out, "  no %ss: %s\n", noun,
                 job->may_dump ? "the runtime did not print them" : "this run cannot be copied");
     }
@@ -255,7 +185,7 @@ static int print_all(struct sim_world *world, void *context)
         fprintf(subject->out, "and %" PRIu32 " more processes\n",
                 job->process_count - SUMMARY_PROCESS_COUNT_MAX);
     }
-    symbols_unwinder_free(job->unwinder);
+    debug_unwinder_release(&job->unwinder);
     return 0;
 }
 

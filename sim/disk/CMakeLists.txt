@@ -12,6 +12,7 @@ faultline_sources(sim
         posix.c
         space.c
         torn_write.c
+        watcher.c
         unwritten.c
     HEADERS
         disk.h

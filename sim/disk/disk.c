@@ -24,6 +24,7 @@
 #include "sim/base/memory.h"
 #include "sim/disk/posix.h"
 #include "sim/disk/state.h"
+#include "sim/disk/watcher.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -139,6 +140,7 @@ static void ask_write(struct sim_disk *disk, const char *verb, bool is_log, uint
     uint64_t latency = sim_dist_draw(&disk->behaviour.write, disk->random);
     ask(disk, is_log, token, latency, status)->verb = verb;
     disk->last_status = status;
+    sim_disk_watch_after(disk, disk->ticket);
 }
 
 static struct disk_operation pop_operation(struct disk_device *device)
@@ -221,11 +223,12 @@ bool sim_disk_take(struct sim_disk *disk, struct sim_disk_done *out)
         disk->armed_ns = UINT64_MAX;
     }
     struct disk_device *device = first_done(disk, now);
-    if (!device) {
+    if (!device || !sim_disk_watch_before(disk, operation_at(device, 0)->ticket)) {
         return false;
     }
     struct disk_operation operation = pop_operation(device);
     finish(disk, &operation);
+    sim_disk_watch_after(disk, operation.ticket);
     if (operation.inode != DISK_NO_SLOT) {
         sim_disk_inode_drop(disk, operation.inode);
     }
@@ -392,6 +395,9 @@ static uint64_t space_needed(struct sim_disk *disk, const struct disk_inode *ino
 void sim_disk_write(struct sim_disk *disk, uint64_t token, disk_file file, uint64_t offset,
                     struct base_bytes bytes, const struct disk_tag *tags, uint32_t tag_count)
 {
+    if (!sim_disk_watch_begin(disk, (struct sim_disk_change){.verb = "write", .file = file})) {
+        return;
+    }
     struct disk_inode *inode = sim_disk_inode_of(disk, file);
     const struct sim_disk_behaviour *behaviour = &disk->behaviour;
     uint64_t draw = sim_random_u64(disk->random);
@@ -430,6 +436,9 @@ void sim_disk_append(struct sim_disk *disk, uint64_t token, disk_file file, stru
 
 void sim_disk_truncate(struct sim_disk *disk, uint64_t token, disk_file file, uint64_t size_bytes)
 {
+    if (!sim_disk_watch_begin(disk, (struct sim_disk_change){.verb = "truncate", .file = file})) {
+        return;
+    }
     struct disk_inode *inode = sim_disk_inode_of(disk, file);
     uint64_t draw = sim_random_u64(disk->random);
     bool fails = upper_chance(draw, disk->behaviour.write_error_ppm) || inode->has_failed;
@@ -443,6 +452,9 @@ void sim_disk_truncate(struct sim_disk *disk, uint64_t token, disk_file file, ui
 
 static void allocate(struct sim_disk *disk, uint64_t token, disk_file file, uint64_t from, uint64_t size_bytes)
 {
+    if (!sim_disk_watch_begin(disk, (struct sim_disk_change){.verb = "allocate", .file = file})) {
+        return;
+    }
     struct disk_inode *inode = sim_disk_inode_of(disk, file);
     uint64_t draw = sim_random_u64(disk->random);
     bool fails = upper_chance(draw, disk->behaviour.write_error_ppm) || inode->has_failed;
@@ -467,8 +479,11 @@ void sim_disk_reserve_range(struct sim_disk *disk, disk_file file, uint64_t from
 }
 
 /* A sync of whatever kind; the caller fills in of what. */
-static struct disk_operation *ask_sync(struct sim_disk *disk, bool is_log, uint64_t token)
+static struct disk_operation *ask_sync(struct sim_disk *disk, bool is_log, uint64_t token, disk_file file,
+                                       const char *directory)
 {
+    uint32_t ticket = sim_disk_watch_request(
+        disk, (struct sim_disk_change){.verb = "sync", .file = file, .name = directory, .is_sync = true});
     uint64_t chance = sim_random_u64(disk->random);
     uint64_t latency = sim_dist_draw(&disk->behaviour.sync, disk->random);
     bool fails = upper_chance(chance, disk->behaviour.sync_error_ppm);
@@ -476,13 +491,14 @@ static struct disk_operation *ask_sync(struct sim_disk *disk, bool is_log, uint6
     operation->chance = chance;
     operation->is_lie = disk->behaviour.is_lying;
     operation->verb = "fsync";
+    operation->ticket = ticket;
     return operation;
 }
 
 void sim_disk_sync(struct sim_disk *disk, uint64_t token, disk_file file)
 {
     const struct disk_inode *inode = sim_disk_inode_of(disk, file);
-    struct disk_operation *operation = ask_sync(disk, inode->is_log, token);
+    struct disk_operation *operation = ask_sync(disk, inode->is_log, token, file, NULL);
     operation->kind = DISK_OPERATION_SYNC;
     operation->inode = file - 1;
     operation->journal_end = inode->journal_end;
@@ -523,6 +539,9 @@ static bool name_fails(struct sim_disk *disk)
 
 void sim_disk_create(struct sim_disk *disk, uint64_t token, disk_file file, const char *name)
 {
+    if (!sim_disk_watch_begin(disk, (struct sim_disk_change){.verb = "create", .name = name})) {
+        return;
+    }
     struct disk_inode *inode = sim_disk_inode_of(disk, file);
     enum disk_status status = DISK_OK;
     bool fails = name_fails(disk);
@@ -540,6 +559,9 @@ void sim_disk_create(struct sim_disk *disk, uint64_t token, disk_file file, cons
 
 void sim_disk_rename(struct sim_disk *disk, uint64_t token, const char *from, const char *to)
 {
+    if (!sim_disk_watch_begin(disk, (struct sim_disk_change){.verb = "rename", .name = from, .new_name = to})) {
+        return;
+    }
     bool fails = name_fails(disk);
     bool is_there = sim_disk_name_find(disk, from) != DISK_NO_SLOT;
     if (is_there && !fails) {
@@ -551,6 +573,9 @@ void sim_disk_rename(struct sim_disk *disk, uint64_t token, const char *from, co
 
 void sim_disk_remove(struct sim_disk *disk, uint64_t token, const char *name)
 {
+    if (!sim_disk_watch_begin(disk, (struct sim_disk_change){.verb = "remove", .name = name})) {
+        return;
+    }
     bool fails = name_fails(disk);
     bool is_there = sim_disk_name_find(disk, name) != DISK_NO_SLOT;
     if (is_there && !fails) {
@@ -562,7 +587,7 @@ void sim_disk_remove(struct sim_disk *disk, uint64_t token, const char *name)
 
 void sim_disk_sync_directory(struct sim_disk *disk, uint64_t token, const char *directory)
 {
-    struct disk_operation *operation = ask_sync(disk, is_log_name(disk, directory), token);
+    struct disk_operation *operation = ask_sync(disk, is_log_name(disk, directory), token, 0, directory);
     operation->directory = sim_disk_directory_find(disk, directory);
     operation->upto = disk->name_change_next;
     operation->journal_end = disk->name_change_next;

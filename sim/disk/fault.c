@@ -2,6 +2,7 @@
 #include "sim/disk/state.h"
 
 #include "sim/base/memory.h"
+#include "sim/disk/watcher.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -74,6 +75,7 @@ void sim_disk_reset(struct sim_disk *disk)
     disk->journal_committed = 0;
     disk->journal_aged = 0;
     disk->inode_number_last = 0;
+    disk->watcher = NULL;
 }
 
 static void drop_operations(struct sim_disk *disk, struct disk_device *device)
@@ -122,6 +124,7 @@ void sim_disk_power_loss(struct sim_disk *disk, struct sim_random *random)
 {
     sim_disk_crash(disk);
     sim_disk_note_power_loss(disk);
+    sim_disk_choose_mixture(disk, random);
     sim_disk_names_lose(disk, random);
     for (uint32_t slot = 0; slot < disk->inode_count; slot++) {
         struct disk_inode *inode = &disk->inodes[slot];

@@ -2,6 +2,7 @@
 #include "sim/disk/state.h"
 
 #include "sim/base/memory.h"
+#include "sim/disk/watcher.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -384,7 +385,8 @@ static void lose_directories(struct sim_disk *disk)
 
 static void lose_journal_tail(struct sim_disk *disk, struct sim_random *random)
 {
-    sim_disk_names_commit(disk, sim_random_between(random, disk->journal_committed, disk->name_change_next));
+    uint64_t drawn = sim_random_between(random, disk->journal_committed, disk->name_change_next);
+    sim_disk_names_commit(disk, sim_disk_choose_names(disk, drawn, disk->journal_committed, disk->name_change_next));
     while (disk->name_change_count > 0) {
         const struct disk_name_change *change = &disk->name_changes[--disk->name_change_count];
         undo(disk, change);
@@ -402,6 +404,8 @@ void sim_disk_names_lose(struct sim_disk *disk, struct sim_random *random)
     }
     uint64_t is_journal = sim_random_below(random, 2);
     uint64_t journal_count = sim_random_below(random, (uint64_t)disk->name_change_count + 1);
+    is_journal = sim_disk_choose_names(disk, is_journal, 1, 1);
+    journal_count = sim_disk_choose_names(disk, journal_count, 0, disk->name_change_count);
     for (uint32_t i = disk->name_change_count; i-- > 0;) {
         undo(disk, &disk->name_changes[i]);
     }

@@ -109,6 +109,7 @@ struct disk_operation {
     bool is_lie;
     const char *verb; /* As sim_disk_done has it, */
     uint64_t asked_ns;
+    uint32_t ticket; /* Of a sync: see watcher.h. */
 };
 
 /* What serves operations, one after another. */
@@ -160,6 +161,9 @@ struct sim_disk {
 
     struct sim_disk_damage damage;
     bool has_lied; /* Since the last power loss. */
+
+    const struct sim_disk_watcher *watcher; /* Or NULL. */
+    uint32_t ticket;                        /* Of the change that is being made. */
 };
 
 #define DISK_NO_SLOT UINT32_MAX

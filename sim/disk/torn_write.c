@@ -8,6 +8,7 @@
 #include "sim/disk/state.h"
 
 #include "sim/base/memory.h"
+#include "sim/disk/watcher.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -125,7 +126,7 @@ static uint32_t follow_journal(struct loss *loss, uint32_t count)
  * itself), then for each change. Answers how many of the first survive whole. */
 static uint32_t redo_some(struct loss *loss, uint32_t slot, uint32_t count)
 {
-    uint64_t of_file = sim_random_below(loss->random, 8);
+    uint64_t of_file = sim_disk_choose_data(loss->disk, sim_random_below(loss->random, 8), 0, 2);
     uint64_t size_count = sim_random_below(loss->random, (uint64_t)count + 1);
     loss->size_count = of_file < 2 ? 0 : of_file == 2 ? count : (uint32_t)size_count;
     uint32_t reachable = loss->disk->has_journal ? follow_journal(loss, count) : count;

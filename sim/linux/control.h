@@ -21,4 +21,18 @@ void linux_kernel_control_family(struct linux_kernel *kernel, int spawned_pid, i
 /* Resets the established TCP connections with `address`, or for 0 with any other machine. Returns their number. */
 uint32_t linux_kernel_reset_connections(struct linux_kernel *kernel, uint32_t address);
 
+/* --- dispatch.c: for callbacks during a run, such as those of the disk --- */
+
+struct linux_current_call {
+    const char *name;
+    char path[4096]; /* As in struct linux_call. */
+    int tid;
+};
+
+/* Is a program's system call being handled? The other two functions need one. */
+bool linux_kernel_is_in_call(const struct linux_kernel *kernel);
+void linux_kernel_current_call(struct linux_kernel *kernel, struct linux_current_call *call);
+/* Ends the run after that call, before its thread proceeds. */
+void linux_kernel_interrupt(struct linux_kernel *kernel);
+
 #endif

@@ -2,6 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
+#include "sim/linux/control.h"
+
 #include <seccomp.h>
 
 enum subject { SUBJECT_NONE, SUBJECT_FD, SUBJECT_SOCKET, SUBJECT_AT, SUBJECT_PATH };
@@ -74,6 +76,27 @@ static void find_path(struct linux_thread *thread, char path[PATH_MAX])
             memcpy(path, node.path, strlen(node.path) + 1);
         }
     }
+}
+
+bool linux_kernel_is_in_call(const struct linux_kernel *kernel)
+{
+    return kernel->caller_pid != 0 && kernel->scheduler.current;
+}
+
+void linux_kernel_current_call(struct linux_kernel *kernel, struct linux_current_call *call)
+{
+    static_assert(sizeof call->path == PATH_MAX, "find_path fills it");
+    assert(linux_kernel_is_in_call(kernel));
+    struct linux_thread *thread = kernel->scheduler.current;
+    call->name = entry_of(thread)->name;
+    call->tid = thread->tid;
+    find_path(thread, call->path);
+}
+
+void linux_kernel_interrupt(struct linux_kernel *kernel)
+{
+    assert(linux_kernel_is_in_call(kernel));
+    kernel->scheduler.is_interrupted = true;
 }
 
 /* A hook that is switched on during a burst misses calls that the thread has already passed. */

@@ -116,4 +116,7 @@ UNREACHABLE(bool linux_kernel_next_process(struct linux_kernel *kernel, struct l
 UNREACHABLE(void linux_kernel_control(struct linux_kernel *kernel, int pid, int signal))
 UNREACHABLE(void linux_kernel_control_family(struct linux_kernel *kernel, int spawned_pid, int signal))
 UNREACHABLE(uint32_t linux_kernel_reset_connections(struct linux_kernel *kernel, uint32_t address))
+UNREACHABLE(bool linux_kernel_is_in_call(const struct linux_kernel *kernel))
+UNREACHABLE(void linux_kernel_current_call(struct linux_kernel *kernel, struct linux_current_call *call))
+UNREACHABLE(void linux_kernel_interrupt(struct linux_kernel *kernel))
 /* NOLINTEND(misc-unused-parameters) */

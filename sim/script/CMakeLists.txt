@@ -71,6 +71,7 @@ faultline_sources(sim
         tape.c
         tape_function.c
         text.c
+        trial_run.c
         unconfirmed.c
         value.c
     HEADERS

@@ -76,7 +76,8 @@ static bool needs_members(const char *class, const char *method)
     static const char *const others[] = {"app",  "compose",  "service", "kill_commands", "exec",
                                          "http", "end_boot", "members", "partition",     "isolate",
                                          "cut",  "hold",     "release", "link",          "reset",
-                                         "dns",  "heal",     "network", "nemesis",       "cost"};
+                                         "dns",  "heal",     "network", "nemesis",       "cost",
+                                         "explore"};
     for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
         if (strcmp(others[i], method) == 0) {
             return false;

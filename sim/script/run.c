@@ -20,11 +20,13 @@
 #include "sim/script/text.h"
 #include "sim/script/relay.h"
 #include "sim/script/shared_boot.h"
+#include "sim/script/trial_run.h"
 #include "sim/script/unconfirmed.h"
 #include "sim/world/export.h"
 #include "sim/world/client/load.h"
 #include "sim/world/impairments.h"
 #include "sim/world/plant/plant.h"
+#include "sim/world/steps/steps.h"
 #include "sim/world/trap.h"
 
 #include <assert.h>
@@ -300,10 +302,14 @@ static bool is_violated(const struct script_run *run)
     return check_first(sim_world_check(run->world)) != NULL;
 }
 
-/* A coroutine or a callback has failed: that is a finding, or the script's fault. */
-static void take_failure(struct script_run *run, struct script_outcome *out)
+/* A coroutine or a callback has failed: that is a finding, or the script's fault. Returns true if
+ * it is neither, and the run goes on. */
+static bool take_failure(struct script_run *run, struct script_outcome *out)
 {
     const struct script_state *state = run->state;
+    if (script_trial_end_script(run)) {
+        return true;
+    }
     if (state->is_doomed && state->doom == SCRIPT_VIOLATED) {
         struct check_finding *finding = run->failed_expectation;
         run->failed_expectation = NULL;
@@ -312,6 +318,7 @@ static void take_failure(struct script_run *run, struct script_outcome *out)
         out->verdict = state->is_doomed ? state->doom : SCRIPT_WRONG;
         memcpy(out->error, run->failure, sizeof out->error);
     }
+    return false;
 }
 
 /* Let one task go on until it waits or ends. false: the run is over. */
@@ -334,8 +341,7 @@ static bool resume_task(struct script_run *run, struct script_task *task, struct
     }
     script_error_text(task->thread, &task->place, run->failure);
     run->current = NULL;
-    take_failure(run, out);
-    return false;
+    return take_failure(run, out);
 }
 
 static void look_at_waits(struct script_run *run)
@@ -359,7 +365,7 @@ static bool run_ready(struct script_run *run, struct script_outcome *out)
                 run->ready_end = &run->ready;
             }
             task->is_ready = false;
-            if (!resume_task(run, task, out) || is_violated(run)) {
+            if (!task->is_abandoned && (!resume_task(run, task, out) || is_violated(run))) {
                 return false;
             }
         }
@@ -369,12 +375,24 @@ static bool run_ready(struct script_run *run, struct script_outcome *out)
             script_conditions_look(run);
             look_at_waits(run);
         }
-        if (run->has_failed) {
-            take_failure(run, out);
+        if (run->has_failed && !take_failure(run, out)) {
             return false;
         }
     } while (run->ready);
     return true;
+}
+
+/* A trial of --exhaust makes the script wait while a machine is down. The script's own calls can reach a step too. */
+static bool advance(struct script_run *run, struct script_outcome *out)
+{
+    if (!run->is_trial) {
+        return run_ready(run, out);
+    }
+    if (sim_steps_advance(run->world) && !run_ready(run, out)) {
+        return false;
+    }
+    (void)sim_steps_advance(run->world);
+    return !is_violated(run) && !sim_steps_have_listed_recovery(run->world);
 }
 
 /* Why the run has no end, who still waits, and where. */
@@ -418,8 +436,8 @@ static void loop(struct script_run *run, const struct script_run_options *option
     uint64_t limit_ns = sim_world_options(run->world)->limit_ns;
     uint64_t healed_ns = 0;
     bool is_healed = false;
-    while (run_ready(run, out)) {
-        if (!run->tasks && !is_healed) {
+    while (advance(run, out)) {
+        if (!run->tasks && !is_healed && sim_steps_may_heal(run->world)) {
             script_boot_check(run, out);
             if (out->verdict != SCRIPT_HELD) {
                 return;
@@ -430,12 +448,13 @@ static void loop(struct script_run *run, const struct script_run_options *option
                 sim_impairments_update(run->impairments, run->world);
             }
             is_healed = true;
+            limit_ns += run->is_trial ? SCRIPT_TRIAL_RECOVERY_NS : 0;
             healed_ns = sim_world_now(run->world); /* Settling has as long again. */
             if (options->tape) {
                 script_tape_end(options->tape, healed_ns, true);
             }
         }
-        if (is_healed && sim_world_is_settled(run->world)) {
+        if (is_healed && sim_steps_may_settle(run->world) && sim_world_is_settled(run->world)) {
             return;
         }
         if (run->until_ns > 0 && sim_world_now(run->world) >= run->until_ns) {
@@ -461,6 +480,11 @@ static void loop(struct script_run *run, const struct script_run_options *option
         }
         bool is_late = sim_world_now(run->world) - healed_ns > limit_ns;
         if (is_late || (!is_healed && !has_stepped)) {
+            if (!is_healed && healed_ns == 0 && script_trial_end_script(run)) {
+                healed_ns = sim_world_now(run->world);
+                limit_ns += SCRIPT_TRIAL_RECOVERY_NS;
+                continue;
+            }
             char limit[32];
             char why[96];
             script_text_duration(limit_ns, limit);
@@ -531,6 +555,7 @@ static int set_up(lua_State *lua)
     }
     base_arena_reset(&worlds->arena);
     run->world = worlds->world;
+    script_trial_begin(run, script_target(lua));
     if (setup->options->plant) {
         plant_begin(setup->options->plant, run->world);
     }
@@ -728,9 +753,9 @@ static void run_trapped(const struct setup *setup, struct script_outcome *out)
 }
 
 /* Answers of calls that nobody took. */
-static void drop_answers(struct script_run *run)
+static void drop_answers(struct script_task *first)
 {
-    for (struct script_task *task = run->tasks; task; task = task->next) {
+    for (struct script_task *task = first; task; task = task->next) {
         if (task->wait.answer) {
             drop_answer(&task->wait);
         }
@@ -801,8 +826,9 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
     out->drawn_count = run.state->drawn_count;
     run.state->drawn = NULL; /* The outcome's from here on. */
     run.state->drawn_count = 0;
-    drop_answers(&run);
     check_finding_free(run.failed_expectation);
+    drop_answers(run.tasks);
+    drop_answers(run.abandoned);
     script_state_free(run.state);
     script_log_tail_free(run.log_tail);
     script_intercept_free(run.intercept);
@@ -823,6 +849,9 @@ static void run_marked(const struct script_file *file, uint32_t number, const st
     script_relay_init(&relay, options->sink, &preemption->must_repeat);
     relayed.sink = options->sink ? &relay.sink : NULL;
     preemption->current = preemption->given;
+    if (options->marks) {
+        (void)sim_marks_parse(&preemption->current, options->marks);
+    }
     for (;;) {
         preemption->must_repeat = false;
         relay.seen_count = 0;

@@ -43,6 +43,8 @@ struct script_task {
     int arguments;             /* It is to be started with; 0 later. */
     struct script_place place; /* Where it was spawned. */
     struct script_wait wait;
+    bool is_abandoned; /* It is never resumed: see trial_run.h. */
+    bool is_supervisor; /* It keeps services running, and is never abandoned. */
 };
 
 enum { SCRIPT_REFUSALS = 8 };
@@ -90,6 +92,9 @@ struct script_run {
     bool has_ended_boot;
     struct script_log_tail *log_tail; /* NULL unless the target has processes. */
     struct check_finding *failed_expectation; /* The record of the latest failure, if `expect` raised it. */
+    struct script_task *abandoned;
+    bool is_failure_final; /* A check of Faultline's own has raised it, so no fault of a trial excuses it. */
+    bool is_trial;
 };
 
 /* The run under way; an error when a file is only read. */

@@ -108,6 +108,7 @@ add_library(faultline_server STATIC
     machine/points.c
     machine/processes.c
     machine/spawn.c
+    machine/steps.c
     machine/tools.c
     others.c
     protocols/buffer.c

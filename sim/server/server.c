@@ -10,6 +10,7 @@
 #include "sim/server/host/functions.h"
 #include "sim/server/host/identity.h"
 #include "sim/server/host/images.h"
+#include "sim/server/machine/steps.h"
 #include "sim/server/others.h"
 #include "sim/server/services/services.h"
 #include "sim/target/guarded.h"
@@ -209,6 +210,7 @@ struct sim_target *server_open(const struct server_options *options, char error[
         .read_file = debug_read_file,
         .list_files = debug_list_files,
         .stacks = debug_brief_stacks,
+        .steps = &server_step_host,
     };
     server_status_bind(&server->target);
     if (!prepare_host(server, error) || !open_system(server, error) || !server_programs_open(server, error) ||

@@ -49,6 +49,11 @@ faultline_sources(sim
         settle.c
         stage.c
         start.c
+        steps/inject.c
+        steps/record.c
+        steps/recovery.c
+        steps/service.c
+        steps/trial.c
         trap.c
         views.c
         world.c

@@ -3,6 +3,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/inside.h"
 
+#include "sim/world/steps/steps.h"
+
 #include <assert.h>
 #include <stdio.h>
 #include <string.h>
@@ -90,6 +92,9 @@ static void host_remove_peer(void *context, raft_id id)
 bool sim_machine_pass(struct sim_machine *machine, const struct sim_point *point)
 {
     struct sim_world *world = machine->world;
+    if (world->steps && point->verb == SIM_VERB_SEND && point->when == SIM_POINT_AFTER) {
+        sim_steps_note_output(machine, point->peer, sim_coverage_message_text((uint32_t)__builtin_ctzll(point->kinds)));
+    }
     if (world->reach && machine->doom == SIM_DOOM_NONE) {
         bool was_reached = world->is_reached;
         world->is_reached = true;

@@ -7,6 +7,7 @@
 #include "sim/world/member_options.h"
 #include "sim/world/plant/plant.h"
 #include "sim/world/processes.h"
+#include "sim/world/steps/steps.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -172,6 +173,9 @@ static void begin(struct sim_machine *machine)
     }
     if (world->plant && (machine->as_member.restore || machine->as_member.is_forced)) {
         plant_forget(world->plant);
+    }
+    if (world->steps) {
+        sim_steps_note_start(machine);
     }
     machine->is_in_step = true;
     world->target->start(machine);

@@ -12,6 +12,7 @@
 #include "sim/base/memory.h"
 #include "sim/world/application.h"
 #include "sim/world/fault_text.h"
+#include "sim/world/steps/steps.h"
 
 #include <assert.h>
 #include <stdarg.h>
@@ -195,6 +196,9 @@ static void disk_make(struct sim_machine *machine)
     }
     sim_disk_behave(machine->disk, &behaviour);
     sim_disk_set_log_apart(machine->disk, world->options.disk.is_log_apart);
+    if (world->steps) {
+        sim_steps_add_disk(machine);
+    }
 }
 
 static const struct sim_cluster_options *options_of(const struct sim_world *world, uint32_t number)
@@ -458,6 +462,9 @@ static void depopulate(struct sim_world *world)
     if (world->target->end_run) {
         world->target->end_run(world);
     }
+    if (world->steps) {
+        sim_steps_free(world);
+    }
     sim_loads_drop(world);
     sim_served_free(world->served);
     world->holds = NULL;
@@ -691,6 +698,9 @@ enum sim_halt sim_world_halted(const struct sim_world *world, const char **reaso
 
 void sim_world_conclude(struct sim_world *world)
 {
+    if (world->steps) {
+        sim_steps_conclude(world);
+    }
     check_ledger_close(world->check);
     sim_operations_explain(world);
     sim_fault_counts_conclude(world);

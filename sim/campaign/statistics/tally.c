@@ -3,6 +3,7 @@
 
 #include "core/base/hash.h"
 #include "sim/campaign/checkers.h"
+#include "sim/campaign/exhaust/map.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/memory.h"
@@ -64,6 +65,7 @@ void campaign_tally_release(struct campaign_tally *tally)
     free(tally->limits);
     free(tally->counts);
     free(tally->needs);
+    free(tally->trials);
     free(tally->metrics);
     free(tally->sometimes);
     free(tally->failures);
@@ -211,7 +213,7 @@ static void add_figures(struct campaign_tally *tally, uint64_t seed, const struc
         tally->armed[i] += outcome->armed[i];
     }
     campaign_checkers_add(&tally->checkers, outcome->checkers);
-    campaign_limits_add(tally, seed, outcome);
+    campaign_limits_add(tally, exhaust_seed_of(tally->scenario, seed), outcome);
     if (outcome->lease_margin_ns < tally->lease_margin_ns) {
         tally->lease_margin_ns = outcome->lease_margin_ns;
     }
@@ -222,15 +224,26 @@ static void add_figures(struct campaign_tally *tally, uint64_t seed, const struc
     tally->digest = base_hash_bytes(tally->digest, base_bytes_of(outcome->digest));
 }
 
+/* With --exhaust, a seed has many runs. */
+static bool has_failed_before(const struct campaign_tally *tally, uint64_t run)
+{
+    for (size_t i = 0; tally->scenario->exhaust && i < tally->failed_seed_count; i++) {
+        if (tally->failed_seeds[i] == exhaust_seed_of(tally->scenario, run)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Put a failure on record; only the first ones are kept whole. */
 static void add_failure(struct campaign_tally *tally, enum campaign_failure_kind kind, uint64_t seed,
                         const struct check_violation *violation, const char *sentence,
                         const struct script_outcome *outcome, bool is_first)
 {
-    if (tally->failed_seed_count < CAMPAIGN_SEEDS_MAX) {
+    if (tally->failed_seed_count < CAMPAIGN_SEEDS_MAX && !has_failed_before(tally, seed)) {
         tally->failed_seeds =
             campaign_grow(tally->failed_seeds, tally->failed_seed_count, sizeof tally->failed_seeds[0]);
-        tally->failed_seeds[tally->failed_seed_count++] = seed;
+        tally->failed_seeds[tally->failed_seed_count++] = exhaust_seed_of(tally->scenario, seed);
     }
     if (tally->failure_count >= CAMPAIGN_FAILURES_MAX && !is_first) {
         return;
@@ -273,10 +286,14 @@ static bool add_violation(struct campaign_tally *tally, uint64_t seed, const str
     const struct check_violation *violation = &outcome->violation;
     if (is_shown(tally->scenario, violation->judge)) {
         tally->shown++;
+        exhaust_note_result(tally, seed, (struct exhaust_result){.status = EXHAUST_KNOWN});
         add_failure(tally, CAMPAIGN_SHOWN, seed, violation, violation->sentence, outcome, tally->shown == 1);
         return true;
     }
     const struct campaign_finding *finding = campaign_finding_add(tally, seed, outcome);
+    exhaust_note_result(tally, seed,
+                        (struct exhaust_result){finding->is_known ? EXHAUST_KNOWN : EXHAUST_FAILED,
+                                                (size_t)(finding - tally->findings) + 1});
     if (finding->is_known) {
         tally->known++;
         return true;
@@ -300,7 +317,10 @@ bool campaign_tally_add(struct campaign_tally *tally, uint64_t seed, const struc
 {
     const struct script_outcome *outcome = &result->outcome;
     tally->runs++;
-    add_lists(tally, seed, outcome);
+    exhaust_note_result(tally, seed, (struct exhaust_result){.status = EXHAUST_NOT_JUDGED});
+    if (!tally->scenario->exhaust) { /* A scenario's figures are about runs without an added fault. */
+        add_lists(tally, seed, outcome);
+    }
     add_figures(tally, seed, outcome);
     if (result->digest_again[0] != '\0' && strcmp(outcome->digest, result->digest_again) != 0) {
         return add_parted(tally, seed, result);
@@ -308,6 +328,7 @@ bool campaign_tally_add(struct campaign_tally *tally, uint64_t seed, const struc
     switch (outcome->verdict) {
     case SCRIPT_HELD:
         tally->held++;
+        exhaust_note_result(tally, seed, (struct exhaust_result){.status = exhaust_status_if_held(outcome)});
         add_to_sum(&tally->held_s, (double)outcome->time_ns / 1e9);
         add_to_sum(&tally->held_events, (double)outcome->events);
         return true;
@@ -381,5 +402,5 @@ double campaign_metric_quantile(const struct campaign_metric *metric, double sha
 
 bool campaign_tally_is_whole(const struct campaign_tally *tally)
 {
-    return tally->runs - tally->known >= tally->scenario->seeds;
+    return !tally->scenario->exhaust && tally->runs - tally->known >= tally->scenario->seeds;
 }

@@ -47,3 +47,12 @@ uint64_t campaign_sharing_fork(const struct sim_target *target, uint64_t count)
     }
     return order.task;
 }
+
+bool campaign_sharing_delegate(const struct sim_target *target)
+{
+    uint64_t task = order.task;
+    if (!order.is_copy && campaign_sharing_tasks_left() > 1) {
+        order.is_copy = campaign_copies_fork(target, 1, 0, copy_ended, NULL);
+    }
+    return order.task > task;
+}

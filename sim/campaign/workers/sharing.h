@@ -4,6 +4,7 @@
 #ifndef SIM_CAMPAIGN_WORKERS_SHARING_H
 #define SIM_CAMPAIGN_WORKERS_SHARING_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 struct sim_target;
@@ -19,5 +20,8 @@ uint64_t campaign_sharing_tasks_left(void);
  * finish. If a copy cannot be made or dies, the worker finishes that task itself and begins the others again, so
  * no result depends on copies. Further calls for the same task only repeat the answer. */
 uint64_t campaign_sharing_fork(const struct sim_target *target, uint64_t count);
+/* Leaves the current task to a copy, if the order holds another. Returns true in the worker once the copy has finished
+ * it, and the next task is then current. Returns false in the process that is to finish the task itself. */
+bool campaign_sharing_delegate(const struct sim_target *target);
 
 #endif

@@ -5,6 +5,7 @@
  * another one writes, those become durable, as write-back allows. A power loss of that machine tears them, unless
  * another machine has a file of the volume open; the report notes that. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/disk/watcher.h"
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
@@ -114,6 +115,7 @@ void linux_shares_enter(struct linux_kernel *kernel)
                                                                  .misdirect_ppm = own->misdirect_ppm,
                                                                  .full_bytes = own->full_bytes,
                                                                  .is_lying = own->is_lying});
+        sim_disk_watch(view->disk, sim_disk_watcher_of(kernel->options.disk));
     }
 }
 

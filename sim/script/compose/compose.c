@@ -10,6 +10,7 @@
 #include "sim/script/needs.h"
 #include "sim/script/sandbox/sandbox.h"
 #include "sim/world/services.h"
+#include "sim/world/steps/steps.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -106,8 +107,15 @@ int script_app_health(lua_State *lua)
 static int is_running(lua_State *lua)
 {
     const struct script_task *oldest = script_state_of(lua)->run->tasks;
-    lua_pushboolean(lua, oldest && oldest->number == RUN_TASK);
+    /* The last fault of a trial of --exhaust can follow the run function, and its recovery needs supervision too. */
+    lua_pushboolean(lua, (oldest && oldest->number == RUN_TASK) || !sim_steps_may_heal(world_of(lua)));
     return 1;
+}
+
+static int spawn_supervisor(lua_State *lua)
+{
+    script_run_spawn(lua, script_state_of(lua)->run, lua_gettop(lua) - 1)->is_supervisor = true;
+    return 0;
 }
 
 static int view_sdk(lua_State *lua)
@@ -163,11 +171,15 @@ static int note(lua_State *lua)
 
 static int fail(lua_State *lua)
 {
+    script_state_of(lua)->run->is_failure_final = true;
     script_fail(lua, "%s", luaL_checkstring(lua, 1));
 }
 
 static int give_up(lua_State *lua)
 {
+    if (sim_steps_have_fault(world_of(lua))) {
+        return fail(lua); /* The same run got further without the fault. */
+    }
     script_doom(lua, SCRIPT_UNJUDGED, "%s", luaL_checkstring(lua, 1));
 }
 
@@ -180,6 +192,7 @@ static int refuse(lua_State *lua)
 static void load_services(lua_State *lua)
 {
     static const luaL_Reg native[] = {{"is_running", is_running},
+                                      {"spawn", spawn_supervisor},
                                       {"sdk", view_sdk},
                                       {"life", view_life},
                                       {"has_lasting_fault", has_lasting_fault},
@@ -220,7 +233,8 @@ int script_cluster_compose(lua_State *lua)
         if (name && name[0] != '/' && !strstr(name, "..")) {
             script_input_wanted(lua, SCRIPT_WANTS_COMPOSE, name);
         }
-        script_error(lua, "c:compose: expected --images, and the name of a file in the scenario's folder or --compose FILE");
+        script_error(lua, "c:compose: expected --images, and the name of a file in the scenario's folder or "
+                          "--compose FILE");
     }
     if (!run->current || run->current->number != RUN_TASK) {
         script_error(lua, "c:compose: call it from run");

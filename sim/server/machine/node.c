@@ -9,6 +9,7 @@
 #include "sim/server/host/functions.h"
 #include "sim/server/machine/names.h"
 #include "sim/server/machine/processes.h"
+#include "sim/server/machine/steps.h"
 #include "sim/server/others.h"
 #include "sim/server/services/services.h"
 #include "sim/server/tls/certificates.h"
@@ -74,6 +75,9 @@ static void send_to(const struct server_node *node, uint32_t to, struct base_byt
 {
     if (to != 0 && sim_has_link(node->world, node->machine->number, to)) {
         server_others_packet(node, to);
+        if (node->world->steps && linux_kernel_is_in_call(node->kernel)) {
+            sim_steps_note_output(node->machine, to, NULL);
+        }
         sim_packet_send(node->world, node->machine->number, to, linux_packet_flow(packet), packet);
     }
 }
@@ -109,6 +113,9 @@ static void tap(void *context, const struct linux_tap *event)
         node->server->driver->traffic(node, event);
     }
     server_others_tap(node, event);
+    if (node->world->steps) {
+        server_steps_tap(node, event);
+    }
 }
 
 static void drew(void *context, struct base_bytes bytes)
