@@ -1,2 +1,3 @@
 # SPDX-License-Identifier: Apache-2.0
+faultline_test_script(findings_signatures "server" findings/signatures.sh $<TARGET_FILE:faultline>)
 faultline_test_script(findings_timelines "server" findings/timelines.sh $<TARGET_FILE:faultline>)

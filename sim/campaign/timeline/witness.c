@@ -126,8 +126,7 @@ static bool is_abridged(const struct wire_request *request)
 {
     const struct kv_op *op = &request->op;
     if (request->kind != WIRE_KV) {
-        return request->kind == WIRE_LEASE_TIME_TO_LIVE || request->kind == WIRE_LEASE_LEASES ||
-               request->kind == WIRE_MEMBER_LIST;
+        return request->kind == WIRE_LEASE_TIME_TO_LIVE || request->kind == WIRE_LEASE_LEASES;
     }
     if (op->kind == KV_TXN) {
         return op->txn->compare_count > 1 || op->txn->success_count != 1 || op->txn->failure_count > 0 ||
@@ -153,7 +152,8 @@ void campaign_witness_learn_call(struct campaign_witness *witness, const struct 
             entry->call_number = event->number;
             entry->invoked_ns = event->time_ns - recorder->took_ns;
             entry->ended_ns = event->time_ns;
-            entry->is_abridged = is_abridged(recorder->asked);
+            entry->is_abridged =
+                witness->finding->checker == CHECK_CONFIGURATION || is_abridged(recorder->asked);
         } else if (recorder->answer->status != BASE_OK && event->time_ns < entry->operation->returned_ns) {
             entry->abandoned_ns = event->time_ns;
         }
