@@ -22,6 +22,8 @@
  *     faults        {KIND: n} that took effect
  *     assertions_read   of the Antithesis SDKs, if an application ran or a program made any
  *     planted       with --plant: {KIND: {planted detected}}
+ *     not_shown     by fact (served, processes, operations, inputs) that some run lacked: {waived missing}, in runs
+ *     unused_input  a sentence, if an input of the command was used by no run
  *     limits        [{kind checkers text count runs first_seed}]
  *     excused_exits a count
  *     events simulated_ns cost digest lease_margin_ns (null: none measured)
@@ -46,9 +48,11 @@
 #include "sim/campaign/finding_json.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/exhaust/plan.h"
+#include "sim/campaign/inputs.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
+#include "sim/check/verdict.h"
 #include "sim/world/plant/kinds.h"
 
 #include <inttypes.h>
@@ -285,6 +289,25 @@ static json_t *seeds(const struct campaign_tally *tally)
     return all;
 }
 
+static void add_facts(json_t *one, const struct campaign_tally *tally)
+{
+    json_t *facts = json_object();
+    for (enum check_fact fact = 0; fact < CHECK_FACT_COUNT; fact++) {
+        const struct check_fact_info *info = check_fact_info(fact);
+        uint64_t waived = campaign_count(tally, 1, info->waived, NULL);
+        uint64_t missing = campaign_count(tally, 1, info->missing, NULL);
+        if (fact == CHECK_FACT_INPUTS && tally->unused_input) {
+            char sentence[SCRIPT_TEXT_MAX];
+            json_object_set_new(one, "unused_input", text(campaign_input_text(tally->unused_input, sentence)));
+            missing = tally->runs - tally->inapplicable;
+        }
+        if (waived + missing > 0) {
+            json_object_set_new(facts, info->name, json_pack("{s:o, s:o}", "waived", number(waived), "missing", number(missing)));
+        }
+    }
+    json_object_set_new(one, "not_shown", facts);
+}
+
 static void add_counts(json_t *one, const struct campaign_tally *tally)
 {
     struct campaign_fault_count kinds[CAMPAIGN_FAULT_KINDS_MAX];
@@ -384,6 +407,7 @@ static json_t *scenario(const struct campaign *campaign, const struct campaign_t
         json_object_set_new(one, "excused_exits", number(campaign_excused_exits(tally)));
     }
     add_counts(one, tally);
+    add_facts(one, tally);
     json_object_set_new(one, "coverage", coverage(tally));
     json_object_set_new(one, "events", number(tally->events));
     json_object_set_new(one, "simulated_ns", number(tally->time_ns));

@@ -12,6 +12,7 @@
 #include "reports/origin.h"
 #include "reports/scripts.h"
 #include "sim/campaign/exhaust/plan.h"
+#include "sim/campaign/inputs.h"
 #include "sim/campaign/known.h"
 #include "sim/campaign/memory.h"
 #include "sim/check/signature.h"
@@ -324,6 +325,7 @@ struct report_loaded *report_db_load_known(const char *path, const char *known, 
     report_db_read_functions(all->handle, &all->functions);
     all->options.functions = all->functions.count > 0 ? &all->functions : NULL;
     report_db_find_gaps(all->handle, &all->campaign);
+    campaign_inputs_conclude(&all->campaign);
     (void)sqlite3_close(all->handle);
     all->handle = NULL;
     return all;

@@ -9,6 +9,7 @@
 #include "sim/campaign/coverage.h"
 #include "sim/campaign/exhaust/map.h"
 #include "sim/campaign/findings.h"
+#include "sim/campaign/inputs.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
@@ -301,6 +302,10 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
     if (tally->runs == tally->inapplicable) {
         (void)fflush(out);
         return; /* Of nothing there is nothing to say. */
+    }
+    if (tally->unused_input) {
+        char text[SCRIPT_TEXT_MAX];
+        fprintf(out, "              %s\n", campaign_input_text(tally->unused_input, text));
     }
     if (campaign_lacks_faults(tally)) {
         fprintf(out, "              %s\n", CAMPAIGN_NO_FAULT);

@@ -84,6 +84,9 @@ bool cmd_run_model(const struct campaign *server, struct campaign_options *optio
     if (server->stopped != 0 || !campaign_run(model, options, error)) {
         return false;
     }
+    for (size_t i = 0; i < model->tally_count; i++) {
+        model->tallies[i].unused_input = NULL; /* The inputs are meant for the server. */
+    }
     bool is_comparable = has_same_scenarios(model, server);
     if (!is_comparable) {
         campaign_release(model);

@@ -272,26 +272,11 @@ _Noreturn void script_fail(lua_State *lua, const char *format, ...)
     script_doom(lua, SCRIPT_VIOLATED, "%s", text);
 }
 
-/* For a run that ends early because its user said so. */
-static void waive_all(struct check *check, const char *why)
-{
-    for (enum check_fact fact = 0; fact < CHECK_FACT_COUNT; fact++) {
-        check_fact_waived(check, fact, "%s", why);
-    }
-}
-
-static struct check_finding *finding_of_text(const struct script_run *run, const char *text)
-{
-    struct check_finding *finding = check_finding_new(CHECK_EXPECT, sim_world_now(run->world), 0, NULL);
-    finding->detail = check_finding_text(finding, "%.500s", text);
-    return finding;
-}
-
 static void violate(struct script_run *run, struct check_finding *take_finding)
 {
     check_report(sim_world_check(run->world), take_finding);
     if (!(check_plan_of(sim_world_check(run->world)).running & CHECK_BIT(EXPECT))) {
-        waive_all(sim_world_check(run->world), "a failed expectation ended the run, and its checker is disabled");
+        check_facts_waived(sim_world_check(run->world), "a failed expectation ended the run, and its checker is disabled");
     }
 }
 
@@ -616,7 +601,7 @@ static void take_verdict(const struct script_run *run, struct script_outcome *ou
 {
     struct check *check = sim_world_check(run->world);
     if (run->until_ns > 0 && sim_world_now(run->world) >= run->until_ns && !check_first(check)) {
-        waive_all(check, "the run was asked to stop early");
+        check_facts_waived(check, "the run was asked to stop early");
     }
     struct check_decision verdict = check_verdict_give(check);
     if (verdict.violation) {

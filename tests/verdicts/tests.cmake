@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-faultline_test(verdicts . SOURCES sdk/test_lenient_json.c test_crash.c test_members.c test_unobserved.c ../check/client_rig.c
+faultline_test(verdicts . SOURCES facts/test_verdict.c sdk/test_lenient_json.c test_crash.c test_members.c test_unobserved.c ../check/client_rig.c
     NEEDS faultline_server PkgConfig::FAULTLINE_JANSSON)
 faultline_test_script(verdicts_known "campaign" verdicts/known.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_drivers "server" verdicts/drivers.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
@@ -10,6 +10,9 @@ faultline_test_script(verdicts_exit_messages "server" verdicts/exits/messages.sh
 faultline_test_script(verdicts_assertions "server" verdicts/sdk/assertions.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(verdicts_faults "server;unsanitized" verdicts/faults.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(verdicts_plants "server" verdicts/plants.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(verdicts_probes "server" verdicts/probes.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(verdicts_inputs "server" verdicts/facts/inputs.sh $<TARGET_FILE:faultline>)
+faultline_test_script(verdicts_served "server;unsanitized" verdicts/facts/served.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_removal "server;unsanitized" verdicts/exits/removal.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_damage "server;unsanitized" verdicts/exits/damage.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_restore "server;unsanitized" verdicts/exits/restore.sh $<TARGET_FILE:faultline>
