@@ -272,6 +272,13 @@ _Noreturn void script_fail(lua_State *lua, const char *format, ...)
     script_doom(lua, SCRIPT_VIOLATED, "%s", text);
 }
 
+static struct check_finding *finding_of_text(const struct script_run *run, const char *text)
+{
+    struct check_finding *finding = check_finding_new(CHECK_EXPECT, sim_world_now(run->world), 0, NULL);
+    finding->detail = check_finding_text(finding, "%.500s", text);
+    return finding;
+}
+
 static void violate(struct script_run *run, struct check_finding *take_finding)
 {
     check_report(sim_world_check(run->world), take_finding);
