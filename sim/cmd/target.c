@@ -317,6 +317,7 @@ static bool accept_known(struct cmd_plan *plan, const char *command)
         return false;
     }
     if (known.count == 1 && strcmp(known.patterns[0], CHECK_KNOWN_SHIPPED) == 0 &&
+        !(known.scopes && known.scopes[0].server) &&
         !script_catalogue_covers(plan->options.target)) {
         fprintf(stderr,
                 "faultline %s: --known: %s has no catalogue of known bugs (" SCRIPT_CATALOGUE_FILE ")\n",

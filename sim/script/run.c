@@ -5,6 +5,7 @@
 #include "sim/check/verdict.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/catalogue/catalogue.h"
+#include "sim/script/catalogue/continuation.h"
 #include "sim/script/catalogue/evidence.h"
 #include "sim/script/inputs.h"
 #include "sim/script/last_check.h"
@@ -495,6 +496,7 @@ static void loop(struct script_run *run, const struct script_run_options *option
 
 struct setup {
     struct script_evidence *evidence; /* NULL unless the target has a catalogue of known bugs. */
+    struct script_continuation *continuation; /* Likewise. */
     struct script_reading *reading;
     const struct script_run_options *options;
     struct script_worlds *worlds;
@@ -557,6 +559,8 @@ static int set_up(lua_State *lua)
     }
     if (setup->evidence) {
         script_evidence_listen(setup->evidence, sim_world_recorder(run->world));
+        setup->continuation = script_continuation_new(sim_world_check(run->world), setup->evidence,
+                                                      script_catalogue_bugs(script_target(lua)));
     }
     const struct script_scenario *scenario = run->scenario;
     check_set_subject(sim_world_check(run->world),
@@ -798,6 +802,7 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
         script_catalogue_identify(setup.evidence, out->finding);
         check_finding_render(out->finding, &out->violation);
     }
+    script_continuation_free(setup.continuation);
     script_evidence_free(setup.evidence);
     if (options->observer && out->digest[0] != '\0') {
         options->observer->at_end(options->observer->context, run.world, out);
