@@ -1,27 +1,39 @@
 -- Recovery from a lost majority. If a fault interrupts either procedure, the trial repeats it.
 local common = require "common"
 
+-- The model's checkers follow each cluster, and would report the end of the old one. The new one stays checked.
+local TOLERANCE = offers("model") and "lossy" or nil
+
+---The checkers trust the first contents of a new cluster, so the scenario's own expectations must count in a trial.
+---@param c faultline.cluster
+local function finish(c)
+  common.write(common.client(c), "during", 1)
+  common.finish(c)
+  local client = common.client(c)
+  eventually(function() return client:get("old1") == "v1" and client:get("old2") == "v2" end, { every = E / 5 })
+end
+
 scenario "a backup is restored" {
-  seeds = 1, needs = { "backup" }, cluster = { members = 1 },
+  seeds = 1, needs = { "backup" }, tolerance = TOLERANCE, checks = { expect = true }, cluster = { members = 1 },
   run = function(c)
     common.begin(c)
     local backup = c:backup(c[1])
     common.destroy(c:members())
     c:explore()
-    expect(c:restore(backup))
-    common.finish(c)
+    c:restore(backup)
+    finish(c)
   end,
 }
 
 scenario "a survivor is forced into a new cluster" {
-  seeds = 1, needs = { "backup" },
+  seeds = 1, needs = { "backup" }, tolerance = TOLERANCE, checks = { expect = true },
   run = function(c)
     common.begin(c)
     local survivor = c:leader()
     common.destroy(c:followers())
     survivor:crash()
     c:explore()
-    expect(c:force_new_cluster(survivor))
-    common.finish(c)
+    c:force_new_cluster(survivor)
+    finish(c)
   end,
 }

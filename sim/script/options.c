@@ -240,6 +240,8 @@ void script_options_read(lua_State *lua, int index, int point, const struct scri
     inner = push_key(lua, index, path, "checks");
     script_tape_option(lua, "checks");
     read_checks(lua, -1, &inner, out);
+    script_state_of(lua)->has_firm_expectations =
+        lua_istable(lua, -1) && lua_getfield(lua, -1, "expect") != LUA_TNIL && lua_toboolean(lua, -1);
     inner = push_key(lua, index, path, "tolerance");
     script_tape_option(lua, "tolerance");
     read_tolerance(lua, -1, &inner, out);

@@ -45,7 +45,8 @@ bool script_trial_end_script(struct script_run *run)
 {
     struct script_state *state = run->state;
     bool is_own_failure = !state->is_doomed || state->doom == SCRIPT_VIOLATED;
-    if (!sim_steps_have_fault(run->world) || !is_own_failure || run->is_failure_final) {
+    if (!sim_steps_have_fault(run->world) || !is_own_failure || run->is_failure_final ||
+        state->has_firm_expectations) {
         return false;
     }
     struct script_place place = run->start;

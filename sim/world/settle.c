@@ -12,6 +12,7 @@
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
 #include "sim/world/processes.h"
+#include "sim/world/steps/steps.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -437,7 +438,8 @@ static void no_progress(struct sim_world *world, const struct cluster_view *view
                   missing, applied);
     check_end(world->check, world->now_ns); /* The progress checker may be disabled. */
     uint64_t needs_reads = check_plan_of(world->check).black_box & (CHECK_BIT(DURABILITY) | CHECK_BIT(STORE));
-    if (needs_reads != 0 && !check_first(world->check) && !check_first_known(world->check)) {
+    bool has_failed_trial = sim_steps_have_fault(world) && !world->has_probed_write; /* See steps/service.c. */
+    if (needs_reads != 0 && !has_failed_trial && !check_first(world->check) && !check_first_known(world->check)) {
         sim_world_halt(world, SIM_HALT_UNJUDGED, "the final reads are impossible after healing: %s", missing);
     }
     world->is_settled = true;

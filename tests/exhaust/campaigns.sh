@@ -40,8 +40,7 @@ for shard in 1 2; do
     campaign 1 --shard $shard/2 --db $shard.db
     shows "a shard leaves steps" 's["left"] > 0 and s["tried"] + s["merged"] + s["left"] == s["total"]'
 done
-gives 1 '' merge 1.db 2.db -o merged.db
-gives 1 '' report merged.db --json merged.json
+gives 1 '' merge 1.db 2.db -o merged.db --json merged.json
 is "the map of merged shards" "$whole" "$(steps s merged.json)"
 explores 1 refuses crash,power_off --seed 9 --db other.db
 gives 2 'other seeds or steps' merge whole.db other.db -o mixed.db

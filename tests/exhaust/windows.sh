@@ -54,6 +54,9 @@ write_scenario 'c:await_healthy(); local cli = c:client { timeout = 1 }; expect(
 explores 0 sound crash,power_off
 has 'expect exempted: the script failed after the fault, and ended at case.lua:1'
 explores 1 no-sync power_off
+sed -i 's/ run = /checks = { expect = true }, &/' case.lua
+explores 1 sound crash
+shows "expectations that the scenario insists on" 'all(x["signature"].startswith("expect") for x in w)'
 write_scenario 'c:await_healthy(); local count = c:client():put("k", "v") and 1; sleep(count + 1)' 'limit = 3,'
 explores 0 sound crash
 write_scenario 'c:await_healthy(); expect(false)'

@@ -61,7 +61,8 @@ static bool is_in_procedure(const struct sim_machine *machine)
     const struct steps_machine *own = steps_of(machine);
     const struct sim_step_host *host = machine->world->target->steps;
     if (own->restore.file.data) {
-        return host ? host->is_restoring(machine) : machine->as_member.is_booting;
+        /* A core has no separate tool, and restores as it starts. */
+        return host ? host->is_restoring(machine) : !steps_is_serving(machine);
     }
     return own->is_forced && !steps_is_serving(machine);
 }

@@ -104,7 +104,8 @@ static void report(const struct sim_machine *member, bool is_cluster_up)
     check_finding_number(finding, "member", CHECK_OPERAND_MACHINE, member->number);
     finding->is_hang = member->is_alive;
     if (member->is_alive) {
-        check_finding_describe(finding, "%s runs, but is not ready or has no leader", member->name);
+        check_finding_describe(finding, "%s runs, but %s", member->name,
+                               is_in_service(member) ? "no write succeeds" : "is not ready or has no leader");
     } else {
         finding->message = check_finding_text(finding, "%s", member->exit);
         check_finding_describe(finding, "%s is down", member->name);
@@ -127,7 +128,7 @@ static void demand_service(struct sim_world *world)
     }
     for (uint32_t number = 1; number <= world->member_count; number++) {
         const struct sim_machine *member = world->machines[number];
-        if (is_in_service(member) || !steps_must_serve(member)) {
+        if ((is_cluster_up && is_in_service(member)) || !steps_must_serve(member)) {
             continue;
         }
         if (is_left_down(member)) {
