@@ -78,14 +78,21 @@ const char *campaign_input_text(const char *input, char out[SCRIPT_TEXT_MAX])
 {
     static const char *const around_name[SCRIPT_INPUT_COUNT][2] = {
         [SCRIPT_INPUT_PARAM] = {"--param: no script uses the parameter \"", "\" in these runs"},
-        [SCRIPT_INPUT_COMPOSE] = {"--compose: no run started a service of the Compose file. A scenario does that with "
-                                  "c:compose()", ""},
-        [SCRIPT_INPUT_SERVER] = {"--server: no service or client used its members. They run beside the services of "
-                                 "the Compose file, which the server's checkers do not see", ""},
-        [SCRIPT_INPUT_FAULTS] = {"--faults: found no scenario that calls c:app or runs the Compose fuzzer, so it "
-                                 "injected nothing. The shipped fuzzers of servers take --param faults=LIST, and a "
-                                 "scenario can call c:nemesis", ""},
-        [SCRIPT_INPUT_FAULT_KIND] = {"--faults ", ": no such fault took effect in any run; run more seeds or longer ones"},
+        [SCRIPT_INPUT_COMPOSE] =
+            {"--compose: no run started a service of the Compose file. A scenario does that with "
+             "c:compose()",
+             ""},
+        [SCRIPT_INPUT_SERVER] =
+            {"--server: no service or client used its members. They run beside the services of "
+             "the Compose file, which the server's checkers do not see",
+             ""},
+        [SCRIPT_INPUT_FAULTS] =
+            {"--faults: found no scenario that calls c:app or runs the Compose fuzzer, so it "
+             "injected nothing. The shipped fuzzers of servers take --param faults=LIST, and a "
+             "scenario can call c:nemesis",
+             ""},
+        [SCRIPT_INPUT_FAULT_KIND] = {"--faults ",
+                                     ": no such fault took effect in any run; run more seeds or longer ones"},
     };
     const char *name = "";
     enum script_input kind = script_input_of(input, &name);

@@ -17,7 +17,8 @@ struct check_facts {
 const struct check_fact_info *check_fact_info(enum check_fact fact)
 {
     static const struct check_fact_info infos[CHECK_FACT_COUNT] = {
-        [CHECK_FACT_SERVED] = {"served", "one cluster served each client", "waived: served", "missing: served"},
+        [CHECK_FACT_SERVED] = {"served", "one cluster served each client", "waived: served",
+                               "missing: served"},
         [CHECK_FACT_PROCESSES] = {"processes", "every process reached its final state", "waived: processes",
                                   "missing: processes"},
         [CHECK_FACT_OPERATIONS] = {"operations", "every operation was checked", "waived: operations",
@@ -58,7 +59,8 @@ void check_fact_waived(struct check *check, enum check_fact fact, const char *fo
     (void)vsnprintf(how, sizeof how, format, arguments);
     va_end(arguments);
     (void)maybe_worsen(check, fact, CHECK_FACT_WAIVED);
-    check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL, "not shown that %s: %s", check_fact_info(fact)->statement, how);
+    check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL, "not shown that %s: %s", check_fact_info(fact)->statement,
+                how);
 }
 
 void check_facts_waived(struct check *check, const char *why)
@@ -117,7 +119,8 @@ struct check_decision check_verdict_give(struct check *check)
     return (struct check_decision){.why_not_judged = reported ? reported : first_reason(facts)};
 }
 
-enum check_fact_state check_fact_state_in(const struct check_limit *limits, uint32_t count, enum check_fact fact)
+enum check_fact_state check_fact_state_in(const struct check_limit *limits, uint32_t count,
+                                          enum check_fact fact)
 {
     const struct check_fact_info *info = check_fact_info(fact);
     for (uint32_t i = 0; i < count; i++) {

@@ -47,7 +47,8 @@ void check_fact_missing(struct check *check, enum check_fact fact, const char *f
 struct check_decision check_verdict_give(struct check *check);
 
 /* The state of a fact in a run that held or lacked a fact, from the `limits` of its outcome. */
-enum check_fact_state check_fact_state_in(const struct check_limit *limits, uint32_t count, enum check_fact fact);
+enum check_fact_state check_fact_state_in(const struct check_limit *limits, uint32_t count,
+                                          enum check_fact fact);
 
 struct check_fact_info {
     const char *name;      /* In JSON reports. */

@@ -22,7 +22,8 @@ static void add_compose_file(struct cmd_trial *trial, const char *scenario_file,
     }
 }
 
-static void on_run(void *context, const struct campaign_unit *unit, uint64_t seed, const struct campaign_result *result)
+static void on_run(void *context, const struct campaign_unit *unit, uint64_t seed,
+                   const struct campaign_result *result)
 {
     struct cmd_trial *trial = context;
     const struct script_outcome *outcome = &result->outcome;

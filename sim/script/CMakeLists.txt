@@ -44,6 +44,7 @@ faultline_sources(sim
         fuzz.c
         globals.c
         handle.c
+        input_names.c
         inputs.c
         intercept.c
         json.c

@@ -100,7 +100,8 @@ void script_fuzz_count_inputs(const struct script_run *run, const char *list)
     do {
         const struct kind *kind = first_kind(list);
         assert(kind);
-        script_input_count(run, SCRIPT_INPUT_FAULT_KIND, kind->name, sim_has_fault_of(run->world, kind->effect));
+        script_input_count(run, SCRIPT_INPUT_FAULT_KIND, kind->name,
+                           sim_has_fault_of(run->world, kind->effect));
         list += strcspn(list, ",");
     } while (*list++ != '\0');
 }
@@ -160,8 +161,9 @@ void script_fuzz_add(lua_State *lua, sim_machine_number app)
         script_input_wanted(lua, SCRIPT_WANTS_FAULTS, "");
     }
     if (!target->faults && target->is_fuzzing) {
-        check_fact_missing(sim_world_check(run->world), CHECK_FACT_INPUTS,
-                           "an application was not fuzzed, because the first seed started none; pass --faults all or none");
+        check_fact_missing(
+            sim_world_check(run->world), CHECK_FACT_INPUTS,
+            "an application was not fuzzed, because the first seed started none; pass --faults all or none");
     }
     if (push_entry(lua, "add")) {
         script_input_count(run, SCRIPT_INPUT_FAULTS, "", true);

@@ -9,15 +9,7 @@
 #include "sim/world/evidence/served.h"
 #include "sim/world/services.h"
 
-#include <assert.h>
 #include <stdio.h>
-
-/* Results files store these. */
-static const char *const prefixes[SCRIPT_INPUT_COUNT] = {[SCRIPT_INPUT_PARAM] = "used param: ",
-                                                         [SCRIPT_INPUT_COMPOSE] = "used compose",
-                                                         [SCRIPT_INPUT_SERVER] = "used server",
-                                                         [SCRIPT_INPUT_FAULTS] = "used faults",
-                                                         [SCRIPT_INPUT_FAULT_KIND] = "used fault: "};
 
 static void add_count(const struct script_run *run, const char *prefix, const char *name, uint64_t count)
 {
@@ -28,8 +20,7 @@ static void add_count(const struct script_run *run, const char *prefix, const ch
 
 void script_input_count(const struct script_run *run, enum script_input input, const char *name, bool is_used)
 {
-    assert(input < SCRIPT_INPUT_COUNT);
-    add_count(run, prefixes[input], name, is_used);
+    add_count(run, script_input_prefix(input), name, is_used);
 }
 
 void script_input_wanted(lua_State *lua, const char *count, const char *name)
@@ -67,15 +58,4 @@ void script_inputs_conclude(const struct script_run *run)
     }
     script_fuzz_count_inputs(run, target->faults);
     check_fact_shown(sim_world_check(run->world), CHECK_FACT_INPUTS);
-}
-
-enum script_input script_input_of(const char *count, const char **name)
-{
-    for (enum script_input input = 0; input < SCRIPT_INPUT_COUNT; input++) {
-        if (strncmp(count, prefixes[input], strlen(prefixes[input])) == 0) {
-            *name = count + strlen(prefixes[input]);
-            return input;
-        }
-    }
-    return SCRIPT_INPUT_COUNT;
 }

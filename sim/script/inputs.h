@@ -28,12 +28,15 @@ enum script_input {
 #define SCRIPT_WANTS_FAULTS "wants faults"
 
 /* `name` is that of a parameter or fault, and "" otherwise. */
-void script_input_count(const struct script_run *run, enum script_input input, const char *name, bool is_used);
+void script_input_count(const struct script_run *run, enum script_input input, const char *name,
+                        bool is_used);
 /* Ends a trial run with that count. Does nothing in any other run. */
 void script_input_wanted(struct lua_State *lua, const char *count, const char *name);
 /* Gives every input its count, at the end of a run. */
 void script_inputs_conclude(const struct script_run *run);
 
+/* What the names of an input's counts start with. */
+const char *script_input_prefix(enum script_input input);
 /* Which input has the count of this name? Returns SCRIPT_INPUT_COUNT for none. */
 enum script_input script_input_of(const char *count, const char **name);
 

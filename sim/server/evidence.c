@@ -53,9 +53,10 @@ void server_check_evidence(struct sim_world *world)
             "no member of %s ever became ready, so nothing was checked; replay with -v to see the logs",
             world->target->name);
     } else if (should_serve && have_writes_failed) {
-        check_fact_missing(world->check, CHECK_FACT_SERVED,
-                       "no write succeeded, so nothing was checked; replay with -v to see the errors, or set "
-                       "tolerance = \"exceeded\" if the cluster is meant to stay down");
+        check_fact_missing(
+            world->check, CHECK_FACT_SERVED,
+            "no write succeeded, so nothing was checked; replay with -v to see the errors, or set "
+            "tolerance = \"exceeded\" if the cluster is meant to stay down");
     } else if (!run->was_ready || have_writes_failed) {
         check_limit(world->check, CHECK_LIMIT_EVIDENCE, STORE_CHECKERS, "no write succeeded");
     }

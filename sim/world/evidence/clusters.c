@@ -22,9 +22,11 @@ static struct served_cluster cluster_of(const struct sim_world *world, uint32_t 
 {
     assert(member >= 1 && member <= world->member_count);
     const struct sim_machine *machine = world->machines[member];
-    struct served_cluster cluster = {
-        .id = machine->as_member.cluster_id, .epoch = world->served->members[member].epoch, .member = member};
-    const struct raft_conf_state *configuration = machine->is_alive ? world->target->configuration(machine) : NULL;
+    struct served_cluster cluster = {.id = machine->as_member.cluster_id,
+                                     .epoch = world->served->members[member].epoch,
+                                     .member = member};
+    const struct raft_conf_state *configuration =
+        machine->is_alive ? world->target->configuration(machine) : NULL;
     if (configuration) {
         cluster.voter_count = configuration->voters.count;
     }
@@ -39,7 +41,8 @@ static bool is_same(struct served_cluster a, struct served_cluster b)
 static bool has_data_of(const struct sim_world *world, uint32_t member, struct served_cluster cluster)
 {
     const struct sim_machine *machine = world->machines[member];
-    bool is_empty = machine->is_wiped || (world->served->members[member].started_empty && machine->as_member.is_booting);
+    bool is_empty =
+        machine->is_wiped || (world->served->members[member].started_empty && machine->as_member.is_booting);
     return !is_empty && machine->end != MEMBER_END_REMOVED && is_same(cluster_of(world, member), cluster);
 }
 
@@ -56,7 +59,8 @@ static uint64_t recovery_ns(const struct sim_world *world, struct served_cluster
     return latest_ns;
 }
 
-static bool has_replaced(const struct sim_world *world, struct served_cluster later, struct served_cluster former)
+static bool has_replaced(const struct sim_world *world, struct served_cluster later,
+                         struct served_cluster former)
 {
     uint32_t intact_count = 0;
     for (uint32_t member = 1; member <= world->member_count; member++) {
@@ -103,7 +107,8 @@ static void report(const struct sim_machine *client, struct served_cluster clust
 {
     struct sim_world *world = client->world;
     if (!(check_plan_of(world->check).running & CHECK_BIT(BOOTSTRAP))) {
-        check_fact_waived(world->check, CHECK_FACT_SERVED, "a client had two, but the bootstrap checker is disabled");
+        check_fact_waived(world->check, CHECK_FACT_SERVED,
+                          "a client had two, but the bootstrap checker is disabled");
         return;
     }
     char name[80];
@@ -112,14 +117,16 @@ static void report(const struct sim_machine *client, struct served_cluster clust
     } else {
         (void)snprintf(name, sizeof name, "%s", client->name);
     }
-    struct check_finding *finding = check_finding_new(CHECK_BOOTSTRAP, world->now_ns, cluster.member, "split brain");
+    struct check_finding *finding =
+        check_finding_new(CHECK_BOOTSTRAP, world->now_ns, cluster.member, "split brain");
     check_finding_number(finding, "client", CHECK_OPERAND_MACHINE, client->number);
     check_finding_number(finding, "cluster", CHECK_OPERAND_ID, (int64_t)cluster.id);
     check_finding_number(finding, "member", CHECK_OPERAND_MACHINE, cluster.member);
     check_finding_number(finding, "other_cluster", CHECK_OPERAND_ID, (int64_t)other.id);
     check_finding_number(finding, "other_member", CHECK_OPERAND_MACHINE, other.member);
     check_finding_describe(finding,
-                           "%s was served by cluster %" PRIx64 " on m%" PRIu32 ", %s cluster %" PRIx64 " on m%" PRIu32,
+                           "%s was served by cluster %" PRIx64 " on m%" PRIu32 ", %s cluster %" PRIx64
+                           " on m%" PRIu32,
                            name, cluster.id, cluster.member, relation, other.id, other.member);
     if (cluster.id == other.id) {
         check_finding_note(finding, "a forced restart made a second cluster with the same id");
@@ -130,14 +137,16 @@ static void report(const struct sim_machine *client, struct served_cluster clust
 static struct served_client *client_at(struct sim_served *served, uint32_t number)
 {
     assert(number >= 1 && number <= SIM_NUMBER_MAX);
-    served->clients = sim_grow(served->clients, &served->client_capacity, number + 1, sizeof *served->clients);
+    served->clients =
+        sim_grow(served->clients, &served->client_capacity, number + 1, sizeof *served->clients);
     while (served->client_count <= number) {
         served->clients[served->client_count++] = (struct served_client){0};
     }
     return &served->clients[number];
 }
 
-void served_check_client(struct sim_world *world, struct sim_served_call call, const struct wire_response *response)
+void served_check_client(struct sim_world *world, struct sim_served_call call,
+                         const struct wire_response *response)
 {
     const struct sim_machine *machine = sim_machine_at(world, call.client);
     struct served_client *client = client_at(world->served, call.client);

@@ -66,7 +66,8 @@ void sim_served_starting(const struct sim_machine *member)
 void sim_served_forced(const struct sim_machine *member)
 {
     struct sim_served *served = member->world->served;
-    served->members[member->number] = (struct served_member){.epoch = ++served->epoch, .recovered_ns = member->world->now_ns};
+    served->members[member->number] =
+        (struct served_member){.epoch = ++served->epoch, .recovered_ns = member->world->now_ns};
 }
 
 void sim_served_sent(struct sim_world *world, uint32_t client, enum sim_access access)
@@ -81,11 +82,13 @@ void sim_served_sent(struct sim_world *world, uint32_t client, enum sim_access a
 static bool is_hindered(const struct sim_world *world, enum base_status status)
 {
     bool is_our_client = !sim_world_can(world, SIM_CAN_PROCESSES) || sim_world_can(world, SIM_CAN_ETCD);
-    bool is_late = status == BASE_TIMEOUT || status == BASE_TIMEOUT_CONNECTION_LOST || status == BASE_UNAVAILABLE;
-    return (is_our_client && is_late) || sim_has_fault(world);
+    bool is_late =
+        status == BASE_TIMEOUT || status == BASE_TIMEOUT_CONNECTION_LOST || status == BASE_UNAVAILABLE;
+    return (is_our_client && (is_late || status == BASE_NO_SPACE)) || sim_has_fault(world);
 }
 
-void sim_served_returned(struct sim_world *world, struct sim_served_call call, const struct wire_response *response)
+void sim_served_returned(struct sim_world *world, struct sim_served_call call,
+                         const struct wire_response *response)
 {
     struct sim_served *served = world->served;
     if (call.access == SIM_ACCESS_NONE || sim_client_is_probe(world, call.client)) {
@@ -125,7 +128,8 @@ bool sim_served_has_workload(const struct sim_world *world)
 static bool maybe_waive(struct sim_world *world, bool is_asserted, const char *what)
 {
     if (world->options.tolerance_exceeded) {
-        check_fact_waived(world->check, CHECK_FACT_SERVED, "%s, which the scenario's tolerance permits", what);
+        check_fact_waived(world->check, CHECK_FACT_SERVED, "%s, which the scenario's tolerance permits",
+                          what);
     } else if (is_asserted) {
         check_fact_waived(world->check, CHECK_FACT_SERVED, "%s, and the scenario asserts the outcome", what);
     }
@@ -135,12 +139,14 @@ static bool maybe_waive(struct sim_world *world, bool is_asserted, const char *w
 static void conclude_unserved(struct sim_world *world, const char *what)
 {
     const struct sim_served *served = world->served;
-    if (maybe_waive(world, served->has_sent ? served->is_request_asserted : served->is_start_asserted, what)) {
+    if (maybe_waive(world, served->has_sent ? served->is_request_asserted : served->is_start_asserted,
+                    what)) {
         return;
     }
     if (served->has_hindered_request && world->has_probed_write) {
         check_fact_waived(world->check, CHECK_FACT_SERVED,
-                          "%s under the scenario's faults and deadlines, only Faultline's own final write", what);
+                          "%s under the scenario's faults and limits, only Faultline's own final write",
+                          what);
     } else {
         check_fact_missing(world->check, CHECK_FACT_SERVED,
                            "%s, so nothing was checked; replay with -v to see why. " REMEDY, what);
@@ -159,11 +165,13 @@ static void conclude_workload(struct sim_world *world)
         conclude_unserved(world, "no request succeeded");
     } else if (world->has_probed_write) {
         check_fact_shown(check, CHECK_FACT_SERVED);
-        check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL, "no workload was checked, only Faultline's own final write");
+        check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL,
+                    "no workload was checked, only Faultline's own final write");
     } else if (!served->has_sent && !served->has_started) {
         check_fact_waived(check, CHECK_FACT_SERVED, "the scenario started no member");
     } else if (!served->has_sent && world->led_count > 0 && sim_has_fault(world)) {
-        check_fact_waived(check, CHECK_FACT_SERVED, "the scenario has no workload, and no write followed its faults");
+        check_fact_waived(check, CHECK_FACT_SERVED,
+                          "the scenario has no workload, and no write followed its faults");
     } else if (world->options.tolerance_exceeded) {
         conclude_unserved(world, "no request was answered");
     } else {
@@ -174,15 +182,16 @@ static void conclude_workload(struct sim_world *world)
 void sim_served_conclude(struct sim_world *world)
 {
     struct served_cluster split[2];
-    if (world->member_count == 0) { /* Applications and services alone: their final states are the evidence. */
+    if (world->member_count ==
+        0) { /* Applications and services alone: their final states are the evidence. */
         check_fact_shown(world->check, CHECK_FACT_SERVED);
         return;
     }
     if (served_find_split(world, split) &&
         !maybe_waive(world, world->served->is_start_asserted, "the members formed several clusters")) {
         check_fact_missing(world->check, CHECK_FACT_SERVED,
-                           "the members formed several clusters: m%" PRIu32 " leads %" PRIx64 ", and m%" PRIu32
-                           " leads %" PRIx64 ". " REMEDY,
+                           "the members formed several clusters: m%" PRIu32 " leads %" PRIx64
+                           ", and m%" PRIu32 " leads %" PRIx64 ". " REMEDY,
                            split[0].member, split[0].id, split[1].member, split[1].id);
     }
     conclude_workload(world);

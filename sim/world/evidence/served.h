@@ -31,7 +31,8 @@ void sim_served_starting(const struct sim_machine *member);
 void sim_served_forced(const struct sim_machine *member);
 void sim_served_sent(struct sim_world *world, uint32_t client, enum sim_access access);
 /* May find a violation. */
-void sim_served_returned(struct sim_world *world, struct sim_served_call call, const struct wire_response *response);
+void sim_served_returned(struct sim_world *world, struct sim_served_call call,
+                         const struct wire_response *response);
 /* A program of the scenario has connected to a member. */
 void sim_served_contacted(struct sim_world *world);
 /* The scenario has evaluated an assertion of its own. */

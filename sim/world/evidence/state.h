@@ -16,7 +16,7 @@ struct served_cluster {
 
 struct served_member {
     uint32_t epoch;
-    bool started_empty; /* Its machine then has the former cluster's id while it boots. */
+    bool started_empty;    /* Its machine then has the former cluster's id while it boots. */
     uint64_t recovered_ns; /* When a restore or forced restart made its data; 0 if none did. */
 };
 
@@ -46,7 +46,8 @@ struct sim_served {
 };
 
 /* clusters.c */
-void served_check_client(struct sim_world *world, struct sim_served_call call, const struct wire_response *response);
+void served_check_client(struct sim_world *world, struct sim_served_call call,
+                         const struct wire_response *response);
 /* Finds two clusters with leaders, of which neither has replaced the other. */
 bool served_find_split(const struct sim_world *world, struct served_cluster out[2]);
 

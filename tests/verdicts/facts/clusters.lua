@@ -107,7 +107,7 @@ end)
 case("shown", "a client outlives a restore", {}, function(c)
   local client = served_client(c)
   local backup = c:backup(c:await_leader())
-  wipe(c:members())
+  for _, m in ipairs(c:members()) do m:crash() end
   expect(c:restore(backup, { members = { 1 } }))
   eventually(function() return client:put("k", "w") end)
 end)
