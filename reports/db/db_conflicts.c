@@ -2,13 +2,16 @@
 #include "reports/db/db_conflicts.h"
 
 #include "reports/db/db_state.h"
+#include "sim/base/environment.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 /* Order matters only between values of the same option or parameter. */
 #define KEYED(table)                                                                                         \
     "(SELECT *, row_number() OVER (PARTITION BY scenario, key ORDER BY place) AS nth FROM (SELECT *,"        \
-    " iif(option = '--param', substr(value, 1, instr(value, '=')), option) AS key FROM " table "))"
+    " iif(option = '--param', substr(value, 1, instr(value, '=')), option) AS key FROM " table               \
+    " WHERE option <> '--env'))"
 #define OURS KEYED("main.setting")
 #define THEIRS KEYED("their_setting")
 
@@ -17,6 +20,14 @@ static const struct {
     const char *table; /* Older files may lack it. */
     const char *query;
 } checks[] = {
+    /* A variable is compared by its hash, which is all that a file may have, and its value is never shown. */
+    {"scenario",
+     "WITH both AS (SELECT new AS id, option, value FROM same JOIN main.setting ON scenario = new"
+     " UNION ALL SELECT new, option, value FROM same JOIN their_setting ON scenario = old)"
+     " SELECT printf('\"%.100s\" ran with different values of the variable %.100s', name, "
+     "setting_name(value))"
+     " FROM both JOIN main.scenario USING(id) WHERE option = '--env' GROUP BY id, setting_pin(value)"
+     " HAVING count(*) = 1"},
     {"scenario",
      "WITH both AS (SELECT new AS id, key, nth, option, value, sha256 FROM same JOIN " OURS
      " ON scenario = new"
@@ -51,9 +62,32 @@ static const struct {
      " AND (ours.verdict, ours.judge, ours.digest) <> (theirs.verdict, theirs.judge, theirs.digest)"},
 };
 
+static const char *text_of(sqlite3_value *value)
+{
+    const char *text = (const char *)sqlite3_value_text(value);
+    return text ? text : "";
+}
+
+static void setting_name(sqlite3_context *context, int count, sqlite3_value **values)
+{
+    const char *setting = text_of(values[0]);
+    (void)count;
+    sqlite3_result_text(context, setting, (int)sim_setting_name_size(setting), SQLITE_TRANSIENT);
+}
+
+static void setting_pin(sqlite3_context *context, int count, sqlite3_value **values)
+{
+    (void)count;
+    sqlite3_result_text(context, sim_setting_pin(text_of(values[0])), -1, free);
+}
+
 bool report_db_find_conflict(struct report_db *db, const char *path, char error[REPORT_TEXT_MAX])
 {
     bool is_found = false;
+    report_db_check(db, sqlite3_create_function(db->handle, "setting_name", 1, SQLITE_UTF8, NULL,
+                                                setting_name, NULL, NULL));
+    report_db_check(db, sqlite3_create_function(db->handle, "setting_pin", 1, SQLITE_UTF8, NULL, setting_pin,
+                                                NULL, NULL));
     for (size_t i = 0; i < sizeof checks / sizeof checks[0] && !is_found; i++) {
         if (sqlite3_table_column_metadata(db->handle, "other", checks[i].table, NULL, NULL, NULL, NULL, NULL,
                                           NULL) != SQLITE_OK) {

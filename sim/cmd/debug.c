@@ -47,7 +47,7 @@ static const char for_core[] =
     "run\n"
     "tbreak sim_world_step\n"
     "continue\n"
-    "break check_violate\n"
+    "break check_report\n"
     "echo This is the step of the simulation. `continue` runs to a violation.\\n\n";
 
 /* An error ends a script but not gdb, which would then wait at its prompt with nothing to debug. */

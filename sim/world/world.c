@@ -1,5 +1,6 @@
 /* The world: the queue, the machines, and nothing that happens beside them. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/environment.h"
 #include "sim/check/ledger.h"
 #include "sim/check/verdict.h"
 #include "sim/disk/chosen_files.h"
@@ -166,9 +167,11 @@ static void disk_lost(void *context, disk_file file, uint64_t offset, uint64_t s
     char path[320] = "a deleted file";
     const char *name = machine->world->recorder.sinks ? sim_disk_name_of(machine->disk, file) : NULL;
     if (name) {
-        (void)snprintf(path, sizeof path, "%s%s", sim_world_can(machine->world, SIM_CAN_PROCESSES) ? "/data/" : "", name);
+        (void)snprintf(path, sizeof path, "%s%s",
+                       sim_world_can(machine->world, SIM_CAN_PROCESSES) ? "/data/" : "", name);
     }
-    sim_emit_words(machine->world, SIM_EVENT_DISK_LOST, machine->number, (uint64_t[]){file, offset, size_bytes}, "", path);
+    sim_emit_words(machine->world, SIM_EVENT_DISK_LOST, machine->number,
+                   (uint64_t[]){file, offset, size_bytes}, "", path);
 }
 
 static void disk_make(struct sim_machine *machine)
@@ -684,6 +687,7 @@ void sim_world_halt(struct sim_world *world, enum sim_halt halt, const char *for
         va_start(arguments, format);
         vsnprintf(world->halt_reason, sizeof world->halt_reason, format, arguments);
         va_end(arguments);
+        sim_environment_hide_in(world->halt_reason, sizeof world->halt_reason, SIM_HIDE_LONG);
         world->halt = halt;
     }
 }
