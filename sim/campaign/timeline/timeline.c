@@ -229,13 +229,14 @@ static void end_call(struct campaign_story *timeline, const struct sim_event *ev
         campaign_call_add_target(timeline, recorder->asked, call, sizeof call);
     }
     (void)snprintf(text, sizeof text, "%s ← %s", call, answer);
+    size_t source_at = strlen(text);
     uint32_t suspicion = 0;
     if (timeline->has_log) {
         suspicion = campaign_call_suspicion(&timeline->subject, recorder->asked, recorder->answer,
                                             event->fields[2] != 0) |
                     campaign_call_add_source(timeline, event, text, sizeof text);
     }
-    campaign_witness_learn_call(timeline->witness, recorder, event, text);
+    campaign_witness_learn_call(timeline->witness, recorder, event, text, source_at);
     if (is_wanted) {
         keep(timeline, reason, event, text)->suspicion = suspicion;
     }

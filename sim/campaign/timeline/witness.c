@@ -26,8 +26,9 @@ struct entry {
     uint64_t time_ns;
     uint64_t number; /* Of the last event up to that time. */
     uint64_t invocation; /* The event that began its call, if it has no reply; otherwise 0. */
-    uint32_t call_count; /* Calls that may be its own. The next five describe the last. */
+    uint32_t call_count; /* Calls that may be its own. The next six describe the last. */
     char *call_text;
+    size_t source_at;
     uint64_t call_number;
     uint64_t invoked_ns;
     uint64_t ended_ns;
@@ -136,7 +137,7 @@ static bool is_abridged(const struct wire_request *request)
 }
 
 void campaign_witness_learn_call(struct campaign_witness *witness, const struct sim_recorder *recorder,
-                                 const struct sim_event *event, const char *text)
+                                 const struct sim_event *event, const char *text, size_t source_at)
 {
     for (uint32_t slot = 0; slot < witness->count; slot++) {
         struct entry *entry = &witness->entries[slot];
@@ -149,6 +150,7 @@ void campaign_witness_learn_call(struct campaign_witness *witness, const struct 
             free(entry->call_text);
             entry->call_count++;
             entry->call_text = campaign_text_copy(text);
+            entry->source_at = source_at;
             entry->call_number = event->number;
             entry->invoked_ns = event->time_ns - recorder->took_ns;
             entry->ended_ns = event->time_ns;
@@ -267,10 +269,11 @@ static void put_entry(char text[TEXT_BYTES], const struct entry *entry)
     if (operation->id != 0) {
         put_transaction(text, operation);
     } else if (entry->call_count == 1) {
-        put(text, "%s", entry->call_text);
+        put(text, "%.*s", (int)entry->source_at, entry->call_text);
         if (operation->sent_ns > entry->invoked_ns + MILLISECOND_NS) {
             put_time(text, ", sent at ", operation->sent_ns);
         }
+        put(text, "%s", entry->call_text + entry->source_at);
         if (entry->is_abridged) {
             put(text, "; ");
             put_operation(text, operation);

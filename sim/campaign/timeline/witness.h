@@ -24,9 +24,9 @@ void campaign_witness_learn(struct campaign_witness *witness, const struct sim_e
 /* Whether an operation of the witness was sent during the call that returns with this event. */
 bool campaign_witness_overlaps(const struct campaign_witness *witness, const struct sim_recorder *recorder,
                                const struct sim_event *event);
-/* Takes the row of such a call. */
+/* Takes the row of such a call. From `source_at` on, the text says who answered. */
 void campaign_witness_learn_call(struct campaign_witness *witness, const struct sim_recorder *recorder,
-                                 const struct sim_event *event, const char *text);
+                                 const struct sim_event *event, const char *text, size_t source_at);
 
 struct campaign_witness_span campaign_witness_span(const struct campaign_witness *witness);
 size_t campaign_witness_rows_max(const struct campaign_witness *witness);
