@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- A store that lives in its driver. A key's name selects its bug, and all keys are lost once every member has restarted.
+-- A store that lives in its driver. A key's name selects its bug. All keys are lost once every member has restarted.
 local driver = { name = "mock", programs = { "sleep" }, guarantees = { "history" } }
 local values, previous, restarted, read_count = {}, {}, {}, 0
 

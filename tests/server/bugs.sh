@@ -31,6 +31,20 @@ is_named() {
     esac
 }
 
+# is_worded_as_released: the failure in `out` has the sentence and signature of sentences.txt, if that lists it.
+is_worded_as_released() {
+    sed -n "s/^$file //p" "$here/sentences.txt" >released
+    if [ "$version" != 3.4.23 ] || [ ! -s released ]; then
+        return
+    fi
+    if sed 's/^ *//' out | grep -qxF "$(tail -n 1 released)"; then
+        is "the sentence of $file" "$(head -n 1 released)" "$(sed -n '/^scenario ".*", seed /{n;p;q;}' out |
+            sed -E 's/; note: (known bug|resembles) .*//; s/\b(0x)?[0-9a-f]*[0-9][0-9a-f]*\b/N/g; s/[0-9]+/N/g')"
+    elif ! symptom "$file" | grep -qF '\|'; then # Otherwise this build of etcd shows the other symptom.
+        fail "$file: expected the signature $(tail -n 1 released)"
+    fi
+}
+
 while read -r file names failed seeds; do
     [ "$failed" != - ] || continue
     set -- run "$root/scenarios/servers/etcd/$file" --jobs 1
@@ -39,8 +53,10 @@ while read -r file names failed seeds; do
         on_etcd 0 ' 1 held' "$@" --seeds "$seeds"
     elif [ $((2 * failed)) -ge "$seeds" ] || [ "${FAULTLINE_DEEP:-}" = 1 ]; then
         # Failing seeds differ between builds of etcd.
-        on_etcd 1 "$(symptom "$file")" "$@" --seeds $((20 * seeds / failed)) --fail-fast
+        on_etcd 1 "$(symptom "$file")" "$@" --seeds $((20 * seeds / failed)) --fail-fast --json report.json
         is_named "$names"
+        is_worded_as_released
+        python3 "$here/../findings/recheck.py" report.json || fail "$file: the timeline lacks part of its witness"
     fi
 done <rows
 
