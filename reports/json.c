@@ -45,13 +45,14 @@
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/counts.h"
+#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/finding_json.h"
 #include "sim/campaign/findings.h"
-#include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
+#include "sim/check/ledger.h"
 #include "sim/check/verdict.h"
 #include "sim/world/plant/kinds.h"
 
@@ -308,6 +309,21 @@ static void add_facts(json_t *one, const struct campaign_tally *tally)
     json_object_set_new(one, "not_shown", facts);
 }
 
+static json_t *operations(const struct campaign_tally *tally)
+{
+    json_t *reasons = json_object();
+    for (size_t i = 0; i < tally->count_count; i++) {
+        const struct check_limit *count = &tally->counts[i].limit;
+        if (campaign_exempt_reason(count)) {
+            json_object_set_new(reasons, campaign_exempt_reason(count), number(count->count));
+        }
+    }
+    return json_pack("{s:o, s:o, s:o, s:o}", "recorded",
+                     number(campaign_count(tally, 1, CHECK_OPERATIONS_RECORDED, NULL)), "checked",
+                     number(campaign_count(tally, 1, CHECK_OPERATIONS_CHECKED, NULL)), "exempt",
+                     number(campaign_exempt_operations(tally)), "exempt_by_reason", reasons);
+}
+
 static void add_counts(json_t *one, const struct campaign_tally *tally)
 {
     struct campaign_fault_count kinds[CAMPAIGN_FAULT_KINDS_MAX];
@@ -318,6 +334,9 @@ static void add_counts(json_t *one, const struct campaign_tally *tally)
         json_object_set_new(faults, kinds[i].kind, number(kinds[i].count));
     }
     json_object_set_new(one, "faults", faults);
+    if (campaign_count(tally, 1, CHECK_OPERATIONS_RECORDED, NULL) > 0) {
+        json_object_set_new(one, "operations", operations(tally));
+    }
     uint64_t assertions = campaign_count(tally, 1, CHECK_ASSERTIONS_READ, &is_known);
     if (is_known) {
         json_object_set_new(one, "assertions_read", number(assertions));

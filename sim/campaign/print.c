@@ -255,6 +255,7 @@ static void print_figures(const struct campaign_printer *printer, const struct c
     if (tally->checkers.black_box != 0) {
         fprintf(out, "              %s\n", campaign_examined_text(tally, text, sizeof text));
     }
+    campaign_operations_print(out, "              ", tally);
     for (size_t i = 0; i < tally->limit_count; i++) {
         fprintf(out, "              %s\n", campaign_limit_text(&tally->limits[i], text));
     }

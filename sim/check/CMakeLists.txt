@@ -3,6 +3,7 @@ faultline_sources(sim
     SOURCES
         check.c
         client/final_reads.c
+        client/gaps.c
         client/keys.c
         client/lease_lookups.c
         client/leases.c

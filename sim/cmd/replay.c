@@ -7,6 +7,7 @@
 #include "reports/write_error.h"
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/checkers.h"
+#include "sim/campaign/counts.h"
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/look.h"
@@ -18,16 +19,16 @@
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/timeline/timeline.h"
 #include "sim/campaign/workers/watchdog.h"
-#include "sim/cmd/branch.h"
 #include "sim/check/workloads/operations.h"
+#include "sim/cmd/branch.h"
 #include "sim/cmd/cmd.h"
-#include "sim/script/last_check.h"
 #include "sim/cmd/file.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/inspect.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/recorded.h"
 #include "sim/cmd/usage.h"
+#include "sim/script/last_check.h"
 #include "sim/trace/format.h"
 #include "sim/trace/trace.h"
 
@@ -551,6 +552,9 @@ static void print_held(struct replay *replay, const struct campaign_unit *unit,
         fprintf(out, "%s\n", outcome->error[0] != '\0' ? outcome->error : "nothing was planted");
     }
     campaign_checkers_print_as(out, outcome->checkers, replay->is_loud);
+    if (replay->is_loud) {
+        campaign_operations_print(out, "", tally);
+    }
     campaign_limits_print(out, tally, 1);
     fprintf(out, "held: %s of simulated time, %" PRIu64 " events, digest %s\n", time, overview->total,
             outcome->digest);

@@ -2,6 +2,8 @@
 #include "tests/check/client_rig.h"
 
 #include "sim/check/client/final_reads.h"
+#include "sim/check/ledger.h"
+#include "sim/check/verdict.h"
 
 #include <criterion/criterion.h>
 
@@ -94,6 +96,15 @@ bool box_final_round(void)
 {
     const struct check_final_reader reader = {.members = 1, .limit_ns = 240 * SECOND, .send = send_final};
     return check_final_round(box.check, ++box.now, &reader, true);
+}
+
+const char *box_why_unchecked(void)
+{
+    check_ledger_close(box.check);
+    for (enum check_fact fact = 0; fact < CHECK_FACT_COUNT; fact++) {
+        check_fact_shown(box.check, fact);
+    }
+    return check_verdict_give(box.check).why_not_judged;
 }
 
 void box_expect_silence(void)

@@ -159,6 +159,7 @@ static const struct check_violation *run(uint64_t seed, bool repeats)
         }
     }
     check_end(box.check, box.now);
+    cr_assert_null(box_why_unchecked(), "seed %u", (unsigned)seed);
     base_arena_release(&arena);
     kv_free(kv);
     return check_first(box.check);

@@ -35,6 +35,10 @@ case $("$etcd" --version) in
 *) strict "a waiter's lease expires during an election" --param service=false ;;
 esac
 
+strict 'a second watcher behind the proxy' --param wait=1
+case $("$etcd" --version) in
+*'Version: 3.4.23'* | *'Version: 3.5.16'*) verdict 3 'the watch may have stalled' 'a second watcher behind the proxy' ;;
+esac
 strict 'a proxy caches a key that does not change'
 verdict 1 '^monotone: stale value from a proxy: .* through the proxy on m1:23790' "a proxy's cache never learns of a write"
 write_case 'c:app { "etcd", "grpc-proxy", "start", "--endpoints=m1:2379", "--listen-addr=0.0.0.0:23790", "--data-dir=/tmp/p" }

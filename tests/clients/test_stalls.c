@@ -100,14 +100,30 @@ Test(clients_stalls, the_final_reads_do_not_wait_for_a_cancelled_watch)
     box_expect_silence();
 }
 
-Test(clients_stalls, giving_up_on_a_watch_is_reported)
+/* The connection ends `seconds` after a put that the watch never gets, and no probe is answered. */
+static void give_up_after(uint64_t seconds)
 {
     struct check_final_reader reader = {0};
-    uint32_t count = 0;
     miss_a_put();
+    box.now += seconds * SECOND;
+    check_client_disconnected(box.check, box.now, CLIENT, 1);
     cr_assert(finish_reads(&reader));
     box.now += 61 * SECOND;
     cr_assert_not(check_final_round(box.check, box.now, &reader, true));
+}
+
+Test(clients_stalls, a_watch_that_loses_its_connection_is_exempt)
+{
+    uint32_t count = 0;
+    give_up_after(29);
     const struct check_limit *limits = check_limits(box.check, &count);
-    cr_assert(count == 1 && strstr(limits[0].text, "a watch still lagged"));
+    cr_assert(count == 1 && strstr(limits[0].text, "a watch lost its connection"));
+    cr_assert_null(box_why_unchecked());
+}
+
+Test(clients_stalls, a_watch_that_was_silent_before_that_is_not_judged)
+{
+    give_up_after(31);
+    const char *why = box_why_unchecked();
+    cr_assert(why && strstr(why, "the watch may have stalled"));
 }

@@ -8,3 +8,4 @@ target_include_directories(txn_generate PRIVATE ${PROJECT_SOURCE_DIR})
 faultline_test_script(models_cli "check" models/cli.sh $<TARGET_FILE:faultline> $<TARGET_FILE:txn_generate>)
 faultline_test_script(models_published "check" models/published.sh $<TARGET_FILE:faultline>
     ${test_data}/histories/transactions)
+faultline_test(check reference SOURCES orders.c play.c test_lease.c test_members.c test_store.c ../client_rig.c)

@@ -168,7 +168,7 @@ static void check_keys(const struct lookup *lookup)
         }
     }
     /* A revocation deletes the keys before the lease. */
-    bool must_last = !lease->is_revoked && lease->gone_ns == 0 &&
+    bool must_last = lease->revocations == 0 && lease->gone_ns == 0 &&
                      clients->now + check_lease_allowance_ns(clients->check, lease->requested_s) <
                          check_lease_earliest_end(clients, lookup->request->promise);
     struct seen_range all = check_seen_all(clients);

@@ -52,7 +52,7 @@ uint64_t check_lease_earliest_end(const struct check_clients *clients, struct ch
 bool check_leases_outlasts(struct check_clients *clients, int64_t id)
 {
     const struct seen_lease *lease = lease_of(clients, id);
-    return !lease->is_revoked &&
+    return lease->revocations == 0 &&
            check_lease_earliest_end(clients, lease->promise) > clients->final_ns + CHECK_GRACE_NS;
 }
 
@@ -154,7 +154,7 @@ static void check_not_early(struct check_clients *clients, const char *rule, con
     uint64_t gone_ns = ending.gone_ns;
     bool is_unfenced = check->options.is_lease_unfenced;
     /* Without fencing, a deposed leader renews leases that its successor has already revoked. */
-    if (lease->is_revoked || promise.ttl_ns == 0 || (is_unfenced && gone_ns < promise.from_ns)) {
+    if (lease->revocations > 0 || promise.ttl_ns == 0 || (is_unfenced && gone_ns < promise.from_ns)) {
         return;
     }
     uint64_t end_ns = check_lease_earliest_end(clients, promise);
@@ -186,11 +186,27 @@ void check_leases_sent(struct check_clients *clients, struct seen_request *reque
     if (is_grant && lease->grant_count == 2) {
         check_clients_limit(clients, CHECK_BIT(LEASE), "a lease id that was granted twice is unchecked");
     }
-    lease->is_revoked |= sent->kind == WIRE_LEASE_REVOKE;
+    lease->revocations += sent->kind == WIRE_LEASE_REVOKE;
     if (sent->kind == WIRE_LEASE_KEEPALIVE) {
         lease->refreshed_ns = clients->now;
         lease->open_renewals++;
         lease->countdown.stamp = 0;
+    }
+}
+
+/* If a key of the lease was seen deleted, that must not have been before the end of `promise`. */
+static void check_deletion(struct check_clients *clients, const struct seen_cluster *cluster,
+                           const struct seen_lease *lease, struct check_promise promise,
+                           struct seen_witness renewal)
+{
+    if (lease->gone_ns != 0 && is_tracked(clients, cluster, lease)) {
+        check_not_early(clients, ended_early, lease,
+                        (struct ending){.evidence = ENDING_KEY_DELETED,
+                                        .gone_ns = lease->gone_ns,
+                                        .reply = lease->gone,
+                                        .revision = lease->gone_revision,
+                                        .promise = promise,
+                                        .renewal = renewal});
     }
 }
 
@@ -212,15 +228,7 @@ static void acknowledged(struct check_clients *clients, const struct seen_cluste
         lease->promise = promise;
         lease->renewal = check_witness_of(request, SEEN_IN_ACK);
     }
-    if (lease->gone_ns != 0 && is_tracked(clients, cluster, lease)) {
-        check_not_early(clients, ended_early, lease,
-                        (struct ending){.evidence = ENDING_KEY_DELETED,
-                                        .gone_ns = lease->gone_ns,
-                                        .reply = lease->gone,
-                                        .revision = lease->gone_revision,
-                                        .promise = promise,
-                                        .renewal = check_witness_of(request, SEEN_IN_ACK)});
-    }
+    check_deletion(clients, cluster, lease, promise, check_witness_of(request, SEEN_IN_ACK));
 }
 
 static void ended_by(struct seen_lease *lease, int64_t revision)
@@ -321,6 +329,36 @@ static void revoked(const struct check_clients *clients, const struct seen_reque
     }
 }
 
+/* While it was in flight, it may have excused the deletion of a key. */
+static void revocation_rejected(struct check_clients *clients, const struct seen_cluster *cluster,
+                                struct seen_lease *lease)
+{
+    lease->revocations--;
+    check_deletion(clients, cluster, lease, lease->promise, lease->renewal);
+}
+
+/* The reply says that the lease does not exist. */
+static void check_denial(struct check_clients *clients, const struct seen_cluster *cluster,
+                         const struct seen_request *request, const struct wire_response *response,
+                         const struct seen_lease *lease)
+{
+    struct ending ending = {.evidence = ENDING_DENIED,
+                            .gone_ns = clients->now,
+                            .reply = check_witness_of(request, SEEN_IN_READ),
+                            .promise = request->promise,
+                            .renewal = request->renewal};
+    /* A signature of its own: accepting stale replies must not also accept early revocations. */
+    bool is_stale = response->term != 0 && response->term < cluster->term;
+    uint64_t allowance_ns = check_lease_allowance_ns(clients->check, lease->requested_s);
+    uint64_t end_ns = check_lease_earliest_end(clients, request->promise);
+    /* A concurrent renewal counts too, if it was acknowledged before the lease could have ended. */
+    if (lease->renewal.returned_ns + allowance_ns < end_ns && end_ns <= clients->now + allowance_ns) {
+        ending.promise = lease->promise;
+        ending.renewal = lease->renewal;
+    }
+    check_not_early(clients, is_stale ? "lease denied in an old term" : ended_early, lease, ending);
+}
+
 void check_leases_replied(struct check_clients *clients, struct seen_cluster *cluster,
                           const struct seen_request *request, const struct wire_response *response)
 {
@@ -330,6 +368,9 @@ void check_leases_replied(struct check_clients *clients, struct seen_cluster *cl
         check_listing(clients, cluster, request, response);
     }
     int64_t id = sent->kind == WIRE_LEASE_GRANT && response->lease != 0 ? response->lease : named_lease(sent);
+    if (id != 0 && !is_ok && sent->kind == WIRE_LEASE_REVOKE) {
+        revocation_rejected(clients, cluster, lease_of(clients, id));
+    }
     if (id == 0 || (!is_ok && response->status != BASE_LEASE_NOT_FOUND)) {
         return;
     }
@@ -360,14 +401,7 @@ void check_leases_replied(struct check_clients *clients, struct seen_cluster *cl
         start_countdown(clients, request, response, lease);
     } else if (!is_ok || sent->kind == WIRE_LEASE_KEEPALIVE ||
                (sent->kind == WIRE_LEASE_TIME_TO_LIVE && response->ttl_s < 0)) {
-        /* A signature of its own: accepting stale replies must not also accept early revocations. */
-        bool is_stale = response->term != 0 && response->term < cluster->term;
-        check_not_early(clients, is_stale ? "lease denied in an old term" : ended_early, lease,
-                        (struct ending){.evidence = ENDING_DENIED,
-                                        .gone_ns = clients->now,
-                                        .reply = check_witness_of(request, SEEN_IN_READ),
-                                        .promise = request->promise,
-                                        .renewal = request->renewal});
+        check_denial(clients, cluster, request, response, lease);
     }
 }
 
@@ -414,6 +448,27 @@ void check_leases_key_present(struct check_clients *clients, const struct seen_c
                                lease->gone_revision);
         check_clients_submit(clients, finding, 0);
     }
+}
+
+void check_leases_key_read(struct check_clients *clients, const struct seen_cluster *cluster,
+                           const struct seen_request *request, const struct kv_record *record)
+{
+    const struct seen_lease *lease = record->lease != 0 ? lease_of(clients, record->lease) : NULL;
+    if (lease && lease->revoked_stamp != 0 && lease->revoked_stamp < request->stamp &&
+        is_tracked(clients, cluster, lease)) {
+        struct check_finding *finding = check_request_finding(clients, CHECK_LEASE, request,
+                                                              "key read after its revocation", "ok, found");
+        check_finding_number(finding, "lease", CHECK_OPERAND_LEASE, lease->id);
+        add_revocation(clients, finding, lease);
+        check_finding_describe(finding,
+                               "returned key %s of lease %" PRIx64 ", whose revocation m%" PRIu32
+                               " had acknowledged at %s",
+                               check_text_key(clients, record->key), (uint64_t)lease->id,
+                               lease->revocation.member,
+                               check_seconds(clients->check, lease->revocation.returned_ns));
+        check_clients_submit(clients, finding, CHECK_BIT(HISTORY));
+    }
+    check_leases_alive(clients, cluster, request, record->lease);
 }
 
 void check_leases_alive(struct check_clients *clients, const struct seen_cluster *cluster,

@@ -27,7 +27,7 @@ struct seen_lease {
     int64_t requested_s;
     int64_t granted_s;      /* 0 until the grant is acknowledged. */
     uint32_t grant_count;   /* Above 1, the id may stand for several leases. */
-    bool is_revoked;        /* A client has sent a revocation. */
+    uint32_t revocations;   /* Sent, and not rejected. */
     uint64_t revoked_stamp; /* When the first was acknowledged; 0 before, */
     struct seen_witness revocation; /* and in which reply. */
     bool is_shared;         /* An unobserved client has named it. */

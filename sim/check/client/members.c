@@ -1,6 +1,6 @@
 /* Member lists, as clients see them. A list may be stale, so during a run it only has to be explicable by
  * the changes that were sent and not rejected. After healing, all lists must be equal and must show every
- * acknowledged change that no other change can have replaced. */
+ * change that was acknowledged or listed, unless another can have replaced it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/operands.h"
 
@@ -25,6 +25,10 @@ struct seen_change {
     const struct seen_cluster *cluster; /* That acknowledged it. */
     bool is_rejected;
     struct seen_witness reply;
+    /* The first list that no other change explains; NULL if there is none. */
+    const struct seen_cluster *shown_in;
+    struct seen_witness shown_by;
+    struct listed shown;
 };
 
 /* How a member first appeared in a cluster. */
@@ -98,15 +102,22 @@ void check_members_sent(struct check_clients *clients, const struct seen_request
     }
 }
 
+/* `url` may be NULL. */
+static bool is_change_of(const struct seen_change *change, enum wire_change_kind kind, raft_id id,
+                         const struct seen_key *url)
+{
+    bool is_unnamed = kind == WIRE_CHANGE_ADD && change->member.id == RAFT_NONE;
+    return change->kind == kind && (is_unnamed || change->member.id == id) &&
+           (!url || change->member.url == url);
+}
+
 /* A change of this kind and member that was sent, and that was or was not rejected. `url` may be NULL. */
 static const struct seen_change *find_change(const struct check_clients *clients, enum wire_change_kind kind,
                                              raft_id id, const struct seen_key *url, bool is_rejected)
 {
     for (uint32_t slot = 0; slot < clients->changes.count; slot++) {
         const struct seen_change *change = &clients->changes.at[slot];
-        bool is_unnamed = kind == WIRE_CHANGE_ADD && change->member.id == RAFT_NONE;
-        if (change->kind == kind && (is_unnamed || change->member.id == id) &&
-            (!url || change->member.url == url) && change->is_rejected == is_rejected) {
+        if (is_change_of(change, kind, id, url) && change->is_rejected == is_rejected) {
             return change;
         }
     }
@@ -160,7 +171,7 @@ static struct check_finding *list_finding(struct check_clients *clients, struct 
 
 /* `kind` is the change that would explain the list. */
 static void report_unexplained(const struct list *list, enum wire_change_kind kind,
-                               const struct listed *member, const char *verb)
+                               const struct listed *member)
 {
     static const char *const names[WIRE_CHANGE_KIND_COUNT] = {[WIRE_CHANGE_ADD] = "addition",
                                                               [WIRE_CHANGE_REMOVE] = "removal",
@@ -172,6 +183,7 @@ static void report_unexplained(const struct list *list, enum wire_change_kind ki
     const struct seen_change *rejected = find_change(clients, kind, member->id, url, true);
     const char *rule =
         check_text(clients, "%s %s took effect", rejected ? "rejected" : "unrequested", names[kind]);
+    const char *verb = kind == WIRE_CHANGE_REMOVE ? "does not list" : "lists";
     const char *claim = check_text(clients, "%s %s", verb, member_text(clients, member));
     struct check_finding *finding = list_finding(clients, list->reply, rule, member, claim);
     if (rejected) {
@@ -183,14 +195,37 @@ static void report_unexplained(const struct list *list, enum wire_change_kind ki
     check_clients_submit(clients, finding, 0);
 }
 
+/* The list shows a change of this kind. If only one request explains it, that one has taken effect. */
+static void require_change(const struct list *list, enum wire_change_kind kind, const struct listed *member,
+                           const struct seen_key *url)
+{
+    struct seen_change *only = NULL;
+    for (uint32_t slot = 0; slot < list->clients->changes.count; slot++) {
+        struct seen_change *change = &list->clients->changes.at[slot];
+        if (is_change_of(change, kind, member->id, url) && !change->is_rejected) {
+            if (only) {
+                return;
+            }
+            only = change;
+        }
+    }
+    if (!only) {
+        report_unexplained(list, kind, member);
+    } else if (!only->shown_in) {
+        only->shown_in = list->cluster;
+        only->shown_by = list->reply;
+        only->shown = *member;
+    }
+}
+
 static void add_listing(const struct list *list, const struct listed *member, bool is_first_list)
 {
     struct check_clients *clients = list->clients;
     bool is_moved = may_have(clients, WIRE_CHANGE_UPDATE, member->id);
     const struct seen_change *addition =
         find_change(clients, WIRE_CHANGE_ADD, member->id, is_moved ? NULL : member->url, false);
-    if (!addition && !is_first_list) {
-        report_unexplained(list, WIRE_CHANGE_ADD, member, "lists");
+    if (!is_first_list) {
+        require_change(list, WIRE_CHANGE_ADD, member, is_moved ? NULL : member->url);
     }
     *CHECK_PUSH(clients->listings) =
         (struct seen_listing){.cluster = list->cluster,
@@ -205,12 +240,11 @@ static void check_attributes(const struct list *list, const struct listed *membe
                              const struct listed *original)
 {
     enum wire_change_kind role_change = member->is_learner ? WIRE_CHANGE_DEMOTE : WIRE_CHANGE_PROMOTE;
-    if (member->is_learner != original->is_learner && !may_have(list->clients, role_change, member->id)) {
-        report_unexplained(list, role_change, member, "lists");
+    if (member->is_learner != original->is_learner) {
+        require_change(list, role_change, member, NULL);
     }
-    if (member->url != original->url &&
-        !find_change(list->clients, WIRE_CHANGE_UPDATE, member->id, member->url, false)) {
-        report_unexplained(list, WIRE_CHANGE_UPDATE, member, "lists");
+    if (member->url != original->url) {
+        require_change(list, WIRE_CHANGE_UPDATE, member, member->url);
     }
 }
 
@@ -257,20 +291,20 @@ static void check_explicable(const struct list *list)
         const struct seen_listing *listing = &clients->listings.at[slot];
         raft_id id = listing->member.id;
         if (listing->cluster == list->cluster && listing->is_initial &&
-            !find_listed(list->members, list->count, id) && !may_have(clients, WIRE_CHANGE_REMOVE, id)) {
-            report_unexplained(list, WIRE_CHANGE_REMOVE, &listing->member, "does not list");
+            !find_listed(list->members, list->count, id)) {
+            require_change(list, WIRE_CHANGE_REMOVE, &listing->member, NULL);
         }
     }
 }
 
 /* Whether a change that was not over before `change` was sent may have undone it. */
 static bool may_be_replaced(const struct check_clients *clients, const struct seen_change *change,
-                            enum wire_change_kind kind)
+                            enum wire_change_kind kind, const struct seen_key *url)
 {
     for (uint32_t slot = 0; slot < clients->changes.count; slot++) {
         const struct seen_change *other = &clients->changes.at[slot];
-        if (other != change && other->kind == kind && other->member.id == change->member.id &&
-            !other->is_rejected && (other->acknowledged == 0 || other->acknowledged > change->sent)) {
+        if (other != change && is_change_of(other, kind, change->member.id, url) && !other->is_rejected &&
+            (other->acknowledged == 0 || other->acknowledged > change->sent)) {
             return true;
         }
     }
@@ -294,12 +328,14 @@ static const char *lost_change(const struct list *list, const struct seen_change
     if (change->kind == WIRE_CHANGE_REMOVE) {
         is_lost = true;
     } else if (change->kind == WIRE_CHANGE_UPDATE) {
-        is_lost = member->url != change->member.url && !may_be_replaced(clients, change, WIRE_CHANGE_UPDATE);
+        is_lost = member->url != change->member.url &&
+                  !may_be_replaced(clients, change, WIRE_CHANGE_UPDATE, member->url);
         done = "moved to another URL";
     } else if (change->kind != WIRE_CHANGE_ADD) {
         bool is_promotion = change->kind == WIRE_CHANGE_PROMOTE;
-        is_lost = member->is_learner == is_promotion &&
-                  !may_be_replaced(clients, change, is_promotion ? WIRE_CHANGE_DEMOTE : WIRE_CHANGE_PROMOTE);
+        is_lost =
+            member->is_learner == is_promotion &&
+            !may_be_replaced(clients, change, is_promotion ? WIRE_CHANGE_DEMOTE : WIRE_CHANGE_PROMOTE, NULL);
         done = is_promotion ? "promoted" : "demoted";
     }
     return is_lost ? check_text(clients, "lists %s, which was %s", member_text(clients, member), done) : NULL;
@@ -329,6 +365,26 @@ static struct check_finding *difference_finding(struct check_clients *clients, c
                                member_text(clients, member)));
     check_finding_describe(finding, "after healing, m%" PRIu32 " %s, but m%" PRIu32 " does not", with.member,
                            claim, without.member);
+    return finding;
+}
+
+/* For a change that only an earlier list has confirmed. NULL unless the final list lacks it. */
+static struct check_finding *undone_change(const struct list *list, struct seen_change change)
+{
+    struct check_clients *clients = list->clients;
+    change.member.id = change.shown.id;
+    const char *fault = lost_change(list, &change);
+    if (!fault) {
+        return NULL;
+    }
+    struct check_finding *finding =
+        list_finding(clients, list->reply, "listed change lost", &change.shown, fault);
+    check_add_reply(clients, finding, change.shown_by,
+                    check_text(clients, "a list shows the change of member %" PRIx64, change.shown.id));
+    check_finding_describe(finding,
+                           "after healing, m%" PRIu32 " %s; m%" PRIu32 " had listed the change at %s",
+                           list->server, fault, change.shown_by.member,
+                           check_seconds(clients->check, change.shown_by.returned_ns));
     return finding;
 }
 
@@ -366,7 +422,14 @@ static struct check_finding *final_fault(const struct list *list, const struct s
             return difference_finding(clients, lacking, lists->of[other].reply, list->reply);
         }
     }
-    return NULL;
+    struct check_finding *finding = NULL;
+    for (uint32_t slot = 0; slot < clients->changes.count && !clients->has_unobserved_membership && !finding;
+         slot++) {
+        if (clients->changes.at[slot].shown_in == list->cluster) {
+            finding = undone_change(list, clients->changes.at[slot]);
+        }
+    }
+    return finding;
 }
 
 static void check_final(const struct list *list)
@@ -446,6 +509,12 @@ void check_members_replied(struct check_clients *clients, const struct seen_clus
         if (response->status != BASE_OK) {
             /* An etcd follower retries a promotion at the leader, and may thus be refused by its own success. */
             change->is_rejected = response->status != BASE_MEMBER_NOT_LEARNER;
+            if (change->is_rejected && change->shown_in && cluster) {
+                const struct list list = {.clients = clients,
+                                          .server = change->shown_by.member,
+                                          .reply = change->shown_by};
+                report_unexplained(&list, change->kind, &change->shown);
+            }
             continue;
         }
         change->acknowledged = clients->stamp;

@@ -247,6 +247,8 @@ void check_registers_reply(struct check_clients *clients, struct seen_cluster *c
         check_ledger_settle(clients->check, CHECK_ACCOUNT_TRAFFIC, reply.exemption, 1);
     } else if (first < clients->accesses.count) {
         clients->accesses.at[first].is_unsettled = true;
+    } else { /* An empty range, in which no client has named a key. */
+        check_clients_settle(clients);
     }
 }
 

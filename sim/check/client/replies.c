@@ -297,7 +297,7 @@ static void learn_records(struct reply *reply, const struct kv_op *op, const str
         }
         learn_found(reply, op, key, version);
         if (op->revision <= 0 && !(op->flags & KV_SERIALIZABLE)) {
-            check_leases_alive(clients, reply->cluster, reply->request, record->lease);
+            check_leases_key_read(clients, reply->cluster, reply->request, record);
         }
         last = record;
     }

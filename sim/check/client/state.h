@@ -498,6 +498,10 @@ bool check_version_may_be_rewritten(const struct check_clients *clients, const s
                                     struct seen_key *key, int64_t revision);
 /* For two versions whose revisions overlap. */
 bool check_versions_agree(const struct seen_version *a, const struct seen_version *b);
+/* Reports that `found` cannot be true together with `known`. */
+void check_version_conflict(struct check_clients *clients, const struct seen_cluster *cluster,
+                            const struct seen_key *key, const struct seen_version *found,
+                            const struct seen_version *known, const char *detail);
 /* Adds a fact, and reports any fact that contradicts it. */
 void check_version_learn(struct check_clients *clients, struct seen_cluster *cluster, struct seen_key *key,
                          struct seen_version version);
@@ -505,6 +509,9 @@ void check_version_learn(struct check_clients *clients, struct seen_cluster *clu
 bool check_version_explain(struct check_clients *clients, struct seen_cluster *cluster, struct seen_key *key,
                            int64_t revision);
 void check_versions_trim(struct check_clients *clients, struct seen_cluster *cluster, int64_t base);
+
+/* gaps.c */
+void check_gaps_audit(struct check_clients *clients);
 
 /* replies.c */
 /* The number of keys that the operation changed; -1 if the result does not have the request's shape. */
@@ -525,6 +532,9 @@ void check_leases_key_gone(struct check_clients *clients, struct seen_cluster *c
                            struct seen_key *key, int64_t revision, struct seen_witness reply);
 void check_leases_key_present(struct check_clients *clients, const struct seen_cluster *cluster,
                               const struct seen_key *key, const struct seen_version *version);
+/* A linearizable read has returned the record. */
+void check_leases_key_read(struct check_clients *clients, const struct seen_cluster *cluster,
+                           const struct seen_request *request, const struct kv_record *record);
 /* The reply to `request` shows that the lease still exists. */
 void check_leases_alive(struct check_clients *clients, const struct seen_cluster *cluster,
                         const struct seen_request *request, int64_t id);
@@ -537,6 +547,9 @@ void check_watches_replied(struct check_clients *clients, struct seen_cluster *c
 /* A change became known only now, so no watch has delivered it. */
 void check_watches_changed(struct check_clients *clients, const struct seen_cluster *cluster,
                            const struct seen_key *key, const struct seen_version *version);
+/* The same for a change that is only known to lie in [earliest, latest]. */
+void check_watches_unseen(struct check_clients *clients, const struct seen_cluster *cluster,
+                          const struct seen_key *key, bool is_delete, int64_t earliest, int64_t latest);
 /* Whether a watch lags. With `may_send`, tests the connection of each that does. */
 bool check_watches_probe(struct check_clients *clients, const struct check_final_reader *reader,
                          bool may_send);

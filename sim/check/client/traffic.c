@@ -367,6 +367,7 @@ void check_clients_last_pass(struct check *check)
 {
     if (check->clients && !check->is_violated) {
         check_rechecks_hasten(check->clients);
+        check_gaps_audit(check->clients);
         check_registers_last_pass(check->clients);
     }
 }

@@ -127,8 +127,8 @@ bool check_version_may_be_rewritten(const struct check_clients *clients, const s
     return may;
 }
 
-/* `found` cannot be true together with `known`. Their sources say which properties that violates. */
-static void report_conflict(struct check_clients *clients, const struct seen_cluster *cluster,
+/* The sources of the two versions say which properties are violated. */
+void check_version_conflict(struct check_clients *clients, const struct seen_cluster *cluster,
                             const struct seen_key *key, const struct seen_version *found,
                             const struct seen_version *known, const char *detail)
 {
@@ -149,7 +149,8 @@ static void report_conflict(struct check_clients *clients, const struct seen_clu
         symptom = "acknowledged write lost";
     }
     uint64_t others = (has_watch ? CHECK_BIT(WATCH) : 0) | (checker != CHECK_WATCH ? CHECK_BIT(HISTORY) : 0) |
-                      (has_two_members ? CHECK_BIT(STORE) : 0) | (is_lost ? CHECK_BIT(DURABILITY) : 0);
+                      (has_two_members || found->witness.source == SEEN_IN_READ ? CHECK_BIT(STORE) : 0) |
+                      (is_lost ? CHECK_BIT(DURABILITY) : 0);
     struct check_finding *finding = check_version_finding(clients, checker, cluster, key, found, symptom);
     check_finding_describe(finding, ", but %s in %s%s", check_text_version(clients, known),
                            check_text_witness(clients, known->witness), detail);
@@ -208,7 +209,7 @@ static void check_succession(struct check_clients *clients, const struct seen_cl
 {
     if (version->is_absent) {
         if (before->is_absent) {
-            report_conflict(clients, cluster, key, version, before, ", and no put came between");
+            check_version_conflict(clients, cluster, key, version, before, ", and no put came between");
         }
         return;
     }
@@ -220,9 +221,9 @@ static void check_succession(struct check_clients *clients, const struct seen_cl
         version->number = before->number + 1;
         version->created = created;
     } else if (version->number != before->number + 1 || version->created != created) {
-        report_conflict(clients, cluster, key, version, before,
-                        check_text(clients, "; expected created %" PRId64 ", version %" PRId64, created,
-                                   before->number + 1));
+        check_version_conflict(clients, cluster, key, version, before,
+                               check_text(clients, "; expected created %" PRId64 ", version %" PRId64,
+                                          created, before->number + 1));
     }
 }
 
@@ -241,8 +242,8 @@ static bool explain_change(struct check_clients *clients, struct seen_cluster *c
                          check_revision_gap(cluster, version->revision) == version->revision;
     if (!version->is_explained && !find_author(clients, cluster, key, version, may_be_expiry)) {
         if (!may_be_expiry) {
-            report_conflict(clients, cluster, key, version, &before.version,
-                            ", and no request can have made that change");
+            check_version_conflict(clients, cluster, key, version, &before.version,
+                                   ", and no request can have made that change");
         } else if (is_lease_known) {
             version->is_explained = true;
             check_leases_key_gone(clients, cluster, before.version.lease, key, version->revision,
@@ -261,8 +262,8 @@ static bool explain_absence(struct check_clients *clients, struct seen_cluster *
         return true;
     }
     if (!state.may_be_deleted && !state.may_be_expired) {
-        report_conflict(clients, cluster, key, version, &state.version,
-                        ", and no delete or lease expiry came between");
+        check_version_conflict(clients, cluster, key, version, &state.version,
+                               ", and no delete or lease expiry came between");
         return true;
     }
     if (state.may_be_deleted || state.may_be_put || !state.version.has_lease) {
@@ -341,7 +342,8 @@ static bool is_well_formed(struct check_clients *clients, const struct seen_clus
             check_version_finding(clients, checker, cluster, key, version, "impossible revision");
         check_finding_describe(finding, "; expected a modification between revision 2 and revision %" PRId64,
                                version->until);
-        check_clients_submit(clients, finding, 0);
+        check_clients_submit(clients, finding,
+                             version->witness.source == SEEN_IN_READ ? CHECK_BIT(STORE) : 0);
         return false;
     }
     return true;
@@ -365,8 +367,8 @@ void check_version_learn(struct check_clients *clients, struct seen_cluster *clu
             check_clients_arm(clients, CHECK_STORE);
         }
         if (!check_versions_agree(known, &version)) {
-            report_conflict(clients, cluster, key, &version, known,
-                            check_text_difference(clients, &version.value, &known->value));
+            check_version_conflict(clients, cluster, key, &version, known,
+                                   check_text_difference(clients, &version.value, &known->value));
             return;
         }
         is_new_change &= !known->is_change;

@@ -92,8 +92,9 @@ static const char *change_text(struct check_clients *clients, struct change chan
     }
     const char *key = check_text_key(clients, change.key);
     if (change.earliest != 0) {
-        return check_text(clients, "the delete of %s between revisions %" PRId64 " and %" PRId64, key,
-                          change.earliest, change.revision);
+        return check_text(clients, "the %s of %s between revisions %" PRId64 " and %" PRId64,
+                          change.kind == CHANGE_DELETE ? "delete" : "put", key, change.earliest,
+                          change.revision);
     }
     return check_text(clients, "the %s of %s at revision %" PRId64,
                       change.kind == CHANGE_DELETE ? "delete" : "put", key, change.revision);
@@ -243,6 +244,21 @@ void check_watches_changed(struct check_clients *clients, const struct seen_clus
             check_table_find(&clients->transient_events,
                              transient_key(watch, key, revision, version->is_absent)) == CHECK_TABLE_NONE) {
             report_missing(clients, watch, change_of(key->name, version->is_absent, revision));
+        }
+    }
+}
+
+void check_watches_unseen(struct check_clients *clients, const struct seen_cluster *cluster,
+                          const struct seen_key *key, bool is_delete, int64_t earliest, int64_t latest)
+{
+    struct change change = change_of(key->name, is_delete, latest);
+    change.earliest = earliest < latest ? earliest : 0;
+    for (uint32_t slot = 0; slot < clients->watches.count; slot++) {
+        const struct seen_watch *watch = &clients->watches.at[slot];
+        /* The events of a filtered watch do not all enter the history. */
+        if (watch->cluster == cluster && watch->first <= earliest && latest <= watch->covered &&
+            matches(watch, key->name, false) && matches(watch, key->name, true)) {
+            report_missing(clients, watch, change);
         }
     }
 }

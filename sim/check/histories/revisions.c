@@ -40,23 +40,77 @@ static int compare_places(const void *a, const void *b)
     return left->call < right->call ? -1 : left->call > right->call;
 }
 
-/* Could an open write have put this value? Each can be used once: `*used` says at
- * which revision, 0 not yet. */
-static bool find_open(const struct check_revisions *revisions, const struct check_revised *read,
-                      int64_t revision, int64_t *used)
+/* What is known while open writes are given the revisions that no reply claims. */
+struct vacancies {
+    const struct check_revisions *revisions;
+    const struct place *places;
+    uint32_t count;
+    uint32_t *seen;            /* By place: the first return of a call there or later. */
+    int64_t *used;             /* By call: the revision of an open write; 0 if it has none yet. */
+    struct check_table owners; /* From a revision to the acknowledged write that made it. */
+};
+
+/* When a reply first showed this revision or a later one. */
+static uint32_t first_seen(const struct vacancies *vacancies, int64_t revision)
 {
-    for (uint32_t i = 0; i < revisions->count; i++) {
-        const struct check_revised *call = &revisions->calls[i];
+    uint32_t low = 0;
+    for (uint32_t high = vacancies->count; low < high;) {
+        uint32_t middle = low + (high - low) / 2;
+        if (vacancies->places[middle].revision < revision) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return vacancies->seen[low];
+}
+
+static bool is_vacant(const struct vacancies *vacancies, int64_t revision)
+{
+    return check_table_find(&vacancies->owners, (uint64_t)revision) == CHECK_TABLE_NONE;
+}
+
+/* Finds an unused open write that can have left the value of `read` at a revision in (after, through]. */
+static bool find_open(struct vacancies *vacancies, const struct check_revised *read, int64_t after,
+                      int64_t through)
+{
+    for (uint32_t i = 0; i < vacancies->revisions->count; i++) {
+        const struct check_revised *call = &vacancies->revisions->calls[i];
         if (call->returned != CHECK_NEVER || !call->is_write || call->key != read->key ||
-            call->invoked > read->returned || (used[i] != 0 && used[i] != revision)) {
+            vacancies->used[i] != 0 || read->value != (call->is_delete ? CHECK_VALUE_NONE : call->value)) {
             continue;
         }
-        if (call->is_delete ? read->value == CHECK_VALUE_NONE : call->value == read->value) {
-            used[i] = revision;
+        int64_t revision = through;
+        while (revision > after && !is_vacant(vacancies, revision)) {
+            revision--;
+        }
+        if (revision > after && call->invoked < first_seen(vacancies, revision)) {
+            vacancies->used[i] = revision;
             return true;
         }
     }
     return false;
+}
+
+static struct vacancies vacancies_of(const struct check_revisions *revisions, const struct place *places,
+                                     uint32_t count)
+{
+    struct vacancies vacancies = {.revisions = revisions, .places = places, .count = count};
+    vacancies.used = check_resize(NULL, revisions->count + 1, sizeof *vacancies.used);
+    for (uint32_t i = 0; i < revisions->count; i++) {
+        vacancies.used[i] = 0;
+    }
+    vacancies.seen = check_resize(NULL, count + 1, sizeof *vacancies.seen);
+    vacancies.seen[count] = CHECK_NEVER;
+    for (uint32_t slot = count; slot-- > 0;) {
+        const struct check_revised *call = &revisions->calls[places[slot].call];
+        vacancies.seen[slot] =
+            call->returned < vacancies.seen[slot + 1] ? call->returned : vacancies.seen[slot + 1];
+        if (call->is_write && is_vacant(&vacancies, call->revision)) {
+            check_table_add(&vacancies.owners, (uint64_t)call->revision, places[slot].call);
+        }
+    }
+    return vacancies;
 }
 
 /* Walk calls by revision: times must agree with that order. A call is too old when
@@ -97,6 +151,8 @@ struct version {
     int64_t revision;
     uint32_t value;
     uint32_t call;
+    int64_t until; /* The last revision at which it was read. */
+    int64_t after; /* It was written in (after, revision]. */
 };
 
 static struct check_revised_result judge_content(const struct check_revisions *revisions,
@@ -111,10 +167,7 @@ static struct check_revised_result judge_content(const struct check_revisions *r
     for (uint32_t key = 0; key < keys; key++) {
         versions[key] = (struct version){.value = CHECK_VALUE_NONE, .call = CHECK_NEVER};
     }
-    int64_t *used = check_resize(NULL, revisions->count + 1, sizeof *used);
-    for (uint32_t i = 0; i < revisions->count; i++) {
-        used[i] = 0;
-    }
+    struct vacancies vacancies = vacancies_of(revisions, places, count);
     for (uint32_t slot = 0; slot < count; slot++) {
         uint32_t index = places[slot].call;
         const struct check_revised *call = &revisions->calls[index];
@@ -126,17 +179,25 @@ static struct check_revised_result judge_content(const struct check_revisions *r
                 result = (struct check_revised_result){CHECK_REVISED_TWICE, index, places[slot - 1].call};
                 break;
             }
-            *version =
-                (struct version){call->revision, call->is_delete ? CHECK_VALUE_NONE : call->value, index};
+            *version = (struct version){call->revision, call->is_delete ? CHECK_VALUE_NONE : call->value,
+                                        index, call->revision, call->revision - 1};
             continue;
         }
-        if (call->value == version->value && (call->modified == 0 || call->modified == version->revision)) {
+        if (call->value == version->value && (call->modified == 0 || (call->modified > version->after &&
+                                                                      call->modified <= version->revision))) {
+            version->until = call->revision;
+            if (call->modified > 0) {
+                version->revision = call->modified;
+                version->after = call->modified - 1;
+            }
             continue;
         }
         /* An open write may stand between: after the version, at the revision told. */
         int64_t modified = call->modified > 0 ? call->modified : call->revision;
-        if (modified > version->revision && find_open(revisions, call, modified, used)) {
-            *version = (struct version){modified, call->value, version->call};
+        int64_t after = call->modified > 0 ? call->modified - 1 : version->until;
+        if (modified > version->until && modified <= call->revision &&
+            find_open(&vacancies, call, after, modified)) {
+            *version = (struct version){modified, call->value, version->call, call->revision, after};
             continue;
         }
         result = (struct check_revised_result){CHECK_REVISED_CONTENT, index,
@@ -144,7 +205,9 @@ static struct check_revised_result judge_content(const struct check_revisions *r
         break;
     }
     free(versions);
-    free(used);
+    free(vacancies.used);
+    free(vacancies.seen);
+    check_table_release(&vacancies.owners);
     return result;
 }
 

@@ -42,6 +42,19 @@ struct schedule schedule_draw(uint32_t count)
     return schedule;
 }
 
+void schedule_append(struct schedule *schedule)
+{
+    assert(schedule->count < SPANS_MAX);
+    uint32_t invoked = schedule->end + schedule->count;
+    schedule->at[schedule->count++] = (struct span){invoked, invoked + SPANS_MAX, CHECK_TXN_OK, true};
+    schedule->end += 2 * SPANS_MAX;
+}
+
+uint32_t schedule_effect_time(uint32_t slot)
+{
+    return (REACH_MAX + slot) * 2 * SPANS_MAX + SPANS_MAX;
+}
+
 uint32_t schedule_slot_at(const struct schedule *schedule, uint32_t time)
 {
     uint32_t slot = time % SPANS_MAX;
@@ -110,7 +123,8 @@ static struct comparison run_seed(uint32_t seed, struct comparison (*run)(bool i
     return run(seed % 4 != 0);
 }
 
-void compare_seeds(uint32_t count, struct comparison (*run)(bool is_damaged))
+void compare_seeds_incomplete(uint32_t count, struct comparison (*run)(bool is_damaged),
+                              uint32_t missed_per_mille)
 {
     const char *deep = getenv("FAULTLINE_DEEP");
     uint32_t invalid = 0;
@@ -126,14 +140,21 @@ void compare_seeds(uint32_t count, struct comparison (*run)(bool is_damaged))
         }
         invalid += !result.is_valid;
         uint32_t *errors = result.is_valid ? &false_alarms : &missed;
-        if (result.is_valid != result.is_accepted && ++*errors <= 3) {
+        if (result.is_valid != result.is_accepted && ++*errors <= 3 &&
+            (result.is_valid || missed_per_mille == 0)) {
             is_describing = true;
             describe("seed %u: %s\n", seed, result.is_valid ? "false alarm" : "missed violation");
             (void)run_seed(seed, run);
             is_describing = false;
         }
     }
-    cr_assert(missed + false_alarms == 0, "%u false alarms; missed %u of %u violations", false_alarms, missed,
-              invalid);
+    cr_log_info("missed %u of %u violations", missed, invalid);
+    cr_assert(false_alarms == 0 && missed * 1000 <= invalid * missed_per_mille,
+              "%u false alarms; missed %u of %u violations", false_alarms, missed, invalid);
     cr_assert_gt(invalid, count / 20, "only %u of %u histories are invalid", invalid, count);
+}
+
+void compare_seeds(uint32_t count, struct comparison (*run)(bool is_damaged))
+{
+    compare_seeds_incomplete(count, run, 0);
 }

@@ -42,6 +42,10 @@ struct comparison {
 
 uint32_t below(uint32_t bound);
 struct schedule schedule_draw(uint32_t count);
+/* Adds an acknowledged operation after all others. */
+void schedule_append(struct schedule *schedule);
+/* When a drawn operation takes effect in the correct history. */
+uint32_t schedule_effect_time(uint32_t slot);
 /* The operation that begins or ends at `time`; the count if there is none. */
 uint32_t schedule_slot_at(const struct schedule *schedule, uint32_t time);
 bool schedule_has_order(const struct schedule *schedule, const struct sequential_model *model);
@@ -49,5 +53,9 @@ bool schedule_has_order(const struct schedule *schedule, const struct sequential
 void describe(const char *format, ...) __attribute__((format(printf, 1, 2)));
 /* Requires equal verdicts for each seed, and that both verdicts occur. FAULTLINE_DEEP=1 runs 50 times as many. */
 void compare_seeds(uint32_t count, struct comparison (*run)(bool is_damaged));
+/* For a checker that tests necessary conditions in place of a search. It must raise no false alarm either, but may
+ * miss this many of a thousand violations. The manual's page of limits says which. */
+void compare_seeds_incomplete(uint32_t count, struct comparison (*run)(bool is_damaged),
+                              uint32_t missed_per_mille);
 
 #endif
