@@ -1,147 +1,308 @@
 -- Conditions of etcd's catalogue on made-up runs: each holds for its cause, and not when one fact differs.
 local causes = require "causes"
 
-local function run_of(signature, sentence, events)
-  local run = { signature = signature, sentence = sentence, time = 10 }
-  function run.select(_, kind, pattern, machine)
+---@param name string
+---@param body fun()
+local function case(name, body) scenario(name) { seeds = 1, cluster = { members = 1 }, run = body } end
+
+---@param finding table
+---@param events table[]
+---@param time? number
+---@return table run
+local function run_of(finding, events, time)
+  local run = { finding = finding, machine = finding.member, time = time or 10 }
+  function run.select(_, kind, filter, machine)
     local found = {}
     for _, event in ipairs(events) do
-      if event.kind == kind and event.text:find(pattern or "") and (not machine or event.machine == machine) then
-        found[#found + 1] = event
+      local passes = type(filter) ~= "string" or (event.text or ""):find(filter)
+      for field, value in pairs(type(filter) == "table" and filter or {}) do
+        passes = passes and event[field] == value
       end
+      if event.kind == kind and passes and (not machine or event.machine == machine) then found[#found + 1] = event end
     end
     return found
   end
   return run
 end
 
-local function event(time, machine, kind, text, fields)
+---@param time number
+---@param machine string
+---@param kind string
+---@param fields? table
+---@return table
+local function event(time, machine, kind, fields)
   fields = fields or {}
-  fields.time, fields.machine, fields.kind, fields.text = time, machine, kind, text
+  fields.time, fields.machine, fields.kind = time, machine, kind
   return fields
 end
 
-local function permissions()
-  local function lacking(access, ...)
-    local sentence = "client 2's transaction on m1 (sent at 9.000 s) succeeded, but user \"u\" may not %s key \"a\""
-    return run_of("", sentence:format(access), { event(9, "c2", "invoke", "txn", { operations = { ... } }) })
-  end
-  local function op(kind, branch, prev_kv) return { kind = kind, key = "a", branch = branch, prev_kv = prev_kv } end
+---@param time number
+---@param member string?
+---@param text string
+---@return table
+local function log(time, member, text) return event(time, member, "log", { text = text }) end
+
+---@param time number
+---@param member string?
+---@param term integer
+---@return table
+local function leads(time, member, term) return event(time, member, "role", { role_name = "leader", term = term }) end
+
+---@param time number
+---@param member string?
+---@param role string
+---@return table
+local function revokes(time, member, role)
+  return event(time, member, "revocation", { lease_id = "ab", role_name = role })
+end
+
+---@param time number
+---@param member string?
+---@param request string
+---@return table
+local function confirms(time, member, request)
+  local reply = { time = time, member = member, lease_id = "ab" }
+  return event(time, "c1", "invoke", { request_name = request, reply = reply })
+end
+
+---@param time number
+---@param member string?
+---@param status string
+---@param ... table operations
+---@return table
+local function call(time, member, status, ...)
+  local reply = { time = time + 0.01, member = member, status_name = status, unknown = 0, revision = 2 }
+  return event(time, "c2", "invoke", { request_name = "Kv", operations = { ... }, reply = reply })
+end
+
+---@param kind string
+---@param branch string
+---@param fields table?
+---@return table
+local function op(kind, branch, fields)
+  local result = { kind = kind, branch = branch, key = "a", range_end = "", revision = 0 }
+  for name, value in pairs(fields or {}) do result[name] = value end
+  return result
+end
+
+---@param access string
+---@param ... table operations
+---@return table
+local function lacking(access, ...)
+  return run_of({ request = "txn", client = "c2", sent_at = 9, access = access, key = "a" },
+                { call(9, "m1", "ok", ...) })
+end
+
+case("only nested operations skip the permission check", function()
   expect(causes.nested_transaction(lacking("write", op("put", "1s1f"))))
   expect(causes.nested_transaction(lacking("read", op("compare", "1s"))))
   expect(not causes.nested_transaction(lacking("read", op("compare", ""))))
   expect(not causes.nested_transaction(lacking("write", op("put", "1s1f"), op("delete", "1f"))))
   expect(not causes.nested_transaction(lacking("write", op("get", "1s1f"))))
-  expect(causes.previous_value_in_transaction(lacking("read", op("put", "1s", true))))
-  expect(not causes.previous_value_in_transaction(lacking("read", op("delete", "1s", true))))
-  expect(not causes.previous_value_in_transaction(lacking("write", op("put", "1s", true))))
+end)
 
-  local function granted(...)
-    local events = {}
-    for i, text in ipairs { ... } do events[i] = event(i, "c1", "invoke", "grant " .. text .. ' to role "r"') end
-    return run_of("", 'may not write key "b"', events)
+case("a nested range may start at a key that the user may compare", function()
+  local run = lacking("read", op("compare", ""), op("get", "1s1s", { range_end = "z" }))
+  expect(not causes.nested_transaction(run))
+  run.finding.whole_range = true
+  expect(causes.nested_transaction(run))
+end)
+
+case("only a put leaks its previous value", function()
+  expect(causes.previous_value_in_transaction(lacking("read", op("put", "1s", { prev_kv = true }))))
+  expect(not causes.previous_value_in_transaction(lacking("read", op("delete", "1s", { prev_kv = true }))))
+  expect(not causes.previous_value_in_transaction(lacking("write", op("put", "1s", { prev_kv = true }))))
+end)
+
+case("a permission stays only beside another one", function()
+  local function grant(range_end, write)
+    return event(1, "c1", "invoke", { permission = { role = "r", key = "a", range_end = range_end, write = write } })
   end
-  local single, wide = 'read access on "a"', 'read and write access on "a" (a range)'
-  expect(causes.permission_not_reduced(granted(single, wide, single .. " (a range)")))
-  expect(not causes.permission_not_reduced(granted(wide, single .. " (a range)")))
-  expect(not causes.permission_not_reduced(granted(single, wide)))
+  local function stays(key, ...)
+    return causes.permission_not_reduced(run_of({ access = "write", key = key }, { ... }))
+  end
+  expect(stays("b", grant(""), grant("c", true), grant("c")))
+  expect(not stays("c", grant(""), grant("c", true), grant("c")))
+  expect(not stays("b", grant("c", true), grant("c")))
+  expect(not stays("b", grant(""), grant("c", true)))
+end)
+
+---@param rule string
+---@return table
+local function denial(rule)
+  return { rule = rule, lease = "ab", ttl = 60, member = "m2", evidence = "denied", sent_at = 9.9 }
 end
 
-local function leases()
-  local sentence = "lease ab was gone by 10.000 s (m2 told client 1 that it does not exist)"
+case("a new leader denies only a lease that it has not committed", function()
   local function elected(commit, extra)
-    return run_of("lease: lease ended early", sentence, {
-      event(1, "m1", "commit", "commits up to entry 9"), event(1, "m2", "commit", "commits up to entry " .. commit),
-      event(2, "c1", "return", "← ok, lease ab", { member = "m1" }), event(9, "m2", "role", "leads", { term = 3 }),
-      extra,
+    return run_of(denial "lease ended early", {
+      event(1, "m1", "commit", { index = 9 }), event(1, "m2", "commit", { index = commit }), confirms(2, "m1", "Grant"),
+      leads(9, "m2", 3), extra,
     })
   end
-  local revocation = event(9.5, "m3", "revocation", "proposes to revoke lease ab as leader in term 4")
   expect(causes.lookup_before_commit(elected(8)))
   expect(not causes.lookup_before_commit(elected(9)))
-  expect(not causes.lookup_before_commit(elected(8, revocation)))
+  expect(not causes.lookup_before_commit(elected(8, revokes(9.5, "m3", "leader"))))
+end)
 
-  local function lookup(seconds) return run_of("", ("returned %d s, but its TTL is 7 s"):format(seconds), {}) end
+case("a lookup without a countdown has one value", function()
+  local function lookup(seconds)
+    return run_of({ member = "m1", sent_at = 9.9, remaining = seconds }, { leads(9, "m1", 2) })
+  end
   expect(causes.lookup_without_countdown(lookup(9223372036)))
   expect(not causes.lookup_without_countdown(lookup(9)))
+end)
 
-  local function deposed(signature, successor_term, extra)
-    return run_of(signature, sentence, {
-      event(1, "m2", "role", "leads", { term = 3 }), event(2, "m3", "role", "leads", { term = successor_term }), extra,
+case("a leader denies only a lease that it has missed, just after it was deposed", function()
+  local OLD_TERM = "lease denied in an old term"
+  local function denies(rule, successor, granted, extra)
+    local events = { leads(1, "m2", 3), successor, confirms(granted, "m3", "Grant"), extra }
+    return causes.denied_lease(run_of(denial(rule), events))
+  end
+  expect(denies(OLD_TERM, leads(9, "m3", 4), 9.5))
+  expect(not denies(OLD_TERM, leads(9, "m3", 4), 5))
+  expect(not denies(OLD_TERM, leads(2, "m3", 4), 9.5))
+  expect(not denies(OLD_TERM, leads(9, "m3", 2), 9.5))
+  expect(not denies(OLD_TERM, leads(9, "m3", 4), 9.5, revokes(9.6, "m3", "leader")))
+  expect(not denies("lease ended early", leads(9, "m3", 4), 9.5))
+end)
+
+case("a leader that never steps down is not merely deposed", function()
+  local function renewed_at(time, revoked, ...)
+    local run = run_of({ lease = "ab", ttl = 15, renewal_member = "m1", renewal_sent_at = time }, {
+      leads(1, "m1", 2), confirms(1.5, "m1", "Grant"), leads(3, "m2", 3), revokes(revoked, "m2", "leader"), ...,
+    }, 20)
+    expect(not causes.no_leadership_check(run) == not causes.renewal_by_deposed_leader(run))
+    return causes.renewal_by_deposed_leader(run)
+  end
+  expect(renewed_at(4.9, 19))
+  expect(not renewed_at(6.1, 19), "it has had time to step down")
+  expect(not renewed_at(4.9, 12), "the successor is early by its own count")
+  expect(not renewed_at(4.9, 19, confirms(9, "m2", "KeepAlive")), "the successor has seen a later renewal")
+  expect(renewed_at(12, 19, event(2, "m1", "pause"), event(11, "m1", "resume")))
+  expect(not renewed_at(12, 19, event(2, "m1", "pause"), event(8, "m1", "resume")))
+  expect(not renewed_at(12, 19, event(2, "m3", "pause"), event(11, "m3", "resume")))
+  expect(renewed_at(12, 19, event(2, "m1", "fault", { span = 9 })))
+  expect(not renewed_at(12, 19, event(2, "m1", "fault", { span = 5 }), event(7, "m1", "disk done", { span = 5 })))
+  expect(renewed_at(12, 19, event(11, "m1", "receive", { term = 2, from = "m2" })), "a reply was delayed")
+  expect(not renewed_at(12, 19, event(11, "m1", "receive", { term = 2, from = "m5" })), "a minority still follows it")
+  expect(renewed_at(12, 19, log(0, "m1", "$ etcd --election-timeout=5000")))
+end)
+
+case("a follower's lessor counts down a lease that was granted after its term", function()
+  local function revoked(granted, time)
+    return run_of({ lease = "ab", ttl = 4 }, {
+      leads(1, "m1", 2), leads(2, "m2", 3), event(3, "m1", "role", { role_name = "follower" }),
+      confirms(granted, "m2", "Grant"), revokes(time, "m1", "follower"),
     })
   end
-  expect(causes.denied_lease(deposed("lease: lease denied in an old term", 4)))
-  expect(not causes.denied_lease(deposed("lease: lease denied in an old term", 2)))
-  expect(not causes.denied_lease(deposed("lease: lease denied in an old term", 4, revocation)))
-  expect(not causes.denied_lease(deposed("lease: lease ended early", 4)))
+  expect(causes.promotion_after_demotion(revoked(4, 9)))
+  expect(not causes.promotion_after_demotion(revoked(2.5, 9)))
+  expect(not causes.promotion_after_demotion(revoked(4, 6)))
+end)
 
-  local function granted_at(time)
-    return run_of("", "lease ab was gone", {
-      event(1, "m1", "role", "leads", { term = 2 }), event(2, "m2", "role", "leads", { term = 3 }),
-      event(3, "m1", "role", "follower"), event(time, "c1", "return", "← ok, lease ab"),
-      event(9, "m1", "revocation", "proposes to revoke lease ab as follower"),
-    })
-  end
-  expect(causes.promotion_after_demotion(granted_at(4)) and not causes.promotion_after_demotion(granted_at(2.5)))
-end
-
-local function renewals()
+case("the proxy is to blame only under one leader", function()
   local function proxied(...)
-    return run_of("", "(a proxy acknowledged a TTL of 4 s for a request sent at 5.000 s)",
-                  { event(1, "m1", "role", "leads", { term = 2 }), ... })
+    return run_of({ lease = "ab", ttl = 4, renewal_proxied = true, renewal_sent_at = 5, gone_at = 8 },
+                  { leads(1, "m1", 2), confirms(3, nil, "KeepAlive"), confirms(5, nil, "KeepAlive"), ... })
   end
   expect(causes.proxy_repeats_renewal(proxied()))
-  expect(not causes.proxy_repeats_renewal(proxied(event(6, "m2", "role", "leads", { term = 3 }))))
-  expect(not causes.proxy_repeats_renewal(proxied(event(4, "m2", "role", "leads", { term = 3 }))))
+  expect(not causes.proxy_repeats_renewal(proxied(leads(6, "m2", 3))))
+  expect(not causes.proxy_repeats_renewal(proxied(leads(4, "m2", 3))))
+end)
 
+case("a renewal leaves a checkpoint that is in flight, dropped or forgotten", function()
   local function renewed_at(time, extra)
-    return run_of("", ("lease abcd (m1 acknowledged a TTL of 310 s for a request sent at %.3f s)"):format(time), {
-      event(0, "m1", "log", "$ etcd --enable-lease-checkpoint"), event(2, "c1", "return", "← ok, lease abcd"),
-      event(306, "m2", "role", "leads"), extra,
-    })
+    local finding = { lease = "ab", ttl = 310, remaining = 9, renewal_member = "m1" }
+    finding.renewal_sent_at, finding.renewal_returned_at = time, time
+    return run_of(finding, {
+      log(0, "m1", "$ etcd --enable-lease-checkpoint"), leads(1, "m1", 2), confirms(2, "m1", "Grant"),
+      leads(306, "m2", 3), extra,
+    }, 307)
+  end
+  local function transfer(from, to)
+    return event(from, "c2", "invoke", { request_name = "MoveLeader", reply = { time = to } })
   end
   expect(causes.checkpoint_after_renewal(renewed_at(302.4)))
   expect(not causes.checkpoint_after_renewal(renewed_at(301)))
   expect(not causes.checkpoint_after_renewal(renewed_at(304)))
-  local function transfer(from, to) return event(from, "c2", "invoke", "transfer leader", { reply = { time = to } }) end
   expect(causes.checkpoint_after_renewal(renewed_at(304, transfer(303, 305))))
   expect(not causes.checkpoint_after_renewal(renewed_at(304, transfer(303, 303.9))))
   expect(not causes.checkpoint_after_renewal(renewed_at(304, transfer(304.1, 305))))
+  expect(causes.checkpoint_forgotten(renewed_at(305, event(303, "m1", "restart"))))
+  expect(not causes.checkpoint_forgotten(renewed_at(305, event(301, "m1", "restart"))))
+  expect(not causes.checkpoint_forgotten(renewed_at(305, event(303, "m3", "restart"))))
+end)
 
-  local function dropped_at(time)
-    return run_of("", "but 5 s were left at 3.000 s", { event(time, "m1", "log", "ignoring conf change") })
+case("the leader drops a change between two lookups", function()
+  local function dropped(time, member, remaining)
+    return causes.dropped_change(run_of({ earlier_at = 3, sent_at = 5, ttl = 30, remaining = remaining },
+                                        { leads(1, "m1", 2), log(time, member, "ignoring conf change") }))
   end
-  expect(causes.dropped_change(dropped_at(4)) and not causes.dropped_change(dropped_at(2)))
-end
+  expect(dropped(4, "m1", 30))
+  expect(not dropped(2, "m1", 30))
+  expect(not dropped(4, "m2", 30))
+  expect(not dropped(4, "m1", 40))
+end)
 
-local function snapshots()
+case("a member's own snapshot follows a newer one", function()
   local function accepted(index)
-    local run = run_of("", "", {
-      event(1, "m1", "log", ("restored snapshot [index: %d,"):format(index)),
-      event(2, "m1", "log", '"saved snapshot to disk","snapshot-index":64}'), event(3, "m1", "restart", "restarts"),
-      event(4, "m1", "log", '"constructed a snapshot from WAL record","snapshot-index":64,'),
-    })
-    run.machine = "m1"
-    return run
+    return run_of({ member = "m1" }, {
+      log(1, "m1", ("restored snapshot [index: %d,"):format(index)),
+      log(2, "m1", '"saved snapshot to disk","snapshot-index":64}'), event(3, "m1", "restart"),
+      log(4, "m1", '"constructed a snapshot from WAL record","snapshot-index":64,'),
+    }, 4.1)
   end
   expect(causes.snapshots_out_of_order(accepted(71)) and not causes.snapshots_out_of_order(accepted(58)))
-end
+end)
 
-local function watches()
+case("a member sends the database that its defragmentation has put back", function()
+  local function received(sender, extra)
+    return causes.defragmentation_during_snapshot(run_of({ member = "m3" }, {
+      log(1, "m2", "applying snapshot"), log(2, "m2", "starting defragment"), log(3, "m2", '"applied snapshot"'),
+      log(4, "m2", "finished defragment"), event(8, "m3", "receive", { message_name = "MsgSnap", from = sender }),
+      extra,
+    }))
+  end
+  expect(received "m2")
+  expect(not received "m1")
+  expect(not received("m2", log(6, "m2", "applying snapshot")), "a later snapshot has replaced the file")
+  expect(not received("m2", call(9, "m3", "ok", op("put", ""))), "the receiver has been up to date since")
+end)
+
+case("a rejected transaction explains its keys, and one revision between two sides", function()
+  local function explains(finding, members, ...)
+    finding.member, finding.witness = members[1], { { member = members[1] }, { member = members[2] } }
+    return causes.diverging_transaction(run_of(finding, {
+      call(5, "m1", "compacted", op("get", "1s", { revision = 2 }), op("delete", "1s")),
+      event(5, "m1", "commit"), event(5, "m2", "commit"), event(5, "m3", "commit"), ...,
+    }))
+  end
+  local function put(time, member) return call(time, member, "ok", op("put", "", { key = "z" })) end
+  expect(explains({ revision = 7, expected_revision = 8 }, { "m1", "m2" }))
+  expect(not explains({ revision = 6, expected_revision = 8 }, { "m1", "m2" }))
+  expect(not explains({ revision = 7, expected_revision = 8 }, { "m1", "m1" }))
+  expect(not explains({ revision = 7, expected_revision = 8 }, { "m3", "m2" }))
+  expect(not explains({ key = "a", revision = 7, expected_revision = 8 }, { "m3", "m2" }))
+  expect(explains({ key = "z" }, { "m3", "a1" }), "a proxy may hide the rejecting member")
+  expect(not explains({ key = "z" }, { "m1", "m2" }, put(6, "m1"), put(7, "m2"), put(8, "m1")))
+  expect(explains({ key = "a" }, { "m1", "m2" }, put(6, "m1"), put(7, "m2"), put(8, "m1")))
+end)
+
+case("a watch from now gets only a write that overtook it", function()
   local function shown_at(time)
-    return run_of("", 'on m1 delivered the put of "k" at revision 3, but it asked for "now" at 5.000 s',
-                  { event(time, "c1", "return", "← ok", { member = "m1", revision = 3 }) })
+    return run_of({ member = "m1", key = "k", watch_key = "k", revision = 3, start_revision = 4, requested_revision = 0,
+                    sent_at = 5 }, { event(time, "c1", "return", { member = "m1", revision = 3 }) })
   end
   expect(causes.write_during_watch_creation(shown_at(5.1)))
   expect(not causes.write_during_watch_creation(shown_at(4.9)))
+end)
 
-  local function compacted(revision, range_end)
-    local operations = {
-      { kind = "put", key = "k", branch = "1s" }, { kind = "delete", key = "j", range_end = range_end, branch = "1s" },
-    }
-    return run_of("", 'on m1 (from revision 2) delivered revision 3 without the put of "k" at revision 2', {
-      event(1, "c1", "invoke", "txn", { operations = operations, reply = { revision = 2, text = "ok" } }),
-      event(2, "m1", "log", "finished scheduled compaction at " .. revision),
+case("a compaction takes only the events of its revisions", function()
+  local function compacted(revision, range_end, opened)
+    return run_of({ member = "m1", key = "k", revision = 2, start_revision = 2, sent_at = opened or 1 }, {
+      call(1, "m1", "ok", op("put", "1s", { key = "k" }), op("delete", "1s", { key = "j", range_end = range_end })),
+      log(2, "m1", "finished scheduled compaction at " .. revision),
     })
   end
   expect(causes.superseded_event_compacted(compacted(2, "\0")))
@@ -149,15 +310,5 @@ local function watches()
   expect(not causes.superseded_event_compacted(compacted(1, "\0")))
   expect(causes.compaction_overtakes_watch(compacted(3, "")))
   expect(not causes.compaction_overtakes_watch(compacted(2, "")))
-end
-
-scenario "conditions" {
-  seeds = 1, cluster = { members = 1 },
-  run = function()
-    permissions()
-    leases()
-    renewals()
-    snapshots()
-    watches()
-  end,
-}
+  expect(not causes.compaction_overtakes_watch(compacted(3, "", 3)))
+end)

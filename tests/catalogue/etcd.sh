@@ -16,7 +16,22 @@ stays_new "expect(not cli:txn { success = { { 'range', 'k', 'l', { rev = 99 } } 
 stays_new "expect(not cli:txn { success = { { 'range', 'k', 'l', { rev = 99 } } }, failure = { { 'put', 'k', 2 } } })"
 stays_new "expect(cli:txn { success = { { 'range', 'k', 'l', { rev = 2 } }, { 'put', 'k', 2 } } })"
 stays_new "expect(cli:txn { success = { { 'delete', 'k', '\\0' }, { 'put', 'k', 2 } } }); expect(c[1]:defrag())"
+stays_new "expect(not cli:txn { success = { { 'range', 'k', 'l', { rev = 99 } }, { 'put', 'k', 2 } } })"
+
+# One member cannot disagree with another, however soon a stale disk follows the rejected transaction.
+for wait in 0 20; do
+    write_case "c:await_healthy(); local cli = c:client()
+        cli:txn { success = { { 'range', 'a', 'b', { rev = 99 } }, { 'put', 'b', 1 } } }; cli:put('a', 1); sleep($wait.2*s)
+        local image = c[1]:image(); cli:put('k', 'v'); c[1]:crash(); c[1]:restart { image = image }; sleep(3*s); cli:get('k')"
+    on_etcd 1 '^new findings' run case.lua --known shipped
+done
+
+# After a known bug in one watch, the others are still checked.
+write_case "local cli = c:client(); local revision = cli:txn { success = { { 'put', 'k', 1 }, { 'delete', 'k', '\\0' } } }.revision
+    cli:put('k', 2); cli:compact(revision); sleep(300*ms); cli:watch('k', { rev = revision }); sleep(1*s)"
+on_etcd 0 'disabled after a known finding: watch' run case.lua --known shipped
+! grep 'watch.* disabled after' out || fail "a bug in one watch disables the checks of all"
 
 cp -r "$root"/scenarios/servers/etcd/causes* "$here/conditions.lua" .
-gives 0 ' 1 held' run conditions.lua
+gives 0 ' held, 0 did not' run conditions.lua
 finish

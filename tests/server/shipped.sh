@@ -12,11 +12,18 @@ download() { flock "$root/scenarios/servers" sh "$root/scenarios/servers/downloa
 
 download redis
 gives 1 'acknowledged write lost' run scenarios/servers/failures --filter 'minority side' --server redis --fail-fast --jobs 1
+has '^  failover-loss: '
+# Without a failover, a lost write is new.
+echo 'scenario "stale disk" { seeds = 1, cluster = { members = 1 }, run = function(c)
+    c:await_healthy(); local image = c[1]:image(); expect(c:client():put("k", "v"))
+    c[1]:crash(); c[1]:restart { image = image } end }' >case.lua
+gives 1 'resembles failover-loss (cause not seen)' run case.lua --server redis --known scenarios/servers/redis/known.txt
 
 download nats
 gives 0 'nondeterminism: none' server nats
 if grep -q '^nats 2\.9\.' out; then
     gives 1 'members disagree\|write lost' run scenarios/servers/nats/deposed-leader.lua --server nats --fail-fast --jobs 1
+    ! grep -q 'members disagree' out || has '^  deposed-leader: '
 else
     gives 0 '1 held' run scenarios/servers/nats/deposed-leader.lua --server nats --seeds 3 --jobs 1
 fi
@@ -32,7 +39,7 @@ if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
     download zookeeper
     gives 0 '^ok *leases' server zookeeper
     set -- 0 '1 held'
-    ! grep -q '^zookeeper 3\.8\.0' out || set -- 1 'exited unexpectedly'
+    ! grep -q '^zookeeper 3\.8\.0' out || set -- 1 'known bug ZOOKEEPER-2332'
     gives "$@" run scenarios/servers/zookeeper/empty-log.lua --server zookeeper
     set -- run scenarios/servers/zookeeper/first-snapshot.lua
     gives 1 'exited unexpectedly' "$@" --server scenarios/servers/zookeeper/unsynced-driver.lua --fail-fast

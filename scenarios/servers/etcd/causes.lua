@@ -1,10 +1,10 @@
--- The conditions of known_bugs.lua. Each looks for the cause of one bug in a failed run, and for its link to the
--- failure. Log patterns fit both the JSON lines and the plain lines of 3.4.
+-- The conditions of known_bugs.lua. Each looks for the cause of one bug in a failed run, and ties it to the finding's
+-- key or lease, member and time. Log patterns fit both the JSON lines and the plain lines of 3.4.
 local causes = {}
 
 for _, group in ipairs {
-  (require "causes.leases"), (require "causes.members"), (require "causes.permissions"), (require "causes.snapshots"),
-  (require "causes.store"),
+  (require "causes.divergence"), (require "causes.leases"), (require "causes.members"), (require "causes.permissions"),
+  (require "causes.snapshots"), (require "causes.store"),
 } do
   for name, condition in pairs(group) do causes[name] = condition end
 end

@@ -195,6 +195,13 @@ local bugs = {
     breaks = { "leader.lease-kept" },
   },
   {
+    -- The release is inferred: 3.6 always persists checkpoints.
+    id = "checkpoint-forgotten", title = "A restarted leader renews a lease without clearing its checkpoint",
+    link = report "checkpoint-after-renewal", fixed = { "3.6.0" }, symptoms = { TOO_SHORT }, consequences = { EARLY },
+    cause = causes.checkpoint_forgotten, reproductions = { "checkpoint-forgotten.lua" },
+    breaks = { "leader.lease-kept" },
+  },
+  {
     id = "compaction-before-start", title = "Automatic compaction panics during the initial corruption check",
     link = report "compaction-before-start",
     symptoms = { "assertion: *nil pointer dereference [at *processInternalRaftRequestOnce]" },

@@ -85,8 +85,8 @@ static const struct check_finding *find_origin(struct script_continuation *conti
         check_finding_free(copy);
         return NULL;
     }
-    continuation->accepted =
-        sim_resize(continuation->accepted, (continuation->accepted_count + 1) * sizeof(struct check_finding *));
+    continuation->accepted = sim_resize(continuation->accepted,
+                                        (continuation->accepted_count + 1) * sizeof(struct check_finding *));
     continuation->accepted[continuation->accepted_count++] = copy;
     return copy;
 }
@@ -107,7 +107,8 @@ static uint64_t identify(void *context, struct check_finding *finding)
     return disabled_by_bug(continuation->bugs, origin);
 }
 
-struct script_continuation *script_continuation_new(struct check *check, const struct script_evidence *evidence,
+struct script_continuation *script_continuation_new(struct check *check,
+                                                    const struct script_evidence *evidence,
                                                     const struct script_bugs *bugs)
 {
     struct script_continuation *continuation = sim_allocate(sizeof *continuation);

@@ -8,7 +8,8 @@
 struct script_continuation;
 
 /* Applies until it is freed. The arguments must outlive it. */
-struct script_continuation *script_continuation_new(struct check *check, const struct script_evidence *evidence,
+struct script_continuation *script_continuation_new(struct check *check,
+                                                    const struct script_evidence *evidence,
                                                     const struct script_bugs *bugs);
 /* NULL is ignored. */
 void script_continuation_free(struct script_continuation *continuation);

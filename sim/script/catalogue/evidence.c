@@ -110,7 +110,8 @@ static struct operation **keep_operations(struct script_evidence *evidence, stru
     return end;
 }
 
-static void keep_request(struct script_evidence *evidence, struct kept *kept, const struct wire_request *request)
+static void keep_request(struct script_evidence *evidence, struct kept *kept,
+                         const struct wire_request *request)
 {
     struct wire_auth_change change;
     kept->lease_id = (uint64_t)request->lease;
@@ -223,7 +224,8 @@ static void set_permission(lua_State *lua, const struct wire_auth_change *change
 }
 
 /* Gives a field that is an enumeration a companion with the value's name. */
-static void set_name(lua_State *lua, const struct sim_recorder *recorder, enum sim_field_type type, uint64_t value)
+static void set_name(lua_State *lua, const struct sim_recorder *recorder, enum sim_field_type type,
+                     uint64_t value)
 {
     static const char *const fields[SIM_FIELD_HEX + 1] = {[SIM_FIELD_ROLE] = "role_name",
                                                           [SIM_FIELD_MESSAGE] = "message_name",

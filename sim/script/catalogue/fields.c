@@ -50,7 +50,8 @@ void script_field_id(lua_State *lua, const char *field, uint64_t id)
 void script_field_machine(lua_State *lua, const char *field, uint64_t machine)
 {
     if (machine != 0) {
-        (void)lua_pushfstring(lua, "%c%d", sim_machine_letter(machine), (int)sim_client_number((uint32_t)machine));
+        (void)lua_pushfstring(lua, "%c%d", sim_machine_letter(machine),
+                              (int)sim_client_number((uint32_t)machine));
         lua_setfield(lua, -2, field);
     }
 }

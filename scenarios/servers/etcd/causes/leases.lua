@@ -1,78 +1,174 @@
--- Conditions for bugs in leases.
-local evidence = require "causes.evidence"
+-- Conditions for bugs in leases. Each bug makes a leader miss one renewal or grant. None lets a lease end before the
+-- deadline that the revoking member knew, so the conditions compute that deadline for the finding's lease.
+local evidence, leaders = require "causes.evidence", require "causes.leaders"
 
-local last, started = evidence.last, evidence.started
-local lost_election, stale_leader = evidence.lost_election, evidence.stale_leader
+local last, first, started = evidence.last, evidence.first, evidence.started
 
 local causes = {}
+
+local CLOCK_RATE_MIN = 0.95 -- A lease may seem that much shorter on a fast clock.
+local TRANSIT = 0.001 -- A request needs about that long to arrive.
+local CHECKPOINT_AGE = 300 -- At which etcd first records a lease's remaining time.
+local PENDING_REVOKES_MAX = 16
+
+---@param run table
+---@param request string
+---@return table[] calls of that kind whose replies confirmed the finding's lease
+local function confirmed(run, request)
+  local calls = {}
+  for _, call in ipairs(run:select("invoke", { request_name = request })) do
+    if call.reply and call.reply.lease_id == run.finding.lease then calls[#calls + 1] = call end
+  end
+  return calls
+end
+
+---@param run table
+---@return table? call
+local function grant_of(run) return confirmed(run, "Grant")[1] end
 
 ---@param run table
 ---@return table[] proposals to revoke the lease of the failure; none if a client has asked for that
 local function expiries(run)
-  local lease = run.sentence:match "lease (%x+) was gone"
-  if not lease or run:select("invoke", "^revoke lease " .. lease .. "$")[1] then return {} end
-  return run:select("revocation", "lease " .. lease .. " ")
+  local lease = run.finding.lease
+  if run:select("invoke", { request_name = "Revoke", lease_id = lease })[1] then return {} end
+  return run:select("revocation", { lease_id = lease })
+end
+
+---@param run table
+---@param election table
+---@return number time before which the lease cannot expire on that leader, given the renewals that reached it
+local function deadline_under(run, election)
+  local ttl, grant = run.finding.ttl, grant_of(run)
+  local from = grant and grant.time or 0
+  if ttl <= CHECKPOINT_AGE then from = math.max(from, election.time) end
+  for _, call in ipairs(confirmed(run, "KeepAlive")) do
+    local role = call.reply.member and last(run:select("role", nil, call.reply.member), call.reply.time)
+    if role and role.term == election.term and call.time >= election.time then from = math.max(from, call.time) end
+  end
+  return from + CLOCK_RATE_MIN * ttl
 end
 
 ---@param run table
 ---@return table? proposal if only one former leader has proposed the revocation, last of all as a follower
 ---@return table? election of that member
+---@return table? step_down its next change of role
 local function late_revocation(run)
   local proposals = expiries(run)
   local proposal = last(proposals)
+  if not proposal or proposal.role_name ~= "follower" then return end
   for _, other in ipairs(proposals) do
     if other.machine ~= proposal.machine then return end
   end
-  local election = proposal and proposal.text:find "as follower" and lost_election(run, proposal.machine, proposal.time)
-  return election and proposal or nil, election or nil
+  local election, successor = leaders.lost_election(run, proposal.machine, proposal.time)
+  if not election or proposal.time < deadline_under(run, election) then return end
+  local step_down = first(run:select("role", nil, proposal.machine), election.time + 1e-9) or proposal
+  if step_down.time > successor.time and not leaders.just_deposed(run, proposal.machine, step_down.time) then return end
+  return proposal, election, step_down
 end
 
--- The batch is etcd's maxPendingRevokes.
+---@param run table
+---@param member string
+---@return number seconds for which a proposal of that member waits, with a margin
+local function request_timeout(run, member) return 6 + 2 * leaders.election_timeout(run, member) end
+
+---@param run table
+---@param batches integer
+---@return table? proposal a late revocation that has waited for at most that many request timeouts
+---@return table? election
+---@return table? step_down
+local function pending_revocation(run, batches)
+  local proposal, election, step_down = late_revocation(run)
+  if not proposal then return end
+  local waited = evidence.running_time(run, proposal.machine, step_down.time, proposal.time)
+  if waited <= batches * request_timeout(run, proposal.machine) then return proposal, election, step_down end
+end
+
+-- The lease had expired on the leader, and waited behind a full batch of revocations that could not commit.
 function causes.queued_revocations(run)
-  local proposal, election = late_revocation(run)
-  return proposal and #run:select("revocation", "as leader in term " .. election.term .. "$", proposal.machine) >= 16
+  local proposal, election, step_down = pending_revocation(run, 3)
+  if not proposal or deadline_under(run, election) > step_down.time then return false end
+  local member = proposal.machine
+  local batch = run:select("revocation", { role_name = "leader", term = election.term }, member)
+  local oldest = batch[#batch - PENDING_REVOKES_MAX + 1]
+  return oldest and evidence.running_time(run, member, oldest.time, step_down.time) <= request_timeout(run, member)
 end
 
+-- The member's disk stalled while it led, and it proposed the revocation soon after that stall.
 function causes.revocation_after_stall(run)
-  local proposal, election = late_revocation(run)
-  local stall = proposal and last(run:select("fault", "^disk stalled", proposal.machine), proposal.time)
-  return stall and stall.time >= election.time and not causes.queued_revocations(run)
+  local proposal, election, step_down = pending_revocation(run, 1)
+  local stall = proposal and last(run:select("fault", { fault = "disk stalled" }, proposal.machine), step_down.time)
+  if not stall or stall.time < election.time then return false end
+  local waited = evidence.running_time(run, stall.machine, stall.time, proposal.time)
+  return waited <= request_timeout(run, stall.machine) and not causes.queued_revocations(run)
+    and not causes.promotion_after_demotion(run)
 end
 
--- The member tracks the expiry of a lease that was granted after it had stepped down.
+-- The member tracks the expiry of a lease that was granted after it had stepped down. It had led too briefly to
+-- finish the promotion of its lessor.
 function causes.promotion_after_demotion(run)
-  local proposal = late_revocation(run)
-  local grant = proposal and run:select("return", "^← ok, lease " .. run.sentence:match "lease (%x+) was gone")[1]
-  local role = grant and last(run:select("role", nil, proposal.machine), grant.time)
-  return role and role.text:find "^follower" and lost_election(run, proposal.machine, role.time)
+  local proposal, election, step_down = late_revocation(run)
+  local grant = proposal and grant_of(run)
+  return grant and grant.reply.time > step_down.time
+    and evidence.running_time(run, proposal.machine, election.time, step_down.time)
+      <= 3 * leaders.election_timeout(run, proposal.machine)
 end
 
--- The member has led before, and revokes the lease in a new term right after its election, which extended every lease.
+-- The lease expired by the member's earlier term. It revokes the lease right after a new election, which extended it.
 function causes.revocation_after_reelection(run)
   local proposals = expiries(run)
   local proposal = last(proposals)
-  local election = proposal and last(run:select("role", "^leads", proposal.machine), proposal.time)
-  return election and proposals[1].time >= election.time and proposal.text:find "as leader"
-    and proposal.time - election.time < 1 and lost_election(run, proposal.machine, election.time - 1e-6)
+  if not proposal or proposal.role_name ~= "leader" then return false end
+  local member = proposal.machine
+  local election = last(leaders.elections(run, member), proposal.time)
+  if not election or proposals[1].time < election.time or proposal.time - election.time >= 1 then return false end
+  local earlier, successor = leaders.lost_election(run, member, election.time - 1e-6)
+  return earlier and proposal.time >= deadline_under(run, earlier)
+    and evidence.running_time(run, member, successor.time, proposal.time) <= request_timeout(run, member)
 end
 
--- A renewal takes a few milliseconds to arrive, and may have waited for the end of a pause. The real leader then
--- revokes the lease, or reports less time than the renewal did.
+-- A leader that had just been deposed acknowledged the renewal, perhaps after a pause. The real leader then revokes
+-- the lease, or reports its remaining time, correctly by the renewals that it has seen.
 function causes.renewal_by_deposed_leader(run)
-  local member, sent = run.sentence:match "%((m%d+) acknowledged a TTL of %d+ s for a request sent at ([%d.]+) s"
-  local leader, proposal = member and stale_leader(run, member, tonumber(sent) + 0.001), last(expiries(run))
-  if leader and run.signature:find "remaining time too short" then return true end
-  return leader and proposal and proposal.machine ~= leader and proposal.text:find "as leader"
-    and not lost_election(run, proposal.machine, proposal.time)
+  local finding = run.finding
+  local deposed = leaders.stale(run, finding.renewal_member, finding.renewal_sent_at + TRANSIT)
+  if not deposed then return false end
+  if finding.rule == "remaining time too short" then
+    local election = last(leaders.elections(run), finding.sent_at)
+    return election.machine ~= deposed and run.time + finding.remaining + 1 >= deadline_under(run, election)
+  end
+  local proposal = last(expiries(run))
+  if not proposal or proposal.machine == deposed or proposal.role_name ~= "leader" then return false end
+  return not leaders.lost_election(run, proposal.machine, proposal.time)
+    and proposal.time >= deadline_under(run, last(leaders.elections(run, proposal.machine), proposal.time))
 end
 
--- The reply has an old term, and nobody has revoked the lease. The server of a former leader can keep that term long
+---@param run table
+---@param member? string
+---@param time number
+---@return boolean may_deny it had just been deposed, and had missed the lease's grant or counted it down
+local function may_deny(run, member, time)
+  local successor = leaders.just_deposed(run, member, time)
+  if not successor then return false end
+  local grant = grant_of(run)
+  if not grant then return not run.finding.client:find "^c%d" end -- An application's requests are no events.
+  local is_unapplied = grant.reply.member ~= member
+    and evidence.running_time(run, member, grant.reply.time, successor.time) < 0.1
+  return is_unapplied or run.time >= deadline_under(run, (leaders.lost_election(run, member, time)))
+end
+
+-- The reply has an old term, and nobody has revoked the lease. The server of a former leader can keep that term
 -- after its Raft has stepped down, for instance while its disk is stalled.
 function causes.denied_lease(run)
-  local member = run.sentence:match "%((m%d+) told "
-  if not member or not run.signature:find "in an old term" or expiries(run)[1] then return false end
-  return lost_election(run, member, run.time) or stale_leader(run, member, run.time)
-    or stale_leader(run, member, run.time - 0.01)
+  local finding = run.finding
+  if finding.rule ~= "lease denied in an old term" or finding.evidence ~= "denied" or expiries(run)[1] then
+    return false
+  end
+  for _, time in ipairs { finding.sent_at + TRANSIT, run.time - 0.01, run.time } do
+    if may_deny(run, finding.member, time) or may_deny(run, leaders.stale(run, finding.member, time), time) then
+      return true
+    end
+  end
+  return false
 end
 
 ---@param run table
@@ -81,73 +177,96 @@ end
 ---@return integer
 local function commit_index(run, member, time)
   local commit = last(run:select("commit", nil, member), time)
-  if commit and commit.time >= started(run, member, time) then return tonumber(commit.text:match "%d+") end
+  if commit and commit.time >= started(run, member, time) then return commit.index end
   local line = last(run:select("log", "restarting.*commit.index", member), time)
   return line and tonumber(line.text:match "commit.index%D*(%d+)") or 0
 end
 
--- The member that answered had been elected or restarted since the grant, and did not know yet that it was committed.
+-- The leader that answered had just been elected, and did not know yet that the grant was committed.
 function causes.lookup_before_commit(run)
-  local lease, member = run.sentence:match "lease (%x+) was gone by [%d.]+ s %((m%d+) told "
-  local role = member and last(run:select("role", nil, member), run.time)
-  local source = role and (role.text:find "^leads" and member or role.text:match "led by (m%d+)")
-  local grant = source and run:select("return", "^← ok, lease " .. lease)[1]
-  if not (grant and grant.member) or expiries(run)[1] or stale_leader(run, member, run.time) then return false end
+  local finding, grant = run.finding, grant_of(run)
+  if finding.evidence ~= "denied" or not (grant and grant.reply.member) or expiries(run)[1] then return false end
+  local source = leaders.followed_by(run, finding.member, run.time)
+  if not source or leaders.lost_election(run, source, run.time) then return false end
   local asked = run.time - 0.02 -- The reply has taken about that long at most.
-  return commit_index(run, source, asked) < commit_index(run, grant.member, grant.time)
+  return evidence.is_recent(run, last(leaders.elections(run, source)), request_timeout(run, source))
+    and commit_index(run, source, asked) < commit_index(run, grant.reply.member, grant.reply.time)
+    and not evidence.is_tampered(run, source, grant.time)
+end
+
+-- The checker credits the proxy only if no member has acknowledged a later renewal. One leader was in office, and the
+-- lease lasted as long as that leader had promised.
+function causes.proxy_repeats_renewal(run)
+  local finding, election = run.finding, last(leaders.elections(run))
+  if not finding.renewal_proxied or election.time >= finding.renewal_sent_at then return false end
+  for _, earlier in ipairs(leaders.elections(run)) do
+    if leaders.stale(run, earlier.machine, finding.renewal_sent_at) then return false end
+  end
+  return #confirmed(run, "KeepAlive") > 1 and finding.gone_at >= deadline_under(run, election)
 end
 
 ---@param run table
----@param from number
----@return table? election the first from that time on
-local function election_since(run, from)
-  for _, election in ipairs(run:select("role", "^leads")) do
-    if election.time >= from then return election end
+---@return number? time of the lease's first checkpoint, if a leader after the renewal has started from that
+local function obsolete_checkpoint(run)
+  local finding, grant = run.finding, grant_of(run)
+  if not grant or finding.ttl <= CHECKPOINT_AGE or not run:select("log", "^%$ etcd .*[cC]heckpoint")[1] then return end
+  local election = first(leaders.elections(run), finding.renewal_sent_at)
+  local ends = finding.gone_at or run.time + finding.remaining + 1
+  -- The lessor looks for due checkpoints twice a second, and rounds the remaining time.
+  if election and ends >= election.time + finding.ttl - CHECKPOINT_AGE - 2 then
+    return grant.reply.time + CHECKPOINT_AGE
   end
 end
 
--- The checker credits the proxy only if no member has acknowledged a later renewal, and one leader was in office.
-function causes.proxy_repeats_renewal(run)
-  local sent = tonumber(run.sentence:match "%(a proxy acknowledged .- sent at ([%d.]+) s" or "")
-  if not sent or election_since(run, sent) then return false end
-  for _, election in ipairs(run:select("role", "^leads")) do
-    if stale_leader(run, election.machine, sent) then return false end
-  end
-  return true
-end
-
--- The first checkpoint is due 5 minutes after the grant, and the lessor looks for due ones twice a second. A later
--- renewal must clear it with a proposal, which a leader drops while it transfers its role.
+-- A renewal must clear the checkpoint with a proposal. It does not if the checkpoint is still in flight, and a leader
+-- drops proposals while it transfers its role.
 function causes.checkpoint_after_renewal(run)
-  local lease = run.sentence:match "lease (%x%x%x%x+)"
-  local ttl, sent = run.sentence:match "acknowledged a TTL of (%d+) s for a request sent at ([%d.]+) s"
-  local grant = lease and ttl and run:select("return", "^← ok, lease " .. lease)[1]
-  if not grant then return false end
-  local age, transfer = tonumber(sent) - grant.time, last(run:select("invoke", "^transfer leader"), tonumber(sent))
-  local is_transferring = transfer and (not transfer.reply or transfer.reply.time > tonumber(sent))
-  return tonumber(ttl) > 300 and age > 299.9 and (age < 301.5 or is_transferring)
-    and election_since(run, tonumber(sent)) and run:select("log", "^%$ etcd .*[cC]heckpoint")[1]
+  local checkpoint, sent = obsolete_checkpoint(run), run.finding.renewal_sent_at
+  if not checkpoint or sent < checkpoint - 0.1 then return false end
+  local transfer = last(run:select("invoke", { request_name = "MoveLeader" }), sent)
+  return sent < checkpoint + 1.5 or transfer and (not transfer.reply or transfer.reply.time > sent)
+end
+
+-- The leader that renewed the lease had restarted since the checkpoint, which it had kept only in memory.
+function causes.checkpoint_forgotten(run)
+  local checkpoint, finding = obsolete_checkpoint(run), run.finding
+  local renewer = checkpoint and leaders.followed_by(run, finding.renewal_member, finding.renewal_returned_at)
+  if not renewer or renewer == last(leaders.elections(run)).machine then return false end
+  return started(run, renewer, finding.renewal_returned_at) > checkpoint
+    and not run:select("log", "^%$ etcd .*checkpoint%-persist", renewer)[1] and not causes.checkpoint_after_renewal(run)
 end
 
 -- The value is Go's largest duration, which a lessor reports only while it is not the primary.
-function causes.lookup_without_countdown(run) return run.sentence:find "returned 9223372036 s" ~= nil end
+function causes.lookup_without_countdown(run)
+  local member = run.finding.member
+  local leader = leaders.followed_by(run, member, run.finding.sent_at) or member
+  return run.finding.remaining == 9223372036
+    and evidence.is_recent(run, last(run:select("role", nil, leader)), request_timeout(run, leader))
+end
 
+-- Between the two lookups, the leader dropped a change and restarted the countdown, as it does after an election.
 function causes.dropped_change(run)
-  local from = tonumber(run.sentence:match "were left at ([%d.]+) s" or "")
-  local line = last(run:select("log", "ignoring conf change"))
-  return from and line and line.time > from - 0.1
+  local finding, leader = run.finding, last(leaders.elections(run)).machine
+  local line = evidence.logged(run, leader, "ignoring conf change")
+  if not line or not finding.earlier_at or line.time <= finding.earlier_at - 0.1 then return false end
+  local counted = math.max(0, finding.sent_at - line.time - request_timeout(run, leader))
+  return finding.remaining <= finding.ttl + leaders.election_timeout(run, leader) - counted
 end
 
 function causes.no_leadership_check(run)
-  return late_revocation(run) or causes.renewal_by_deposed_leader(run) or causes.denied_lease(run)
-    or causes.revocation_after_reelection(run)
+  return pending_revocation(run, 1) or causes.queued_revocations(run) or causes.promotion_after_demotion(run)
+    or causes.renewal_by_deposed_leader(run) or causes.denied_lease(run) or causes.revocation_after_reelection(run)
 end
 
+-- The leader's clock stepped back during the countdown, by more than the lease is overdue.
 function causes.wall_clock_lease(run)
-  local leader = last(run:select("role", "^leads"))
-  local renewed = tonumber(run.sentence:match "last renewed at ([%d.]+) s" or "")
-  local jump = leader and last(run:select("clock", "jumps by %-", leader.machine))
-  return jump and renewed and jump.time >= math.max(renewed, leader.time)
+  local finding, election, delay = run.finding, last(leaders.elections(run)), 0
+  for _, jump in ipairs(run:select("clock", nil, election.machine)) do
+    if jump.span and jump.span < 0 and jump.time >= math.max(finding.renewed_at, election.time) then
+      delay = delay - jump.span
+    end
+  end
+  return delay > 0 and run.time - finding.due_at <= delay
 end
 
 return causes

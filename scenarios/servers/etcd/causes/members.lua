@@ -2,46 +2,57 @@
 local evidence = require "causes.evidence"
 
 local last, started, logged = evidence.last, evidence.started, evidence.logged
-local is_in_stack, subject = evidence.is_in_stack, evidence.subject
+local is_in_stack, is_recent = evidence.is_in_stack, evidence.is_recent
 
 local causes = {}
 
+-- The wrong flag is stored, so it can show at any later time.
 function causes.updated_learner(run)
-  local id = run.sentence:match "lists voter (%x+)"
-  return id and run:select("log", "updated member.*" .. id, subject(run))[1]
+  return run:select("log", "updated member.*" .. run.finding.listed_id, run.finding.member)[1]
 end
 
+-- The leader refused the promotion that the scenario asked for last.
 function causes.promotion_without_token(run)
-  local refusal = last(run:select("log", "promot.*auth: user name is empty"))
-  return refusal and run.time - refusal.time < 10
+  local call = last(run:select("invoke", { request_name = "MemberPromote" }))
+  local id = call and call.target_id
+  return id and is_recent(run, last(run:select("log", "promot.*" .. id .. ".*auth: user name is empty")), 10)
 end
 
 -- The leader gave up waiting for an earlier attempt, which it had already proposed.
 function causes.retried_promotion(run)
-  local id = run.sentence:match "lists voter (%x+)"
-  local attempt = id and last(run:select("log", "failed to promote a member.*" .. id .. ".*request cancelled"))
-  return attempt and run.time - attempt.time < 10
+  local pattern = "failed to promote a member.*" .. run.finding.listed_id .. ".*request cancelled"
+  return is_recent(run, last(run:select("log", pattern)), 10)
 end
 
+-- The member rejected this very update, and applied it when it restarted.
 function causes.rejected_update_replayed(run)
-  local member, id = run.sentence:match "(m%d+) lists %a+ (%x+)"
-  local rejection = member and run:select("log", "Validation on configuration change failed", member)[1]
-  return rejection and rejection.time < started(run, member) and logged(run, member, "updated member.*" .. id)
+  local finding = run.finding
+  local restart = started(run, finding.member)
+  local call = last(run:select("invoke", { request_name = "MemberUpdate", target_id = finding.listed_id }), restart)
+  local rejection = last(run:select("log", "Validation on configuration change failed", finding.member), restart)
+  return call and rejection and rejection.time >= call.time
+    and logged(run, finding.member, "updated member.*" .. finding.listed_id)
 end
 
-function causes.status_of_removed_member(run) return is_in_stack(run, "maintenanceServer%)%.Status") end
+-- The member has applied a removal of the id that it then fails to find.
+function causes.status_of_removed_member(run)
+  local identity = last(run:select("identity", nil, run.finding.member))
+  return identity and is_in_stack(run, "maintenanceServer%)%.Status")
+    and run:select("log", ("removed member.*%x"):format(identity.member_id))[1]
+end
 
+-- The first write after the failure panics.
 function causes.failed_defragmentation(run)
-  return logged(run, run.machine, "failed to defragment") and is_in_stack(run, "backend%.")
+  local failure = logged(run, run.finding.member, "failed to defragment")
+  return failure and evidence.is_first_sign(run, failure.time) and is_in_stack(run, "backend%.")
 end
 
 function causes.permission_check_during_snapshot(run)
-  local closing = logged(run, run.machine, "closing old backend")
-  return closing and run.time - closing.time < 1 and is_in_stack(run, "authStore%)")
+  return is_recent(run, logged(run, run.finding.member, "closing old backend"), 1) and is_in_stack(run, "authStore%)")
 end
 
 function causes.compaction_before_start(run)
-  return is_in_stack(run, "v3compactor") and not logged(run, run.machine, "published.* to cluster")
+  return is_in_stack(run, "v3compactor") and not logged(run, run.finding.member, "published.* to cluster")
 end
 
 return causes

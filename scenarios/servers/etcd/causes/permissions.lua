@@ -1,21 +1,27 @@
--- Conditions for bugs in permissions.
+-- Conditions for bugs in permissions. These depend on the request alone, whichever member serves it.
 local evidence = require "causes.evidence"
 
-local last, is_write = evidence.last, evidence.is_write
+local covers, is_write = evidence.covers, evidence.is_write
 
 local causes = {}
 
-function causes.open_ended_watch(run) return run.sentence:find "WatchCreate .* may not read the whole range" end
+-- The user may read the first key, which is all that etcd checks for a watch without an end.
+function causes.open_ended_watch(run)
+  local finding = run.finding
+  return finding.request == "WatchCreate" and finding.whole_range and finding.range_end == "\0"
+end
 
 ---@param run table
 ---@return table[] operations those of the permitted transaction that need the access which the user lacks
 local function forbidden_operations(run)
-  local client, sent, access, key = run.sentence:match
-    'client (%d+)\'s transaction .-sent at ([%d.]+) s.* may not (%a+) [%a ]*key "(.-)"'
-  local call, found = client and last(run:select("invoke", "^txn", "c" .. client), tonumber(sent) + 0.001), {}
+  local finding, found = run.finding, {}
+  local call = finding.request == "txn" and evidence.failed_call(run)
   for _, op in ipairs(call and call.operations or {}) do
-    local needs_access = access == "write" and is_write(op) or access == "read" and (op.prev_kv or not is_write(op))
-    if op.key == key and needs_access then found[#found + 1] = op end
+    local needs = { write = is_write(op), read = op.prev_kv or not is_write(op) }
+    -- With `whole_range`, the user has the access to the first key.
+    if op.key == finding.key and needs[finding.access] and (op.range_end ~= "" or not finding.whole_range) then
+      found[#found + 1] = op
+    end
   end
   return found
 end
@@ -23,9 +29,9 @@ end
 function causes.previous_value_in_transaction(run)
   local operations = forbidden_operations(run)
   for _, op in ipairs(operations) do
-    if op.kind ~= "put" or not run.sentence:find "may not read" then return false end
+    if op.kind ~= "put" then return false end
   end
-  return operations[1]
+  return run.finding.access == "read" and operations[1]
 end
 
 -- A comparison has the branch of its transaction, and any other operation one level more.
@@ -38,19 +44,24 @@ function causes.nested_transaction(run)
   return operations[1] and not causes.previous_value_in_transaction(run)
 end
 
--- A role has had permissions for one key and for a range from that key, and a later grant took the access from one.
+-- A grant took the access to the finding's key from a role, which had another permission with the same first key.
 function causes.permission_not_reduced(run)
-  local access, used = run.sentence:match 'may not (%a+) [%a ]*key "(.-)"'
-  local had_access, is_reduced = {}, false
-  for _, call in ipairs(access and run:select("invoke", "^grant .* access on") or {}) do
-    local given, key, shape, role = call.text:match '^grant (.-) access on "(.-)"(.-) to role (.*)'
-    local own, has_access = role .. key .. shape, given:find(access) ~= nil
-    local other = role .. key .. (shape == "" and " (a range)" or "")
-    local covers = key == used or shape ~= "" and key < used
-    is_reduced = is_reduced or covers and had_access[own] and not has_access and had_access[other] ~= nil
-    had_access[own] = has_access
+  local finding, earlier = run.finding, {}
+  for _, call in ipairs(run:select("invoke")) do
+    local grant = call.permission
+    if grant and covers(grant, finding.key) and not grant[finding.access] then
+      local had_access, has_sibling = false, false
+      for _, other in ipairs(earlier) do
+        if other.role == grant.role and other.key == grant.key then
+          had_access = had_access or other.range_end == grant.range_end and other[finding.access]
+          has_sibling = has_sibling or other.range_end ~= grant.range_end
+        end
+      end
+      if had_access and has_sibling then return true end
+    end
+    earlier[#earlier + 1] = grant
   end
-  return is_reduced
+  return false
 end
 
 return causes

@@ -2,7 +2,6 @@
 local evidence = require "causes.evidence"
 
 local last, started, logged = evidence.last, evidence.started, evidence.logged
-local subject = evidence.subject
 
 local causes = {}
 
@@ -22,26 +21,25 @@ local function installed(run, member, since)
 end
 
 ---@param run table
----@param member? string
----@return number? time at which a defragmentation replaced the database of a snapshot that was being installed
-local function overwritten(run, member)
-  for _, finish in ipairs(member and run:select("log", "finished defragment", member) or {}) do
-    local start = last(run:select("log", "starting[%a ]* defragment", member), finish.time)
-    local snapshot = last(run:select("log", APPLYING, member), finish.time)
-    if start and snapshot and snapshot.time >= started(run, member, finish.time)
-      and start.time <= installed(run, member, snapshot.time) then
-      return finish.time
-    end
-  end
+---@param member string
+---@param time number
+---@return number? time at which a defragmentation replaced the database of its last snapshot before then
+local function overwritten(run, member, time)
+  local snapshot = last(run:select("log", APPLYING, member), time)
+  local finish = snapshot and evidence.first(run:select("log", "finished defragment", member), snapshot.time)
+  if not finish or finish.time > time or snapshot.time < started(run, member, finish.time) then return end
+  local start = last(run:select("log", "starting[%a ]* defragment", member), finish.time)
+  return start and start.time <= installed(run, member, snapshot.time) and finish.time or nil
 end
 
 -- The member runs on the right database until it restarts, but it reads the wrong file when it sends a snapshot.
 function causes.defragmentation_during_snapshot(run)
-  local time = overwritten(run, subject(run))
-  if time and started(run, subject(run)) > time then return true end
-  local transfer = run.signature:find "bbolt" and last(run:select("receive", "MsgSnap from", run.machine))
-  time = transfer and overwritten(run, transfer.from)
-  return time and time < transfer.time and transfer.time >= started(run, run.machine)
+  local member = run.finding.member
+  local time = overwritten(run, member, run.time)
+  local restart = time and evidence.first(run:select("restart", nil, member), time)
+  if restart then return evidence.is_first_sign(run, restart.time) end
+  local transfer = last(run:select("receive", { message_name = "MsgSnap" }, member))
+  return transfer and overwritten(run, transfer.from, transfer.time) and evidence.is_first_sign(run, transfer.time)
 end
 
 -- The member deleted the file as obsolete, and then looked for it. 3.4 does not log the name that it looks for.
@@ -50,16 +48,18 @@ function causes.two_snapshots(run)
   local file = missing and missing.text:match "%x+%.snap%.db"
   if file then return run:select("log", "found orphaned.*" .. file, run.machine)[1] end
   local applying, deletion = logged(run, run.machine, APPLYING), logged(run, run.machine, "found orphaned")
-  return applying and deletion and deletion.time >= applying.time
+  return applying and deletion and deletion.time >= applying.time and evidence.is_recent(run, applying, 5)
 end
 
--- Raft accepted the snapshot, and the power failed before the member had moved its file into place.
+-- Raft accepted the snapshot, and the power failed before the member had moved its file into place. It has
+-- not got through a start since.
 function causes.lost_snapshot_file(run)
   local accepted = last(run:select("log", "restored snapshot %[index", run.machine))
-  local loss = last(run:select("power off", nil, run.machine))
-  return accepted and loss and loss.time >= accepted.time
-    and started(run, run.machine, loss.time - 1e-9) <= accepted.time
+  local loss = accepted and evidence.first(run:select("power off", nil, run.machine), accepted.time)
+  return loss and started(run, run.machine, loss.time - 1e-9) <= accepted.time
     and installed(run, run.machine, accepted.time) > loss.time and not causes.two_snapshots(run)
+    and not evidence.first(run:select("role", nil, run.machine), loss.time + 1e-9)
+    and not evidence.is_tampered(run, run.machine, loss.time)
 end
 
 -- The member saved a snapshot of its own after it had accepted a newer one, and restarted from the older.
@@ -69,19 +69,32 @@ function causes.snapshots_out_of_order(run)
   local own = index and last(run:select("log", 'saved snapshot.*"snapshot%-index":' .. index .. "%D", run.machine))
   local accepted = own and last(run:select("log", "restored snapshot %[index", run.machine), own.time)
   return accepted and tonumber(accepted.text:match "restored snapshot %[index: (%d+)") > index
+    and evidence.is_recent(run, start, 1)
 end
 
--- After a restart, the log ends in entries of a term that the member had truncated below its commit index.
+---@param run table
+---@param start table the line that Raft logs when it starts
+---@return boolean? has_revived the log ends in entries of a term that the member had truncated below its commit index
+local function has_revived(run, start)
+  local commit, index, term = start.text:match "commit: (%d+),.*lastindex: (%d+), lastterm: (%d+)"
+  local pattern = term and "found conflict at index (%d+) %[existing term: " .. term .. ","
+  local conflict = pattern and last(run:select("log", pattern, start.machine), start.time)
+  return conflict and tonumber(conflict.text:match(pattern)) <= tonumber(commit) and tonumber(commit) < tonumber(index)
+end
+
+-- The leader had the vote of a member with such a log, which no other leader had repaired yet.
 function causes.truncated_entries_return(run)
-  for _, start in ipairs(run:select("log", "newRaft")) do
-    local commit, index, term = start.text:match "commit: (%d+),.*lastindex: (%d+), lastterm: (%d+)"
-    local pattern = term and "found conflict at index (%d+) %[existing term: " .. term .. ","
-    local conflict = pattern and last(run:select("log", pattern, start.machine), start.time)
-    if conflict and tonumber(conflict.text:match(pattern)) <= tonumber(commit)
-      and tonumber(commit) < tonumber(index) then
-      return true
-    end
+  local finding = run.finding
+  local ballots = run:select("receive", { message_name = "MsgVoteResp", term = finding.term }, finding.member)
+  if not evidence.is_recent(run, ballots[1], evidence.DORMANT_MAX) then return false end
+  local voters = { finding.member }
+  for _, ballot in ipairs(ballots) do voters[#voters + 1] = ballot.from end
+  for _, voter in ipairs(voters) do
+    local start = last(run:select("log", "newRaft", voter), ballots[1].time)
+    local repair = last(run:select("log", "found conflict at index", voter), ballots[1].time)
+    if start and has_revived(run, start) and repair.time < start.time then return true end
   end
+  return false
 end
 
 return causes

@@ -1,0 +1,174 @@
+-- Conditions for bugs in which some members apply a write and others do not. That shows in two ways:
+--
+--   contents   Replies disagree about a key that the write changed.
+--   numbering  One side is a revision ahead for each such write, so replies from the two sides disagree about any key.
+--              This is ruled out once each side has acknowledged a put after one of the other side.
+local evidence = require "causes.evidence"
+
+local last, started, covers, is_write = evidence.last, evidence.started, evidence.covers, evidence.is_write
+
+local causes = {}
+
+-- Faultline reads every member's store soon after a write, unless a fault delays that.
+local WINDOW = 15
+
+---@param a string
+---@param b string
+---@return boolean is_possible false if these branches exclude each other
+local function can_both_run(a, b)
+  local at = 1
+  while at <= #a and a:byte(at) == b:byte(at) do at = at + 1 end
+  return not (a:sub(at, at):find "[sf]" and b:sub(at, at):find "[sf]")
+end
+
+---@param operations table[]
+---@return table[] writes those that can run together with a read at a revision
+local function writes_beside_reads(operations)
+  local writes = {}
+  for _, write in ipairs(operations) do
+    for _, read in ipairs(is_write(write) and operations or {}) do
+      if read.kind == "get" and read.revision > 0 and can_both_run(read.branch, write.branch) then
+        writes[#writes + 1] = write
+        break
+      end
+    end
+  end
+  return writes
+end
+
+---@param some table[]
+---@param others table[]
+---@return boolean
+local function share_a_key(some, others)
+  for _, a in ipairs(some) do
+    for _, b in ipairs(others) do
+      if covers(a, b.key) or covers(b, a.key) then return true end
+    end
+  end
+  return false
+end
+
+---@param run table
+---@param rejected table call
+---@return boolean
+local function shows_in_contents(run, rejected)
+  local finding, differing = run.finding, writes_beside_reads(rejected.operations)
+  -- A later transaction that depends on such a key can spread the difference to the keys that it writes.
+  for _, call in ipairs(run:select("invoke", { request_name = "Kv" })) do
+    if call.time > rejected.time and share_a_key(call.operations or {}, differing) then
+      for _, op in ipairs(call.operations) do
+        if is_write(op) and op.branch ~= "" then differing[#differing + 1] = op end
+      end
+    end
+  end
+  local call = evidence.failed_call(run)
+  return finding.key and share_a_key({ finding }, differing)
+    or finding.request == "txn" and call and share_a_key(call.operations or {}, differing)
+end
+
+---@param run table
+---@param member? string one side; nil if a proxy hides it
+---@param since number
+---@return boolean
+local function shows_in_numbering(run, member, since)
+  local own_put, other_put, is_level, is_not_ahead = math.huge, math.huge, false, false
+  for _, reply in ipairs(evidence.accepted_puts(run, since)) do
+    if reply.member == member then
+      own_put, is_level = math.min(own_put, reply.time), is_level or other_put < reply.sent_at
+    else
+      other_put, is_not_ahead = math.min(other_put, reply.time), is_not_ahead or own_put < reply.sent_at
+    end
+  end
+  if is_level and is_not_ahead then return false end
+  -- A surplus revision contradicts the rejection itself, so it needs no reply from the rejecting side.
+  local has_own, has_other = not member or run.finding.rule == "revision without a write", false
+  for _, operation in ipairs(run.finding.witness) do
+    local is_proxy = operation.member and not operation.member:find "^m"
+    has_own = has_own or is_proxy or operation.member == member
+    has_other = has_other or operation.member ~= member
+  end
+  return has_own and has_other
+end
+
+---@param run table
+---@param since number
+---@return boolean has_peers at least two members have applied entries since then
+local function has_peers(run, since)
+  local one = evidence.first(run:select("commit"), since)
+  for _, commit in ipairs(run:select("commit")) do
+    if commit.time >= since and commit.machine ~= one.machine then return true end
+  end
+  return false
+end
+
+---@param run table
+---@param call table a rejected transaction
+---@param count integer of all such transactions, each of which accounts for one revision
+---@return boolean
+local function explains(run, call, count)
+  local finding, member = run.finding, call.reply.member
+  -- A member that replays the entry has no client waiting either, and so may contradict itself.
+  local has_replayed = member and started(run, member) > call.time and started(run, member) - call.time < WINDOW
+    and not evidence.accepted_puts(run, call.reply.time)[1]
+  if not (has_peers(run, call.time) or has_replayed) or evidence.is_tampered(run, nil, call.time) then return false end
+  if not finding.proxied and not evidence.first(run:select("commit", nil, finding.member), call.time) then
+    return false
+  end
+  local gap = evidence.revisions_behind(finding)
+  if gap and math.abs(gap) > count then return false end
+  if shows_in_numbering(run, not has_replayed and member or nil, call.reply.time) then return true end
+  local contradicts_itself = finding.member == finding.other_member and not finding.proxied
+    and (finding.other_sent_at or finding.seen_at or 0) > call.reply.time and finding.checker == "durability"
+  return not gap and not contradicts_itself and shows_in_contents(run, call)
+end
+
+-- The member that served the transaction rejected it, and the others applied its writes.
+function causes.diverging_transaction(run)
+  local rejected = {}
+  for _, call in ipairs(run:select("invoke", { request_name = "Kv" })) do
+    local status = call.reply and call.reply.status_name
+    if (status == "compacted" or status == "future revision") and writes_beside_reads(call.operations or {})[1]
+      and run.time - call.reply.time <= WINDOW then
+      rejected[#rejected + 1] = call
+    end
+  end
+  for _, call in ipairs(rejected) do
+    if explains(run, call, #rejected) then return true end
+  end
+  return false
+end
+
+-- The member rejected writes for lack of space, and showed no later write before it restarted without the alarm.
+function causes.rejected_write_replayed(run)
+  local rejections = run:select("log", "failed to apply request.*no space")
+  for _, rejection in ipairs(rejections) do
+    local member = rejection.machine
+    local restart = started(run, member)
+    local clearing = last(run:select("log", "alarm disarmed", member), restart)
+    if clearing and clearing.time > rejection.time and run.time - restart <= WINDOW then
+      local before, after = 0, 0
+      for _, reply in ipairs(run:select("return")) do
+        if reply.time <= rejection.time then before = math.max(before, reply.revision) end
+        if reply.member == member and reply.time < restart - 0.1 then after = reply.revision end
+      end
+      local gap = evidence.revisions_behind(run.finding) or 0
+      local is_ahead = run.finding.member == member and gap < 0 or run.finding.other_member == member
+      if after <= before and is_ahead and math.abs(gap) <= #rejections
+        and not evidence.is_tampered(run, nil, rejection.time) then
+        return true
+      end
+    end
+  end
+  return false
+end
+
+-- The member joined after the forced restart, and lacks no more revisions than that discarded entries.
+function causes.forced_cluster(run)
+  local finding, line = run.finding, last(run:select("log", "discarding[%d ]* uncommitted WAL entries"))
+  local joined = line and run:select("log", nil, finding.member)[1]
+  if not joined or joined.time <= line.time or finding.other_member ~= line.machine then return false end
+  local discarded = tonumber(line.text:match "discarding (%d+)" or line.text:match 'discarded%-entries":(%d+)')
+  return evidence.revisions_behind(finding) <= discarded and evidence.is_first_sign(run, joined.time)
+end
+
+return causes

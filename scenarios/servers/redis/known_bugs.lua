@@ -1,0 +1,73 @@
+-- The findings of Redis and Valkey that README.md documents. The log patterns fit both.
+
+local FAULTS = { "cut", "hold", "link", "pause", "crash", "power off", "stopped", "fault" }
+local REPLICATION_TIME = 0.5 -- Without a fault, a write reaches the replicas sooner.
+local FAILOVER_TIME = 90 -- Sentinel may do nothing for 30 s after a pause, and then need several attempts.
+
+---@param run table
+---@param member string
+---@param pattern string
+---@param from number
+---@param to number
+---@return boolean
+local function has_logged(run, member, pattern, from, to)
+  for _, line in ipairs(run:select("log", pattern, member)) do
+    if line.time > from and line.time < to then return true end
+  end
+  return false
+end
+
+---@param run table
+---@param member string
+---@param time number
+---@return boolean is_disturbed a fault may have kept a write of that time from leaving or reaching the member
+local function is_disturbed(run, member, time)
+  for _, kind in ipairs(FAULTS) do
+    for _, event in ipairs(run:select(kind)) do
+      local is_everywhere = kind == "link" and not event.from
+      if (is_everywhere or event.machine == member or event.from == member or event.to == member)
+        and event.time <= time + REPLICATION_TIME and event.time >= time - FAILOVER_TIME then
+        return true
+      end
+    end
+  end
+  return false
+end
+
+---@param run table
+---@param member string that had the value
+---@param time number at which it had it
+---@return boolean is_superseded another member became the master without having had a chance to copy it
+local function is_superseded(run, member, time)
+  for _, promotion in ipairs(run:select("log", "%u+ MODE enabled")) do
+    local successor = promotion.machine
+    if successor ~= member and promotion.time <= time then
+      if not has_logged(run, member, "sync: Finished with success", promotion.time, time)
+        and not has_logged(run, member, "Successful partial resync", promotion.time, time) then
+        return true
+      end
+    elseif successor ~= member and promotion.time - time <= FAILOVER_TIME then
+      if is_disturbed(run, member, time) or is_disturbed(run, successor, time) then return true end
+    end
+  end
+  return false
+end
+
+return {
+  {
+    id = "failover-loss", title = "A failover discards writes that the former master has acknowledged",
+    symptoms = { "durability: acknowledged write lost" },
+    cause = function(run)
+      local finding = run.finding
+      return finding.other_member and is_superseded(run, finding.other_member, finding.other_returned_at)
+    end,
+  },
+  {
+    id = "torn-aof", title = "A member cannot start after a power loss has torn its append-only file",
+    symptoms = { "assertion: *Bad file format reading the append only file*" },
+    cause = function(run)
+      local loss = table.remove(run:select("power off", nil, run.finding.member))
+      return loss and not has_logged(run, loss.machine, "DB loaded from append", loss.time, run.time)
+    end,
+  },
+}

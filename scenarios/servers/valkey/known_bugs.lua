@@ -1,0 +1,1 @@
+../redis/known_bugs.lua

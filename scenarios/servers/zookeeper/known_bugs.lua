@@ -1,0 +1,23 @@
+-- The findings of ZooKeeper whose causes README.md explains.
+
+return {
+  {
+    -- The release is the oldest on which the reproduction has been seen to hold.
+    id = "ZOOKEEPER-2332", title = "A member cannot start with an empty transaction log", fixed = { "3.9.3" },
+    link = "https://issues.apache.org/jira/browse/ZOOKEEPER-2332", reproductions = { "empty-log.lua" },
+    symptoms = { "assertion: *EOFException*" },
+    -- The member fails to read a header, and was killed within a second of creating its last log.
+    cause = function(run)
+      local member = run.finding.member
+      local creation = table.remove(run:select("log", "Creating new log file", member))
+      local frame = table.remove(run:select("log", "FileHeader%.deserialize", member))
+      if not creation or not frame or run.time - frame.time > 5 then return false end
+      for _, kind in ipairs { "crash", "power off" } do
+        for _, death in ipairs(run:select(kind, nil, member)) do
+          if death.time >= creation.time and death.time < creation.time + 1 then return true end
+        end
+      end
+      return false
+    end,
+  },
+}
