@@ -194,7 +194,8 @@ void check_log_restarted(struct check *check, uint64_t now, struct check_member 
     member->is_applied_known = true;
     struct check_tip commit = {.index = member->commit,
                                .term = check_lineage_term(&cluster->lineage, tip, member->commit)};
-    if (cluster->committed.index == 0) {
+    /* The term is unknown in the inherited log of a forced cluster. Its entries then count as they are applied. */
+    if (cluster->committed.index == 0 && commit.term != 0) {
         cluster->committed = commit;
     } else {
         require_committed(check, now, member, commit, "restarted with its commit index at");

@@ -1,0 +1,19 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# servers.sh PROGRAM: the shipped procedures find known windows of etcd and dqlite.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/../server/common.sh"
+procedures=$root/scenarios/procedures
+
+on_etcd 0 '12 held' run "$procedures"
+on_etcd 1 '^  #22340' run "$procedures" --filter receives --exhaust power_off --fail-fast
+case $("$etcd" --version) in
+*'Version: 3.4.23'*) on_etcd 1 '^  #17780' run "$procedures" --filter compacted --exhaust crash ;;
+*) on_etcd 0 'steps survived (' run "$procedures" --filter compacted --exhaust crash ;;
+esac
+
+flock "$root/scenarios/servers" sh "$root/scenarios/servers/download.sh" dqlite
+gives 1 'after .* to info.yaml in ' run "$procedures" --filter 'single member' --server dqlite --exhaust crash
+has 'after .*/metadata1 in '
+finish
