@@ -23,7 +23,7 @@ faultline_label(core/wal wal "wal_.*" sim_disk_wal)
 faultline_label(core/wire "wire_.*")
 faultline_label(sim/base "sim_(affinity|dist|heap|pool|random)" csv_fuzz input_curves campaign_cpu_count linux_marks)
 faultline_label(sim/bench cli)
-faultline_label(sim/campaign campaign "campaign_.*" asked findings results resume shards sure sweep verdicts_known)
+faultline_label(sim/campaign exhaust_parsers campaign "campaign_.*" asked findings results resume shards sure sweep verdicts_known)
 faultline_label(sim/check "check_.*" "clients_(leases|others_checks|rewrites|stalls)" "models_(cli|stores)" "txn_.*"
     history_fuzz input_histories published verdicts_allowances workloads_guarded)
 faultline_label(sim/cmd cli help "input_.*" bundle campaign_defaults results sweep trace server_commands)
@@ -43,7 +43,7 @@ faultline_label(sim/shrink shrink campaign_reduce server_shared_boots)
 faultline_label(sim/symbols server_functions debugger_gdb)
 faultline_label(sim/target script_golden cores_legal_raft server_scenarios workloads_guarded)
 faultline_label(sim/trace "sim_(event_text|record|trace)" trace)
-faultline_label(sim/world "sim_(clock|queue|world)" script_golden)
+faultline_label(sim/world "sim_(clock|queue|world)" script_golden exhaust_cores)
 faultline_label(reports/ci reports consumers ci)
 faultline_label(reports/db reports_db results campaign_storage shards trend)
 faultline_label(reports/export exports perfetto tla)
@@ -53,6 +53,8 @@ faultline_label(reports/plot figures sweep)
 
 # The step `tests` of run.sh leaves these to the step `extended`. First the documents and examples,
 faultline_label(extended readme links teaching editor guarantees "cores_(adapters|etcd|libraft)")
+# trials at every step of real programs,
+faultline_label(extended "exhaust_(campaigns|compose|servers|windows)")
 # installation and packaging,
 faultline_label(extended ci cores_installed installed library outside released server_get server_installed setup)
 # the structure of the sources and of the tests,
