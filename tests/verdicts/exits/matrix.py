@@ -62,7 +62,8 @@ def prepare(kind: str, exits: dict[str, object]) -> tuple[list[str], str]:
     if kind == "application":
         return ["--program", "./ending"], f'local p = c:app {{ "ending", "follow", {in_lua} }} sleep(1)'
     if kind.endswith("service"):
-        service = {"image": "ending:1", "command": "ending follow", "volumes": ["/data"], "x-faultline": {"exits": exits}}
+        service = {"image": "ending:1", "command": "ending follow", "volumes": ["/data"],
+                   "x-faultline": {"exits": exits}}
         if kind == "checked service":
             service["healthcheck"] = {"test": ["CMD", "ending", "healthy"], "interval": "60s"}
         if kind == "restarting service":
@@ -71,7 +72,7 @@ def prepare(kind: str, exits: dict[str, object]) -> tuple[list[str], str]:
         return ["--compose", "compose.yaml", "--images", "images"], "local p = c:compose().p"
     first = '{ "ending", "idle" }, ' if kind == "sidecar" else ""
     Path("driver.lua").write_text(f"""return {{
-      name = "ending", programs = {{ "./ending" }}, guarantees = {{}}, ready = 7000, poll = 1, cluster = {{ members = 3 }},
+      name = "ending", programs = {{ "./ending" }}, guarantees = {{}}, ready = 7000, poll = 1,
       start = function() return {first}{{ "ending", "follow" }} end,
       client = {{ "ending", "client", operations = {{ "get", "put" }}, {in_lua if kind == "client" else ""} }},
       {in_lua if kind != "client" else ""}
