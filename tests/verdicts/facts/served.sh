@@ -16,10 +16,10 @@ for target in gives on_etcd; do
     $target 1 '5 scenarios: 0 held' "$@" --tag split
     is 'findings that name two clusters' 5 "$(grep -c '^bootstrap: .*cluster [0-9a-f]* .* [0-9a-f]\{12,\} ' out)"
     $target 3 '2 scenarios: 0 held' "$@" --tag missing
-    not_shown '{"served":{"waived":0,"missing":1}}'
+    not_shown '{"served":{"missing":1,"waived":0}}'
     $target 0 'not shown that one cluster served each client' "$@" --tag waived
     has 'the scenario asserts the outcome' r.html
-    not_shown '{"served":{"waived":1,"missing":0}}'
+    not_shown '{"served":{"missing":0,"waived":1}}'
     $target 0 '2 held' "$@" --tag shown
     not_shown '{}'
 done
