@@ -1,0 +1,30 @@
+/* The names of the counts of inputs. Reading results needs them, but no interpreter. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/inputs.h"
+
+#include <assert.h>
+#include <string.h>
+
+/* Results files store these. */
+static const char *const prefixes[SCRIPT_INPUT_COUNT] = {[SCRIPT_INPUT_PARAM] = "used param: ",
+                                                         [SCRIPT_INPUT_COMPOSE] = "used compose",
+                                                         [SCRIPT_INPUT_SERVER] = "used server",
+                                                         [SCRIPT_INPUT_FAULTS] = "used faults",
+                                                         [SCRIPT_INPUT_FAULT_KIND] = "used fault: "};
+
+const char *script_input_prefix(enum script_input input)
+{
+    assert(input < SCRIPT_INPUT_COUNT);
+    return prefixes[input];
+}
+
+enum script_input script_input_of(const char *count, const char **name)
+{
+    for (enum script_input input = 0; input < SCRIPT_INPUT_COUNT; input++) {
+        if (strncmp(count, prefixes[input], strlen(prefixes[input])) == 0) {
+            *name = count + strlen(prefixes[input]);
+            return input;
+        }
+    }
+    return SCRIPT_INPUT_COUNT;
+}
