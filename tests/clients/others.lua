@@ -196,13 +196,14 @@ scenario "curl writes under TLS" {
   end,
 }
 
--- etcd#19296: the proxy serves the second watcher with the first one's token, and delivers nothing once that has expired.
+-- etcd#19296: once the first watcher's token has expired, the proxy delivers nothing to a second one.
 scenario "a second watcher behind the proxy" {
   seeds = 1, cluster = { members = 1, auth = true, auth_ttl = 3*s },
   run = function(c)
     c:await_healthy()
     spawn(function()
-      c:exec({ "etcd", "grpc-proxy", "start", "--endpoints=m1:2379", "--listen-addr=0.0.0.0:23790", "--data-dir=/tmp/proxy" },
+      c:exec({ "etcd", "grpc-proxy", "start", "--endpoints=m1:2379", "--listen-addr=0.0.0.0:23790",
+        "--data-dir=/tmp/proxy" },
         { on = c[1], within = 45*s })
     end)
     c:client { endpoints = "m1:23790", reconnect = 1*s, timeout = 3*s }:watch("k")
