@@ -203,7 +203,7 @@ static struct campaign_tally *tally_of(struct campaign *campaign, uint64_t task,
     campaign_plan_task(&campaign->plan, task, &unit, seed);
     /* A scenario's verdict must wait while it is open whether every input will be used. */
     while (!campaign->plan.is_by_seed && !campaign->plan.order && campaign->closed < unit &&
-           !campaign_unused_input(campaign->tallies, unit + 1)) {
+           (campaign->failures > 0 || !campaign_unused_input(campaign->tallies, unit + 1))) {
         close_tally(campaign);
     }
     return &campaign->tallies[unit];

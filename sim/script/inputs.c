@@ -48,7 +48,10 @@ void script_inputs_conclude(const struct script_run *run)
     const struct sim_target *target = sim_target_or_default(state->sources->target);
     for (uint32_t i = 0; i < state->param_count; i++) {
         const char *name = state->params[i].name;
-        script_input_count(run, SCRIPT_INPUT_PARAM, name, has_read_param(state, name));
+        /* scenarios/run.sh adds this one unasked. A scenario that ignores it only runs more seeds. */
+        if (strcmp(name, "quick") != 0) {
+            script_input_count(run, SCRIPT_INPUT_PARAM, name, has_read_param(state, name));
+        }
     }
     if (target->apps && target->apps->services->describe(target)) {
         script_input_count(run, SCRIPT_INPUT_COMPOSE, "", false); /* c:service has counted its uses. */
