@@ -272,7 +272,7 @@ end)
 
 case("a rejected transaction explains its keys, and one revision between two sides", function()
   local function explains(finding, members, ...)
-    finding.member, finding.witness = members[1], { { member = members[1] }, { member = members[2] } }
+    finding.member, finding.witness = members[1], { { member = members[1] }, { member = members[2], client = "c8" } }
     return causes.diverging_transaction(run_of(finding, {
       call(5, "m1", "compacted", op("get", "1s", { revision = 2 }), op("delete", "1s")),
       event(5, "m1", "commit"), event(5, "m2", "commit"), event(5, "m3", "commit"), ...,
@@ -284,7 +284,8 @@ case("a rejected transaction explains its keys, and one revision between two sid
   expect(not explains({ revision = 7, expected_revision = 8 }, { "m1", "m1" }))
   expect(not explains({ revision = 7, expected_revision = 8 }, { "m3", "m2" }))
   expect(not explains({ key = "a", revision = 7, expected_revision = 8 }, { "m3", "m2" }))
-  expect(explains({ key = "z" }, { "m3", "a1" }), "a proxy may hide the rejecting member")
+  expect(explains({ key = "z" }, { "m3", "m2" }, event(6, "c8", "receive stream")), "a proxy hides the member")
+  expect(not explains({ key = "z" }, { "m3", "m2" }, event(6, "c8", "receive stream", { from = "m2" })))
   expect(not explains({ key = "z" }, { "m1", "m2" }, put(6, "m1"), put(7, "m2"), put(8, "m1")))
   expect(explains({ key = "a" }, { "m1", "m2" }, put(6, "m1"), put(7, "m2"), put(8, "m1")))
 end)

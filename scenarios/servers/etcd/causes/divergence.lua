@@ -67,6 +67,16 @@ local function shows_in_contents(run, rejected)
 end
 
 ---@param run table
+---@param client? string
+---@return boolean uses_proxy its replies may come from any member
+local function uses_proxy(run, client)
+  for _, reply in ipairs(client and run:select("receive stream", nil, client) or {}) do
+    if not reply.from then return true end
+  end
+  return false
+end
+
+---@param run table
 ---@param member? string one side; nil if a proxy hides it
 ---@param since number
 ---@return boolean
@@ -83,9 +93,9 @@ local function shows_in_numbering(run, member, since)
   -- A surplus revision contradicts the rejection itself, so it needs no reply from the rejecting side.
   local has_own, has_other = not member or run.finding.rule == "revision without a write", false
   for _, operation in ipairs(run.finding.witness) do
-    local is_proxy = operation.member and not operation.member:find "^m"
+    local is_proxy = uses_proxy(run, operation.client)
     has_own = has_own or is_proxy or operation.member == member
-    has_other = has_other or operation.member ~= member
+    has_other = has_other or is_proxy or operation.member ~= member
   end
   return has_own and has_other
 end
