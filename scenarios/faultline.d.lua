@@ -506,6 +506,9 @@ function cluster:await_leader(options) end
 ---`c:end_boot()`: with seeds_per_boot: from here on, each seed makes its own random choices
 function cluster:end_boot() end
 
+---`c:explore(machines)`: with --exhaust: try the steps from here on, of these machines or of all; false ends that part
+function cluster:explore(machines) end
+
 ---`c:await_healthy{within=}`: wait until all live members follow one leader and serve reads
 ---@param options? faultline.await_healthy_options
 function cluster:await_healthy(options) end
@@ -739,6 +742,9 @@ function member:on(pattern, fn) end
 ---@param options? faultline.member_await_options
 ---@return string
 function member:await(pattern, options) end
+
+---`m:recreate()`: of a Compose service: kill it, and discard its own files and anonymous volumes; m:restart() starts the new container
+function member:recreate() end
 
 ---`m:wipe()`: delete a stopped member's data directory
 function member:wipe() end
@@ -1115,6 +1121,9 @@ function application:pause() end
 
 ---`a:resume()`: resume its processes
 function application:resume() end
+
+---`a:recreate()`: of a Compose service: kill it, and discard its own files and anonymous volumes; a:restart() starts the new container
+function application:recreate() end
 
 ---`a:wipe()`: delete a stopped application's /data
 function application:wipe() end

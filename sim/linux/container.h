@@ -31,6 +31,7 @@ struct linux_container_mount {
     struct linux_share *share;
     bool is_read_only;
     bool starts_empty;
+    bool is_anonymous;    /* A LINUX_MOUNT_DISK that is discarded with its container. */
     bool has_other_users; /* Of a LINUX_MOUNT_HOST, who would miss a change. */
 };
 
@@ -61,6 +62,8 @@ bool linux_kernel_use_container(struct linux_kernel *kernel, const struct linux_
                                 struct linux_error *error);
 /* Call before each start: fills new volumes, empties those in memory, and makes the next process number 1. */
 bool linux_kernel_start_container(struct linux_kernel *kernel, struct linux_error *error);
+/* Discards the container's own files and its anonymous volumes. No process may run. */
+void linux_kernel_recreate_container(struct linux_kernel *kernel);
 /* As execvp does, in the container's directory. `folders` is the value of PATH. */
 bool linux_kernel_find_program(struct linux_kernel *kernel, const char *name, const char *folders,
                                char out[LINUX_PATH_BYTES]);

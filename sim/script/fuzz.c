@@ -13,13 +13,15 @@
 
 enum { RUN_TASK = 1 }; /* The number of the task that executes the scenario's run function. */
 
+#define COUNTED_BY_NAME UINT32_MAX
+
 static const char fuzzer_key;
 
 /* A kind is used once the simulation has counted its effect, whatever a fuzzer claims to have injected. */
 static const struct kind {
     const char *name;
     const char *alias; /* Of release 0.3 or of the servers' fuzzers; may be NULL. */
-    uint32_t effect;   /* A number of sim_coverage_name. */
+    uint32_t effect;   /* A number of sim_coverage_name, or COUNTED_BY_NAME. */
 } kinds[] = {
     {"crash", NULL, SIM_FAULT_CRASH},
     {"power_off", NULL, SIM_FAULT_POWER_OFF},
@@ -33,6 +35,8 @@ static const struct kind {
     {"stop", NULL, SIM_FAULT_STOP},
     {"delay", "hold", SIM_FAULT_HOLD},
     {"loss", NULL, SIM_FAULT_COUNT + SIM_FRAME_LOSE},
+    {"blackout", NULL, SIM_FAULT_POWER_OFF},
+    {"recreate", NULL, COUNTED_BY_NAME},
 };
 
 static bool starts_with_word(const char *list, const char *word)
@@ -100,8 +104,9 @@ void script_fuzz_count_inputs(const struct script_run *run, const char *list)
     do {
         const struct kind *kind = first_kind(list);
         assert(kind);
-        script_input_count(run, SCRIPT_INPUT_FAULT_KIND, kind->name,
-                           sim_has_fault_of(run->world, kind->effect));
+        bool has_occurred = kind->effect == COUNTED_BY_NAME ? sim_has_fault_named(run->world, kind->name)
+                                                            : sim_has_fault_of(run->world, kind->effect);
+        script_input_count(run, SCRIPT_INPUT_FAULT_KIND, kind->name, has_occurred);
         list += strcspn(list, ",");
     } while (*list++ != '\0');
 }

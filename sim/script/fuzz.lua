@@ -9,6 +9,7 @@ local SHORTEST_IDLE, ADDED_IDLE, SHORTEST_FAULT, LONGEST_FAULT = 2, 30, 0.05, 60
 local FAULTY_SHARE = 0.8 -- The rest of an idle period is for recovery.
 local NETWORK = { isolate = true, partition = true, cut = true, delay = true }
 local BETWEEN_MACHINES = { partition = true, cut = true, delay = true, loss = true }
+local FOR_SERVICES = { recreate = true, blackout = true }
 local GUARANTEES = { power_off = "power_loss", skew = "clock_jumps" }
 
 local kinds = {}
@@ -48,6 +49,7 @@ local function inject(pool, duration, may_cut)
     local pause, kind, share = random() * longest / 4, choose(kinds), random()
     if now() + pause + SHORTEST_FAULT >= stop then return end
     sleep(pause)
+    if FOR_SERVICES[kind] then error("--faults: " .. kind .. " applies only to the services of a Compose file", 0) end
     local length = min(SHORTEST_FAULT + share * share * longest, stop - now())
     local is_claimed = pool ~= members or not GUARANTEES[kind] or offers(GUARANTEES[kind])
     if is_claimed and (may_cut or not NETWORK[kind]) then

@@ -178,7 +178,8 @@ local modes = {
     demand = "await_leader await_applied",
   },
   member = {
-    act = "crash power_off restart move stop pause resume wipe image stall slow disk clock certificate signal may_exit",
+    act = [[crash power_off restart move stop pause resume wipe image stall slow disk clock certificate signal may_exit
+      recreate]],
     call = "defrag",
     demand = "await",
   },
@@ -188,8 +189,8 @@ local modes = {
       status leases alarms disarm add_user remove_user set_password add_role remove_role grant_role revoke_role
       grant_permission revoke_permission transact append read_log add read_set enqueue dequeue invoke]],
   },
-  app = { act = "crash power_off stop restart signal pause resume wipe image slow disk clock", call = "command health",
-    demand = "await" },
+  app = { act = "crash power_off stop restart signal pause resume wipe image slow disk clock recreate",
+    call = "command health", demand = "await" },
   lease = { act = "auto", call = "ttl keepalive revoke" },
   watch = { act = "progress cancel" },
   load = { act = "stop" },

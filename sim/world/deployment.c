@@ -2,8 +2,10 @@
 #include "sim/world/deployment.h"
 
 #include "sim/disk/chosen_files.h"
+#include "sim/world/application.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/inside.h"
+#include "sim/world/services.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -177,4 +179,28 @@ void sim_deployment_heal(struct sim_world *world, sim_machine_number number)
         memcpy(valid.name, certificate->name, sizeof valid.name);
         sim_machine_certify(world, number, &valid);
     }
+}
+
+/* Unlike a wipe, it excuses no loss of data: a deployment must survive it. */
+const char *sim_member_recreate(struct sim_world *world, sim_machine_number number)
+{
+    struct sim_machine *machine = sim_machine_at(world, number);
+    const struct sim_service_host *host = world->target->apps ? world->target->apps->services : NULL;
+    if (!host || !host->is_service(machine)) {
+        return sim_refuse(world, "%s is not a service of a Compose file", machine->name);
+    }
+    if (!machine->has_started) {
+        return sim_refuse(world, "%s has not started yet", machine->name);
+    }
+    if (machine->is_in_step) {
+        return sim_refuse(world, "%s cannot be recreated at its own injection point; use spawn",
+                          machine->name);
+    }
+    if (machine->is_alive) {
+        (void)sim_member_crash(world, number);
+    }
+    announce(machine, "container recreated: its own files and anonymous volumes are discarded");
+    sim_count_fault(world, "recreate");
+    host->recreate(machine);
+    return NULL;
 }

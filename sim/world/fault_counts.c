@@ -78,11 +78,18 @@ bool sim_has_fault(const struct sim_world *world)
     return has_count(world, SIM_FAULT_PREFIX);
 }
 
+bool sim_has_fault_named(const struct sim_world *world, const char *kind)
+{
+    char name[64];
+    (void)snprintf(name, sizeof name, SIM_FAULT_PREFIX "%s", kind);
+    return has_count(world, name);
+}
+
+/* The coverage has no place for a fault of a packet. */
 bool sim_has_fault_of(const struct sim_world *world, uint32_t number)
 {
-    char name[64]; /* The coverage has no place for a fault of a packet. */
-    (void)snprintf(name, sizeof name, SIM_FAULT_PREFIX "%s", sim_coverage_name(number));
-    return sim_coverage_total(&world->coverage, number) > 0 || has_count(world, name);
+    return sim_coverage_total(&world->coverage, number) > 0 ||
+           sim_has_fault_named(world, sim_coverage_name(number));
 }
 
 void sim_fault_counts_conclude(struct sim_world *world)

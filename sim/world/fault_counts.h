@@ -26,6 +26,8 @@ void sim_note_disk_fault_end(const struct sim_machine *machine);
 bool sim_has_fault(const struct sim_world *world);
 /* The same for one of the numbers of sim_coverage_name. */
 bool sim_has_fault_of(const struct sim_world *world, uint32_t number);
+/* The same for a kind of sim_count_fault. */
+bool sim_has_fault_named(const struct sim_world *world, const char *kind);
 void sim_fault_counts_conclude(struct sim_world *world);
 
 #endif

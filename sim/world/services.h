@@ -14,6 +14,8 @@
 /* A machine's first note, with the name of its service. */
 #define SIM_SERVICE_NOTE "runs the service "
 
+struct sim_machine;
+
 enum { SIM_COMMAND_KILLED = -1 };
 
 struct sim_service_command {
@@ -46,6 +48,9 @@ struct sim_service_host {
     /* Creates its machine, which sim_member_start then starts. */
     const char *(*create)(struct sim_world *world, const char *name, sim_machine_number *out);
     const char *(*run)(struct sim_world *world, const struct sim_service_command *command);
+    bool (*is_service)(const struct sim_machine *machine);
+    /* Discards the own files and anonymous volumes of a service that has run and is down. */
+    void (*recreate)(struct sim_machine *machine);
     /* Kills every test command, with its descendants. */
     void (*kill_commands)(struct sim_world *world);
     struct sim_services_view (*view)(const struct sim_world *world);
@@ -53,5 +58,8 @@ struct sim_service_host {
     /* Whether a fault is in effect that may keep services from recovering, or the tolerance is exceeded. */
     bool (*has_lasting_fault)(struct sim_world *world);
 };
+
+/* Kills a service of either role if it runs, and replaces its container. It stays down. Returns a refusal or NULL. */
+const char *sim_member_recreate(struct sim_world *world, sim_machine_number number);
 
 #endif

@@ -81,6 +81,18 @@ case("a restart keeps all but tmpfs", 1, function(c, one)
   sh(c, one, "test ! -e /srv/own/file; grep seed /data/seed")
 end)
 
+case("a new container keeps only named volumes and binds", 1, function(c, one)
+  sh(c, one, "touch /etc/file /tmp/file /data/file /srv/own/file /shared/file; echo new | tee /bound/file /etc/state")
+  sh(c, one, "rm /data/seed /etc/app/key /etc/resolv.conf; echo more >>/etc/app/app.conf; chmod 700 /etc /srv; sync")
+  one:recreate()
+  expect(not one.alive)
+  one:restart()
+  sh(c, one, "test ! -e /etc/file; test ! -e /tmp/file; test ! -e /data/file; grep seed /data/seed")
+  sh(c, one, "test -e /etc/app/key; test $(wc -l </etc/app/app.conf) = 1; test $(stat -c %a /etc /srv | uniq) = 755")
+  sh(c, one, "test -e /srv/own/file; test -e /shared/file; grep new /bound/file; grep new /etc/state")
+  sh(c, one, "nslookup -type=a two; test -e /usr/lib/libvoidstar.so; ls / | grep proc; ls /srv | grep own")
+end)
+
 case("locks, sockets, mappings and events cross containers", 1, function(c, one, two)
   spawn(sh, c, one, "flock /shared/lock sleep 3")
   sleep(1)
@@ -97,8 +109,8 @@ case("locks, sockets, mappings and events cross containers", 1, function(c, one,
   end
 end)
 
-case("a power loss tears every kind of volume, but spares what is synced", 6, function(c, one)
-  local folders = { "/srv/own", "/data", "/bound", "/shared" }
+case("a power loss tears the own files and every kind of volume, but spares what is synced", 6, function(c, one)
+  local folders = { "/srv/own", "/data", "/bound", "/shared", "/etc/app" }
   sh(c, one, "for f in " .. table.concat(folders, " ") .. "; do echo text >$f/synced; sync $f/synced $f; done")
   sh(c, one, "for f in " .. table.concat(folders, " ") .. "; do echo text >$f/a; echo text >$f/b; done")
   one:power_off()

@@ -13,7 +13,8 @@ image probe probe:1 --packages busybox,gosu,util-linux,coreutils,findutils,bash,
 cp "$here/containers.yaml" "$here/containers.lua" .
 echo host >bound/file
 echo hello >note
-gives 0 '13 held' run containers.lua --images images --jobs 1
+echo old >state
+gives 0 '14 held' run containers.lua --images images --jobs 1
 has 'a power loss spared what one wrote in /shared'
 has 'damage to the files of one spared the shared volume at /shared'
 ! grep "only crashes" out || fail "the scenario has checks of its own"

@@ -15,6 +15,7 @@ services:
       - own:/srv/own
       - shared:/shared
       - ./bound:/bound
+      - ./state:/etc/state
       - ./note:/etc/note:ro
   two:
     <<: *idle

@@ -13,13 +13,15 @@ local module = {}
 ---@field project faultline.project
 ---@field victim faultline.compose_service
 ---@field others faultline.application[] The other candidates, shuffled.
+---@field candidates faultline.compose_service[] The victim and the others.
 ---@field length number
 ---@field share number A random fraction.
 ---@field wait fun(duration: number, is_over?: fun(): boolean) Returns early when faults must stop.
 
 ---@param fault faultline.service_fault
 ---@param method string
-local function end_and_restart(fault, method)
+---@param recreates? boolean
+local function end_and_restart(fault, method, recreates)
   local service, app = fault.victim, fault.victim.app
   service.is_held = true
   app[method](app)
@@ -27,9 +29,23 @@ local function end_and_restart(fault, method)
     fault.wait(service.stop_grace_period or USUAL_GRACE, function() return not app.alive end)
     if app.alive then app:crash() end
   end
+  if recreates then app:recreate() end
   fault.wait(fault.length / 2)
   fault.project.start(service)
   service.is_held, service.has_restarted = false, true
+end
+
+---@param fault faultline.service_fault
+local function black_out(fault)
+  for _, service in ipairs(fault.candidates) do
+    service.is_held = true
+    service.app:power_off()
+  end
+  fault.wait(fault.length / 2)
+  for _, service in ipairs(fault.candidates) do
+    fault.project.start(service)
+    service.is_held, service.has_restarted = false, true
+  end
 end
 
 ---c:partition would also cut off the services that are excluded from network faults.
@@ -98,6 +114,8 @@ local kinds = {
   { name = "skew", inject = function(fault)
     for _, service in ipairs(fault.project.services) do service.app:clock { jump = 20 * fault.share - 10 } end
   end },
+  { name = "recreate", exclusion = "stop", inject = function(fault) end_and_restart(fault, "stop", true) end },
+  { name = "blackout", exclusion = "kill", inject = black_out },
 }
 
 ---Test commands need their container, so nothing ends it.
@@ -155,7 +173,8 @@ local function run_lane(project, lane, draw, window)
     for i = 2, #candidates do others[i - 1] = candidates[i].app end
     if not must_stop() and #candidates >= (kind.exclusion == "network" and 2 or 1) then
       kind.inject { c = project.c, project = project, victim = candidates[1], others = others, share = share,
-        length = min(SHORTEST + scale * scale * LONGEST, window.deadline - now()), wait = wait }
+        length = min(SHORTEST + scale * scale * LONGEST, window.deadline - now()), wait = wait,
+        candidates = candidates }
     end
   end
 end

@@ -157,7 +157,7 @@ void exhaust_run_task(const struct exhaust_tasks *tasks, uint64_t task, struct s
         outcome->verdict = SCRIPT_UNJUDGED;
         (void)snprintf(
             outcome->error, sizeof outcome->error,
-            "--exhaust: found no step for these faults. A step is a change under /data or on a volume, or "
-            "for reset a transfer between members or between services");
+            "--exhaust: found no step for these faults. A step is a change under /data or to a container's "
+            "files, or for reset a transfer between members or between services");
     }
 }

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/files/container.h"
 
+#include "sim/disk/chosen_files.h"
 #include "sim/linux/kernel.h"
 
 #include <dirent.h>
@@ -27,7 +28,18 @@ struct linux_volume *linux_volume_of(struct linux_files *files, const char *path
     if (point && point->mount.kind == LINUX_MOUNT_SHARED) {
         return &point->shared;
     }
-    return point && point->mount.kind == LINUX_MOUNT_DISK ? &files->data : &files->root;
+    if (point && point->mount.kind == LINUX_MOUNT_DISK) {
+        return &files->data;
+    }
+    bool is_in_memory = point ? point->mount.kind == LINUX_MOUNT_MEMORY
+                              : linux_path_after(path, "/dev") || linux_proc_covers(path);
+    return is_in_memory ? &files->root : &files->container->layer;
+}
+
+bool linux_volume_is_layer(const struct linux_volume *volume)
+{
+    const struct linux_container_files *container = volume->kernel->files->container;
+    return container && volume == &container->layer;
 }
 
 int linux_container_check_writable(const struct linux_node *node)
@@ -105,39 +117,58 @@ static int make_folder(struct linux_kernel *kernel, const char *path, uint32_t m
     return error;
 }
 
+static int make_parents(struct linux_kernel *kernel, const char *path)
+{
+    char *parent = linux_copy_text(path);
+    *strrchr(parent, '/') = '\0';
+    int error = make_folder(kernel, parent, 0755);
+    free(parent);
+    return error;
+}
+
 int linux_kernel_install_file(struct linux_kernel *kernel, const char *path, uint32_t mode,
                               struct base_bytes bytes)
 {
     return -linux_files_install(kernel, path, S_IFREG | mode, bytes);
 }
 
-/* What a machine has by default would hide the image's files. */
-static void replace_root(struct linux_kernel *kernel, const struct linux_container *container)
+/* What a container engine adds to an image. */
+static void prepare_layer(struct linux_kernel *kernel)
 {
-    static const char *const defaults[] = {"data", "etc", "opt", "run", "tmp", "usr", "var"};
-    struct linux_files *files = kernel->files;
-    uint8_t *resolver = NULL;
-    size_t resolver_size = 0;
-    (void)linux_kernel_read_file(kernel, "/etc/resolv.conf", &resolver, &resolver_size);
-    linux_mounts_free(files);
-    for (size_t i = 0; i < sizeof defaults / sizeof defaults[0]; i++) {
-        sim_disk_erase(files->root.disk, defaults[i]);
+    static const char *const in_memory[] = {"dev", "proc", "sys"};
+    struct linux_volume *layer = &kernel->files->container->layer;
+    set_attributes(kernel, "/", (struct sim_disk_attributes){.mode = 0755});
+    for (size_t i = 0; i < sizeof in_memory / sizeof in_memory[0]; i++) { /* The root must list them. */
+        disk_file folder = sim_disk_reserve(layer->disk);
+        sim_disk_attributes(layer->disk, folder)->mode = S_IFDIR | 0755;
+        sim_disk_install(layer->disk, folder, in_memory[i]);
+        sim_disk_close(layer->disk, folder);
     }
-    linux_kernel_mount(kernel, "/", container->root, true);
-    files->mounts->is_image = true;
-    files->root.top.mode = S_IFDIR | 0755;
-    set_attributes(kernel, "/dev", (struct sim_disk_attributes){.mode = 0755});
-    (void)make_folder(kernel, "/tmp", 01777);
-    (void)make_folder(kernel, "/etc", 0755);
+    if (!linux_mount_point_of(kernel->files, "/tmp")) {
+        (void)make_folder(kernel, "/tmp", 01777);
+    }
     struct linux_node node = {.path = "/etc/resolv.conf"};
+    if (linux_mount_point_of(kernel->files, node.path)) {
+        return;
+    }
+    (void)make_folder(kernel, "/etc", 0755);
     linux_lookup(kernel, &node);
     if (node.mode != 0) { /* It may be a dangling link. */
         (void)linux_overlay_prepare(&node, LINUX_CHANGE_REMOVE);
-        sim_disk_erase(files->root.disk, "etc/resolv.conf");
+        sim_disk_erase(layer->disk, "etc/resolv.conf");
     }
     (void)linux_kernel_install_file(kernel, "/etc/resolv.conf", 0644,
-                                    (struct base_bytes){resolver, resolver_size});
-    free(resolver);
+                                    base_bytes_of("nameserver 127.0.0.11\noptions ndots:0\n"));
+}
+
+static void replace_root(struct linux_kernel *kernel, const struct linux_container *container)
+{
+    struct linux_files *files = kernel->files;
+    linux_mounts_free(files);
+    linux_kernel_mount(kernel, "/", container->root, true);
+    files->mounts->is_image = true;
+    set_attributes(kernel, "/dev", (struct sim_disk_attributes){.mode = 0755});
+    prepare_layer(kernel);
 }
 
 static int add_point(struct linux_kernel *kernel, const struct linux_container_mount *mount)
@@ -147,10 +178,7 @@ static int add_point(struct linux_kernel *kernel, const struct linux_container_m
     struct stat source;
     bool is_file = mount->host_path && stat(mount->host_path, &source) == 0 && !S_ISDIR(source.st_mode);
     assert(!is_file || mount->kind == LINUX_MOUNT_HOST);
-    char *parent = linux_copy_text(mount->path);
-    *strrchr(parent, '/') = '\0';
-    int error = make_folder(kernel, is_file ? parent : mount->path, 0755);
-    free(parent);
+    int error = is_file ? make_parents(kernel, mount->path) : make_folder(kernel, mount->path, 0755);
     error = error < 0 ? error
                       : linux_resolve(kernel, NULL, "/", mount->path, LINUX_FOLLOW | LINUX_MAY_BE_NEW, &node);
     if (error < 0 || (is_file && S_ISDIR(node.mode))) {
@@ -158,7 +186,7 @@ static int add_point(struct linux_kernel *kernel, const struct linux_container_m
     }
     const char *content = mount->host_path ? mount->host_path : mount->starts_empty ? "" : node.host_path;
     if (mount->kind == LINUX_MOUNT_HOST) {
-        if (node.volume == &kernel->files->root) {
+        if (linux_volume_is_layer(node.volume)) {
             sim_disk_erase(node.volume->disk, linux_node_name(&node));
         }
         linux_kernel_mount(kernel, node.path, mount->host_path, true);
@@ -289,6 +317,8 @@ bool linux_kernel_use_container(struct linux_kernel *kernel, const struct linux_
     files->container->settings.mounts = NULL;
     files->container->points = sim_allocate((container->mount_count + 1) * sizeof *files->container->points);
     linux_overlay_init(files->container);
+    files->container->layer = (struct linux_volume){.kernel = kernel, .prefix = ""};
+    linux_share_attach(linux_share_new_layer(kernel), &files->container->layer);
     files->data.prefix = "";
     files->image = (struct linux_image){.root = container->root, .directory = container->directory};
     (void)snprintf(kernel->host_name, sizeof kernel->host_name, "%s", container->host_name);
@@ -321,6 +351,44 @@ bool linux_kernel_start_container(struct linux_kernel *kernel, struct linux_erro
     (void)make_folder(kernel, container->settings.directory, 0755);
     return true;
 }
+
+/* --- recreating --- */
+
+static const struct linux_mount_point *point_of_name(const struct linux_files *files, const char *name)
+{
+    char path[PATH_MAX];
+    (void)snprintf(path, sizeof path, "/%s", name);
+    return linux_mount_point_of(files, path);
+}
+
+/* The layer also holds the changes to bound files, and the folders on which mounts lie. */
+static bool is_own_file(void *files, const char *name)
+{
+    return !point_of_name(files, name);
+}
+
+static bool is_on_anonymous_volume(void *files, const char *name)
+{
+    const struct linux_mount_point *point = point_of_name(files, name);
+    return point && point->mount.is_anonymous;
+}
+
+/* The next start fills the anonymous volumes again. */
+void linux_kernel_recreate_container(struct linux_kernel *kernel)
+{
+    struct linux_files *files = kernel->files;
+    struct linux_container_files *container = files->container;
+    assert(!kernel->processes);
+    sim_disk_erase_chosen(container->layer.disk, is_own_file, files);
+    linux_overlay_reset(files);
+    prepare_layer(kernel);
+    for (uint32_t i = 0; i < container->point_count; i++) {
+        (void)make_parents(kernel, container->points[i].path);
+    }
+    sim_disk_erase_chosen(files->data.disk, is_on_anonymous_volume, files);
+}
+
+/* --- programs --- */
 
 static bool is_program(struct linux_kernel *kernel, const char *path)
 {
@@ -361,6 +429,8 @@ void linux_container_free(struct linux_files *files)
         free(container->points[i].path);
         free(container->points[i].source);
     }
+    linux_share_detach(&container->layer);
+    linux_share_free(container->layer.share);
     linux_overlay_free(container);
     free(container->points);
     free(container);

@@ -1,7 +1,8 @@
 /* The files of a container. Without one, the functions of container.c and overlay.c change nothing.
  *
  * All its own volumes are on the machine's disk, under their full paths. The image and the host's files are never
- * written: like overlayfs, the first change copies a file to the private volume and hides the original. */
+ * written: like overlayfs, the first change copies a file to the container's layer and hides the original. The layer
+ * is a share that no other machine mounts. The private volume keeps only what is in memory: /dev, /proc and tmpfs. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_LINUX_FILES_CONTAINER_H
 #define SIM_LINUX_FILES_CONTAINER_H
@@ -19,6 +20,7 @@ struct linux_mount_point {
 
 struct linux_container_files {
     struct linux_container settings;
+    struct linux_volume layer;
     struct linux_mount_point *points;
     uint32_t point_count;
     bool has_started;
@@ -43,6 +45,7 @@ struct linux_share {
 /* The innermost mount that contains the path, or NULL. */
 struct linux_mount_point *linux_mount_point_of(const struct linux_files *files, const char *path);
 struct linux_volume *linux_volume_of(struct linux_files *files, const char *path);
+bool linux_volume_is_layer(const struct linux_volume *volume);
 /* Returns -EROFS on a read-only mount. */
 int linux_container_check_writable(const struct linux_node *node);
 /* Reports it if Linux would refuse this access (R_OK, W_OK) to a file, or to the folder of a new one. */
@@ -70,20 +73,23 @@ struct sim_disk_attributes linux_overlay_describe(const struct linux_node *node)
 /* Gives a simulated file a host path, from which it can be executed. */
 bool linux_overlay_store_program(struct linux_node *node);
 void linux_overlay_init(struct linux_container_files *container);
+/* Forgets the changes to the image, but not those to bound files. */
+void linux_overlay_reset(struct linux_files *files);
 void linux_overlay_free(struct linux_container_files *container);
 
 /* --- share.c --- */
 
+struct linux_share *linux_share_new_layer(const struct linux_kernel *kernel);
 void linux_share_attach(struct linux_share *share, struct linux_volume *view);
 void linux_share_detach(struct linux_volume *view);
-/* Steps through a machine's views of shared volumes. Start with `*slot` 0; returns NULL at the end. */
+/* Steps through a machine's shared volumes and its layer. Start with `*slot` 0; returns NULL at the end. */
 struct linux_volume *linux_share_next(const struct linux_files *files, uint32_t *slot);
 /* Steps through the inodes that other mounts have for the same file, after `last`, which is NULL at first. */
 struct linux_inode *linux_share_next_twin(const struct linux_inode *inode, const struct linux_inode *last);
 /* Call before a burst: the machine's disk faults then apply to what it does on shared volumes. */
 void linux_shares_enter(struct linux_kernel *kernel);
 void linux_share_changed(struct linux_volume *view);
-/* Completes a sync of the file, or of the whole volume for a handle without an inode. */
+/* Completes a sync of a file or folder. */
 void linux_share_sync(struct linux_handle *handle);
 /* Call at the end of a burst, so that other machines see what it has stored through mappings. */
 void linux_shares_publish(struct linux_files *files);

@@ -38,6 +38,19 @@ void linux_overlay_free(struct linux_container_files *container)
     base_map_release(&container->changes);
 }
 
+void linux_overlay_reset(struct linux_files *files)
+{
+    struct base_map *changes = &files->container->changes;
+    struct base_map_cursor cursor = base_map_seek(changes, base_bytes_of(""));
+    for (struct change *change; (change = base_map_next(&cursor));) {
+        if (!linux_mount_point_of(files, change->path)) {
+            (void)base_map_remove(changes, base_bytes_of(change->path));
+            cursor = base_map_seek(changes, base_bytes_of(change->path));
+            free(change);
+        }
+    }
+}
+
 static struct change *find_change(const struct linux_files *files, const char *path)
 {
     return files->container ? base_map_get(&files->container->changes, base_bytes_of(path)) : NULL;

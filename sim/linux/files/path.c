@@ -72,7 +72,7 @@ void linux_lookup(struct linux_kernel *kernel, struct linux_node *node)
         node->mode = linux_attributes(node->volume, 0, node->path)->mode;
     } else if (strncmp(node->path, "/dev/fd/", strlen("/dev/fd/")) == 0) {
         node->mode = S_IFCHR | 0666;
-    } else if (node->volume == &files->root) {
+    } else if (node->volume == &files->root || linux_volume_is_layer(node->volume)) {
         const struct linux_mount_point *point = linux_mount_point_of(files, node->path);
         const struct linux_mount *mount = files->mounts;
         /* In a container, a mount hides what lies under it. */
@@ -96,7 +96,8 @@ uint64_t linux_node_number(const struct linux_node *node)
     if (node->number != 0) {
         return node->number;
     }
-    const char *rest = node->volume->share ? "" : linux_path_after(node->path, "/usr");
+    bool is_shared_top = node->volume->share && !linux_volume_is_layer(node->volume);
+    const char *rest = is_shared_top ? "" : linux_path_after(node->path, "/usr");
     return base_hash_bytes(0, base_bytes_of(rest ? rest : node->path)) >> 12;
 }
 

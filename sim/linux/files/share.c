@@ -3,8 +3,11 @@
  * Fault model. A machine meets the faults of its own disk here too: errors, the capacity, lies and misdirected writes.
  * A sync takes as long as one on that disk, and fails with it. Only one machine has unsynced changes at a time: when
  * another one writes, those become durable, as write-back allows. A power loss of that machine tears them, unless
- * another machine has a file of the volume open; the report notes that. */
+ * another machine has a file of the volume open; the report notes that.
+ *
+ * A container's layer follows the same model, except that only syncs and power loss affect it. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "core/base/hash.h"
 #include "sim/disk/watcher.h"
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
@@ -20,9 +23,8 @@ static void check(const struct linux_share *share)
     assert(has_writer == (share->writer != NULL)); /* Unsynced changes belong to a machine that mounts it. */
 }
 
-struct linux_share *linux_share_new(uint64_t seed, uint32_t number)
+static struct linux_share *new_share(uint64_t seed, uint32_t number)
 {
-    assert(number < LINUX_SHARE_COUNT_MAX);
     struct linux_share *share = sim_allocate(sizeof *share);
     share->host = linux_timeless_disk_host;
     sim_random_init(&share->random, seed, number, 1, SIM_FOR_POWER);
@@ -33,6 +35,17 @@ struct linux_share *linux_share_new(uint64_t seed, uint32_t number)
     share->top.modified_ns = share->top.accessed_ns = share->top.changed_ns =
         LINUX_HOST_FILE_SECONDS * (int64_t)LINUX_SECOND;
     return share;
+}
+
+struct linux_share *linux_share_new(uint64_t seed, uint32_t number)
+{
+    assert(number < LINUX_SHARE_COUNT_MAX);
+    return new_share(seed, number);
+}
+
+struct linux_share *linux_share_new_layer(const struct linux_kernel *kernel)
+{
+    return new_share(base_hash_u64(kernel->options.seed, kernel->options.machine), LINUX_SHARE_COUNT_MAX);
 }
 
 void linux_share_free(struct linux_share *share)
@@ -77,6 +90,10 @@ struct linux_volume *linux_share_next(const struct linux_files *files, uint32_t 
             return view;
         }
     }
+    if (files && files->container && *slot == files->container->point_count) {
+        (*slot)++;
+        return &files->container->layer;
+    }
     return NULL;
 }
 
@@ -109,13 +126,17 @@ void linux_shares_enter(struct linux_kernel *kernel)
 {
     uint32_t slot = 0;
     for (struct linux_volume *view; (view = linux_share_next(kernel->files, &slot));) {
+        sim_disk_watch(view->disk, sim_disk_watcher_of(kernel->options.disk));
+        sim_disk_set_ordered(view->disk, kernel->behaviour.has_ordered_names);
+        if (linux_volume_is_layer(view)) {
+            continue;
+        }
         const struct sim_disk_behaviour *own = sim_disk_behaviour(kernel->options.disk);
         sim_disk_behave(view->disk, &(struct sim_disk_behaviour){.read_error_ppm = own->read_error_ppm,
                                                                  .write_error_ppm = own->write_error_ppm,
                                                                  .misdirect_ppm = own->misdirect_ppm,
                                                                  .full_bytes = own->full_bytes,
                                                                  .is_lying = own->is_lying});
-        sim_disk_watch(view->disk, sim_disk_watcher_of(kernel->options.disk));
     }
 }
 
@@ -145,9 +166,10 @@ void linux_share_sync(struct linux_handle *handle)
 {
     struct linux_share *share = handle->volume->share;
     if (S_ISDIR(handle->mode)) {
-        sim_disk_sync_directory(share->disk, 0,
-                                handle->inode ? sim_disk_name(share->disk, handle->inode->file) : "");
-    } else {
+        struct linux_node folder; /* One of the image has no inode, but may have entries in the layer. */
+        linux_node_of_file(&handle->file, &folder);
+        sim_disk_sync_directory(share->disk, 0, folder.path[0] != '\0' ? linux_node_name(&folder) : "");
+    } else if (handle->inode) {
         linux_mirror_collect(handle->inode, 0, LINUX_FILE_BYTES_MAX);
         sim_disk_sync(share->disk, 0, handle->inode->file);
     }
@@ -192,6 +214,7 @@ void linux_shares_power_off(struct linux_files *files)
             write_all_back(share);
             (void)snprintf(files->spared_folder, sizeof files->spared_folder, "%s", view->prefix);
         } else {
+            sim_disk_watch(share->disk, sim_disk_watcher_of(view->kernel->options.disk));
             sim_disk_power_loss(share->disk, &share->random);
         }
         share->writer = NULL;

@@ -153,14 +153,10 @@ void linux_volume_note_write(struct linux_handle *handle)
     static const char *const temporary[] = {"/tmp", "/var/tmp", "/run", "/var/run", "/dev"};
     struct linux_files *files = handle->file.kernel->files;
     char path[PATH_MAX];
-    if (handle->volume != &files->root || files->spared_folder[0] != '\0') {
+    if (files->container || handle->volume != &files->root || files->spared_folder[0] != '\0') {
         return;
     }
     linux_file_path(&handle->file, path);
-    const struct linux_mount_point *point = linux_mount_point_of(files, path);
-    if (point && point->mount.kind == LINUX_MOUNT_MEMORY) {
-        return;
-    }
     for (size_t i = 0; i < sizeof temporary / sizeof temporary[0]; i++) {
         if (linux_path_after(path, temporary[i])) {
             return;

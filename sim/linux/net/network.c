@@ -96,6 +96,16 @@ int linux_network_route(const struct linux_socket *socket, struct linux_ip to, s
 
 /* --- packets --- */
 
+/* A container also finds it where Docker's embedded one is. */
+static bool is_for_name_server(const struct linux_kernel *kernel, const struct linux_packet *packet)
+{
+    enum { EMBEDDED_ADDRESS = 0x7f00000b, PORT = 53 };
+    if (linux_ip_equals(packet->destination, linux_ipv4(EMBEDDED_ADDRESS))) {
+        return packet->destination_port == PORT && kernel->files && kernel->files->container;
+    }
+    return linux_ip_equals(packet->destination, linux_ipv4(LINUX_NAME_SERVER));
+}
+
 void linux_network_send(struct linux_kernel *kernel, const struct linux_packet *packet)
 {
     struct base_buffer *buffer = &kernel->network.packet;
@@ -103,7 +113,7 @@ void linux_network_send(struct linux_kernel *kernel, const struct linux_packet *
         return;
     }
     linux_capture_note(kernel, packet);
-    if (linux_ip_equals(packet->destination, linux_ipv4(LINUX_NAME_SERVER))) {
+    if (is_for_name_server(kernel, packet)) {
         linux_name_server_receive(kernel, packet);
         return;
     }

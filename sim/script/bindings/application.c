@@ -7,6 +7,7 @@
 #include "sim/script/fuzz.h"
 #include "sim/script/needs.h"
 #include "sim/world/processes.h"
+#include "sim/world/services.h"
 
 #include <stdio.h>
 
@@ -143,6 +144,7 @@ AS_MEMBER(stop, false)
 AS_MEMBER(pause, false)
 AS_MEMBER(resume, false)
 AS_MEMBER(wipe, true)
+AS_MEMBER(recreate, true)
 #undef AS_MEMBER
 
 static int script_app_restart(lua_State *lua)

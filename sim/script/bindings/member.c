@@ -11,6 +11,7 @@
 #include "sim/script/text.h"
 #include "sim/world/application.h"
 #include "sim/world/deployment.h"
+#include "sim/world/services.h"
 #include "sim/world/stage.h"
 #include "sim/script/bindings/processes.h"
 #include "sim/world/processes.h"
@@ -271,6 +272,7 @@ SIMPLE(stop)
 SIMPLE(pause)
 SIMPLE(resume)
 SIMPLE(wipe)
+SIMPLE(recreate)
 #undef SIMPLE
 
 static int call_restart(lua_State *lua)

@@ -56,8 +56,7 @@ void server_note_spared_file(const struct server_node *node)
     const char *folder = linux_kernel_spared_folder(node->kernel);
     if (folder && server_service_of(node->machine)) {
         check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
-                    "a power loss spared what %s wrote in %s, which is on no volume, or on one that another "
-                    "service had open",
+                    "a power loss spared what %s wrote in %s, a volume on which another service had a file open",
                     node->machine->name, folder);
     } else if (folder) {
         check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,

@@ -424,6 +424,19 @@ static const char *create(struct sim_world *world, const char *name, sim_machine
     return NULL;
 }
 
+static void recreate(struct sim_machine *machine)
+{
+    struct server_node *node = server_node_of(machine);
+    linux_kernel_recreate_container(node->kernel);
+    node->has_sdk = false; /* Its library was among the container's files. */
+    server_sdk_install(node);
+}
+
+static bool is_service(const struct sim_machine *machine)
+{
+    return server_service_of(machine) != NULL;
+}
+
 static struct sim_services_view view_of(const struct sim_world *world)
 {
     return server_services_of(world)->view;
@@ -432,6 +445,8 @@ static struct sim_services_view view_of(const struct sim_world *world)
 const struct sim_service_host server_service_host = {.describe = describe,
                                                      .create = create,
                                                      .run = service_run_command,
+                                                     .is_service = is_service,
+                                                     .recreate = recreate,
                                                      .kill_commands = service_kill_commands,
                                                      .view = view_of,
                                                      .life = service_life,

@@ -135,6 +135,7 @@ static bool plan_mount(struct server_project *project, struct server_service *se
         return false;
     }
     const char *source = service_text(mount, "source");
+    out->settings.is_anonymous = out->settings.kind == LINUX_MOUNT_DISK && !source;
     if (out->settings.kind == LINUX_MOUNT_SHARED && !json_object_get(shares, source)) {
         (void)json_object_set_new(shares, source, json_integer(project->share_count++));
     }
