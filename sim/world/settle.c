@@ -8,6 +8,7 @@
 #include "sim/world/application.h"
 #include "sim/world/client/final_reads.h"
 #include "sim/world/client/operation.h"
+#include "sim/world/evidence/served.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
@@ -436,6 +437,7 @@ static void no_progress(struct sim_world *world, const struct cluster_view *view
                   "but %s%s",
                   count_live(world, view, &newest->voters), newest->voters.count, bound_ns(world) / 1000000,
                   missing, applied);
+    sim_served_stalled(world);
     check_end(world->check, world->now_ns); /* The progress checker may be disabled. */
     uint64_t needs_reads = check_plan_of(world->check).black_box & (CHECK_BIT(DURABILITY) | CHECK_BIT(STORE));
     bool has_failed_trial = sim_steps_have_fault(world) && !world->has_probed_write; /* See steps/service.c. */

@@ -113,6 +113,11 @@ void sim_served_contacted(struct sim_world *world)
     world->served->was_contacted = true;
 }
 
+void sim_served_stalled(struct sim_world *world)
+{
+    world->served->has_stalled = true;
+}
+
 void sim_served_asserted(struct sim_world *world)
 {
     world->served->is_start_asserted = true;
@@ -143,7 +148,12 @@ static void conclude_unserved(struct sim_world *world, const char *what)
                     what)) {
         return;
     }
-    if (served->has_hindered_request && world->has_probed_write) {
+    struct check_plan plan = check_plan_of(world->check);
+    bool is_progress_disabled = !((plan.running | plan.unsupported) & CHECK_BIT(PROGRESS));
+    /* Only that checker's own finding is waived: a quorum that lives, and does not serve. */
+    if (is_progress_disabled && served->has_stalled) {
+        check_fact_waived(world->check, CHECK_FACT_SERVED, "%s, and the progress checker is disabled", what);
+    } else if (served->has_hindered_request && world->has_probed_write) {
         check_fact_waived(world->check, CHECK_FACT_SERVED,
                           "%s under the scenario's faults and limits, only Faultline's own final write",
                           what);

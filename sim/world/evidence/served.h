@@ -35,6 +35,8 @@ void sim_served_returned(struct sim_world *world, struct sim_served_call call,
                          const struct wire_response *response);
 /* A program of the scenario has connected to a member. */
 void sim_served_contacted(struct sim_world *world);
+/* After healing, a live quorum has made no progress. */
+void sim_served_stalled(struct sim_world *world);
 /* The scenario has evaluated an assertion of its own. */
 void sim_served_asserted(struct sim_world *world);
 

@@ -39,6 +39,7 @@ struct sim_served {
     bool has_started;                     /* Any member. */
     bool has_sent;
     bool was_contacted;
+    bool has_stalled;
     bool has_hindered_request;
     /* An assertion says nothing about what comes after it. */
     bool is_start_asserted;   /* One has followed the last start of an empty member, */

@@ -24,6 +24,7 @@ for target in gives on_etcd; do
     not_shown '{}'
 done
 gives 0 'a client had two, but the bootstrap checker is disabled' "$@" --filter 'only itself' --checks -bootstrap
+gives 3 '2 scenarios: 0 held' "$@" --tag missing --checks -progress
 on_etcd 3 'no write succeeded' "$@" --filter SRV
 on_etcd 0 '1 held' "$@" --filter 'gets the flag'
 on_etcd 1 '1 violated' "$@" --filter 'always has the flag'
