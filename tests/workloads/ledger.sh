@@ -25,7 +25,7 @@ registers ''
 plays 0 'operations: \([0-9]*\) recorded, \1 checked, 0 exempt$' "cli:put('k', 'a'); $(swap a b); $(swap a c)" --json r.json
 exports 0 ':type :ok, .*:f :cas, :value \["k" \["a" "b"\]\]'
 tr -d ' \n' <r.json >flat.json
-has '"operations":{"recorded":\([1-9][0-9]*\),"checked":\1,"exempt":0,' flat.json
+has '"operations":{"checked":\([1-9][0-9]*\),"exempt":0,"exempt_by_reason":{},"recorded":\1}' flat.json
 # A read that may be stale is exempt.
 plays 0 ' 1 exempt; needs revisions: 1$' "cli:put('k', 'a'); cli:get('k', { serializable = true })"
 
