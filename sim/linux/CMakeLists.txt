@@ -36,6 +36,7 @@ set(sources
     files/name.c
     files/overlay.c
     files/path.c
+    files/permissions.c
     files/share.c
     files/times.c
     files/volume.c
@@ -73,6 +74,7 @@ set(sources
     net/connection.c
     net/control.c
     net/datagram.c
+    net/echo.c
     net/interface.c
     net/message.c
     net/multicast.c
@@ -90,6 +92,7 @@ set(sources
     proc/machine.c
     proc/maps.c
     proc/missing.c
+    proc/mounts.c
     proc/network.c
     proc/process.c
     proc/tree.c

@@ -17,6 +17,15 @@ struct linux_user {
     uint32_t group_count;
 };
 
+enum { LINUX_LIMIT_COUNT = 16 };
+
+/* UINT64_MAX is unlimited. */
+struct linux_limit {
+    bool is_set;
+    uint64_t soft;
+    uint64_t hard;
+};
+
 enum linux_mount_kind {
     LINUX_MOUNT_DISK,   /* On the machine's disk. */
     LINUX_MOUNT_SHARED, /* On `share`. */
@@ -33,6 +42,11 @@ struct linux_container_mount {
     bool starts_empty;
     bool is_anonymous;    /* A LINUX_MOUNT_DISK that is discarded with its container. */
     bool has_other_users; /* Of a LINUX_MOUNT_HOST, who would miss a change. */
+    bool has_owner;       /* These apply to the top of a LINUX_MOUNT_HOST or LINUX_MOUNT_MEMORY. */
+    bool has_mode;
+    uint32_t user;
+    uint32_t group;
+    uint32_t mode;
 };
 
 /* The pointers are borrowed for the life of the kernel, except `mounts`, which is copied. */
@@ -43,14 +57,17 @@ struct linux_container {
     struct linux_user user;                     /* Of spawned programs. */
     const struct linux_container_mount *mounts; /* Outer ones first. */
     uint32_t mount_count;
-    bool is_read_only; /* Outside the mounts. */
+    bool is_read_only;                            /* Outside the mounts. */
+    struct linux_limit limits[LINUX_LIMIT_COUNT]; /* By RLIMIT_ number. */
+    uint64_t memory_bytes;                        /* Replaces the machine's, unless it is 0. */
+    uint32_t netmask;                             /* Of eth0; 0 for that of other machines. */
     void *context;
     /* Sets the owner and permissions of a path in the image, unless they are those of the host's copy and root's. */
     void (*describe)(void *context, const char *path, struct sim_disk_attributes *attributes);
     /* Programs run from host files. Stores one that exists only in the simulation, or returns false. */
     bool (*store_program)(void *context, struct base_bytes bytes, char host_path[LINUX_PATH_BYTES]);
-    /* No file permission is enforced. Hears of the first access that Linux would have refused. */
-    void (*ignore_permission)(void *context, const char *path);
+    /* Hears of the first few accesses that file permissions have refused. */
+    void (*denied)(void *context, uint32_t user, const char *path, const struct sim_disk_attributes *file);
 };
 
 /* `number` is unique in the simulation and below LINUX_SHARE_COUNT_MAX. Free it after its kernels. */
@@ -70,5 +87,7 @@ bool linux_kernel_find_program(struct linux_kernel *kernel, const char *name, co
 /* Like linux_kernel_write_file, with these permissions. */
 int linux_kernel_install_file(struct linux_kernel *kernel, const char *path, uint32_t mode,
                               struct base_bytes bytes);
+/* Changes nothing if the path has no installed file. */
+void linux_kernel_set_owner(struct linux_kernel *kernel, const char *path, uint32_t user, uint32_t group);
 
 #endif

@@ -72,7 +72,8 @@ static void find_path(struct linux_thread *thread, char path[PATH_MAX])
     } else if (subject == SUBJECT_AT || subject == SUBJECT_PATH) {
         struct linux_node node;
         path[linux_tracee_read(linux_tracee_of(thread), thread->arg[1].u64, path, PATH_MAX - 1)] = '\0';
-        if (linux_resolve_at(thread, thread->arg[0].i32, path, LINUX_MAY_BE_NEW, &node) == 0) {
+        if (linux_resolve_at(thread, thread->arg[0].i32, path, LINUX_MAY_BE_NEW | LINUX_UNCHECKED, &node) ==
+            0) {
             memcpy(path, node.path, strlen(node.path) + 1);
         }
     }

@@ -108,6 +108,8 @@ UNREACHABLE(bool linux_kernel_use_container(struct linux_kernel *kernel,
                                             const struct linux_container *container,
                                             struct linux_error *error))
 UNREACHABLE(void linux_kernel_recreate_container(struct linux_kernel *kernel))
+UNREACHABLE(void linux_kernel_set_owner(struct linux_kernel *kernel, const char *path, uint32_t user,
+                                        uint32_t group))
 UNREACHABLE(bool linux_kernel_start_container(struct linux_kernel *kernel, struct linux_error *error))
 UNREACHABLE(bool linux_kernel_find_program(struct linux_kernel *kernel, const char *name, const char *folders,
                                            char out[LINUX_PATH_BYTES]))

@@ -29,6 +29,52 @@ commands("users", {
   "chown -R app /usr/sbin; gosu app true",
 })
 
+commands("permissions are those of the host's kernel", {
+  "cd /tmp; if test -e /permissions.all; then permissions all; else gosu app permissions own; fi >found",
+  "diff /tmp/found /permissions.*",
+})
+
+case("permissions between users", 1, function(c, one)
+  sh(c, one, "cd /tmp; touch root; install -m 640 -g extra root group; install -m 744 /bin/true run; mkdir -m 700 shut")
+  sh(c, one, "cd /tmp; touch shut/file; gosu app cat group; chmod 0 root; cat root")
+  for _, denied in ipairs { "app:app cat group", "app rm -f root", "app cat shut/file", "app ./run", "app touch group",
+    "app rm -f /etc/passwd", "7 cat /etc/app/key" } do
+    sh(c, one, "cd /tmp; gosu " .. denied .. " 2>&1 | grep -i 'permission denied\\|not permitted'")
+  end
+end)
+
+case("the owners of new volumes and binds", 1, function(c, one)
+  sh(c, one, "gosu app touch /var/lib/app/file /bound/own /bound/file /scratch/file /data/inner/folder/file")
+  sh(c, one, "gosu 7 touch /bound/other; gosu 7 cat /etc/note; chown app /bound")
+  for _, folder in ipairs { "/var/lib/app", "/srv/own", "/data", "/absent", "/bound" } do
+    sh(c, one, "gosu 7 touch " .. folder .. "/new 2>&1 | grep 'Permission denied'")
+  end
+end)
+
+commands("the embedded name server and the mount table", {
+  "nslookup -type=a two 127.0.0.11; grep 127.0.0.11 /etc/resolv.conf",
+  "df /srv/own | grep /srv/own; busybox df /shared | grep /shared; mountpoint /data",
+  "grep '^tmpfs /scratch tmpfs rw' /proc/mounts; grep ' /etc/note ro ' /proc/self/mountinfo",
+})
+
+case("a command writes to the log of process 1", 1, function(c, one)
+  spawn(sh, c, one, "sleep 1; echo fine >/proc/1/fd/1")
+  one:await("^fine$", { within = 5 })
+end)
+
+case("ping reaches a container that is up and connected", 1, function(c, one, two)
+  local function ping(status)
+    for _, program in ipairs { "busybox ping", "gosu app ping" } do sh(c, one, program .. " -c1 -W1 two", status) end
+  end
+  ping(0)
+  sh(c, one, "busybox ping -c1 127.0.0.1")
+  c:cut(two, one)
+  ping(1)
+  c:heal()
+  two:crash()
+  sh(c, one, "! busybox ping -c1 -W1 two")
+end)
+
 commands("the image's files", {
   "echo more >>/etc/app/app.conf; test $(wc -l </etc/app/app.conf) = 2",
   "sed -i s/app/APP/ /etc/group; grep APP /etc/group",
@@ -102,7 +148,7 @@ case("locks, sockets, mappings and events cross containers", 1, function(c, one,
   expect(now() - began > 1.5 and now() - began < 2.5)
   for _, kind in ipairs { "socket", "mapping", "event" } do
     local is_done = false
-    spawn(function() is_done = sh(c, one, "peer " .. kind .. " /shared first") end)
+    spawn(function() is_done = sh(c, one, "umask 0; peer " .. kind .. " /shared first") end)
     sleep(1)
     sh(c, two, "peer " .. kind .. " /www second")
     eventually(function() return is_done end, { within = 2 })

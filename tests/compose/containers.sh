@@ -4,9 +4,15 @@
 set -eu
 # shellcheck source=tests/compose/common.sh
 . "$(dirname "$0")/common.sh"
-mkdir -p bound built/usr/bin
+mkdir -p bound inner/folder built/usr/bin
 "$2" -o built/usr/bin/peer "$here/peer.c"
-image probe probe:1 --packages busybox,gosu,util-linux,coreutils,findutils,bash,dumb-init,libnss-wrapper \
+"$2" -o built/usr/bin/permissions "$here/permissions.c"
+# Only root can show how the host treats other users.
+[ "$(id -u)" = 0 ] && scope=all || scope=own
+mkdir native
+(cd native && ../built/usr/bin/permissions $scope) >built/permissions.$scope
+chmod -R u+rwx native
+image probe probe:1 --packages busybox,gosu,util-linux,coreutils,findutils,bash,dumb-init,libnss-wrapper,iputils-ping \
     --add "$here/probe" --add built \
     --own /var/lib/app=999:999:700 --own /etc/app/key=999:999:600 \
     --config '{"Cmd":["sleep","infinity"],"Volumes":{"/data":{}}}'
@@ -14,7 +20,7 @@ cp "$here/containers.yaml" "$here/containers.lua" .
 echo host >bound/file
 echo hello >note
 echo old >state
-gives 0 '14 held' run containers.lua --images images --jobs 1
+gives 0 '20 held' run containers.lua --images images --jobs 1
 has 'a power loss spared what one wrote in /shared'
 has 'damage to the files of one spared the shared volume at /shared'
 ! grep "only crashes" out || fail "the scenario has checks of its own"

@@ -15,6 +15,9 @@ services:
       - own:/srv/own
       - shared:/shared
       - ./bound:/bound
+      - home:/var/lib/app
+      - ./inner:/data/inner
+      - ./absent:/absent
       - ./state:/etc/state
       - ./note:/etc/note:ro
   two:
@@ -31,5 +34,6 @@ services:
     volumes:
       - shared:/shared
 volumes:
+  home:
   own:
   shared:

@@ -48,13 +48,13 @@ has 'replay .* --env A@[0-9a-f]\{12\}'
 with 1 'after: option|' "$show" --env A=option
 
 # What the report says was not done.
-with 0 'Linux would have denied app an access to /etc (' 'user: "7"
+with 1 'user 7 of app was denied access to /etc, which has owner 0:0 and mode 755' 'user: "7"
 command: touch /tmp/own /etc/new'
-with 0 'Linux would have denied app an access to /etc/passwd (' 'user: "7"
+with 1 'user 7 of app was denied access to /etc/passwd,' 'user: "7"
 command: sh -c "cat /etc/group; true >>/etc/passwd"'
 with 0 '1 held' 'user: "7"
 command: sh -c "cat /etc/passwd /proc/self/status >/tmp/own 2>/dev/null; . /usr/lib/sdk.sh; setup_complete"'
-! grep 'would have denied\|was not read' out || fail "found a note without a cause"
+! grep 'was denied\|was not read' out || fail "found a note without a cause"
 touch project/compose.override.yml
 with 0 'note: compose.override.yml was not read' ''
 rm project/compose.override.yml

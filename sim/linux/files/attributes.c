@@ -1,4 +1,4 @@
-/* stat, permissions and times. Outside a container, one user owns everything. Only execute permission is enforced. */
+/* stat, permissions and times. Outside a container, one user owns everything, and needs only execute permission. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
@@ -149,6 +149,10 @@ int64_t linux_sys_statfs(struct linux_thread *thread)
                             .f_ffree = 1 << 23,
                             .f_namelen = NAME_MAX,
                             .f_frsize = BLOCK_BYTES};
+    const struct linux_files *files = thread->kernel->files;
+    if (files->container && node.volume == &files->root && !linux_proc_covers(node.path)) {
+        status.f_type = TMPFS_MAGIC;
+    }
     return linux_copy_out(thread, operands(thread)[0].u64, &status, sizeof status);
 }
 
@@ -160,25 +164,41 @@ static int check_writable(const struct linux_node *node)
     return node->host_path[0] != '\0' && !S_ISDIR(node->mode) ? -EROFS : 0;
 }
 
-int64_t linux_sys_faccessat(struct linux_thread *thread)
+static int check_access(struct linux_thread *thread, int wanted, int flags)
 {
     struct linux_node node;
-    int wanted = thread->arg[2].i32;
-    int error = wanted & ~(R_OK | W_OK | X_OK)
-                    ? -EINVAL
-                    : find_subject(thread, thread->call == SYS_faccessat2 ? thread->arg[3].i32 : 0, &node);
-    if (error < 0 || ((wanted & X_OK) && !(node.mode & 0111))) {
-        return error < 0 ? error : -EACCES;
+    int error = find_subject(thread, flags, &node);
+    if (error < 0) {
+        return error;
     }
-    return wanted & W_OK ? check_writable(&node) : 0;
+    bool may_search = S_ISDIR(node.mode) && thread->process->credentials.is_privileged;
+    if ((wanted & X_OK) && !(node.mode & 0111) && !may_search) {
+        return -EACCES;
+    }
+    if ((wanted & W_OK) && check_writable(&node) < 0) {
+        return -EROFS;
+    }
+    return linux_permit(thread->process, &node, wanted);
 }
 
-/* Entry scripts rely on this failure when they run as an arbitrary user. */
-static bool may_chmod(const struct linux_thread *thread, const struct linux_node *node)
+/* As on Linux, the real ids replace the effective ones during the call. */
+int64_t linux_sys_faccessat(struct linux_thread *thread)
 {
-    const struct linux_credentials *own = &thread->process->credentials;
-    return !thread->kernel->files->container || own->is_privileged || node->path[0] == '\0' ||
-           linux_overlay_describe(node).user == own->users[LINUX_EFFECTIVE];
+    int wanted = thread->arg[2].i32;
+    int flags = thread->call == SYS_faccessat2 ? thread->arg[3].i32 : 0;
+    if (wanted & ~(R_OK | W_OK | X_OK)) {
+        return -EINVAL;
+    }
+    struct linux_credentials *own = &thread->process->credentials;
+    struct linux_credentials saved = *own;
+    if (!(flags & AT_EACCESS)) {
+        own->users[LINUX_EFFECTIVE] = own->users[LINUX_REAL];
+        own->groups[LINUX_EFFECTIVE] = own->groups[LINUX_REAL];
+        own->is_privileged = own->users[LINUX_REAL] == 0;
+    }
+    int error = check_access(thread, wanted, flags);
+    *own = saved;
+    return error;
 }
 
 int64_t linux_sys_fchmodat(struct linux_thread *thread)
@@ -186,11 +206,12 @@ int64_t linux_sys_fchmodat(struct linux_thread *thread)
     struct linux_node node;
     int error = find_subject(thread, 0, &node);
     error = error < 0 ? error : linux_overlay_prepare(&node, LINUX_CHANGE_ATTRIBUTES);
-    error = error < 0 || may_chmod(thread, &node) ? error : -EPERM;
+    error = error < 0 ? error : linux_permit_owner(thread->process, &node);
     struct sim_disk_attributes *attributes =
         error < 0 ? NULL : linux_attributes(node.volume, node.file, node.path);
     if (attributes) {
-        attributes->mode = (node.mode & S_IFMT) | (operands(thread)[0].u32 & 07777);
+        attributes->mode = (node.mode & S_IFMT) |
+                           linux_permitted_mode(thread->process, &node, operands(thread)[0].u32 & 07777);
         linux_event_on_node(&node, IN_ATTRIB);
     }
     return error < 0 ? error : check_writable(&node);
@@ -207,8 +228,11 @@ static int change_owner(const struct linux_thread *thread, struct linux_node *no
     }
     struct sim_disk_attributes *attributes = linux_attributes(node->volume, node->file, node->path);
     if (attributes) {
-        attributes->user = user == UINT32_MAX ? old.user : user;
-        attributes->group = group == UINT32_MAX ? old.group : group;
+        attributes->user = user == UINT32_MAX ? attributes->user : user;
+        attributes->group = group == UINT32_MAX ? attributes->group : group;
+        if (!S_ISDIR(attributes->mode)) { /* A program must not gain its new owner's rights. */
+            attributes->mode &= ~(uint32_t)(attributes->mode & S_IXGRP ? S_ISUID | S_ISGID : S_ISUID);
+        }
     }
     return 0;
 }
@@ -256,6 +280,10 @@ int64_t linux_sys_utimensat(struct linux_thread *thread)
         return error;
     }
     error = linux_overlay_prepare(&node, LINUX_CHANGE_ATTRIBUTES);
+    if (error == 0 && linux_permit_owner(thread->process, &node) < 0) {
+        bool is_touch = times[0].tv_nsec == UTIME_NOW && times[1].tv_nsec == UTIME_NOW;
+        error = is_touch ? linux_permit(thread->process, &node, W_OK) : -EPERM;
+    }
     struct sim_disk_attributes *attributes =
         error < 0 ? NULL : linux_attributes(node.volume, node.file, node.path);
     if (attributes) {

@@ -6,6 +6,7 @@
 #include "sim/linux/kernel.h"
 
 #include <dirent.h>
+#include <inttypes.h>
 
 struct linux_mount_point *linux_mount_point_of(const struct linux_files *files, const char *path)
 {
@@ -55,35 +56,19 @@ int linux_container_check_writable(const struct linux_node *node)
     return is_read_only ? -EROFS : 0;
 }
 
-static bool is_permitted(const struct linux_credentials *own, struct sim_disk_attributes file, int wanted)
+const struct linux_container *linux_container_of(const struct linux_kernel *kernel)
 {
-    bool is_in_group = file.group == own->groups[LINUX_EFFECTIVE];
-    for (uint32_t i = 0; i < own->extra_group_count; i++) {
-        is_in_group |= file.group == own->extra_groups[i];
-    }
-    uint32_t granted = file.mode >> (file.user == own->users[LINUX_EFFECTIVE] ? 6 : is_in_group ? 3 : 0);
-    return ((uint32_t)wanted & ~granted) == 0;
+    return kernel->files && kernel->files->container ? &kernel->files->container->settings : NULL;
 }
 
-void linux_container_note_access(const struct linux_node *node, int wanted)
+void linux_mount_describe(const struct linux_container_mount *mount, struct sim_disk_attributes *attributes)
 {
-    struct linux_kernel *kernel = node->volume->kernel;
-    struct linux_container_files *container = kernel->files->container;
-    const struct linux_thread *thread = kernel->scheduler.current;
-    if (!container || container->has_ignored_permission || !thread ||
-        thread->process->credentials.is_privileged || linux_proc_covers(node->path)) {
-        return;
+    if (mount->has_owner) {
+        attributes->user = mount->user;
+        attributes->group = mount->group;
     }
-    struct linux_node folder;
-    if (node->mode == 0) {
-        size_t size = (size_t)(strrchr(node->path, '/') - node->path);
-        (void)snprintf(folder.path, sizeof folder.path, "%.*s", (int)linux_max(size, 1), node->path);
-        linux_lookup(kernel, &folder);
-        node = &folder;
-    }
-    if (!is_permitted(&thread->process->credentials, linux_overlay_describe(node), wanted)) {
-        container->has_ignored_permission = true;
-        container->settings.ignore_permission(container->settings.context, node->path);
+    if (mount->has_mode) {
+        attributes->mode = (attributes->mode & S_IFMT) | (mount->mode & 07777);
     }
 }
 
@@ -132,6 +117,15 @@ int linux_kernel_install_file(struct linux_kernel *kernel, const char *path, uin
     return -linux_files_install(kernel, path, S_IFREG | mode, bytes);
 }
 
+void linux_kernel_set_owner(struct linux_kernel *kernel, const char *path, uint32_t user, uint32_t group)
+{
+    struct linux_node node;
+    if (linux_resolve(kernel, NULL, "/", path, LINUX_FOLLOW, &node) == 0) {
+        set_attributes(kernel, node.path,
+                       (struct sim_disk_attributes){.mode = node.mode, .user = user, .group = group});
+    }
+}
+
 /* What a container engine adds to an image. */
 static void prepare_layer(struct linux_kernel *kernel)
 {
@@ -152,6 +146,11 @@ static void prepare_layer(struct linux_kernel *kernel)
         return;
     }
     (void)make_folder(kernel, "/etc", 0755);
+    struct linux_node table = {.path = "/etc/mtab"};
+    linux_lookup(kernel, &table);
+    if (table.mode == 0) {
+        (void)linux_files_install(kernel, "/etc/mtab", S_IFLNK | 0777, base_bytes_of("/proc/mounts"));
+    }
     linux_lookup(kernel, &node);
     if (node.mode != 0) { /* It may be a dangling link. */
         (void)linux_overlay_prepare(&node, LINUX_CHANGE_REMOVE);
@@ -169,6 +168,25 @@ static void replace_root(struct linux_kernel *kernel, const struct linux_contain
     files->mounts->is_image = true;
     set_attributes(kernel, "/dev", (struct sim_disk_attributes){.mode = 0755});
     prepare_layer(kernel);
+    if (container->memory_bytes != 0) { /* Entry scripts size heaps and caches by it. */
+        char text[32];
+        (void)snprintf(text, sizeof text, "%" PRIu64 "\n", container->memory_bytes);
+        (void)linux_kernel_install_file(kernel, "/sys/fs/cgroup/memory.max", 0444, base_bytes_of(text));
+    }
+}
+
+/* Sets the node's host path to the image's folder, even if an outer mount hides that; or else clears it. */
+static void find_in_image(const struct linux_files *files, struct linux_node *node)
+{
+    const struct linux_mount *image = files->mounts;
+    struct stat status;
+    while (!image->is_image) {
+        image = image->next;
+    }
+    if (!linux_mount_translate(image, node->path, node->host_path) || lstat(node->host_path, &status) != 0 ||
+        !S_ISDIR(status.st_mode)) {
+        node->host_path[0] = '\0';
+    }
 }
 
 static int add_point(struct linux_kernel *kernel, const struct linux_container_mount *mount)
@@ -184,11 +202,16 @@ static int add_point(struct linux_kernel *kernel, const struct linux_container_m
     if (error < 0 || (is_file && S_ISDIR(node.mode))) {
         return error < 0 ? error : -EISDIR;
     }
+    find_in_image(kernel->files, &node);
+    if (mount->kind == LINUX_MOUNT_DISK) { /* What an outer volume has there would pass for its content. */
+        sim_disk_erase(kernel->files->data.disk, node.path + 1);
+    }
     const char *content = mount->host_path ? mount->host_path : mount->starts_empty ? "" : node.host_path;
     if (mount->kind == LINUX_MOUNT_HOST) {
         if (linux_volume_is_layer(node.volume)) {
             sim_disk_erase(node.volume->disk, linux_node_name(&node));
         }
+        linux_overlay_forget(kernel->files, node.path);
         linux_kernel_mount(kernel, node.path, mount->host_path, true);
     }
     struct linux_mount_point *point = &container->points[container->point_count++];
@@ -226,8 +249,8 @@ static int copy_one(struct linux_kernel *kernel, const struct linux_mount_point 
                                           : 0;
     struct sim_disk_attributes attributes = {.mode = source.mode & S_IXUSR ? 0755 : 0644};
     if (point->mount.host_path) {
-        attributes.user = settings->user.id;
-        attributes.group = settings->user.group;
+        attributes.user = LINUX_ANY_OWNER;
+        attributes.group = LINUX_ANY_OWNER;
     } else {
         settings->describe(settings->context, host_path + strlen(settings->root), &attributes);
     }
@@ -272,7 +295,9 @@ static void add_inner_points(struct linux_kernel *kernel, const struct linux_mou
     uint32_t count = container->point_count;
     for (uint32_t i = (uint32_t)(outer - container->points) + 1; i < count; i++) {
         container->point_count = i;
-        if (linux_mount_point_of(kernel->files, container->points[i].path) == outer) {
+        bool is_on_same_disk =
+            outer->mount.kind == LINUX_MOUNT_DISK && container->points[i].mount.kind == LINUX_MOUNT_DISK;
+        if (!is_on_same_disk && linux_mount_point_of(kernel->files, container->points[i].path) == outer) {
             (void)make_folder(kernel, container->points[i].path, 0755);
         }
     }
@@ -291,7 +316,10 @@ static int fill(struct linux_kernel *kernel, const struct linux_mount_point *poi
     int error = 0;
     if (point->mount.kind == LINUX_MOUNT_MEMORY) {
         sim_disk_erase(files->root.disk, point->path + 1);
-        error = make_folder(kernel, point->path, 01777);
+        struct sim_disk_attributes top = {.mode = 01777};
+        linux_mount_describe(&point->mount, &top);
+        error = make_folder(kernel, point->path, top.mode);
+        set_attributes(kernel, point->path, top);
     } else if (!share || !share->is_filled ||
                (!point->mount.host_path && !files->container->has_started &&
                 sim_disk_longest_below(share->disk, "") == 0)) {

@@ -11,6 +11,10 @@
 #include "sim/linux/container.h"
 #include "sim/linux/files/files.h"
 
+/* As the user or group of a bound file: that of whichever process looks at it. The host's ids would not replay
+ * elsewhere, and need not be those of the deployment's host. */
+#define LINUX_ANY_OWNER UINT32_MAX
+
 struct linux_mount_point {
     struct linux_container_mount mount;
     char *path;                 /* Without links. */
@@ -24,7 +28,7 @@ struct linux_container_files {
     struct linux_mount_point *points;
     uint32_t point_count;
     bool has_started;
-    bool has_ignored_permission;
+    uint32_t reported_denial_count;
     struct base_map changes; /* Of host files, by path: see overlay.c. */
 };
 
@@ -42,14 +46,16 @@ struct linux_share {
 
 /* --- container.c --- */
 
+/* NULL unless the machine is a container. */
+const struct linux_container *linux_container_of(const struct linux_kernel *kernel);
+/* Sets the owner and permissions that the mount prescribes for its top. */
+void linux_mount_describe(const struct linux_container_mount *mount, struct sim_disk_attributes *attributes);
 /* The innermost mount that contains the path, or NULL. */
 struct linux_mount_point *linux_mount_point_of(const struct linux_files *files, const char *path);
 struct linux_volume *linux_volume_of(struct linux_files *files, const char *path);
 bool linux_volume_is_layer(const struct linux_volume *volume);
 /* Returns -EROFS on a read-only mount. */
 int linux_container_check_writable(const struct linux_node *node);
-/* Reports it if Linux would refuse this access (R_OK, W_OK) to a file, or to the folder of a new one. */
-void linux_container_note_access(const struct linux_node *node, int wanted);
 void linux_container_free(struct linux_files *files);
 
 /* --- overlay.c --- */
@@ -68,11 +74,13 @@ int linux_overlay_prepare(struct linux_node *node, enum linux_change change);
 void linux_overlay_adjust(struct linux_node *node);
 /* Of a host file whose attributes a program has changed; otherwise NULL. */
 struct sim_disk_attributes *linux_overlay_attributes(const struct linux_files *files, const char *path);
-/* Of any node of a container. */
+/* Of any node of a container, as the current process sees it. */
 struct sim_disk_attributes linux_overlay_describe(const struct linux_node *node);
 /* Gives a simulated file a host path, from which it can be executed. */
 bool linux_overlay_store_program(struct linux_node *node);
 void linux_overlay_init(struct linux_container_files *container);
+/* A mount is about to cover the path. */
+void linux_overlay_forget(struct linux_files *files, const char *path);
 /* Forgets the changes to the image, but not those to bound files. */
 void linux_overlay_reset(struct linux_files *files);
 void linux_overlay_free(struct linux_container_files *container);

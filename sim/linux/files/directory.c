@@ -5,6 +5,7 @@
 #include "core/base/hash.h"
 
 #include <dirent.h>
+#include <unistd.h>
 
 void linux_directory_forget(struct linux_handle *handle)
 {
@@ -76,7 +77,7 @@ int64_t linux_sys_getdents64(struct linux_thread *thread)
 {
     struct linux_handle *handle = linux_handle_of(thread->file);
     struct linux_node node;
-    int error = linux_resolve_at(thread, thread->arg[0].i32, ".", 0, &node);
+    int error = linux_resolve_at(thread, thread->arg[0].i32, ".", LINUX_UNCHECKED, &node);
     if (error < 0) {
         return error;
     }
@@ -89,7 +90,7 @@ int64_t linux_sys_getdents64(struct linux_thread *thread)
     for (; handle->position < handle->entry_count; handle->position++) {
         const char *name = handle->entries[handle->position];
         if ((handle->position > 0 && strcmp(name, handle->entries[handle->position - 1]) == 0) ||
-            linux_resolve_at(thread, thread->arg[0].i32, name, 0, &node) < 0) {
+            linux_resolve_at(thread, thread->arg[0].i32, name, LINUX_UNCHECKED, &node) < 0) {
             continue;
         }
         struct dirent64 entry;
@@ -128,6 +129,9 @@ int64_t linux_sys_chdir(struct linux_thread *thread)
                              : linux_resolve_argument(thread, 0, LINUX_FOLLOW, &node);
     if (error < 0 || !S_ISDIR(node.mode)) {
         return error < 0 ? error : -ENOTDIR;
+    }
+    if (linux_permit(thread->process, &node, X_OK) < 0) {
+        return -EACCES;
     }
     linux_file_drop(thread->process->directory);
     thread->process->directory = &linux_handle_open(thread->kernel, &node, O_RDONLY)->file;

@@ -108,7 +108,11 @@ static inline const char *linux_path_after(const char *path, const char *prefix)
                                                                                                : NULL;
 }
 
-enum { LINUX_FOLLOW = 1, LINUX_MAY_BE_NEW = 2 };
+enum {
+    LINUX_FOLLOW = 1,
+    LINUX_MAY_BE_NEW = 2,
+    LINUX_UNCHECKED = 4 /* Folders need no search permission. */
+};
 
 /* Functions that return int return 0 or -errno. */
 
@@ -135,7 +139,7 @@ int linux_files_install(struct linux_kernel *kernel, const char *path, uint32_t 
 
 /* Fills in the node for its `path`, following no link. */
 void linux_lookup(struct linux_kernel *kernel, struct linux_node *node);
-/* `process`, for /proc/self, may be NULL. */
+/* `process`, for /proc/self and permissions, may be NULL. */
 int linux_resolve(struct linux_kernel *kernel, const struct linux_process *process, const char *base,
                   const char *path, int how, struct linux_node *node);
 int linux_resolve_at(struct linux_thread *thread, int fd, const char *path, int how, struct linux_node *node);
@@ -164,6 +168,20 @@ struct sim_disk_attributes *linux_attributes(struct linux_volume *volume, disk_f
 void linux_times_update(struct linux_kernel *kernel, struct sim_disk_attributes *attributes, uint32_t events);
 /* Call on bytes that were read from a host file. */
 void linux_times_fix_cache(const char *host_path, uint64_t offset, uint8_t *bytes, size_t size);
+
+/* --- permissions.c: these allow everything outside a container, and without a process --- */
+
+/* `wanted` combines R_OK, W_OK and X_OK. */
+int linux_permit(const struct linux_process *process, const struct linux_node *node, int wanted);
+/* May the current process add this name to its folder, or remove it if it exists? */
+int linux_permit_entry(const struct linux_node *node);
+/* Returns -EPERM unless the process owns the file or is privileged. */
+int linux_permit_owner(const struct linux_process *process, const struct linux_node *node);
+/* What chmod makes of the requested permissions. */
+uint32_t linux_permitted_mode(const struct linux_process *process, const struct linux_node *node,
+                              uint32_t mode);
+/* Applies the set-group-ID bit of a new file's folder. */
+void linux_inherit_group(const struct linux_node *node, struct sim_disk_attributes *attributes);
 
 /* --- inotify.c: each updates times, and queues one of inotify's events --- */
 

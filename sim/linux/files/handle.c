@@ -259,10 +259,29 @@ static int resize_node(struct linux_kernel *kernel, const struct linux_node *nod
     return error;
 }
 
+/* Comes before the image's file is copied, which a refused call must not cause. */
+static int permit_open(const struct linux_node *node, int flags)
+{
+    int wanted = (flags & O_ACCMODE) == O_WRONLY ? 0 : R_OK;
+    if (flags & O_PATH) {
+        return 0;
+    }
+    if (flags & (O_ACCMODE | O_TRUNC)) {
+        if (S_ISREG(node->mode) && linux_container_check_writable(node) < 0) {
+            return -EROFS;
+        }
+        wanted |= W_OK;
+    }
+    return linux_permit(node->volume->kernel->scheduler.current->process, node, wanted);
+}
+
 int64_t linux_sys_truncate(struct linux_thread *thread)
 {
     struct linux_node node;
     int error = linux_resolve_argument(thread, 0, LINUX_FOLLOW, &node);
+    if (error == 0 && S_ISREG(node.mode)) {
+        error = permit_open(&node, O_WRONLY);
+    }
     error = error < 0 || !S_ISREG(node.mode) ? error : linux_overlay_prepare(&node, LINUX_CHANGE_CONTENT);
     return error < 0 ? error : resize_node(thread->kernel, &node, thread->arg[2].u64);
 }
@@ -348,23 +367,24 @@ static int prepare_existing(struct linux_kernel *kernel, struct linux_node *node
         return -EEXIST;
     }
     if (S_ISDIR(node->mode)) {
-        return flags & (O_ACCMODE | O_CREAT | O_TRUNC) ? -EISDIR : 0;
+        return flags & (O_ACCMODE | O_CREAT | O_TRUNC) ? -EISDIR : permit_open(node, flags);
     }
     if (flags & (O_DIRECTORY | O_PATH)) {
         return flags & O_DIRECTORY ? -ENOTDIR : 0;
     }
     if (!S_ISREG(node->mode)) {
-        return S_ISLNK(node->mode) ? -ELOOP : S_ISSOCK(node->mode) ? -ENXIO : 0;
+        return S_ISLNK(node->mode) ? -ELOOP : S_ISSOCK(node->mode) ? -ENXIO : permit_open(node, flags);
     }
     if (node->file == 0 && node->host_path[0] == '\0') {
         return (flags & O_ACCMODE) && !(node->mode & 0200) ? -EACCES : 0;
     }
-    int error = flags & (O_ACCMODE | O_TRUNC) ? linux_overlay_prepare(node, LINUX_CHANGE_CONTENT) : 0;
+    int error = permit_open(node, flags);
+    if (error == 0 && (flags & (O_ACCMODE | O_TRUNC))) {
+        error = linux_overlay_prepare(node, LINUX_CHANGE_CONTENT);
+    }
     if (error < 0 || (node->file == 0 && (flags & O_ACCMODE))) {
         return error < 0 ? error : -EROFS;
     }
-    int access = flags & O_ACCMODE;
-    linux_container_note_access(node, (access != O_WRONLY ? R_OK : 0) | (access != O_RDONLY ? W_OK : 0));
     return flags & O_TRUNC ? resize_node(kernel, node, 0) : 0;
 }
 

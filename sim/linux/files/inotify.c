@@ -215,6 +215,9 @@ int64_t linux_sys_inotify_add_watch(struct linux_thread *thread)
     error = error < 0
                 ? error
                 : linux_resolve_at(thread, AT_FDCWD, path, mask & IN_DONT_FOLLOW ? 0 : LINUX_FOLLOW, &node);
+    if (error == 0) {
+        error = linux_permit(thread->process, &node, R_OK);
+    }
     if (error < 0 || ((mask & IN_ONLYDIR) && !S_ISDIR(node.mode))) {
         return error < 0 ? error : -ENOTDIR;
     }

@@ -18,11 +18,11 @@ static int check_length(const struct linux_node *node, size_t extra)
 static int add_name(struct linux_node *node, disk_file file)
 {
     int error = node->mode != 0 ? -EEXIST : linux_container_check_writable(node);
+    error = error < 0 ? error : linux_permit_entry(node);
     error = error < 0 ? error : check_length(node, 0);
     if (error < 0) {
         return error;
     }
-    linux_container_note_access(node, W_OK);
     sim_disk_create(node->volume->disk, 0, file, linux_node_name(node));
     linux_lookup(node->volume->kernel, node);
     error = linux_volume_result(node->volume);
@@ -41,6 +41,7 @@ static int create_with(struct linux_node *node, uint32_t mode, const char *conte
     attributes->mode = mode;
     attributes->user = creator ? creator->process->credentials.users[LINUX_EFFECTIVE] : 0;
     attributes->group = creator ? creator->process->credentials.groups[LINUX_EFFECTIVE] : 0;
+    linux_inherit_group(node, attributes);
     attributes->modified_ns = attributes->changed_ns = attributes->accessed_ns =
         linux_clock_wall(node->volume->kernel);
     sim_disk_fill(disk, file, base_bytes_of(content));
@@ -83,10 +84,14 @@ static int check_simulated(const struct linux_node *node)
 
 static int check_removable(struct linux_node *node, bool as_directory)
 {
+    int error = linux_permit_entry(node);
+    if (error < 0) {
+        return error;
+    }
     if (as_directory != S_ISDIR(node->mode)) {
         return as_directory ? -ENOTDIR : -EISDIR;
     }
-    int error = linux_overlay_prepare(node, LINUX_CHANGE_REMOVE);
+    error = linux_overlay_prepare(node, LINUX_CHANGE_REMOVE);
     if (error < 0) {
         return error;
     }
@@ -140,6 +145,24 @@ int64_t linux_sys_unlinkat(struct linux_thread *thread)
     return error;
 }
 
+static int permit_move(const struct linux_thread *thread, const struct linux_node *from,
+                       const struct linux_node *to)
+{
+    if (to->mode != 0 && linux_node_key(from) == linux_node_key(to)) {
+        return 0;
+    }
+    int error = linux_permit_entry(from);
+    if (error == 0) {
+        error = linux_permit_entry(to);
+    }
+    size_t size = (size_t)(basename(from->path) - from->path);
+    bool keeps_folder = strncmp(from->path, to->path, size) == 0 && !strchr(to->path + size, '/');
+    if (error == 0 && S_ISDIR(from->mode) && !keeps_folder) { /* Its entry ".." changes. */
+        error = linux_permit(thread->process, from, W_OK);
+    }
+    return error;
+}
+
 static int resolve_pair(struct linux_thread *thread, int how, struct linux_node *from, struct linux_node *to)
 {
     if (thread->call == SYS_rename || thread->call == SYS_link) {
@@ -153,6 +176,9 @@ static int resolve_pair(struct linux_thread *thread, int how, struct linux_node 
     if (error == 0 && (from->volume != to->volume ||
                        linux_mount_point_of(files, from->path) != linux_mount_point_of(files, to->path))) {
         return -EXDEV;
+    }
+    if (error == 0 && !is_link) {
+        error = permit_move(thread, from, to);
     }
     error = error < 0 ? error : linux_overlay_prepare(from, is_link ? LINUX_CHANGE_LINK : LINUX_CHANGE_MOVE);
     if (error == 0 && strcmp(from->path, to->path) == 0) {

@@ -56,13 +56,20 @@ static struct change *find_change(const struct linux_files *files, const char *p
     return files->container ? base_map_get(&files->container->changes, base_bytes_of(path)) : NULL;
 }
 
+void linux_overlay_forget(struct linux_files *files, const char *path)
+{
+    if (find_change(files, path)) {
+        free(base_map_remove(&files->container->changes, base_bytes_of(path)));
+    }
+}
+
 struct sim_disk_attributes *linux_overlay_attributes(const struct linux_files *files, const char *path)
 {
     struct change *change = find_change(files, path);
     return change && !change->is_hidden ? &change->attributes : NULL;
 }
 
-struct sim_disk_attributes linux_overlay_describe(const struct linux_node *node)
+static struct sim_disk_attributes stored_attributes(const struct linux_node *node)
 {
     const struct linux_files *files = node->volume->kernel->files;
     const struct linux_container *settings = &files->container->settings;
@@ -73,12 +80,30 @@ struct sim_disk_attributes linux_overlay_describe(const struct linux_node *node)
     struct sim_disk_attributes attributes = {.mode = node->mode};
     attributes.modified_ns = attributes.accessed_ns = attributes.changed_ns =
         LINUX_HOST_FILE_SECONDS * (int64_t)LINUX_SECOND;
-    if (node->host_path[0] != '\0' && !linux_mount_point_of(files, node->path)) {
+    const struct linux_mount_point *point = linux_mount_point_of(files, node->path);
+    if (node->host_path[0] != '\0' && !point) {
         settings->describe(settings->context, node->path, &attributes);
         attributes.mode = (node->mode & S_IFMT) | (attributes.mode & 07777);
     } else {
-        attributes.user = settings->user.id;
-        attributes.group = settings->user.group;
+        attributes.user = LINUX_ANY_OWNER;
+        attributes.group = LINUX_ANY_OWNER;
+    }
+    if (point && strcmp(point->path, node->path) == 0) {
+        linux_mount_describe(&point->mount, &attributes);
+    }
+    return attributes;
+}
+
+struct sim_disk_attributes linux_overlay_describe(const struct linux_node *node)
+{
+    const struct linux_thread *thread = node->volume->kernel->scheduler.current;
+    const struct linux_user *spawned = &linux_container_of(node->volume->kernel)->user;
+    struct sim_disk_attributes attributes = stored_attributes(node);
+    if (attributes.user == LINUX_ANY_OWNER) {
+        attributes.user = thread ? thread->process->credentials.users[LINUX_EFFECTIVE] : spawned->id;
+    }
+    if (attributes.group == LINUX_ANY_OWNER) {
+        attributes.group = thread ? thread->process->credentials.groups[LINUX_EFFECTIVE] : spawned->group;
     }
     return attributes;
 }
@@ -92,7 +117,7 @@ void linux_overlay_adjust(struct linux_node *node)
         node->size = 0;
         node->host_path[0] = '\0';
     } else if (files->container) {
-        node->mode = linux_overlay_describe(node).mode;
+        node->mode = stored_attributes(node).mode;
     }
 }
 
@@ -102,7 +127,7 @@ static struct change *add_change(const struct linux_node *node)
     struct change *change = find_change(files, node->path);
     if (!change) {
         change = sim_allocate(sizeof *change + strlen(node->path) + 1);
-        change->attributes = linux_overlay_describe(node);
+        change->attributes = stored_attributes(node);
         memcpy(change->path, node->path, strlen(node->path) + 1);
         base_map_insert(&files->container->changes, base_bytes_of(change->path), change);
     }

@@ -213,16 +213,23 @@ int linux_resolve(struct linux_kernel *kernel, const struct linux_process *proce
         return -ENOENT;
     }
     linux_lookup(kernel, node);
+    const struct linux_process *searcher = how & LINUX_UNCHECKED ? NULL : process;
     int link_count = 0;
     for (path += strspn(path, "/"); *path != '\0'; path += strspn(path, "/")) {
         size_t size = strcspn(path, "/");
-        int error = node->mode == 0 ? -ENOENT : go_to(node->path, path, size);
+        int error = node->mode == 0 ? -ENOENT : linux_permit(searcher, node, X_OK);
+        if (error == 0) {
+            error = go_to(node->path, path, size);
+        }
         if (error < 0) {
             return error;
         }
         path += size;
         linux_lookup(kernel, node);
         if (S_ISLNK(node->mode) && (*path == '/' || (how & LINUX_FOLLOW))) {
+            if (linux_proc_covers(node->path)) { /* On Linux, such a link leads straight to its file. */
+                searcher = NULL;
+            }
             error = ++link_count > LINK_COUNT_MAX ? -ELOOP : expand_link(node, process, path, pending);
             path = pending;
         } else if (*path == '/' && node->mode != 0 && !S_ISDIR(node->mode)) {

@@ -302,13 +302,22 @@ static int install_one(struct linux_kernel *kernel, const char *path, uint32_t m
     return 0;
 }
 
+/* What the simulator installs belongs to root, and a container's other users need it too. */
+static uint32_t readable_mode(const struct linux_kernel *kernel, uint32_t mode)
+{
+    uint32_t shared = linux_container_of(kernel) ? mode & (S_IRUSR | S_IXUSR) : 0;
+    return mode | shared >> 3 | shared >> 6;
+}
+
 static int install_parents(struct linux_kernel *kernel, const char *path)
 {
     char *copy = linux_copy_text(path);
     int error = 0;
     for (char *slash = strchr(copy, '/'); slash && error == 0; slash = strchr(slash + 1, '/')) {
         *slash = '\0';
-        error = slash == copy ? 0 : install_one(kernel, copy, S_IFDIR | 0700, (struct base_bytes){0});
+        error = slash == copy ? 0
+                              : install_one(kernel, copy, readable_mode(kernel, S_IFDIR | 0700),
+                                            (struct base_bytes){0});
         *slash = '/';
     }
     free(copy);
@@ -324,7 +333,8 @@ int linux_files_install(struct linux_kernel *kernel, const char *path, uint32_t 
 int linux_kernel_write_file(struct linux_kernel *kernel, const char *path, struct base_bytes bytes)
 {
     bool is_script = bytes.size >= 2 && memcmp(bytes.data, "#!", 2) == 0;
-    return -linux_files_install(kernel, path, S_IFREG | (is_script ? 0700 : 0600), bytes);
+    return -linux_files_install(kernel, path, readable_mode(kernel, S_IFREG | (is_script ? 0700 : 0600)),
+                                bytes);
 }
 
 void linux_kernel_replace_library(struct linux_kernel *kernel, const char *path, struct base_bytes bytes)
@@ -335,7 +345,7 @@ void linux_kernel_replace_library(struct linux_kernel *kernel, const char *path,
 
 int linux_kernel_make_directory(struct linux_kernel *kernel, const char *path)
 {
-    return -linux_files_install(kernel, path, S_IFDIR | 0700, (struct base_bytes){0});
+    return -linux_files_install(kernel, path, readable_mode(kernel, S_IFDIR | 0700), (struct base_bytes){0});
 }
 
 int linux_kernel_remove_tree(struct linux_kernel *kernel, const char *path)

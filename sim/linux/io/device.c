@@ -163,7 +163,12 @@ struct linux_file *linux_device_open(struct linux_process *process, const char *
         }
     }
     if (strchr(name, '[')) {
-        return linux_file_keep(find_by_number(process, name, flags));
+        struct linux_file *file = find_by_number(process, name, flags);
+        for (const struct linux_process *other = process->kernel->processes; other && !file;
+             other = other->next) {
+            file = find_by_number(other, name, flags);
+        }
+        return linux_file_keep(file);
     }
     bool is_number = strlen(name) <= 5 && name[strspn(name, "0123456789")] == '\0';
     return is_number ? linux_file_keep(linux_descriptor_file(process, atoi(name))) : NULL;

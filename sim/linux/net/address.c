@@ -45,6 +45,8 @@ static int find_socket_file(struct linux_thread *thread, struct linux_address *a
     if (error == 0 && binds) {
         error = node.mode != 0 ? -EADDRINUSE
                                : linux_node_create(&node, S_IFSOCK | (0777 & ~thread->process->umask));
+    } else if (error == 0) {
+        error = linux_permit(thread->process, &node, W_OK);
     }
     if (error == 0) {
         address->key = linux_node_key(&node);

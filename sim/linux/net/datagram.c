@@ -68,6 +68,8 @@ static int64_t datagram_write(struct linux_file *file, struct linux_io *io)
     }
     if (error == 0 && socket->local.family == AF_NETLINK) {
         linux_netlink_answer(socket, (struct base_bytes){io->bytes, io->size});
+    } else if (error == 0 && socket->is_icmp) {
+        error = linux_echo_send(socket, to, (struct base_bytes){io->bytes, io->size});
     } else if (error == 0 && socket->local.family != AF_UNIX) {
         error = linux_udp_send(socket, to, io);
     }

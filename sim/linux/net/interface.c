@@ -1,5 +1,6 @@
 /* The machine's two network interfaces, and the ioctl requests that describe them. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
 #include <linux/sockios.h>
@@ -24,6 +25,12 @@ int linux_interface_named(const char *name)
         index--;
     }
     return index;
+}
+
+uint32_t linux_interface_mask(const struct linux_kernel *kernel, int index)
+{
+    const struct linux_container *container = linux_container_of(kernel);
+    return index == LINUX_ETH0 && container && container->netmask != 0 ? container->netmask : LINUX_IPV4_MASK;
 }
 
 struct linux_ip linux_interface_ip(const struct linux_kernel *kernel, int index, bool is_v4)
@@ -62,10 +69,10 @@ static bool describe(const struct linux_kernel *kernel, int index, uint32_t requ
         set_address(answer, ip);
         return true;
     case SIOCGIFNETMASK:
-        set_address(answer, LINUX_IPV4_MASK);
+        set_address(answer, linux_interface_mask(kernel, index));
         return true;
     case SIOCGIFBRDADDR:
-        set_address(answer, index == LINUX_LO ? 0 : ip | ~LINUX_IPV4_MASK);
+        set_address(answer, index == LINUX_LO ? 0 : ip | ~linux_interface_mask(kernel, index));
         return true;
     case SIOCGIFHWADDR:
         linux_interface_hardware(kernel, index, (uint8_t *)answer->ifr_hwaddr.sa_data);

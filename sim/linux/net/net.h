@@ -114,6 +114,7 @@ struct linux_socket {
     int type;
     struct linux_address local; /* Its family is the socket's. */
     struct linux_address peer;
+    bool is_icmp;
     bool is_bound;
     bool has_bound_ip; /* Otherwise each connect chooses one. */
     bool is_listening;
@@ -216,6 +217,13 @@ uint64_t linux_name_server_next(const struct linux_kernel *kernel);
 /* Sends those that are due by then. */
 void linux_name_server_run(struct linux_kernel *kernel, uint64_t until_ns);
 
+/* --- echo.c --- */
+
+bool linux_is_echo_packet(const struct linux_packet *packet);
+void linux_echo_receive(struct linux_kernel *kernel, const struct linux_packet *packet);
+/* Returns 0 or -errno. */
+int linux_echo_send(struct linux_socket *socket, const struct linux_address *to, struct base_bytes message);
+
 /* --- multicast.c; interfaces are indexes --- */
 
 /* These two return 0 or -errno. Leaving takes 0 for any interface. */
@@ -255,6 +263,7 @@ int64_t linux_interface_control(struct linux_thread *thread);
 const struct linux_interface *linux_interface_at(int index);
 int linux_interface_named(const char *name);
 struct linux_ip linux_interface_ip(const struct linux_kernel *kernel, int index, bool is_v4);
+uint32_t linux_interface_mask(const struct linux_kernel *kernel, int index);
 void linux_interface_hardware(const struct linux_kernel *kernel, int index, uint8_t address[6]);
 
 /* --- control.c, rights.c --- */

@@ -127,19 +127,18 @@ static void describe_address(const struct request *request, int index, bool is_v
 {
     const char *name = linux_interface_at(index)->name;
     struct linux_ip ip = linux_interface_ip(request->socket->file.kernel, index, is_v4);
+    uint32_t mask = linux_interface_mask(request->socket->file.kernel, index);
+    uint8_t v6_bit_count = index == LINUX_LO ? 128 : 64;
     struct ifaddrmsg address = {is_v4 ? AF_INET : AF_INET6,
-                                is_v4               ? 8
-                                : index == LINUX_LO ? 128
-                                                    : 64,
-                                IFA_F_PERMANENT, index == LINUX_LO ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE,
-                                (uint32_t)index};
+                                is_v4 ? (uint8_t)__builtin_popcount(mask) : v6_bit_count, IFA_F_PERMANENT,
+                                index == LINUX_LO ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE, (uint32_t)index};
     struct ifa_cacheinfo lifetime = {.ifa_prefered = UINT32_MAX, .ifa_valid = UINT32_MAX};
     struct message message = begin(request, RTM_NEWADDR, &address, sizeof address);
     append_ip(&message, IFA_ADDRESS, ip);
     if (is_v4) {
         append_ip(&message, IFA_LOCAL, ip);
         if (index != LINUX_LO) {
-            append_ip(&message, IFA_BROADCAST, linux_ipv4((uint32_t)ip.low | ~LINUX_IPV4_MASK));
+            append_ip(&message, IFA_BROADCAST, linux_ipv4((uint32_t)ip.low | ~mask));
         }
         append_attribute(&message, IFA_LABEL, name, strlen(name) + 1);
     }
@@ -197,8 +196,10 @@ static void dump(const struct request *request)
         describe_address(request, index, false);
     }
     if (type == RTM_GETROUTE && wants_v4) {
-        describe_route(request, linux_ipv4(request->socket->file.kernel->options.address & LINUX_IPV4_MASK),
-                       8);
+        const struct linux_kernel *kernel = request->socket->file.kernel;
+        uint32_t mask = linux_interface_mask(kernel, LINUX_ETH0);
+        describe_route(request, linux_ipv4(kernel->options.address & mask),
+                       (uint8_t)__builtin_popcount(mask));
     }
     if (type == RTM_GETROUTE && wants_v6) {
         describe_route(request, (struct linux_ip){LINUX_IPV6_PREFIX, 0}, 64);

@@ -1,5 +1,6 @@
 /* The IP layer of a machine: packets, loopback and routes. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
 #include "sim/linux/inspect/capture.h"
@@ -51,7 +52,8 @@ bool linux_network_is_local(const struct linux_kernel *kernel, struct linux_ip i
 bool linux_network_is_broadcast(const struct linux_kernel *kernel, struct linux_ip ip)
 {
     return linux_ip_equals(ip, linux_ipv4(INADDR_BROADCAST)) ||
-           linux_ip_equals(ip, linux_ipv4(kernel->options.address | ~LINUX_IPV4_MASK));
+           linux_ip_equals(ip,
+                           linux_ipv4(kernel->options.address | ~linux_interface_mask(kernel, LINUX_ETH0)));
 }
 
 static bool is_for_many(const struct linux_kernel *kernel, struct linux_ip ip)
@@ -101,7 +103,7 @@ static bool is_for_name_server(const struct linux_kernel *kernel, const struct l
 {
     enum { EMBEDDED_ADDRESS = 0x7f00000b, PORT = 53 };
     if (linux_ip_equals(packet->destination, linux_ipv4(EMBEDDED_ADDRESS))) {
-        return packet->destination_port == PORT && kernel->files && kernel->files->container;
+        return packet->destination_port == PORT && linux_container_of(kernel);
     }
     return linux_ip_equals(packet->destination, linux_ipv4(LINUX_NAME_SERVER));
 }
@@ -213,7 +215,9 @@ static void deliver(struct linux_kernel *kernel, struct base_bytes bytes)
           ((packet.flags & LINUX_UDP) && is_for_many(kernel, packet.destination)))) {
         return;
     }
-    if (packet.flags & LINUX_UDP) {
+    if (linux_is_echo_packet(&packet)) {
+        linux_echo_receive(kernel, &packet);
+    } else if (packet.flags & LINUX_UDP) {
         linux_udp_receive(kernel, &packet);
     } else {
         linux_tcp_receive(kernel, &packet);

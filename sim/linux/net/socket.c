@@ -1,5 +1,6 @@
 /* What all sockets share, and the calls that set them up. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
 #include <linux/netlink.h>
@@ -156,6 +157,15 @@ static int check_ip(int family, int type, int protocol)
                                                                                           : -EPROTONOSUPPORT;
 }
 
+/* Docker gives root NET_RAW, and opens ping sockets to all groups. */
+static bool is_icmp_request(const struct linux_thread *thread)
+{
+    int type = thread->arg[1].i32 & TYPE_MASK;
+    return linux_container_of(thread->kernel) && thread->arg[0].i32 == AF_INET &&
+           thread->arg[2].i32 == IPPROTO_ICMP &&
+           (type == SOCK_DGRAM || (type == SOCK_RAW && thread->process->credentials.is_privileged));
+}
+
 static int check_kind(struct linux_thread *thread)
 {
     int family = thread->arg[0].i32;
@@ -167,6 +177,12 @@ static int check_kind(struct linux_thread *thread)
     switch (family) {
     case AF_INET:
     case AF_INET6:
+        if (is_icmp_request(thread)) {
+            return 0;
+        }
+        if (type == SOCK_RAW && protocol != IPPROTO_ICMPV6 && thread->process->credentials.is_privileged) {
+            return linux_unsupported(thread->kernel, EPERM, "a raw socket for protocol %d", protocol);
+        }
         return check_ip(family, type, protocol);
     case AF_NETLINK:
         return check_netlink(thread->kernel, type, protocol);
@@ -185,7 +201,8 @@ static struct linux_socket *new_of_kind(struct linux_thread *thread)
     struct linux_socket *socket = linux_socket_new(thread->kernel, thread->arg[0].i32,
                                                    thread->arg[1].i32 & TYPE_MASK, thread->arg[1].i32);
     socket->pid = thread->process->pid;
-    if (socket->local.family == AF_NETLINK) {
+    socket->is_icmp = is_icmp_request(thread);
+    if (socket->local.family == AF_NETLINK || socket->is_icmp) {
         socket->options[LINUX_SO_PROTOCOL] = thread->arg[2].i32;
     }
     return socket;

@@ -115,12 +115,6 @@ static void hardware_address(const struct linux_proc_request *request)
                      ip & 255);
 }
 
-void linux_proc_mounts(const struct linux_proc_request *request)
-{
-    linux_proc_print(request, "/dev/vda / ext4 rw 0 0\nproc /proc proc rw 0 0\nsysfs /sys sysfs ro 0 0\n"
-                              "/dev/vdb " LINUX_DISK_PATH " ext4 rw 0 0\n");
-}
-
 /* clang-format off */
 #define FIXED(name, content) {.path = (name), .text = (content)}
 #define MADE(name, function) {.path = (name), .generate = (function)}

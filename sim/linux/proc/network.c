@@ -103,8 +103,9 @@ void linux_proc_ipv6_addresses(const struct linux_proc_request *request)
 
 void linux_proc_routes(const struct linux_proc_request *request)
 {
+    uint32_t mask = linux_interface_mask(request->kernel, LINUX_ETH0);
     linux_proc_print(request,
                      "Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT\n"
-                     "eth0\t%08X\t00000000\t0001\t0\t0\t0\t000000FF\t0\t0\t0\n",
-                     request->kernel->options.address >> 24);
+                     "eth0\t%08X\t00000000\t0001\t0\t0\t0\t%08X\t0\t0\t0\n",
+                     htonl(request->kernel->options.address & mask), htonl(mask));
 }

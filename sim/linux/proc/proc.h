@@ -50,9 +50,10 @@ void linux_proc_print(const struct linux_proc_request *request, const char *form
  * request if Linux would have the file. */
 void linux_proc_note_missing(const struct linux_node *node, const char *path);
 
-/* --- machine.c, maps.c, network.c --- */
+/* --- maps.c, mounts.c, network.c --- */
 
 void linux_proc_mounts(const struct linux_proc_request *request);
+void linux_proc_mount_details(const struct linux_proc_request *request);
 void linux_proc_maps(const struct linux_proc_request *request);
 void linux_proc_smaps(const struct linux_proc_request *request);
 void linux_proc_tcp(const struct linux_proc_request *request);

@@ -196,9 +196,7 @@ const struct linux_proc_file linux_proc_process_files[] = {
     {.path = "/io", .text = "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\ncancelled_write_bytes: 0\n"},
     {.path = "/limits", .generate = limits},
     {.path = "/maps", .generate = linux_proc_maps},
-    {.path = "/mountinfo",
-     .text = "1 1 0:1 / / rw - ext4 /dev/vda rw\n2 1 0:3 / /proc rw - proc proc rw\n3 1 0:4 / /sys ro - sysfs sysfs ro\n"
-             "4 1 0:2 / " LINUX_DISK_PATH " rw - ext4 /dev/vdb rw\n"},
+    {.path = "/mountinfo", .generate = linux_proc_mount_details},
     {.path = "/mounts", .generate = linux_proc_mounts},
     {.path = "/net/arp", .text = "IP address       HW type     Flags       HW address            Mask     Device\n"},
     {.path = "/net/dev",

@@ -1,5 +1,5 @@
-/* User and group ids, after credentials(7). They decide who may change ids and owners, and nothing else: no file
- * permission is enforced. Outside a container, everything belongs to one user without privileges. */
+/* User and group ids, after credentials(7). They decide who may change ids and owners; files/permissions.c decides
+ * the rest. Outside a container, everything belongs to one user without privileges. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"

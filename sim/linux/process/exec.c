@@ -85,7 +85,7 @@ static int find_executable(struct linux_thread *thread, const char *path, struct
             return error;
         }
         char line[SCRIPT_LINE_MAX + 1] = {0};
-        if (!S_ISREG(node->mode) || !(node->mode & 0111) ||
+        if (!S_ISREG(node->mode) || !(node->mode & 0111) || linux_permit(thread->process, node, X_OK) < 0 ||
             linux_node_read(node, 0, line, SCRIPT_LINE_MAX) < 0) {
             return -EACCES;
         }

@@ -8,6 +8,7 @@
  * the mappings have grown, or after an interval. It dies at the time when that stretch began, so it makes no
  * difference if the stretch is cut short to protect the host. Any other cut ends the run as not judged. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
 #include "sim/linux/host/resident.h"
@@ -26,6 +27,10 @@ enum { GROWTH_STEPS = 32, LARGE_GROWTH_STEPS = 4, LARGE_GROWTH_STRETCHES = 64 };
 
 uint64_t linux_memory_limit(const struct linux_kernel *kernel)
 {
+    const struct linux_container *container = linux_container_of(kernel);
+    if (container && container->memory_bytes != 0) {
+        return container->memory_bytes;
+    }
     return kernel->behaviour.memory_bytes != 0 ? kernel->behaviour.memory_bytes : 4096 * MEBIBYTE;
 }
 

@@ -1,5 +1,6 @@
 /* Creating, ending and waiting for threads and processes. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
 #include <sched.h>
@@ -21,6 +22,20 @@ static struct linux_thread *add_thread(struct linux_process *process)
     *link = thread;
     kernel->scheduler.thread_count++;
     return thread;
+}
+
+static void apply_container_limits(struct linux_process *process)
+{
+    enum { OPEN_FILES_MAX = 1 << 20 }; /* fs.nr_open */
+    static_assert((int)LINUX_LIMIT_COUNT == (int)RLIM_NLIMITS, "they have the same numbers");
+    const struct linux_container *container = linux_container_of(process->kernel);
+    for (int i = 0; container && i < LINUX_LIMIT_COUNT; i++) {
+        const struct linux_limit *limit = &container->limits[i];
+        if (limit->is_set) {
+            uint64_t hard = i == RLIMIT_NOFILE ? linux_min(limit->hard, OPEN_FILES_MAX) : limit->hard;
+            process->limits[i] = (struct rlimit){linux_min(limit->soft, hard), hard};
+        }
+    }
 }
 
 static void inherit(struct linux_process *process, struct linux_process *parent)
@@ -68,6 +83,7 @@ struct linux_thread *linux_process_new(struct linux_kernel *kernel, struct linux
     process->limits[RLIMIT_NOFILE] = (struct rlimit){LINUX_DESCRIPTOR_COUNT_MAX, LINUX_DESCRIPTOR_COUNT_MAX};
     process->limits[RLIMIT_STACK].rlim_cur = 8 << 20;
     process->limits[RLIMIT_CORE].rlim_cur = 0;
+    apply_container_limits(process);
     return thread;
 }
 

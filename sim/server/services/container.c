@@ -182,14 +182,16 @@ static void note_file(void *context, const char *path, const char *host_path)
     }
 }
 
-static void ignore_permission(void *context, const char *path)
+static void note_denial(void *context, uint32_t user, const char *path,
+                        const struct sim_disk_attributes *file)
 {
     const struct server_node *node = context;
     char printable[160];
     (void)server_printable(base_bytes_of(path), printable, sizeof printable);
     check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
-                "file permissions are not enforced: Linux would have denied %s an access to %s",
-                node->machine->name, printable);
+                "user %u of %s was denied access to %s, which has owner %u:%u and mode %03o", user,
+                server_service_of(node->machine)->name, printable, file->user, file->group,
+                file->mode & 07777);
 }
 
 void server_service_note_damage(const struct server_node *node)
@@ -243,6 +245,39 @@ static void write_names(const struct server_node *node, const struct server_serv
     base_buffer_release(&text);
 }
 
+/* The configs and secrets that come from no file. */
+static void write_contents(const struct server_node *node, const struct server_service *service)
+{
+    const json_t *contents = json_object_get(service->settings, "contents");
+    for (size_t i = 0; i < json_array_size(contents); i++) {
+        const json_t *file = json_array_get(contents, i);
+        const char *path = service_text(file, "target");
+        uint32_t mode = json_object_get(file, "mode") ? service_number(file, "mode") & 07777 : 0444;
+        int error =
+            linux_kernel_install_file(node->kernel, path, mode, base_bytes_of(service_text(file, "text")));
+        if (error != 0) {
+            sim_world_halt(node->world, SIM_HALT_USAGE, "%s: cannot create %.200s: %s", service->name, path,
+                           strerror(error));
+            return;
+        }
+        linux_kernel_set_owner(node->kernel, path, service_number(file, "uid"), service_number(file, "gid"));
+    }
+}
+
+static void read_limits(const struct server_service *service, struct linux_limit limits[LINUX_LIMIT_COUNT])
+{
+    const json_t *list = json_object_get(service->settings, "ulimits");
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *limit = json_array_get(list, i);
+        uint32_t resource = service_number(limit, "resource");
+        assert(resource < LINUX_LIMIT_COUNT);
+        limits[resource] =
+            (struct linux_limit){.is_set = true,
+                                 .soft = (uint64_t)json_integer_value(json_object_get(limit, "soft")),
+                                 .hard = (uint64_t)json_integer_value(json_object_get(limit, "hard"))};
+    }
+}
+
 static bool make_container(struct server_node *node, const struct server_service *service,
                            struct linux_error *error)
 {
@@ -255,18 +290,19 @@ static bool make_container(struct server_node *node, const struct server_service
             mounts[i].share = *share = *share ? *share : linux_share_new(node->world->seed, slot);
         }
     }
-    const struct linux_container container = {.root = service->image->image->root,
-                                              .host_name = service->host_name,
-                                              .directory = service->directory,
-                                              .user = service->user,
-                                              .mounts = mounts,
-                                              .mount_count = service->mount_count,
-                                              .is_read_only = json_is_true(
-                                                  json_object_get(service->settings, "read_only")),
-                                              .context = node,
-                                              .describe = describe_file,
-                                              .store_program = store_program,
-                                              .ignore_permission = ignore_permission};
+    struct linux_container container = {.root = service->image->image->root,
+                                        .host_name = service->host_name,
+                                        .directory = service->directory,
+                                        .user = service->user,
+                                        .mounts = mounts,
+                                        .mount_count = service->mount_count,
+                                        .is_read_only =
+                                            json_is_true(json_object_get(service->settings, "read_only")),
+                                        .context = node,
+                                        .describe = describe_file,
+                                        .store_program = store_program,
+                                        .denied = note_denial};
+    read_limits(service, container.limits);
     bool is_made = linux_kernel_use_container(node->kernel, &container, error);
     free(mounts);
     linux_kernel_watch_files(node->kernel, note_file, node);
@@ -320,6 +356,7 @@ void server_service_start(struct server_node *node)
         return;
     }
     write_names(node, service);
+    write_contents(node, service);
     check_tally(node->world->check, SIM_SERVICES_STARTED, node->machine->life == 1);
     const char *refusal = server_service_prepare(node, service->options.arguments, &binary, &command);
     if (refusal) {

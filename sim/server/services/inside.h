@@ -64,6 +64,12 @@ static inline const char *service_text(const json_t *object, const char *key)
     return json_string_value(json_object_get(object, key));
 }
 
+/* 0 if it is absent. */
+static inline uint32_t service_number(const json_t *object, const char *key)
+{
+    return (uint32_t)json_integer_value(json_object_get(object, key));
+}
+
 /* project.c: sets "FILE:LINE: SERVICE: cause" and returns false. `place` is an object with a line. */
 bool service_fail(const struct server_project *project, const struct server_service *service,
                   const json_t *place, char error[SERVER_ERROR_MAX], const char *format, ...)

@@ -135,6 +135,11 @@ static bool plan_mount(struct server_project *project, struct server_service *se
         return false;
     }
     const char *source = service_text(mount, "source");
+    out->settings.has_owner = json_object_get(mount, "uid") || json_object_get(mount, "gid");
+    out->settings.user = service_number(mount, "uid");
+    out->settings.group = service_number(mount, "gid");
+    out->settings.has_mode = json_object_get(mount, "mode") != NULL;
+    out->settings.mode = service_number(mount, "mode");
     out->settings.is_anonymous = out->settings.kind == LINUX_MOUNT_DISK && !source;
     if (out->settings.kind == LINUX_MOUNT_SHARED && !json_object_get(shares, source)) {
         (void)json_object_set_new(shares, source, json_integer(project->share_count++));
