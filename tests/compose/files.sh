@@ -76,6 +76,15 @@ with 0 'only exits and health checks were checked' 'healthcheck: {test: [CMD, "t
     --faults all --param duration=20s --verify
 with 0 'exit: 1 planted, 1 detected' 'command: sh -c "while sleep 1; do true; done"' --plant exit
 
+# State survives a new container on a bind, but not on an anonymous volume. /seen shows that there was an earlier start.
+keeps='volumes: [./seen:/seen, VOLUME]
+command: sh -ec "test ! -e /seen/it || cat /state/it; touch /state/it; sync; touch /seen/it; exec sleep infinity"'
+with 1 "app exited unexpectedly: .*/state/it" "$(echo "$keeps" | sed s,VOLUME,/state,)" --faults recreate --param duration=20s
+with 0 'injected: .* recreate' "$(echo "$keeps" | sed s,VOLUME,./state:/state,)" --faults recreate --param duration=20s
+with 0 'injected: .* power off' "$(echo "$keeps" | sed s,VOLUME,/state,)" --faults blackout --param duration=20s
+echo 'scenario "case" { run = function(c) c[1]:recreate() end }' >case.lua
+gives 2 'm1 is not a service of a Compose file' run case.lua --seed 1
+
 # A template from a bind.
 mkdir -p project/tests/main
 printf '#!/bin/sh\nsleep 1\n' >project/tests/main/anytime_idle

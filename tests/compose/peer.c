@@ -29,7 +29,7 @@ static bool by_socket(bool is_first)
 /* They take turns to count to 6. */
 static bool by_mapping(bool is_first)
 {
-    int fd = open("mapping", O_RDWR | O_CREAT, 0600);
+    int fd = open("mapping", O_RDWR | O_CREAT, 0666);
     if (fd < 0 || ftruncate(fd, 1) != 0) {
         return false;
     }
