@@ -179,6 +179,9 @@ case("a leader that never steps down is not merely deposed", function()
   expect(not renewed_at(6.1, 19), "it has had time to step down")
   expect(not renewed_at(4.9, 12), "the successor is early by its own count")
   expect(not renewed_at(4.9, 19, confirms(9, "m2", "KeepAlive")), "the successor has seen a later renewal")
+  local slow = confirms(4.9, "m1", "KeepAlive")
+  slow.reply.time = 5.1
+  expect(renewed_at(4.9, 18, slow, event(5, "m1", "role", { term = 3 })), "it steps down before its reply arrives")
   expect(renewed_at(12, 19, event(2, "m1", "pause"), event(11, "m1", "resume")))
   expect(not renewed_at(12, 19, event(2, "m1", "pause"), event(8, "m1", "resume")))
   expect(not renewed_at(12, 19, event(2, "m3", "pause"), event(11, "m3", "resume")))
@@ -204,7 +207,7 @@ end)
 case("the proxy is to blame only under one leader", function()
   local function proxied(...)
     return run_of({ lease = "ab", ttl = 4, renewal_proxied = true, renewal_sent_at = 5, gone_at = 8 },
-                  { leads(1, "m1", 2), confirms(3, nil, "KeepAlive"), confirms(5, nil, "KeepAlive"), ... })
+                  { leads(1, "m1", 2), confirms(3, nil, "Grant"), confirms(5, nil, "KeepAlive"), ... })
   end
   expect(causes.proxy_repeats_renewal(proxied()))
   expect(not causes.proxy_repeats_renewal(proxied(leads(6, "m2", 3))))

@@ -42,8 +42,12 @@ local function deadline_under(run, election)
   local from = grant and grant.time or 0
   if ttl <= CHECKPOINT_AGE then from = math.max(from, election.time) end
   for _, call in ipairs(confirmed(run, "KeepAlive")) do
-    local role = call.reply.member and last(run:select("role", nil, call.reply.member), call.reply.time)
-    if role and role.term == election.term and call.time >= election.time then from = math.max(from, call.time) end
+    -- Another leader may have answered, unless the member was in this term throughout.
+    local roles = call.reply.member and run:select("role", nil, call.reply.member) or {}
+    local role = last(roles, call.time)
+    if role and role.term == election.term and role == last(roles, call.reply.time) and call.time >= election.time then
+      from = math.max(from, call.time)
+    end
   end
   return from + CLOCK_RATE_MIN * ttl
 end
@@ -202,7 +206,7 @@ function causes.proxy_repeats_renewal(run)
   for _, earlier in ipairs(leaders.elections(run)) do
     if leaders.stale(run, earlier.machine, finding.renewal_sent_at) then return false end
   end
-  return #confirmed(run, "KeepAlive") > 1 and finding.gone_at >= deadline_under(run, election)
+  return grant_of(run) and finding.gone_at >= deadline_under(run, election)
 end
 
 ---@param run table

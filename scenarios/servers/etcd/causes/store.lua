@@ -146,7 +146,9 @@ end
 
 ---@param finding table
 ---@return boolean
-local function is_before_start(finding) return finding.revision < finding.requested_revision end
+local function is_before_start(finding)
+  return finding.revision < math.max(finding.requested_revision, finding.start_revision)
+end
 
 ---@param run table
 ---@return boolean has_restored the member installed a snapshot while the watch was open
