@@ -28,7 +28,7 @@ faultline_label(sim/check "check_.*" "clients_(leases|others_checks|rewrites|sta
     history_fuzz input_histories published verdicts_allowances workloads_guarded)
 faultline_label(sim/cmd cli help "input_.*" bundle campaign_defaults results sweep trace server_commands)
 faultline_label(sim/compat installed released)
-faultline_label(sim/compose "compose_(containers|differential|environment|files|fuzz)")
+faultline_label(sim/compose "compose_(containers|differential|environment|files|fuzz|public|specification)")
 faultline_label(sim/debug debug_moment debug_stack_list gdb_protocol debugger_gdb debugger_walks_subject)
 faultline_label(sim/disk "sim_disk.*" linux_journal linux_storage)
 faultline_label(sim/explain explain server_functions)

@@ -32,9 +32,25 @@ static bool add(void *target, const char *option, const char *value)
                                                        &((struct cmd_plan *)target)->options, value);
 }
 
+/* Override files follow the first one, each after a colon. `files` may be NULL. */
+static const char *join_files(const char *files, const char *path)
+{
+    if (!files || cmd_is_same_file(files, path)) {
+        return path;
+    }
+    size_t size = strlen(files) + strlen(path) + 2;
+    char *joined = campaign_alloc(size);
+    (void)snprintf(joined, size, "%s:%s", files, path);
+    const char *copy = keep(json_string_nocheck(joined));
+    free(joined);
+    return copy;
+}
+
 bool cmd_plan_set_compose(void *target, const char *value)
 {
-    return add(target, "--compose", value);
+    struct campaign_plan_options *options = &((struct cmd_plan *)target)->options;
+    options->compose = join_files(options->compose, value);
+    return value[0] != '\0';
 }
 
 bool cmd_plan_set_images(void *target, const char *value)
@@ -120,15 +136,25 @@ bool cmd_runs_processes(const struct campaign_plan_options *options)
 bool cmd_compose_resolve(struct campaign_plan_options *options, char error[SCRIPT_TEXT_MAX])
 {
     const char **paths = copy_paths(options);
+    const char *files = NULL;
+    uint32_t count = 0;
     for (uint32_t i = 0; i < options->path_count; i++) {
-        if (!script_is_compose_file(paths[i])) {
+        const char *path = options->paths[i];
+        if (!script_is_compose_file(path)) {
+            paths[count++] = path;
             continue;
         }
-        if (!choose_file(options, paths[i], error)) {
+        if (!files) {
+            paths[count++] = cmd_find_scenarios("compose/fuzzer/fuzz.lua");
+        }
+        files = join_files(files, path);
+    }
+    if (files) {
+        if (!choose_file(options, files, error)) {
             return false;
         }
-        paths[i] = cmd_find_scenarios("compose/fuzzer/fuzz.lua");
         options->paths = paths;
+        options->path_count = count;
     }
     /* --compose overrides a scenario's choice, which a copy of the scenario in another folder needs. */
     bool lacks_file = options->images[0] && !options->compose && !options->core && options->path_count > 0;
@@ -163,6 +189,18 @@ static const char *pin_of(const char *name, const char *value)
     return copy;
 }
 
+/* A setting without a value unsets a name, or several with commas between them. */
+static json_t *unset_variables(const char *setting)
+{
+    json_t *variables = json_object();
+    (void)keep(variables);
+    for (size_t size; *setting != '\0'; setting += size + (setting[size] == ',')) {
+        size = strcspn(setting, ",");
+        (void)json_object_set(variables, keep(json_stringn_nocheck(setting, size)), json_null());
+    }
+    return variables;
+}
+
 /* The variables that --env sets or unsets. A pin does neither: the file then reads the environment again. */
 static json_t *given_variables(const struct campaign_plan_options *options)
 {
@@ -171,9 +209,10 @@ static json_t *given_variables(const struct campaign_plan_options *options)
     (void)keep(variables);
     for (size_t i = 0; (setting = setting_at(options, i)); i++) {
         const char *equals = strchr(setting, '=');
-        if (!sim_setting_is_pin(setting)) {
-            (void)json_object_set_new(variables, name_of(setting),
-                                      equals ? json_string(equals + 1) : json_null());
+        if (equals) {
+            (void)json_object_set_new(variables, name_of(setting), json_string(equals + 1));
+        } else if (!sim_setting_is_pin(setting)) {
+            (void)json_object_update(variables, unset_variables(setting));
         }
     }
     return variables;
@@ -186,7 +225,8 @@ static bool check_pins(const struct campaign_plan_options *options, const char *
     bool is_good = true;
     for (size_t i = 0; (setting = setting_at(options, i)); i++) {
         const char *name = name_of(setting);
-        if (!json_object_get(given, name) && !cmd_compose_is_in_environment(setting)) {
+        if (sim_setting_is_pin(setting) && !json_object_get(given, name) &&
+            !cmd_compose_is_in_environment(setting)) {
             fprintf(
                 stderr,
                 "faultline %s: the environment variable %s %s; export the value that the recorded run had, "
@@ -220,7 +260,16 @@ bool cmd_compose_is_in_environment(const char *setting)
     if (sim_setting_is_pin(setting)) {
         return value && strcmp(pin_of(name_of(setting), value), setting) == 0;
     }
-    return setting[size] == '=' ? value && strcmp(value, setting + size + 1) == 0 : !value;
+    if (setting[size] == '=') {
+        return value && strcmp(value, setting + size + 1) == 0;
+    }
+    json_t *unset = unset_variables(setting);
+    for (void *at = json_object_iter(unset); at; at = json_object_iter_next(unset, at)) {
+        if (getenv(json_object_iter_key(at))) {
+            return false;
+        }
+    }
+    return true;
 }
 
 void cmd_compose_give(const struct campaign_plan_options *options, struct server_options *server)
@@ -235,6 +284,15 @@ void cmd_compose_give(const struct campaign_plan_options *options, struct server
     server->images = images;
     server->allowed_binds = allowed_binds;
     server->variables = given_variables(options);
+    server->refusals = json_array();
+    (void)keep(server->refusals);
+}
+
+void cmd_compose_print_refusals(const struct server_options *server)
+{
+    for (size_t i = 0; i < json_array_size(server->refusals); i++) {
+        fprintf(stderr, "%s\n", json_string_value(json_array_get(server->refusals, i)));
+    }
 }
 
 /* Pins come last, so that a resumed campaign has the same order. An unset project name is left out, since every file
@@ -260,16 +318,42 @@ static json_t *list_settings(json_t *variables, const json_t *given)
     return settings;
 }
 
+/* A large file asks for hundreds of variables, most of which have their default or come from .env. */
+static json_t *join_unset(const json_t *settings)
+{
+    json_t *list = json_array();
+    json_t *names = NULL;
+    (void)keep(list);
+    for (size_t i = 0; i < json_array_size(settings); i++) {
+        const char *setting = json_string_value(json_array_get(settings, i));
+        if (setting[sim_setting_name_size(setting)] != '\0') {
+            (void)json_array_append(list, json_array_get(settings, i));
+        } else if (!names) {
+            names = json_string(setting);
+            (void)json_array_insert_new(list, 0, names);
+        } else {
+            names = json_sprintf("%s,%s", json_string_value(names), setting);
+            (void)json_array_set_new(list, 0, names);
+        }
+    }
+    return list;
+}
+
 bool cmd_compose_keep_variables(struct campaign_plan_options *options, const struct server_options *server,
                                 const char *command)
 {
     const struct campaign_run_option *option = campaign_run_option_named("--env");
     const json_t *settings = list_settings(server->variables, given_variables(options));
+    if (json_array_size(settings) > option->capacity) {
+        settings = join_unset(settings);
+    }
     memset(options->variables, 0, sizeof options->variables);
     for (size_t i = 0; i < json_array_size(settings); i++) {
         if (!campaign_run_option_add(option, options, json_string_value(json_array_get(settings, i)))) {
-            fprintf(stderr, "faultline %s: %s: found more than %zu variables, which is the limit\n", command,
-                    options->compose, option->capacity);
+            fprintf(stderr,
+                    "faultline %s: %s: found more than %zu variables from the environment and --env, which "
+                    "is the limit; move some to .env\n",
+                    command, options->compose, option->capacity - 1);
             return false;
         }
     }

@@ -20,6 +20,8 @@ bool cmd_compose_find(struct campaign_plan_options *options, const char *command
 bool cmd_compose_is_in_environment(const char *setting);
 /* Passes the options on. They last as long as the process. */
 void cmd_compose_give(const struct campaign_plan_options *options, struct server_options *server);
+/* Continues the error of server_open on standard error. */
+void cmd_compose_print_refusals(const struct server_options *server);
 /* Adds an --env for each variable that the file took from the environment, with a hash in place of its value. */
 bool cmd_compose_keep_variables(struct campaign_plan_options *options, const struct server_options *server,
                                 const char *command);

@@ -78,7 +78,8 @@ void cmd_plan_default_faults(struct cmd_plan *plan, const char *const *paths, ui
     }
     options.paths = paths;
     options.path_count = count;
-    if (options.faults || !has_scenario || !cmd_runs_processes(&options) || !cmd_compose_resolve(&options, ignored)) {
+    if (options.faults || !has_scenario || !cmd_runs_processes(&options) ||
+        !cmd_compose_resolve(&options, ignored)) {
         return;
     }
     struct cmd_trial trial;
@@ -219,6 +220,7 @@ static const struct sim_target *open_server(struct campaign_plan_options *option
     if (!target) {
         fprintf(stderr, "faultline %s: %s%s\n", command,
                 strncmp(why, "--", 2) == 0 || strcmp(server.name, SERVER_NONE) == 0 ? "" : "--server: ", why);
+        cmd_compose_print_refusals(&server);
         return NULL;
     }
     if (!cmd_compose_keep_variables(options, &server, command)) {
@@ -317,8 +319,7 @@ static bool accept_known(struct cmd_plan *plan, const char *command)
         return false;
     }
     if (known.count == 1 && strcmp(known.patterns[0], CHECK_KNOWN_SHIPPED) == 0 &&
-        !(known.scopes && known.scopes[0].server) &&
-        !script_catalogue_covers(plan->options.target)) {
+        !(known.scopes && known.scopes[0].server) && !script_catalogue_covers(plan->options.target)) {
         fprintf(stderr,
                 "faultline %s: --known: %s has no catalogue of known bugs (" SCRIPT_CATALOGUE_FILE ")\n",
                 command, sim_target_or_default(plan->options.target)->name);

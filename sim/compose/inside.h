@@ -1,4 +1,7 @@
-/* What the files of this library share. An error jumps out of all of them, so the reader owns all memory. */
+/* What the files of this library share. An error jumps out of all of them, so the reader owns all memory.
+ *
+ * A `line` here is a whole place: above COMPOSE_LINE_BITS it has the number of its source. Without one, it belongs to
+ * the file at the reader's `path`. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_COMPOSE_INSIDE_H
 #define SIM_COMPOSE_INSIDE_H
@@ -13,8 +16,13 @@ enum {
     COMPOSE_FILE_BYTES_MAX = 1 << 20,
     COMPOSE_MEMORY_BYTES_MAX = 64 << 20, /* With variables and aliases expanded. */
     COMPOSE_NODES_MAX = 100000,          /* With aliases expanded. */
-    COMPOSE_DEPTH_MAX = 64
+    COMPOSE_DEPTH_MAX = 64,
+    COMPOSE_LINE_BITS = 21,
+    COMPOSE_MAIN_SOURCE = 1,
+    COMPOSE_SOURCES_MAX = 1000
 };
+
+#define COMPOSE_NO_HOST "out of reach, as the simulation has no Docker host"
 
 enum compose_kind { COMPOSE_NULL, COMPOSE_TEXT, COMPOSE_LIST, COMPOSE_MAP };
 
@@ -31,7 +39,21 @@ struct compose_node {
     uint32_t line;
     const char *text; /* Before interpolation. */
     struct compose_item *items;
-    uint64_t size; /* Nodes in it, with aliases expanded. */
+    uint64_t size;  /* Nodes in it, with aliases expanded. */
+    json_t *resets; /* NULL, or an object of the keys with the tag !reset, which are not among the items. */
+    bool is_reset;
+    bool is_listed;  /* Compose keeps this map as a list of NAME=VALUE, in which !reset finds no key. */
+    bool overrides;  /* It has the tag !override. */
+    bool is_plain;   /* Without quotes. */
+    bool is_literal; /* Interpolated already. */
+};
+
+/* One use of a YAML file. */
+struct compose_source {
+    const char *path;
+    const char *name;   /* Relative to the main file's folder. */
+    const char *folder; /* Where its relative paths start. */
+    json_t *defaults;   /* From .env. */
 };
 
 struct compose_block;
@@ -41,21 +63,58 @@ struct compose_reader {
     const char *path; /* Of the file that is being read. */
     char folder[COMPOSE_PATH_MAX];
     const char *project;
+    bool is_named; /* Otherwise the project has the name of its folder. */
+    struct compose_source sources[COMPOSE_SOURCES_MAX + 1];
+    uint32_t source_count;
     json_t *given;      /* The variables of the options, before any came from the environment. */
-    json_t *defaults;   /* From .env. */
+    json_t *defaults;   /* Of the source whose value was read last. */
     json_t *needs;      /* By name in .env, the outside variables that its value has taken. */
     json_t *line_needs; /* Those of the line of .env that is being read, or NULL. */
     json_t *values;     /* Holds every JSON value until the end. */
     struct compose_block *blocks;
     size_t used_bytes;
     jmp_buf failure;
-    char *error;
+    json_t *refusals;       /* The keys are the messages. */
+    json_t *notes;          /* By reason and subject. */
+    json_t *addresses;      /* Who has each. */
+    json_t *memory_volumes; /* The names of the tmpfs volumes that are mounted. */
 };
+
+/* A service that is being read into `out`. */
+struct compose_service {
+    struct compose_reader *reader;
+    const struct compose_node *top;
+    const struct compose_item *entry;
+    const struct compose_node *node;
+    json_t *out;
+};
+
+typedef void (*compose_step)(const struct compose_service *service);
+
+static inline const struct compose_source *compose_source_at(const struct compose_reader *reader,
+                                                             uint32_t line)
+{
+    return &reader->sources[line >> COMPOSE_LINE_BITS];
+}
+
+/* --- messages.c --- */
+
+/* Returns even if the step fails. */
+void compose_try(compose_step step, const struct compose_service *service);
+void compose_refuse(struct compose_reader *reader, uint32_t line, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+/* The same, and ends the step. */
+_Noreturn void compose_fail(struct compose_reader *reader, uint32_t line, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+/* `subject` must not come from a variable. */
+void compose_note(struct compose_reader *reader, uint32_t line, const char *reason, const char *subject);
+json_t *compose_list_notes(struct compose_reader *reader);
+/* Sets the object's `line` and `file`. */
+void compose_set_place(struct compose_reader *reader, json_t *object, uint32_t place);
 
 /* --- reader.c --- */
 
-_Noreturn void compose_fail(struct compose_reader *reader, uint32_t line, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+bool compose_is_below(const char *path, const char *folder);
 void *compose_allocate(struct compose_reader *reader, size_t size);
 char *compose_format(struct compose_reader *reader, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
@@ -70,9 +129,23 @@ void compose_reader_release(struct compose_reader *reader);
 
 /* --- yaml.c --- */
 
-const struct compose_node *compose_parse(struct compose_reader *reader, const char *text);
+const struct compose_node *compose_parse(struct compose_reader *reader, const char *text, uint32_t source);
 /* NULL if the entry is missing or null, or `map` is. */
 const struct compose_node *compose_get(const struct compose_node *map, const char *key);
+
+/* --- files.c, merge.c --- */
+
+/* Returns the top level of the whole project, and sets its name. */
+const struct compose_node *compose_load(struct compose_reader *reader);
+/* `base` may be NULL. `path` says where both are, as in "/services/db"; the top level is "". */
+const struct compose_node *compose_merge(struct compose_reader *reader, const struct compose_node *base,
+                                         const struct compose_node *over, const char *path);
+struct compose_node *compose_new_node(struct compose_reader *reader, struct compose_node from);
+/* Returns the new end of the list. */
+struct compose_item **compose_append(struct compose_reader *reader, struct compose_item **end,
+                                     struct compose_item from);
+const struct compose_node *compose_hosts_as_list(struct compose_reader *reader,
+                                                 const struct compose_node *node);
 
 /* --- variables.c --- */
 
@@ -85,8 +158,10 @@ const char *compose_interpolate(struct compose_reader *reader, uint32_t line, co
                                 const json_t *locals);
 /* Adds the variables of an environment file to the object. Returns false if it cannot be opened. */
 bool compose_read_variables(struct compose_reader *reader, const char *path, json_t *into);
+/* The same for `format: raw`, in which quotes and dollar signs are ordinary. */
+bool compose_read_raw_variables(struct compose_reader *reader, const char *path, json_t *into);
 
-/* --- values.c: each reads one kind of value, or fails with the name of `key` --- */
+/* --- values.c, scalars.c: each reads one kind of value, or fails with the name of `key` --- */
 
 const char *compose_text(struct compose_reader *reader, const struct compose_node *node, const char *key);
 bool compose_boolean(struct compose_reader *reader, const struct compose_node *node, const char *key);
@@ -103,15 +178,44 @@ json_t *compose_words(struct compose_reader *reader, const struct compose_node *
 json_t *compose_pairs(struct compose_reader *reader, const struct compose_node *node, const char *key);
 /* Is the word in the list, which is separated by spaces? */
 bool compose_is_among(const char *word, const char *list);
-/* Refuses every key of the map that is not in the list, and is not an extension. */
+/* Like compose_text, but an unquoted boolean or number is in its canonical form. */
+const char *compose_scalar(struct compose_reader *reader, const struct compose_node *node, const char *key);
+/* NULL if the map has no such entry. */
+const char *compose_text_at(struct compose_reader *reader, const struct compose_node *map, const char *key);
+/* A text, or a map of this section that has it under `key`. */
+const char *compose_short_or_long(struct compose_reader *reader, const struct compose_node *node,
+                                  const char *section, const char *key);
+/* The items of a list, or else the node as the only one. */
+struct compose_item *compose_one_or_more(struct compose_reader *reader, const struct compose_node *node);
+json_t *compose_host_name(struct compose_reader *reader, uint32_t line, const char *name);
+bool compose_is_external(struct compose_reader *reader, const struct compose_node *declared);
+/* The name of a network or volume, or NULL if it is the project's own. */
+const char *compose_declared_name(struct compose_reader *reader, const struct compose_node *declared,
+                                  const char *key);
+/* Cuts the text at the first separator. Returns what follows it, or NULL. */
+char *compose_split(char *text, char separator);
+
+/* --- keys.c --- */
+
+/* Refuses or notes the map's keys, by the table's rows for `section`. Messages call the map `key`. */
 void compose_check_keys(struct compose_reader *reader, const struct compose_node *map, const char *key,
-                        const char *list);
+                        const char *section);
+/* Like compose_get, and checks the keys of the result. */
+const struct compose_node *compose_section(struct compose_reader *reader, const struct compose_node *map,
+                                           const char *key);
 
-/* --- mounts.c, service.c --- */
+/* --- service.c, and its steps in mounts.c, networks.c and resources.c --- */
 
-json_t *compose_read_mounts(struct compose_reader *reader, const struct compose_node *top,
-                            const struct compose_node *service);
-json_t *compose_read_service(struct compose_reader *reader, const struct compose_node *top,
-                             const struct compose_item *entry);
+json_t *compose_new_list(const struct compose_service *service, const char *key);
+void compose_read_service(const struct compose_service *service);
+void compose_read_mounts(const struct compose_service *service);
+void compose_read_networks(const struct compose_service *service);
+void compose_read_hosts(const struct compose_service *service);
+void compose_read_replicas(const struct compose_service *service);
+void compose_read_memory(const struct compose_service *service);
+void compose_read_ulimits(const struct compose_service *service);
+void compose_check_isolation(const struct compose_service *service);
+/* For each replica, after all services have been read. */
+void compose_assign_addresses(const struct compose_service *service);
 
 #endif

@@ -4,8 +4,8 @@
 
 #include "sim/base/memory.h"
 
-#include <ctype.h>
-#include <errno.h>
+#include <assert.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 static const char *name_of(const json_t *service)
@@ -18,24 +18,10 @@ static uint32_t line_of(const json_t *object)
     return (uint32_t)json_integer_value(json_object_get(object, "line"));
 }
 
-static const char *project_name(struct compose_reader *reader, const struct compose_node *top)
-{
-    const char *given = compose_variable(reader, "COMPOSE_PROJECT_NAME");
-    given =
-        !given && compose_get(top, "name") ? compose_text(reader, compose_get(top, "name"), "name") : given;
-    given = given ? given : strrchr(reader->folder, '/') + 1;
-    char *name = compose_allocate(reader, strlen(given) + 1);
-    for (size_t used = 0; *given != '\0'; given++) {
-        if (isalnum((unsigned char)*given) || (used > 0 && strchr("_-", *given))) {
-            name[used++] = (char)tolower((unsigned char)*given);
-        }
-    }
-    return name;
-}
-
 static bool is_enabled(struct compose_reader *reader, const struct compose_node *service)
 {
     const json_t *profiles = compose_texts(reader, compose_get(service, "profiles"), "profiles");
+    reader->defaults = reader->sources[COMPOSE_MAIN_SOURCE].defaults;
     const char *active = json_array_size(profiles) > 0 ? compose_variable(reader, "COMPOSE_PROFILES") : "*";
     char *list = compose_format(reader, "%s", active ? active : "");
     for (char *comma; (comma = strchr(list, ','));) {
@@ -73,9 +59,9 @@ static void check_dependencies(struct compose_reader *reader, const json_t *serv
         if (is_missing && json_is_false(json_object_get(dependency, "required"))) {
             (void)json_array_remove(list, i);
         } else if (is_missing || marks[other] == OPEN) {
-            compose_fail(reader, line_of(dependency), "depends_on: \"%s\" %s", name,
-                         is_missing ? "is no service, or its profile is not in COMPOSE_PROFILES"
-                                    : "closes a cycle");
+            compose_refuse(reader, line_of(dependency), "depends_on: \"%s\" %s", name,
+                           is_missing ? "is no service, or its profile is not in COMPOSE_PROFILES"
+                                      : "closes a cycle");
         } else if (marks[other] == UNSEEN) {
             check_dependencies(reader, services, other, marks);
         }
@@ -83,77 +69,111 @@ static void check_dependencies(struct compose_reader *reader, const json_t *serv
     marks[slot] = CLOSED;
 }
 
-/* The simulation has one network, which is faithful only if all services can reach each other. */
-static void check_pair(struct compose_reader *reader, const json_t *a, const json_t *b)
+static int replica_count(const json_t *service)
 {
-    json_t *networks = json_object_get(a, "networks");
-    void *at = json_object_iter(networks);
-    while (at && !json_object_get(json_object_get(b, "networks"), json_object_iter_key(at))) {
-        at = json_object_iter_next(networks, at);
-    }
-    if (!at) {
-        compose_fail(reader, line_of(b),
-                     "%s and %s have no network in common, and separate networks are not supported",
-                     name_of(a), name_of(b));
-    }
-    if (json_equal(json_object_get(a, "address"), json_object_get(b, "address"))) {
-        compose_fail(reader, line_of(b), "%s and %s have the same ipv4_address", name_of(a), name_of(b));
+    const json_t *count = json_object_get(service, "replicas");
+    return count ? (int)json_integer_value(count) : 1;
+}
+
+static void add_replicas(const struct compose_service *service, json_t *containers)
+{
+    struct compose_reader *reader = service->reader;
+    const struct compose_item *entry = service->entry;
+    int count = replica_count(service->out);
+    for (int number = 1; number <= count; number++) {
+        if (json_array_size(containers) == COMPOSE_SERVICES_MAX) {
+            compose_fail(reader, entry->line, "found more than %d containers, which is the limit",
+                         COMPOSE_SERVICES_MAX);
+        }
+        struct compose_service replica = *service;
+        replica.out = compose_own(reader, json_deep_copy(service->out));
+        (void)json_object_set_new(replica.out, "replica", json_integer(number));
+        if (count > 1) {
+            (void)json_object_set_new(replica.out, "name", json_sprintf("%s-%d", entry->key, number));
+            (void)json_array_append_new(json_object_get(replica.out, "names"), json_string(entry->key));
+        }
+        if (find_service(containers, name_of(replica.out)) < json_array_size(containers)) {
+            compose_refuse(reader, entry->line, "%s is the name of both a service and a replica",
+                           name_of(replica.out));
+        }
+        compose_try(compose_assign_addresses, &replica);
+        (void)json_array_append(containers, replica.out);
     }
 }
 
-static const struct compose_node *read_top(struct compose_reader *reader)
+/* To depend on a service is to depend on each of its replicas. */
+static void depend_on_replicas(struct compose_reader *reader, const json_t *containers, json_t *container)
 {
-    const char *text = compose_read_file(reader, reader->path);
-    const char *slash = strrchr(reader->path, '/');
-    const char *folder =
-        slash ? compose_format(reader, "%.*s", (int)(slash - reader->path) + 1, reader->path) : "./";
-    if (!text || !realpath(folder, reader->folder)) {
-        compose_fail(reader, 0, "%s", strerror(errno));
+    const json_t *declared = json_object_get(container, "depends_on");
+    json_t *list = compose_own(reader, json_array());
+    for (size_t i = 0; i < json_array_size(declared); i++) {
+        json_t *dependency = json_array_get(declared, i);
+        for (size_t slot = 0; slot < json_array_size(containers); slot++) {
+            const json_t *other = json_array_get(containers, slot);
+            if (json_equal(json_object_get(other, "service"), json_object_get(dependency, "service"))) {
+                json_t *copy = compose_own(reader, json_copy(dependency));
+                (void)json_object_set(copy, "service", json_object_get(other, "name"));
+                compose_set_place(reader, copy, line_of(dependency));
+                (void)json_array_append(list, copy);
+            }
+        }
     }
-    json_t *defaults = compose_own(reader, json_object());
-    reader->needs = compose_own(reader, json_object());
-    (void)compose_read_variables(reader, compose_format(reader, "%s.env", folder), defaults);
-    reader->defaults = defaults;
-    const struct compose_node *top = compose_parse(reader, text);
-    compose_check_keys(reader, top, "the top level",
-                       "version name services volumes networks configs secrets");
-    for (const struct compose_item *item =
-             compose_items(reader, compose_get(top, "networks"), COMPOSE_MAP, "networks");
-         item; item = item->next) {
-        compose_check_keys(reader, item->value, item->key,
-                           "name driver ipam internal attachable external labels");
-    }
-    return top;
+    (void)json_object_set(container, "depends_on", list);
 }
 
 static json_t *read_project(struct compose_reader *reader)
 {
-    const struct compose_node *top = read_top(reader);
+    const struct compose_node *top = compose_load(reader);
+    struct compose_service read[COMPOSE_SERVICES_MAX];
     json_t *services = compose_own(reader, json_array());
-    reader->project = project_name(reader, top);
+    size_t count = 0;
     for (const struct compose_item *item =
              compose_items(reader, compose_get(top, "services"), COMPOSE_MAP, "services");
          item; item = item->next) {
         if (!is_enabled(reader, item->value)) {
             continue;
         }
-        if (json_array_size(services) == COMPOSE_SERVICES_MAX) {
+        if (count == COMPOSE_SERVICES_MAX) {
             compose_fail(reader, item->line, "found more than %d services, which is the limit",
                          COMPOSE_SERVICES_MAX);
         }
-        (void)json_array_append(services, compose_read_service(reader, top, item));
-    }
-    if (json_array_size(services) == 0) {
-        compose_fail(reader, top->line, "found no service");
+        json_t *name = compose_string(reader, item->line, item->key);
+        json_t *out = json_pack("{s:O, s:O, s:s, s:b}", "name", name, "service", name, "project",
+                                reader->project, "is_project_named", reader->is_named);
+        (void)json_array_append_new(services, out);
+        read[count] = (struct compose_service){reader, top, item, item->value, out};
+        compose_try(compose_read_service, &read[count++]);
     }
     enum mark marks[COMPOSE_SERVICES_MAX] = {UNSEEN};
-    for (size_t i = 0; i < json_array_size(services); i++) {
+    json_t *containers = compose_own(reader, json_array());
+    for (size_t i = 0; i < count; i++) {
         check_dependencies(reader, services, i, marks);
-        for (size_t j = 0; j < i; j++) {
-            check_pair(reader, json_array_get(services, j), json_array_get(services, i));
+        add_replicas(&read[i], containers);
+    }
+    if (json_array_size(containers) == 0) {
+        compose_fail(reader, top->line, "found no service");
+    }
+    for (size_t i = 0; i < json_array_size(containers); i++) {
+        depend_on_replicas(reader, containers, json_array_get(containers, i));
+    }
+    (void)json_object_set(json_array_get(containers, 0), "notes", compose_list_notes(reader));
+    return json_object_size(reader->refusals) == 0 ? containers : NULL;
+}
+
+static void report_refusals(const struct compose_reader *reader, char error[COMPOSE_ERROR_MAX])
+{
+    size_t used = 0;
+    assert(json_object_size(reader->refusals) > 0);
+    for (void *at = json_object_iter(reader->refusals); at;
+         at = json_object_iter_next(reader->refusals, at)) {
+        const char *text = json_object_iter_key(at);
+        if (used == 0 || used + 1 + strlen(text) < COMPOSE_ERROR_MAX) {
+            used +=
+                (size_t)snprintf(error + used, COMPOSE_ERROR_MAX - used, "%s%s", used > 0 ? "\n" : "", text);
+        } else {
+            (void)json_array_append_new(reader->options->refusals, json_string_nocheck(text));
         }
     }
-    return services;
 }
 
 static json_t *try_reading(struct compose_reader *reader)
@@ -170,11 +190,17 @@ json_t *compose_read(const struct compose_options *options, char error[COMPOSE_E
     reader->options = options;
     reader->path = options->path;
     reader->values = json_array();
-    reader->error = error;
+    reader->needs = compose_own(reader, json_object());
+    reader->refusals = compose_own(reader, json_object());
+    reader->notes = compose_own(reader, json_object());
+    reader->addresses = compose_own(reader, json_object());
+    reader->memory_volumes = compose_own(reader, json_object());
     reader->given = compose_own(reader, json_copy(options->variables));
     json_t *services = try_reading(reader);
     if (services) {
         compose_hide_inherited(reader, services);
+    } else {
+        report_refusals(reader, error);
     }
     compose_reader_release(reader);
     free(reader);

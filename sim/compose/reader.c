@@ -1,8 +1,7 @@
-/* Errors, memory and the host's files. */
+/* Memory and the host's files. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/compose/inside.h"
 
-#include "sim/base/environment.h"
 #include "sim/base/memory.h"
 
 #include <errno.h>
@@ -17,22 +16,6 @@ struct compose_block {
     struct compose_block *next;
     max_align_t bytes[];
 };
-
-_Noreturn void compose_fail(struct compose_reader *reader, uint32_t line, const char *format, ...)
-{
-    va_list list;
-    int used = line > 0 ? snprintf(reader->error, COMPOSE_ERROR_MAX, "%.300s:%u: ", reader->path, line)
-                        : snprintf(reader->error, COMPOSE_ERROR_MAX, "%.300s: ", reader->path);
-    va_start(list, format);
-    (void)vsnprintf(reader->error + used, COMPOSE_ERROR_MAX - (size_t)used, format, list);
-    va_end(list);
-    compose_hide_inherited(reader, NULL);
-    sim_environment_hide_in(reader->error + used, COMPOSE_ERROR_MAX - (size_t)used, SIM_HIDE_ALL);
-    for (char *at = reader->error; *at != '\0'; at++) {
-        *at = (char)((unsigned char)*at < ' ' ? '?' : *at);
-    }
-    longjmp(reader->failure, 1);
-}
 
 static void charge(struct compose_reader *reader, size_t size)
 {
@@ -106,7 +89,7 @@ char *compose_read_file(struct compose_reader *reader, const char *path)
     return size < 0 ? NULL : text + (strncmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0);
 }
 
-static bool is_below(const char *path, const char *folder)
+bool compose_is_below(const char *path, const char *folder)
 {
     size_t length = strcmp(folder, "/") == 0 ? 0 : strlen(folder);
     return strncmp(path, folder, length) == 0 && (path[length] == '/' || path[length] == '\0');
@@ -139,11 +122,13 @@ const char *compose_host_path(struct compose_reader *reader, uint32_t line, cons
     const char *home = path[0] == '~' ? compose_variable(reader, "HOME") : NULL;
     const char *whole = home ? compose_format(reader, "%s%s", home, path + 1) : path;
     whole = resolve(reader, line,
-                    whole[0] == '/' ? whole : compose_format(reader, "%s/%s", reader->folder, whole));
-    bool is_allowed = is_below(whole, reader->folder);
+                    whole[0] == '/'
+                        ? whole
+                        : compose_format(reader, "%s/%s", compose_source_at(reader, line)->folder, whole));
+    bool is_allowed = compose_is_below(whole, reader->folder);
     for (const char *const *folder = reader->options->allowed_folders; folder && *folder; folder++) {
         char real[COMPOSE_PATH_MAX];
-        is_allowed |= realpath(*folder, real) && is_below(whole, real);
+        is_allowed |= realpath(*folder, real) && compose_is_below(whole, real);
     }
     if (!is_allowed) {
         compose_fail(reader, line,

@@ -2,53 +2,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/compose/inside.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 
-#define HONOURED_KEYS                                                                                        \
-    "annotations command configs container_name depends_on entrypoint env_file environment extra_hosts "     \
-    "group_add healthcheck hostname image init labels links networks profiles read_only restart secrets "    \
-    "stop_grace_period stop_signal tmpfs user volumes working_dir "
-/* These concern building, or the host. */
-#define IGNORED_KEYS "attach build develop expose logging platform ports pull_policy shm_size"
-
-struct service {
-    struct compose_reader *reader;
-    const struct compose_node *top;
-    const struct compose_node *node;
-    json_t *out;
-};
-
-static void set(const struct service *service, const char *key, json_t *value)
+static void set(const struct compose_service *service, const char *key, json_t *value)
 {
     (void)json_object_set(service->out, key, value);
 }
 
-static json_t *new_list(const struct service *service, const char *key)
+json_t *compose_new_list(const struct compose_service *service, const char *key)
 {
     json_t *list = compose_own(service->reader, json_array());
     set(service, key, list);
     return list;
 }
 
-static json_t *read_string(const struct service *service, const struct compose_node *node, const char *key)
+static json_t *read_string(const struct compose_service *service, const struct compose_node *node,
+                           const char *key)
 {
     return compose_string(service->reader, node->line, compose_text(service->reader, node, key));
 }
 
-static json_t *host_name(struct compose_reader *reader, uint32_t line, const char *name)
-{
-    enum { NAME_BYTES_MAX = 63 };
-    size_t size = strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-");
-    if (size == 0 || size > NAME_BYTES_MAX || name[size] != '\0') {
-        compose_fail(reader, line,
-                     "found \"%.100s\", expected a name of at most %d letters, digits and . _ -", name,
-                     NAME_BYTES_MAX);
-    }
-    return compose_string(reader, line, name);
-}
-
-static void read_process(const struct service *service)
+static void read_process(const struct compose_service *service)
 {
     static const char *const texts[] = {"image", "user", "working_dir", "stop_signal"};
     static const char *const commands[] = {"entrypoint", "command"};
@@ -75,33 +49,41 @@ static void read_process(const struct service *service)
                           "init"); /* Orphans are always reaped. */
 }
 
-static void read_environment_file(const struct service *service, const struct compose_node *node,
+static void read_environment_file(const struct compose_service *service, const struct compose_node *node,
                                   json_t *into)
 {
     struct compose_reader *reader = service->reader;
     const struct compose_node *required = compose_get(node, "required");
-    compose_check_keys(reader, node->kind == COMPOSE_MAP ? node : NULL, "env_file", "path required");
-    const char *path =
-        compose_text(reader, compose_get(node, "path") ? compose_get(node, "path") : node, "env_file");
-    if (!compose_read_variables(reader, compose_host_path(reader, node->line, path), into) &&
-        (errno != ENOENT || !required || compose_boolean(reader, required, "required"))) {
+    const char *path = compose_short_or_long(reader, node, "env_file", "path");
+    const char *format = compose_text_at(reader, node, "format");
+    if (format && strcmp(format, "raw") != 0) {
+        compose_fail(reader, node->line, "format: found \"%.60s\", expected raw", format);
+    }
+    const char *whole = compose_host_path(reader, node->line, path);
+    bool is_read = format ? compose_read_raw_variables(reader, whole, into)
+                          : compose_read_variables(reader, whole, into);
+    if (!is_read && (errno != ENOENT || !required || compose_boolean(reader, required, "required"))) {
         compose_fail(reader, node->line, "env_file: %.300s: %s", path, strerror(errno));
     }
 }
 
-static void read_environment(const struct service *service)
+static json_t *read_environment_files(const struct compose_service *service, const char *key)
 {
-    struct compose_reader *reader = service->reader;
-    json_t *all = compose_own(reader, json_object());
-    const struct compose_node *files = compose_get(service->node, "env_file");
-    const struct compose_item one = {.value = files};
-    for (const struct compose_item *item = !files                        ? NULL
-                                           : files->kind == COMPOSE_LIST ? files->items
-                                                                         : &one;
+    json_t *all = compose_own(service->reader, json_object());
+    for (const struct compose_item *item =
+             compose_one_or_more(service->reader, compose_get(service->node, key));
          item; item = item->next) {
         read_environment_file(service, item->value, all);
     }
+    return all;
+}
+
+static void read_environment(const struct compose_service *service)
+{
+    struct compose_reader *reader = service->reader;
+    json_t *all = read_environment_files(service, "env_file");
     json_t *given = compose_pairs(reader, compose_get(service->node, "environment"), "environment");
+    reader->defaults = compose_source_at(reader, service->entry->line)->defaults;
     for (void *at = json_object_iter(given); at; at = json_object_iter_next(given, at)) {
         const char *name = json_object_iter_key(at);
         const char *value = json_string_value(json_object_iter_value(at));
@@ -112,7 +94,7 @@ static void read_environment(const struct service *service)
     set(service, "environment", all);
 }
 
-static void read_health(const struct service *service)
+static void read_health(const struct compose_service *service)
 {
     static const char *const times[] = {"interval", "timeout", "start_period", "start_interval"};
     struct compose_reader *reader = service->reader;
@@ -121,8 +103,7 @@ static void read_health(const struct service *service)
     if (!map) {
         return;
     }
-    compose_check_keys(reader, map, "healthcheck",
-                       "test interval timeout start_period start_interval retries disable");
+    compose_check_keys(reader, map, "healthcheck", "healthcheck");
     json_t *health = compose_own(reader, json_object());
     set(service, "health", health);
     for (size_t i = 0; i < sizeof times / sizeof times[0]; i++) {
@@ -152,11 +133,11 @@ static void read_health(const struct service *service)
     }
 }
 
-static void read_dependencies(const struct service *service)
+static void read_dependencies(const struct compose_service *service)
 {
     struct compose_reader *reader = service->reader;
     const struct compose_node *node = compose_get(service->node, "depends_on");
-    json_t *list = new_list(service, "depends_on");
+    json_t *list = compose_new_list(service, "depends_on");
     enum compose_kind kind = node && node->kind == COMPOSE_LIST ? COMPOSE_LIST : COMPOSE_MAP;
     for (const struct compose_item *item = compose_items(reader, node, kind, "depends_on"); item;
          item = item->next) {
@@ -164,37 +145,37 @@ static void read_dependencies(const struct service *service)
         const struct compose_node *required = compose_get(item->value, "required");
         const char *condition = given ? compose_text(reader, given, "condition") : "service_started";
         /* `restart` concerns only the commands of Compose. */
-        compose_check_keys(reader, item->key ? item->value : NULL, "depends_on",
-                           "condition restart required");
+        compose_check_keys(reader, item->key ? item->value : NULL, "depends_on", "depends_on");
         if (!compose_is_among(condition, "service_started service_healthy service_completed_successfully")) {
             compose_fail(reader, item->line,
                          "condition: found \"%.60s\", expected service_started, service_healthy or "
                          "service_completed_successfully",
                          condition);
         }
-        json_t *name = host_name(reader, item->line,
-                                 item->key ? item->key : compose_text(reader, item->value, "depends_on"));
+        json_t *name =
+            compose_host_name(reader, item->line,
+                              item->key ? item->key : compose_text(reader, item->value, "depends_on"));
         (void)json_array_append_new(list,
                                     json_pack("{s:O, s:s, s:i, s:b}", "service", name, "condition", condition,
                                               "line", (int)item->line, "required",
                                               !required || compose_boolean(reader, required, "required")));
     }
+    json_t *links = compose_own(reader, json_object());
+    set(service, "links", links);
     for (const struct compose_item *item =
              compose_items(reader, compose_get(service->node, "links"), COMPOSE_LIST, "links");
          item; item = item->next) {
-        const char *name = compose_text(reader, item->value, "links");
-        if (strchr(name, ':')) {
-            compose_fail(reader, item->line,
-                         "links: an alias is not supported; use the aliases of a network");
-        }
+        char *name = compose_format(reader, "%s", compose_text(reader, item->value, "links"));
+        const char *alias = compose_split(name, ':');
+        (void)json_object_set(links, alias ? alias : name, compose_host_name(reader, item->line, name));
         (void)json_array_append_new(list,
                                     json_pack("{s:O, s:s, s:i, s:b}", "service",
-                                              host_name(reader, item->line, name), "condition",
+                                              compose_host_name(reader, item->line, name), "condition",
                                               "service_started", "line", (int)item->line, "required", 1));
     }
 }
 
-static void read_restart(const struct service *service)
+static void read_restart(const struct compose_service *service)
 {
     static const char limited[] = "on-failure:";
     struct compose_reader *reader = service->reader;
@@ -212,89 +193,82 @@ static void read_restart(const struct service *service)
         compose_string(reader, 0, strcmp(policy, "unless-stopped") == 0 ? "always" : policy));
 }
 
-static void read_network(const struct service *service, const struct compose_item *item, json_t *names)
+/* It takes precedence over `restart`. */
+static void read_restart_policy(const struct compose_service *service)
 {
     struct compose_reader *reader = service->reader;
-    const char *name = item->key ? item->key : compose_text(reader, item->value, "networks");
-    const struct compose_node *address = compose_get(item->value, "ipv4_address");
-    const json_t *aliases = compose_texts(reader, compose_get(item->value, "aliases"), "aliases");
-    (void)json_object_set(json_object_get(service->out, "networks"), name, json_true());
-    compose_check_keys(reader, item->key ? item->value : NULL, "networks", "aliases ipv4_address priority");
-    for (size_t i = 0; i < json_array_size(aliases); i++) {
-        (void)json_array_append(names,
-                                host_name(reader, item->line, json_string_value(json_array_get(aliases, i))));
+    const struct compose_node *map =
+        compose_section(reader, compose_get(service->node, "deploy"), "restart_policy");
+    if (!map) {
+        return;
     }
-    struct in_addr parsed;
-    if (address && (json_object_get(service->out, "address") ||
-                    inet_pton(AF_INET, compose_text(reader, address, "ipv4_address"), &parsed) != 1)) {
-        compose_fail(reader, address->line,
-                     "ipv4_address: expected one address for a service, such as 10.20.0.2");
+    const char *condition = compose_text_at(reader, map, "condition");
+    const char *attempts = compose_text_at(reader, map, "max_attempts");
+    (void)json_object_del(service->out, "restart_limit");
+    if (!condition || compose_is_among(condition, "any always unless-stopped")) {
+        condition = "always";
+    } else if (compose_is_among(condition, "none no")) {
+        condition = "no";
+    } else if (strcmp(condition, "on-failure") != 0) {
+        compose_fail(reader, map->line, "condition: found \"%.60s\", expected none, on-failure or any",
+                     condition);
+    } else if (attempts) {
+        set(service, "restart_limit", compose_count(reader, map->line, attempts, "max_attempts"));
     }
-    if (address) {
-        set(service, "address", read_string(service, address, "ipv4_address"));
+    set(service, "restart", compose_string(reader, map->line, condition));
+}
+
+static void read_hooks(const struct compose_service *service)
+{
+    struct compose_reader *reader = service->reader;
+    json_t *list = compose_new_list(service, "post_start");
+    for (const struct compose_item *item =
+             compose_items(reader, compose_get(service->node, "post_start"), COMPOSE_LIST, "post_start");
+         item; item = item->next) {
+        compose_check_keys(reader, item->value, "post_start", "post_start");
+        const struct compose_node *command = compose_get(item->value, "command");
+        json_t *words = command ? compose_words(reader, command, "command") : NULL;
+        if (json_array_size(words) == 0) {
+            compose_fail(reader, item->line, "post_start: expected a command");
+        }
+        json_t *hook =
+            json_pack("{s:O, s:s*}", "command", words, "user", compose_text_at(reader, item->value, "user"));
+        (void)json_array_append_new(list, hook);
+        compose_set_place(reader, hook, item->line);
     }
 }
 
-static void read_names(const struct service *service)
+static void read_names(const struct compose_service *service)
 {
     static const char *const keys[] = {"container_name", "hostname"};
     struct compose_reader *reader = service->reader;
-    json_t *names = new_list(service, "names");
+    json_t *names = compose_new_list(service, "names");
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
         const struct compose_node *node = compose_get(service->node, keys[i]);
-        if (node) {
-            json_t *name = host_name(reader, node->line, compose_text(reader, node, keys[i]));
+        if (node && compose_text(reader, node, keys[i])[0] != '\0') {
+            json_t *name = compose_host_name(reader, node->line, compose_text(reader, node, keys[i]));
             (void)json_array_append(names, name);
             set(service, keys[i], name);
         }
     }
-    const struct compose_node *networks = compose_get(service->node, "networks");
-    enum compose_kind kind = networks && networks->kind == COMPOSE_LIST ? COMPOSE_LIST : COMPOSE_MAP;
-    const struct compose_item *item = compose_items(reader, networks, kind, "networks");
-    set(service, "networks", compose_own(reader, item ? json_object() : json_pack("{s:b}", "default", 1)));
-    for (; item; item = item->next) {
-        read_network(service, item, names);
-    }
-}
-
-static void read_hosts(const struct service *service)
-{
-    struct compose_reader *reader = service->reader;
-    const struct compose_node *node = compose_get(service->node, "extra_hosts");
-    json_t *lines = new_list(service, "hosts");
-    enum compose_kind kind = node && node->kind == COMPOSE_LIST ? COMPOSE_LIST : COMPOSE_MAP;
-    for (const struct compose_item *item = compose_items(reader, node, kind, "extra_hosts"); item;
-         item = item->next) {
-        const char *address = compose_text(reader, item->value, "extra_hosts");
-        const char *name =
-            item->key ? item->key : compose_format(reader, "%.*s", (int)strcspn(address, ":="), address);
-        struct in_addr parsed;
-        address += item->key ? 0 : strlen(name) + (address[strlen(name)] != '\0');
-        if (inet_pton(AF_INET, address, &parsed) != 1) {
-            compose_fail(reader, item->line, "extra_hosts: found \"%.60s\", expected an IPv4 address",
-                         address);
-        }
-        name = json_string_value(host_name(reader, item->line, name));
-        (void)json_array_append(lines, compose_string(reader, item->line,
-                                                      compose_format(reader, "%s %s", address, name)));
-    }
 }
 
 /* Both spellings occur in published suites. */
-static void read_exclusions(const struct service *service, const char *key, json_t *excluded)
+static void read_exclusions(const struct compose_service *service, const char *key, json_t *pairs,
+                            json_t *excluded)
 {
     static const char *const names[] = {"com.antithesis.exclude_from_faults",
                                         "com.antithesis.exclude.faults"};
     static const char *const kinds[] = {"network", "kill", "pause", "stop"};
     struct compose_reader *reader = service->reader;
     const struct compose_node *node = compose_get(service->node, key);
-    const json_t *pairs = compose_pairs(reader, node, key);
+    (void)json_object_update(pairs, compose_pairs(reader, node, key));
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         const char *at = json_string_value(json_object_get(pairs, names[i]));
         while (at && *(at += strspn(at, ", ")) != '\0') {
             const char *word = compose_format(reader, "%.*s", (int)strcspn(at, ", "), at);
             if (!compose_is_among(word, "all network kill pause stop")) {
-                compose_fail(reader, node->line,
+                compose_fail(reader, node ? node->line : service->entry->line,
                              "%s: found \"%.40s\", expected all, network, kill, pause or stop", names[i],
                              word);
             }
@@ -337,16 +311,15 @@ static json_t *read_exit_messages(struct compose_reader *reader, const struct co
 }
 
 /* Docker ignores keys that start with "x-". */
-static void read_exits(const struct service *service)
+static void read_exits(const struct compose_service *service)
 {
     struct compose_reader *reader = service->reader;
     const struct compose_node *extension = compose_get(service->node, "x-faultline");
-    compose_check_keys(reader, extension, "x-faultline", "exits");
     const struct compose_node *map = compose_get(extension, "exits");
     if (!map) {
         return;
     }
-    compose_check_keys(reader, map, "exits", "final stop disk_error bad_data lost_data");
+    compose_check_keys(reader, map, "exits", "exits");
     json_t *exits = compose_own(reader, json_object());
     set(service, "exits", exits);
     for (const struct compose_item *item = map->items; item; item = item->next) {
@@ -365,33 +338,88 @@ static void read_exits(const struct service *service)
     }
 }
 
-json_t *compose_read_service(struct compose_reader *reader, const struct compose_node *top,
-                             const struct compose_item *entry)
+static void read_membership(const struct compose_service *service)
 {
-    const struct service service = {reader, top, entry->value, compose_own(reader, json_object())};
-    json_t *excluded = compose_own(reader, json_object());
-    compose_check_keys(reader, service.node, entry->key, HONOURED_KEYS IGNORED_KEYS);
-    set(&service, "name", host_name(reader, entry->line, entry->key));
-    set(&service, "line", compose_own(reader, json_integer(entry->line)));
-    read_process(&service);
-    if (!json_object_get(service.out, "image")) {
-        if (!compose_get(service.node, "build")) {
-            compose_fail(reader, entry->line, "%s: found neither image nor build", entry->key);
-        }
-        set(&service, "image",
-            compose_string(reader, entry->line,
-                           compose_format(reader, "%s-%s", reader->project, entry->key)));
+    struct compose_reader *reader = service->reader;
+    const struct compose_node *extension = compose_section(reader, service->node, "x-faultline");
+    const struct compose_node *member = compose_get(extension, "member");
+    const struct compose_node *client = compose_get(extension, "client");
+    if (member) {
+        set(service, "member", json_boolean(compose_boolean(reader, member, "member")));
     }
-    read_environment(&service);
-    read_health(&service);
-    read_dependencies(&service);
-    read_restart(&service);
-    read_exits(&service);
-    read_names(&service);
-    read_hosts(&service);
-    read_exclusions(&service, "labels", excluded);
-    read_exclusions(&service, "annotations", excluded);
-    set(&service, "excluded", excluded);
-    set(&service, "mounts", compose_read_mounts(reader, top, service.node));
-    return service.out;
+    if (client) {
+        set(service, "client", compose_own(reader, json_object()));
+    }
+    for (const struct compose_item *item = compose_items(reader, client, COMPOSE_MAP, "client"); item;
+         item = item->next) {
+        (void)json_object_set(json_object_get(service->out, "client"), item->key,
+                              read_string(service, item->value, item->key));
+    }
+}
+
+static void read_labels(const struct compose_service *service)
+{
+    json_t *excluded = compose_own(service->reader, json_object());
+    read_exclusions(service, "labels", read_environment_files(service, "label_file"), excluded);
+    read_exclusions(service, "annotations", compose_own(service->reader, json_object()), excluded);
+    set(service, "excluded", excluded);
+}
+
+static void name_built_image(const struct compose_service *service)
+{
+    struct compose_reader *reader = service->reader;
+    const struct compose_item *entry = service->entry;
+    const char *image = compose_text_at(reader, service->node, "image");
+    if (image && image[0] != '\0') {
+        return;
+    }
+    if (!compose_get(service->node, "build")) {
+        compose_fail(reader, entry->line, "%s: found neither image nor build", entry->key);
+    }
+    set(service, "image",
+        compose_string(reader, entry->line, compose_format(reader, "%s-%s", reader->project, entry->key)));
+}
+
+static void list_places(const struct compose_service *service)
+{
+    json_t *lines = compose_own(service->reader, json_object());
+    json_t *files = compose_own(service->reader, json_object());
+    for (const struct compose_item *item = service->node->items; item; item = item->next) {
+        json_t *place = compose_own(service->reader, json_object());
+        compose_set_place(service->reader, place, item->line);
+        (void)json_object_set(lines, item->key, json_object_get(place, "line"));
+        (void)json_object_set(files, item->key, json_object_get(place, "file"));
+    }
+    set(service, "lines", lines);
+    set(service, "files", files);
+    compose_set_place(service->reader, service->out, service->entry->line);
+}
+
+void compose_read_service(const struct compose_service *service)
+{
+    static const compose_step steps[] = {list_places,
+                                         compose_check_isolation,
+                                         read_process,
+                                         name_built_image,
+                                         read_environment,
+                                         read_health,
+                                         read_dependencies,
+                                         read_restart,
+                                         read_restart_policy,
+                                         read_hooks,
+                                         read_membership,
+                                         read_exits,
+                                         read_names,
+                                         read_labels,
+                                         compose_read_replicas,
+                                         compose_read_memory,
+                                         compose_read_ulimits,
+                                         compose_read_networks,
+                                         compose_read_hosts,
+                                         compose_read_mounts};
+    compose_check_keys(service->reader, service->node, service->entry->key, "service");
+    (void)compose_host_name(service->reader, service->entry->line, service->entry->key);
+    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+        compose_try(steps[i], service);
+    }
 }

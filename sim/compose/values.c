@@ -29,7 +29,8 @@ bool compose_is_among(const char *word, const char *list)
 const char *compose_text(struct compose_reader *reader, const struct compose_node *node, const char *key)
 {
     check_kind(reader, node, COMPOSE_TEXT, key);
-    return compose_interpolate(reader, node->line, node->text, NULL);
+    reader->defaults = compose_source_at(reader, node->line)->defaults;
+    return node->is_literal ? node->text : compose_interpolate(reader, node->line, node->text, NULL);
 }
 
 bool compose_boolean(struct compose_reader *reader, const struct compose_node *node, const char *key)
@@ -140,7 +141,7 @@ json_t *compose_pairs(struct compose_reader *reader, const struct compose_node *
     for (const struct compose_item *item = compose_items(reader, node, kind, key); item; item = item->next) {
         const char *name = item->key;
         const char *value =
-            name && item->value->kind == COMPOSE_NULL ? NULL : compose_text(reader, item->value, key);
+            name && item->value->kind == COMPOSE_NULL ? NULL : compose_scalar(reader, item->value, key);
         if (!name) {
             name = compose_format(reader, "%.*s", (int)strcspn(value, "="), value);
             value = value[strlen(name)] == '=' ? value + strlen(name) + 1 : NULL;
@@ -153,14 +154,70 @@ json_t *compose_pairs(struct compose_reader *reader, const struct compose_node *
     return pairs;
 }
 
-void compose_check_keys(struct compose_reader *reader, const struct compose_node *map, const char *key,
-                        const char *list)
+char *compose_split(char *text, char separator)
 {
-    for (const struct compose_item *item = compose_items(reader, map, COMPOSE_MAP, key); item;
-         item = item->next) {
-        if (strncmp(item->key, "x-", 2) != 0 && !compose_is_among(item->key, list)) {
-            compose_fail(reader, item->line, "%.100s: the key \"%.100s\" is unknown or not supported", key,
-                         item->key);
-        }
+    char *at = strchr(text, separator);
+    if (at) {
+        *at++ = '\0';
     }
+    return at;
+}
+
+const char *compose_text_at(struct compose_reader *reader, const struct compose_node *map, const char *key)
+{
+    const struct compose_node *node = compose_get(map, key);
+    return node ? compose_text(reader, node, key) : NULL;
+}
+
+json_t *compose_host_name(struct compose_reader *reader, uint32_t line, const char *name)
+{
+    enum { NAME_BYTES_MAX = 63 };
+    size_t size = strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-");
+    if (size == 0 || size > NAME_BYTES_MAX || name[size] != '\0') {
+        compose_fail(reader, line,
+                     "found \"%.100s\", expected a name of at most %d letters, digits and . _ -", name,
+                     NAME_BYTES_MAX);
+    }
+    return compose_string(reader, line, name);
+}
+
+const char *compose_short_or_long(struct compose_reader *reader, const struct compose_node *node,
+                                  const char *section, const char *key)
+{
+    if (node->kind != COMPOSE_MAP) {
+        return compose_text(reader, node, section);
+    }
+    compose_check_keys(reader, node, section, section);
+    const char *text = compose_text_at(reader, node, key);
+    if (!text) {
+        compose_fail(reader, node->line, "%s: expected a %s", section, key);
+    }
+    return text;
+}
+
+struct compose_item *compose_one_or_more(struct compose_reader *reader, const struct compose_node *node)
+{
+    struct compose_item *items = NULL;
+    if (node && node->kind == COMPOSE_LIST) {
+        items = node->items;
+    } else if (node) {
+        (void)compose_append(reader, &items, (struct compose_item){.line = node->line, .value = node});
+    }
+    return items;
+}
+
+bool compose_is_external(struct compose_reader *reader, const struct compose_node *declared)
+{
+    const struct compose_node *node = compose_get(declared, "external");
+    return node && (node->kind == COMPOSE_MAP || compose_boolean(reader, node, "external"));
+}
+
+const char *compose_declared_name(struct compose_reader *reader, const struct compose_node *declared,
+                                  const char *key)
+{
+    const char *name = compose_text_at(reader, declared, "name");
+    if (!name) {
+        name = compose_text_at(reader, compose_get(declared, "external"), "name");
+    }
+    return !name && compose_is_external(reader, declared) ? key : name;
 }

@@ -89,6 +89,11 @@ static const char *look_up(const struct expansion *out, const char *name)
     return value ? value : json_string_value(json_object_get(out->locals, name));
 }
 
+static void note_unset(const struct expansion *out, const char *name)
+{
+    compose_note(out->reader, out->line, "variables that are not set, and so are empty", name);
+}
+
 static const char *closing_brace(const char *text)
 {
     for (int depth = 1; *text != '\0'; text++) {
@@ -123,6 +128,9 @@ static const char *expand_braces(struct expansion *out, const char *text, int de
     if (modifier == '?' && !is_set) {
         compose_fail(out->reader, out->line, "the variable %.100s is required: %.200s", name, word);
     }
+    if (modifier == '}' && !is_set) {
+        note_unset(out, name);
+    }
     if (modifier == '+' ? is_set : !is_set) {
         expand(out, word, depth + 1);
     } else if (modifier != '+') {
@@ -139,8 +147,13 @@ static void expand(struct expansion *out, const char *text, int depth)
         if (dollar[1] == '{') {
             text = expand_braces(out, dollar + 2, depth);
         } else if (size > 0) {
-            const char *value = look_up(out, compose_format(out->reader, "%.*s", (int)size, dollar + 1));
-            put(out, value ? value : "", value ? strlen(value) : 0);
+            const char *name = compose_format(out->reader, "%.*s", (int)size, dollar + 1);
+            const char *value = look_up(out, name);
+            if (value) {
+                put(out, value, strlen(value));
+            } else {
+                note_unset(out, name);
+            }
             text = dollar + 1 + size;
         } else {
             put(out, "$", 1);
@@ -241,4 +254,26 @@ bool compose_read_variables(struct compose_reader *reader, const char *path, jso
     }
     reader->path = outer;
     return at != NULL;
+}
+
+bool compose_read_raw_variables(struct compose_reader *reader, const char *path, json_t *into)
+{
+    char *rest = compose_read_file(reader, path);
+    if (!rest) {
+        return false;
+    }
+    for (char *name; (name = strsep(&rest, "\r\n"));) {
+        name += strspn(name, " \t");
+        if (name[0] == '\0' || name[0] == '#') {
+            continue;
+        }
+        const char *value = compose_split(name, '=');
+        if (!value) {
+            value = compose_variable(reader, name);
+        }
+        if (value) {
+            (void)json_object_set(into, name, compose_string(reader, 0, value));
+        }
+    }
+    return true;
 }

@@ -14,11 +14,12 @@ struct parsing {
     const struct compose_node **anchored;
     uint32_t anchor_count;
     uint32_t node_count;
+    uint32_t first_line;
 };
 
 static uint32_t line_of(const struct parsing *parsing)
 {
-    return (uint32_t)parsing->event.start_mark.line + 1;
+    return (uint32_t)parsing->event.start_mark.line + parsing->first_line;
 }
 
 static void advance(struct parsing *parsing)
@@ -28,21 +29,14 @@ static void advance(struct parsing *parsing)
     if (!yaml_parser_parse(&parsing->parser, &parsing->event)) {
         compose_fail(
             parsing->reader,
-            (uint32_t)(parser->error == YAML_READER_ERROR ? parser->mark : parser->problem_mark).line + 1,
+            (uint32_t)(parser->error == YAML_READER_ERROR ? parser->mark : parser->problem_mark).line +
+                parsing->first_line,
             "invalid YAML: %s%s%s", parser->problem ? parser->problem : "out of memory",
             parser->context ? " " : "", parser->context ? parser->context : "");
     }
 }
 
 static const struct compose_node *parse_node(struct parsing *parsing, int depth);
-
-static struct compose_item *new_item(struct parsing *parsing, struct compose_item from)
-{
-    struct compose_item *item = compose_allocate(parsing->reader, sizeof *item);
-    *item = from;
-    item->next = NULL;
-    return item;
-}
 
 /* Returns the new end of the list. Entries that the map has already take precedence. */
 static struct compose_item **merge(struct parsing *parsing, struct compose_item **end, json_t *keys,
@@ -54,8 +48,7 @@ static struct compose_item **merge(struct parsing *parsing, struct compose_item 
     for (const struct compose_item *item = source->items; item; item = item->next) {
         if (!json_object_get(keys, item->key)) {
             (void)json_object_set(keys, item->key, json_true());
-            *end = new_item(parsing, *item);
-            end = &(*end)->next;
+            end = compose_append(parsing->reader, end, *item);
         }
     }
     return end;
@@ -89,9 +82,13 @@ static void parse_items(struct parsing *parsing, struct compose_node *node, int 
         }
         if (item.key && strcmp(item.key, "<<") == 0) {
             merged = item.value;
+        } else if (item.value->is_reset) {
+            if (!node->resets) {
+                node->resets = compose_own(reader, json_object());
+            }
+            (void)json_object_set(node->resets, item.key, json_true());
         } else {
-            *end = new_item(parsing, item);
-            end = &(*end)->next;
+            end = compose_append(parsing->reader, end, item);
         }
     }
     if (merged && merged->kind != COMPOSE_LIST) {
@@ -111,6 +108,7 @@ static void parse_scalar(struct parsing *parsing, struct compose_node *node)
     }
     bool is_null = parsing->event.data.scalar.plain_implicit &&
                    (text[0] == '\0' || compose_is_among(text, "~ null Null NULL"));
+    node->is_plain = parsing->event.data.scalar.plain_implicit;
     node->kind = is_null ? COMPOSE_NULL : COMPOSE_TEXT;
     node->text = compose_format(parsing->reader, "%s", text);
 }
@@ -136,7 +134,7 @@ static const struct compose_node *parse_node(struct parsing *parsing, int depth)
     const char *tag = (const char *)(is_scalar ? event->data.scalar.tag
                                      : is_list ? event->data.sequence_start.tag
                                                : event->data.mapping_start.tag);
-    if (tag && tag[0] == '!' && tag[1] != '\0') {
+    if (tag && tag[0] == '!' && !compose_is_among(tag, "! !reset !override")) {
         compose_fail(reader, line_of(parsing), "the tag %.40s is not supported", tag);
     }
     if (depth > COMPOSE_DEPTH_MAX) {
@@ -147,7 +145,9 @@ static const struct compose_node *parse_node(struct parsing *parsing, int depth)
     struct compose_node *node = compose_allocate(reader, sizeof *node);
     *node = (struct compose_node){.kind = is_list ? COMPOSE_LIST : COMPOSE_MAP,
                                   .line = line_of(parsing),
-                                  .size = 1};
+                                  .size = 1,
+                                  .is_reset = tag && strcmp(tag, "!reset") == 0,
+                                  .overrides = tag && strcmp(tag, "!override") == 0};
     parsing->node_count++;
     is_scalar ? parse_scalar(parsing, node) : parse_items(parsing, node, depth);
     if (anchor) {
@@ -162,14 +162,14 @@ static const struct compose_node *parse_document(struct parsing *parsing)
     advance(parsing);
     advance(parsing);
     if (parsing->event.type != YAML_DOCUMENT_START_EVENT) {
-        compose_fail(parsing->reader, 1, "the file is empty");
+        compose_fail(parsing->reader, parsing->first_line, "the file is empty");
     }
-    advance(parsing);
-    const struct compose_node *top = parse_node(parsing, 0);
-    advance(parsing);
-    advance(parsing);
-    if (parsing->event.type != YAML_STREAM_END_EVENT) {
-        compose_fail(parsing->reader, line_of(parsing), "found a second YAML document, expected one");
+    const struct compose_node *top = NULL;
+    while (parsing->event.type == YAML_DOCUMENT_START_EVENT) { /* A further document overrides. */
+        advance(parsing);
+        top = compose_merge(parsing->reader, top, parse_node(parsing, 0), "");
+        advance(parsing);
+        advance(parsing);
     }
     return top;
 }
@@ -183,7 +183,7 @@ static const struct compose_node *try_parsing(struct parsing *parsing)
     return parse_document(parsing);
 }
 
-const struct compose_node *compose_parse(struct compose_reader *reader, const char *text)
+const struct compose_node *compose_parse(struct compose_reader *reader, const char *text, uint32_t source)
 {
     size_t anchor_count_max = 1;
     for (const char *at = text; (at = strchr(at, '&')); at++) {
@@ -191,6 +191,7 @@ const struct compose_node *compose_parse(struct compose_reader *reader, const ch
     }
     struct parsing *parsing = compose_allocate(reader, sizeof *parsing);
     parsing->reader = reader;
+    parsing->first_line = source << COMPOSE_LINE_BITS | 1;
     parsing->anchors = compose_own(reader, json_object());
     parsing->anchored = compose_allocate(reader, anchor_count_max * sizeof(struct compose_node *));
     if (!yaml_parser_initialize(&parsing->parser)) {

@@ -26,6 +26,19 @@ struct linux_limit {
     uint64_t hard;
 };
 
+enum { LINUX_ADDRESS_COUNT_MAX = 16, LINUX_USUAL_PREFIX = 8 };
+
+struct linux_own_address {
+    uint32_t address;
+    uint8_t prefix; /* The bits of its subnet, from 8 to 32. */
+};
+
+/* Of eth0. The first, if any, is that of linux_options. */
+struct linux_addresses {
+    struct linux_own_address items[LINUX_ADDRESS_COUNT_MAX];
+    uint32_t count;
+};
+
 enum linux_mount_kind {
     LINUX_MOUNT_DISK,   /* On the machine's disk. */
     LINUX_MOUNT_SHARED, /* On `share`. */
@@ -53,6 +66,7 @@ struct linux_container_mount {
 struct linux_container {
     const char *root; /* The image, as a folder of the host. */
     const char *host_name;
+    struct linux_addresses addresses;
     const char *directory;                      /* For spawned programs; created if necessary. */
     struct linux_user user;                     /* Of spawned programs. */
     const struct linux_container_mount *mounts; /* Outer ones first. */
@@ -60,7 +74,6 @@ struct linux_container {
     bool is_read_only;                            /* Outside the mounts. */
     struct linux_limit limits[LINUX_LIMIT_COUNT]; /* By RLIMIT_ number. */
     uint64_t memory_bytes;                        /* Replaces the machine's, unless it is 0. */
-    uint32_t netmask;                             /* Of eth0; 0 for that of other machines. */
     void *context;
     /* Sets the owner and permissions of a path in the image, unless they are those of the host's copy and root's. */
     void (*describe)(void *context, const char *path, struct sim_disk_attributes *attributes);

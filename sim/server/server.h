@@ -32,6 +32,7 @@ struct server_options {
     const char *const *images;
     const char *const *allowed_binds;
     struct json_t *variables; /* See compose_options. */
+    struct json_t *refusals;  /* Likewise. */
     const char *faultline;    /* Identifies this build; may be NULL. */
 };
 

@@ -17,7 +17,7 @@ with() {
 }
 
 # Refusals.
-with 2 'compose.yaml:4: app: the key "privileged" is unknown or not supported' 'privileged: true'
+with 2 'compose.yaml:4: app: the key "priviliged" is unknown or not supported' 'priviliged: true'
 with 2 'compose.yaml:4: found a second key image' 'image: other'
 with 2 'compose.yaml:4: the variable UNSET is required: set it' 'user: ${UNSET:?set it}'
 with 2 'compose.yaml:4: depends_on: "app" closes a cycle' 'depends_on: [app]'

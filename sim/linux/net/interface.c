@@ -1,7 +1,9 @@
 /* The machine's two network interfaces, and the ioctl requests that describe them. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
+
+#include "sim/linux/files/container.h"
+#include "sim/linux/net/subnets.h"
 
 #include <linux/sockios.h>
 #include <net/if.h>
@@ -27,12 +29,6 @@ int linux_interface_named(const char *name)
     return index;
 }
 
-uint32_t linux_interface_mask(const struct linux_kernel *kernel, int index)
-{
-    const struct linux_container *container = linux_container_of(kernel);
-    return index == LINUX_ETH0 && container && container->netmask != 0 ? container->netmask : LINUX_IPV4_MASK;
-}
-
 struct linux_ip linux_interface_ip(const struct linux_kernel *kernel, int index, bool is_v4)
 {
     if (index == LINUX_LO) {
@@ -40,6 +36,32 @@ struct linux_ip linux_interface_ip(const struct linux_kernel *kernel, int index,
     }
     return is_v4 ? linux_ipv4(kernel->options.address)
                  : (struct linux_ip){LINUX_IPV6_PREFIX, kernel->options.address};
+}
+
+struct linux_own_address linux_own_address_at(const struct linux_kernel *kernel, uint32_t slot)
+{
+    if (kernel->files && kernel->files->container &&
+        slot < kernel->files->container->settings.addresses.count) {
+        return kernel->files->container->settings.addresses.items[slot];
+    }
+    return (struct linux_own_address){slot == 0 ? kernel->options.address : 0, LINUX_USUAL_PREFIX};
+}
+
+struct linux_ip linux_source_for(const struct linux_kernel *kernel, int index, struct linux_ip to)
+{
+    struct linux_ip source = linux_interface_ip(kernel, index, linux_ip_is_v4(to));
+    struct linux_own_address own;
+    uint8_t longest = 0;
+    if (index == LINUX_LO || !linux_ip_is_v4(to)) {
+        return source;
+    }
+    for (uint32_t slot = 0; (own = linux_own_address_at(kernel, slot)).address != 0; slot++) {
+        if (((own.address ^ to.low) & linux_mask_of(own)) == 0 && own.prefix > longest) {
+            source = linux_ipv4(own.address);
+            longest = own.prefix;
+        }
+    }
+    return source;
 }
 
 /* The last four bytes are the IPv4 address. */
@@ -61,6 +83,7 @@ static bool describe(const struct linux_kernel *kernel, int index, uint32_t requ
 {
     const struct linux_interface *interface = &interfaces[index - 1];
     uint32_t ip = (uint32_t)linux_interface_ip(kernel, index, true).low;
+    uint32_t mask = index == LINUX_LO ? LINUX_IPV4_MASK : linux_mask_of(linux_own_address_at(kernel, 0));
     memset(answer, 0, sizeof *answer);
     memcpy(answer->ifr_name, interface->name, strlen(interface->name));
     switch (request) {
@@ -69,10 +92,10 @@ static bool describe(const struct linux_kernel *kernel, int index, uint32_t requ
         set_address(answer, ip);
         return true;
     case SIOCGIFNETMASK:
-        set_address(answer, linux_interface_mask(kernel, index));
+        set_address(answer, mask);
         return true;
     case SIOCGIFBRDADDR:
-        set_address(answer, index == LINUX_LO ? 0 : ip | ~linux_interface_mask(kernel, index));
+        set_address(answer, index == LINUX_LO ? 0 : ip | ~mask);
         return true;
     case SIOCGIFHWADDR:
         linux_interface_hardware(kernel, index, (uint8_t *)answer->ifr_hwaddr.sa_data);

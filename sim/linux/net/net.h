@@ -263,7 +263,6 @@ int64_t linux_interface_control(struct linux_thread *thread);
 const struct linux_interface *linux_interface_at(int index);
 int linux_interface_named(const char *name);
 struct linux_ip linux_interface_ip(const struct linux_kernel *kernel, int index, bool is_v4);
-uint32_t linux_interface_mask(const struct linux_kernel *kernel, int index);
 void linux_interface_hardware(const struct linux_kernel *kernel, int index, uint8_t address[6]);
 
 /* --- control.c, rights.c --- */

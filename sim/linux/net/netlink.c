@@ -3,6 +3,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
+#include "sim/linux/net/subnets.h"
+
 #include <net/if.h>
 
 #include <linux/if.h>
@@ -123,14 +125,11 @@ static int find_link(const struct request *request)
     return 0;
 }
 
-static void describe_address(const struct request *request, int index, bool is_v4)
+static void describe_address(const struct request *request, int index, struct linux_ip ip, uint8_t prefix)
 {
     const char *name = linux_interface_at(index)->name;
-    struct linux_ip ip = linux_interface_ip(request->socket->file.kernel, index, is_v4);
-    uint32_t mask = linux_interface_mask(request->socket->file.kernel, index);
-    uint8_t v6_bit_count = index == LINUX_LO ? 128 : 64;
-    struct ifaddrmsg address = {is_v4 ? AF_INET : AF_INET6,
-                                is_v4 ? (uint8_t)__builtin_popcount(mask) : v6_bit_count, IFA_F_PERMANENT,
+    bool is_v4 = linux_ip_is_v4(ip);
+    struct ifaddrmsg address = {is_v4 ? AF_INET : AF_INET6, prefix, IFA_F_PERMANENT,
                                 index == LINUX_LO ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE, (uint32_t)index};
     struct ifa_cacheinfo lifetime = {.ifa_prefered = UINT32_MAX, .ifa_valid = UINT32_MAX};
     struct message message = begin(request, RTM_NEWADDR, &address, sizeof address);
@@ -138,7 +137,8 @@ static void describe_address(const struct request *request, int index, bool is_v
     if (is_v4) {
         append_ip(&message, IFA_LOCAL, ip);
         if (index != LINUX_LO) {
-            append_ip(&message, IFA_BROADCAST, linux_ipv4((uint32_t)ip.low | ~mask));
+            append_ip(&message, IFA_BROADCAST,
+                      linux_ipv4((uint32_t)ip.low | (uint32_t)((uint64_t)UINT32_MAX >> prefix)));
         }
         append_attribute(&message, IFA_LABEL, name, strlen(name) + 1);
     }
@@ -162,7 +162,7 @@ static void describe_route(const struct request *request, struct linux_ip to, ui
     append_number(&message, RTA_TABLE, RT_TABLE_MAIN);
     append_ip(&message, RTA_DST, to);
     append_ip(&message, RTA_PREFSRC,
-              linux_interface_ip(kernel, linux_ip_is_loopback(to) ? LINUX_LO : LINUX_ETH0, is_v4));
+              linux_source_for(kernel, linux_ip_is_loopback(to) ? LINUX_LO : LINUX_ETH0, to));
     append_number(&message, RTA_OIF, is_local ? LINUX_LO : LINUX_ETH0);
     reply(request, &message);
 }
@@ -183,23 +183,27 @@ static int find_route(const struct request *request)
 static void dump(const struct request *request)
 {
     int type = request->header.nlmsg_type;
+    const struct linux_kernel *kernel = request->socket->file.kernel;
     int family = request->body.data[0];
     bool wants_v4 = family == AF_UNSPEC || family == AF_INET;
     bool wants_v6 = family == AF_UNSPEC || family == AF_INET6;
     for (int index = 1; type == RTM_GETLINK && index <= LINUX_INTERFACE_COUNT; index++) {
         describe_link(request, index);
     }
-    for (int index = 1; type == RTM_GETADDR && wants_v4 && index <= LINUX_INTERFACE_COUNT; index++) {
-        describe_address(request, index, true);
+    if (type == RTM_GETADDR && wants_v4) {
+        describe_address(request, LINUX_LO, linux_ipv4(INADDR_LOOPBACK), 8);
+    }
+    struct linux_own_address own;
+    for (uint32_t slot = 0; wants_v4 && (own = linux_own_address_at(kernel, slot)).address != 0; slot++) {
+        if (type == RTM_GETADDR) {
+            describe_address(request, LINUX_ETH0, linux_ipv4(own.address), own.prefix);
+        } else if (type == RTM_GETROUTE) {
+            describe_route(request, linux_ipv4(own.address & linux_mask_of(own)), own.prefix);
+        }
     }
     for (int index = 1; type == RTM_GETADDR && wants_v6 && index <= LINUX_INTERFACE_COUNT; index++) {
-        describe_address(request, index, false);
-    }
-    if (type == RTM_GETROUTE && wants_v4) {
-        const struct linux_kernel *kernel = request->socket->file.kernel;
-        uint32_t mask = linux_interface_mask(kernel, LINUX_ETH0);
-        describe_route(request, linux_ipv4(kernel->options.address & mask),
-                       (uint8_t)__builtin_popcount(mask));
+        describe_address(request, index, linux_interface_ip(kernel, index, false),
+                         index == LINUX_LO ? 128 : 64);
     }
     if (type == RTM_GETROUTE && wants_v6) {
         describe_route(request, (struct linux_ip){LINUX_IPV6_PREFIX, 0}, 64);

@@ -3,6 +3,8 @@
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
+#include "sim/linux/net/subnets.h"
+
 #include "sim/linux/inspect/capture.h"
 
 /* On the wire, the flags also say that the upper bits of IPv6 addresses follow the data. */
@@ -45,15 +47,25 @@ void linux_network_release(struct linux_kernel *kernel)
 
 bool linux_network_is_local(const struct linux_kernel *kernel, struct linux_ip ip)
 {
-    return linux_ip_is_loopback(ip) ||
-           linux_ip_equals(ip, linux_interface_ip(kernel, LINUX_ETH0, linux_ip_is_v4(ip)));
+    struct linux_own_address own;
+    for (uint32_t slot = 0; (own = linux_own_address_at(kernel, slot)).address != 0; slot++) {
+        if (linux_ip_equals(ip, linux_ipv4(own.address)) ||
+            linux_ip_equals(ip, (struct linux_ip){LINUX_IPV6_PREFIX, own.address})) {
+            return true;
+        }
+    }
+    return linux_ip_is_loopback(ip);
 }
 
 bool linux_network_is_broadcast(const struct linux_kernel *kernel, struct linux_ip ip)
 {
-    return linux_ip_equals(ip, linux_ipv4(INADDR_BROADCAST)) ||
-           linux_ip_equals(ip,
-                           linux_ipv4(kernel->options.address | ~linux_interface_mask(kernel, LINUX_ETH0)));
+    struct linux_own_address own;
+    for (uint32_t slot = 0; (own = linux_own_address_at(kernel, slot)).address != 0; slot++) {
+        if (linux_ip_equals(ip, linux_ipv4(own.address | ~linux_mask_of(own)))) {
+            return true;
+        }
+    }
+    return linux_ip_equals(ip, linux_ipv4(INADDR_BROADCAST));
 }
 
 static bool is_for_many(const struct linux_kernel *kernel, struct linux_ip ip)
@@ -84,7 +96,7 @@ int linux_network_route(const struct linux_socket *socket, struct linux_ip to, s
     if (!socket->has_bound_ip || is_for_many(kernel, socket->local.ip)) {
         int chosen = socket->options[is_v4 ? LINUX_IP_MULTICAST_IF : LINUX_IPV6_MULTICAST_IF];
         bool uses_lo = linux_ip_is_multicast(to) ? chosen == LINUX_LO : linux_ip_is_loopback(to);
-        *source = linux_interface_ip(kernel, uses_lo ? LINUX_LO : LINUX_ETH0, is_v4);
+        *source = linux_source_for(kernel, uses_lo ? LINUX_LO : LINUX_ETH0, to);
         return 0;
     }
     *source = socket->local.ip;

@@ -2,6 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
+#include "sim/linux/net/subnets.h"
+
 #include <inttypes.h>
 #include <netinet/tcp.h>
 
@@ -103,9 +105,11 @@ void linux_proc_ipv6_addresses(const struct linux_proc_request *request)
 
 void linux_proc_routes(const struct linux_proc_request *request)
 {
-    uint32_t mask = linux_interface_mask(request->kernel, LINUX_ETH0);
     linux_proc_print(request,
-                     "Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT\n"
-                     "eth0\t%08X\t00000000\t0001\t0\t0\t0\t%08X\t0\t0\t0\n",
-                     htonl(request->kernel->options.address & mask), htonl(mask));
+                     "Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT\n");
+    struct linux_own_address own;
+    for (uint32_t slot = 0; (own = linux_own_address_at(request->kernel, slot)).address != 0; slot++) {
+        linux_proc_print(request, "eth0\t%08X\t00000000\t0001\t0\t0\t0\t%08X\t0\t0\t0\n",
+                         htonl(own.address & linux_mask_of(own)), htonl(linux_mask_of(own)));
+    }
 }

@@ -19,6 +19,8 @@ local SHORTEST_ROUND = 1
 ---@field line integer
 ---@field depends_on {service: string, condition: string}[]
 ---@field health? {interval: number, timeout: number, retries: number, start_period: number, start_interval: number}
+---@field post_start {command: string[], line: integer}[]
+---@field is_in_hooks? boolean
 ---@field restart string
 ---@field restart_limit? integer
 ---@field stop_grace_period? number
@@ -104,8 +106,12 @@ end
 local function unmet_dependency(project, service)
   for _, dependency in ipairs(service.depends_on) do
     local other, condition = project.by_name[dependency.service], dependency.condition
-    if not other.started_at then return other.name .. " to start" end
+    if not other.started_at or other.is_in_hooks then return other.name .. " to start" end
     if condition == "service_healthy" and (not other.healthy_at or other.is_unhealthy) then
+      if other.is_unhealthy then
+        native.note(format("`docker compose up` would have failed: %s was unhealthy while %s waited for it",
+          other.name, service.name))
+      end
       return other.name .. " to become healthy"
     end
     local has_completed = not other.app.alive and other.app.status == 0 and not other.is_held
@@ -184,10 +190,24 @@ end
 
 ---@param project faultline.project
 ---@param service faultline.compose_service
+local function run_hooks(project, service)
+  service.is_in_hooks = true
+  for _, hook in ipairs(service.post_start) do
+    local status = project.c:exec(hook.command, { on = service.app, within = SETUP_LIMIT }).status
+    if status ~= 0 then
+      native.give_up(format("post_start of %s (line %d) ended with status %s", service.name, hook.line, status))
+    end
+  end
+  service.is_in_hooks = false
+end
+
+---@param project faultline.project
+---@param service faultline.compose_service
 local function supervise(project, service)
   if not await(math.huge, function() return not unmet_dependency(project, service) end) then return end
   start(service)
   if service.health then spawn(check_health, service) end
+  run_hooks(project, service) -- Compose runs them, so a restart by Docker does not.
   apply_restart_policy(service)
 end
 
@@ -198,6 +218,8 @@ local function pending(project)
   for _, service in ipairs(project.services) do
     if not service.started_at then
       list[#list + 1] = format("%s waits for %s", service.name, unmet_dependency(project, service) or "its start")
+    elseif service.is_in_hooks then
+      list[#list + 1] = service.name .. " has not finished its post_start"
     elseif service.health and not service.healthy_at and not service.is_complete then
       list[#list + 1] = service.name .. " has not passed its health check"
     end

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 
+#include "sim/server/services/networks.h"
 #include "sim/server/services/services.h"
 
 #include <inttypes.h>
@@ -18,7 +19,9 @@ uint32_t server_address(uint32_t machine, uint32_t move_count)
 uint32_t server_address_of(const struct sim_machine *machine)
 {
     uint32_t fixed = server_service_address(machine);
-    return fixed != 0 ? fixed : server_address(machine->number, machine->address + machine->readdress_count);
+    return fixed != 0 ? fixed
+                      : server_free_address(machine->world, machine->number,
+                                            machine->address + machine->readdress_count);
 }
 
 void server_host_name(const struct sim_machine *machine, char out[SERVER_HOST_MAX])
@@ -29,17 +32,21 @@ void server_host_name(const struct sim_machine *machine, char out[SERVER_HOST_MA
 
 uint32_t server_machine_at(const struct sim_world *world, uint32_t address)
 {
-    uint32_t number = address & 0xffff;
-    for (uint32_t app = SIM_MACHINES_MAX + 1; address != 0 && app <= SIM_MACHINES_MAX + world->apps.count;
-         app++) {
-        number = server_service_address(sim_machine_at(world, app)) == address ? app : number;
+    const struct sim_machine *machine = sim_machine_find(world, address & 0xffff);
+    if (machine && server_address_of(machine) == address) {
+        return machine->number;
     }
-    const struct sim_machine *machine = sim_machine_find(world, number);
-    return machine && server_address_of(machine) == address ? number : 0;
+    for (machine = NULL; (machine = server_next_service(world, machine));) {
+        if (server_service_has_address(machine, address)) {
+            return machine->number;
+        }
+    }
+    return 0;
 }
 
 bool server_is_local(const struct server_node *node, uint32_t address)
 {
     enum { IPV6_LOOPBACK = 1 }; /* Its last 32 bits. */
-    return address <= IPV6_LOOPBACK || address >> 24 == SERVER_LOOPBACK >> 24 || address == node->address;
+    return address <= IPV6_LOOPBACK || address >> 24 == SERVER_LOOPBACK >> 24 || address == node->address ||
+           server_service_has_address(node->machine, address);
 }

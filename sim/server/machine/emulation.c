@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/apps/apps.h"
 
+#include "sim/server/services/networks.h"
 #include "sim/server/services/services.h"
 #include "sim/world/processes.h"
 
@@ -19,7 +20,8 @@ enum linux_route server_route(void *context, uint32_t address)
     if (to == 0 || !sim_machine_at(world, to)->is_powered) {
         return LINUX_ROUTE_ABSENT;
     }
-    bool is_cut = !sim_has_link(world, from, to) || sim_link_of(world, from, to)->is_cut ||
+    bool is_cut = !server_can_reach(node->machine, sim_machine_at(world, to)) ||
+                  !sim_has_link(world, from, to) || sim_link_of(world, from, to)->is_cut ||
                   sim_link_of(world, to, from)->is_cut;
     return is_cut ? LINUX_ROUTE_CUT : LINUX_ROUTE_OPEN;
 }
@@ -55,9 +57,10 @@ void server_note_spared_file(const struct server_node *node)
 {
     const char *folder = linux_kernel_spared_folder(node->kernel);
     if (folder && server_service_of(node->machine)) {
-        check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
-                    "a power loss spared what %s wrote in %s, a volume on which another service had a file open",
-                    node->machine->name, folder);
+        check_limit(
+            node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
+            "a power loss spared what %s wrote in %s, a volume on which another service had a file open",
+            node->machine->name, folder);
     } else if (folder) {
         check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
                     "a power loss spared the files that a program wrote in %s, because only " LINUX_DISK_PATH

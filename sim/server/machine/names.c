@@ -2,10 +2,12 @@
  * file, so that programs ask the server.
  *
  * A service may be called "m1" or "a1", and several may share an alias. A service's name hides the simulation's own,
- * except that machines other than services still reach a member that exists. */
+ * except that machines other than services still reach a member that exists. services/networks.c decides which
+ * services know each other. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/machine/names.h"
 
+#include "sim/server/services/networks.h"
 #include "sim/server/services/services.h"
 #include "sim/server/state.h"
 #include "sim/world/processes.h"
@@ -36,16 +38,22 @@ static bool is_service_named(const struct sim_machine *machine, const char *want
     return false;
 }
 
-/* Whether a service has taken the name or the address of one of the simulation's own records. */
+/* Whether a service has taken the name of one of the simulation's own records. */
 static bool is_taken(const struct sim_world *world, const struct record *record)
 {
-    for (uint32_t i = 1; i <= world->apps.count; i++) {
-        const struct sim_machine *machine = sim_machine_at(world, SIM_MACHINES_MAX + i);
-        if (is_service_named(machine, record->name) || server_service_address(machine) == record->address) {
+    for (const struct sim_machine *machine = NULL; (machine = server_next_service(world, machine));) {
+        if (is_service_named(machine, record->name)) {
             return true;
         }
     }
     return false;
+}
+
+static struct record service_record(const struct sim_machine *machine, const char *name, uint32_t address)
+{
+    struct record record = {.address = address, .member = sim_is_member(machine) ? machine : NULL};
+    (void)snprintf(record.name, sizeof record.name, "%s", name);
+    return record;
 }
 
 /* Includes each member's next address and the applications still to come, because resolvers cache the file. */
@@ -57,28 +65,30 @@ static void visit_records(const struct server_node *asker, record_visitor visit,
         for (uint32_t move = 0; move <= (member ? member->address + 1 : 0); move++) {
             bool is_in_use = member && move >= member->address; /* Earlier names keep a dead address. */
             struct record record = {.address =
-                                        server_address(number,
-                                                       move + (is_in_use ? member->readdress_count : 0)),
+                                        server_free_address(world, number,
+                                                            move + (is_in_use ? member->readdress_count : 0)),
                                     .member = member};
             (void)snprintf(record.name, sizeof record.name, move == 0 ? "m%" PRIu32 : "m%" PRIu32 "-%" PRIu32,
                            number, move);
-            if ((member && !server_service_of(asker->machine)) || !is_taken(world, &record)) {
+            bool is_service = member && server_service_of(member);
+            if (is_service) {
+                record.address = server_address_of(member);
+            }
+            if ((member && !is_service && !server_service_of(asker->machine)) || !is_taken(world, &record)) {
                 visit(world, &record, context);
             }
         }
     }
-    for (uint32_t i = 1; i <= world->apps.count; i++) {
-        const struct sim_machine *machine = sim_machine_at(world, SIM_MACHINES_MAX + i);
-        const struct server_service *service = server_service_of(machine);
+    for (const struct sim_machine *machine = NULL;
+         !server_service_of(asker->machine) && (machine = server_next_service(world, machine));) {
         const char *name;
-        for (uint32_t slot = 0; service && (name = server_service_name(service, slot)); slot++) {
-            struct record record = {.address = server_address_of(machine)};
-            (void)snprintf(record.name, sizeof record.name, "%s", name);
+        for (uint32_t slot = 0; (name = server_service_name(server_service_of(machine), slot)); slot++) {
+            struct record record = service_record(machine, name, server_address_of(machine));
             visit(world, &record, context);
         }
     }
     for (uint32_t i = 1; world->apps.count > 0 && i <= SIM_APPS_MAX; i++) {
-        struct record record = {.address = server_address(SIM_MACHINES_MAX + i, 0)};
+        struct record record = {.address = server_free_address(world, SIM_MACHINES_MAX + i, 0)};
         if (i <= world->apps.count) {
             record.address =
                 server_address_of(sim_machine_at(world, sim_host_of(world, SIM_MACHINES_MAX + i)));
@@ -135,21 +145,28 @@ static void match(const struct sim_world *world, const struct record *record, vo
 }
 
 /* As in Docker, a shared name stands for the services that run. If none does, the first keeps it. */
-static void list_running_services(const struct sim_world *world, struct linux_lookup *lookup)
+static struct record find_services(const struct server_node *asker, struct linux_lookup *lookup)
 {
-    bool is_first = true;
-    for (uint32_t i = 1; i <= world->apps.count; i++) {
-        const struct sim_machine *machine = sim_machine_at(world, SIM_MACHINES_MAX + i);
-        if (!machine->is_alive || !is_service_named(machine, lookup->name)) {
+    struct record found = {0};
+    bool is_running = false;
+    for (const struct sim_machine *machine = NULL; (machine = server_next_service(asker->world, machine));) {
+        if (server_service_has_address(machine, lookup->address) &&
+            server_can_reach(asker->machine, machine)) {
+            return service_record(machine, server_service_name(server_service_of(machine), 0),
+                                  lookup->address);
+        }
+        uint32_t address = server_service_look_up(asker->machine, machine, lookup->name);
+        if (address == 0) {
             continue;
         }
-        if (is_first) {
-            lookup->address = server_address_of(machine);
-        } else if (lookup->further_count < LINUX_FURTHER_ADDRESSES_MAX) {
-            lookup->further_addresses[lookup->further_count++] = server_address_of(machine);
+        if (found.address == 0 || (machine->is_alive && !is_running)) {
+            found = service_record(machine, lookup->name, address);
+            is_running = machine->is_alive;
+        } else if (machine->is_alive && lookup->further_count < LINUX_FURTHER_ADDRESSES_MAX) {
+            lookup->further_addresses[lookup->further_count++] = address;
         }
-        is_first = false;
     }
+    return found;
 }
 
 void server_resolve(void *context, struct linux_lookup *lookup)
@@ -157,6 +174,12 @@ void server_resolve(void *context, struct linux_lookup *lookup)
     const struct sim_world *world = ((const struct server_node *)context)->world;
     struct search search = {.lookup = lookup};
     visit_records(context, match, &search);
+    if (!search.found.member || server_service_of(search.found.member)) {
+        struct record service = find_services(context, lookup);
+        if (service.address != 0) {
+            search.found = service;
+        }
+    }
     const struct record *record = &search.found;
     const struct sim_name_fault *fault = fault_of(world, record);
     bool exists = record->address != 0 && !(record->member && record->member->is_unresolvable);
@@ -168,8 +191,8 @@ void server_resolve(void *context, struct linux_lookup *lookup)
     lookup->address = fault->machine != 0   ? server_address_of(sim_machine_find(world, fault->machine))
                       : fault->address != 0 ? fault->address
                                             : record->address;
-    if (!record->member && fault->machine == 0 && fault->address == 0) {
-        list_running_services(world, lookup);
+    if (fault->machine != 0 || fault->address != 0) {
+        lookup->further_count = 0;
     }
     (void)snprintf(lookup->name, sizeof lookup->name, "%s", record->name);
 }

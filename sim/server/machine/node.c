@@ -11,6 +11,7 @@
 #include "sim/server/machine/processes.h"
 #include "sim/server/machine/steps.h"
 #include "sim/server/others.h"
+#include "sim/server/services/networks.h"
 #include "sim/server/services/services.h"
 #include "sim/server/tls/certificates.h"
 #include "sim/world/date.h"
@@ -73,7 +74,8 @@ static void arm(void *context, uint64_t time_ns)
 
 static void send_to(const struct server_node *node, uint32_t to, struct base_bytes packet)
 {
-    if (to != 0 && sim_has_link(node->world, node->machine->number, to)) {
+    if (to != 0 && sim_has_link(node->world, node->machine->number, to) &&
+        server_can_reach(node->machine, sim_machine_at(node->world, to))) {
         server_others_packet(node, to);
         if (node->world->steps && linux_kernel_is_in_call(node->kernel)) {
             sim_steps_note_output(node->machine, to, NULL);

@@ -176,6 +176,11 @@ const char *service_run_command(struct sim_world *world, const struct sim_servic
                                &binary, &prepared);
     if (!refusal) {
         start(node, request, &prepared);
+    } else if (!request.name && machine->is_alive) {
+        char place[SERVICE_PLACE_MAX];
+        service_place(node->server->project, service, "healthcheck", place);
+        sim_world_halt(world, SIM_HALT_USAGE, "%s: healthcheck: %s", place, refusal);
+        return NULL;
     }
     return refusal;
 }

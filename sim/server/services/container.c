@@ -292,6 +292,7 @@ static bool make_container(struct server_node *node, const struct server_service
     }
     struct linux_container container = {.root = service->image->image->root,
                                         .host_name = service->host_name,
+                                        .addresses = service_addresses(node->machine, service),
                                         .directory = service->directory,
                                         .user = service->user,
                                         .mounts = mounts,
@@ -302,6 +303,7 @@ static bool make_container(struct server_node *node, const struct server_service
                                         .describe = describe_file,
                                         .store_program = store_program,
                                         .denied = note_denial};
+    container.memory_bytes = (uint64_t)json_integer_value(json_object_get(service->settings, "memory"));
     read_limits(service, container.limits);
     bool is_made = linux_kernel_use_container(node->kernel, &container, error);
     free(mounts);
@@ -452,10 +454,10 @@ static const char *create(struct sim_world *world, const char *name, sim_machine
     (void)snprintf(note, sizeof note, SIM_SERVICE_NOTE "%s", name);
     sim_app_note(world, machine->number, base_bytes_of(note));
     service_declare_commands(world, service);
-    if (project->override[0] != '\0') {
-        check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
-                    "%s was not read, as with docker compose -f; `docker compose config` merges it",
-                    project->override);
+    const json_t *notes = json_object_get(project->services[0].settings, "notes");
+    for (size_t i = 0; i < json_array_size(notes); i++) {
+        check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "%s",
+                    json_string_value(json_array_get(notes, i)));
     }
     *out = machine->number;
     return NULL;

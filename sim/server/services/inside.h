@@ -3,6 +3,7 @@
 #ifndef SIM_SERVER_SERVICES_INSIDE_H
 #define SIM_SERVER_SERVICES_INSIDE_H
 
+#include "sim/compose/compose.h"
 #include "sim/image/catalog.h"
 #include "sim/linux/container.h"
 #include "sim/server/services/services.h"
@@ -20,6 +21,14 @@ struct service_mount {
     uint32_t share_slot;
 };
 
+struct service_network {
+    const char *name;
+    const json_t *aliases;
+    uint32_t address; /* Or 0, if the simulation chooses. */
+    uint8_t prefix;   /* Or 0, without a subnet. */
+    bool has_names;   /* Docker's default bridge has none. */
+};
+
 /* Outlives runs. Its strings belong to `settings` or the image. */
 struct server_service {
     json_t *settings; /* As compose_read gives them, with the image's defaults and `commands`. */
@@ -33,21 +42,24 @@ struct server_service {
     const char *directory;
     const char *host_name;
     struct linux_user user;
-    uint32_t address; /* Or 0. */
+    uint32_t address; /* The first that its networks give, or 0. */
+    struct service_network networks[COMPOSE_NETWORKS_MAX];
+    uint32_t network_count;
+    struct server_arguments network_names;
+    uint32_t own_name_count; /* Its further names are aliases, which only one network knows. */
     int stop_signal;
     struct service_mount *mounts; /* Outer ones first. */
     uint32_t mount_count;
 };
 
 struct server_project {
-    const char *path;
+    char *path; /* Of the first file. */
     json_t *settings;
     struct server_service services[SIM_APPS_MAX];
     struct image_details images[SIM_APPS_MAX]; /* Services with the same image use the first. */
     uint32_t count;
     uint32_t share_count;
     char *description;
-    char override[32]; /* The name of a file beside it that Docker merges by default, or "". */
 };
 
 /* In server_run. */
@@ -74,6 +86,17 @@ static inline uint32_t service_number(const json_t *object, const char *key)
 bool service_fail(const struct server_project *project, const struct server_service *service,
                   const json_t *place, char error[SERVER_ERROR_MAX], const char *format, ...)
     __attribute__((format(printf, 5, 6)));
+
+enum { SERVICE_PLACE_MAX = 512 };
+
+/* project.c: sets "FILE:LINE" of the service's key, or of the service if the key is NULL or missing. */
+void service_place(const struct server_project *project, const struct server_service *service,
+                   const char *key, char out[SERVICE_PLACE_MAX]);
+
+/* networks.c */
+bool service_plan_networks(struct server_project *project, char error[SERVER_ERROR_MAX]);
+struct linux_addresses service_addresses(const struct sim_machine *machine,
+                                         const struct server_service *service);
 
 /* settings.c: combines a service's settings with its image's. */
 bool service_resolve(const struct server_project *project, struct server_service *service,

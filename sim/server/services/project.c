@@ -19,12 +19,35 @@
 static_assert((int)COMPOSE_SERVICES_MAX <= (int)SIM_APPS_MAX, "each service is an application");
 static_assert((int)COMPOSE_ERROR_MAX <= (int)SERVER_ERROR_MAX, "its errors are passed on");
 
+static void format_place(const struct server_project *project, const char *file, const json_t *line,
+                         char out[SERVICE_PLACE_MAX])
+{
+    enum { FOLDER_BYTES_MAX = 300 };
+    const char *first = basename(project->path);
+    int folder = first - project->path <= FOLDER_BYTES_MAX ? (int)(first - project->path) : 0;
+    (void)snprintf(out, SERVICE_PLACE_MAX, "%.*s%.190s:%d", folder, project->path, file ? file : first,
+                   (int)json_integer_value(line));
+}
+
+void service_place(const struct server_project *project, const struct server_service *service,
+                   const char *key, char out[SERVICE_PLACE_MAX])
+{
+    const json_t *settings = service->settings;
+    const json_t *line = json_object_get(json_object_get(settings, "lines"), key);
+    if (line) {
+        format_place(project, service_text(json_object_get(settings, "files"), key), line, out);
+    } else {
+        format_place(project, service_text(settings, "file"), json_object_get(settings, "line"), out);
+    }
+}
+
 bool service_fail(const struct server_project *project, const struct server_service *service,
                   const json_t *place, char error[SERVER_ERROR_MAX], const char *format, ...)
 {
     va_list list;
-    int used = snprintf(error, SERVER_ERROR_MAX, "%.300s:%d: %s: ", project->path,
-                        (int)json_integer_value(json_object_get(place, "line")), service->name);
+    char where[SERVICE_PLACE_MAX];
+    format_place(project, service_text(place, "file"), json_object_get(place, "line"), where);
+    int used = snprintf(error, SERVER_ERROR_MAX, "%s: %s: ", where, service->name);
     va_start(list, format);
     (void)vsnprintf(error + used, SERVER_ERROR_MAX - (size_t)used, format, list);
     va_end(list);
@@ -101,7 +124,7 @@ static void hash_bind(struct base_sha256 *sha, const char *path)
     *sha = hash.sha;
 }
 
-/* The description leaves out the mounts, whose place on the host does not count. */
+/* The description leaves out the mounts, whose place on the host does not count, and the name of the file's folder. */
 static void describe(struct server *server)
 {
     struct server_project *project = server->project;
@@ -111,6 +134,9 @@ static void describe(struct server *server)
     for (uint32_t i = 0; i < project->count; i++) {
         const struct server_service *service = &project->services[i];
         (void)json_object_del(json_array_get(list, i), "mounts");
+        if (!json_is_true(json_object_get(service->settings, "is_project_named"))) {
+            (void)json_object_del(json_array_get(list, i), "project");
+        }
         base_sha256_put(&sha, base_bytes_of(service->image->image->digest));
         hash_value(&sha, service->image->settings);
         for (const struct service_mount *mount = service->mounts;
@@ -124,6 +150,7 @@ static void describe(struct server *server)
             }
         }
     }
+    (void)json_object_del(json_array_get(list, 0), "notes"); /* They have the file's name. */
     hash_value(&sha, list);
     server_identity_add(&server->binaries, "services", "services", &sha);
     const char *slash = strrchr(project->path, '/');
@@ -133,7 +160,8 @@ static void describe(struct server *server)
     json_decref(whole);
 }
 
-static void find_override(struct server_project *project)
+/* Docker merges such a file only if no file is named. */
+static void note_override(const struct server_project *project)
 {
     static const char *const stems[] = {"compose.", "docker-compose."};
     const char *name = basename(project->path);
@@ -145,8 +173,24 @@ static void find_override(struct server_project *project)
                        i % 2 ? "yml" : "yaml");
         if (strncmp(name, stem, strlen(stem)) == 0 && !strchr(name + strlen(stem), '.') &&
             access(path, F_OK) == 0) {
-            (void)snprintf(project->override, sizeof project->override, "%.31s", basename(path));
+            (void)json_array_append_new(
+                json_object_get(json_array_get(project->settings, 0), "notes"),
+                json_sprintf("%s was not read, as with docker compose -f; name it after %s to merge it",
+                             basename(path), name));
         }
+    }
+}
+
+static void read_files(struct server_project *project, const struct server_options *options,
+                       char error[SERVER_ERROR_MAX])
+{
+    size_t size = compose_first_path_size(options->compose);
+    project->path = memcpy(sim_allocate(size + 1), options->compose, size);
+    project->settings = compose_read(&(struct compose_options){options->compose, options->variables,
+                                                               options->allowed_binds, options->refusals},
+                                     error);
+    if (project->settings && options->compose[size] == '\0') {
+        note_override(project);
     }
 }
 
@@ -157,17 +201,14 @@ bool server_project_open(struct server *server, char error[SERVER_ERROR_MAX])
         return true;
     }
     struct server_project *project = server->project = sim_allocate(sizeof *project);
-    project->path = options->compose;
-    project->settings =
-        compose_read(&(struct compose_options){options->compose, options->variables, options->allowed_binds},
-                     error);
+    read_files(project, options, error);
     project->count = (uint32_t)json_array_size(project->settings);
     for (uint32_t i = 0; i < project->count; i++) {
         project->services[i].settings = json_array_get(project->settings, i);
         project->services[i].name = service_text(project->services[i].settings, "name");
     }
     if (!project->settings || !open_images(project, options->images, error) ||
-        !service_plan_volumes(project, error)) {
+        !service_plan_volumes(project, error) || !service_plan_networks(project, error)) {
         return false;
     }
     for (uint32_t i = 0; i < project->count; i++) {
@@ -179,7 +220,6 @@ bool server_project_open(struct server *server, char error[SERVER_ERROR_MAX])
         return false;
     }
     describe(server);
-    find_override(project);
     return true;
 }
 
@@ -196,10 +236,12 @@ void server_project_close(struct server *server)
         for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
             server_arguments_release(&project->services[i].exit_messages[kind]);
         }
+        server_arguments_release(&project->services[i].network_names);
         free(project->services[i].mounts);
         image_details_release(&project->images[i]);
     }
     json_decref(project->settings);
     free(project->description);
+    free(project->path);
     free(project);
 }

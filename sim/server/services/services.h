@@ -21,7 +21,7 @@ void server_project_close(struct server *server);
 const struct server_service *server_service_of(const struct sim_machine *machine);
 /* Its host names in turn; NULL after the last. */
 const char *server_service_name(const struct server_service *service, uint32_t slot);
-/* Its ipv4_address, or 0. */
+/* Its main address if the file decides it, or 0. */
 uint32_t server_service_address(const struct sim_machine *machine);
 int server_service_stop_signal(const struct server_service *service);
 bool server_service_restarts(const struct server_service *service);

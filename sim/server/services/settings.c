@@ -5,7 +5,6 @@
 
 #include "sim/server/sdk/sdk.h"
 
-#include <arpa/inet.h>
 #include <grp.h>
 #include <pwd.h>
 #include <signal.h>
@@ -235,16 +234,22 @@ static int signal_named(const char *name)
     return 0;
 }
 
-/* The simulation's own machines and its name server have addresses in 10.0.0.0/16. */
-static bool resolve_address(struct server_service *service)
+/* Every command in a container runs as the service's user. */
+static bool check_hooks(const struct server_project *project, const struct server_service *service,
+                        char error[SERVER_ERROR_MAX])
 {
-    struct in_addr parsed = {0};
-    const char *text = service_text(service->settings, "address");
-    (void)(text && inet_pton(AF_INET, text, &parsed));
-    service->address = ntohl(parsed.s_addr);
-    return service->address != LINUX_NAME_SERVER &&
-           (service->address <= server_address(SIM_MACHINES_MAX, 0) ||
-            service->address > server_address(SIM_NUMBER_MAX, 0));
+    const json_t *hooks = json_object_get(service->settings, "post_start");
+    for (size_t i = 0; i < json_array_size(hooks); i++) {
+        const char *user = service_text(json_array_get(hooks, i), "user");
+        if (!user || strcmp(user, setting_of(service, "user", "User", "0")) == 0) {
+            continue;
+        }
+        if (service->user.id != 0 || (strcmp(user, "root") != 0 && strcmp(user, "0") != 0)) {
+            return service_fail(project, service, json_array_get(hooks, i), error,
+                                "post_start: another user than the service's is not supported; use a job");
+        }
+    }
+    return true;
 }
 
 bool service_resolve(const struct server_project *project, struct server_service *service,
@@ -286,8 +291,5 @@ bool service_resolve(const struct server_project *project, struct server_service
         return service_fail(project, service, place, error, "the stop signal \"%.40s\" is not supported",
                             signal);
     }
-    return resolve_address(service) ||
-           service_fail(project, service, place, error,
-                        "the simulation needs the address %s itself; choose another",
-                        service_text(place, "address"));
+    return check_hooks(project, service, error);
 }
