@@ -6,7 +6,7 @@
  *   claims       a list: {claim promise verdict scenarios runs notes main_figure broken_by: [{id title fix}]
  *                  figures: [{scenario metric count min median p99 max}]}
  *   findings     a list: {signature checker known count}, and of the shortest run
- *                  {file scenario seed time_ns sentence finding replay}; formats.md describes `finding`
+ *                  {file scenario seed time_ns sentence finding replay}; scenarios/manual/formats.md describes `finding`
  *   unused_known a list: {line pattern}, of the known-findings file
  *   functions    with --coverage, a list: {package functions reached never_reached}
  *   scenarios    a list, in the order they were run, each with

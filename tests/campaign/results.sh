@@ -72,6 +72,13 @@ says "2 scenarios: 1 held, 1 did not (2 runs)"
 ends 1 merge "$work/old.db" -o "$work/merged-0.3.db" --json "$work/old.json"
 says 'an unobserved client may have changed the key "other"'
 
+# Version 0.4.0 stored a finding only as a sentence.
+cp ../reports/old/results-08fdda48.db "$work/old.db"
+ends 1 report "$work/old.db" -o "$work/old.html"
+says "2 scenarios: 1 held, 1 did not (2 runs)"
+ends 0 merge "$work/old.db" -o "$work/merged-0.4.db" --known ../reports/old/known-08fdda48.txt
+says "known findings"
+
 # Others read it, too: a column for each axis, and units in the names.
 ends 0 sweep grid.lua --db "$work/grid.db" -o "$work/grid"
 is "what was measured" "2|minus|3|-4.0
