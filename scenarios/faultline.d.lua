@@ -1254,6 +1254,9 @@ function choose(list) end
 ---@return any[]
 function shuffle(list) end
 
+---`deployment()`: if services of a Compose file are the members, return {members=, election=, heartbeat=, pre_vote=} as they run; otherwise nil
+function deployment() end
+
 ---`param(name, default)`: return the value of --param name=value, or the default
 ---@return any
 function param(name, default) end

@@ -61,7 +61,7 @@ faultline_label(extended ci cores_installed installed library outside released s
 faultline_label(extended layering purity client_mutants mutant_catalogue)
 # other servers than etcd, and whole projects,
 faultline_label(extended server_shipped workloads_shipped "debugger_walks_(postgres|redis|zookeeper)"
-    "compose_(campaigns|orders|postgres|rules|server)")
+    "compose_(campaigns|members_.*|orders|postgres|rules|server)")
 # the reproductions of etcd's bugs, and the pages in a browser,
 faultline_label(extended server_bugs browser)
 # and the longest tests of the product: loops over seeds or inputs, busy threads, and applications.

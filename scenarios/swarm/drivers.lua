@@ -132,23 +132,9 @@ function faults.kinds.bit_flip(swarm, m, length)
   end)
 end
 
-local members = param("members", 0) -- 0: the driver's.
--- Computation takes no time, so only a fast network lets a client overtake a delayed thread.
-local latency = param("latency", choose { 200*us, 1*ms, 10*ms })
-local world = {
-  cluster = {
-    members = members > 0 and members or nil,
-    snapshot_entries = param("snapshot_entries", choose { 20, 10000 }),
-    thread_delay = param("thread_delay", choose { 0, 1*ms, 10*ms }),
-    tcp_split = param("tcp_split", choose { 0, 0.02, 0.3 }),
-    socket_buffer = param("socket_buffer", choose { 4*KiB, 64*KiB, 1*MiB }),
-    ordered_names = param("ordered_names", random(4) == 1),
-  },
-  network = { latency = { math.min(0.1*ms, latency / 4), latency }, loss = 0, reorder = 0 },
-  points = {
-    { "before:sync", 10 }, { "after:sync", 10 }, { "after:append", 10 }, { "after:write", 10 }, { "before:rename", 2 },
-    { "after:rename", 2 }, { "after:remove", 2 }, { "role:leader", 1 },
-  },
+local POINTS = {
+  { "before:sync", 10 }, { "after:sync", 10 }, { "after:append", 10 }, { "after:write", 10 }, { "before:rename", 2 },
+  { "after:rename", 2 }, { "after:remove", 2 }, { "role:leader", 1 },
 }
 local FAULTS = offered({ "crash", "stop", "pause", "disk_stall", "slow", "storm", "client" }, {
   power_off = "power_loss", blackout = "power_loss", sync_error = "power_loss", skew = "clock_jumps",
@@ -181,6 +167,39 @@ local function start_client(swarm, name, m)
   end)
 end
 
+---@param swarm swarm.state
+local function start_workloads(swarm)
+  local c = swarm.c
+  for _, name in ipairs(#WORKLOADS > 0 and subset("workloads", WORKLOADS, 3, workloads) or {}) do
+    if general[name] then general[name](swarm) end
+    for i = 0, general[name] and -1 or math.max(#c, 3) - 1 do start_client(swarm, name, c[i % #c + 1]) end
+  end
+end
+
+if deployment() then
+  local usual = offered({ "crash", "stop", "pause", "disk_stall", "slow" }, {
+    power_off = "power_loss", partition = "replication", isolate = "replication", cut = "replication",
+  })
+  local product = { points = POINTS, faults = usual, start_workloads = start_workloads }
+  return scenario "deployment" (require "deployment" (product))
+end
+
+local members = param("members", 0) -- 0: the driver's.
+-- Computation takes no time, so only a fast network lets a client overtake a delayed thread.
+local latency = param("latency", choose { 200*us, 1*ms, 10*ms })
+local world = {
+  cluster = {
+    members = members > 0 and members or nil,
+    snapshot_entries = param("snapshot_entries", choose { 20, 10000 }),
+    thread_delay = param("thread_delay", choose { 0, 1*ms, 10*ms }),
+    tcp_split = param("tcp_split", choose { 0, 0.02, 0.3 }),
+    socket_buffer = param("socket_buffer", choose { 4*KiB, 64*KiB, 1*MiB }),
+    ordered_names = param("ordered_names", random(4) == 1),
+  },
+  network = { latency = { math.min(0.1*ms, latency / 4), latency }, loss = 0, reorder = 0 },
+  points = POINTS,
+}
+
 scenario "swarm: server with a driver" {
   tags = { "swarm" }, seeds = 100, seeds_per_boot = param("seeds_per_boot", 8), limit = 30*min,
   cluster = world.cluster, network = world.network,
@@ -192,10 +211,7 @@ scenario "swarm: server with a driver" {
     check_effective(#c, { bit_flip = #c < 3 and "needs at least three members" or nil })
     world.cluster.members, world.cluster.election, world.fault_scale = #c, E, E
     local swarm = faults.begin(c, world, {})
-    for _, name in ipairs(#WORKLOADS > 0 and subset("workloads", WORKLOADS, 3, workloads) or {}) do
-      if general[name] then general[name](swarm) end
-      for i = 0, general[name] and -1 or math.max(#c, 3) - 1 do start_client(swarm, name, c[i % #c + 1]) end
-    end
+    start_workloads(swarm)
     fault_loop(swarm, E)
   end,
 }

@@ -17,6 +17,30 @@ local subset = require "subset"
 local workloads = require "etcd.workloads"
 require "etcd.faults"
 
+local POINTS = {
+  { "before:syscall fdatasync", 20 }, { "after:syscall fdatasync", 20 }, { "after:syscall fdatasync /snap/", 8 },
+  { "after:syscall write /wal/", 10 }, { "after:syscall pwrite64", 20 }, { "before:syscall fsync", 2 },
+  { "after:syscall renameat", 1 }, { "role:candidate", 1 }, { "role:leader", 1 }, { "commit", 10 },
+  { "receive MsgSnap", 1 }, { "receive MsgReadIndex", 5 }, { "send MsgVoteResp", 1 },
+}
+
+-- The question about a deployment is whether it is set up well. By default it therefore gets no workload or operation
+-- that mostly finds etcd's own known bugs.
+if deployment() then
+  declare_param("workloads", { values = names.keys(workloads), list = true })
+  return scenario "deployment" (require "deployment" {
+    points = POINTS,
+    faults = { "crash", "power_off", "stop", "pause", "partition", "isolate", "cut", "hold", "disk_stall", "slow" },
+    start_workloads = function(swarm)
+      local usual = { "registers", "readers", random(8) == 1 and "transactions" or "observer" }
+      for i, name in ipairs((subset("workloads", usual, 2, workloads))) do
+        swarm.clients[i] = swarm.c:client { timeout = 3*s, reconnect = 1*s }
+        spawn(workloads[name], swarm, swarm.clients[i])
+      end
+    end,
+  })
+end
+
 local election = param("election", choose { 0.5, 1 })
 local batch = param("compaction_batch", choose { 0, 2, 10 }) -- 0: the server's default.
 local upgrade = param("upgrade", "") -- The NAME of a --server-binary to move to during the faults.
@@ -36,12 +60,7 @@ local world = {
   },
   network = { latency = { 0.1*ms, param("latency", choose { 1*ms, 10*ms }) }, loss = 0, reorder = 0 },
   disk = { sync = { 0.5*ms, param("sync_time", choose { 3*ms, 3*ms, 50*ms }) } },
-  points = {
-    { "before:syscall fdatasync", 20 }, { "after:syscall fdatasync", 20 }, { "after:syscall fdatasync /snap/", 8 },
-    { "after:syscall write /wal/", 10 }, { "after:syscall pwrite64", 20 }, { "before:syscall fsync", 2 },
-    { "after:syscall renameat", 1 }, { "role:candidate", 1 }, { "role:leader", 1 }, { "commit", 10 },
-    { "receive MsgSnap", 1 }, { "receive MsgReadIndex", 5 }, { "send MsgVoteResp", 1 },
-  },
+  points = POINTS,
   answers = { each = 2*s, within = 60*s },
 }
 world.network.latency[1] = math.min(world.network.latency[1], world.network.latency[2] / 4)

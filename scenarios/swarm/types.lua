@@ -32,6 +32,7 @@
 ---@field operators integer membership faults in progress
 ---@field commands integer background requests of sequences in progress
 ---@field is_over? boolean workloads must stop
+---@field project? faultline.project if the members are services
 ---@field has_recovered? boolean the etcd fuzzer needs no further write
 ---@field adds_only_learners? boolean
 ---@field compacted? integer the revision of the latest request of the workload `compaction`

@@ -63,7 +63,8 @@ const char *campaign_reached_warning(const struct campaign_tally *tallies, size_
             has_health |= is_health;
         }
     }
-    if (campaign_count(tallies, tally_count, SIM_SERVICES_STARTED, NULL) == 0) {
+    if (campaign_count(tallies, tally_count, SIM_SERVICES_STARTED, NULL) == 0 ||
+        campaign_count(tallies, tally_count, SIM_SERVICES_AS_MEMBERS, NULL) > 0) {
         return NULL;
     }
     return has_health

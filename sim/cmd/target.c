@@ -202,6 +202,19 @@ struct server_options cmd_server_options(const struct campaign_plan_options *opt
     return server;
 }
 
+/* A Compose file as a path stands for a fuzzer. With members it is the server's, unless the file brings its own tests. */
+static void choose_fuzzer(struct campaign_plan_options *options, const struct sim_target *target)
+{
+    static const char *fuzzer;
+    if (!target->deployment || server_has_test_commands(target) || options->path_count != 1 ||
+        strcmp(options->paths[0], cmd_find_scenarios("compose/fuzzer/fuzz.lua")) != 0) {
+        return;
+    }
+    bool is_etcd = sim_target_can(target, SIM_CAN_REVISIONS);
+    fuzzer = cmd_find_scenarios(is_etcd ? "swarm/servers.lua" : "swarm/drivers.lua");
+    options->paths = &fuzzer;
+}
+
 /* Sets --server-build, which carries the binaries' identity into results and replay lines. */
 static const struct sim_target *open_server(struct campaign_plan_options *options, const char *command)
 {
@@ -231,6 +244,7 @@ static const struct sim_target *open_server(struct campaign_plan_options *option
         sim_target_close(target);
         return NULL;
     }
+    choose_fuzzer(options, target);
     target->faults = options->faults;
     if (options->server_build && strcmp(options->server_build, server_build(target)) != 0) {
         warn_about_build(options->server_build, server_build(target), command);

@@ -84,6 +84,17 @@ struct linux_child_exit {
     int signal; /* 0 if it exited. */
 };
 
+/* A program that a process is about to run. Both lists end with NULL. */
+struct linux_execution {
+    int pid;
+    int spawned_pid;
+    const char *program;   /* Without links. For a script it is the interpreter. */
+    const char *host_path; /* Of that file. */
+    const char *directory;
+    const char *const *arguments;
+    const char *const *environment;
+};
+
 enum linux_name_outcome { LINUX_NAME_UNKNOWN, LINUX_NAME_FOUND, LINUX_NAME_FAILS, LINUX_NAME_SILENT };
 
 enum { LINUX_FURTHER_ADDRESSES_MAX = 24 }; /* A reply has 512 bytes. */
@@ -134,6 +145,7 @@ struct linux_host {
     void (*fatal)(void *context, int pid, const char *place);
     /* Unless the child has exited with status 0. */
     void (*child_exited)(void *context, const struct linux_child_exit *child);
+    void (*executed)(void *context, const struct linux_execution *execution); /* May inspect files. */
 };
 
 struct linux_options {

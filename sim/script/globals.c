@@ -1,6 +1,7 @@
 /* The globals of a scenario, but for those that judge and those that draw. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/api.h"
+#include "sim/script/compose/compose.h"
 #include "sim/script/dist.h"
 #include "sim/script/fuzz.h"
 #include "sim/script/needs.h"
@@ -138,6 +139,11 @@ static int call_offers(lua_State *lua)
     script_read_value(lua, 1, &path, &key, &offer);
     lua_pushboolean(lua, sim_target_can(script_target(lua), (enum sim_capability)offer));
     return 1;
+}
+
+static int call_deployment(lua_State *lua)
+{
+    return script_deployment_push(lua);
 }
 
 static int call_system_name(lua_State *lua)

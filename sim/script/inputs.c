@@ -55,7 +55,7 @@ void script_inputs_conclude(const struct script_run *run)
     }
     if (target->apps && target->apps->services->describe(target)) {
         script_input_count(run, SCRIPT_INPUT_COMPOSE, "", false); /* c:service has counted its uses. */
-        if (sim_member_count(run->world) > 0) {
+        if (sim_member_count(run->world) > 0 && !target->deployment) {
             script_input_count(run, SCRIPT_INPUT_SERVER, "", sim_served_has_workload(run->world));
         }
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/needs.h"
 
+#include "sim/script/compose/compose.h"
 #include "sim/world/deployment.h"
 
 #include <string.h>
@@ -57,8 +58,8 @@ void script_need(lua_State *lua, enum sim_capability capability)
 {
     const struct sim_target *target = script_target(lua);
     if (!sim_target_can(target, capability)) {
-        script_doom(lua, SCRIPT_INAPPLICABLE, "needs %s, which %s does not offer", texts[capability],
-                    target->name);
+        script_doom(lua, SCRIPT_INAPPLICABLE, "needs %s, which %s%s does not offer", texts[capability],
+                    target->deployment ? "a deployment of " : "", target->name);
     }
 }
 
@@ -73,10 +74,10 @@ void script_offer_rename(lua_State *lua, int index)
 
 static bool needs_members(const char *class, const char *method)
 {
-    static const char *const others[] = {"app",  "compose",  "service", "kill_commands", "exec",
-                                         "http", "end_boot", "members", "partition",     "isolate",
-                                         "cut",  "hold",     "release", "link",          "reset",
-                                         "dns",  "heal",     "network", "nemesis",       "cost",
+    static const char *const others[] = {"app",    "compose",  "service", "kill_commands", "exec",
+                                         "http",   "end_boot", "members", "partition",     "isolate",
+                                         "cut",    "hold",     "release", "link",          "reset",
+                                         "dns",    "heal",     "network", "nemesis",       "cost",
                                          "explore"};
     for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
         if (strcmp(others[i], method) == 0) {
@@ -89,6 +90,9 @@ static bool needs_members(const char *class, const char *method)
 void script_need_method(lua_State *lua, const char *class, const char *method)
 {
     const struct sim_target *target = script_target(lua);
+    if (target->deployment) {
+        script_deployment_check_method(lua, class, method);
+    }
     if (!target->start && needs_members(class, method)) {
         script_error(lua, "c:%s needs members, but only applications run; add --server etcd or a driver",
                      method);
@@ -103,6 +107,9 @@ void script_need_method(lua_State *lua, const char *class, const char *method)
 
 void script_need_options(lua_State *lua, const struct sim_cluster_options *options)
 {
+    if (script_target(lua)->deployment) {
+        script_deployment_check_options(lua, options);
+    }
     if (options->binary[0] != '\0' || options->arguments[0] != '\0') {
         script_need(lua, SIM_CAN_PROCESSES);
     }

@@ -223,7 +223,9 @@ void script_options_read(lua_State *lua, int index, int point, const struct scri
     int top = lua_gettop(lua);
     index = lua_absindex(lua, index);
     sim_options_init(out);
-    if (script_target(lua)->default_members != 0) {
+    if (script_target(lua)->deployment) {
+        out->cluster = *script_target(lua)->deployment;
+    } else if (script_target(lua)->default_members != 0) {
         out->cluster.members = script_target(lua)->default_members;
         out->cluster.election_ns = script_target(lua)->default_election_ns;
     }

@@ -7,6 +7,7 @@
 #include "sim/script/catalogue/catalogue.h"
 #include "sim/script/catalogue/continuation.h"
 #include "sim/script/catalogue/evidence.h"
+#include "sim/script/compose/compose.h"
 #include "sim/script/inputs.h"
 #include "sim/script/last_check.h"
 #include "sim/script/log_tail.h"
@@ -23,10 +24,12 @@
 #include "sim/script/shared_boot.h"
 #include "sim/script/trial_run.h"
 #include "sim/script/unconfirmed.h"
+#include "sim/world/application.h"
 #include "sim/world/export.h"
 #include "sim/world/client/load.h"
 #include "sim/world/impairments.h"
 #include "sim/world/plant/plant.h"
+#include "sim/world/services.h"
 #include "sim/world/steps/steps.h"
 #include "sim/world/trap.h"
 
@@ -577,13 +580,17 @@ static int set_up(lua_State *lua)
         sim_recorder_add(sim_world_recorder(run->world), setup->options->sink);
     }
     note_drawn(run);
-    const char *refusal = worlds->options.cluster.start_none ? NULL : sim_world_boot(run->world);
+    bool is_deployment = script_target(lua)->deployment != NULL;
+    const char *refusal = worlds->options.cluster.start_none || is_deployment ? NULL : sim_world_boot(run->world);
     if (refusal) {
         script_error_at(lua, &run->start, "cluster: %s", refusal);
     }
     give_election(lua, &worlds->options);
     script_branch_point_open(lua, run);
     (void)lua_rawgeti(lua, LUA_REGISTRYINDEX, reading->run_reference);
+    if (is_deployment) {
+        script_deployment_wrap(lua);
+    }
     (void)script_object_new(lua, &script_cluster_class, 1);
     (void)lua_rawgeti(lua, LUA_REGISTRYINDEX, reading->point_reference);
     (void)script_run_spawn(lua, run, 2);
@@ -800,6 +807,11 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
     run_trapped(&setup, out);
     if (setup.evidence && out->verdict == SCRIPT_VIOLATED) {
         script_catalogue_identify(setup.evidence, out->finding);
+        check_finding_render(out->finding, &out->violation);
+    }
+    const struct sim_target *target = sim_target_or_default(script_file_target(file));
+    if (target->deployment && out->verdict == SCRIPT_VIOLATED && out->finding) {
+        target->apps->services->explain(run.world, out->finding);
         check_finding_render(out->finding, &out->violation);
     }
     script_continuation_free(setup.continuation);

@@ -64,6 +64,7 @@ add_library(faultline_server STATIC
     etcd/observer.c
     etcd/protobuf.c
     etcd/rafthttp.c
+    etcd/recognise.c
     etcd/renewals.c
     etcd/reply.c
     etcd/request.c
@@ -92,6 +93,7 @@ add_library(faultline_server STATIC
     host/inputs.c
     host/mounts.c
     host/probe.c
+    lua/attach.c
     lua/events.c
     lua/host_files.c
     lua/http.c
@@ -110,6 +112,11 @@ add_library(faultline_server STATIC
     machine/spawn.c
     machine/steps.c
     machine/tools.c
+    members/attach.c
+    members/causes.c
+    members/container.c
+    members/date.c
+    members/survey.c
     others.c
     protocols/buffer.c
     protocols/grpc.c
@@ -127,4 +134,5 @@ add_library(faultline_server STATIC
     tls/tap.c)
 target_include_directories(faultline_server SYSTEM PUBLIC ${CMAKE_CURRENT_BINARY_DIR})
 target_link_libraries(faultline_server PUBLIC faultline_image faultline_symbols faultline::sim
-    PRIVATE faultline_strict PkgConfig::FAULTLINE_GRPC PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_LUA)
+    PRIVATE faultline_strict PkgConfig::FAULTLINE_GRPC PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_LUA
+    PkgConfig::FAULTLINE_YAML)

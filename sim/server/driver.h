@@ -13,6 +13,7 @@ struct server_binary;
 struct server_exit_words;
 struct server_flow;
 struct server_node;
+struct server_settings;
 
 /* One client connection. A driver's own session type starts with this. */
 struct server_session {
@@ -93,6 +94,9 @@ struct server_driver {
     void (*free)(struct server *server);
     /* Do these arguments make a member continue from its data as a cluster of its own? */
     bool (*forces_new_cluster)(const char *arguments);
+    /* A server_recogniser of members/members.h, if it can run during a run and without a context. */
+    bool (*recognise)(void *context, struct server_node *node, const struct linux_execution *execution,
+                      struct server_settings *out);
 };
 
 extern const struct server_driver etcd_driver;

@@ -6,6 +6,8 @@
 #include "sim/base/memory.h"
 #include "sim/check/client/other_clients.h"
 #include "sim/linux/contacts.h"
+#include "sim/server/host/mounts.h"
+#include "sim/server/members/members.h"
 #include "sim/world/evidence/served.h"
 
 #include <stdio.h>
@@ -95,6 +97,10 @@ void server_other_end(struct server_other *other)
 
 static bool is_data_file(const struct server_node *node, const char *path)
 {
+    const struct server_settings *settings = server_settings_of(node);
+    if (settings) {
+        return server_path_below(path, settings->stores[0].folder);
+    }
     const char *folder =
         node->server->driver->data_directory ? node->server->driver->data_directory : LINUX_DISK_PATH;
     size_t size = strlen(folder);

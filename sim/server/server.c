@@ -6,11 +6,13 @@
 #include "sim/base/memory.h"
 #include "sim/debug/debug.h"
 #include "sim/server/apps/apps.h"
+#include "sim/server/etcd/etcd.h"
 #include "sim/server/host/cache.h"
 #include "sim/server/host/functions.h"
 #include "sim/server/host/identity.h"
 #include "sim/server/host/images.h"
 #include "sim/server/machine/steps.h"
+#include "sim/server/members/members.h"
 #include "sim/server/others.h"
 #include "sim/server/services/services.h"
 #include "sim/target/guarded.h"
@@ -48,6 +50,7 @@ static void conclude(struct sim_world *world)
     }
     server_exits_conclude(world);
     server_check_final_states(world);
+    server_members_note(world);
     server_note_preemption(world);
     server_check_unsupported(world);
     if (driver_of(world)->conclude) {
@@ -104,6 +107,7 @@ static void close_target(struct sim_target *target)
         server->driver->free(server);
     }
     server_programs_close(server);
+    free(server->members);
     server_project_close(server);
     server_functions_free(server);
     server_arguments_release(&server->optional_calls);
@@ -150,9 +154,16 @@ static bool open_etcd(struct server *server, char error[SERVER_ERROR_MAX])
     server->driver = &etcd_driver;
     server->target.perform = sim_guarded_perform;
     server->target.rules = SIM_GUARDED_RULES;
-    if (!server_binaries_init(&server->binaries, server->driver, &server->options, error)) {
+    if (!server_members_find(server, etcd_driver.recognise, NULL, error) ||
+        (server->members && !server_members_use_image(server, error))) {
         return false;
     }
+    const struct server_options from_image = {.name = etcd_driver.name};
+    if (!server_binaries_init(&server->binaries, server->driver,
+                              server->members ? &from_image : &server->options, error)) {
+        return false;
+    }
+    etcd_apply_version_defaults(server);
     (void)snprintf(name, sizeof name, "etcd %s", server->binaries.initial->version);
     memcpy(server->name, name, sizeof name);
     return true;
@@ -213,16 +224,20 @@ struct sim_target *server_open(const struct server_options *options, char error[
         .steps = &server_step_host,
     };
     server_status_bind(&server->target);
-    if (!prepare_host(server, error) || !open_system(server, error) || !server_programs_open(server, error) ||
-        !server_project_open(server, error)) {
+    if (!prepare_host(server, error) || !server_project_open(server, error) || !open_system(server, error) ||
+        !server_programs_open(server, error)) {
         close_target(&server->target);
         return NULL;
+    }
+    if (server->project) {
+        server_project_describe(server);
     }
     server_identity_add_root(&server->binaries);
     server->target.capabilities = server->driver->capabilities | SIM_CAN(PROCESSES);
     server->target.observations = server->driver->observations;
     server->target.guarantees = server->driver->guarantees;
     server->target.snapshot_directory = server->driver->snapshot_directory;
+    server_members_complete(server);
     sim_place_look(); /* After the probes, which would otherwise pin the whole campaign to one CPU. */
     return &server->target;
 }
@@ -235,6 +250,11 @@ const char *server_build(const struct sim_target *target)
 const struct server_inputs *server_inputs_of(const struct sim_target *target)
 {
     return &((const struct server *)target->context)->inputs;
+}
+
+bool server_has_test_commands(const struct sim_target *target)
+{
+    return server_project_has_commands(((const struct server *)target->context)->project);
 }
 
 uint64_t server_cpu_ns(const struct sim_target *target)

@@ -42,6 +42,8 @@ struct sim_target *server_open(const struct server_options *options, char error[
 const char *server_build(const struct sim_target *target);
 /* What the last run took from its host. */
 const struct server_inputs *server_inputs_of(const struct sim_target *target);
+/* Whether a service of the Compose file, which it must have, has a test template. */
+bool server_has_test_commands(const struct sim_target *target);
 /* The host CPU time that server processes have used in all finished runs. */
 uint64_t server_cpu_ns(const struct sim_target *target);
 

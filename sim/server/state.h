@@ -29,6 +29,8 @@ struct server {
     struct server_binaries binaries;
     struct server_programs *programs; /* Of applications. */
     struct server_project *project;   /* NULL without a Compose file. */
+    struct server_members *members;   /* NULL unless services of that file are the members. */
+    struct server_survey *survey;     /* NULL except in the trial boot that finds them. */
     void *driver_state;
     struct server_options options;
     struct server_arguments optional_calls; /* Unsupported requests that the server copes without. */
@@ -90,6 +92,8 @@ struct server_node {
     int first_other_pid; /* The oldest program of the scenario since the last kill; 0 if none. */
     bool has_sdk;        /* Its outputs are installed. */
     bool has_programs;   /* Those of applications are mounted. */
+
+    struct server_container *container; /* NULL unless it is both a member and a service. */
 
     /* The process of a member or of an application. */
     int pid;

@@ -5,6 +5,7 @@
 
 #include "core/raft/id_set.h"
 #include "sim/base/memory.h"
+#include "sim/server/members/members.h"
 
 #include <stdlib.h>
 
@@ -221,6 +222,9 @@ void server_saw_members(struct server_node *node, const struct wire_response *re
     check_member_list(node->world->check, node->world->now_ns, node->machine->number, response);
     free(node->member_list);
     node->member_list = wire_flatten(&message, sim_allocate(wire_flat_size(&message)));
+    if (node->container) {
+        server_member_check_cluster(node);
+    }
     server_removals_confirm(node->world);
     node->world->has_changed = true;
 }

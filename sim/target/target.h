@@ -13,6 +13,7 @@ struct guest_core;
 struct script_outcome;
 struct script_sources;
 struct sim_app_host;
+struct sim_cluster_options;
 struct sim_command;
 struct sim_machine;
 struct sim_point_match;
@@ -143,6 +144,8 @@ struct sim_target {
 
     const struct sim_step_host *steps; /* With SIM_CAN_PROCESSES: see sim/world/steps/steps.h. */
     const char *trial;                 /* The user's --exhaust if it names a single trial; otherwise NULL. */
+    /* If services of a Compose file are the members, the options that they run with; otherwise NULL. */
+    const struct sim_cluster_options *deployment;
 };
 
 static inline bool sim_target_can(const struct sim_target *target, enum sim_capability capability)

@@ -11,10 +11,13 @@
 #define SIM_REACHED_COMMAND SIM_REACHED_PREFIX "command "
 #define SIM_REACHED_HEALTH SIM_REACHED_PREFIX "health check of "
 #define SIM_SERVICES_STARTED "services started"
+#define SIM_SERVICES_AS_MEMBERS "services that were members"
 /* A machine's first note, with the name of its service. */
 #define SIM_SERVICE_NOTE "runs the service "
 
 struct sim_machine;
+
+struct check_finding;
 
 enum { SIM_COMMAND_KILLED = -1 };
 
@@ -39,6 +42,8 @@ struct sim_service_life {
     uint64_t uptime_ns;
     uint64_t interrupted_ns; /* The longest that any had run when the scenario ended it; 0 if it never did. */
     bool was_ended;          /* It is down because the scenario has ended it. */
+    bool has_server;         /* A member's container has executed the server, */
+    bool is_ready;           /* which takes requests. */
 };
 
 /* Returned texts are refusals, unless noted; NULL is none. */
@@ -57,6 +62,10 @@ struct sim_service_host {
     struct sim_service_life (*life)(struct sim_world *world, sim_machine_number service);
     /* Whether a fault is in effect that may keep services from recovering, or the tolerance is exceeded. */
     bool (*has_lasting_fault)(struct sim_world *world);
+    /* With sim_target.deployment: the members' election timeout, which may be shorter than the option. */
+    uint64_t (*election_ns)(const struct sim_target *target);
+    /* Adds notes on what in the Compose file can explain the finding. */
+    void (*explain)(struct sim_world *world, struct check_finding *finding);
 };
 
 /* Kills a service of either role if it runs, and replaces its container. It stays down. Returns a refusal or NULL. */

@@ -286,7 +286,8 @@ static bool is_converged(struct sim_world *world, const struct cluster_view *vie
     for (uint32_t i = 0; i < view->live; i++) {
         struct sim_member_view member;
         sim_member_view(world, view->members[i], false, &member);
-        if (is_expected(world, view, i) && (member.commit != member.applied || member.last_index != member.commit)) {
+        if (is_expected(world, view, i) &&
+            (member.commit != member.applied || member.last_index != member.commit)) {
             return false;
         }
     }
@@ -300,11 +301,12 @@ static void on_probe(void *context, const struct wire_response *response, bool i
     if (response->status == BASE_INVALID && sim_world_can(world, SIM_CAN_ETCD) &&
         sim_world_can(world, SIM_CAN_PROCESSES) && !world->has_probed_write) {
         sim_world_halt(world, SIM_HALT_UNJUDGED,
-                       "%s refused Faultline's final write, which has no credentials; authentication seems to be enabled",
+                       "%s refused Faultline's final write, which has no credentials; authentication seems "
+                       "to be enabled",
                        world->target->name);
     }
     world->is_out_of_space |= response->status == BASE_NO_SPACE;
-    bool is_last = world->has_probed_write || !world->is_reconfigured;
+    bool is_last = world->has_probed_write || !world->is_reconfigured || world->target->deployment;
     world->probe_state = is_answered && is_last ? PROBE_ANSWERED : PROBE_NONE;
     world->has_probed_write |= is_answered;
 }
@@ -414,17 +416,18 @@ static void no_progress(struct sim_world *world, const struct cluster_view *view
     char missing[160];
     uint32_t detached = find_detached(world, view);
     uint32_t last = detached != 0 ? detached : slowest(world, view);
-    snprintf(missing, sizeof missing, "the members have not converged: %s is behind", world->machines[last]->name);
+    snprintf(missing, sizeof missing, "the members have not converged: %s is behind",
+             world->machines[last]->name);
     if (!view->has_leader) {
         snprintf(missing, sizeof missing, "there is no leader");
     } else if (world->probe_state != PROBE_ANSWERED) {
         snprintf(missing, sizeof missing, "no %s has succeeded",
                  world->has_probed_write ? "membership change" : "write");
     } else if (view->stranger != 0) {
-        snprintf(missing, sizeof missing, "m%" PRIu32 " is still running after its removal",
-                 view->stranger);
+        snprintf(missing, sizeof missing, "m%" PRIu32 " is still running after its removal", view->stranger);
     } else if (detached != 0) {
-        snprintf(missing, sizeof missing, "m%" PRIu32 " is not ready or does not follow the leader", detached);
+        snprintf(missing, sizeof missing, "m%" PRIu32 " is not ready or does not follow the leader",
+                 detached);
     }
     char applied[64] = "";
     if (sim_world_can(world, SIM_CAN_REVISIONS)) {
@@ -440,8 +443,10 @@ static void no_progress(struct sim_world *world, const struct cluster_view *view
     sim_served_stalled(world);
     check_end(world->check, world->now_ns); /* The progress checker may be disabled. */
     uint64_t needs_reads = check_plan_of(world->check).black_box & (CHECK_BIT(DURABILITY) | CHECK_BIT(STORE));
-    bool has_failed_trial = sim_steps_have_fault(world) && !world->has_probed_write; /* See steps/service.c. */
-    if (needs_reads != 0 && !has_failed_trial && !check_first(world->check) && !check_first_known(world->check)) {
+    bool has_failed_trial =
+        sim_steps_have_fault(world) && !world->has_probed_write; /* See steps/service.c. */
+    if (needs_reads != 0 && !has_failed_trial && !check_first(world->check) &&
+        !check_first_known(world->check)) {
         sim_world_halt(world, SIM_HALT_UNJUDGED, "the final reads are impossible after healing: %s", missing);
     }
     world->is_settled = true;

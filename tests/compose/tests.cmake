@@ -21,3 +21,6 @@ add_test(NAME compose_differential COMMAND python3 ${CMAKE_CURRENT_LIST_DIR}/dif
     $<TARGET_FILE:compose_dump> ${compose_files})
 set_tests_properties(compose_fuzz compose_differential PROPERTIES LABELS server TIMEOUT ${hang_timeout}
     SKIP_RETURN_CODE 77)
+foreach(name etcd redis)
+    faultline_test_script(compose_members_${name} "server;unsanitized" compose/members/${name}.sh $<TARGET_FILE:faultline>)
+endforeach()

@@ -140,7 +140,8 @@ function module.plan(project)
     if is_named and not can_occur then
       project.refuse("--faults: " .. kind.name .. " cannot occur, because too many services are excluded from it")
     end
-    if can_occur and (is_named or kind.is_default or list == "all") then
+    local is_default = kind.is_default or (deployment() and kind.exclusion == "kill")
+    if can_occur and (is_named or is_default or list == "all") then
       for _ = 1, is_named and REQUESTED_WEIGHT or 1 do table.insert(lanes[is_network and 1 or 2], kind) end
     elseif can_occur then
       off[#off + 1] = kind.name

@@ -20,6 +20,7 @@ scenario "compose" {
     local _, project = c:compose()
     local lanes, choices = faults.plan(project), templates.find(project, wanted)
     c:end_boot()
+    if deployment() and offers("registers") then c:load { rate = 8, timeout = 3*s } end
 
     local healed_at
     if #choices > 0 then

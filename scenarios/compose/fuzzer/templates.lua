@@ -59,7 +59,7 @@ local function run(schedule, command)
   if not service.app.alive then return sleep(TICK) end
   running[#running + 1] = command
   schedule.has_driven = schedule.has_driven or command.name:find "/%a+_driver_" ~= nil
-  local status = service.app:command(command.name)
+  local status = schedule.project.command(service, command.name)
   for i, other in ipairs(running) do
     if other == command then
       table.remove(running, i)

@@ -16,7 +16,7 @@ local driver = {
 ---@class redis.connection
 ---@field member table
 ---@field redis driver.socket
----@field sentinel driver.socket
+---@field sentinel? driver.socket nil in a deployment
 
 ---@param socket driver.socket
 ---@return any reply
@@ -70,11 +70,63 @@ function driver.start(m)
   return { server, "/data/redis.conf" }, { server, "/data/sentinel.conf", "--sentinel" }
 end
 
+---The directives of the configuration file, and then those of the command line.
+---@param process driver.process
+---@return table<string, string>
+local function read_directives(process)
+  local words, found = process.arguments, {}
+  for line in (words[2] and process.read_file(words[2]) or ""):gmatch "[^\r\n]+" do
+    local name, value = line:match "^%s*([%w-]+)%s+[\"']?(.-)[\"']?%s*$"
+    if name then found[name:lower()] = value end
+  end
+  for i, word in ipairs(words) do
+    local name, value = word:match "^%-%-?(%a[%w-]*)%s*(.*)"
+    if name then found[name:lower()] = value ~= "" and value or words[i + 1] or "" end
+  end
+  return found
+end
+
+---In a Compose file, Sentinels are services of their own and no members.
+---@param process driver.process
+---@return table? settings
+function driver.attach(process)
+  if process.arguments[1]:match "[^/]*$" ~= driver.programs[1] then return nil end
+  local found, hazards = read_directives(process), {}
+  if found.sentinel or found.version or found.v then return nil end
+  local has_log = found.appendonly == "yes"
+  if not has_log then
+    hazards.restart = "it restarted without appendonly yes, and so with at most its last snapshot"
+  elseif found.appendfsync ~= "always" then
+    hazards.power_loss = "it lost power without appendfsync always, which acknowledged writes need"
+  end
+  local has_tls = found.port == "0"
+  return { port = tonumber(found[has_tls and "tls-port" or "port"]) or REDIS, tls = has_tls,
+           data = has_log and (found.dir or ".") or nil, hazards = hazards }
+end
+
+---@param m table
+---@return driver.socket
+local function open(m)
+  if not m.settings then return tcp(m, REDIS) end
+  local socket = tcp(m, m.settings.port, { tls = m.settings.tls })
+  if m.password then call(socket, "AUTH", m.user or "default", m.password) end
+  return socket
+end
+
+---@param m table
+---@param redis driver.socket
+---@return string|false address or name of the master that it is or follows
+local function followed_by(m, redis)
+  local role = call(redis, "ROLE")
+  return role[1] == "master" and m.address or role[4] == "connected" and role[2]
+end
+
 ---A Sentinel can fail over only after it has discovered the other members.
 ---@param m table
 ---@return boolean
 function driver.ready(m)
-  call(tcp(m, REDIS), "PING")
+  call(open(m), "PING")
+  if m.settings then return true end
   local replicas, sentinels = call(tcp(m, SENTINEL), "INFO", "sentinel"):match("slaves=(%d+),sentinels=(%d+)")
   return tonumber(replicas) >= #m.members - 1 and tonumber(sentinels) >= #m.members
 end
@@ -82,15 +134,16 @@ end
 ---@param m table
 ---@return string? address if the member's Redis and Sentinel agree on it
 function driver.leader(m)
-  local role, address = call(tcp(m, REDIS), "ROLE"), master(tcp(m, SENTINEL))
-  local followed = role[1] == "master" and m.address or role[4] == "connected" and role[2]
+  local followed = followed_by(m, open(m))
+  if m.settings then return followed or nil end
+  local address = master(tcp(m, SENTINEL))
   return followed == address and address or nil
 end
 
 ---@param m table
 ---@return redis.connection
 function driver.connect(m)
-  return { member = m, redis = tcp(m, REDIS), sentinel = tcp(m, SENTINEL) }
+  return { member = m, redis = open(m), sentinel = not m.settings and tcp(m, SENTINEL) or nil }
 end
 
 ---Asks Sentinel before every write, which is more careful than its client guidelines require.
@@ -98,7 +151,8 @@ end
 ---@param ... string
 ---@return any reply
 local function write(connection, ...)
-  local address = master(connection.sentinel)
+  local address = connection.sentinel and master(connection.sentinel)
+    or followed_by(connection.member, connection.redis) or reject("no master")
   if address ~= connection.member.address then redirect(address) end
   return call(connection.redis, ...)
 end

@@ -41,10 +41,32 @@ function driver.start(m)
   }
 end
 
+---@param process driver.process
+---@return table? settings
+function driver.attach(process)
+  local line = table.concat(process.arguments, " ")
+  local path = line:match "^%S*java .*%.QuorumPeerMain (%S+)$" or line:match "^%S*java .*%.ZooKeeperServerMain (%S+)$"
+  if not path then return nil end
+  local text, found = "\n" .. (process.read_file(path) or ""), {}
+  for name, value in text:gmatch "\n%s*([%w.]+)[ \t]*=[ \t]*(%S+)" do found[name] = value end
+  local id = (process.read_file((found.dataDir or ".") .. "/myid") or ""):match "%d+" or ""
+  local port = found.clientPort or (found["server." .. id] or ""):match ";.-(%d+)$"
+  local is_unsynced = found.forceSync == "no" or line:find("-Dzookeeper.forceSync=no", 1, true)
+  return {
+    port = tonumber(port) or PORT,
+    data = (found.dataLogDir or found.dataDir or ".") .. "/version-2",
+    election = (tonumber(found.tickTime) or 3000) * (tonumber(found.syncLimit) or 1) * ms,
+    hazards = { power_loss = is_unsynced and "it lost power with forceSync=no" or nil },
+  }
+end
+
+---@type fun(m: table): driver.socket
+local function open(m) return tcp(m, m.settings and m.settings.port or PORT) end
+
 ---@param m table
 ---@return boolean? leads nil during an election
 function driver.leader(m)
-  local mode = tcp(m, PORT):send("srvr"):read_all():match("Mode: (%a+)")
+  local mode = open(m):send("srvr"):read_all():match("Mode: (%a+)")
   return mode and mode ~= "follower"
 end
 
@@ -82,7 +104,7 @@ end
 local function attach(m, session)
   while (session.busy_until or 0) > now() do sleep(10*ms) end -- A second connection would close the first.
   session.busy_until = now() + 100*ms
-  local socket = tcp(m, PORT)
+  local socket = open(m)
   local hello = (">i4i8i4i8s4B"):pack(0, 0, session.ttl * 1000, session.id or 0, session.password or "", 0)
   local timeout, id, password = (">i4i8s4"):unpack(exchange(socket, hello), 5)
   if timeout <= 0 then return nil end

@@ -56,6 +56,13 @@ function workloads.watches(swarm)
   end
 end
 
+-- A lease that outlasts the run, and a watch of all that follows it.
+function workloads.observer(_, cli)
+  local lease = cli:grant(3*hour)
+  local revision = lease and cli:put("observer", "alive", { lease = lease })
+  if revision then cli:watch("\0", { ["end"] = "\0", rev = revision }) end
+end
+
 -- A short watch from a revision at the edge of what the store still has.
 ---@param swarm swarm.state
 ---@param cli faultline.client

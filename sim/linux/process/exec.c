@@ -150,6 +150,22 @@ static struct linux_memory *load(struct linux_kernel *kernel, struct program *pr
     return memory;
 }
 
+static void report_execution(const struct linux_thread *thread, const struct program *program)
+{
+    const struct linux_host *host = &thread->kernel->host;
+    const struct linux_node *node = &program->executable.program.node;
+    char directory[PATH_MAX];
+    linux_file_path(thread->process->directory, directory);
+    host->executed(host->context,
+                   &(struct linux_execution){.pid = thread->process->pid,
+                                             .spawned_pid = thread->process->spawned_pid,
+                                             .program = node->path,
+                                             .host_path = node->host_path,
+                                             .directory = directory,
+                                             .arguments = (const char *const *)program->arguments.list,
+                                             .environment = (const char *const *)program->environment.list});
+}
+
 static int execute(struct linux_thread *thread, const char *path, struct program *program)
 {
     struct linux_kernel *kernel = thread->kernel;
@@ -171,6 +187,9 @@ static int execute(struct linux_thread *thread, const char *path, struct program
     replace_image(thread, memory, program->executable.program.node.path);
     thread->context = context;
     linux_startup_note(thread, program->arguments.list, program->environment.list);
+    if (kernel->host.executed) {
+        report_execution(thread, program);
+    }
     return 0;
 }
 

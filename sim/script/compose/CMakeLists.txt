@@ -7,4 +7,4 @@ file(CONFIGURE OUTPUT ${embedded} @ONLY CONTENT [=[
 #include "sim/script/compose/compose.h"
 const unsigned char script_compose_services_text[] = {@bytes@ 0};
 ]=])
-target_sources(faultline_sim PRIVATE compose.c ${embedded})
+target_sources(faultline_sim PRIVATE compose.c deployment.c ${embedded})

@@ -4,6 +4,7 @@
 #include "sim/check/verdict.h"
 #include "sim/script/api.h"
 #include "sim/script/bindings/application.h"
+#include "sim/script/bindings/member.h"
 #include "sim/script/fuzz.h"
 #include "sim/script/inputs.h"
 #include "sim/script/json.h"
@@ -45,6 +46,10 @@ int script_cluster_service(lua_State *lua)
     sim_machine_number number = 0;
     script_check_done(lua, call, host_of(lua)->create(run->world, script_check_text(lua, 2, call), &number));
     script_input_count(run, SCRIPT_INPUT_COMPOSE, "", true);
+    if (!sim_is_app_number(number)) {
+        script_push_member(lua, number);
+        return 1;
+    }
     script_app_adopt(lua, number);
     script_push_app(lua, number);
     return 1;
@@ -127,11 +132,27 @@ static int view_sdk(lua_State *lua)
     return 3;
 }
 
-/* native.life(application) returns the fields of struct sim_service_life. */
+/* The first argument, which is an application or a member. */
+static sim_machine_number service_at(lua_State *lua)
+{
+    return script_check_machine(lua, 1, "c:compose");
+}
+
+/* native.member_command(member, name or nil for the health check), since members lack these methods. */
+static int run_on_member(lua_State *lua)
+{
+    return run_command(lua, "c:compose",
+                       (struct sim_service_command){.machine = service_at(lua),
+                                                    .name = lua_tostring(lua, 2)});
+}
+
+/* native.life(service's machine) returns the fields of struct sim_service_life, and the status if it is down. */
 static int view_life(lua_State *lua)
 {
     static const char *const states[SIM_FINAL_COUNT] = {SIM_FINAL_STATE_NAMES};
-    struct sim_service_life life = host_of(lua)->life(world_of(lua), script_app_self(lua, "life"));
+    struct sim_service_life life = host_of(lua)->life(world_of(lua), service_at(lua));
+    struct sim_app_view view;
+    sim_app_view(world_of(lua), service_at(lua), &view);
     lua_createtable(lua, 0, 4);
     (void)lua_pushstring(lua, states[life.expected]);
     lua_setfield(lua, -2, "expected");
@@ -141,6 +162,14 @@ static int view_life(lua_State *lua)
     lua_setfield(lua, -2, "interrupted");
     lua_pushboolean(lua, life.was_ended);
     lua_setfield(lua, -2, "was_ended");
+    lua_pushboolean(lua, life.has_server);
+    lua_setfield(lua, -2, "has_server");
+    lua_pushboolean(lua, life.is_ready);
+    lua_setfield(lua, -2, "is_ready");
+    if (!view.is_alive) {
+        lua_pushinteger(lua, view.status);
+        lua_setfield(lua, -2, "status");
+    }
     return 1;
 }
 
@@ -195,6 +224,7 @@ static void load_services(lua_State *lua)
                                       {"spawn", spawn_supervisor},
                                       {"sdk", view_sdk},
                                       {"life", view_life},
+                                      {"member_command", run_on_member},
                                       {"has_lasting_fault", has_lasting_fault},
                                       {"waive", waive},
                                       {"faults", get_faults},
@@ -212,9 +242,15 @@ static void load_services(lua_State *lua)
     lua_call(lua, 1, 1);
 }
 
+/* Registry keys of the two results of c:compose. A deployment starts before the scenario can ask for them. */
+static const char result_keys[2];
+
 static int return_services(lua_State *lua, int status, lua_KContext context)
 {
-    (void)lua;
+    for (int i = 0; i < 2; i++) {
+        lua_pushvalue(lua, i - 2);
+        lua_rawsetp(lua, LUA_REGISTRYINDEX, &result_keys[i]);
+    }
     (void)status;
     (void)context;
     return 2;
@@ -248,9 +284,13 @@ int script_cluster_compose(lua_State *lua)
         script_error(lua, "c:compose: found \"%.200s\", but this command has the Compose file %.200s", name,
                      lua_tostring(lua, -1));
     }
+    if (target->deployment && lua_rawgetp(lua, LUA_REGISTRYINDEX, &result_keys[0]) != LUA_TNIL) {
+        (void)lua_rawgetp(lua, LUA_REGISTRYINDEX, &result_keys[1]);
+        return 2;
+    }
     load_services(lua);
     lua_pushvalue(lua, CLUSTER);
     (void)lua_getfield(lua, DESCRIPTION, "services");
     lua_callk(lua, 2, 2, 0, return_services);
-    return 2;
+    return return_services(lua, LUA_OK, 0);
 }

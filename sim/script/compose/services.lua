@@ -26,7 +26,8 @@ local SHORTEST_ROUND = 1
 ---@field stop_grace_period? number
 ---@field excluded table<string, boolean>
 ---@field commands {template: string, name: string, kind: string}[]
----@field app faultline.application
+---@field is_member? boolean It runs the server of --server.
+---@field app faultline.application|faultline.member
 ---@field started_at? number Of its current or last process.
 ---@field healthy_at? number When the last successful check of that process began.
 ---@field is_unhealthy? boolean
@@ -47,6 +48,7 @@ local SHORTEST_ROUND = 1
 ---@field faults? string The value of --faults.
 ---@field await fun(duration: number, is_over: fun(): any): boolean
 ---@field start fun(service: faultline.compose_service)
+---@field command fun(service: faultline.compose_service, name: string): integer? As a:command.
 ---@field is_quiet fun(): boolean $ANTITHESIS_STOP_FAULTS is in effect.
 ---@field await_recovery fun(healed_at: number, linger: number)
 ---@field note fun(text: string) Adds a line to the report's limits.
@@ -114,7 +116,7 @@ local function unmet_dependency(project, service)
       end
       return other.name .. " to become healthy"
     end
-    local has_completed = not other.app.alive and other.app.status == 0 and not other.is_held
+    local has_completed = not other.app.alive and native.life(other.app).status == 0 and not other.is_held
     if condition == "service_completed_successfully" and not has_completed then
       return other.name .. " to complete"
     end
@@ -133,7 +135,8 @@ local function check_health(service)
   end
   while await(math.huge, is_due) do
     local began = now()
-    local is_healthy = app:health()
+    local is_healthy
+    if service.is_member then is_healthy = native.member_command(app) else is_healthy = app:health() end
     last = now()
     if service.started_at == started_at then
       local counts = service.healthy_at or began >= started_at + health.start_period
@@ -151,7 +154,7 @@ end
 ---@return boolean
 local function has_finished_round(service)
   local life = native.life(service.app)
-  if service.app.status ~= 0 then return false end
+  if life.status ~= 0 then return false end
   if life.expected == "completed" or life.uptime >= STABLE_UPTIME then return true end
   if life.expected == "running" or life.uptime < SHORTEST_ROUND then return false end
   return service.has_rounds or life.uptime >= life.interrupted / 2
@@ -166,8 +169,8 @@ local function apply_restart_policy(service)
     return not (app.alive or service.is_held or service.is_complete or native.life(app).was_ended)
   end
   while await(math.huge, has_exited) do
-    local uptime = now() - service.started_at
-    if app.status ~= 0 then failures = failures + 1 end
+    local uptime, status = native.life(app).uptime, native.life(app).status
+    if status ~= 0 then failures = failures + 1 end
     service.is_resting = service.restart == "always" and has_finished_round(service)
     if service.is_resting then
       native.note(service.name .. " exited with status 0, and its policy restarted it")
@@ -176,7 +179,7 @@ local function apply_restart_policy(service)
       service.probation = min(max(STABLE_UPTIME, 2 * native.life(app).uptime), LONGEST_PROBATION)
     end
     local may_retry = (service.restart_limit or 0) == 0 or failures <= service.restart_limit
-    if service.restart == "always" or (service.restart == "on-failure" and app.status ~= 0 and may_retry) then
+    if service.restart == "always" or (service.restart == "on-failure" and status ~= 0 and may_retry) then
       backoff = uptime >= STABLE_UPTIME and FIRST_BACKOFF or backoff
       await(backoff, function() return app.alive end)
       backoff = min(2 * backoff, LONGEST_BACKOFF)
@@ -220,6 +223,9 @@ local function pending(project)
       list[#list + 1] = format("%s waits for %s", service.name, unmet_dependency(project, service) or "its start")
     elseif service.is_in_hooks then
       list[#list + 1] = service.name .. " has not finished its post_start"
+    elseif service.is_member then -- The checkers say more about its health than a failed set-up would.
+      local has_tried = native.life(service.app).has_server or service.probation or service.is_complete
+      if not has_tried then list[#list + 1] = service.name .. " has not started the server" end
     elseif service.health and not service.healthy_at and not service.is_complete then
       list[#list + 1] = service.name .. " has not passed its health check"
     end
@@ -230,13 +236,16 @@ end
 ---A program that uses an SDK, but has not said so within SDK_GRACE, is taken for an ordinary one.
 ---@param project faultline.project
 local function await_setup(project)
-  local has_template, ready_at = false, nil
-  for _, service in ipairs(project.services) do has_template = has_template or #service.commands > 0 end
+  local has_template, grace, ready_at = false, 0, nil
+  for _, service in ipairs(project.services) do
+    has_template = has_template or #service.commands > 0
+    if not service.is_member then grace = SDK_GRACE end
+  end
   local function is_set_up()
     local is_complete, has_record = native.sdk()
     if is_complete or has_template or has_record then return is_complete end
     ready_at = #pending(project) == 0 and (ready_at or now()) or nil
-    return ready_at and now() >= ready_at + SDK_GRACE
+    return ready_at and now() >= ready_at + grace
   end
   if await(SETUP_LIMIT, is_set_up) then return end
   local causes, _, has_record = pending(project), native.sdk()
@@ -259,6 +268,7 @@ local function unrecovered(service, since)
   local may_rest = service.is_resting and life.expected ~= "running"
   if not service.app.alive and not may_rest then return "keeps restarting" end
   if service.probation and life.uptime < service.probation then return "keeps restarting" end
+  if service.is_member and not life.is_ready then return "does not serve" end
   if service.health and (service.is_unhealthy or (service.healthy_at or -1) < since) then return "is not healthy" end
 end
 
@@ -312,7 +322,9 @@ local function time_to_fail(project)
   local longest = 0
   for _, service in ipairs(project.services) do
     local life = native.life(service.app)
-    if service.app.alive and life.interrupted > 0 then longest = max(longest, STABLE_UPTIME - life.uptime) end
+    if service.app.alive and life.interrupted > 0 and not service.is_member then
+      longest = max(longest, STABLE_UPTIME - life.uptime)
+    end
   end
   return longest
 end
@@ -327,7 +339,8 @@ local function conclude(project)
     if not native.has_lasting_fault() then fail_if_late(late, why) end -- Another task may have injected one.
   end
   for _, service in ipairs(native.has_lasting_fault() and project.services or {}) do
-    if unrecovered(service, now()) then
+    local is_healed_later = service.is_member and service.app.alive
+    if unrecovered(service, now()) and not is_healed_later then
       native.waive(format("the scenario ends with a fault in effect, so %s need not recover", service.name))
     end
   end
@@ -345,6 +358,10 @@ return function(c, services)
   }
   -- Reading the field counts as a use of --faults.
   setmetatable(project, { __index = function(_, key) return key == "faults" and native.faults() or nil end })
+  function project.command(service, name)
+    if service.is_member then return native.member_command(service.app, name) end
+    return service.app:command(name)
+  end
   function project.is_quiet() return now() < select(3, native.sdk()) end
   function project.await_recovery(healed_at, linger) await_recovery(project, healed_at, linger) end
   for _, service in ipairs(services) do

@@ -87,7 +87,8 @@ static void watch_as_client(struct server_node *node)
     struct server_other *other = server_other_program(server_host_of(node), node->pid, options->arguments[0]);
     ((struct server_run *)node->world->target_state)->has_run_tool = true;
     (void)snprintf(other->name, sizeof other->name, "%s", node->machine->name);
-    other->has_keys = options->keys != NULL;
+    /* A deployment's services do not know the workloads' keys, so those stay checked whatever else they send. */
+    other->has_keys = options->keys != NULL || (options->service && node->world->target->deployment);
     for (const char *const *key = options->keys; key && *key; key++) {
         server_arguments_add(&other->keys, "%s", *key);
     }

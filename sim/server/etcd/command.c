@@ -2,6 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/etcd.h"
 
+#include "sim/server/members/members.h"
+#include "sim/server/services/services.h"
 #include "sim/target/member_config.h"
 
 #include <errno.h>
@@ -116,11 +118,18 @@ static void restore_command(struct server_node *node, const struct member_config
     etcd_tool(node, command);
 }
 
-static void client_url(const struct sim_world *world, uint32_t member, char out[40])
+static void client_url(const struct sim_world *world, uint32_t member, char out[64])
 {
+    const struct server_settings *settings = server_settings_of(world->machines[member]->target_state);
+    if (settings) {
+        (void)snprintf(out, 64, "http%s://%.48s:%u", settings->has_client_tls ? "s" : "",
+                       server_service_name(server_service_of(world->machines[member]), 0),
+                       settings->client_port);
+        return;
+    }
     char host[SERVER_HOST_MAX];
     server_host_name(world->machines[member], host);
-    (void)snprintf(out, 40, "http%s://%s:%d", sim_has_client_tls(&world->options.cluster) ? "s" : "", host,
+    (void)snprintf(out, 64, "http%s://%s:%d", sim_has_client_tls(&world->options.cluster) ? "s" : "", host,
                    ETCD_CLIENT_PORT);
 }
 
@@ -128,7 +137,7 @@ void etcd_command(struct server_node *node, struct server_command *before, struc
 {
     struct server_arguments *arguments = &server->arguments;
     struct sim_member_config told;
-    char url[40];
+    char url[64];
     sim_member_config_init(&told, node->machine);
     client_url(node->world, node->machine->number, url);
     if (told.config.discovery) {
@@ -158,7 +167,7 @@ void etcd_endpoint(struct sim_world *world, uint32_t member, char out[64])
 
 void etcd_tool(struct server_node *node, struct server_command *command)
 {
-    char endpoints[SIM_MEMBERS_MAX * 40] = "";
+    char endpoints[SIM_MEMBERS_MAX * 64] = "";
     size_t used = 0;
     configure_go(node, command, false);
     if (command->binary->is_tool) {
@@ -173,7 +182,7 @@ void etcd_tool(struct server_node *node, struct server_command *command)
     }
     uint64_t members = has_endpoints ? 0 : sim_members_open(node->world);
     for (uint32_t number = 1; number <= node->world->member_count; number++) {
-        char url[40];
+        char url[64];
         if ((members >> (number - 1) & 1) != 0) {
             client_url(node->world, number, url);
             used +=

@@ -10,6 +10,8 @@ static void started(struct server_node *node)
     struct etcd_member *member = node->driver_state;
     member->log = (struct etcd_log){0};
     member->heard = (struct etcd_heard){0};
+    member->token =
+        (struct etcd_token){.is_current = true}; /* A login needs a quorum, so it waits for a refusal. */
     etcd_monitor_start(node);
 }
 
@@ -82,6 +84,7 @@ const struct server_driver etcd_driver = {
     .explain_exit = explain_exit,
     .conclude = conclude,
     .forces_new_cluster = etcd_forces_new_cluster,
+    .recognise = etcd_recognise,
     .ended = etcd_monitor_stop,
     .release = release,
     .open = etcd_session_open,

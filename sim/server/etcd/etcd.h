@@ -42,10 +42,21 @@ struct etcd_heard {
     raft_index heartbeat_commit;
 };
 
-/* In server_node.driver_state. */
+enum { ETCD_TOKEN_MAX = 2048 };
+
+/* In a client's server_node.driver_state. */
+struct etcd_token {
+    bool is_current;
+    uint32_t number;
+    uint64_t issued_ns;
+    char text[ETCD_TOKEN_MAX]; /* Empty while the cluster demands none. */
+};
+
+/* In a member's server_node.driver_state. */
 struct etcd_member {
     struct etcd_log log;
     struct etcd_monitor monitor;
+    struct etcd_token token; /* The monitor's, if it must use the user's password. */
     struct etcd_heard heard;
     struct etcd_tap *taps;
     struct tls_draws draws;
@@ -69,6 +80,14 @@ bool etcd_halt_if_newer(const struct server_node *node, const char *reason);
 /* flags.c: halts the run if this version cannot express an option. */
 void etcd_add_options(const struct server_node *node, struct server_command *command);
 bool etcd_forces_new_cluster(const char *arguments);
+
+/* recognise.c */
+bool etcd_recognise(void *context, struct server_node *node, const struct linux_execution *execution,
+                    struct server_settings *out);
+/* Completes the settings of the services that are members, once their binary has been inspected. */
+void etcd_apply_version_defaults(const struct server *server);
+/* `node` may be NULL. */
+uint16_t etcd_peer_port(const struct server_node *node);
 
 /* security.c */
 /* Adds the listeners too. */

@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/etcd.h"
 
+#include "sim/base/environment.h"
 #include "sim/server/etcd/log_line.h"
 
 #include <stdio.h>
@@ -53,6 +54,9 @@ void etcd_output(struct server_node *node, const char *line)
             log->is_poll_fatal =
                 member->monitor.is_asking_status && strstr(seen.text, "failed to find local ID");
             (void)snprintf(log->fatal, sizeof log->fatal, "%s", seen.text);
+            if (node->container) {
+                sim_environment_hide_in(log->fatal, sizeof log->fatal, SIM_HIDE_LONG);
+            }
         }
         break;
     case ETCD_LINE_OTHER:

@@ -6,21 +6,12 @@
 #include "sim/base/memory.h"
 #include "sim/server/etcd/codec.h"
 #include "sim/server/etcd/protobuf.h"
+#include "sim/server/members/members.h"
 
 #include <assert.h>
 #include <stdio.h>
 
 #define RETRY_NS (20 * SERVER_MS)
-
-enum { TOKEN_MAX = 2048 };
-
-/* In a client's server_node.driver_state. */
-struct token {
-    bool is_current;
-    uint32_t number;
-    uint64_t issued_ns;
-    char text[TOKEN_MAX]; /* Empty while the cluster demands none. */
-};
 
 /* No user has the probe's name, so its login only shows whether authentication is on. */
 static const struct {
@@ -33,9 +24,21 @@ static const struct {
     {"/etcdserverpb.Auth/AuthEnable", "", ""},
 };
 
+/* The user's, for a deployment; otherwise NULL. */
+static const char *given_password(const struct etcd_session *session)
+{
+    return server_credential(session->member->server, "password");
+}
+
+/* The monitor of a member that Faultline has started needs no token: its certificate names root. */
+static bool is_own_monitor(const struct etcd_session *session)
+{
+    return etcd_is_monitor(session) && !given_password(session);
+}
+
 static bool uses_auth(const struct etcd_session *session)
 {
-    return session->member->world->options.cluster.auth;
+    return session->member->world->options.cluster.auth || given_password(session);
 }
 
 /* NULL if the other end is a proxy on an application's machine. */
@@ -44,7 +47,7 @@ static struct etcd_member *member_of(const struct etcd_session *session)
     return session->member->driver_state;
 }
 
-static bool is_from_before_restore(const struct token *token, const struct sim_world *world)
+static bool is_from_before_restore(const struct etcd_token *token, const struct sim_world *world)
 {
     for (uint32_t number = 1; number <= world->member_count; number++) {
         const struct server_node *node = world->machines[number]->target_state;
@@ -55,11 +58,14 @@ static bool is_from_before_restore(const struct token *token, const struct sim_w
     return false;
 }
 
-static struct token *token_of(const struct etcd_session *session)
+static struct etcd_token *token_of(const struct etcd_session *session)
 {
     struct server_node *client = session->base.node;
+    if (etcd_is_monitor(session)) {
+        return &member_of(session)->token;
+    }
     if (!client->driver_state) {
-        client->driver_state = sim_allocate(sizeof(struct token));
+        client->driver_state = sim_allocate(sizeof(struct etcd_token));
     }
     assert(client->driver_state);
     return client->driver_state;
@@ -85,10 +91,14 @@ static void send_next(struct etcd_session *session)
 {
     const struct sim_client_state *client = &session->base.node->machine->as_client;
     uint32_t step = session->login.step;
-    if (etcd_is_monitor(session)) {
+    if (is_own_monitor(session)) {
         call(session, steps[step].path, steps[step].first, steps[step].second, SERVER_SECOND);
     } else if (client->user[0] != '\0') {
         call(session, steps[0].path, client->user, client->password, session->base.timeout_ns);
+    } else if (given_password(session)) {
+        const char *user = server_credential(session->member->server, "user");
+        call(session, steps[0].path, user ? user : SIM_ROOT_USER, given_password(session),
+             etcd_is_monitor(session) ? SERVER_SECOND : session->base.timeout_ns);
     } else {
         call(session, steps[0].path, SIM_ROOT_USER, SIM_ROOT_PASSWORD, session->base.timeout_ns);
     }
@@ -136,8 +146,8 @@ static void on_token(struct etcd_receiver *receiver, struct base_bytes bytes)
 {
     struct etcd_session *session = receiver->session;
     const Pb__Names *reply = etcd_unpack(&session->arena, &pb__names__descriptor, bytes);
-    if (reply && !etcd_is_monitor(session)) {
-        struct token *token = token_of(session);
+    if (reply && !is_own_monitor(session)) {
+        struct etcd_token *token = token_of(session);
         (void)snprintf(token->text, sizeof token->text, "%.*s", (int)reply->second.len,
                        reply->second.len > 0 ? (const char *)reply->second.data : "");
         token->number++;
@@ -148,7 +158,7 @@ static void on_token(struct etcd_receiver *receiver, struct base_bytes bytes)
 static void on_login_finished(struct etcd_receiver *receiver, int code, const char *text)
 {
     struct etcd_session *session = receiver->session;
-    struct token *token = token_of(session);
+    struct etcd_token *token = token_of(session);
     bool is_off = strstr(text, "not enabled") != NULL;
     if (is_off && member_of(session) && member_of(session)->awaits_auth) {
         retry_later(session);
@@ -156,6 +166,12 @@ static void on_login_finished(struct etcd_receiver *receiver, int code, const ch
     }
     if (is_off) {
         token->text[0] = '\0';
+    }
+    bool is_given = given_password(session) && session->base.node->machine->as_client.user[0] == '\0';
+    if (is_given && code != GRPC_OK && !is_off && token->number == 0 &&
+        etcd_status(code, text) == BASE_AUTH_FAILED) {
+        sim_world_halt(session->member->world, SIM_HALT_USAGE,
+                       "etcd refuses the user or password of x-faultline.client");
     }
     token->is_current |= is_off || code == GRPC_OK;
     session->login.is_in_flight = false;
@@ -166,7 +182,8 @@ void etcd_login_connected(struct etcd_session *session)
 {
     bool is_monitor = etcd_is_monitor(session);
     session->login.receiver =
-        (struct etcd_receiver){on_token, is_monitor ? on_step_finished : on_login_finished, session};
+        (struct etcd_receiver){on_token, is_own_monitor(session) ? on_step_finished : on_login_finished,
+                               session};
     if (is_monitor && member_of(session)->awaits_auth) {
         send_next(session);
         return;
@@ -180,10 +197,10 @@ void etcd_login_connected(struct etcd_session *session)
 
 bool etcd_login_authorize(struct etcd_session *session, struct grpc_request *request, uint32_t *token_number)
 {
-    if (!uses_auth(session) || etcd_is_monitor(session)) {
-        return true; /* A monitor's certificate names root. */
+    if (!uses_auth(session) || is_own_monitor(session)) {
+        return true;
     }
-    struct token *token = token_of(session);
+    struct etcd_token *token = token_of(session);
     /* A simple token has the log index of its login, and a member waits for that index before it refuses the token.
      * After a restore, a stream would wait for ever. clientv3 avoids that by logging in before every stream. */
     if (request->is_streaming && token->text[0] != '\0' &&
@@ -204,7 +221,13 @@ bool etcd_login_authorize(struct etcd_session *session, struct grpc_request *req
 bool etcd_login_refused(struct etcd_session *session, uint32_t token_number)
 {
     struct sim_world *world = session->member->world;
-    if (etcd_is_monitor(session)) {
+    if (world->target->deployment && !uses_auth(session)) {
+        sim_world_halt(
+            world, SIM_HALT_USAGE,
+            "etcd demands a login; give a member x-faultline: {client: {user: NAME, password: ${VARIABLE}}}");
+        return false;
+    }
+    if (is_own_monitor(session)) {
         return false;
     }
     if (uses_auth(session)) {

@@ -46,7 +46,8 @@ static bool read_plain(struct etcd_observer *observer, const struct linux_tap *e
     if (bytes.size == 0) {
         return true;
     }
-    if (event->port == ETCD_PEER_PORT) { /* Anything else could be a Raft message or a renewal. */
+    if (event->port ==
+        etcd_peer_port(observer->member)) { /* Anything else could be a Raft message or a renewal. */
         return !is_request || (starts_with(bytes, "GET ") && !starts_with(bytes, "GET /raft/stream"));
     }
     if (observer->protocol == ETCD_UNDECIDED) {
@@ -106,8 +107,8 @@ void etcd_observe(struct server_node *node, struct server_flow *flow, const stru
         give_up(observer, "used TLS other than a full handshake of version 1.3 with X25519, P-256 or P-384");
     } else if (is_readable &&
                !read_plain(observer, event, observer->decrypter ? base_buffer_view(&plain) : event->bytes)) {
-        give_up(observer,
-                event->port == ETCD_PEER_PORT ? "wrote to a member's peer port" : "sent malformed HTTP/2");
+        give_up(observer, event->port == etcd_peer_port(observer->member) ? "wrote to a member's peer port"
+                                                                          : "sent malformed HTTP/2");
     }
     base_buffer_release(&plain);
     /* The gateway connects when the member starts, but is idle until it has a client. */
@@ -130,8 +131,10 @@ void etcd_forget_flow(struct server_flow *flow)
 void etcd_find_gateway(struct server_node *node, const struct linux_tap *event)
 {
     struct etcd_member *member = node->driver_state;
-    if (event->kind == LINUX_TAP_SENT && event->is_initiator && server_is_local(node, event->peer_address) &&
-        event->pid != 0 && event->pid == node->pid) {
+    /* In a container, the entry script's own requests look the same, and may go to any member. */
+    bool is_for_member = node->container || server_is_local(node, event->peer_address);
+    if (event->kind == LINUX_TAP_SENT && event->is_initiator && is_for_member && event->pid != 0 &&
+        event->pid == node->pid) {
         if (!member->gateway) {
             member->gateway = server_other_new(node, "the JSON gateway");
             member->gateway->is_servers_own = true;

@@ -4,6 +4,7 @@
 
 #include "sim/disk/chosen_files.h"
 #include "sim/server/etcd/protobuf.h"
+#include "sim/server/members/members.h"
 #include "sim/server/tls/certificates.h"
 #include "sim/server/tls/entropy.h"
 
@@ -127,6 +128,12 @@ struct tls_options etcd_session_security(const struct etcd_session *session, uin
 {
     const struct sim_cluster_options *cluster = cluster_of(session->member);
     struct tls_options options = {.is_on = sim_has_client_tls(cluster), .offers_http2 = true};
+    const struct server_settings *settings = server_settings_of(session->member);
+    if (settings && session->base.port == 0) {
+        *port = settings->client_port;
+        options.is_on = settings->has_client_tls;
+        return options;
+    }
     *port = session->base.port != 0 ? session->base.port : ETCD_CLIENT_PORT;
     if (*port != ETCD_CLIENT_PORT) {
         options.is_on = false;
@@ -144,7 +151,14 @@ struct tls_options etcd_session_security(const struct etcd_session *session, uin
 
 void etcd_check_foreign_tls(const struct etcd_session *session, const char *cause)
 {
-    if (strncmp(cause, "TLS: ", strlen("TLS: ")) == 0 && has_foreign_tls(session->member)) {
+    if (strncmp(cause, "TLS: ", strlen("TLS: ")) == 0 && session->member->container &&
+        session->member->served_hash == 0) {
+        sim_world_halt(
+            session->member->world, SIM_HALT_USAGE,
+            "%s refuses Faultline's client (%s); give a member x-faultline: {client: {cert: PATH, key: "
+            "PATH}}, with paths in its container",
+            session->member->machine->name, cause);
+    } else if (strncmp(cause, "TLS: ", strlen("TLS: ")) == 0 && has_foreign_tls(session->member)) {
         sim_world_halt(session->member->world, SIM_HALT_UNJUDGED,
                        "%s refuses the built-in client (%s); set cluster = { client_tls = true } instead of "
                        "etcd's own flags",

@@ -267,7 +267,9 @@ struct server_session *etcd_session_open(const struct server_session *settings)
                           : server_node_of(world->machines[server_machine_at(world, settings->address)]);
     uint16_t port = 0;
     const struct tls_options security = etcd_session_security(session, &port);
-    session->channel = grpc_channel_new(settings->node, settings->address, port, &security, &events);
+    /* A service need not listen on loopback. */
+    uint32_t address = session->member->container ? session->member->address : settings->address;
+    session->channel = grpc_channel_new(settings->node, address, port, &security, &events);
     return &session->base;
 }
 

@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/server/etcd/protobuf.h"
 #include "sim/server/etcd/rafthttp.h"
+#include "sim/server/members/members.h"
 
 #include <stdlib.h>
 
@@ -209,10 +210,22 @@ static void decode(struct etcd_tap *tap, const struct linux_tap *event)
     base_buffer_release(&plain);
 }
 
+/* The end that has accepted the connection, if that is a member's. */
+static const struct server_node *acceptor_of(const struct server_node *node, const struct linux_tap *event)
+{
+    if (!event->is_initiator) {
+        return node;
+    }
+    uint32_t peer = server_machine_at(node->world, event->peer_address);
+    return peer != 0 && peer <= node->world->member_count ? node->world->machines[peer]->target_state : NULL;
+}
+
 void etcd_traffic(struct server_node *node, const struct linux_tap *event)
 {
     struct etcd_tap **at = &((struct etcd_member *)node->driver_state)->taps;
-    if ((event->is_initiator ? event->peer_port : event->port) != ETCD_PEER_PORT) {
+    const struct server_node *acceptor = acceptor_of(node, event);
+    const struct server_settings *settings = server_settings_of(acceptor);
+    if ((event->is_initiator ? event->peer_port : event->port) != etcd_peer_port(acceptor)) {
         etcd_find_gateway(node, event);
         return;
     }
@@ -233,7 +246,7 @@ void etcd_traffic(struct server_node *node, const struct linux_tap *event)
                                  .connection = event->connection,
                                  .peer = peer,
                                  .decoder = rafthttp_new()};
-        if (sim_has_peer_tls(&node->world->options.cluster)) {
+        if (sim_has_peer_tls(&node->world->options.cluster) || (settings && settings->has_peer_tls)) {
             (*at)->decrypter =
                 tls_tap_new(&((struct etcd_member *)node->driver_state)->draws, event->is_initiator);
         }

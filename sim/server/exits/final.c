@@ -40,7 +40,7 @@ enum sim_final_state server_expected_state(const struct server_node *node)
         return SIM_FINAL_ANY;
     }
     /* A job may inherit a health check from a server's image, but it never passes that. */
-    if (server_service_of(machine) && !node->history.was_healthy) {
+    if (server_service_of(machine) && !sim_is_member(machine) && !node->history.was_healthy) {
         return SIM_FINAL_UNDECLARED;
     }
     return SIM_FINAL_RUNNING;

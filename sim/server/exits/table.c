@@ -9,6 +9,7 @@
 #include "sim/server/machine/processes.h"
 #include "sim/server/services/services.h"
 #include "sim/world/application.h"
+#include "sim/world/steps/steps.h"
 
 #include <assert.h>
 #include <signal.h>
@@ -97,6 +98,10 @@ static bool completed(struct server_exit *exit)
     struct server_node *node = exit->node;
     bool may_complete =
         server_service_of(node->machine) || server_expected_state(node) == SIM_FINAL_COMPLETED;
+    if (node->container) { /* A member is no job, so only its policy can restart it. */
+        may_complete =
+            server_service_always_restarts(server_service_of(node->machine)) && !node->world->is_healed;
+    }
     if (exit->child || !exit->is_clean || !may_complete) {
         return false;
     }
@@ -118,6 +123,9 @@ static bool misconfigured(struct server_exit *exit)
 {
     const struct server_node *node = exit->node;
     const struct sim_machine *machine = node->machine;
+    if (node->container && !sim_steps_have_fault(node->world)) {
+        return false; /* A deployment's configuration is what the run tests. */
+    }
     bool is_new = node->command_hash != node->served_hash;
     /* Only a scenario that configures members itself can have meant one to have wrong options. */
     bool is_scripted = node->world->options.cluster.start_none || machine->as_member.boot.has_peers;
@@ -250,7 +258,9 @@ static struct server_exit describe(struct server_node *node)
         assert(exit.end != MEMBER_END_STOPPED);
     }
     exit.has_message = exit.words.brief[0] != '\0';
-    bool is_stopped = is_member && machine->is_leaving && obeys(node, UINT64_C(1) << SIGTERM) &&
+    int stop_signal = node->container ? server_service_stop_signal(server_service_of(machine)) : SIGTERM;
+    bool is_stopped = is_member && machine->is_leaving &&
+                      obeys(node, UINT64_C(1) << SIGTERM | UINT64_C(1) << stop_signal) &&
                       (exit.is_clean || !node->crash.is_final) && !server_is_removed(node);
     exit.is_requested = !exit.has_message && (is_signalled || is_stopped);
     if (exit.is_requested) {

@@ -305,7 +305,9 @@ void server_binaries_release(struct server_binaries *binaries)
         free(binaries->items[i].help);
     }
     server_arguments_release(&binaries->mounts);
-    image_free(binaries->image);
+    if (!binaries->is_image_borrowed) {
+        image_free(binaries->image);
+    }
 }
 
 void server_binaries_mount(const struct server_binaries *binaries, struct linux_kernel *kernel)

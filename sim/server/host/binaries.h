@@ -35,6 +35,7 @@ struct server_binaries {
     uint32_t first_executable_mount;
     bool runs_scripts;            /* Only a Lua driver provides their interpreters. */
     struct image *image;          /* Owned. Machines see it instead of the host's files. May be NULL. */
+    bool is_image_borrowed;       /* From a service that is a member. */
     struct server_inputs *inputs; /* Borrowed. Learns which host files machines read. */
     char identity[160 * (SERVER_BINARIES_MAX + 5)];
     char build[64 * (SERVER_BINARIES_MAX + 2)];

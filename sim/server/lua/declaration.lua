@@ -14,7 +14,7 @@ local FIELDS = {
   get = "function", put = "function", delete = "function", cas = "function",
   grant = "function", renew = "function", revoke = "function",
   transact = "function", append = "function", read_log = "function", add = "function", read_set = "function",
-  enqueue = "function", dequeue = "function", serve_from = "function",
+  enqueue = "function", dequeue = "function", serve_from = "function", attach = "function",
 }
 -- The functions that each capability needs.
 local NEEDS = {
@@ -49,9 +49,12 @@ local function list(key)
   return driver[key] or {}
 end
 
+local is_from_service = false -- The programs come from a member's image, which need not have those for `start`.
+
 ---@param key string
 ---@param path string
 local function missing(key, path)
+  if is_from_service then return end
   local install = driver.install or type(driver.setup) == "string" and driver.setup -- Its older name.
   local remedy = install and "Set it up with: " .. install
     or 'Install it, or give its path; "./NAME" is relative to the driver'
@@ -208,12 +211,57 @@ local function add_program(path)
   check.that(#name > 0 and #name < 64, at("programs"), path, "a file name of 1 to 63 bytes")
   local head, cause = native.add_program(name, path)
   if cause then error(at("programs") .. ": " .. cause, 0) end
-  if not head then missing("programs", path) end
+  if not head then return missing("programs", path) end
   local interpreter, rest = head:match("^#![ \t]*(%S+)([^\n]*)")
   if not interpreter then return end
   check.that(not rest:find("\r"), at("programs"), path, "a script with Unix line ends")
   add_program(interpreter)
   if interpreter:find("/env$") then add_program(rest:match("%s([^%s-]%S*)") or interpreter) end
+end
+
+local INTERPRETERS = " bash java node perl python ruby sh "
+
+---Without `attach`, the program's name must do. That of an interpreter says too little.
+---@param arguments string[]
+---@return table? settings
+local function recognise_by_name(arguments)
+  local function is_interpreter(name) return INTERPRETERS:find(" " .. name:match("^%a*") .. " ", 1, true) ~= nil end
+  local wanted, name = driver.programs[1]:match("[^/]*$"), arguments[1]:match("[^/]*$")
+  if name ~= wanted and is_interpreter(name) then name = (arguments[2] or ""):match("[^/]*$") end
+  if name ~= wanted or arguments[2] == "--version" or arguments[2] == "--help" then return nil end
+  local port = type(driver.ready) == "number" and driver.ready or nil
+  return { port = port, must_listen = port ~= nil or is_interpreter(name) }
+end
+
+---What `attach` gets for each program that a service executes.
+---@class driver.process
+---@field arguments string[]
+---@field environment table<string, string>
+---@field read_file fun(path: string): string?
+
+---Returns the fields that attach.c reads, if a service's process is the server.
+---@param arguments string[]
+---@param variables string[]
+---@param read_file fun(path: string): string?
+---@return table?
+local function recognise(arguments, variables, read_file)
+  local process = { arguments = arguments, environment = {} }
+  for _, setting in ipairs(variables) do process.environment[setting:match("^[^=]*")] = setting:match("=(.*)") end
+  function process.read_file(path) return (read_file or error("read_file: `attach` has returned", 2))(path) end
+  local settings
+  if driver.attach then settings = driver.attach(process) else settings = recognise_by_name(arguments) end
+  read_file = nil
+  if not settings then return nil end
+  local what = at("attach")
+  check.that(type(settings) == "table", what, settings, "it to return a table of settings, or nil")
+  check.that(type(settings.data or "") == "string", what .. ": data", settings.data, "the path of a folder")
+  local found = { data = settings.data, must_listen = settings.must_listen, json = native.json_encode(settings) }
+  check.that(#found.json < 1000, what, #found.json, "settings of less than 1000 bytes as JSON")
+  found.port = settings.port and check.count(what .. ": port", settings.port, 65535)
+  found.election = check.duration(what .. ": election", settings.election or (driver.cluster or {}).election or 1)
+  local hazards = check.options(what .. ": hazards", settings.hazards, { "start", "restart", "power_loss" })
+  for trigger, text in pairs(hazards) do found[trigger] = check.text(what .. ": hazards", text) end
+  return found
 end
 
 check_fields()
@@ -227,7 +275,9 @@ local members = check.count(at("cluster") .. ".members", cluster.members or 3, M
 local election = check.duration(at("cluster") .. ".election", cluster.election or 1)
 check.that(election >= 0.2, at("cluster") .. ".election", election, "at least 200 ms")
 if members > 1 then native.declare("replication") end
-local from_user = native.begin(driver.name, driver.programs[1]:match("[^/]*$"), driver.image, at("image"))
+local from_user
+from_user, is_from_service = native.begin(driver.name, driver.programs[1]:match("[^/]*$"), driver.image, at("image"),
+  recognise, driver.client ~= nil)
 add_mounts()
 for _, path in ipairs(driver.programs) do add_program(path) end
 for _, name in ipairs(from_user) do add_program(name) end

@@ -174,8 +174,9 @@ static enum member_end explain_exit(struct server_node *node, struct server_exit
     const struct driver_run *run = run_of(node);
     const char *line = server_last_line_of(node, node->exited_pid);
     (void)out;
-    if (node->exit_signal == 0 && !node->machine->is_leaving && !run->was_ready && node->machine->life == 1 &&
-        sim_disk_damage(node->machine->disk)->error_count == 0 && !server_has_unsupported(node)) {
+    if (!node->container && node->exit_signal == 0 && !node->machine->is_leaving && !run->was_ready &&
+        node->machine->life == 1 && sim_disk_damage(node->machine->disk)->error_count == 0 &&
+        !server_has_unsupported(node)) {
         sim_world_halt(node->world, SIM_HALT_USAGE,
                        "%s: start: %s exited with status %d before any member was ready%s. Last output: %s",
                        run->file->sources.items[0].path, node->machine->name, node->exit_status,

@@ -79,6 +79,13 @@ void driver_place_programs(struct driver_file *file);
 /* Sets PATH and HOME, unless the command has them. */
 void driver_add_environment(const struct driver_file *file, struct server_command *command);
 
+/* attach.c */
+/* Looks for members among the services, with the Lua function at this place on the stack. Raises errors. */
+void driver_find_members(lua_State *lua, int function);
+/* native.service(member) returns its settings as JSON, its address and host names, and the user's name and password;
+ * or nothing unless it is a service. */
+int driver_describe_service(lua_State *lua);
+
 /* events.c */
 void driver_bind(struct server_driver *table);
 /* Queues an event for runtime.lua. The bytes are copied. */

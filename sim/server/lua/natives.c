@@ -4,6 +4,7 @@
 #include "sim/server/lua/lua_driver.h"
 
 #include "sim/base/memory.h"
+#include "sim/server/services/services.h"
 #include "sim/server/tls/stream.h"
 
 #include <stdlib.h>
@@ -121,7 +122,8 @@ static int connect_to(lua_State *lua)
         finish(handle, "no such host");
     } else if (handle) {
         const struct tls_events events = {handle, on_connected, on_data, on_closed};
-        uint32_t address = member != 0 ? server_address(member, 0) : SERVER_LOOPBACK;
+        uint32_t address =
+            member != 0 ? server_address_of(handle->scope->run->world->machines[member]) : SERVER_LOOPBACK;
         handle->connection = tls_connect(handle->scope->node, address, port, &options, &events);
     }
     return 1;
@@ -220,14 +222,36 @@ static struct server_command read_command(lua_State *lua, const struct driver_sc
     return command;
 }
 
+/* As `docker exec` does, which gives the status 127 if the container lacks the program. */
+static void execute_in_service(struct driver_handle *handle, const struct server_command *wanted,
+                               const struct sim_command *call)
+{
+    struct server_node *node = handle->scope->node;
+    struct server_binary binary;
+    struct server_command command;
+    const char *refusal =
+        server_service_prepare(node, (const char *const *)wanted->arguments.items, &binary, &command);
+    if (refusal) {
+        on_exited(handle, 127, (struct base_bytes){0}, base_bytes_of(refusal));
+        return;
+    }
+    for (uint32_t i = 0; i < wanted->environment.count; i++) {
+        server_arguments_add(&command.environment, "%s", wanted->environment.items[i]);
+    }
+    command.directory = wanted->directory;
+    handle->pid = server_tool_start(node, &command, call);
+}
+
 /* native.execute(command, input). Its events are the two output streams, then the status. */
 static int execute(lua_State *lua)
 {
     struct base_bytes input = driver_bytes(lua, 2);
     struct server_command command = read_command(lua, scope_of(lua));
     struct driver_handle *handle = new_handle(lua);
-    if (handle) {
-        const struct sim_command call = {.input = input, .done = on_exited, .context = handle};
+    const struct sim_command call = {.input = input, .done = on_exited, .context = handle};
+    if (handle && handle->scope->node->container) {
+        execute_in_service(handle, &command, &call);
+    } else if (handle) {
         handle->pid = server_tool_start(handle->scope->node, &command, &call);
     }
     server_command_release(&command);
@@ -370,6 +394,7 @@ const luaL_Reg driver_natives[] = {{"close", close_handle},
                                    {"create", create},
                                    {"log", write_log},
                                    {"options", member_options},
+                                   {"service", driver_describe_service},
                                    {"report_ready", report_ready},
                                    {"report_leader", report_leader},
                                    {"report_session", report_session},

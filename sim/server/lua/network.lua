@@ -4,6 +4,9 @@ local shared = ...
 local native, check, tasks = shared.native, shared.check, shared.tasks
 local network = {}
 
+---@type table<string, integer> members that are services, by host name and by address
+network.service_ids = {}
+
 ---Accepts a member, its id, or its name or address, alone or in "HOST:PORT" or a URL.
 ---@param what string
 ---@param value any
@@ -12,7 +15,7 @@ function network.member_id(what, value)
   local id = type(value) == "table" and value.id or value
   if type(id) == "string" then
     local host = id:gsub("^%a+://", ""):match("^%s*([^:/%s]*)")
-    id = tonumber(host:match("^m?(%d+)$") or host:match("^10%.0%.0%.(%d+)$") or "")
+    id = network.service_ids[host] or tonumber(host:match("^m?(%d+)$") or host:match("^10%.0%.0%.(%d+)$") or "")
   end
   check.that(shared.members[id], what, value, 'a member, or its id, name or address, such as 1, "m1" or "10.0.0.1"')
   return shared.members[id].id

@@ -8,11 +8,13 @@
 #include "sim/script/needs.h"
 #include "sim/server/host/identity.h"
 #include "sim/server/host/inputs.h"
+#include "sim/server/members/members.h"
 
 #include <assert.h>
 #include <stdlib.h>
 
-/* native.begin(name, the server's program, image or nil, where that is declared) returns the names from --server-binary. */
+/* native.begin(name, the server's program, image or nil, where that is declared, a recogniser, whether clients are
+ * programs) returns the names from --server-binary, and whether the driver's programs come from a service's image. */
 static int begin(lua_State *lua)
 {
     struct driver_file *file = driver_context(lua);
@@ -21,6 +23,15 @@ static int begin(lua_State *lua)
     (void)snprintf(file->name, sizeof file->name, "%s", luaL_checkstring(lua, 1));
     (void)snprintf(file->program, sizeof file->program, "%s", luaL_checkstring(lua, 2));
     server->binaries.runs_scripts = true;
+    driver_find_members(lua, 5);
+    if (server->members && !lua_toboolean(lua, 6)) { /* A server's image lacks what client programs need. */
+        if (!server_members_use_image(server, error)) {
+            script_error(lua, "%s", error);
+        }
+        lua_newtable(lua);
+        lua_pushboolean(lua, true);
+        return 2;
+    }
     if (!server->binaries.image && lua_isstring(lua, 3) &&
         !driver_open_image(file, lua_tostring(lua, 3), error)) {
         (void)lua_pushfstring(lua, "%s: %s", luaL_checkstring(lua, 4), error);

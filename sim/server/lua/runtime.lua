@@ -79,7 +79,8 @@ end
 ---@return string? problem
 local function poll_ready(task, m)
   if type(driver.ready) == "number" then
-    return not native.is_listening(driver.ready) and "ready: nothing listens on port " .. driver.ready or nil
+    local port = m.settings and m.settings.port or driver.ready
+    return not native.is_listening(port) and "ready: nothing listens on port " .. port or nil
   end
   local ok, result = call(task, driver.ready, native.now() + POLL_TIMEOUT, m)
   if ok and result then return nil end
@@ -138,7 +139,7 @@ end
 ---@param task driver.task
 local function run_member(task)
   local scope, m = task.scope, members[task.scope.member]
-  start(task, m)
+  if not m.settings then start(task, m) end
   repeat
     tasks.sleep(POLL)
     log_problem(scope, poll_ready(task, m) or poll_setup(task, m))
@@ -310,6 +311,16 @@ local function serve(task)
   scope.workers = scope.workers - 1
 end
 
+---A member that is a service has what `attach` returned for it, and the names and address of its container.
+---@param m table
+local function adopt_service(m)
+  local settings, address, names, user, password = native.service(m.id)
+  if not settings then return end
+  m.settings, m.address, m.user, m.password = native.json_decode(settings), address, user, password
+  network.service_ids[address] = m.id
+  for _, name in ipairs(names) do network.service_ids[name] = m.id end
+end
+
 ---@type table<string, fun(scope: driver.scope, number: integer, data: any)>
 local events = {}
 
@@ -318,6 +329,7 @@ function events.start(scope, id)
     local number = #members + 1
     members[number] = { id = number, name = "m" .. number, address = "10.0.0." .. number, members = members }
     members[number].role = driver.roles and driver.roles[math.min(number, #driver.roles)]
+    adopt_service(members[number])
   end
   for _, m in ipairs(members) do
     m.incarnation, m.election, m.heartbeat, m.snapshot_entries, m.client_tls, m.peer_tls = native.options(m.id)

@@ -4,6 +4,7 @@
 
 #include "core/base/hash.h"
 #include "sim/server/machine/processes.h"
+#include "sim/server/members/members.h"
 #include "sim/world/evidence/served.h"
 #include "sim/world/plant/plant.h"
 
@@ -113,6 +114,10 @@ void server_start(struct sim_machine *machine)
     server_node_boot(node);
     server_status_reset(node);
     server_exits_start(node);
+    if (node->container) {
+        server_member_start(node);
+        return;
+    }
     bool is_forced = machine->as_member.is_forced || is_forced_by_flag(node);
     if (is_forced && world->plant) {
         plant_forget(world->plant);
@@ -152,6 +157,10 @@ void server_stop(struct sim_machine *machine)
 {
     struct server_node *node = server_node_of(machine);
     server_exits_see_signal(node, SIGTERM);
+    if (node->container) {
+        server_member_stop(node);
+        return;
+    }
     (void)linux_kernel_signal(node->kernel, node->pid, SIGTERM);
     for (uint32_t i = 0; i < node->sidecar_count; i++) {
         (void)linux_kernel_signal(node->kernel, node->sidecars[i].pid, SIGTERM);
@@ -165,6 +174,9 @@ void server_kill(struct sim_machine *machine)
         return; /* The end of the run has already freed it. */
     }
     server_exits_before_kill(node);
+    if (node->container) {
+        server_member_ended(node);
+    }
     node->pid = 0;
     node->sidecar_count = 0;
     server_processes_free(node);
@@ -184,6 +196,7 @@ void server_exited(struct server_node *node)
         spawn_server(node);
         return;
     }
+    machine->as_app.status = node->exit_signal != 0 ? 128 + node->exit_signal : node->exit_status;
     server_exits_decide(node);
     sim_machine_end(machine, SIM_DOOM_NONE, false);
 }

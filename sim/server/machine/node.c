@@ -10,6 +10,7 @@
 #include "sim/server/machine/names.h"
 #include "sim/server/machine/processes.h"
 #include "sim/server/machine/steps.h"
+#include "sim/server/members/members.h"
 #include "sim/server/others.h"
 #include "sim/server/services/networks.h"
 #include "sim/server/services/services.h"
@@ -166,6 +167,9 @@ static void create_kernel(struct server_node *node)
                               .resolve = server_resolve,
                               .route = server_route};
     server_spawn_bind(&host);
+    if (node->server->project) {
+        host.executed = server_executed;
+    }
     const struct linux_options options = {.seed = node->world->seed,
                                           .machine = machine->number,
                                           .incarnation = machine->life,
@@ -175,7 +179,9 @@ static void create_kernel(struct server_node *node)
                                           .disk = machine->disk};
     node->kernel = linux_kernel_new(&host, &options);
     server_node_behave(node);
-    server_binaries_mount(&node->server->binaries, node->kernel);
+    if (!node->server->members || !server_service_of(machine)) {
+        server_binaries_mount(&node->server->binaries, node->kernel);
+    }
     linux_kernel_hook_calls(node->kernel, observes_calls(node));
     server_functions_attach(node);
 }
@@ -250,6 +256,7 @@ void server_node_free(struct server_node *node)
     server_processes_free(node);
     free_kernel(node);
     node->machine->target_state = NULL;
+    free(node->container);
     free(node->driver_state);
     free(node->member_list);
     free(node->terms);
@@ -309,6 +316,9 @@ void server_changed(struct sim_machine *machine, enum sim_change change)
     case SIM_CHANGE_POWER_OFF:
         linux_kernel_power_off(node->kernel);
         node->history.survived_error_count = 0;
+        if (node->container) {
+            node->container->has_seen[SERVER_AFTER_POWER_LOSS] = true;
+        }
         server_note_spared_file(node);
         server_tools_end(node, true);
         break;

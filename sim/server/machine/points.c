@@ -4,6 +4,8 @@
 #include "sim/server/state.h"
 
 #include "sim/server/host/functions.h"
+#include "sim/server/host/mounts.h"
+#include "sim/server/members/members.h"
 
 static const struct {
     const char *call;
@@ -103,6 +105,20 @@ bool server_enable_point(struct sim_world *world, const struct sim_point_match *
     return is_passed(world, match);
 }
 
+static bool is_data(const struct server_node *node, const char *path)
+{
+    const struct server_settings *settings = server_settings_of(node);
+    if (!settings) {
+        return strncmp(path, LINUX_DISK_PATH "/", sizeof LINUX_DISK_PATH) == 0;
+    }
+    for (int i = 0; i < SERVER_STORES_MAX; i++) {
+        if (settings->stores[i].folder[0] != '\0' && server_path_below(path, settings->stores[i].folder)) {
+            return true;
+        }
+    }
+    return settings->stores[0].folder[0] == '\0' && path[0] == '/'; /* The driver does not know the folder. */
+}
+
 void server_pass_call(struct server_node *node, const struct linux_call *call)
 {
     struct sim_point point = {.when = call->is_after ? SIM_POINT_AFTER : SIM_POINT_BEFORE,
@@ -110,8 +126,7 @@ void server_pass_call(struct server_node *node, const struct linux_call *call)
                               .machine = node->machine->number,
                               .word = call->name,
                               .path = call->path};
-    if (!node->machine->is_alive || !sim_machine_pass(node->machine, &point) ||
-        strncmp(call->path, LINUX_DISK_PATH "/", sizeof LINUX_DISK_PATH) != 0) {
+    if (!node->machine->is_alive || !sim_machine_pass(node->machine, &point) || !is_data(node, call->path)) {
         return;
     }
     for (size_t i = 0; i < DISK_CALL_COUNT; i++) {

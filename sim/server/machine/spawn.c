@@ -32,8 +32,9 @@ static void keep_end(struct base_bytes line, char text[SERVER_LINE_MAX])
 void server_node_log(const struct server_node *node, struct base_bytes line, char text[SERVER_LINE_MAX])
 {
     const struct server_observer *observer = node->server->observer;
-    /* Before anything cuts the line. A member gets no variables, and its driver must read its log unchanged. */
-    char *hidden = sim_is_member(node->machine) ? NULL : sim_environment_hide(&line, SIM_HIDE_LONG);
+    /* Before anything cuts the line. A member that Faultline starts gets no variables. */
+    char *hidden =
+        sim_is_member(node->machine) && !node->container ? NULL : sim_environment_hide(&line, SIM_HIDE_LONG);
     size_t size = server_printable(line, text, SERVER_LINE_MAX);
     if (size > 0) {
         sim_emit_text(node->world, SIM_EVENT_LOG, node->machine->number, NULL, base_bytes_of(text));
@@ -87,6 +88,10 @@ static void output(void *context, int pid, int stream, struct base_bytes line)
         server_crash_see(&node->crash, text, node->world->now_ns);
         server_exits_see_line(node, text);
         if (node->server->driver->output) {
+            if (node->container &&
+                line.size < SERVER_LINE_MAX) { /* A hidden value may be one of the log's words. */
+                (void)server_printable(line, text, sizeof text);
+            }
             node->server->driver->output(node, text);
         }
     }

@@ -20,8 +20,8 @@ static void describe(struct sim_machine *machine, bool with_caller, struct sim_s
     linux_kernel_current_call(node->kernel, &call);
     (void)snprintf(step->call, sizeof step->call, "%s", call.name);
     /* A call such as io_submit or sendfile does not name the file that it changes. */
-    (void)snprintf(name, sizeof name, "%s%.190s", sim_is_member(machine) ? LINUX_DISK_PATH "/" : "",
-                   step->subject);
+    (void)snprintf(name, sizeof name, "%s%.190s",
+                   sim_is_member(machine) && !node->container ? LINUX_DISK_PATH "/" : "", step->subject);
     (void)server_printable(base_bytes_of(call.path[0] == '/' ? call.path : name), step->subject,
                            sizeof step->subject);
     if (with_caller) {

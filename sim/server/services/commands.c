@@ -103,7 +103,8 @@ static void on_end(void *context, int status, struct base_bytes output, struct b
         report(command, status, output, errors);
     } else if (status == 0) {
         command->node->history.was_healthy = true;
-        service_tally(world, true, SIM_REACHED_HEALTH "%s", command->node->machine->name);
+        service_tally(world, true, SIM_REACHED_HEALTH "%s",
+                      server_service_name(server_service_of(command->node->machine), 0));
     }
     command->request.done(command->request.context, status);
     free(command);
@@ -141,12 +142,14 @@ static void start(struct server_node *node, struct sim_service_command request,
     if (world->member_count > 0) {
         command->other =
             server_other_program(node, command->pid, request.name ? request.name : "health check");
+        command->other->has_keys = world->target->deployment != NULL; /* As for the service itself. */
     }
     if (request.name) {
         char note[300];
         (void)snprintf(note, sizeof note, "%.200s starts", request.name);
         sim_app_note(world, node->machine->number, base_bytes_of(note));
-        service_tally(world, true, SIM_REACHED_COMMAND "%s in %s", request.name, node->machine->name);
+        service_tally(world, true, SIM_REACHED_COMMAND "%s in %s", request.name,
+                      server_service_name(server_service_of(node->machine), 0));
         return;
     }
     const json_t *health = json_object_get(server_service_of(node->machine)->settings, "health");

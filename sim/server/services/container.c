@@ -9,6 +9,7 @@
 #include "sim/check/utf8.h"
 #include "sim/server/host/cache.h"
 #include "sim/server/host/mounts.h"
+#include "sim/server/members/members.h"
 #include "sim/server/sdk/sdk.h"
 
 #include <assert.h>
@@ -74,8 +75,7 @@ void service_tally(struct sim_world *world, bool is_reached, const char *format,
 
 const struct server_service *server_service_of(const struct sim_machine *machine)
 {
-    return machine->role == SIM_ROLE_APPLICATION && machine->as_app.options ? machine->as_app.options->service
-                                                                            : NULL;
+    return machine->as_app.options ? machine->as_app.options->service : NULL;
 }
 
 const char *server_service_name(const struct server_service *service, uint32_t slot)
@@ -122,6 +122,12 @@ bool server_service_accepts(struct server_exit *exit)
     const struct server_node *node = exit->node;
     const struct server_service *service = server_service_of(node->machine);
     if (!service || exit->child || node->exit_signal != 0) {
+        return false;
+    }
+    /* on-failure ignores status 0, nothing restarts a member in the final checks, and no restart brings its data back. */
+    if (node->container &&
+        (node->world->is_healed || exit->is_clean ||
+         (exit->end == MEMBER_END_BOOTSTRAP && node->container->loss != SERVER_LOSS_NONE))) {
         return false;
     }
     json_int_t limit = json_integer_value(json_object_get(service->settings, "restart_limit"));
@@ -447,10 +453,16 @@ static const char *create(struct sim_world *world, const char *name, sim_machine
     if (world->apps.count == SIM_APPS_MAX) {
         return sim_refuse(world, "found more than %d applications, which is the limit", SIM_APPS_MAX);
     }
-    struct sim_machine *machine = sim_machine_new(world, SIM_ROLE_APPLICATION);
+    uint32_t member = server_member_number(world->target->context, service);
+    struct sim_machine *machine =
+        member != 0 ? sim_machine_at(world, member) : sim_machine_new(world, SIM_ROLE_APPLICATION);
     char note[96];
     machine->as_app = (struct sim_app_state){.options = &service->options};
-    (void)snprintf(machine->name, sizeof machine->name, "%s", name);
+    if (member != 0) {
+        server_member_bind(machine); /* It keeps the name by which the checkers know it. */
+    } else {
+        (void)snprintf(machine->name, sizeof machine->name, "%s", name);
+    }
     (void)snprintf(note, sizeof note, SIM_SERVICE_NOTE "%s", name);
     sim_app_note(world, machine->number, base_bytes_of(note));
     service_declare_commands(world, service);
@@ -488,6 +500,8 @@ const struct sim_service_host server_service_host = {.describe = describe,
                                                      .recreate = recreate,
                                                      .kill_commands = service_kill_commands,
                                                      .view = view_of,
+                                                     .election_ns = server_members_election_ns,
+                                                     .explain = server_members_explain,
                                                      .life = service_life,
                                                      .has_lasting_fault = service_has_lasting_fault};
 

@@ -125,7 +125,7 @@ static void hash_bind(struct base_sha256 *sha, const char *path)
 }
 
 /* The description leaves out the mounts, whose place on the host does not count, and the name of the file's folder. */
-static void describe(struct server *server)
+void server_project_describe(struct server *server)
 {
     struct server_project *project = server->project;
     struct base_sha256 sha;
@@ -219,7 +219,6 @@ bool server_project_open(struct server *server, char error[SERVER_ERROR_MAX])
     if (!service_find_commands(project, error)) {
         return false;
     }
-    describe(server);
     return true;
 }
 

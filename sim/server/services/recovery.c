@@ -5,6 +5,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/services/inside.h"
 
+#include "sim/server/members/members.h"
 #include "sim/world/processes.h"
 
 #include <assert.h>
@@ -76,6 +77,8 @@ struct sim_service_life service_life(struct sim_world *world, sim_machine_number
             (machine->is_alive ? world->now_ns : node->evidence.ended_ns) - node->evidence.started_ns;
         life.interrupted_ns = node->history.interrupted_ns;
         life.was_ended = was_ended(machine);
+        life.has_server = node->container && node->container->has_executed;
+        life.is_ready = node->status.is_ready;
     }
     return life;
 }

@@ -11,9 +11,14 @@ extern const struct sim_service_host server_service_host;
 /* For runs without members. */
 extern const struct server_driver server_no_driver;
 
-/* project.c: reads --compose and its images, if there is one, and adds them to the target's identity. */
+/* project.c: reads --compose and its images, if there is one. */
 bool server_project_open(struct server *server, char error[SERVER_ERROR_MAX]);
+/* Adds them to the target's identity. Call it once the members are known. */
+void server_project_describe(struct server *server);
 void server_project_close(struct server *server);
+
+/* templates.c */
+bool server_project_has_commands(const struct server_project *project);
 
 /* container.c */
 

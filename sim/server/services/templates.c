@@ -128,3 +128,13 @@ bool service_find_commands(struct server_project *project, char error[SERVER_ERR
     json_decref(templates);
     return is_good;
 }
+
+bool server_project_has_commands(const struct server_project *project)
+{
+    for (uint32_t slot = 0; slot < project->count; slot++) {
+        if (json_array_size(json_object_get(project->services[slot].settings, "commands")) > 0) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/tls/certificates.h"
 
+#include "sim/server/members/members.h"
 #include "sim/server/tls/entropy.h"
 
 #include <inttypes.h>
@@ -177,10 +178,8 @@ static BIO *read_file(const struct server_node *node, const char *path)
 static char no_password[] = "";
 
 /* A damaged or missing file leaves the client without a certificate, which the server then refuses. */
-static void present_files(SSL *ssl, const struct server_node *node)
+static void present(SSL *ssl, BIO *chain, BIO *secret)
 {
-    BIO *chain = read_file(node, TLS_CERTIFICATE_PATH);
-    BIO *secret = read_file(node, TLS_KEY_PATH);
     struct identity own = {PEM_read_bio_PrivateKey(secret, NULL, NULL, no_password),
                            PEM_read_bio_X509(chain, NULL, NULL, no_password)};
     bool is_usable =
@@ -203,6 +202,20 @@ static void trust_file(X509_STORE *trusted, const struct server_node *node)
     BIO_free(bundle);
 }
 
+/* A file that x-faultline.client names, from the first member that has it. */
+static BIO *read_given_file(const struct server_node *client, const char *field)
+{
+    const char *path = server_credential(client->server, field);
+    BIO *bytes = BIO_new(BIO_s_mem());
+    char *text = NULL;
+    for (uint32_t number = 1; path && !text && number <= client->world->member_count; number++) {
+        text = server_inspect_text(server_node_of(client->world->machines[number]), path);
+    }
+    (void)BIO_puts(bytes, text ? text : "");
+    free(text);
+    return bytes;
+}
+
 void tls_identify(SSL *ssl, const struct server_node *node, const char *user)
 {
     X509_STORE *trusted = X509_STORE_new();
@@ -210,8 +223,10 @@ void tls_identify(SSL *ssl, const struct server_node *node, const char *user)
     if (node->has_certificate) {
         trust_file(trusted, node);
     }
-    if (node->has_certificate && !user) {
-        present_files(ssl, node);
+    if (node->server->members) {
+        present(ssl, read_given_file(node, "cert"), read_given_file(node, "key"));
+    } else if (node->has_certificate && !user) {
+        present(ssl, read_file(node, TLS_CERTIFICATE_PATH), read_file(node, TLS_KEY_PATH));
     } else {
         struct identity authority = new_authority(node->world, KEY_AUTHORITY);
         struct identity own = new_leaf(node, user, &authority);

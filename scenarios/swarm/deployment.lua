@@ -1,0 +1,195 @@
+-- The fuzz campaign for members that are the services of a Compose file. servers.lua and drivers.lua supply the
+-- workloads and the faults of their server.
+--
+-- A run measures the cluster without faults, injects random ones, and ends with an outage of all machines under load.
+-- Most mistakes in a deployment show only in that outage, so no seed goes without it.
+local check_effective = require "effective"
+local fault_loop = require "fault_loop"
+local faults = require "faults"
+local names = require "names"
+local subset = require "subset"
+
+local kinds = faults.kinds
+local START_LIMIT = 30*s
+-- The names of --faults that differ from the fuzzer's.
+local OWN_NAMES = { delay = "hold", loss = "storm" }
+-- The faults that a service's labels can exclude. Each may hit any member, so one member's label turns it off.
+local EXCLUSIONS = {
+  network = { "partition", "isolate", "cut", "hold", "late", "lag", "storm", "client" },
+  kill = { "crash", "power_off", "blackout", "crash_all", "recreate", "redeploy" },
+  pause = { "pause", "slow", "disk_stall" },
+  stop = { "stop" },
+}
+
+---@class swarm.product
+---@field faults string[] those that a seed draws from, besides the faults of deployments
+---@field points table[] for triggered faults
+---@field start_workloads fun(swarm: swarm.state)
+
+-- Other services take part if Docker would start them again after a reboot.
+---@param service faultline.compose_service
+---@return boolean
+local function is_hit_by_outage(service)
+  return service.app.alive and (service.is_member or service.restart == "always" and not service.excluded.kill)
+end
+
+---@param project faultline.project
+---@param method string
+---@return fun(): function
+local function outage(project, method)
+  return function()
+    local hit = {}
+    for _, service in ipairs(project.services) do
+      if is_hit_by_outage(service) then hit[#hit + 1] = service end
+    end
+    for _, service in ipairs(hit) do service.app[method](service.app) end
+    return function()
+      for _, service in ipairs(hit) do project.start(service) end
+    end
+  end
+end
+
+-- A container cannot be replaced in the middle of its own step, and healing restarts only members.
+---@param fault fun(m: faultline.member?): function?
+---@return fun(swarm: swarm.state, m: faultline.member?, length: number)
+local function as_task(fault)
+  return function(swarm, m, length)
+    spawn(function()
+      local undo, ends_at = not swarm.is_over and fault(m), now() + length
+      while undo and now() < ends_at and not swarm.is_over do sleep(50*ms) end
+      if undo then undo() end
+    end)
+  end
+end
+
+---@param m faultline.member?
+---@return function? undo
+local function recreate(m)
+  if not (m and m.alive) then return nil end
+  m:recreate()
+  return function() if not m.alive then m:restart() end end
+end
+
+---@type table<string, string> the method that each outage applies to all machines
+local OUTAGES = { blackout = "power_off", redeploy = "recreate" }
+
+local function add_kinds()
+  kinds.recreate = as_task(recreate)
+  for name, method in pairs(OUTAGES) do
+    kinds[name] = function(swarm, m, length) as_task(outage(swarm.project, method))(swarm, m, length) end
+  end
+  names.declare_faults(kinds)
+end
+
+---@param project faultline.project
+---@param list string[]
+---@return string[]
+local function allowed(project, list)
+  local is_off, kept = { blackout = not offers("power_loss") }, {}
+  for _, service in ipairs(project.services) do
+    for exclusion, is_set in pairs(service.is_member and service.excluded or {}) do
+      for _, kind in ipairs(is_set and EXCLUSIONS[exclusion] or {}) do is_off[kind] = true end
+    end
+  end
+  for _, kind in ipairs(list) do
+    if not is_off[kind] then kept[#kept + 1] = kind end
+  end
+  return kept
+end
+
+-- As for other Compose files, --faults adds to the drawn kinds. `--param faults` replaces them.
+---@param project faultline.project
+---@param product swarm.product
+---@return string[] kinds
+---@return string[] requested by --faults; each is injected at least once
+---@return string ending
+local function draw_faults(project, product)
+  local option, requested = project.faults, {}
+  if option == "none" then return {}, {}, "none" end
+  local chosen, is_drawn = subset("faults", { "recreate", "blackout", table.unpack(product.faults) }, 7, kinds)
+  for name in (option ~= "all" and option or ""):gmatch "[^,]+" do
+    requested[#requested + 1] = OWN_NAMES[name] or name
+    chosen[#chosen + 1] = requested[#requested]
+  end
+  local endings = is_drawn and allowed(project, { "blackout", "redeploy" }) or {}
+  local ending = param("ending", #endings > 0 and choose(endings) or "none")
+  return allowed(project, chosen), allowed(project, requested), ending
+end
+
+---@param c faultline.cluster
+local function await_service(c) c:await_healthy { within = START_LIMIT + 30 * E } end
+
+-- Writes keys that nothing overwrites, so that the final reads show each lost one.
+---@param c faultline.cluster
+---@param prefix string
+---@param duration number
+---@return integer failed
+local function insert(c, prefix, duration)
+  local client, ends_at, failed, count = c:client { timeout = 1*s, reconnect = 1*s }, now() + duration, 0, 0
+  while now() < ends_at do
+    sleep(50*ms)
+    count = count + 1
+    if offers("registers") and not client:put(prefix .. count, "x") then failed = failed + 1 end
+  end
+  return failed
+end
+
+-- Timeouts that are too short for a healthy network and disk break no guarantee, but an operator must hear of them.
+---@param project faultline.project
+local function measure_stability(project)
+  local changes = 0
+  at("role:leader", { every = 1 }, function() changes = changes + 1 end)
+  local failed = insert(project.c, "faultline/steady/", 1*s)
+  record("fault_free_leader_changes", changes)
+  record("fault_free_failed_requests", failed)
+  if changes > 0 and not offers("several_leaders") then project.note "the leader changed without any fault" end
+  if failed > 0 then project.note "requests failed without any fault" end
+end
+
+---@param project faultline.project
+---@param ending string
+local function end_with_outage(project, ending)
+  insert(project.c, "faultline/last/", 300*ms)
+  local undo = outage(project, OUTAGES[ending])()
+  sleep(random() * s)
+  undo()
+  await_service(project.c)
+end
+
+---@param product swarm.product
+---@return table scenario for the caller to declare, since a replay line names the declaring file
+return function(product)
+  add_kinds()
+  declare_param("ending", { values = { "none", "blackout", "redeploy" } })
+  local latency, date = param("latency", choose { 1*ms, 5*ms }), param("date", "auto")
+  local network = { latency = { math.min(0.1*ms, latency / 4), latency }, loss = 0, reorder = 0 }
+  return {
+    tags = { "swarm" }, seeds = 100, seeds_per_boot = param("seeds_per_boot", 5), limit = 2*hour,
+    cluster = { date = date ~= "auto" and date or nil },
+    network = network, disk = { sync = { 0.5*ms, param("sync_time", 10*ms) } },
+    run = function(c)
+      local _, project = c:compose()
+      await_service(c)
+      measure_stability(project)
+      c:end_boot()
+
+      local chosen, requested, ending = draw_faults(project, product)
+      check_effective(#c, {})
+      local swarm = faults.begin(c, {
+        cluster = { members = #c, election = E, snapshot_entries = math.huge }, network = network, fault_scale = E,
+        kinds = chosen, has_pinned_faults = true, points = product.points,
+        ambushes = #chosen > 0 and param("triggered", random(2) == 1),
+      }, {})
+      swarm.project = project
+      product.start_workloads(swarm)
+      for _, kind in ipairs(requested) do
+        faults.inflict(swarm, choose(c:members()), false, kind, E)
+        sleep(2 * E)
+      end
+      fault_loop(swarm, E)
+      await_service(c)
+      if ending ~= "none" then end_with_outage(project, ending) end
+      swarm.has_recovered = true
+    end,
+  }
+end

@@ -1,0 +1,239 @@
+/* Names the place in the Compose file that can explain a finding.
+ *
+ * A cause never decides a verdict, and needs evidence from the run: data that a member had is gone when it starts
+ * again, or the fault has happened that makes one of its settings matter. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/members/members.h"
+
+#include "sim/base/environment.h"
+#include "sim/check/finding/finding.h"
+#include "sim/linux/inspect.h"
+#include "sim/server/host/mounts.h"
+#include "sim/server/services/inside.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+/* Lost data and a shared folder come first, and then a cause for each trigger. */
+enum { CAUSE_LOSS, CAUSE_SHARED, CAUSE_HAZARD, CAUSE_COUNT = CAUSE_HAZARD + SERVER_TRIGGER_COUNT };
+
+enum { STORE_PATH_MAX = sizeof(struct server_store) + 1 };
+
+static void store_path(const struct server_store *store, char out[STORE_PATH_MAX])
+{
+    (void)snprintf(out, STORE_PATH_MAX, "%s/%s", store->folder, store->part);
+}
+
+static void count_name(void *context, const char *name)
+{
+    *(uint32_t *)context += name[0] != '.';
+}
+
+void server_member_look_for_data(struct server_node *node, enum server_loss loss)
+{
+    struct server_container *container = node->container;
+    for (int i = 0; i < SERVER_STORES_MAX && node->served_hash != 0 && container->loss == SERVER_LOSS_NONE;
+         i++) {
+        const struct server_store *store = &container->settings.stores[i];
+        char path[STORE_PATH_MAX];
+        uint32_t count = 0;
+        if (store->folder[0] == '\0') {
+            continue;
+        }
+        store_path(store, path);
+        (void)linux_inspect_list(node->kernel, path, count_name, &count);
+        if (count == 0) {
+            container->loss = loss;
+            container->lost = *store;
+            sim_app_note(node->world, node->machine->number,
+                         base_bytes_of("starts without the data that it had"));
+        }
+    }
+}
+
+/* The innermost, or NULL. */
+static const struct service_mount *mount_of(const struct server_node *node, const struct server_store *store)
+{
+    const struct server_service *service = server_service_of(node->machine);
+    char path[STORE_PATH_MAX];
+    store_path(store, path);
+    for (uint32_t i = service->mount_count; i-- > 0;) {
+        if (server_path_below(path, service->mounts[i].settings.path)) {
+            return &service->mounts[i];
+        }
+    }
+    return NULL;
+}
+
+static bool has_key(const struct server_service *service, const char *key)
+{
+    return key && json_object_get(json_object_get(service->settings, "lines"), key);
+}
+
+static struct server_hazard describe_loss(const struct server_node *node)
+{
+    const struct server_service *service = server_service_of(node->machine);
+    const struct server_container *container = node->container;
+    const struct service_mount *mount = mount_of(node, &container->lost);
+    struct server_hazard cause = {.key = "volumes"};
+    const char *fate = NULL;
+    if (container->loss == SERVER_LOSS_NONE) {
+        return cause;
+    }
+    if (container->loss != SERVER_LOSS_WHILE_DOWN) {
+        cause.key = has_key(service, "entrypoint") ? "entrypoint" : "command";
+        fate = container->loss == SERVER_LOSS_BY_MOVE ? "is not the one that it had before its restart"
+                                                      : "was emptied by its entry script at a restart";
+    } else if (!mount) {
+        fate = "is on no volume, and was empty after a restart";
+    } else if (mount->settings.kind == LINUX_MOUNT_MEMORY) {
+        cause.key = has_key(service, "tmpfs") ? "tmpfs" : "volumes";
+        fate = "is on a tmpfs, and was empty after a restart";
+    } else if (mount->settings.is_anonymous) {
+        fate = "is on an anonymous volume, and was empty after a restart";
+    } else {
+        fate = "was empty after a restart";
+    }
+    (void)snprintf(cause.text, sizeof cause.text, "its data folder %.100s %s", container->lost.folder, fate);
+    return cause;
+}
+
+static struct server_hazard describe_sharing(const struct server_node *node)
+{
+    const struct server_store *store = &node->container->settings.stores[0];
+    const struct service_mount *mount = mount_of(node, store);
+    struct server_hazard cause = {.key = "volumes"};
+    if (!mount || mount->settings.kind != LINUX_MOUNT_SHARED) {
+        return cause;
+    }
+    for (uint32_t number = 1; number <= node->world->member_count; number++) {
+        const struct server_node *other = node->world->machines[number]->target_state;
+        const struct service_mount *its = mount_of(other, store);
+        if (other != node && its && its->settings.kind == LINUX_MOUNT_SHARED &&
+            its->share_slot == mount->share_slot &&
+            strcmp(other->container->settings.stores[0].folder, store->folder) == 0) {
+            (void)snprintf(cause.text, sizeof cause.text,
+                           "its data folder %.100s is also another member's, on the same volume",
+                           store->folder);
+        }
+    }
+    return cause;
+}
+
+/* Whether there are several clusters, and the member's has no majority of the members. */
+static bool is_split_off(const struct server_node *node)
+{
+    const struct sim_world *world = node->world;
+    uint64_t own = node->machine->as_member.cluster_id;
+    uint32_t same_count = 0;
+    bool has_other = false;
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        uint64_t id = world->machines[number]->as_member.cluster_id;
+        same_count += id == own;
+        has_other |= id != 0 && id != own;
+    }
+    return own != 0 && has_other && same_count <= world->member_count / 2;
+}
+
+static struct server_hazard cause_of(const struct server_node *node, int kind)
+{
+    if (kind == CAUSE_LOSS) {
+        return describe_loss(node);
+    }
+    if (kind == CAUSE_SHARED) {
+        return describe_sharing(node);
+    }
+    int trigger = kind - CAUSE_HAZARD;
+    bool has_happened =
+        trigger == SERVER_AFTER_SPLIT ? is_split_off(node) : node->container->has_seen[trigger];
+    return has_happened ? node->container->settings.hazards[trigger] : (struct server_hazard){0};
+}
+
+static void append_name(char *list, size_t capacity, const char *lead, const struct sim_machine *machine)
+{
+    size_t used = strlen(list);
+    (void)snprintf(list + used, capacity - used, "%s%s", used > 0 ? ", " : lead,
+                   server_service_name(server_service_of(machine), 0));
+}
+
+/* Without the file's folder, which would make a finding depend on where the command runs. */
+static const char *place_of(const struct server_node *node, const char *key, char buffer[SERVICE_PLACE_MAX])
+{
+    const struct server_service *service = server_service_of(node->machine);
+    service_place(node->server->project, service, key, buffer);
+    const char *slash = strrchr(buffer, '/');
+    return slash ? slash + 1 : buffer;
+}
+
+/* Describes the first member that has this kind of cause, and lists the others. Returns false if none has. */
+static bool describe(const struct sim_world *world, int kind, char out[CHECK_LIMIT_TEXT_MAX])
+{
+    char others[80] = "";
+    char place[SERVICE_PLACE_MAX];
+    out[0] = '\0';
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        const struct sim_machine *machine = world->machines[number];
+        struct server_hazard cause = cause_of(machine->target_state, kind);
+        if (cause.text[0] != '\0' && out[0] != '\0') {
+            append_name(others, sizeof others, "; likewise ", machine);
+        } else if (cause.text[0] != '\0') {
+            sim_environment_hide_in(cause.text, sizeof cause.text, SIM_HIDE_LONG);
+            (void)snprintf(out, CHECK_LIMIT_TEXT_MAX, "%.50s: %.40s (%.3s): %s",
+                           place_of(machine->target_state, cause.key, place),
+                           server_service_name(server_service_of(machine), 0), machine->name, cause.text);
+        }
+    }
+    (void)snprintf(out + strlen(out), CHECK_LIMIT_TEXT_MAX - strlen(out), "%s", others);
+    return out[0] != '\0';
+}
+
+/* A run can end before it has created its services. */
+static bool are_bound(const struct sim_world *world)
+{
+    return world->target->deployment && server_service_of(world->machines[world->member_count]);
+}
+
+void server_members_explain(struct sim_world *world, struct check_finding *finding)
+{
+    if (!are_bound(world)) {
+        return;
+    }
+    bool has_cause = false;
+    for (int kind = 0; kind < CAUSE_COUNT; kind++) {
+        char text[CHECK_LIMIT_TEXT_MAX];
+        if (describe(world, kind, text)) {
+            check_finding_note(finding, "%s", text);
+            has_cause = true;
+        }
+    }
+    if (!has_cause && finding->machine >= 1 && finding->machine <= world->member_count) {
+        const struct sim_machine *machine = world->machines[finding->machine];
+        char place[SERVICE_PLACE_MAX];
+        check_finding_note(finding, "%s: %s is the service %s", place_of(machine->target_state, NULL, place),
+                           machine->name, server_service_name(server_service_of(machine), 0));
+    }
+}
+
+void server_members_note(struct sim_world *world)
+{
+    const struct server *server = world->target->context;
+    char text[CHECK_LIMIT_TEXT_MAX] = "";
+    if (server->project && !server->members && world->member_count > 0) {
+        check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
+                    "no service runs %s, so Faultline started its own members", server->driver->name);
+    }
+    if (!are_bound(world)) {
+        return;
+    }
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        append_name(text, sizeof text, "", world->machines[number]);
+    }
+    check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "the members, from m1 on, are the services %s%s",
+                text,
+                server->options.binary_count > 0 ? "; they run their images' binaries, not --server-binary"
+                                                 : "");
+    if (describe(world, CAUSE_HAZARD + SERVER_AFTER_START, text)) {
+        check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "%s", text);
+    }
+}
