@@ -1,7 +1,7 @@
 -- The fuzz campaign for members that are the services of a Compose file. servers.lua and drivers.lua supply the
 -- workloads and the faults of their server.
 --
--- A run measures the cluster without faults, injects random ones, and ends with an outage of all machines under load.
+-- A run measures the cluster under jitter, injects random faults, and ends with an outage of all machines under load.
 -- Most mistakes in a deployment show only in that outage, so no seed goes without it.
 local check_effective = require "effective"
 local fault_loop = require "fault_loop"
@@ -10,7 +10,7 @@ local names = require "names"
 local subset = require "subset"
 
 local kinds = faults.kinds
-local START_LIMIT = 30*s
+local START_LIMIT, JITTER_MS = 30*s, 30
 -- The names of --faults that differ from the fuzzer's.
 local OWN_NAMES = { delay = "hold", loss = "storm" }
 -- The faults that a service's labels can exclude. Each may hit any member, so one member's label turns it off.
@@ -134,16 +134,21 @@ local function insert(c, prefix, duration)
   return failed
 end
 
--- Timeouts that are too short for a healthy network and disk break no guarantee, but an operator must hear of them.
+-- Timeouts that are too short for a busy network break no guarantee, but an operator must hear of them.
 ---@param project faultline.project
-local function measure_stability(project)
-  local changes = 0
+---@param network table the usual one
+local function measure_stability(project, network)
+  local c, changes = project.c, 0
   at("role:leader", { every = 1 }, function() changes = changes + 1 end)
-  local failed = insert(project.c, "faultline/steady/", 1*s)
-  record("fault_free_leader_changes", changes)
-  record("fault_free_failed_requests", failed)
-  if changes > 0 and not offers("several_leaders") then project.note "the leader changed without any fault" end
-  if failed > 0 then project.note "requests failed without any fault" end
+  c:network { latency = { 0, JITTER_MS * ms } }
+  local failed = insert(c, "faultline/steady/", 1*s)
+  c:network(network)
+  await_service(c)
+  record("leader_changes_from_jitter", changes)
+  record("failed_requests_from_jitter", failed)
+  local cause = ("message delays of up to %d ms, without any fault, "):format(JITTER_MS)
+  if changes > 0 and not offers("several_leaders") then project.note(cause .. "caused elections") end
+  if failed > 0 then project.note(cause .. "made requests fail") end
 end
 
 ---@param project faultline.project
@@ -170,7 +175,7 @@ return function(product)
     run = function(c)
       local _, project = c:compose()
       await_service(c)
-      measure_stability(project)
+      measure_stability(project, network)
       c:end_boot()
 
       local chosen, requested, ending = draw_faults(project, product)
