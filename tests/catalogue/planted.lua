@@ -30,6 +30,7 @@ local function lose_a_write(c)
   eventually(function() return client:put("unrelated", "v") end)
   roll_back(c, images)
   eventually(function() return client:get("unrelated") ~= false end)
+  expect(client:get("unrelated"), "the unrelated write survives") -- No checker objects with tolerance = "lossy".
 end
 
 ---@param step function
