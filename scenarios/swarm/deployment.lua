@@ -146,7 +146,7 @@ local function measure_stability(project, network)
   await_service(c)
   record("leader_changes_from_jitter", changes)
   record("failed_requests_from_jitter", failed)
-  local cause = ("message delays of up to %d ms, without any fault, "):format(JITTER_MS)
+  local cause = ("message delays of at most %d ms "):format(JITTER_MS)
   if changes > 0 and not offers("several_leaders") then project.note(cause .. "caused elections") end
   if failed > 0 then project.note(cause .. "made requests fail") end
 end
@@ -175,7 +175,7 @@ return function(product)
     run = function(c)
       local _, project = c:compose()
       await_service(c)
-      measure_stability(project, network)
+      if project.faults ~= "none" then measure_stability(project, network) end
       c:end_boot()
 
       local chosen, requested, ending = draw_faults(project, product)
