@@ -76,18 +76,6 @@ void sim_disk_remove_files(struct sim_disk *disk, const char *part)
     sim_disk_names_commit(disk, disk->name_change_next);
 }
 
-void sim_disk_erase_chosen(struct sim_disk *disk, bool (*is_chosen)(void *context, const char *name),
-                           void *context)
-{
-    for (uint32_t slot = disk->name_count; slot-- > 0;) {
-        struct disk_name name = disk->names[slot];
-        if (is_chosen(context, name.text)) {
-            sim_disk_name_remove(disk, name.text);
-        }
-    }
-    sim_disk_names_commit(disk, disk->name_change_next);
-}
-
 const char *sim_disk_name_of(const struct sim_disk *disk, disk_file file)
 {
     for (uint32_t i = 0; i < disk->name_count; i++) {

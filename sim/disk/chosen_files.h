@@ -19,8 +19,4 @@ void sim_disk_remove_files(struct sim_disk *disk, const char *part);
 /* The first of a file's names, or NULL if it has none. */
 const char *sim_disk_name_of(const struct sim_disk *disk, disk_file file);
 
-/* Durably removes each name that the function chooses. That is no damage. */
-void sim_disk_erase_chosen(struct sim_disk *disk, bool (*is_chosen)(void *context, const char *name),
-                           void *context);
-
 #endif

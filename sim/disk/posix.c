@@ -88,6 +88,11 @@ enum disk_status sim_disk_last_status(const struct sim_disk *disk)
     return disk->last_status;
 }
 
+void sim_disk_adopt_status(struct sim_disk *disk, const struct sim_disk *other)
+{
+    sim_disk_note_status(disk, other->last_status);
+}
+
 uint64_t sim_disk_last_written_bytes(const struct sim_disk *disk)
 {
     return disk->last_written_bytes;
@@ -160,6 +165,18 @@ void sim_disk_erase(struct sim_disk *disk, const char *name)
         struct disk_name entry = disk->names[i];
         if (is_below(entry.text, name) || strcmp(entry.text, name) == 0) {
             sim_disk_name_remove(disk, entry.text);
+        }
+    }
+    sim_disk_names_commit(disk, disk->name_change_next);
+}
+
+void sim_disk_erase_chosen(struct sim_disk *disk, bool (*is_chosen)(void *context, const char *name),
+                           void *context)
+{
+    for (uint32_t slot = disk->name_count; slot-- > 0;) {
+        struct disk_name name = disk->names[slot];
+        if (is_chosen(context, name.text)) {
+            sim_disk_name_remove(disk, name.text);
         }
     }
     sim_disk_names_commit(disk, disk->name_change_next);

@@ -40,6 +40,8 @@ size_t sim_disk_longest_below(const struct sim_disk *disk, const char *directory
 void sim_disk_reserve_range(struct sim_disk *disk, disk_file file, uint64_t from, uint64_t end);
 /* The status that sim_disk_take will report for the latest operation other than a sync. */
 enum disk_status sim_disk_last_status(const struct sim_disk *disk);
+/* Counts that status of `other`, if it is an error, as damage that this disk has delivered. */
+void sim_disk_adopt_status(struct sim_disk *disk, const struct sim_disk *other);
 /* How many bytes the latest failed write stored. */
 uint64_t sim_disk_last_written_bytes(const struct sim_disk *disk);
 
@@ -61,5 +63,8 @@ void sim_disk_fill(struct sim_disk *disk, disk_file file, struct base_bytes byte
 void sim_disk_install(struct sim_disk *disk, disk_file file, const char *name);
 /* Removes a name and all below it, durably. */
 void sim_disk_erase(struct sim_disk *disk, const char *name);
+/* Durably removes each name that the function chooses. That is no damage. */
+void sim_disk_erase_chosen(struct sim_disk *disk, bool (*is_chosen)(void *context, const char *name),
+                           void *context);
 
 #endif

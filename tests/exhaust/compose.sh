@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# compose.sh PROGRAM: --exhaust on services, with a volume of their own and with a shared one.
+# compose.sh PROGRAM: --exhaust on services, with a volume of their own, with a shared one and with none.
 set -eu
 # shellcheck source=tests/compose/common.sh
 . "$(dirname "$0")/../compose/common.sh"
@@ -17,12 +17,13 @@ volumes:
   data:
 END
 sed 's/^volumes:/  reader: { image: "box:1", volumes: ["data:\/in"], command: sleep 100000 }\n&/' compose.yaml >shared.yaml
+sed 's|volumes: \[data:/var/db\]|working_dir: /var/db|' compose.yaml >bare.yaml
 echo 'scenario "up" { run = function(c) c:compose() end }' >up.lua
 
 # explores STATUS PATTERN FILE FAULTS INIT
 explores() { gives "$1" "$2" run up.lua --compose "$3" --images images --exhaust "$4" --env "INIT=$5"; }
 
-for file in compose.yaml shared.yaml; do
+for file in compose.yaml shared.yaml bare.yaml; do
     explores 0 'steps survived (' $file crash,power_off,blackout 'echo ok >new; sync new; mv new state'
     explores 1 'before db:[0-9]* write /var/db/state' $file crash 'echo ok >state'
     explores 0 'steps survived (' $file crash 'echo ok >new; mv new state'

@@ -2,7 +2,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/files/container.h"
 
-#include "sim/disk/chosen_files.h"
 #include "sim/linux/kernel.h"
 
 #include <dirent.h>

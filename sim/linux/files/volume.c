@@ -179,6 +179,9 @@ int linux_volume_result(struct linux_volume *volume)
     static const int errors[] = {
         [DISK_NOT_FOUND] = ENOENT, [DISK_EXISTS] = EEXIST, [DISK_FULL] = ENOSPC, [DISK_IO_ERROR] = EIO};
     linux_volume_changed(volume);
+    if (volume->share) { /* The evidence that may excuse an exit is kept on the machine's own disk. */
+        sim_disk_adopt_status(volume->kernel->options.disk, volume->disk);
+    }
     return -errors[sim_disk_last_status(volume->disk)];
 }
 
