@@ -66,6 +66,7 @@ struct campaign_plan_options {
     const char *allowed_binds[16];
     const char *variables[128];
     const char *exhaust; /* The argument of --exhaust, or NULL. */
+    const char *server_config; /* The argument of --server-config, or NULL. */
 };
 
 /* One scenario and its seeds, both ends included. */

@@ -14,6 +14,7 @@ const struct campaign_run_option campaign_run_options[] = {
     {"--image", CAMPAIGN_OPTION_TRUSTED, FIELD(image), 1},
     {"--server-binary", CAMPAIGN_OPTION_PROGRAM, FIELD(server_binaries), 8},
     {"--server-args", CAMPAIGN_OPTION_TEXT, FIELD(server_args), 1},
+    {"--server-config", CAMPAIGN_OPTION_TRUSTED, FIELD(server_config), 1},
     {"--server-build", CAMPAIGN_OPTION_TEXT, FIELD(server_build), 1},
     {"--program", CAMPAIGN_OPTION_TRUSTED, FIELD(programs), 32},
     {"--mount", CAMPAIGN_OPTION_TRUSTED, FIELD(mounts), 16},

@@ -37,6 +37,9 @@ void cmd_plan_doubt(const struct campaign_plan *plan);
 #define CMD_PLAN_APP_IMAGE \
     {"--app-image", "PATH[:TAG]", "run applications from an image of their own", cmd_plan_set_app_image, \
      "one file or folder"}
+#define CMD_PLAN_SERVER_CONFIG \
+    {"--server-config", "FILE", "give members the settings of etcd's YAML file, environment file or static pod", \
+     cmd_plan_set_server_config, "one file"}
 #define CMD_PLAN_SERVER \
     {"--server", "NAME|DRIVER.lua", "run an unmodified server: etcd, a shipped driver's name, or a file", \
      cmd_plan_set_server, "a server's name or a driver"}, \
@@ -44,6 +47,7 @@ void cmd_plan_doubt(const struct campaign_plan *plan);
     {"--server-binary", "[NAME=]PATH", "the server's binary; repeat with names for upgrades and tools", \
      cmd_plan_set_server_binary, "a path or NAME=PATH, at most 8 times"}, \
     {"--server-args", "TEXT", "extra command-line arguments for every member", cmd_plan_set_server_args, "text"}, \
+    CMD_PLAN_SERVER_CONFIG, \
     {"--server-build", "ID", "warn unless the binary has this version and hash", \
      cmd_plan_set_server_build, "VERSION+HASH"}, \
     {"--program", "[NAME=]PROGRAM", "a program that applications may run, by name or path; repeatable", \
@@ -59,7 +63,7 @@ void cmd_plan_doubt(const struct campaign_plan *plan);
     {"--allow-bind", "FOLDER", "let a Compose file read this folder besides its own; repeatable", \
      cmd_plan_set_allow_bind, "a folder, at most 16 times"}, \
     {"--faults", "LIST", "add random faults to scenarios with applications: all (fuzz's default), none or kinds", \
-     cmd_plan_set_faults, "all, none or a comma-separated list of the kinds " SCRIPT_FUZZ_KINDS ",stop,delay,loss"}
+     cmd_plan_set_faults, "all, none or a comma-separated list of the kinds " SCRIPT_FUZZ_KINDS ",stop,delay,loss,blackout,recreate"}
 /* clang-format on */
 
 #define CMD_SEED_TIME_HELP "CPU budget of a run, beyond which it is not judged (default: 60s; servers: 10min)"
@@ -128,6 +132,7 @@ bool cmd_plan_set_plant(void *target, const char *value);
 bool cmd_plan_set_trial(void *target, const char *value);
 bool cmd_plan_set_exhaust(void *target, const char *value);
 bool cmd_plan_set_server_args(void *target, const char *value);
+bool cmd_plan_set_server_config(void *target, const char *value);
 bool cmd_plan_set_server_build(void *target, const char *value);
 /* Turns --faults on, unless it was given, if a trial run of these paths starts an application. */
 void cmd_plan_default_faults(struct cmd_plan *plan, const char *const *paths, uint32_t count);

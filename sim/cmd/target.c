@@ -104,6 +104,13 @@ bool cmd_plan_set_server_args(void *target, const char *value)
     return true;
 }
 
+bool cmd_plan_set_server_config(void *target, const char *value)
+{
+    struct cmd_plan *plan = target;
+    return value[0] != '\0' &&
+           campaign_run_option_add(campaign_run_option_named("--server-config"), &plan->options, value);
+}
+
 bool cmd_plan_set_server_build(void *target, const char *value)
 {
     ((struct cmd_plan *)target)->options.server_build = value;
@@ -154,6 +161,9 @@ static void warn_about_build(const char *recorded, const char *build, const char
         cause = "another image";
     } else if (strncmp(recorded, build, length) == 0 && lacks_part(recorded, build, ",libraries+")) {
         cause = strstr(recorded, ",libraries+") ? "other libraries" : "an image or an earlier Faultline";
+    } else if (strncmp(recorded, build, length) == 0 &&
+               (lacks_part(recorded, build, ",config+") || lacks_part(build, recorded, ",config+"))) {
+        cause = "other settings of --server-config";
     }
     fprintf(stderr,
             "faultline %s: warning: the result was recorded with %s (%s; this is %s), so a seed may give a "
@@ -190,6 +200,7 @@ struct server_options cmd_server_options(const struct campaign_plan_options *opt
                                     .faultline = build,
                                     .binaries = options->server_binaries,
                                     .arguments = options->server_args,
+                                    .config = options->server_config,
                                     .app_image = options->app_image,
                                     .programs = options->programs,
                                     .program_count = count_values(options, "--program"),
@@ -264,7 +275,8 @@ static bool open_target(struct cmd_plan *plan, const char *command)
         fprintf(stderr, "faultline %s: found --core and --server, expected one system under test\n", command);
         return false;
     }
-    if (!options->server && (options->server_binaries[0] || options->server_args || options->server_build)) {
+    if (!options->server && (options->server_binaries[0] || options->server_args || options->server_build ||
+                             options->server_config)) {
         fprintf(stderr, "faultline %s: found a --server-… option without --server; add --server etcd\n",
                 command);
         return false;

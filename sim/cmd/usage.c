@@ -21,7 +21,7 @@ static const struct task tasks[] = {
     {"Choose what runs",
      .options = "--seeds --seed --trials --until-sure --filter --tag --claim --scenario --param "},
     {"Change the run", .options = "--branch --without --until "},
-    {"Target a server", "--server --image --server-binary --server-args ", .is_target = true},
+    {"Target a server", "--server --image --server-binary --server-args --server-config ", .is_target = true},
     {"Target applications", "--program --mount --app-image ", .is_target = true},
     {"Target a Compose file", "--compose --images --env --allow-bind ", .is_target = true},
     {"Target an external core", "--core --core-options ", .is_target = true},

@@ -53,6 +53,7 @@ static const struct campaign_argument known[] = {
     {"--server", "NAME", "the server to run; required if the bundle was made with --server",
      cmd_plan_set_server, "a server's name"},
     CMD_PLAN_IMAGE,
+    CMD_PLAN_SERVER_CONFIG,
     {"--server-binary", "[NAME=]PATH", "the server's binary", cmd_plan_set_server_binary,
      "a path or NAME=PATH"},
     {"--program", "[NAME=]PROGRAM", "a program of the bundle's applications", cmd_plan_set_program,

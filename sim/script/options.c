@@ -3,6 +3,7 @@
 #include "sim/script/file.h"
 
 #include "sim/script/needs.h"
+#include "sim/script/params.h"
 #include "sim/script/taping.h"
 #include "sim/world/date.h"
 
@@ -228,6 +229,9 @@ void script_options_read(lua_State *lua, int index, int point, const struct scri
     } else if (script_target(lua)->default_members != 0) {
         out->cluster.members = script_target(lua)->default_members;
         out->cluster.election_ns = script_target(lua)->default_election_ns;
+    }
+    if (script_push_cluster_defaults(lua)) {
+        read_cluster(lua, lua_gettop(lua), &(struct script_path){.call = "--server-config"}, out);
     }
     struct script_path inner = push_table(lua, index, point, path, "cluster");
     read_cluster(lua, lua_gettop(lua), &inner, out);

@@ -2,6 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/params.h"
 
+#include "sim/script/json.h"
+#include "sim/script/needs.h"
 #include "sim/script/run.h"
 #include "sim/script/sandbox/sandbox.h"
 #include "sim/script/text.h"
@@ -155,9 +157,25 @@ static void record_use(lua_State *lua, const char *name)
     lua_pop(lua, 1);
 }
 
+bool script_push_cluster_defaults(lua_State *lua)
+{
+    const char *text = script_target(lua)->cluster_defaults;
+    if (text) {
+        lua_pushcfunction(lua, script_json_decode);
+        (void)lua_pushstring(lua, text);
+        lua_call(lua, 1, 1);
+    }
+    return text != NULL;
+}
+
 int script_call_param(lua_State *lua)
 {
     const char *name = script_check_text(lua, 1, "param(name, default)");
+    lua_settop(lua, 2);
+    /* A fuzzer draws such options as parameters, and derives its timing from them. */
+    if (script_push_cluster_defaults(lua) && lua_getfield(lua, -1, name) == lua_type(lua, 2)) {
+        lua_replace(lua, 2);
+    }
     lua_settop(lua, 2);
     const struct script_param *given = find_given(lua, name);
     if (given) {

@@ -11,5 +11,7 @@ int script_call_declare_param(lua_State *lua);
  * the digest, has the names that the scenario itself uses. */
 void script_params_use_aliases(struct script_state *state);
 void script_params_free_aliases(struct script_state *state);
+/* Pushes the target's cluster_defaults as a table. Returns false, and pushes nothing, if it has none. */
+bool script_push_cluster_defaults(struct lua_State *lua);
 
 #endif

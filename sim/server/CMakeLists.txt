@@ -52,6 +52,9 @@ add_library(faultline_server STATIC
     clients.c
     etcd/backup.c
     etcd/command.c
+    etcd/config/config.c
+    etcd/config/file.c
+    etcd/config/yaml.c
     etcd/etcd.c
     etcd/exit_messages.c
     etcd/flags.c

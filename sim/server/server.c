@@ -6,6 +6,7 @@
 #include "sim/base/memory.h"
 #include "sim/debug/debug.h"
 #include "sim/server/apps/apps.h"
+#include "sim/server/etcd/config/config.h"
 #include "sim/server/etcd/etcd.h"
 #include "sim/server/host/cache.h"
 #include "sim/server/host/functions.h"
@@ -110,6 +111,7 @@ static void close_target(struct sim_target *target)
     free(server->members);
     server_project_close(server);
     server_functions_free(server);
+    etcd_config_close(server);
     server_arguments_release(&server->optional_calls);
     server_binaries_release(&server->binaries);
     server_inputs_release(&server->inputs);
@@ -233,6 +235,10 @@ struct sim_target *server_open(const struct server_options *options, char error[
         server_project_describe(server);
     }
     server_identity_add_root(&server->binaries);
+    if (!etcd_config_open(server, error)) {
+        close_target(&server->target);
+        return NULL;
+    }
     server->target.capabilities = server->driver->capabilities | SIM_CAN(PROCESSES);
     server->target.observations = server->driver->observations;
     server->target.guarantees = server->driver->guarantees;

@@ -22,6 +22,7 @@ struct server_options {
     const char *const *binaries; /* "PATH" or "NAME=PATH". */
     uint32_t binary_count;
     const char *arguments;       /* Appended to every member's command line; may be NULL. */
+    const char *config;          /* The file of --server-config, or NULL. */
     const char *const *programs; /* For applications: "NAME", "PATH" or "NAME=PATH". */
     uint32_t program_count;
     const char *const *mounts; /* For applications: "/PATH=FOLDER". */

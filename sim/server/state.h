@@ -33,6 +33,7 @@ struct server {
     struct server_survey *survey;     /* NULL except in the trial boot that finds them. */
     void *driver_state;
     struct server_options options;
+    struct etcd_config *config;             /* NULL without --server-config. */
     struct server_arguments optional_calls; /* Unsupported requests that the server copes without. */
     const struct server_observer *observer; /* May be NULL. */
     struct server_inputs inputs;

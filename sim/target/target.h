@@ -146,6 +146,8 @@ struct sim_target {
     const char *trial;                 /* The user's --exhaust if it names a single trial; otherwise NULL. */
     /* If services of a Compose file are the members, the options that they run with; otherwise NULL. */
     const struct sim_cluster_options *deployment;
+    /* A JSON object, or NULL. It replaces the defaults of cluster options, and of parameters with their names. */
+    const char *cluster_defaults;
 };
 
 static inline bool sim_target_can(const struct sim_target *target, enum sim_capability capability)

@@ -7,7 +7,7 @@ faultline_test_script(server_digests "server;unsanitized" server/digests.sh $<TA
 add_test(NAME server_image_archives COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/server/image_archives.py
     $<TARGET_FILE:faultline>)
 set_tests_properties(server_image_archives PROPERTIES LABELS server TIMEOUT ${hang_timeout})
-foreach(name accounting hosts images shipped bugs claims commands containers determinism differential downgrade errors examples get operations versions)
+foreach(name accounting hosts images shipped bugs claims commands config containers determinism differential downgrade errors examples get operations versions)
     faultline_test_script(server_${name} "server;unsanitized" server/${name}.sh $<TARGET_FILE:faultline>
         ${CMAKE_C_COMPILER})
 endforeach()
@@ -29,3 +29,9 @@ faultline_test_script(server_shared_boots "server;unsanitized" server/shared_boo
     $<TARGET_FILE:copies> ${CMAKE_C_COMPILER})
 faultline_test_script(server_processes "server" server/processes/members.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(server_processes_etcd "server;unsanitized" server/processes/etcd.sh $<TARGET_FILE:faultline>)
+
+add_executable(server_config_fuzz server/config/fuzz.c)
+target_link_libraries(server_config_fuzz PRIVATE faultline_flags faultline_server)
+add_test(NAME server_config_fuzz COMMAND server_config_fuzz etcd.conf.yml etcd.env pod.yaml
+    WORKING_DIRECTORY ${CMAKE_CURRENT_LIST_DIR}/config)
+set_tests_properties(server_config_fuzz PROPERTIES LABELS server TIMEOUT ${hang_timeout})

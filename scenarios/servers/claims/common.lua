@@ -6,12 +6,29 @@ local common = {}
 ---@type integer
 common.SEEDS = 8
 
----Adds TLS and authentication to a scenario's cluster options, if the parameters ask for them.
+local USUAL = { election = 1*s, heartbeat = 100*ms, pre_vote = true }
+
+-- --server-config sets these parameters.
+local asked = { election = param("election", USUAL.election), heartbeat = param("heartbeat", USUAL.heartbeat),
+                pre_vote = param("pre_vote", USUAL.pre_vote) }
+
+---What the members run with.
+---@type number, number, boolean
+common.election, common.heartbeat, common.pre_vote = asked.election, asked.heartbeat, asked.pre_vote
+
+---A client's timeout that outlasts an election; nil if the default does.
+---@type number?
+common.patience = common.election > 1*s and 7 * common.election or nil
+
+---Adds timing, TLS and authentication to a scenario's cluster options, if the parameters ask for them.
 ---@param options? table
 ---@return table
 function common.cluster(options)
   options = options or {}
   options.tls, options.auth = param("tls", false), param("auth", false)
+  for name, value in pairs(asked) do
+    if value ~= USUAL[name] then options[name] = value end
+  end
   return options
 end
 
@@ -44,7 +61,7 @@ common.kill = require("guarantees").kill
 function common.time_to_write(c, endpoints)
   local began = now()
   local client = c:client { endpoints = endpoints, timeout = 200*ms, reconnect = 1*s }
-  eventually(function() return client:put("probe", "x") end, { within = 60*s })
+  eventually(function() return client:put("probe", "x") end, { within = 60*s + 10 * E })
   return now() - began
 end
 
@@ -52,7 +69,7 @@ end
 ---@param key string
 ---@return number time at which the key was first seen to be gone
 function common.await_deletion(client, key)
-  eventually(function() return client:get(key) == nil end, { within = 60*s, every = 200*ms })
+  eventually(function() return client:get(key) == nil end, { within = 60*s + 10 * E, every = 200*ms })
   return now()
 end
 

@@ -14,16 +14,18 @@ scenario "a failed leader is replaced" {
     local failed = now()
     spawn(function() gap = common.time_to_write(c, survivors) end)
     local new = c:await_leader { other_than = old }
-    local H = E / 10 -- The last heartbeat can precede the failure by this much.
+    local H = common.heartbeat -- The last heartbeat can precede the failure by this much.
     expect(gap == nil, "no write is acknowledged before the election ends")
-    expect(now() - failed >= guarantees.earliest_campaign(E, H) - H, "no follower campaigns before its timeout")
+    expect(now() - failed >= guarantees.earliest_campaign(common.election, H) - H,
+      "no follower campaigns before its timeout")
     expect(new.term > term, "the new leader has a higher term")
     record("election_time", now() - failed)
     record("terms_used", new.term - term)
     eventually(function() return gap end)
     record("write_gap", gap)
   end,
-  expect = { { stat = "median", of = "election_time", min = 0.9, max = 2 } },
+  expect = { { stat = "median", of = "election_time", min = common.election - common.heartbeat,
+               max = 2 * math.max(common.election, 1*s) } },
 }
 
 scenario "a write during the election waits for the new leader" {
@@ -34,7 +36,7 @@ scenario "a write during the election waits for the new leader" {
   run = function(c)
     local old = common.settle(c)
     local member, other = table.unpack(shuffle(c:followers()))
-    local client = common.client_of(c, member)
+    local client = common.client_of(c, member, common.patience)
     old:crash()
     other:pause() -- Prolongs the election, so that a write arrives during it.
     local failed, forwarded = now(), client:async("put", "forwarded", "v")
@@ -103,10 +105,10 @@ scenario "the leader's disk stalls" {
   run = function(c)
     local old = common.settle(c)
     local client = common.client_of(c, old)
-    old:disk { stall = 30*s }
+    old:disk { stall = 30 * math.max(E, 1*s) }
     client:async("put", "k", "v")
     local stalled = now()
-    c:await_leader { other_than = old, within = 20*s }
+    c:await_leader { other_than = old, within = 20 * math.max(E, 1*s) }
     record("replaced_after", now() - stalled)
   end,
 }

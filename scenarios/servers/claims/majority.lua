@@ -9,8 +9,8 @@ scenario "a failed majority stops writes until it returns" {
   cluster = common.cluster(),
   run = function(c)
     local leader = common.settle(c)
-    local client, failed = common.client_of(c, leader), c:followers()
-    expect(client:put("leased", "v", { lease = client:grant(4*s) }))
+    local client, failed = common.client_of(c, leader, common.patience), c:followers()
+    expect(client:put("leased", "v", { lease = client:grant(4 * math.ceil(E)) }))
     for _, m in ipairs(failed) do common.kill(m) end
     local began = now()
     expect(not client:put("k", "v"), "no write succeeds without a quorum")

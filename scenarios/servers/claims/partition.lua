@@ -20,7 +20,9 @@ scenario "the leader is on the majority side" {
     local healed = now()
     eventually(function() return client:get("k", { serializable = true }) == "v" end, { every = 50*ms })
     record("catch_up_time", now() - healed)
-    expect(guarantees.still_leads(c, leader, term), "with PreVote the returning member causes no election")
+    if common.pre_vote then
+      expect(guarantees.still_leads(c, leader, term), "with PreVote the returning member causes no election")
+    end
   end,
 }
 
@@ -64,7 +66,7 @@ scenario "no partition gives two sides that accept writes" {
       return count
     end
     c:partition({ m[1], m[2] }, { m[3], m[4] })
-    sleep(2*s)
+    sleep(math.max(guarantees.latest_step_down(E), 2*s))
     local even = writable()
     expect(even == 0 and c:leader() == nil, "neither half of an even split has a quorum")
     record("writable_of_2+2", even)

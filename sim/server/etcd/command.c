@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/etcd.h"
 
+#include "sim/server/etcd/config/config.h"
 #include "sim/server/members/members.h"
 #include "sim/server/services/services.h"
 #include "sim/target/member_config.h"
@@ -156,6 +157,7 @@ void etcd_command(struct server_node *node, struct server_command *before, struc
     if (told.config.force_new_cluster) {
         server_arguments_add(arguments, "--force-new-cluster");
     }
+    etcd_config_apply(node, server);
     etcd_add_options(node, server);
     configure_go(node, server, true);
 }

@@ -1,9 +1,12 @@
-/* Translates cluster options into the flags and feature gates of one version of etcd. */
+/* Translates cluster options into the flags and feature gates of one version of etcd, and back. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/etcd.h"
 
+#include "sim/server/etcd/config/config.h"
+
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 enum { SPELLING_MAX = 96 };
 
@@ -185,4 +188,114 @@ bool etcd_forces_new_cluster(const char *arguments)
     }
     server_arguments_release(&words);
     return is_set;
+}
+
+/* --- from flags to options. etcd validates the text, so these only have to read a valid one. --- */
+
+/* As Go writes it: "1h30m", "0.5s". Returns 0 for anything else. */
+static double read_duration_ns(const char *text)
+{
+    static const struct {
+        const char *name;
+        double ns;
+    } units[] = {{"ns", 1}, {"us", 1e3}, {"ms", 1e6}, {"s", 1e9}, {"m", 60e9}, {"h", 3600e9}, {NULL, 0}};
+    double total = 0;
+    while (*text != '\0') {
+        char *end = NULL;
+        double count = strtod(text, &end);
+        size_t slot = 0;
+        while (units[slot].name && strncmp(end, units[slot].name, strlen(units[slot].name)) != 0) {
+            slot++;
+        }
+        if (!units[slot].name) {
+            return 0;
+        }
+        total += count * units[slot].ns;
+        text = end + strlen(units[slot].name);
+    }
+    return total;
+}
+
+/* 0 is left out, because it usually means etcd's default. */
+static bool is_in_range(const struct option *option, double value)
+{
+    static const struct {
+        const char *name;
+        double most;
+    } limits[] = {
+#define LIMIT_OF(most) _Generic((most), char * : 0, const char * : 0, default : (most))
+#define MEMBER_OPTION(name, type, field, value, least, most, text) {#name, (double)LIMIT_OF(most)},
+#include "sim/world/options.def"
+#undef LIMIT_OF
+    };
+    double most = 365 * 86400e9; /* For durations, which have no limit of their own. */
+    for (size_t i = 0; i < sizeof limits / sizeof limits[0]; i++) {
+        if (limits[i].most > 0 && strcmp(limits[i].name, option->name) == 0) {
+            most = limits[i].most;
+        }
+    }
+    return value >= 1 && value <= most;
+}
+
+static json_t *to_json(const struct option *option, uint64_t value)
+{
+    if (option->type == FLAG_BOOL) {
+        return json_boolean(value);
+    }
+    bool is_time = option->type == FLAG_MS || option->type == FLAG_DURATION;
+    return is_time ? json_real((double)value / 1e9) : json_integer((json_int_t)value);
+}
+
+/* Returns NULL if the option cannot take the value. */
+static json_t *read_value(const struct option *option, const char *text)
+{
+    if (option->type == FLAG_BOOL) {
+        return to_json(option, strspn(text, "1tT") > 0);
+    }
+    double value = 0;
+    if (option->type == FLAG_DURATION) {
+        value = read_duration_ns(text);
+    } else {
+        char *end = NULL;
+        value = (double)strtoll(text, &end, 0) * (option->type == FLAG_MS ? 1e6 : 1);
+        if (*end != '\0') {
+            return NULL;
+        }
+    }
+    return is_in_range(option, value) ? to_json(option, (uint64_t)value) : NULL;
+}
+
+bool etcd_option_from_flag(const struct server_binary *binary, const char *flag, const char *text,
+                           json_t *values)
+{
+    char spelling[SPELLING_MAX];
+    if (strncmp(flag, "experimental-", strlen("experimental-")) == 0) {
+        flag += strlen("experimental-");
+    }
+    /* The meaning of these two depends on a second flag. */
+    if (strcmp(flag, "auto-compaction-retention") == 0 || strcmp(flag, "compact-hash-check-time") == 0) {
+        return false;
+    }
+    for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
+        if (options[i].flag && strcmp(options[i].flag, flag) == 0 && spell(binary, flag, spelling)) {
+            return json_object_set_new(values, options[i].name, read_value(&options[i], text)) == 0;
+        }
+    }
+    return false;
+}
+
+const char *etcd_next_changed_flag(const struct sim_cluster_options *cluster, const json_t *values,
+                                   size_t *slot)
+{
+    while (*slot < sizeof options / sizeof options[0]) {
+        const struct option *option = &options[(*slot)++];
+        const json_t *wanted = json_object_get(values, option->name);
+        json_t *actual = to_json(option, value_of(cluster, option));
+        bool is_changed = wanted && !json_equal(wanted, actual);
+        json_decref(actual);
+        if (is_changed) {
+            return option->flag;
+        }
+    }
+    return NULL;
 }

@@ -13,6 +13,7 @@ struct probe {
     uint64_t now_ns;
     uint64_t due_ns;
     bool is_over;
+    bool has_exited;
     struct base_buffer output;
 };
 
@@ -56,6 +57,14 @@ static void output(void *context, int pid, int stream, struct base_bytes line)
     probe->is_over |= probe->output.size > OUTPUT_BYTES_MAX;
 }
 
+static void exited(void *context, int pid, int status, int signal)
+{
+    (void)pid;
+    (void)status;
+    (void)signal;
+    ((struct probe *)context)->has_exited = true;
+}
+
 static struct linux_kernel *boot(struct probe *probe, const struct server_binary *binary)
 {
     *probe =
@@ -67,7 +76,8 @@ static struct linux_kernel *boot(struct probe *probe, const struct server_binary
                                     .true_time = true_time,
                                     .arm = arm,
                                     .transmit = discard,
-                                    .output = output};
+                                    .output = output,
+                                    .exited = exited};
     const struct linux_options options = {.machine = 1, .address = server_address(1, 0), .host_name = "m1"};
     struct linux_kernel *kernel = linux_kernel_new(&host, &options);
     server_binaries_mount(binary->owner, kernel);
@@ -86,7 +96,7 @@ bool server_probe_check(const struct server_binary *binary, char error[SERVER_ER
     return is_usable;
 }
 
-static char *run(const struct server_binary *binary, const struct linux_command *command)
+static struct probe run(const struct server_binary *binary, const struct linux_command *command)
 {
     struct probe probe;
     struct linux_error error;
@@ -99,18 +109,29 @@ static char *run(const struct server_binary *binary, const struct linux_command 
     }
     linux_kernel_free(kernel);
     base_put_u8(&probe.output, '\0');
-    return (char *)probe.output.data;
+    return probe;
 }
 
 char *server_probe(const struct server_binary *binary, const char *argument)
 {
     const struct linux_command command = {.program = binary->path,
                                           .arguments = (const char *[]){binary->name, argument, NULL}};
-    return run(binary, &command);
+    return (char *)run(binary, &command).output.data;
 }
 
 char *server_probe_command(const struct server_command *command)
 {
     const struct linux_command start = server_kernel_command(command);
-    return run(command->binary, &start);
+    return (char *)run(command->binary, &start).output.data;
+}
+
+char *server_probe_refusal(const struct server_command *command)
+{
+    const struct linux_command start = server_kernel_command(command);
+    struct probe probe = run(command->binary, &start);
+    if (!probe.has_exited) {
+        base_buffer_release(&probe.output);
+        return NULL;
+    }
+    return (char *)probe.output.data;
 }

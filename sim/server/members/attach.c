@@ -88,7 +88,7 @@ static bool check_inputs(const struct server *server, char error[SERVER_ERROR_MA
 {
     const struct server_service *first = server->members->found[0].service;
     const char *cause = NULL;
-    if (server->options.arguments[0] != '\0' || server->options.image) {
+    if (server->options.arguments[0] != '\0' || server->options.config || server->options.image) {
         cause = "it is a member, so its flags and image come from the Compose file; remove --server-args, "
                 "--server-config and --image";
     } else if (!server_credential(server, "cert") != !server_credential(server, "key")) {

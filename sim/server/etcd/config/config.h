@@ -1,0 +1,25 @@
+/* --server-config: the settings of a user's etcd, applied to Faultline's own members. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SERVER_ETCD_CONFIG_CONFIG_H
+#define SIM_SERVER_ETCD_CONFIG_CONFIG_H
+
+#include "sim/server/state.h"
+
+#include <jansson.h>
+
+/* These three do nothing without the option. The first needs the binaries, and extends their identity. */
+bool etcd_config_open(struct server *server, char error[SERVER_ERROR_MAX]);
+void etcd_config_close(struct server *server);
+/* Adds the settings that are no cluster options, and notes in the report what became of each. */
+void etcd_config_apply(const struct server_node *node, struct server_command *command);
+
+/* ../flags.c. `values` is an object of cluster options, as a scenario would write them. */
+
+/* Adds the option that is equivalent to the flag. Returns false if there is none for this value and version. */
+bool etcd_option_from_flag(const struct server_binary *binary, const char *flag, const char *text,
+                           json_t *values);
+/* Steps through the flags of those values from which `cluster` differs. Start with `*slot` 0; returns NULL at the end. */
+const char *etcd_next_changed_flag(const struct sim_cluster_options *cluster, const json_t *values,
+                                   size_t *slot);
+
+#endif

@@ -1,0 +1,251 @@
+/* The list of settings, and environment files after EnvironmentFile= in systemd.exec(5).
+ *
+ * Such files have no usual extension, so the first line that is no comment decides the format. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/etcd/config/file.h"
+
+#include "sim/server/machine/arguments.h"
+
+#include <ctype.h>
+#include <fnmatch.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#define NAME_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
+#define BLANKS " \t"
+
+bool etcd_file_fail(struct etcd_file *file, uint32_t line, const char *format, ...)
+{
+    va_list list;
+    va_start(list, format);
+    (void)vsnprintf(file->error, sizeof file->error, format, list);
+    va_end(list);
+    for (char *at = file->error; *at != '\0'; at++) {
+        if (!isprint((unsigned char)*at)) {
+            *at = '?';
+        }
+    }
+    file->error_line = line;
+    return false;
+}
+
+bool etcd_name_matches(const char *name, const char *const *patterns)
+{
+    while (*patterns && fnmatch(*patterns, name, 0) != 0) {
+        patterns++;
+    }
+    return *patterns != NULL;
+}
+
+static bool add(struct etcd_file *file, uint32_t line, const char *name, const char *value, bool is_foreign)
+{
+    if (name[0] == '\0' || name[0] == '-' || name[strspn(name, NAME_LETTERS "-.")] != '\0' ||
+        strlen(name) >= ETCD_NAME_MAX) {
+        return etcd_file_fail(file, line, "found \"%.100s\", expected the name of a setting", name);
+    }
+    if (strlen(value) >= ETCD_VALUE_MAX) {
+        return etcd_file_fail(file, line, "%s: found more than %d bytes, which is the limit", name,
+                              ETCD_VALUE_MAX - 1);
+    }
+    uint32_t slot = 0;
+    while (slot < file->count &&
+           (strcmp(file->settings[slot].name, name) != 0 || file->settings[slot].is_foreign != is_foreign)) {
+        slot++;
+    }
+    if (slot == ETCD_SETTINGS_MAX) {
+        return etcd_file_fail(file, line, "found more than %d settings, which is the limit",
+                              ETCD_SETTINGS_MAX);
+    }
+    struct etcd_setting *setting = &file->settings[slot];
+    *setting = (struct etcd_setting){.line = line, .is_foreign = is_foreign};
+    memcpy(setting->name, name, strlen(name) + 1);
+    memcpy(setting->value, value, strlen(value) + 1);
+    file->count += slot == file->count;
+    return true;
+}
+
+bool etcd_file_add(struct etcd_file *file, uint32_t line, const char *name, const char *value)
+{
+    return add(file, line, name, value, false);
+}
+
+bool etcd_file_add_foreign(struct etcd_file *file, uint32_t line, const char *name)
+{
+    return add(file, line, name, "", true);
+}
+
+bool etcd_file_add_word(struct etcd_file *file, uint32_t line, const char *previous, const char *word)
+{
+    if (word[0] == '-') {
+        char name[ETCD_NAME_MAX + 1];
+        const char *start = word + (word[1] == '-' ? 2 : 1);
+        size_t size = strcspn(start, "=");
+        (void)snprintf(name, sizeof name, "%.*s", (int)size, start);
+        return etcd_file_add(file, line, name, start[size] == '=' ? start + size + 1 : "true");
+    }
+    if (previous[0] != '-' || strchr(previous, '=')) {
+        return etcd_file_fail(file, line, "found \"%.100s\", expected a flag of etcd", word);
+    }
+    return etcd_file_add(file, line, previous + strspn(previous, "-"), word);
+}
+
+static bool add_command_line(struct etcd_file *file, uint32_t line, const char *text)
+{
+    struct server_arguments words = {0};
+    bool is_good = server_arguments_split(&words, text);
+    if (!is_good) {
+        (void)etcd_file_fail(file, line, "found an unclosed quote");
+    }
+    for (uint32_t i = 0; is_good && i < words.count; i++) {
+        is_good = etcd_file_add_word(file, line, i > 0 ? words.items[i - 1] : "", words.items[i]);
+    }
+    server_arguments_release(&words);
+    return is_good;
+}
+
+bool etcd_file_add_variable(struct etcd_file *file, uint32_t line, const char *name, const char *value)
+{
+    /* Units append these to the command, as Debian's does with the first. */
+    static const char *const with_flags[] = {"DAEMON_ARGS", "ETCD_ARGS", "ETCD_OPTS", "ETCD_OPTIONS", NULL};
+    static const char *const without_flag[] = {"ETCD_UNSUPPORTED_ARCH", "ETCD_VERSION", NULL};
+    if (etcd_name_matches(name, with_flags)) {
+        return add_command_line(file, line, value);
+    }
+    if (strncmp(name, "ETCD_", strlen("ETCD_")) != 0 || etcd_name_matches(name, without_flag)) {
+        return etcd_file_add_foreign(file, line, name);
+    }
+    char flag[ETCD_NAME_MAX + 1];
+    (void)snprintf(flag, sizeof flag, "%s", name + strlen("ETCD_"));
+    for (char *at = flag; *at != '\0'; at++) {
+        if (islower((unsigned char)*at)) {
+            return etcd_file_fail(file, line, "found %.100s, but etcd reads only variables in upper case",
+                                  name);
+        }
+        *at = (char)(*at == '_' ? '-' : tolower((unsigned char)*at));
+    }
+    return etcd_file_add(file, line, flag, value);
+}
+
+/* --- environment files --- */
+
+struct cursor {
+    const char *at;
+    uint32_t line;
+};
+
+/* Returns the next character, with any line ending as '\n'. It stays at the end of the text. */
+static char take(struct cursor *cursor)
+{
+    char letter = *cursor->at;
+    if (letter != '\r' && letter != '\n') {
+        cursor->at += letter != '\0';
+        return letter;
+    }
+    cursor->at += letter == '\r' && cursor->at[1] == '\n' ? 2 : 1;
+    cursor->line++;
+    return '\n';
+}
+
+static void skip_comments(struct cursor *cursor)
+{
+    while (*cursor->at != '\0' && strchr(BLANKS "\r\n#;", *cursor->at)) {
+        if (strchr("#;", take(cursor))) {
+            cursor->at += strcspn(cursor->at, "\r\n");
+        }
+    }
+}
+
+/* Moves past "NAME=". Returns false if the line is no assignment. */
+static bool read_name(struct cursor *cursor, char name[ETCD_NAME_MAX + 1])
+{
+    const char *at = cursor->at;
+    if (strncmp(at, "export ", strlen("export ")) == 0) { /* An init script reads the same file. */
+        at += strlen("export ");
+        at += strspn(at, BLANKS);
+    }
+    size_t size = strspn(at, NAME_LETTERS);
+    (void)snprintf(name, ETCD_NAME_MAX + 1, "%.*s", (int)size, at);
+    at += size + strspn(at + size, BLANKS);
+    if (*at != '=') {
+        return false;
+    }
+    cursor->at = at + 1 + strspn(at + 1, BLANKS);
+    return true;
+}
+
+/* Returns false for an unclosed quote. As in systemd, "#" starts no comment after a value. */
+static bool read_value(struct cursor *cursor, char value[ETCD_VALUE_MAX + 1])
+{
+    char quote = '\0';
+    size_t size = 0;
+    size_t kept = 0; /* Without blanks at the end. */
+    if (*cursor->at == '"' || *cursor->at == '\'') {
+        quote = take(cursor);
+    }
+    for (char letter; (letter = take(cursor)) != '\0' && (quote || letter != '\n');) {
+        if (letter == quote) {
+            quote = '\0';
+            continue;
+        }
+        if (letter == '\\' && (!quote || (quote == '"' && strchr("\"\\`$\r\n", *cursor->at)))) {
+            letter = take(cursor);
+            if (letter == '\n') {
+                continue;
+            }
+        }
+        if (size < ETCD_VALUE_MAX) {
+            value[size++] = letter;
+        }
+        if (quote || !isblank((unsigned char)letter)) {
+            kept = size;
+        }
+    }
+    value[kept] = '\0';
+    return !quote;
+}
+
+static bool parse_environment(struct etcd_file *file, struct cursor cursor)
+{
+    for (; *cursor.at != '\0'; skip_comments(&cursor)) {
+        char name[ETCD_NAME_MAX + 1];
+        char value[ETCD_VALUE_MAX + 1];
+        uint32_t line = cursor.line;
+        if (!read_name(&cursor, name)) {
+            return etcd_file_fail(file, line, "expected NAME=VALUE or a comment");
+        }
+        if (!read_value(&cursor, value)) {
+            return etcd_file_fail(file, line, "%s: found an unclosed quote", name);
+        }
+        if (!etcd_file_add_variable(file, line, name, value)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool etcd_file_parse(struct etcd_file *file, const char *text)
+{
+    static const char byte_order_mark[] = "\xef\xbb\xbf";
+    char name[ETCD_NAME_MAX + 1];
+    if (strncmp(text, byte_order_mark, strlen(byte_order_mark)) == 0) {
+        text += strlen(byte_order_mark);
+    }
+    struct cursor first = {text, 1};
+    skip_comments(&first);
+    if (*first.at == '[') {
+        return etcd_file_fail(file, first.line,
+                              "found a section, as in a systemd unit; pass its EnvironmentFile");
+    }
+    struct cursor ahead = first;
+    bool is_environment = *first.at == '\0' || read_name(&ahead, name);
+    if (!(is_environment ? parse_environment(file, first) : etcd_file_parse_yaml(file, text))) {
+        return false;
+    }
+    for (uint32_t i = 0; i < file->count; i++) {
+        if (!file->settings[i].is_foreign) {
+            return true;
+        }
+    }
+    return etcd_file_fail(file, 1, "found no setting of etcd");
+}

@@ -1,0 +1,267 @@
+/* The two formats in YAML: etcd's own --config-file, and the static pod that kubeadm writes.
+ *
+ * The keys of the first are the names of flags, except that TLS has two sections and durations are nanoseconds. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/server/etcd/config/file.h"
+
+#include "sim/base/exhaustion.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <yaml.h>
+
+struct reading {
+    struct etcd_file *file;
+    yaml_document_t document;
+};
+
+static uint32_t line_of(const yaml_node_t *node)
+{
+    return (uint32_t)node->start_mark.line + 1;
+}
+
+/* These four accept NULL and nodes of any kind. */
+static const char *text_of(const yaml_node_t *node)
+{
+    return node && node->type == YAML_SCALAR_NODE ? (const char *)node->data.scalar.value : "";
+}
+
+static const yaml_node_t *item_at(struct reading *reading, const yaml_node_t *list, int slot)
+{
+    if (!list || list->type != YAML_SEQUENCE_NODE ||
+        slot >= list->data.sequence.items.top - list->data.sequence.items.start) {
+        return NULL;
+    }
+    return yaml_document_get_node(&reading->document, list->data.sequence.items.start[slot]);
+}
+
+/* Returns the value. */
+static const yaml_node_t *entry_at(struct reading *reading, const yaml_node_t *map, int slot,
+                                   const yaml_node_t **key)
+{
+    if (!map || map->type != YAML_MAPPING_NODE ||
+        slot >= map->data.mapping.pairs.top - map->data.mapping.pairs.start) {
+        return NULL;
+    }
+    *key = yaml_document_get_node(&reading->document, map->data.mapping.pairs.start[slot].key);
+    return *key ? yaml_document_get_node(&reading->document, map->data.mapping.pairs.start[slot].value)
+                : NULL;
+}
+
+static const yaml_node_t *find(struct reading *reading, const yaml_node_t *map, const char *name)
+{
+    const yaml_node_t *key = NULL;
+    const yaml_node_t *value = NULL;
+    for (int i = 0; (value = entry_at(reading, map, i, &key)); i++) {
+        if (strcmp(text_of(key), name) == 0) {
+            break;
+        }
+    }
+    return value;
+}
+
+/* --- etcd's own file --- */
+
+/* etcd reads YAML 1.1, whose words for null and the Booleans no flag takes. */
+static const char *flag_value(const yaml_node_t *node)
+{
+    static const char *const nulls[] = {"~", "[Nn]ull", "NULL", NULL};
+    static const char *const trues[] = {"[Yy]", "[Yy]es", "YES", "[Oo]n", "ON", NULL};
+    static const char *const falses[] = {"[Nn]", "[Nn]o", "NO", "[Oo]ff", "OFF", NULL};
+    const char *text = text_of(node);
+    if (node->type != YAML_SCALAR_NODE || node->data.scalar.style != YAML_PLAIN_SCALAR_STYLE) {
+        return text;
+    }
+    if (etcd_name_matches(text, nulls)) {
+        return "";
+    }
+    if (etcd_name_matches(text, trues)) {
+        return "true";
+    }
+    return etcd_name_matches(text, falses) ? "false" : text;
+}
+
+static bool is_in_nanoseconds(const char *name, const char *value)
+{
+    static const char *const durations[] = {"*-interval", "*-time", "*-timeout", "*-duration", NULL};
+    static const char *const in_milliseconds[] = {"heartbeat-interval", "election-timeout", NULL};
+    return value[0] != '\0' && value[strspn(value, "0123456789")] == '\0' &&
+           etcd_name_matches(name, durations) && !etcd_name_matches(name, in_milliseconds);
+}
+
+static bool read_setting(struct reading *reading, const char *prefix, const yaml_node_t *key,
+                         const yaml_node_t *node)
+{
+    char name[ETCD_NAME_MAX + 1];
+    char value[ETCD_VALUE_MAX + 1];
+    (void)snprintf(name, sizeof name, "%s%s", prefix, text_of(key));
+    if (node->type == YAML_MAPPING_NODE) {
+        return etcd_file_fail(reading->file, line_of(key),
+                              "%s: found a map, expected a setting of etcd with a value", name);
+    }
+    const char *text = flag_value(node);
+    (void)snprintf(value, sizeof value, "%s%s", text, is_in_nanoseconds(name, text) ? "ns" : "");
+    const yaml_node_t *item = NULL;
+    for (int i = 0; (item = item_at(reading, node, i)); i++) {
+        if (item->type != YAML_SCALAR_NODE) {
+            return etcd_file_fail(reading->file, line_of(item), "%s: expected a list of plain values", name);
+        }
+        size_t used = strlen(value);
+        (void)snprintf(value + used, sizeof value - used, "%s%s", i > 0 ? "," : "", text_of(item));
+    }
+    return etcd_file_add(reading->file, line_of(key), name, value);
+}
+
+static bool read_section(struct reading *reading, const yaml_node_t *map, const char *prefix)
+{
+    const yaml_node_t *key = NULL;
+    const yaml_node_t *value = NULL;
+    bool is_good = true;
+    for (int i = 0; is_good && (value = entry_at(reading, map, i, &key)); i++) {
+        is_good = read_setting(reading, prefix, key, value);
+    }
+    return is_good;
+}
+
+static bool read_configuration(struct reading *reading, const yaml_node_t *top)
+{
+    const yaml_node_t *key = NULL;
+    const yaml_node_t *value = NULL;
+    bool is_good = true;
+    for (int i = 0; is_good && (value = entry_at(reading, top, i, &key)); i++) {
+        bool is_section = value->type == YAML_MAPPING_NODE;
+        if (is_section && strcmp(text_of(key), "client-transport-security") == 0) {
+            is_good = read_section(reading, value, "");
+        } else if (is_section && strcmp(text_of(key), "peer-transport-security") == 0) {
+            is_good = read_section(reading, value, "peer-");
+        } else {
+            is_good = read_setting(reading, "", key, value);
+        }
+    }
+    return is_good;
+}
+
+/* --- a static pod --- */
+
+static bool read_variables(struct reading *reading, const yaml_node_t *container)
+{
+    const yaml_node_t *item = find(reading, container, "envFrom");
+    if (item) {
+        return etcd_file_fail(reading->file, line_of(item), "envFrom: its settings are not in this file");
+    }
+    bool is_good = true;
+    for (int i = 0; is_good && (item = item_at(reading, find(reading, container, "env"), i)); i++) {
+        const char *name = text_of(find(reading, item, "name"));
+        if (find(reading, item, "valueFrom")) {
+            is_good = etcd_file_add_foreign(reading->file, line_of(item), name);
+        } else {
+            is_good = etcd_file_add_variable(reading->file, line_of(item), name,
+                                             text_of(find(reading, item, "value")));
+        }
+    }
+    return is_good;
+}
+
+static bool read_container(struct reading *reading, const yaml_node_t *container)
+{
+    static const char *const unsimulated[] = {"image", "*Probe", "resources", "volumeMounts", NULL};
+    const yaml_node_t *lists[] = {find(reading, container, "command"), find(reading, container, "args")};
+    const yaml_node_t *node = NULL;
+    const char *previous = "";
+    if (lists[1] && lists[1]->type != YAML_SEQUENCE_NODE) {
+        return etcd_file_fail(reading->file, line_of(lists[1]), "args: expected a list");
+    }
+    bool is_good = read_variables(reading, container);
+    for (int list = 0; list < 2; list++) {
+        for (int i = list == 0 ? 1 : 0; is_good && (node = item_at(reading, lists[list], i)); i++) {
+            is_good = etcd_file_add_word(reading->file, line_of(node), previous, text_of(node));
+            previous = text_of(node);
+        }
+    }
+    for (int i = 0; is_good && entry_at(reading, container, i, &node); i++) {
+        if (etcd_name_matches(text_of(node), unsimulated)) {
+            is_good = etcd_file_add_foreign(reading->file, line_of(node), text_of(node));
+        }
+    }
+    return is_good;
+}
+
+static bool read_manifest(struct reading *reading, const yaml_node_t *top, const yaml_node_t *kind)
+{
+    static const char *const programs[] = {"etcd", "*/etcd", NULL};
+    if (strcmp(text_of(kind), "Pod") != 0) {
+        return etcd_file_fail(reading->file, line_of(kind),
+                              "found a Kubernetes %.60s, but only etcd's static pod is supported "
+                              "(/etc/kubernetes/manifests/etcd.yaml)",
+                              text_of(kind));
+    }
+    const yaml_node_t *containers = find(reading, find(reading, top, "spec"), "containers");
+    const yaml_node_t *container = NULL;
+    for (int i = 0; (container = item_at(reading, containers, i)); i++) {
+        if (etcd_name_matches(text_of(item_at(reading, find(reading, container, "command"), 0)), programs)) {
+            return read_container(reading, container);
+        }
+    }
+    return etcd_file_fail(reading->file, line_of(containers ? containers : kind),
+                          "found no container whose command starts with etcd; a script needs --compose");
+}
+
+/* --- documents --- */
+
+static bool read_document(struct reading *reading, const yaml_node_t *top)
+{
+    const yaml_node_t *kind = find(reading, top, "kind");
+    if (top->type == YAML_SCALAR_NODE && text_of(top)[0] == '\0') {
+        return true;
+    }
+    if (reading->file->count > 0) {
+        return etcd_file_fail(reading->file, line_of(top), "found a second YAML document, expected one");
+    }
+    if (top->type != YAML_MAPPING_NODE) {
+        return etcd_file_fail(reading->file, line_of(top),
+                              "expected etcd's YAML file, an environment file or a static pod");
+    }
+    if (find(reading, top, "services")) {
+        return etcd_file_fail(reading->file, line_of(top), "found a Compose file; pass it with --compose");
+    }
+    return kind ? read_manifest(reading, top, kind) : read_configuration(reading, top);
+}
+
+/* libyaml gives only an offset for an error of the encoding. */
+static uint32_t line_of_error(const yaml_parser_t *parser, const char *text)
+{
+    if (parser->error != YAML_READER_ERROR) {
+        return (uint32_t)parser->problem_mark.line + 1;
+    }
+    uint32_t line = 1;
+    for (size_t i = 0; i < parser->problem_offset && text[i] != '\0'; i++) {
+        line += text[i] == '\n';
+    }
+    return line;
+}
+
+bool etcd_file_parse_yaml(struct etcd_file *file, const char *text)
+{
+    struct reading reading = {.file = file};
+    yaml_parser_t parser;
+    if (!yaml_parser_initialize(&parser)) {
+        sim_out_of_memory();
+    }
+    yaml_parser_set_input_string(&parser, (const unsigned char *)text, strlen(text));
+    bool is_good = true;
+    for (bool has_more = true; is_good && has_more;) {
+        if (!yaml_parser_load(&parser, &reading.document)) {
+            is_good = etcd_file_fail(file, line_of_error(&parser, text), "invalid YAML: %s",
+                                     parser.problem ? parser.problem : "out of memory");
+            break;
+        }
+        const yaml_node_t *top = yaml_document_get_root_node(&reading.document);
+        has_more = top != NULL;
+        if (top) {
+            is_good = read_document(&reading, top);
+        }
+        yaml_document_delete(&reading.document);
+    }
+    yaml_parser_delete(&parser);
+    return is_good;
+}
