@@ -292,12 +292,20 @@ static void add_class(lua_State *lua, const char *name, const struct script_clas
     lua_setfield(lua, -2, name);
 }
 
+static int is_supervisor(lua_State *lua)
+{
+    const struct script_run *run = script_state_of(lua)->run;
+    lua_pushboolean(lua, run && run->current && run->current->is_supervisor);
+    return 1;
+}
+
 static int open_tape(lua_State *lua)
 {
     static const luaL_Reg native[] = {{"act", take_act},       {"mark", take_mark}, {"name", take_name},
                                       {"void", take_void},     {"fail", take_fail}, {"option", take_option},
                                       {"kind", kind_of},       {"quote", quote},    {"written", written},
-                                      {"members", members_of}, {"source", script_tape_function}, {NULL, NULL}};
+                                      {"members", members_of}, {"source", script_tape_function},
+                                      {"is_supervisor", is_supervisor}, {NULL, NULL}};
     if (luaL_loadbufferx(lua, (const char *)script_tape_text, script_tape_text_size, "=tape", "t") !=
         LUA_OK) {
         return lua_error(lua);

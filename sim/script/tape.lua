@@ -9,6 +9,7 @@ local huge, next, pairs, pcall, running = math.huge, next, pairs, pcall, corouti
 local now = globals.now
 local select, tonumber, tostring, type = select, tonumber, tostring, type
 
+local is_deployment = globals.deployment() ~= nil
 local names = {} -- What calls have returned and later ones may be about: its name.
 local counts = {} -- How many of each kind have a name.
 local doing = {} -- Coroutines in the middle of a call that is taken down.
@@ -154,7 +155,7 @@ local function take_down(methods, method, mode)
   local original = methods[method]
   methods[method] = function(self, ...)
     local task = running()
-    if doing[task] then return original(self, ...) end
+    if doing[task] or (is_deployment and native.is_supervisor()) then return original(self, ...) end
     local text = write_call(self, method, ...)
     -- The faults of --faults are recorded, so the shrunk scenario must not get them a second time.
     if method == "app" and native.is_fuzzing then text = text:gsub(" }$", ", fuzz = false }") end
@@ -212,6 +213,20 @@ function cluster.endpoints(c, members)
   local text = original_endpoints(c, members)
   if members == nil then endpoints = text end
   return text
+end
+
+-- A deployment starts and is supervised in every scenario, so neither is recorded.
+if is_deployment then
+  local original_compose = cluster.compose
+  function cluster.compose(...)
+    doing[running()] = true
+    local services, project = original_compose(...)
+    doing[running()] = nil
+    for name, service in pairs(project.by_name) do
+      if not service.is_member then names[service.app] = format("c:compose()[%q]", name) end
+    end
+    return services, project
+  end
 end
 
 -- An invariant keeps its own state, so the whole callback is recorded and not the expectation that fails.

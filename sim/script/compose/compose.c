@@ -272,7 +272,7 @@ int script_cluster_compose(lua_State *lua)
         script_error(lua, "c:compose: expected --images, and the name of a file in the scenario's folder or "
                           "--compose FILE");
     }
-    if (!run->current || run->current->number != RUN_TASK) {
+    if (!target->deployment && (!run->current || run->current->number != RUN_TASK)) {
         script_error(lua, "c:compose: call it from run");
     }
     lua_pushcfunction(lua, script_json_decode);

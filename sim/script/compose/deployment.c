@@ -89,7 +89,7 @@ static int after_setup(lua_State *lua, int status, lua_KContext context)
     return 0;
 }
 
-/* Through the method, so that a tape records one call and not its parts. */
+/* Through the method, so that tape.lua can leave it out. */
 static int start_services(lua_State *lua)
 {
     (void)lua_getfield(lua, 1, "compose");

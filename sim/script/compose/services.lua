@@ -247,6 +247,7 @@ local function await_setup(project)
     ready_at = #pending(project) == 0 and (ready_at or now()) or nil
     return ready_at and now() >= ready_at + grace
   end
+  if grace == 0 then sleep(1e-6) end -- Lets the members start, so that the scenario sees their first steps.
   if await(SETUP_LIMIT, is_set_up) then return end
   local causes, _, has_record = pending(project), native.sdk()
   if has_template or has_record then table.insert(causes, 1, "no program has called setup_complete") end

@@ -42,6 +42,19 @@ outage blackout 0 '^  held'
 outage redeploy 1 'compose.yaml:2: e1 (m1): its data folder /db is on no volume'
 replays 1 'is on no volume'
 
+echo "case: shrink and --exhaust"
+cat >case.lua <<'END'
+scenario "x" { run = function(c)
+  c:await_healthy()
+  c:explore()
+  c:client():put("key", "value")
+  c:explore(false)
+  if param("recreate", false) then c[1]:recreate() end
+end }
+END
+gives 0 'recreate' shrink case.lua --compose compose.yaml --server etcd --images images --seed 1 --param recreate=true
+checks 0 'steps survived' run case.lua --compose compose.yaml --exhaust crash
+
 echo "case: other ways to lose the data"
 cluster 1 'volumes: [/db]'
 outage redeploy 1 'is on an anonymous volume'
