@@ -62,7 +62,7 @@ struct sim_service_host {
     struct sim_service_life (*life)(struct sim_world *world, sim_machine_number service);
     /* Whether a fault is in effect that may keep services from recovering, or the tolerance is exceeded. */
     bool (*has_lasting_fault)(struct sim_world *world);
-    /* With sim_target.deployment: the members' election timeout, which may be shorter than the option. */
+    /* With sim_target.deployment: the shortest election timeout of a member. */
     uint64_t (*election_ns)(const struct sim_target *target);
     /* Adds notes on what in the Compose file can explain the finding. */
     void (*explain)(struct sim_world *world, struct check_finding *finding);

@@ -12,19 +12,28 @@ local USUAL = { election = 1*s, heartbeat = 100*ms, pre_vote = true }
 local asked = { election = param("election", USUAL.election), heartbeat = param("heartbeat", USUAL.heartbeat),
                 pre_vote = param("pre_vote", USUAL.pre_vote) }
 
----What the members run with.
+local deployed = deployment()
+local actual = deployed or asked
+
+---What the members run with; the shortest election timeout, if they differ.
 ---@type number, number, boolean
-common.election, common.heartbeat, common.pre_vote = asked.election, asked.heartbeat, asked.pre_vote
+common.election, common.heartbeat, common.pre_vote = actual.election, actual.heartbeat, actual.pre_vote
+
+---For upper bounds, which a short timeout does not lower.
+---@type number
+common.longest_election = deployed and deployed.E or math.max(asked.election, 1*s)
 
 ---A client's timeout that outlasts an election; nil if the default does.
 ---@type number?
-common.patience = common.election > 1*s and 7 * common.election or nil
+common.patience = common.longest_election > 1*s and 7 * common.longest_election or nil
 
 ---Adds timing, TLS and authentication to a scenario's cluster options, if the parameters ask for them.
 ---@param options? table
+---@param fewest? integer members that a deployment must have; by default 3, so that one may fail
 ---@return table
-function common.cluster(options)
-  options = options or {}
+function common.cluster(options, fewest)
+  options, fewest = options or {}, fewest or 3
+  if deployed and deployed.members < fewest then options.members = options.members or fewest end
   options.tls, options.auth = param("tls", false), param("auth", false)
   for name, value in pairs(asked) do
     if value ~= USUAL[name] then options[name] = value end

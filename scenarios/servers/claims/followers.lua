@@ -53,7 +53,7 @@ scenario "reads move to the surviving members" {
     -- The follower dies with a read in flight.
     at("send MsgReadIndex", { member = choose(c:followers()), nth = 1 }, function(m) m:crash() end)
     local after = read_30_times()
-    expect(after > (guarantees.load_ratio(3, 1) - 0.2) * before, "a survivor takes over a share of the reads")
+    expect(after > (guarantees.load_ratio(#c, 1) - 0.2) * before, "a survivor takes over a share of the reads")
     record("slowest_read", slowest)
     record("load_ratio", after / before)
   end,

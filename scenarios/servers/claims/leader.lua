@@ -25,7 +25,7 @@ scenario "a failed leader is replaced" {
     record("write_gap", gap)
   end,
   expect = { { stat = "median", of = "election_time", min = common.election - common.heartbeat,
-               max = 2 * math.max(common.election, 1*s) } },
+               max = 2 * common.longest_election } },
 }
 
 scenario "a write during the election waits for the new leader" {
@@ -35,16 +35,17 @@ scenario "a write during the election waits for the new leader" {
   cluster = common.cluster(),
   run = function(c)
     local old = common.settle(c)
-    local member, other = table.unpack(shuffle(c:followers()))
+    local others = shuffle(c:followers())
+    local member = table.remove(others, 1)
     local client = common.client_of(c, member, common.patience)
     old:crash()
-    other:pause() -- Prolongs the election, so that a write arrives during it.
+    for _, other in ipairs(others) do other:pause() end -- Prolongs the election, so that a write arrives during it.
     local failed, forwarded = now(), client:async("put", "forwarded", "v")
     eventually(function() return member.leader == nil end)
     local sent, queued = now(), client:async("put", "queued", "v")
     sleep(200*ms)
     expect(not queued.done, "the write waits")
-    other:resume()
+    for _, other in ipairs(others) do other:resume() end
     expect(queued:await(), "the write succeeds after the election")
     record("queued_for", now() - sent)
     local ok, err = forwarded:await()

@@ -16,7 +16,7 @@ scenario "a failed majority stops writes until it returns" {
     expect(not client:put("k", "v"), "no write succeeds without a quorum")
     record("write_fails_after", now() - began)
     expect(c:leader() == nil, "the leader has stepped down")
-    choose(failed):restart()
+    for _ = 1, #c // 2 do table.remove(failed, random(#failed)):restart() end
     record("recovery_time", common.time_to_write(c, { leader }))
     local recovered = now()
     expect(client:get("leased") == "v", "an outage longer than the TTL does not expire the lease")
@@ -86,11 +86,11 @@ scenario "all members lose power under load" {
   claims = { "several.at-once" },
   arms = { "durability" },
   seeds = common.SEEDS,
-  cluster = common.cluster(),
+  cluster = common.cluster({}, 1),
   run = function(c)
     local leader = common.settle(c)
     local load = c:load { rate = 40, clients = 2, mix = { put = 1 }, timeout = 1*s }
-    c:isolate(choose(c:followers()))
+    if #c >= 3 then c:isolate(choose(c:followers())) end
     at("before:sync", { member = leader, nth = random(10, 40) }, function()
       for _, m in ipairs(c:members()) do m:power_off() end
     end)

@@ -115,6 +115,8 @@ int script_deployment_push(lua_State *lua)
     lua_setfield(lua, -2, "members");
     script_push_ns(lua, target->apps->services->election_ns(target));
     lua_setfield(lua, -2, "election");
+    script_push_ns(lua, target->deployment->election_ns);
+    lua_setfield(lua, -2, "E");
     script_push_ns(lua, target->deployment->heartbeat_ns);
     lua_setfield(lua, -2, "heartbeat");
     lua_pushboolean(lua, target->deployment->pre_vote);

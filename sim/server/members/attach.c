@@ -148,16 +148,21 @@ void server_members_complete(struct server *server)
     struct sim_cluster_options *options = &members->options;
     *options = members->found[0].settings.options;
     options->members = members->count;
+    members->election_ns = options->election_ns;
     for (uint32_t i = 1; i < members->count; i++) {
         const struct sim_cluster_options *own = &members->found[i].settings.options;
         options->pre_vote &= own->pre_vote;
         options->lease_checkpoint |= own->lease_checkpoint;
         if (own->election_ns > options->election_ns) {
             options->election_ns = own->election_ns;
+        }
+        if (own->election_ns < members->election_ns) {
+            members->election_ns = own->election_ns;
+        }
+        if (own->heartbeat_ns > options->heartbeat_ns) {
             options->heartbeat_ns = own->heartbeat_ns;
         }
     }
-    members->election_ns = options->election_ns;
 
     /* Deadlines are multiples of this option. A short timeout makes neither a restart nor a reconnection faster. */
     uint64_t usual_ns = target->default_election_ns > 0 ? target->default_election_ns : SERVER_SECOND;

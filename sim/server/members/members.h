@@ -64,7 +64,7 @@ struct server_members {
     struct server_found found[SERVER_PROCESSES_MAX]; /* From m1 on, in the file's order. */
     uint32_t count;
     struct sim_cluster_options options; /* For sim_target.deployment. */
-    uint64_t election_ns;               /* The longest that a member really has. */
+    uint64_t election_ns;               /* The shortest that a member has. */
 };
 
 enum server_loss { SERVER_LOSS_NONE, SERVER_LOSS_WHILE_DOWN, SERVER_LOSS_BY_SCRIPT, SERVER_LOSS_BY_MOVE };

@@ -72,6 +72,11 @@ checks 1 '^expect: ' run case.lua --compose compose.yaml
 cluster 3 "$volume" --force-new-cluster
 outage redeploy 1 'it restarted with --force-new-cluster.*; likewise e2, e3'
 
+echo "case: the claims on five members"
+cluster 5 "$volume"
+checks 0 '^majority.recovers .* held' run "$root/scenarios/servers/claims" --compose compose.yaml --claims \
+    --claim majority.recovers
+
 echo "case: separate clusters"
 cluster 2 "$volume" --initial-cluster=@=http://@:2380
 outage none 1 'split brain.*founded another cluster'

@@ -2,7 +2,7 @@
 scenario "members keep their data however they end" { arms = { "election", "durability" }, run = function(c)
   local services = c:compose()
   expect(#c == 3 and services.file == c[1] and services.late == c[3])
-  expect(deployment().election == 1.25)
+  expect(deployment().election == 1*s and E == 1.3)
   expect(c:endpoints() == "http://file:4001,http://child:2379,http://late:2380")
   c:await_healthy()
   expect(c:client():put("key", "value"))
