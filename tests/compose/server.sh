@@ -11,6 +11,7 @@ cat >compose.yaml <<'END'
 services:
   one: {image: "base:1", healthcheck: {test: wget -q -O - http://m1:2379/health | grep true, interval: 5s}}
   two: {image: "base:1"}
+networks: {default: {ipam: {config: [{subnet: 10.0.0.0/24}]}}} # The members must give way.
 END
 cat >case.lua <<'END'
 scenario "a service reads what a client wrote" { run = function(c)

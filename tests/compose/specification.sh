@@ -72,6 +72,8 @@ app 'environment: {A: 1, B: 1, C: 1}, command: [sh, -c, "echo $$A,$$B,$$C.; exit
 echo 'services: {app: {environment: {B: 2, C: !reset null}}}' >project/more.yaml
 fuzzes 1 'after: 1,2,\.' project/more.yaml
 replays 1 'after: 1,2,\.'
+gives 2 'docker compose -f project/compose.yaml -f project/more.yaml config' run "$here/networks.lua" \
+    --compose project/compose.yaml --compose project/more.yaml
 fuzzes 2 ': project/none.yaml: No such file' project/none.yaml
 
 echo "extends and include keep places, and obey --allow-bind"

@@ -53,7 +53,8 @@ struct server_service {
 };
 
 struct server_project {
-    char *path; /* Of the first file. */
+    char *path;        /* Of the first file. */
+    const char *paths; /* With its override files, as in compose_options. */
     json_t *settings;
     struct server_service services[SIM_APPS_MAX];
     struct image_details images[SIM_APPS_MAX]; /* Services with the same image use the first. */

@@ -58,13 +58,20 @@ bool service_fail(const struct server_project *project, const struct server_serv
 static bool refuse_missing(const struct server_project *project, const struct server_service *service,
                            char error[SERVER_ERROR_MAX])
 {
-    const char *quote =
-        project->path[strspn(project->path, "abcdefghijklmnopqrstuvwxyz0123456789_-./")] ? "'" : "";
+    char files[400] = "";
+    const char *path = project->paths;
+    do {
+        size_t size = compose_first_path_size(path);
+        const char *quote = strspn(path, "abcdefghijklmnopqrstuvwxyz0123456789_-./") < size ? "'" : "";
+        size_t used = strlen(files);
+        (void)snprintf(files + used, sizeof files - used, " -f %s%.*s%s", quote, (int)size, path, quote);
+        path += size;
+    } while (*path++ == ':');
     return service_fail(project, service, service->settings, error,
                         "found no image %.200s in --images. Build or pull the images, and save them with\n"
-                        "  docker save $(docker compose -f %s%.300s%s config --images) -o images.tar\n"
+                        "  docker save $(docker compose%s config --images) -o images.tar\n"
                         "Then pass --images images.tar",
-                        service_text(service->settings, "image"), quote, project->path, quote);
+                        service_text(service->settings, "image"), files);
 }
 
 static bool open_image(struct server_project *project, uint32_t slot, const json_t *catalog,
@@ -185,6 +192,7 @@ static void read_files(struct server_project *project, const struct server_optio
                        char error[SERVER_ERROR_MAX])
 {
     size_t size = compose_first_path_size(options->compose);
+    project->paths = options->compose;
     project->path = memcpy(sim_allocate(size + 1), options->compose, size);
     project->settings = compose_read(&(struct compose_options){options->compose, options->variables,
                                                                options->allowed_binds, options->refusals},
