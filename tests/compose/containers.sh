@@ -10,7 +10,7 @@ mkdir -p bound inner/folder built/usr/bin
 # Only root can show how the host treats other users.
 [ "$(id -u)" = 0 ] && scope=all || scope=own
 mkdir native
-(cd native && ../built/usr/bin/permissions $scope) >built/permissions.$scope
+(cd native && ../built/usr/bin/permissions "$scope") >built/permissions."$scope"
 chmod -R u+rwx native
 image probe probe:1 --packages busybox,gosu,util-linux,coreutils,findutils,bash,dumb-init,libnss-wrapper,iputils-ping \
     --add "$here/probe" --add built \
