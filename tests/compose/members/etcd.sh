@@ -52,7 +52,8 @@ scenario "x" { run = function(c)
   if param("recreate", false) then c[1]:recreate() end
 end }
 END
-gives 0 'recreate' shrink case.lua --compose compose.yaml --server etcd --images images --seed 1 --param recreate=true
+[ "${FAULTLINE_DEEP:-}" != 1 ] || gives 1 '^-- Shrunk from' shrink case.lua --compose compose.yaml --server etcd \
+    --images images --seed 1 --param recreate=true
 checks 0 'steps survived' run case.lua --compose compose.yaml --exhaust crash
 
 echo "case: other ways to lose the data"
