@@ -62,6 +62,7 @@ static struct etcd_token *token_of(const struct etcd_session *session)
 {
     struct server_node *client = session->base.node;
     if (etcd_is_monitor(session)) {
+        assert(member_of(session));
         return &member_of(session)->token;
     }
     if (!client->driver_state) {

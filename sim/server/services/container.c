@@ -196,8 +196,7 @@ static void note_denial(void *context, uint32_t user, const char *path,
     (void)server_printable(base_bytes_of(path), printable, sizeof printable);
     check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
                 "user %u of %s was denied access to %s, which has owner %u:%u and mode %03o", user,
-                server_service_of(node->machine)->name, printable, file->user, file->group,
-                file->mode & 07777);
+                service_on(node)->name, printable, file->user, file->group, file->mode & 07777);
 }
 
 void server_service_note_damage(const struct server_node *node)
