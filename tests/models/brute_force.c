@@ -482,6 +482,25 @@ static bool is_simple(const struct check_anomaly *anomaly)
     return anomaly->party_count > 0;
 }
 
+/* Whether the anomaly's transactions fail by themselves, if no other one is known to have committed. */
+static bool is_witnessed(const struct history *history, const struct check_level *level,
+                         const struct check_anomaly *anomaly)
+{
+    if (strstr(anomaly->message, "any other order of the unread appends")) {
+        return true; /* It says that its cycle is one example from a search. */
+    }
+    struct history alone = *history;
+    for (uint32_t slot = 0; slot < alone.count; slot++) {
+        if (alone.txns[slot].outcome == CHECK_TXN_OK) {
+            alone.txns[slot].outcome = CHECK_TXN_UNKNOWN;
+        }
+    }
+    for (uint32_t i = 0; i < anomaly->party_count + anomaly->observer_count; i++) {
+        alone.txns[anomaly->parties[i].id].outcome = history->txns[anomaly->parties[i].id].outcome;
+    }
+    return !is_valid(&alone, level);
+}
+
 static bool agrees(const struct history *history, const struct check_txns *txns, uint32_t slot,
                    struct tally *tally)
 {
@@ -494,6 +513,10 @@ static bool agrees(const struct history *history, const struct check_txns *txns,
     for (uint32_t i = 0; i < result.count; i++) {
         tally->classes[result.all[i].kind]++;
         is_same &= is_simple(&result.all[i]);
+    }
+    if (is_same && is_violated && !is_witnessed(history, level, &result.all[0])) {
+        printf("the witness alone is valid\n");
+        is_same = false;
     }
     if (!is_same) {
         printf("at %s, the checker says %s for\n", level->name,

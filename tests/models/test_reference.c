@@ -158,7 +158,8 @@ static struct check_step step_of(const struct operation *operation, bool has_rep
     return step;
 }
 
-static bool is_accepted(void)
+/* Sets a bit of `witness` for each operation that the first anomaly names. */
+static bool is_accepted(uint32_t *witness)
 {
     struct check_txns *txns = check_txns_new(model);
     uint32_t slots[OPERATIONS] = {0};
@@ -191,6 +192,9 @@ static bool is_accepted(void)
     struct check_anomalies found = check_txns_check(txns, &options);
     bool is_clean = found.verdict != CHECK_TXN_VIOLATED;
     describe("  %s\n", is_clean ? found.why : found.all[0].message);
+    for (uint32_t i = 0; !is_clean && i < found.all[0].party_count; i++) {
+        *witness |= 1U << found.all[0].parties[i].id;
+    }
     check_anomalies_release(&found);
     check_txns_free(txns);
     return is_clean;
@@ -362,13 +366,37 @@ static bool is_valid(void)
     return is_all;
 }
 
+/* Drops all other replies. Those writes may still have happened, or any read of a value would fail by itself.
+ * A counter's message gives the bounds in place of the additions, so they stay. */
+static void keep_witness(uint32_t witness)
+{
+    for (uint32_t slot = 0; slot < schedule.count; slot++) {
+        if (witness >> slot & 1 || !is_acknowledged(slot)) {
+            continue;
+        }
+        if (!operations[slot].is_write) {
+            schedule.at[slot].outcome = CHECK_TXN_FAILED;
+            operations[slot].is_final = false;
+        } else if (model != CHECK_TXN_COUNTER) {
+            schedule.at[slot].outcome = CHECK_TXN_UNKNOWN;
+        }
+    }
+}
+
 static struct comparison run(bool is_damaged)
 {
+    uint32_t witness = 0;
     draw_history();
     if (is_damaged) {
         damage_one_reply();
     }
-    return (struct comparison){is_valid(), is_accepted()};
+    struct comparison verdicts = {is_valid(), is_accepted(&witness)};
+    if (!verdicts.is_valid && !verdicts.is_accepted) {
+        keep_witness(witness);
+        verdicts.is_valid = is_valid();
+        describe("  the witness %#x alone is valid\n", witness);
+    }
+    return verdicts;
 }
 
 static void compare(enum check_txn_model tested, struct check_txn_options with)

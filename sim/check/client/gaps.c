@@ -147,6 +147,7 @@ static void count_puts(struct check_clients *clients, const struct seen_cluster 
                                ", but clients saw %" PRId64 " of its puts, and at most %" PRId64
                                " others can have taken effect",
                                known, room);
+        check_add_counters(clients, finding, cluster, key, version);
         for (uint32_t other = slot > 0 ? slot - 1 : 0; other < last; other++) {
             check_add_origin(clients, finding, cluster, key, &versions[other]);
         }

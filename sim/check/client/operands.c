@@ -127,6 +127,63 @@ void check_add_revision(struct check_clients *clients, struct check_finding *fin
     }
 }
 
+static bool has_reply(const struct check_finding *finding, struct seen_witness reply)
+{
+    for (uint32_t slot = 0; slot < finding->witness_count; slot++) {
+        const struct check_witness *other = &finding->witness[slot];
+        if (other->member == reply.member && other->sent_ns == reply.sent_ns &&
+            other->returned_ns == reply.returned_ns) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void check_add_gap(struct check_clients *clients, struct check_finding *finding,
+                   const struct seen_cluster *cluster, int64_t after, int64_t through)
+{
+    int64_t gap = check_revision_gap(cluster, through);
+    const struct seen_revision *entry = gap > after ? check_revision_at(cluster, gap) : NULL;
+    if (entry && !has_reply(finding, entry->first)) {
+        check_add_reply(clients, finding, entry->first,
+                        check_finding_text(finding, "reply shows that revision %" PRId64 " exists", gap));
+    }
+}
+
+void check_add_counters(struct check_clients *clients, struct check_finding *finding,
+                        const struct seen_cluster *cluster, const struct seen_key *key,
+                        const struct seen_version *version)
+{
+    enum { PREDECESSORS_MAX = 16 };
+    if (cluster->slot >= key->histories.count) {
+        return;
+    }
+    const struct seen_history *history = &key->histories.at[cluster->slot];
+    uint32_t slot = history->versions.count;
+    while (slot > 0 && history->versions.at[slot - 1].revision >= version->revision) {
+        slot--;
+    }
+    for (uint32_t count = 0; version->counted.member == 0; count++) {
+        if (version->is_absent || count == PREDECESSORS_MAX) {
+            return;
+        }
+        check_add_gap(clients, finding, cluster, slot > 0 ? history->versions.at[slot - 1].until : 1,
+                      version->revision);
+        if (slot == 0) {
+            return;
+        }
+        version = &history->versions.at[--slot];
+        check_add_origin(clients, finding, cluster, key, version);
+    }
+    if (!has_reply(finding, version->counted)) {
+        check_add_reply(clients, finding, version->counted,
+                        check_finding_text(finding,
+                                           "reply shows %s with created %" PRId64 ", version %" PRId64,
+                                           check_text_key(clients, key->name), version->created,
+                                           version->number));
+    }
+}
+
 struct check_finding *check_request_finding(struct check_clients *clients, enum check_judge checker,
                                             const struct seen_request *request, const char *rule,
                                             const char *answer)

@@ -44,4 +44,12 @@ struct check_finding *check_version_finding(struct check_clients *clients, enum 
                                             const struct seen_cluster *cluster, const struct seen_key *key,
                                             const struct seen_version *version, const char *rule);
 
+/* Adds the reply that first showed the newest gap in (after, through]. No write sent later can have made that. */
+void check_add_gap(struct check_clients *clients, struct check_finding *finding,
+                   const struct seen_cluster *cluster, int64_t after, int64_t through);
+/* Adds the replies from which the version number and the create revision are known. */
+void check_add_counters(struct check_clients *clients, struct check_finding *finding,
+                        const struct seen_cluster *cluster, const struct seen_key *key,
+                        const struct seen_version *version);
+
 #endif

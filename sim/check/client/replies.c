@@ -86,6 +86,7 @@ static void add_range(const struct reply *reply, struct check_finding *finding, 
         }
         struct seen_version version = check_version_at(reply->clients, reply->cluster, key, revision).version;
         check_add_origin(reply->clients, finding, reply->cluster, key, &version);
+        check_add_gap(reply->clients, finding, reply->cluster, version.until, revision);
     }
 }
 

@@ -90,6 +90,7 @@ struct seen_version {
     int64_t lease;
     struct seen_value value;
     struct seen_witness witness; /* The latest. */
+    struct seen_witness counted; /* The reply that gave `number` and `created`; none if they were derived. */
     bool has_lease;              /* `lease` is known. */
     bool is_absent;
     bool is_change; /* The key changed at `revision`. Otherwise it was only found absent there. */

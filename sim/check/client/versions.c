@@ -36,6 +36,7 @@ struct seen_version check_version_of(const struct kv_record *record, int64_t unt
                                  .lease = record->lease,
                                  .value = check_seen_value(record->value),
                                  .witness = witness,
+                                 .counted = record->version != 0 ? witness : (struct seen_witness){0},
                                  .has_lease = true,
                                  .is_change = true};
 }
@@ -155,6 +156,15 @@ void check_version_conflict(struct check_clients *clients, const struct seen_clu
     check_finding_describe(finding, ", but %s in %s%s", check_text_version(clients, known),
                            check_text_witness(clients, known->witness), detail);
     check_add_version(clients, finding, "other_", cluster, key, known);
+    if (checker == CHECK_HISTORY) {
+        check_add_gap(clients, finding, cluster, known->until, found->until);
+    }
+    bool has_counters = found->number != 0 && known->number != 0 && found->revision >= known->revision;
+    if (has_counters && (found->number != known->number + (found->revision > known->revision) ||
+                         found->created != known->created)) {
+        check_add_counters(clients, finding, cluster, key, found);
+        check_add_counters(clients, finding, cluster, key, known);
+    }
     check_clients_submit(clients, finding, others);
 }
 
@@ -314,6 +324,7 @@ static bool merge(struct seen_version *known, const struct seen_version *version
     if (known->number == 0) {
         known->number = version->number;
         known->created = version->created;
+        known->counted = version->counted;
     }
     known->value = known->value.is_known ? known->value : version->value;
     known->lease = known->has_lease ? known->lease : version->lease;

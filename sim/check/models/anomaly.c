@@ -322,7 +322,7 @@ void check_anomaly_duplicate(struct check_analysis *analysis, uint32_t write, ui
 
 void check_anomaly_release(struct check_anomaly *anomaly)
 {
-    for (uint32_t i = 0; i < anomaly->party_count; i++) {
+    for (uint32_t i = 0; i < anomaly->party_count + anomaly->observer_count; i++) {
         struct check_party *party = &anomaly->parties[i];
         free(party->client);
         free(party->member);

@@ -45,6 +45,8 @@ struct check_anomaly {
     char *message;   /* One line: the class, then the evidence with transactions, clients and members. */
     struct check_party *parties;
     uint32_t party_count;
+    /* So many more follow the parties of a cycle: readers that show an order of appends, or a commit. */
+    uint32_t observer_count;
     int64_t *keys; /* Those on which the evidence rests, each once. */
     uint32_t key_count;
 };

@@ -194,6 +194,38 @@ static void explain(struct check_lists *lists, enum check_anomaly_kind kind, con
                            check_phrase("%s %s", label.text, key.text).text, reason);
 }
 
+/* A transaction that has read one of this one's appends, or CHECK_TXN_NONE. */
+static uint32_t observer_of(const struct check_lists *lists, const struct check_txn *txn)
+{
+    for (uint32_t step = txn->first_step; step < txn->first_step + txn->step_count; step++) {
+        if (lists->observers[step] != CHECK_TXN_NONE) {
+            return lists->observers[step];
+        }
+    }
+    return CHECK_TXN_NONE;
+}
+
+/* Only a read shows the order of two appends, or that a transaction of unknown outcome has committed. */
+static void add_observers(struct check_lists *lists, enum check_anomaly_kind kind,
+                          const struct check_cycle *cycle)
+{
+    enum { LINKS_MAX = 1000 }; /* Each addition searches the whole cycle. */
+    struct check_anomaly *anomaly = &lists->analysis->found[kind];
+    for (uint32_t i = 0; i < cycle->count && i < LINKS_MAX; i++) {
+        const struct check_link *link = &cycle->links[i];
+        uint32_t observer = link->kind == CHECK_EDGE_WW ? lists->observers[link->step] : CHECK_TXN_NONE;
+        const struct check_txn *txn = &lists->txns->all[link->txn];
+        if (observer == CHECK_TXN_NONE && txn->outcome != CHECK_TXN_OK && link->kind != CHECK_EDGE_WR) {
+            observer = observer_of(lists, txn);
+        }
+        if (observer != CHECK_TXN_NONE) {
+            check_anomaly_add_party(lists->analysis, kind, observer);
+        }
+    }
+    anomaly->observer_count = anomaly->party_count - cycle->count;
+    anomaly->party_count = cycle->count;
+}
+
 static void report_cycle(struct check_lists *lists, enum check_anomaly_kind kind,
                          const struct check_cycle *cycle)
 {
@@ -206,6 +238,7 @@ static void report_cycle(struct check_lists *lists, enum check_anomaly_kind kind
             explain(lists, kind, &cycle->links[i % cycle->count], cycle->links[(i + 1) % cycle->count].txn);
         }
         check_anomaly_close_cycle(lists->analysis, kind);
+        add_observers(lists, kind, cycle);
     }
 }
 
@@ -337,6 +370,7 @@ void check_list_append(struct check_analysis *analysis)
                                 .order = check_numbers_new(analysis->write_starts[txns->key_count], 0),
                                 .order_counts = check_numbers_new(txns->key_count, 0),
                                 .places = check_numbers_new(txns->step_count, 0xff),
+                                .observers = check_numbers_new(txns->step_count, 0xff),
                                 .is_intermediate = flags_new(txns->step_count)};
     bool has_final = false;
     for (uint32_t slot = 0; slot < txns->count; slot++) {
@@ -365,5 +399,6 @@ void check_list_append(struct check_analysis *analysis)
     free(lists.order);
     free(lists.order_counts);
     free(lists.places);
+    free(lists.observers);
     free(lists.is_intermediate);
 }

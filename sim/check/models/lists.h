@@ -23,6 +23,8 @@ struct check_lists {
     /* By step. Of an append: its position in the order. Of a read: how many of the order it saw, not counting its
      * own transaction's appends. */
     uint32_t *places;
+    uint32_t
+        *observers; /* By step of an append: a transaction whose read shows its place, or CHECK_TXN_NONE. */
     bool *is_intermediate; /* By step: its transaction appends to the key again. */
     /* An append that nobody read, for each committed writer of a key that has several; grouped by key. */
     uint32_t *unread;

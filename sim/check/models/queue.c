@@ -6,11 +6,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+enum { WITNESS_MAX = 32 }; /* An anomaly that rests on counting shows so many operations. */
+
 /* The dequeues of one value, stored at its first write. */
 struct delivery {
     uint32_t count;
-    uint32_t step; /* The one that began first. */
-    uint32_t slot; /* In that step's result. */
+    uint32_t step;     /* The one that began first. */
+    uint32_t slot;     /* In that step's result. */
     uint32_t earliest; /* The one that completed first. */
     uint32_t settled;  /* Of its first so many enqueues, each that is due has a dequeue. */
 };
@@ -62,6 +64,40 @@ static void settle_copy(struct queue *queue, uint32_t write, uint32_t poll)
     }
 }
 
+/* Adds the enqueues and dequeues of this write's value to an anomaly. */
+static void add_copies(struct queue *queue, enum check_anomaly_kind kind, uint32_t write)
+{
+    struct check_analysis *analysis = queue->analysis;
+    const struct check_txn_step *enqueue = &queue->txns->steps[analysis->writes[write].step];
+    for (uint32_t at = analysis->starts[enqueue->key];
+         at < analysis->starts[enqueue->key + 1] && analysis->found[kind].party_count < WITNESS_MAX; at++) {
+        const struct check_txn_step *step = &queue->txns->steps[analysis->steps[at]];
+        bool has_value = step->kind == CHECK_STEP_APPEND && step->value == enqueue->value;
+        for (uint32_t i = 0; step->kind == CHECK_STEP_POLL && step->has_result && i < step->count; i++) {
+            has_value |= check_step_values(queue->txns, step)[i] == enqueue->value;
+        }
+        if (has_value) {
+            check_anomaly_add_party(analysis, kind, step->txn);
+        }
+    }
+}
+
+/* The nth dequeue of a value needs its nth enqueue, so the earlier ones are part of the evidence. */
+static bool lacks_copy(struct queue *queue, uint32_t poll, uint32_t write)
+{
+    struct check_analysis *analysis = queue->analysis;
+    uint32_t count = queue->deliveries[write].count;
+    bool is_first = analysis->found[CHECK_ANOMALY_UNEXPECTED].count == 0;
+    if (!has_copy(queue, write, count) ||
+        !check_anomaly_is_phantom(analysis, poll, analysis->writes[write].value, write + count)) {
+        return false;
+    }
+    if (is_first && analysis->found[CHECK_ANOMALY_UNEXPECTED].party_count > 0) {
+        add_copies(queue, CHECK_ANOMALY_UNEXPECTED, write);
+    }
+    return true;
+}
+
 static void deliver(struct queue *queue, uint32_t poll, uint32_t slot)
 {
     struct check_analysis *analysis = queue->analysis;
@@ -69,9 +105,7 @@ static void deliver(struct queue *queue, uint32_t poll, uint32_t slot)
     int64_t value = check_step_values(txns, &txns->steps[poll])[slot];
     uint32_t write = check_write_find(analysis, txns->steps[poll].key, value);
     analysis->result->evidence_count++;
-    if (write != CHECK_TXN_NONE && !analysis->options->is_at_least_once &&
-        has_copy(queue, write, queue->deliveries[write].count) &&
-        check_anomaly_is_phantom(analysis, poll, value, write + queue->deliveries[write].count)) {
+    if (write != CHECK_TXN_NONE && !analysis->options->is_at_least_once && lacks_copy(queue, poll, write)) {
         return;
     }
     if (check_anomaly_is_phantom(analysis, poll, value, write) || write == CHECK_TXN_NONE) {
@@ -86,6 +120,7 @@ static void deliver(struct queue *queue, uint32_t poll, uint32_t slot)
             check_phrase_value(txns, value).text, check_phrase_key(txns, poll).text,
             check_phrase_txn(txns, delivery->step).text, check_phrase_txn(txns, poll).text);
         check_anomaly_add_party(analysis, CHECK_ANOMALY_DUPLICATE, txns->steps[poll].txn);
+        add_copies(queue, CHECK_ANOMALY_DUPLICATE, write);
     }
     settle_copy(queue, write, poll);
     if (delivery->count == 0) {
@@ -136,14 +171,16 @@ static void check_loss(struct queue *queue)
     const struct check_txns *txns = queue->txns;
     bool is_drained = analysis->options->is_consumed || queue->drain != CHECK_TXN_NONE;
     uint64_t missing = 0;
-    uint32_t example = CHECK_TXN_NONE;
+    uint32_t examples[WITNESS_MAX] = {0};
     for (uint32_t write = queue->begin, first = write; write < queue->end; write++) {
         if (analysis->writes[write].value != analysis->writes[first].value) {
             first = write;
         }
-        uint32_t step = analysis->writes[write].step;
         if (is_due(queue, write) && write - first >= queue->deliveries[first].settled) {
-            example = missing++ == 0 ? step : example;
+            if (missing < WITNESS_MAX) {
+                examples[missing] = write;
+            }
+            missing++;
         }
     }
     uint64_t excusable = analysis->options->is_at_least_once ? 0 : queue->unknown_count;
@@ -153,6 +190,7 @@ static void check_loss(struct queue *queue)
         queue->excused_count += missing;
     } else {
         if (check_anomaly_count(analysis, CHECK_ANOMALY_LOST_WRITE)) {
+            uint32_t example = analysis->writes[examples[0]].step;
             check_anomaly_describe(analysis, CHECK_ANOMALY_LOST_WRITE, example, queue->drain,
                                    "%s enqueued %s to %s and was acknowledged, but nobody dequeued it%s",
                                    check_phrase_txn(txns, example).text,
@@ -161,6 +199,9 @@ static void check_loss(struct queue *queue)
                                    excusable > 0
                                        ? "; dequeues of unknown outcome explain only some such messages"
                                        : "");
+            for (uint32_t i = 0; i <= excusable && i < WITNESS_MAX; i++) {
+                add_copies(queue, CHECK_ANOMALY_LOST_WRITE, examples[i]);
+            }
         }
         analysis->found[CHECK_ANOMALY_LOST_WRITE].count += missing - 1;
     }
@@ -255,6 +296,16 @@ static void report_skip(struct queue *queue, uint32_t skipped, uint32_t late)
             check_phrase_key(txns, poll).text, check_phrase_value(txns, first->value).text,
             check_phrase_txn(txns, first->step).text);
         check_anomaly_add_party(analysis, CHECK_ANOMALY_REORDERED, txns->steps[poll].txn);
+        /* Earlier messages that nobody received have used up the dequeues of unknown outcome. */
+        for (uint32_t write = queue->begin;
+             write < queue->end && analysis->found[CHECK_ANOMALY_REORDERED].party_count < WITNESS_MAX;
+             write++) {
+            uint32_t step = analysis->writes[write].step;
+            if (queue->deliveries[write].count == 0 &&
+                check_txn_precedes(check_txn_of(txns, step), check_txn_of(txns, first->step)->completed)) {
+                check_anomaly_add_party(analysis, CHECK_ANOMALY_REORDERED, txns->steps[step].txn);
+            }
+        }
     }
 }
 

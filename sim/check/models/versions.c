@@ -61,6 +61,17 @@ static uint32_t resolve(struct check_lists *lists, struct scratch *scratch, uint
     return step;
 }
 
+/* Where dirty reads are permitted, two reads conflict only because both appends were acknowledged. */
+static void add_writers_if_dirty(struct check_lists *lists, uint32_t one, uint32_t other)
+{
+    if (lists->level->shape == CHECK_SHAPE_G0) {
+        check_anomaly_add_party(lists->analysis, CHECK_ANOMALY_INCOMPATIBLE_ORDER,
+                                lists->txns->steps[one].txn);
+        check_anomaly_add_party(lists->analysis, CHECK_ANOMALY_INCOMPATIBLE_ORDER,
+                                lists->txns->steps[other].txn);
+    }
+}
+
 /* Compares a read with the order, and extends the order by it. `witness` is the read that gave the order. */
 static void merge_read(struct check_lists *lists, struct scratch *scratch, uint32_t read, uint32_t *witness,
                        uint32_t *ranks)
@@ -76,6 +87,7 @@ static void merge_read(struct check_lists *lists, struct scratch *scratch, uint3
         if (step != CHECK_TXN_NONE && !is_stray && length == lists->order_counts[key]) {
             order[lists->order_counts[key]++] = step;
             lists->places[step] = length;
+            lists->observers[step] = txns->steps[read].txn;
             *witness = read;
         } else if (step != CHECK_TXN_NONE && (is_stray || order[length] != step)) {
             if (!is_stray && check_anomaly_count(lists->analysis, CHECK_ANOMALY_INCOMPATIBLE_ORDER)) {
@@ -85,10 +97,12 @@ static void merge_read(struct check_lists *lists, struct scratch *scratch, uint3
                                        check_phrase_list(txns, read, i).text,
                                        check_phrase_txn(txns, *witness).text,
                                        check_phrase_list(txns, *witness, i).text);
+                add_writers_if_dirty(lists, step, order[length]);
             }
             is_stray = true;
             if (lists->places[step] == CHECK_PLACE_UNSEEN) {
                 lists->places[step] = CHECK_PLACE_STRAY;
+                lists->observers[step] = txns->steps[read].txn;
             }
         }
         length += step != CHECK_TXN_NONE;
@@ -216,6 +230,8 @@ static void check_own_append(struct check_lists *lists, struct scratch *scratch,
                                    "%s appended %s and then %s to %s, but a read has %s without %s before it",
                                    check_phrase_txn(txns, append).text, first.text, second.text,
                                    check_phrase_key(txns, append).text, second.text, first.text);
+            check_anomaly_add_party(lists->analysis, CHECK_ANOMALY_INCOMPATIBLE_ORDER,
+                                    lists->observers[append]);
         }
     } else if (lists->level->has_atomic_updates && run->read != CHECK_TXN_NONE &&
                lists->places[run->read] != CHECK_PLACE_STRAY) {

@@ -105,7 +105,7 @@ static void report(struct check_workloads *workloads, enum check_workload kind,
     const char *rule = check_anomaly_name(anomaly->kind);
     struct check_finding *finding = check_finding_new(check_workload_kinds[kind].checker, now, client, rule);
     finding->detail = check_finding_text(finding, "%s", anomaly->message + strlen(rule));
-    for (uint32_t i = 0; i < anomaly->party_count; i++) {
+    for (uint32_t i = 0; i < anomaly->party_count + anomaly->observer_count; i++) {
         add_party(finding, workload, &anomaly->parties[i]);
     }
     for (uint32_t i = 0; i < anomaly->key_count; i++) {

@@ -256,26 +256,47 @@ Test(reference_store, history)
     compare_seeds_incomplete(5000, run_history, 20);
 }
 
+static uint32_t unnamed_writes; /* A bit for each acknowledged write outside the witness. */
+
+/* Revisions count all writes. Of one outside the witness, only its revision is known: it may be of another key. */
+static bool apply_witness(void *state, uint32_t slot, uint32_t choice)
+{
+    struct store *store = state;
+    if (choice == 0) {
+        return apply(store, slot, 0);
+    }
+    store->count++;
+    return unnamed_writes >> slot & 1 && operations[slot].result.revision == store->count + 1;
+}
+
 /* Leaves only the witness in the schedule. */
 static void keep_witness(const struct check_finding *finding)
 {
-    for (struct span *span = schedule.at; span < schedule.at + schedule.count; span++) {
+    unnamed_writes = 0;
+    for (uint32_t slot = 0; slot < schedule.count; slot++) {
+        struct span *span = &schedule.at[slot];
         bool is_kept = false;
         for (uint32_t i = 0; i < finding->witness_count; i++) {
             is_kept |= (finding->witness[i].sent_ns - SECOND) / TICK_NS == span->invoked;
         }
-        if (!is_kept && span->outcome == CHECK_TXN_OK) {
+        if (is_kept || span->outcome != CHECK_TXN_OK) {
+            continue;
+        }
+        if (has_revisions && operations[slot].result.has_written) {
+            unnamed_writes |= 1U << slot;
+        } else {
             span->outcome = CHECK_TXN_FAILED;
         }
     }
 }
 
-static struct comparison run_registers(bool is_damaged)
+static struct comparison run_witness(bool is_damaged)
 {
     struct comparison verdicts = run_history(is_damaged);
     if (!verdicts.is_valid && !verdicts.is_accepted) {
         keep_witness(check_finding_of(box.check, check_first(box.check)));
-        verdicts.is_valid = is_linearizable();
+        verdicts.is_valid = schedule_has_order(&schedule, &(struct sequential_model){sizeof(struct store), 2,
+                                                                                     apply_witness, NULL});
         describe("  the witness alone is linearizable\n");
     }
     return verdicts;
@@ -284,7 +305,25 @@ static struct comparison run_registers(bool is_damaged)
 Test(reference_store, registers_and_their_witnesses)
 {
     has_revisions = false;
-    compare_seeds(10000, run_registers);
+    compare_seeds(10000, run_witness);
+}
+
+Test(reference_store, witnesses_with_known_outcomes)
+{
+    has_unknown_outcomes = false;
+    compare_seeds(5000, run_witness);
+}
+
+/* A witness may lack the reply that showed where else a write of unknown outcome took effect. That counts as a miss. */
+static struct comparison run_witness_of_finding(bool is_damaged)
+{
+    struct comparison verdicts = run_witness(is_damaged);
+    return (struct comparison){verdicts.is_accepted, verdicts.is_accepted || verdicts.is_valid};
+}
+
+Test(reference_store, witnesses)
+{
+    compare_seeds_incomplete(5000, run_witness_of_finding, 4);
 }
 
 /* --- durability, store and monotone, each by itself --- */
