@@ -1,9 +1,6 @@
 -- Recovery from a lost majority. If a fault interrupts either procedure, the trial repeats it.
 local common = require "common"
 
--- The model's checkers follow each cluster, and would report the end of the old one. The new one stays checked.
-local TOLERANCE = offers("model") and "lossy" or nil
-
 ---The checkers trust the first contents of a new cluster, so the scenario's own expectations must count in a trial.
 ---@param c faultline.cluster
 local function finish(c)
@@ -14,7 +11,7 @@ local function finish(c)
 end
 
 scenario "a backup is restored" {
-  seeds = 1, needs = { "backup" }, tolerance = TOLERANCE, checks = { expect = true }, cluster = { members = 1 },
+  seeds = 1, needs = { "backup" }, checks = { expect = true }, cluster = { members = 1 },
   run = function(c)
     common.begin(c)
     local backup = c:backup(c[1])
@@ -25,8 +22,9 @@ scenario "a backup is restored" {
   end,
 }
 
+-- The survivor keeps only what it knows to be committed, and a power loss can make it forget the last commit.
 scenario "a survivor is forced into a new cluster" {
-  seeds = 1, needs = { "backup" }, tolerance = TOLERANCE, checks = { expect = true },
+  seeds = 1, needs = { "backup" }, tolerance = offers("model") and "lossy" or nil, checks = { expect = true },
   run = function(c)
     common.begin(c)
     local survivor = c:leader()

@@ -26,7 +26,10 @@ void check_apply(struct check *check, uint64_t now, uint32_t number, const struc
     } else if (is_told(check, CHECK_LOG_MATCHING)) {
         check_log_apply(check, now, member, entry);
     }
-    if (is_first && entry->index == member->cluster->inherited) {
+    /* A snapshot may cover all inherited entries. The next one is the new leader's own, and makes no revision. */
+    bool follows_snapshot = member->cluster->inherited > 0 && member->cluster->begun_revision == 0 &&
+                            entry->index == member->cluster->inherited + 1;
+    if (is_first && (entry->index == member->cluster->inherited || follows_snapshot)) {
         member->cluster->begun_revision = revision;
     }
     if (entry->type != RAFT_ENTRY_NORMAL) {

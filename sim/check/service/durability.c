@@ -24,6 +24,33 @@ void check_durability_settled(struct check *check, uint64_t now, struct check_me
     }
 }
 
+/* Whether restores and forced restarts have carried all of the ancestor's acknowledged writes to the heir. */
+static bool has_inherited_all(const struct check_cluster *heir, const struct check_cluster *ancestor)
+{
+    for (const struct check_cluster *cluster = heir; cluster->parent; cluster = cluster->parent) {
+        /* A forced restart that is repeated may not have got as far as applying its log. */
+        bool is_repeated = cluster != heir && !cluster->is_restored && cluster->begun_revision == 0;
+        if (!is_repeated && cluster->begun_revision < ancestor->history.acknowledged) {
+            return false;
+        }
+        if (cluster->parent == ancestor) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_survived(const struct check *check, const struct check_cluster *cluster)
+{
+    for (uint32_t slot = 0; slot < check->cluster_count; slot++) {
+        const struct check_cluster *other = check->clusters[slot];
+        if (other->settled_count > 0 && (other == cluster || has_inherited_all(other, cluster))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void check_durability_end(struct check *check, uint64_t now)
 {
     uint32_t settled = 0;
@@ -32,7 +59,7 @@ void check_durability_end(struct check *check, uint64_t now)
     }
     for (uint32_t slot = 0; slot < check->cluster_count; slot++) {
         struct check_cluster *cluster = check->clusters[slot];
-        if (settled > 0 && cluster->settled_count == 0 && cluster->history.acknowledged > 0 &&
+        if (settled > 0 && !has_survived(check, cluster) && cluster->history.acknowledged > 0 &&
             !check->options.is_exceeded) {
             check_found(check, cluster, CHECK_DURABILITY, now, 0,
                         "acknowledged write lost: cluster %" PRIx64

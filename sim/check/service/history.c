@@ -93,7 +93,8 @@ void check_history_invoke(struct check *check, uint64_t now, uint64_t call,
     if (is_write) {
         begun.digest = check_op_digest(&request->op);
     } else if (request->kind != WIRE_KV &&
-               check_observes(check, CHECK_SEES_MEMBERSHIP)) { /* Another core's changes of members are not told. */
+               check_observes(check,
+                              CHECK_SEES_MEMBERSHIP)) { /* Another core's changes of members are not told. */
         begun.digest = check_membership_digest(request);
     }
     if (begun.digest != 0) {
@@ -354,6 +355,25 @@ static void judge_answer(struct check *check, uint64_t now, uint32_t client, con
                 verdict == CHECK_OPEN ? CHECK_EXEMPT_UNKNOWN_STATE : CHECK_EXEMPT_NONE);
 }
 
+/* A forced cluster has the id of the former one, whose other members may still serve. */
+static struct check_cluster *cluster_of_reply(struct check *check, const struct wire_response *response)
+{
+    struct check_cluster *newest = check_cluster(check, response->cluster_id);
+    for (struct check_cluster *cluster = newest; newest->parent && cluster && cluster->id == newest->id;
+         cluster = cluster->parent) {
+        for (uint32_t slot = 0; slot < cluster->identity_count; slot++) {
+            const struct check_identity *identity = cluster->identities[slot];
+            if (identity->id == response->member_id && identity->machine != 0) {
+                return cluster;
+            }
+        }
+        if (cluster->is_restored) {
+            break;
+        }
+    }
+    return newest;
+}
+
 void check_history_return(struct check *check, uint64_t now, uint32_t client, uint64_t number,
                           const struct wire_request *request, const struct wire_response *response,
                           bool is_unknown)
@@ -364,7 +384,7 @@ void check_history_return(struct check *check, uint64_t now, uint32_t client, ui
     }
     bool is_ok = response->status == BASE_OK;
     struct check_cluster *cluster =
-        response->cluster_id || is_ok ? check_cluster(check, response->cluster_id) : serving(check);
+        response->cluster_id || is_ok ? cluster_of_reply(check, response) : serving(check);
     const struct check_cluster *answered = cluster;
     while (cluster && cluster->parent && cluster->parent->id == cluster->id &&
            call.invoke_ns < cluster->begun_ns) {
