@@ -23,6 +23,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/disk/posix.h"
+#include "sim/disk/stall.h"
 #include "sim/disk/state.h"
 #include "sim/disk/watcher.h"
 
@@ -117,6 +118,7 @@ static struct disk_operation *ask(struct sim_disk *disk, bool is_log, uint64_t t
         grow_operations(device);
     }
     uint64_t start = later(later(now_ns(disk), device->free_ns), device->stalled_ns);
+    disk->has_stalled_operation |= device->stalled_ns > now_ns(disk);
     device->free_ns = start + latency_ns;
     device->count++;
     sim_disk_note_status(disk, status);
@@ -269,6 +271,11 @@ uint64_t sim_disk_stalled_until(const struct sim_disk *disk, enum sim_disk_part 
     return disk->devices[part].stalled_ns;
 }
 
+bool sim_disk_has_stalled_operation(const struct sim_disk *disk)
+{
+    return disk->has_stalled_operation;
+}
+
 void sim_disk_unstall(struct sim_disk *disk)
 {
     uint64_t now = now_ns(disk);
@@ -297,6 +304,7 @@ void sim_disk_stall_part(struct sim_disk *disk, enum sim_disk_part part, uint64_
         return;
     }
     device->stalled_ns = until;
+    disk->has_stalled_operation |= device->count > 0;
     for (uint32_t i = 0; i < device->count; i++) {
         struct disk_operation *operation = operation_at(device, i);
         operation->due_ns = later(operation->due_ns, from) + (until - from);

@@ -67,6 +67,7 @@ void sim_disk_reset(struct sim_disk *disk)
         disk->devices[part].free_ns = 0;
         disk->devices[part].stalled_ns = 0;
     }
+    disk->has_stalled_operation = false;
     disk->is_log_apart = false;
     disk->armed_ns = UINT64_MAX;
     disk->syncs = 0;

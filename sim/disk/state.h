@@ -160,6 +160,7 @@ struct sim_disk {
     uint64_t last_written_bytes;
 
     struct sim_disk_damage damage;
+    bool has_stalled_operation;
     bool has_lied; /* Since the last power loss. */
 
     const struct sim_disk_watcher *watcher; /* Or NULL. */

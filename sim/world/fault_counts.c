@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/fault_counts.h"
 
+#include "sim/disk/stall.h"
 #include "sim/world/inside.h"
 
 #include <stdio.h>
@@ -68,10 +69,24 @@ static bool has_count(const struct sim_world *world, const char *prefix)
     return false;
 }
 
+/* The coverage counts a stall when it begins, although an idle disk never notices it. */
+static bool has_taken_effect(const struct sim_world *world, uint32_t number)
+{
+    if (number != SIM_FAULT_DISK_STALL) {
+        return sim_coverage_total(&world->coverage, number) > 0;
+    }
+    for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
+        if (machine->disk && sim_disk_has_stalled_operation(machine->disk)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool sim_has_fault(const struct sim_world *world)
 {
     for (uint32_t number = 0; sim_coverage_name(number); number++) {
-        if (sim_is_injected(number) && sim_coverage_total(&world->coverage, number) > 0) {
+        if (sim_is_injected(number) && has_taken_effect(world, number)) {
             return true;
         }
     }
@@ -88,8 +103,7 @@ bool sim_has_fault_named(const struct sim_world *world, const char *kind)
 /* The coverage has no place for a fault of a packet. */
 bool sim_has_fault_of(const struct sim_world *world, uint32_t number)
 {
-    return sim_coverage_total(&world->coverage, number) > 0 ||
-           sim_has_fault_named(world, sim_coverage_name(number));
+    return has_taken_effect(world, number) || sim_has_fault_named(world, sim_coverage_name(number));
 }
 
 void sim_fault_counts_conclude(struct sim_world *world)
@@ -98,6 +112,10 @@ void sim_fault_counts_conclude(struct sim_world *world)
         if (machine->disk) {
             sim_note_disk_fault_end(machine);
         }
+    }
+    if (sim_coverage_total(&world->coverage, SIM_FAULT_DISK_STALL) > 0 &&
+        !has_taken_effect(world, SIM_FAULT_DISK_STALL)) {
+        note_idle_fault(world, "a disk was stalled, but no operation had to wait");
     }
     if (world->target->is_fuzzing && !sim_has_fault(world)) {
         check_tally(world->check, SIM_RUNS_WITHOUT_FAULT, 1);
