@@ -209,6 +209,9 @@ static uint64_t consequences_if_known(struct check *check)
         return UINT64_MAX;
     }
     if (check_known_accepts(check->options.known, finding, &check->subject)) {
+        if (finding->checker == CHECK_EXPECT) { /* A wait that timed out would recur as a lack of progress. */
+            return CHECK_BIT(EXPECT) | CHECK_BIT(PROGRESS);
+        }
         bool is_harmless = finding->rule && strcmp(finding->rule, CHECK_OMITTED_LEASE) == 0;
         return is_harmless ? CHECK_BIT(EXPECT) : check_consequences(finding->checker);
     }

@@ -25,6 +25,7 @@
 #include "sim/script/trial_run.h"
 #include "sim/script/unconfirmed.h"
 #include "sim/world/application.h"
+#include "sim/world/evidence/grace.h"
 #include "sim/world/export.h"
 #include "sim/world/client/load.h"
 #include "sim/world/impairments.h"
@@ -299,7 +300,7 @@ static bool is_violated(const struct script_run *run)
 }
 
 /* A coroutine or a callback has failed: that is a finding, or the script's fault. Returns true if
- * it is neither, and the run goes on. */
+ * the run goes on without the script. */
 static bool take_failure(struct script_run *run, struct script_outcome *out)
 {
     const struct script_state *state = run->state;
@@ -310,6 +311,10 @@ static bool take_failure(struct script_run *run, struct script_outcome *out)
         struct check_finding *finding = run->failed_expectation;
         run->failed_expectation = NULL;
         violate(run, finding ? finding : finding_of_text(run, run->failure));
+        if (!is_violated(run) && check_first_known(sim_world_check(run->world))) {
+            script_end_after_known(run);
+            return true;
+        }
     } else {
         out->verdict = state->is_doomed ? state->doom : SCRIPT_WRONG;
         memcpy(out->error, run->failure, sizeof out->error);
@@ -432,8 +437,9 @@ static void loop(struct script_run *run, const struct script_run_options *option
     uint64_t limit_ns = sim_world_options(run->world)->limit_ns;
     uint64_t healed_ns = 0;
     bool is_healed = false;
+    struct sim_grace grace = {0};
     while (advance(run, out)) {
-        if (!run->tasks && !is_healed && sim_steps_may_heal(run->world)) {
+        if (!run->tasks && !is_healed && sim_grace_is_over(&grace, run->world) && sim_steps_may_heal(run->world)) {
             script_boot_check(run, out);
             if (out->verdict != SCRIPT_HELD) {
                 return;
@@ -474,7 +480,8 @@ static void loop(struct script_run *run, const struct script_run_options *option
         if (is_violated(run) || (!has_stepped && sim_world_halted(run->world, NULL))) {
             return;
         }
-        bool is_late = sim_world_now(run->world) - healed_ns > limit_ns;
+        uint64_t grace_ns = grace.stop_deadline_ns != 0 && !is_healed ? SIM_GRACE_NS : 0;
+        bool is_late = sim_world_now(run->world) - healed_ns > limit_ns + grace_ns;
         if (is_late || (!is_healed && !has_stepped)) {
             if (!is_healed && healed_ns == 0 && script_trial_end_script(run)) {
                 healed_ns = sim_world_now(run->world);

@@ -425,17 +425,33 @@ static void read_expects(lua_State *lua, const struct script_path *path, struct 
     lua_pop(lua, 1);
 }
 
+/* A module may declare scenarios for the file that requires it, but only that file can be run. After a tail call,
+ * no line of it is left on the stack. */
+static struct script_place place_in_main_file(lua_State *lua)
+{
+    const struct script_sources *sources = script_state_of(lua)->sources;
+    struct script_place place = {.source = &sources->items[0], .line = 1};
+    lua_Debug frame;
+    for (int level = 0; lua_getstack(lua, level, &frame) == 1; level++) {
+        (void)lua_getinfo(lua, "Sl", &frame);
+        if (script_source_named(sources, frame.source) == place.source && frame.currentline > 0) {
+            place.line = (uint32_t)frame.currentline;
+            break;
+        }
+    }
+    return place;
+}
+
 void script_scenario_read(lua_State *lua, bool is_experiment, struct base_arena *arena,
                           struct script_scenario *out)
 {
     static const char *const none[] = {NULL};
     struct script_path path = {.call = is_experiment ? "experiment" : "scenario"};
-    struct script_place place = {.source = NULL};
+    struct script_place place = place_in_main_file(lua);
     struct reading reading = {.seeds = 100, .trials = 100};
-    (void)script_where(lua, &place, NULL);
     script_read_table(lua, 2, &path, scenario_keys, is_experiment ? EXPERIMENT_KEYS : SCENARIO_KEYS, &reading);
     *out = (struct script_scenario){.name = script_keep(arena, lua_tostring(lua, 1)),
-                                    .file = place.source ? script_keep(arena, place.source->path) : "",
+                                    .file = script_keep(arena, place.source->path),
                                     .line = place.line,
                                     .seeds = is_experiment ? reading.trials : reading.seeds,
                                     .seeds_per_boot = reading.seeds_per_boot,

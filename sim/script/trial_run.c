@@ -24,12 +24,12 @@ void script_trial_begin(struct script_run *run, const struct sim_target *target)
 }
 
 /* The tasks stay allocated, because the world may still answer their calls. */
-static void abandon_tasks(struct script_run *run)
+static void abandon_tasks(struct script_run *run, bool keeps_supervisors)
 {
     struct script_task **at = &run->tasks;
     while (*at) {
         struct script_task *task = *at;
-        if (task->is_supervisor) {
+        if (task->is_supervisor && keeps_supervisors) {
             at = &task->next;
         } else {
             *at = task->next;
@@ -39,6 +39,23 @@ static void abandon_tasks(struct script_run *run)
         }
     }
     run->tasks_end = at;
+}
+
+static void forget_script(struct script_run *run)
+{
+    memset(run->triggers, 0, sizeof run->triggers);
+    run->conditions = NULL;
+    run->has_ended_boot = true;
+    check_finding_free(run->failed_expectation);
+    run->failed_expectation = NULL;
+    run->has_failed = false;
+    run->state->is_doomed = false;
+}
+
+void script_end_after_known(struct script_run *run)
+{
+    abandon_tasks(run, false); /* The failure may be a supervisor's. */
+    forget_script(run);
 }
 
 bool script_trial_end_script(struct script_run *run)
@@ -67,14 +84,8 @@ bool script_trial_end_script(struct script_run *run)
                 "the script failed after the fault, and ended at %s:%u", place.source->path,
                 (unsigned)place.line);
     sim_steps_note_early_end(run->world);
-    abandon_tasks(run);
-    memset(run->triggers, 0, sizeof run->triggers);
-    run->conditions = NULL;
-    run->has_ended_boot = true;
-    check_finding_free(run->failed_expectation);
-    run->failed_expectation = NULL;
-    run->has_failed = false;
-    state->is_doomed = false;
+    abandon_tasks(run, true);
+    forget_script(run);
     return true;
 }
 

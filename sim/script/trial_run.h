@@ -12,5 +12,7 @@
 void script_trial_begin(struct script_run *run, const struct sim_target *target);
 /* The script has failed. If the trial's fault came first, this ends the script and returns true. */
 bool script_trial_end_script(struct script_run *run);
+/* Ends the script likewise after a failure that --known accepts, so that the final checks still run. */
+void script_end_after_known(struct script_run *run);
 
 #endif

@@ -16,6 +16,7 @@ faultline_sources(sim
         deployment.c
         disaster.c
         evidence/clusters.c
+        evidence/grace.c
         evidence/served.c
         export.c
         fault_counts.c

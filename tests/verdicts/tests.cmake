@@ -11,6 +11,7 @@ faultline_test_script(verdicts_assertions "server" verdicts/sdk/assertions.sh $<
 faultline_test_script(verdicts_faults "server;unsanitized" verdicts/faults.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(verdicts_plants "server" verdicts/plants.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(verdicts_probes "server" verdicts/probes.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(verdicts_endings "server;unsanitized" verdicts/facts/endings.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_inputs "server" verdicts/facts/inputs.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_served "server;unsanitized" verdicts/facts/served.sh $<TARGET_FILE:faultline>)
 faultline_test_script(verdicts_removal "server;unsanitized" verdicts/exits/removal.sh $<TARGET_FILE:faultline>)

@@ -110,7 +110,8 @@ static void check_machine(struct server_node *node)
     } else if (node->evidence.has_completed && expected == SIM_FINAL_UNDECLARED) {
         check_presumed_job(node);
     } else if (node->evidence.has_outlived_scenario && expected == SIM_FINAL_COMPLETED &&
-               !machine->is_leaving) {
+               !machine->is_leaving && !check_first_known(node->world->check)) {
+        /* After a known finding, the script may have ended before it gave the job its time. */
         report(node->world, new_finding(node, "has not completed by the end of the scenario"));
     }
 }

@@ -77,14 +77,48 @@ void sim_served_sent(struct sim_world *world, uint32_t client, enum sim_access a
     }
 }
 
+/* No fault makes a server give these replies to a valid request. */
+static bool is_invalid_request(enum base_status status)
+{
+    static const enum base_status statuses[] = {
+        BASE_REQUEST_TOO_LARGE, BASE_EMPTY_KEY,         BASE_EMPTY_RANGE,         BASE_VALUE_PROVIDED,
+        BASE_LEASE_PROVIDED,    BASE_DUPLICATE_KEY,     BASE_TOO_MANY_OPERATIONS, BASE_LEASE_TTL_TOO_LARGE,
+        BASE_INVALID,           BASE_PERMISSION_DENIED, BASE_AUTH_FAILED};
+    for (size_t i = 0; i < sizeof statuses / sizeof statuses[0]; i++) {
+        if (statuses[i] == status) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_starting(const struct sim_world *world)
+{
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        if (world->machines[number]->is_alive && world->machines[number]->as_member.is_booting) {
+            return true;
+        }
+    }
+    return world->led_count == 0 && world->now_ns < 2 * world->options.cluster.election_ns;
+}
+
 /* Do the scenario's own conditions explain the failure? A timeout of a driver's client may as well mean that this
- * client is broken, so there only a fault does. */
-static bool is_hindered(const struct sim_world *world, enum base_status status)
+ * client is broken, so there only a fault does, and only one that came before the reply. */
+static void note_failure(const struct sim_world *world, struct served_outcomes *outcomes,
+                         enum base_status status)
 {
     bool is_our_client = !sim_world_can(world, SIM_CAN_PROCESSES) || sim_world_can(world, SIM_CAN_ETCD);
     bool is_late =
         status == BASE_TIMEOUT || status == BASE_TIMEOUT_CONNECTION_LOST || status == BASE_UNAVAILABLE;
-    return (is_our_client && (is_late || status == BASE_NO_SPACE)) || sim_has_fault(world);
+    if (is_invalid_request(status)) {
+        outcomes->is_broken = true;
+    } else if ((is_our_client && (is_late || status == BASE_NO_SPACE)) || sim_has_fault(world)) {
+        outcomes->was_hindered = true;
+    } else if (is_our_client) {
+        outcomes->is_broken |= status == BASE_LEASE_NOT_FOUND || status == BASE_KEY_NOT_FOUND;
+    } else {
+        outcomes->is_broken |= !is_starting(world);
+    }
 }
 
 void sim_served_returned(struct sim_world *world, struct sim_served_call call,
@@ -97,8 +131,8 @@ void sim_served_returned(struct sim_world *world, struct sim_served_call call,
     struct served_outcomes *outcomes = call.access == SIM_ACCESS_WRITE ? &served->writes : &served->reads;
     if (response->status != BASE_OK) {
         outcomes->has_failed = true;
-        if (!served->writes.has_succeeded && !served->has_hindered_request) {
-            served->has_hindered_request = is_hindered(world, response->status);
+        if (!served->writes.has_succeeded) {
+            note_failure(world, outcomes, response->status);
         }
         return;
     }
@@ -148,12 +182,13 @@ static void conclude_unserved(struct sim_world *world, const char *what)
                     what)) {
         return;
     }
+    const struct served_outcomes *failed = served->writes.has_failed ? &served->writes : &served->reads;
     struct check_plan plan = check_plan_of(world->check);
     bool is_progress_disabled = !((plan.running | plan.unsupported) & CHECK_BIT(PROGRESS));
     /* Only that checker's own finding is waived: a quorum that lives, and does not serve. */
     if (is_progress_disabled && served->has_stalled) {
         check_fact_waived(world->check, CHECK_FACT_SERVED, "%s, and the progress checker is disabled", what);
-    } else if (served->has_hindered_request && world->has_probed_write) {
+    } else if (failed->was_hindered && !failed->is_broken && world->has_probed_write) {
         check_fact_waived(world->check, CHECK_FACT_SERVED,
                           "%s under the scenario's faults and limits, only Faultline's own final write",
                           what);

@@ -28,6 +28,8 @@ struct served_client {
 struct served_outcomes {
     bool has_succeeded;
     bool has_failed;
+    bool was_hindered; /* The scenario's faults or limits explain a failure, */
+    bool is_broken;    /* or one would have happened without them. */
 };
 
 struct sim_served {
@@ -40,7 +42,6 @@ struct sim_served {
     bool has_sent;
     bool was_contacted;
     bool has_stalled;
-    bool has_hindered_request;
     /* An assertion says nothing about what comes after it. */
     bool is_start_asserted;   /* One has followed the last start of an empty member, */
     bool is_request_asserted; /* or the first request. */
