@@ -209,7 +209,9 @@ static uint64_t consequences_if_known(struct check *check)
         return UINT64_MAX;
     }
     if (check_known_accepts(check->options.known, finding, &check->subject)) {
-        if (finding->checker == CHECK_EXPECT) { /* A wait that timed out would recur as a lack of progress. */
+        /* A script's wait that timed out would recur as a lack of progress. A program's failed assertion ends the
+         * run, since its exit often follows. */
+        if (finding->checker == CHECK_EXPECT && finding->machine == 0) {
             return CHECK_BIT(EXPECT) | CHECK_BIT(PROGRESS);
         }
         bool is_harmless = finding->rule && strcmp(finding->rule, CHECK_OMITTED_LEASE) == 0;

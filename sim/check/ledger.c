@@ -55,10 +55,11 @@ void check_last_pass(struct check *check)
     check_operations_last_pass(check);
 }
 
-/* A crash or a stall has ended the run. If it is accepted as known, it must not hide what came before it. */
+/* A crash, stall or assertion has ended the run. If it is known, it must not hide what came before it. */
 static void look_behind_violation(struct check *check)
 {
-    const uint64_t endings = CHECK_BIT(ASSERTION) | CHECK_BIT(SURVIVAL) | CHECK_BIT(PROGRESS);
+    const uint64_t endings =
+        CHECK_BIT(ASSERTION) | CHECK_BIT(SURVIVAL) | CHECK_BIT(PROGRESS) | CHECK_BIT(EXPECT);
     if (!check->options.known || !(endings >> check->violation.judge & 1)) {
         return;
     }
