@@ -45,7 +45,7 @@ BEGIN {
     allow("sim/symbols", "core/base/ sim/base/")
     allow("sim/guest", "core/ sim/base/")
     allow("sim/trace", "core/ sim/base/ sim/check/utf8.h sim/world/options.h")
-    allow("sim/world", "core/ sim/check/client/other_clients.h sim/check/ledger.h sim/check/finding/ sim/check/workloads/writes.h sim/check/workloads/operations.h sim/check/models/ sim/base/ sim/check/check.h sim/check/verdict.h sim/check/utf8.h sim/check/client/final_reads.h sim/disk/disk.h sim/disk/chosen_files.h sim/disk/watcher.h sim/guest/ sim/trace/ sim/target/target.h")
+    allow("sim/world", "core/ sim/check/client/other_clients.h sim/check/ledger.h sim/check/finding/ sim/check/workloads/writes.h sim/check/workloads/operations.h sim/check/models/ sim/base/ sim/check/check.h sim/check/verdict.h sim/check/utf8.h sim/check/client/final_reads.h sim/disk/disk.h sim/disk/chosen_files.h sim/disk/stall.h sim/disk/watcher.h sim/guest/ sim/trace/ sim/target/target.h")
     allow("sim/target", "core/ sim/check/models/ sim/base/ sim/check/selection.h sim/guest/ sim/world/")
     allow("sim/server", "core/ sim/check/client/swap.h sim/check/finding/ sim/check/models/ sim/base/ sim/disk/chosen_files.h sim/check/check.h sim/check/verdict.h sim/check/client/other_clients.h sim/linux/contacts.h sim/linux/control.h sim/check/signature.h sim/check/utf8.h sim/compose/compose.h sim/debug/debug.h sim/image/catalog.h sim/image/image.h sim/linux/container.h sim/symbols/symbols.h sim/symbols/debugging.h sim/linux/linux.h sim/linux/inspect.h sim/script/ sim/target/ sim/world/")
     allow("sim/debug", "core/base/ sim/base/ sim/linux/inspect.h sim/script/script.h sim/server/ sim/symbols/debugging.h")
