@@ -104,12 +104,15 @@ static char *describe_missing(sqlite3 *handle, const struct part *part, struct c
         uint64_t count = is_endless ? 1 : print_missing_seeds(handle, part, &range, list);
         (void)fclose(list);
         lacking += count > 0;
+        const char *noun = is_endless ? "further seeds" : "seeds";
         for (size_t i = 0; count > 0 && i < campaign->tally_count; i++) {
-            campaign->tallies[i].is_incomplete |= campaign->tallies[i].scenario->number == range.scenario;
+            if (campaign->tallies[i].scenario->number == range.scenario) {
+                campaign->tallies[i].is_incomplete = true;
+                noun = campaign->tallies[i].scenario->exhaust ? "trials" : noun;
+            }
         }
         if (count > 0 && lacking <= SCENARIOS_NAMED) {
-            fprintf(out, "%s%s%s of \"%s\"", lacking == 1 ? ": " : "; ",
-                    is_endless ? "further seeds" : "seeds", seeds, (const char *)sqlite3_column_text(row, 5));
+            fprintf(out, "%s%s%s of \"%s\"", lacking == 1 ? ": " : "; ", noun, seeds, (const char *)sqlite3_column_text(row, 5));
         }
         free(seeds);
     }

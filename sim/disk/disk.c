@@ -426,7 +426,7 @@ void sim_disk_write(struct sim_disk *disk, uint64_t token, disk_file file, uint6
         uint64_t lacking = is_full ? disk->used_bytes + more - behaviour->full_bytes : 0;
         lacking = inode->is_sparse ? disk_least(lacking, more) : lacking;
         size_t fitting = lacking < bytes.size ? bytes.size - (size_t)lacking : 0;
-        size_t size = fails ? partial(draw, fitting) : fitting;
+        size_t size = fails ? sim_disk_choose_data(disk, partial(draw, fitting), 0, fitting) : fitting;
         disk->last_written_bytes = size;
         if (size > 0) {
             sim_disk_file_write(disk, inode, offset, (struct base_bytes){bytes.data, size}, 0);

@@ -332,6 +332,7 @@ static bool resume_task(struct script_run *run, struct script_task *task, struct
         drop_answer(&task->wait);
     }
     if (status == LUA_YIELD) {
+        task->has_only_output = false;
         run->current = NULL;
         return true;
     }
@@ -481,6 +482,9 @@ static void loop(struct script_run *run, const struct script_run_options *option
             return;
         }
         uint64_t grace_ns = grace.stop_deadline_ns != 0 && !is_healed ? SIM_GRACE_NS : 0;
+        if (run->is_trial && !run->tasks && !is_healed) {
+            grace_ns += 2 * limit_ns + SCRIPT_TRIAL_RECOVERY_NS; /* Each fault can cost an application a run. */
+        }
         bool is_late = sim_world_now(run->world) - healed_ns > limit_ns + grace_ns;
         if (is_late || (!is_healed && !has_stepped)) {
             if (!is_healed && healed_ns == 0 && script_trial_end_script(run)) {

@@ -45,6 +45,7 @@ struct script_task {
     struct script_wait wait;
     bool is_abandoned; /* It is never resumed: see trial_run.h. */
     bool is_supervisor; /* It keeps services running, and is never abandoned. */
+    bool has_only_output; /* A callback for a line of output, which has not waited for anything else yet. */
 };
 
 enum { SCRIPT_REFUSALS = 8 };

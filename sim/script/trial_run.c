@@ -69,7 +69,7 @@ bool script_trial_end_script(struct script_run *run)
     struct script_place place = run->start;
     for (const struct script_task *task = run->tasks; task; task = task->next) {
         if (lua_status(task->thread) > LUA_YIELD) {
-            if (task->is_supervisor) {
+            if (task->is_supervisor || (task->has_only_output && state->is_doomed)) {
                 return false;
             }
             (void)script_where(task->thread, &place, NULL);

@@ -348,6 +348,25 @@ Test(check_commit, follower_that_knows_of_the_term_keeps_its_log)
     rig_release(&rig);
 }
 
+Test(check_commit, only_a_sole_voter_may_commit_an_earlier_term)
+{
+    for (uint32_t voters = 1; voters <= 2; voters++) {
+        struct rig rig;
+        rig_init(&rig);
+        rig_lead(&rig, 1, 5);
+        for (uint32_t member = 1; member <= RIG_MEMBERS; member++) {
+            rig_append(&rig, member, 1, 5, "a");
+            rig_durable(&rig, member, 1, 1, 5);
+        }
+        rig_lead(&rig, 1, 6);
+        struct raft_conf_state configuration = {.voters = {.count = voters, .ids = {rig_id(1), rig_id(2)}}};
+        check_configuration(rig.check, rig.now, 1, &configuration);
+        check_commit(rig.check, rig.now, 1, 1);
+        EXPECT((voters == 1 ? CHECK_COUNT : CHECK_COMMIT));
+        rig_release(&rig);
+    }
+}
+
 /* Machine 1 leads; `holders` have its entry on disk when `wiped` lose theirs and it commits. */
 static void commit_after_wipes(struct rig *rig, uint32_t holders, uint32_t wiped)
 {

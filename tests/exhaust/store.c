@@ -36,7 +36,9 @@ static bool exists(const char *name)
 static void sync_directory(void)
 {
     int fd = must(open(".", O_RDONLY));
-    must(fsync(fd));
+    if (fsync(fd) < 0 && !has_flaw("ignores-directory")) {
+        must(-1);
+    }
     close(fd);
 }
 
@@ -86,6 +88,9 @@ static void recover(void)
 {
     char value[LINE_BYTES];
     sync_directory();
+    if (has_flaw("dies-later") && exists("new")) {
+        alarm(5);
+    }
     if (has_flaw("rewrites") && exists("first1")) {
         load("first1", value);
         must(unlink("first1"));

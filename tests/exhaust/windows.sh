@@ -31,6 +31,8 @@ needs no-sync crash power_off
 needs no-sync disk_full blackout
 needs ignores-write crash,power_off disk_full
 needs ignores-sync crash,disk_full disk_error
+needs ignores-write crash disk_error
+needs ignores-directory crash disk_error
 needs rewrites crash,power_off crash,twice
 explores 1 early-reply crash
 is "a reply before the first change opens the window" "fsync rename" "$(steps 'w[0]["from"]["call"] + " " + w[0]["to"]["call"]')"
@@ -54,6 +56,8 @@ write_scenario 'c:await_healthy(); local cli = c:client { timeout = 1 }; expect(
 explores 0 sound crash,power_off
 has 'expect exempted: the script failed after the fault, and ended at case.lua:1'
 explores 1 no-sync power_off
+explores 1 dies-later crash
+shows "a failure some seconds after a script that ended early" 'any("new to k" in x["to"]["subject"] for x in w)'
 sed -i 's/ run = /checks = { expect = true }, &/' case.lua
 explores 1 sound crash
 shows "expectations that the scenario insists on" 'all(x["signature"].startswith("expect") for x in w)'
@@ -71,4 +75,13 @@ explores 0 refuses crash
 shows "only the marked part is explored" 's["total"] == 6'
 gives 0 held run case.lua --server driver.lua --seeds 1
 for argument in '{}' 'c:client()' '"nowhere"'; do runs 2 'case.lua:1: c:explore' "c:explore($argument)"; done
+
+# job STATUS FINAL SCRIPT: an application that does its work after 20 s of a scenario of 22 s.
+job() {
+    write_scenario "local a = c:app { 'sh', '-c', 'sleep 20; $3', cwd = '/data', exits = { final = '$2' } }
+        a:on('^BAD', function() expect(false, 'corrupt') end); sleep(22)" 'limit = 23,'
+    gives "$1" 'steps survived' run case.lua --program sh --program sleep --exhaust crash
+}
+job 0 completed 'echo x >f'
+job 1 running '[ -e f ] && [ ! -s f ] && echo BAD; echo x >f; sleep 999'
 finish

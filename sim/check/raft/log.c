@@ -297,7 +297,9 @@ static void extend_committed(struct check *check, uint64_t now, struct check_mem
         return;
     }
     if (member->role == RAFT_LEADER) {
-        if (tip.term != member->term) {
+        /* No other leader can overwrite what the only voter has stored. */
+        bool is_only_voter = member->halves[0].count == 1 && member->halves[1].count == 0;
+        if (tip.term != member->term && !is_only_voter) {
             check_found(check, cluster, CHECK_COMMIT, now, member->number,
                         "earlier term committed by counting replicas: m%" PRIu32 ", leader of term %" PRIu64
                         ", committed entry %" PRIu64 " of term %" PRIu64

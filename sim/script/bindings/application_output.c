@@ -75,7 +75,9 @@ static bool start_callbacks(lua_State *lua, struct delivery *delivery)
         lua_pushvalue(lua, rules - 1);
         int count = push_captures(lua, report->text, script_check_bytes(lua, rules + 2, "a:on"));
         if (count > 0) {
-            script_run_spawn(lua, delivery->run, 1 + count)->place = delivery->place;
+            struct script_task *task = script_run_spawn(lua, delivery->run, 1 + count);
+            task->place = delivery->place;
+            task->has_only_output = true;
             has_matched = true;
         }
         lua_settop(lua, rules);

@@ -6,8 +6,10 @@
 #include "sim/world/steps/state.h"
 
 #include "sim/base/memory.h"
+#include "sim/world/application.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/processes.h"
+#include "sim/world/services.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -91,6 +93,10 @@ static void note_hit(struct sim_machine *machine)
 {
     steps_of(machine)->was_hit = true;
     steps_of(machine)->must_repeat = machine->is_alive && is_in_procedure(machine);
+    struct sim_world *world = machine->world;
+    if (machine->is_alive && !sim_is_member(machine) && !machine->as_app.options->service) {
+        steps_of(machine)->lost_ns += world->target->apps->services->life(world, machine->number).uptime_ns;
+    }
 }
 
 static bool is_bootstrapping(const struct sim_machine *machine)
@@ -169,6 +175,7 @@ static void begin_disk_fault(struct sim_machine *machine, struct sim_disk *disk,
         behaviour.sync_error_ppm = CERTAIN_PPM;
     } else {
         behaviour.write_error_ppm = CERTAIN_PPM;
+        steps->watcher.keep = SIM_KEEP_NONE; /* A failed write that stored its data would be harmless. */
     }
     set_behaviour(steps, &behaviour);
     steps_of(machine)->failed_life = machine->is_alive ? machine->life : 0;
@@ -220,6 +227,7 @@ static void reset_connections(struct sim_world *world, struct sim_machine *sende
         uint32_t count = 0;
         (void)sim_connections_reset(world, receiver->number, sender->number, &count);
         if (count == 0) { /* It has not yet seen the end of the handshake. */
+            sim_link_of(world, sender->number, receiver->number)->cuts++;
             (void)sim_connections_reset(world, sender->number, receiver->number, &count);
         }
         return;

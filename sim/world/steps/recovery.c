@@ -10,6 +10,8 @@
 /* Nothing says when an application has recovered, or when a process has finished with a disk error. */
 #define APPLICATION_RECOVERY_NS (5 * STEPS_SECOND)
 #define ERROR_HANDLING_NS (2 * STEPS_SECOND)
+/* A member that fails soon after its recovery must get that far, even if the script has ended early. */
+#define AFTER_EARLY_END_NS (10 * STEPS_SECOND)
 
 /* After this the final checks begin, which have a longer deadline of their own. */
 enum { RECOVERY_ELECTIONS = 10 };
@@ -180,7 +182,7 @@ static void reboot_survivors(struct sim_steps *steps)
         own->failed_life = 0;
         own->must_repeat = false;
         own->needs_restart = true;
-        steps->watcher.keep = SIM_KEEP_ALL;
+        steps->watcher.keep = SIM_KEEP_NONE;
         if (sim_is_member(machine) && sim_world_can(world, SIM_CAN_POWER_LOSS)) {
             (void)sim_member_power_off(world, machine->number);
         } else {
@@ -201,6 +203,21 @@ static bool finish(struct sim_steps *steps, enum sim_role role)
     return steps->phase == STEPS_QUIET;
 }
 
+/* A restarted application begins its work anew, so it gets back the time that it has lost. Services need
+ * none of this, because their supervisor awaits their recovery. */
+static bool is_any_catching_up(const struct sim_steps *steps)
+{
+    for (struct sim_machine *machine = NULL; (machine = steps_next_machine(steps, machine));) {
+        const struct steps_machine *own = steps_of(machine);
+        uint64_t deadline_ns = steps->script_end_ns + own->lost_ns + APPLICATION_RECOVERY_NS;
+        if (machine->is_alive && own->lost_ns > 0 && own->restarted_life == machine->life &&
+            steps->world->now_ns < deadline_ns) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Healing ends the applications. The members' steps go on, because healing may restart them. */
 bool sim_steps_may_heal(struct sim_world *world)
 {
@@ -209,6 +226,13 @@ bool sim_steps_may_heal(struct sim_world *world)
         return true;
     }
     steps->healed_ns = world->now_ns;
+    if (steps->script_end_ns == 0 || steps->phase == STEPS_DOWN) {
+        steps->script_end_ns = world->now_ns;
+    }
+    if (is_any_catching_up(steps)) {
+        keep_awake(steps);
+        return false;
+    }
     return steps->phase == STEPS_QUIET && finish(steps, SIM_ROLE_APPLICATION);
 }
 
@@ -252,6 +276,9 @@ bool sim_steps_may_settle(struct sim_world *world)
         retry_starts(steps);
     }
     keep_awake(steps);
+    if (steps->has_ended_early && world->now_ns - steps->healed_ns < AFTER_EARLY_END_NS) {
+        return false;
+    }
     if (!have_all_served(steps) && !is_overdue(world, steps->healed_ns)) {
         return false;
     }

@@ -24,6 +24,7 @@ struct steps_machine {
 
     bool was_hit;
     bool needs_restart;
+    uint64_t lost_ns;        /* Of an application: how long it had run when the faults hit it. */
     uint32_t restarted_life; /* The incarnation that the trial started, or 0. */
     uint32_t failed_life;    /* The incarnation that got a disk error and has not ended, or 0. */
     bool has_served;         /* After healing. */
@@ -74,6 +75,7 @@ struct sim_steps {
     enum steps_phase phase;
     uint64_t phase_ns; /* When it began. */
     uint64_t wake_ns;
+    uint64_t script_end_ns;
     uint64_t healed_ns;
     bool has_recovered_once;
     bool has_ended_early;
