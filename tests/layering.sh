@@ -39,7 +39,7 @@ BEGIN {
     allow("sim/check/histories", "core/base/ sim/base/ sim/check/models/ sim/check/table.h sim/check/utf8.h")
     allow("sim/check/models", "core/base/ sim/check/table.h sim/check/utf8.h")
     allow("sim/disk", "core/base/ core/disk.h sim/base/")
-    allow("sim/linux", "core/base/ sim/base/ sim/disk/disk.h sim/disk/posix.h sim/disk/watcher.h")
+    allow("sim/linux", "core/base/ sim/base/ sim/disk/chosen_files.h sim/disk/disk.h sim/disk/posix.h sim/disk/watcher.h")
     allow("sim/compose", "sim/base/")
     allow("sim/image", "core/base/ sim/base/")
     allow("sim/symbols", "core/base/ sim/base/")

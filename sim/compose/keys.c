@@ -1,7 +1,8 @@
 /* What becomes of each key of the Compose specification.
  *
  * A key is read, or ignored with a note, or refused because the run would test another deployment than the user's.
- * Where that depends on its value, it counts as read here. manual/compose.md has the same table for users. */
+ * Where that depends on its value, it counts as read here.
+ * scenarios/manual/compose.md has the same table for users. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/compose/inside.h"
 
