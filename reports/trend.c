@@ -104,7 +104,8 @@ static char *failure_reason(const struct campaign_tally *tally)
             char *what = report_text_failure(&tally->failures[i]);
             size_t size = strlen(what) + 40;
             char *text = campaign_alloc(size);
-            (void)snprintf(text, size, "%s: %s", exhaust_run_name(tally->scenario, tally->failures[i].seed).text, what);
+            (void)snprintf(text, size, "%s: %s",
+                           exhaust_run_name(tally->scenario, tally->failures[i].seed).text, what);
             free(what);
             return text;
         }

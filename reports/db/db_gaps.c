@@ -112,7 +112,8 @@ static char *describe_missing(sqlite3 *handle, const struct part *part, struct c
             }
         }
         if (count > 0 && lacking <= SCENARIOS_NAMED) {
-            fprintf(out, "%s%s%s of \"%s\"", lacking == 1 ? ": " : "; ", noun, seeds, (const char *)sqlite3_column_text(row, 5));
+            fprintf(out, "%s%s%s of \"%s\"", lacking == 1 ? ": " : "; ", noun, seeds,
+                    (const char *)sqlite3_column_text(row, 5));
         }
         free(seeds);
     }

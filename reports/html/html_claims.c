@@ -120,7 +120,8 @@ static void write_bugs_of(const struct campaign *campaign, const struct campaign
     fprintf(out, "<div class=\"bugs\"><p>%s by known bugs of this version:</p>\n<ul>",
             claim->verdict == CAMPAIGN_VERDICT_HELD ? "Held in these scenarios; broken" : "Broken");
     size_t slot = 0;
-    for (const struct script_listed_bug *bug; (bug = script_bugs_next(campaign->options->bugs, claim->id, &slot));) {
+    for (const struct script_listed_bug *bug;
+         (bug = script_bugs_next(campaign->options->bugs, claim->id, &slot));) {
         write_bug(bug, out);
     }
     fputs("</ul></div>\n", out);
@@ -129,7 +130,8 @@ static void write_bugs_of(const struct campaign *campaign, const struct campaign
 static void write_all_bugs(const struct script_bugs *bugs, FILE *out)
 {
     fprintf(out,
-            "<h2 id=\"bugs\">Known bugs of this version: %zu</h2>\n<section class=\"card\" aria-labelledby=\"bugs\">\n"
+            "<h2 id=\"bugs\">Known bugs of this version: %zu</h2>\n<section class=\"card\" "
+            "aria-labelledby=\"bugs\">\n"
             "<p class=\"soft\">From the driver's catalogue, whether or not a run here met them.</p>\n<ul>",
             bugs->count);
     for (size_t i = 0; i < bugs->count; i++) {
@@ -152,7 +154,9 @@ void report_html_broken_claims(const struct campaign *campaign, FILE *out)
 {
     struct campaign_claims claims;
     campaign_claims_init(&claims, campaign);
-    fputs("<div class=\"bugs\"><p><a href=\"#bugs\">Known bugs of this version</a> break these guarantees:</p>\n<ul>", out);
+    fputs("<div class=\"bugs\"><p><a href=\"#bugs\">Known bugs of this version</a> break these "
+          "guarantees:</p>\n<ul>",
+          out);
     for (size_t i = 0; i < claims.count; i++) {
         if (claims.rows[i].has_bugs) {
             fprintf(out, "<li><a href=\"#claim%zu\">", i + 1);

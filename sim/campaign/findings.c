@@ -126,11 +126,11 @@ const char *campaign_finding_text(const struct campaign_finding *finding, char o
 {
     const char *resembled = finding->record->bug.resembles;
     const char *bug = finding->bug;
-    (void)snprintf(out, SCRIPT_TEXT_MAX,
-                   "%s: %.240s%s%s (%" PRIu64 " run%s; shortest: %s)%s%.240s",
+    (void)snprintf(out, SCRIPT_TEXT_MAX, "%s: %.240s%s%s (%" PRIu64 " run%s; shortest: %s)%s%.240s",
                    campaign_finding_kind(finding), bug, bug[0] != '\0' ? ", as " : "", finding->signature,
-                   finding->count, finding->count == 1 ? "" : "s", exhaust_run_name(finding->scenario, finding->seed).text,
-                   resembled ? "; resembles " : "", resembled ? resembled : "");
+                   finding->count, finding->count == 1 ? "" : "s",
+                   exhaust_run_name(finding->scenario, finding->seed).text, resembled ? "; resembles " : "",
+                   resembled ? resembled : "");
     return out;
 }
 
@@ -198,9 +198,9 @@ void campaign_findings_print(FILE *out, const struct campaign *campaign)
             fprintf(out, "  %s\n  ", finding->bug);
         }
         campaign_text_time(finding->violation.time_ns, when);
-        fprintf(out, "  %s\n    %" PRIu64 " run%s; shortest: %s of \"%s\", at %s\n",
-                finding->signature, finding->count, finding->count == 1 ? "" : "s", exhaust_run_name(finding->scenario, finding->seed).text,
-                finding->scenario->name, when);
+        fprintf(out, "  %s\n    %" PRIu64 " run%s; shortest: %s of \"%s\", at %s\n", finding->signature,
+                finding->count, finding->count == 1 ? "" : "s",
+                exhaust_run_name(finding->scenario, finding->seed).text, finding->scenario->name, when);
         if (finding->is_known_loosely) {
             fputs("    accepted by an earlier release's signature, which other failures may share; use the "
                   "one above\n",

@@ -63,7 +63,7 @@ enum check_match check_known_accepts(const struct check_known *known, const stru
 uint64_t check_consequences(enum check_judge checker);
 /* If the run accepts CHECK_KNOWN_SHIPPED, `identify` sees each finding that no signature accepts. It sets the finding's
  * bug and returns the checkers to continue without, or returns UINT64_MAX to end the run. NULL removes it. */
-void check_set_identifier(struct check *check, uint64_t (*identify)(void *context, struct check_finding *finding),
-                          void *context);
+void check_set_identifier(struct check *check,
+                          uint64_t (*identify)(void *context, struct check_finding *finding), void *context);
 
 #endif

@@ -52,8 +52,7 @@ static void explain_stop(const struct run *run, const struct campaign *campaign)
     fprintf(stderr, "faultline %s: stopped by %s after %" PRIu64 " run%s", run->command->name,
             campaign_stop_name(campaign->stopped), campaign->tallied, campaign->tallied == 1 ? "" : "s");
     for (size_t i = 0; i < campaign->undone_count; i++) {
-        fprintf(stderr, "%s \"%s\" %s", i == 0 ? "; in flight:" : ",",
-                campaign->undone[i].scenario->name,
+        fprintf(stderr, "%s \"%s\" %s", i == 0 ? "; in flight:" : ",", campaign->undone[i].scenario->name,
                 exhaust_run_name(campaign->undone[i].scenario, campaign->undone[i].seed).text);
     }
     fprintf(stderr, "\n");

@@ -24,7 +24,7 @@ enum { TEXT_BYTES = 1024, MILLISECOND_NS = 1000000, SECOND_NS = 1000000000 };
 struct entry {
     const struct check_witness *operation;
     uint64_t time_ns;
-    uint64_t number; /* Of the last event up to that time. */
+    uint64_t number;     /* Of the last event up to that time. */
     uint64_t invocation; /* The event that began its call, if it has no reply; otherwise 0. */
     uint32_t call_count; /* Calls that may be its own. The next six describe the last. */
     char *call_text;

@@ -25,21 +25,21 @@ struct seen_lease {
     struct check_promise promise;       /* The one that ends last. */
     struct seen_witness renewal;        /* The grant or renewal that acknowledged it. */
     int64_t requested_s;
-    int64_t granted_s;      /* 0 until the grant is acknowledged. */
-    uint32_t grant_count;   /* Above 1, the id may stand for several leases. */
-    uint32_t revocations;   /* Sent, and not rejected. */
-    uint64_t revoked_stamp; /* When the first was acknowledged; 0 before, */
+    int64_t granted_s;              /* 0 until the grant is acknowledged. */
+    uint32_t grant_count;           /* Above 1, the id may stand for several leases. */
+    uint32_t revocations;           /* Sent, and not rejected. */
+    uint64_t revoked_stamp;         /* When the first was acknowledged; 0 before, */
     struct seen_witness revocation; /* and in which reply. */
-    bool is_shared;         /* An unobserved client has named it. */
-    uint64_t refreshed_ns;  /* The last time that a grant or renewal was sent or acknowledged. */
-    uint32_t open_renewals; /* Sent, and not acknowledged. */
-    uint64_t renewed_stamp; /* When the last one was acknowledged. */
+    bool is_shared;                 /* An unobserved client has named it. */
+    uint64_t refreshed_ns;          /* The last time that a grant or renewal was sent or acknowledged. */
+    uint32_t open_renewals;         /* Sent, and not acknowledged. */
+    uint64_t renewed_stamp;         /* When the last one was acknowledged. */
     struct seen_countdown countdown;
-    uint64_t gone_ns;      /* It had ended by this time; 0 if unknown. */
-    int64_t gone_revision; /* The same as a revision. */
+    uint64_t gone_ns;         /* It had ended by this time; 0 if unknown. */
+    int64_t gone_revision;    /* The same as a revision. */
     struct seen_witness gone; /* The reply that showed one of its keys as deleted. */
-    uint64_t listed_by;    /* The process that last listed it, */
-    uint64_t listed_stamp; /* and when. */
+    uint64_t listed_by;       /* The process that last listed it, */
+    uint64_t listed_stamp;    /* and when. */
     struct seen_witness listing;
 };
 

@@ -23,15 +23,15 @@ struct seen_watch {
     uint32_t flags;
     int64_t first; /* It has covered [first, covered]; 0 until its start is known. */
     int64_t covered;
-    int64_t requested;     /* The start revision of its latest create request. */
+    int64_t requested;            /* The start revision of its latest create request. */
     struct seen_witness creation; /* The confirmation of that. */
     uint64_t delivered_ns;        /* Its last batch of events, or progress notification. */
-    int64_t last_event;    /* Beyond this revision, only progress notifications advanced it. */
-    uint64_t active_ns;    /* Its creation or its last event. */
+    int64_t last_event;           /* Beyond this revision, only progress notifications advanced it. */
+    uint64_t active_ns;           /* Its creation or its last event. */
     /* In how many different seconds its connection has served reads while it owed a message, and the last. */
     uint32_t silent_count;
     uint64_t tested_ns;
-    int64_t idle_through; /* No change that was known when it was last tested matches up to here. */
+    int64_t idle_through;     /* No change that was known when it was last tested matches up to here. */
     uint64_t disconnected_ns; /* When its connection ended; 0 while that is open. */
     bool is_throttled;
     bool has_asked_progress;

@@ -73,8 +73,8 @@ struct workload_reads {
     bool is_over;
     uint64_t began_ns;
     uint64_t round_ns;
-    uint32_t member;  /* Who is being read; 0 between rounds. */
-    uint64_t failed;  /* Members, in this round. */
+    uint32_t member;                  /* Who is being read; 0 between rounds. */
+    uint64_t failed;                  /* Members, in this round. */
     struct check_table emptied;       /* The queues in which a dequeue on `member` has found nothing. */
     bool has_answered;                /* A read of the latest batch has succeeded. */
     bool has_timed_out;               /* One has an unknown outcome. */

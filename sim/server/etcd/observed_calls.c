@@ -37,7 +37,8 @@ struct etcd_observed_request *etcd_observed_send(struct etcd_observed_call *call
     request->member.peer_url = etcd_peer_urls(world, request->member.peer_url, false, &observer->arena);
     const struct sim_machine *machine = observer->flow->other->node->machine;
     call->latest = (struct sim_served_call){.access = sim_access_of(request), .sent_ns = world->now_ns};
-    if (machine->role == SIM_ROLE_APPLICATION && observer->flow->other->pid == observer->flow->other->node->pid) {
+    if (machine->role == SIM_ROLE_APPLICATION &&
+        observer->flow->other->pid == observer->flow->other->node->pid) {
         call->latest.client = machine->number;
     }
     sim_served_sent(world, call->latest.client, call->latest.access);
