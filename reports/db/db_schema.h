@@ -47,7 +47,7 @@ static const char report_db_more_tables[] =
     " PRIMARY KEY(scenario, seed)) WITHOUT ROWID;"
     "CREATE TABLE IF NOT EXISTS log(scenario INTEGER, seed INTEGER, text TEXT, PRIMARY KEY(scenario, seed));"
     "CREATE TABLE IF NOT EXISTS finding(scenario INTEGER, seed INTEGER, json TEXT,"
-    " PRIMARY KEY(scenario, seed));"
+    " PRIMARY KEY(scenario, seed)) WITHOUT ROWID;"
     "CREATE TABLE IF NOT EXISTS stacks(scenario INTEGER, seed INTEGER, text TEXT, PRIMARY KEY(scenario, "
     "seed));"
     "CREATE TABLE IF NOT EXISTS diagram(scenario INTEGER, seed INTEGER, json TEXT, PRIMARY KEY(scenario, "
