@@ -14,6 +14,7 @@ of() {
 
 printf 'return 7\n' >later.lua
 cat >own.lua <<'LUA'
+param("a", "")
 experiment "it's = one" {
   trials = 2,
   cluster = { members = 1 },

@@ -16,7 +16,7 @@ with() {
 
 # Every event that replay -v prints is in the trace, and says the same.
 rows() {
-    grep '^ ' "$1"
+    sed '/^exemptions$/,$d' "$1" | grep '^ '
 }
 "$program" replay held.lua --seed 5 -v >"$work/replayed"
 ends 0 replay held.lua --seed 5 --trace "$work/run.trace"
