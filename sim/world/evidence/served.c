@@ -198,6 +198,13 @@ static void conclude_unserved(struct sim_world *world, const char *what)
     }
 }
 
+/* A driver may run a program that is no store, and so has no use for the final write. */
+static bool guarantees_service(const struct sim_world *world)
+{
+    uint64_t guarantees = world->target->guarantees;
+    return guarantees == 0 || (guarantees & ~(CHECK_BIT(ASSERTION) | CHECK_BIT(EXPECT))) != 0;
+}
+
 static void conclude_workload(struct sim_world *world)
 {
     const struct sim_served *served = world->served;
@@ -217,6 +224,9 @@ static void conclude_workload(struct sim_world *world)
     } else if (!served->has_sent && world->led_count > 0 && sim_has_fault(world)) {
         check_fact_waived(check, CHECK_FACT_SERVED,
                           "the scenario has no workload, and no write followed its faults");
+    } else if (!served->has_sent && world->led_count > 0 && !guarantees_service(world)) {
+        check_fact_waived(check, CHECK_FACT_SERVED,
+                          "the scenario has no workload, and the driver declares no guarantee");
     } else if (world->options.tolerance_exceeded) {
         conclude_unserved(world, "no request was answered");
     } else {
