@@ -7,7 +7,7 @@
 
 #include <stdio.h>
 
-#define CAMPAIGN_NO_FAULT "no fault took effect in any run, so nothing was fuzzed"
+#define CAMPAIGN_NO_FAULT "no fault took effect in any run, so none was tested"
 
 enum { CAMPAIGN_FAULT_KINDS_MAX = 48, CAMPAIGN_COUNT_LINES_MAX = 16 };
 

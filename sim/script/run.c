@@ -482,7 +482,7 @@ static void loop(struct script_run *run, const struct script_run_options *option
             return;
         }
         uint64_t grace_ns = grace.stop_deadline_ns != 0 && !is_healed ? SIM_GRACE_NS : 0;
-        if (run->is_trial && !run->tasks && !is_healed) {
+        if (run->is_trial && grace_ns > 0) {
             grace_ns += 2 * limit_ns + SCRIPT_TRIAL_RECOVERY_NS; /* Each fault can cost an application a run. */
         }
         bool is_late = sim_world_now(run->world) - healed_ns > limit_ns + grace_ns;

@@ -45,13 +45,16 @@ is "the map of merged shards" "$whole" "$(steps s merged.json)"
 explores 1 refuses crash,power_off --seed 9 --db other.db
 gives 2 'other seeds or steps' merge whole.db other.db -o mixed.db
 
+explores 3 sound crash --shard 1/1000
+has 'no fault took effect'
+
 campaign 1 --fail-fast --time 1h --db resumed.db
 shows "an early end leaves steps" 's["left"] > 0'
 gives 1 '' run --db resumed.db --resume --json r.json
 is "the resumed runs" "$(digests whole.db)" "$(digests resumed.db)"
 is "the resumed map" "$whole" "$(steps s)"
 
-for faults in '' twice crash, Crash crash@m1:3 power_off@m1:after-3 crash@m1:after-0; do explores 2 sound "$faults"; done
+for faults in '' twice 'crash,' Crash crash@m1:3 power_off@m1:after-3 crash@m1:after-0; do explores 2 sound "$faults"; done
 explores 2 sound crash --plant all
 explores 3 sound crash@m1:after-999 --seed 1
 has 'never reached step 999 of m1'

@@ -6,6 +6,7 @@
 #include "sim/campaign/workers/sharing.h"
 #include "sim/campaign/workers/watchdog.h"
 #include "sim/target/target.h"
+#include "sim/world/fault_counts.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -152,6 +153,10 @@ void exhaust_run_task(const struct exhaust_tasks *tasks, uint64_t task, struct s
     script_run(chain.unit->file, scenario->number, &shared, worlds, outcome);
     if (may_wipe(&chain, &log, outcome)) {
         try_wipe(&chain, options, worlds, outcome);
+    }
+    if (strcmp(trial_text, SIM_TRIAL_NONE) == 0) {
+        /* If --time ends the campaign after these runs, no step has been checked. */
+        add_limit(outcome, CHECK_LIMIT_TALLY, 0, SIM_RUNS_WITHOUT_FAULT);
     }
     if (outcome->verdict == SCRIPT_HELD && !scenario->exhaust->listings[chain.trial->listing].has_trials) {
         outcome->verdict = SCRIPT_UNJUDGED;

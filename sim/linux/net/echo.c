@@ -28,10 +28,9 @@ static uint16_t checksum(const uint8_t *bytes, size_t size)
 static void transmit(struct linux_kernel *kernel, struct linux_packet packet, struct icmphdr header)
 {
     assert(packet.data.size >= sizeof header);
-    uint8_t *bytes = sim_allocate(packet.data.size);
-    memcpy(bytes + sizeof header, packet.data.data + sizeof header, packet.data.size - sizeof header);
-    header.checksum = 0;
+    uint8_t *bytes = memcpy(sim_allocate(packet.data.size), packet.data.data, packet.data.size);
     memcpy(bytes, &header, sizeof header);
+    memset(bytes + offsetof(struct icmphdr, checksum), 0, sizeof header.checksum);
     header.checksum = checksum(bytes, packet.data.size);
     memcpy(bytes, &header, sizeof header);
     packet.flags = LINUX_UDP;
