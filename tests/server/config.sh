@@ -56,6 +56,7 @@ set -- run "$root/scenarios/servers/claims" --claim several.at-once --jobs 1
 on_etcd 0 'did not simulate image, livenessProbe' "$@" --seeds 1 --server-config pod.yaml
 sed 's/- etcd$/&\n    - --unsafe-no-fsync/' pod.yaml >unsafe.yaml
 on_etcd 1 'applied unsafe-no-fsync (line 12)' "$@" --seeds 3 --fail-fast --server-config unsafe.yaml
+has 'faults injected:.* power'
 has 'replay .* --server-config unsafe.yaml .*,config+'
 
 echo "case: a campaign resumes after a new comment, but not with other settings"

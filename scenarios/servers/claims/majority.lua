@@ -91,10 +91,16 @@ scenario "all members lose power under load" {
     local leader = common.settle(c)
     local load = c:load { rate = 40, clients = 2, mix = { put = 1 }, timeout = 1*s }
     if #c >= 3 then c:isolate(choose(c:followers())) end
-    at("before:sync", { member = leader, nth = random(10, 40) }, function()
+    local has_lost_power = false
+    local function cut_power()
+      if has_lost_power then return end
+      has_lost_power = true
       for _, m in ipairs(c:members()) do m:power_off() end
-    end)
-    eventually(function() return not leader.alive end)
+    end
+    at("before:sync", { member = leader, nth = random(10, 40) }, cut_power)
+    local deadline = now() + 8*s
+    eventually(function() return has_lost_power or now() > deadline end, { within = 20*s })
+    cut_power() -- A server that never syncs has not reached the trigger.
     load:stop()
     c:heal()
     for _, m in ipairs(c:members()) do m:restart() end
