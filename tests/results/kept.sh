@@ -48,6 +48,10 @@ else
     echo "skipped: the full disk, which needs a mount namespace"
 fi
 
+# This server stores nothing, which is accepted only because its driver guarantees nothing.
+echo 'local driver = require "driver"; driver.guarantees = { "durability" }; return driver' >durable.lua
+gives 3 'no write has succeeded' run two.lua --filter early --server ./durable.lua
+
 # Runs without --coverage are counted.
 on_member 0 held run two.lua --shard 1/2 --db 1.db --coverage 1.info
 on_member 0 held run two.lua --shard 2/2 --db 2.db

@@ -18,6 +18,7 @@ static uint16_t checksum(const uint8_t *bytes, size_t size)
 {
     uint32_t sum = 0;
     for (size_t i = 0; i < size; i++) {
+        /* NOLINTNEXTLINE(clang-analyzer-core.uninitialized.Assign): it misreads the bytes of a field. */
         sum += i % 2 == 0 ? (uint32_t)bytes[i] << 8 : bytes[i];
         sum = (sum & UINT16_MAX) + (sum >> 16);
     }
@@ -29,8 +30,8 @@ static void transmit(struct linux_kernel *kernel, struct linux_packet packet, st
 {
     assert(packet.data.size >= sizeof header);
     uint8_t *bytes = memcpy(sim_allocate(packet.data.size), packet.data.data, packet.data.size);
+    header.checksum = 0;
     memcpy(bytes, &header, sizeof header);
-    memset(bytes + offsetof(struct icmphdr, checksum), 0, sizeof header.checksum);
     header.checksum = checksum(bytes, packet.data.size);
     memcpy(bytes, &header, sizeof header);
     packet.flags = LINUX_UDP;
