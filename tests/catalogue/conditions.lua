@@ -127,6 +127,19 @@ case("a permission stays only beside another one", function()
   expect(not stays("b", grant(""), grant("c", true)))
 end)
 
+case("a write escapes the permission check only during an alarm on its member", function()
+  local function escapes(access, ...)
+    local finding = { member = "m1", request = "txn", access = access, sent_at = 9, returned_at = 10 }
+    return causes.write_during_alarm(run_of(finding, { ... }))
+  end
+  local raised = log(5, "m1", "alarm NOSPACE raised by peer")
+  expect(escapes("write", raised))
+  expect(not escapes("read", raised))
+  expect(not escapes("write", log(5, "m2", raised.text)))
+  expect(not escapes("write", raised, log(8, "m1", "alarm disarmed")))
+  expect(not escapes("write", raised, event(8, "m1", "restart")))
+end)
+
 ---@param rule string
 ---@return table
 local function denial(rule)

@@ -47,6 +47,7 @@ local UNTIED = {
     ["the finding's operands are the cause"] = IN_THE_FINDING,
   },
   subject = {
+    ["it affects every key"] = "#22386",
     ["it affects every lease of the leader"] = "#12291 #17642 dropped-change",
     ["the finding's operands are the cause"] = IN_THE_FINDING,
   },
@@ -54,6 +55,7 @@ local UNTIED = {
     ["the damage to this key, member or role is stored"] = "#18089 #19179 #21694 #21845 #22340 #22376 "
       .. "rejected-update superseded-event",
     ["the revocation has the time window, and a client may notice later"] = REVOCATIONS,
+    ["the alarm is still active"] = "#22386",
     ["the request is still in flight"] = PERMISSIONS,
     ["the finding's operands are the cause"] = IN_THE_FINDING,
   },

@@ -162,6 +162,10 @@ local bugs = {
     detection = "0.8 on 3.5.30",
   },
   {
+    id = "#22386", title = "A member checks no write permission while a space alarm is active", fixed = { "3.6.0" },
+    symptoms = { UNPERMITTED }, cause = causes.write_during_alarm, reproductions = { "22386-delete-during-alarm.lua" },
+  },
+  {
     id = "#22442", title = "A leader is elected without committed entries",
     symptoms = { "completeness: leader lacks a committed entry" }, cause = causes.truncated_entries_return,
     reproductions = { "22442-truncated-entries-return.lua" },

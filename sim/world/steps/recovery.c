@@ -203,7 +203,7 @@ static bool finish(struct sim_steps *steps, enum sim_role role)
     return steps->phase == STEPS_QUIET;
 }
 
-/* A restarted application begins its work anew, so it gets back the time that it has lost. Services need
+/* A restarted application starts its work again, so it gets back the time that it has lost. Services need
  * none of this, because their supervisor awaits their recovery. */
 static bool is_any_catching_up(const struct sim_steps *steps)
 {

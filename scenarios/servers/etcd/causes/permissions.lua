@@ -1,4 +1,4 @@
--- Conditions for bugs in permissions. These depend on the request alone, whichever member serves it.
+-- Conditions for bugs in permissions. Most depend on the request alone, whichever member serves it.
 local evidence = require "causes.evidence"
 
 local covers, is_write = evidence.covers, evidence.is_write
@@ -42,6 +42,23 @@ function causes.nested_transaction(run)
     if depth < (op.kind == "compare" and 1 or 2) then return false end
   end
   return operations[1] and not causes.previous_value_in_transaction(run)
+end
+
+-- The alarm replaces the code that applies entries, until it is disarmed or the member restarts. Plain reads do not
+-- pass through that code, and it refuses puts.
+function causes.write_during_alarm(run)
+  local finding = run.finding
+  local writes = finding.access == "write" or finding.request == "delete"
+  local call = finding.request == "txn" and evidence.failed_call(run)
+  for _, op in ipairs(call and call.operations or {}) do writes = writes or is_write(op) end
+  if not writes or finding.request == "put" then return false end
+  for _, raised in ipairs(run:select("log", "alarm[ %u]* raised", finding.member)) do
+    local disarmed = evidence.first(run:select("log", "alarm disarmed", finding.member), raised.time)
+    local has_ended = disarmed and disarmed.time < finding.sent_at
+      or evidence.started(run, finding.member, finding.sent_at) > raised.time
+    if raised.text:find("NOSPACE") and raised.time <= finding.returned_at and not has_ended then return true end
+  end
+  return false
 end
 
 -- A grant took the access to the finding's key from a role, which had another permission with the same first key.
