@@ -70,15 +70,29 @@ function driver.start(m)
   return { server, "/data/redis.conf" }, { server, "/data/sentinel.conf", "--sentinel" }
 end
 
+local INCLUDE_DEPTH_MAX = 8
+
+---@param process driver.process
+---@param path? string
+---@param found table<string, string>
+---@param depth integer
+local function read_configuration(process, path, found, depth)
+  for line in (path and process.read_file(path) or ""):gmatch "[^\r\n]+" do
+    local name, value = line:match "^%s*([%w-]+)%s+[\"']?(.-)[\"']?%s*$"
+    if name and name:lower() == "include" and depth < INCLUDE_DEPTH_MAX then
+      read_configuration(process, value, found, depth + 1)
+    elseif name then
+      found[name:lower()] = value
+    end
+  end
+end
+
 ---The directives of the configuration file, and then those of the command line.
 ---@param process driver.process
 ---@return table<string, string>
 local function read_directives(process)
   local words, found = process.arguments, {}
-  for line in (words[2] and process.read_file(words[2]) or ""):gmatch "[^\r\n]+" do
-    local name, value = line:match "^%s*([%w-]+)%s+[\"']?(.-)[\"']?%s*$"
-    if name then found[name:lower()] = value end
-  end
+  read_configuration(process, words[2], found, 0)
   for i, word in ipairs(words) do
     local name, value = word:match "^%-%-?(%a[%w-]*)%s*(.*)"
     if name then found[name:lower()] = value ~= "" and value or words[i + 1] or "" end

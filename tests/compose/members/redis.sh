@@ -5,7 +5,8 @@ set -eu
 # shellcheck source=tests/compose/common.sh
 . "$(dirname "$0")/../common.sh"
 image redis redis:debian --packages redis-server,busybox
-printf '%s\n' 'port 7000' 'dir /store' 'appendonly yes' 'repl-diskless-sync-delay 0' >redis.conf
+echo 'port 7000' >port.conf
+printf '%s\n' 'include /port.conf' 'dir /store' 'appendonly yes' 'repl-diskless-sync-delay 0' >redis.conf
 export SECRET=opensesame
 
 # service NAME VOLUME FLAGS
@@ -15,7 +16,7 @@ service() {
     image: redis:debian
     working_dir: /store
     command: redis-server /redis.conf --requirepass \${SECRET} --masterauth \${SECRET} $3
-    volumes: ["./redis.conf:/redis.conf:ro", "./$1:$2"]
+    volumes: ["./redis.conf:/redis.conf:ro", "./port.conf:/port.conf:ro", "./$1:$2"]
     healthcheck: {test: "redis-cli -p 7000 -a \${SECRET} ping", interval: 5s}
     x-faultline: {client: {password: "\${SECRET}"}}
 END
