@@ -47,6 +47,12 @@ refuses '2: invalid YAML' 'name: a\n  data-dir: b'
 refuses '1: config-file: .* pass that file' 'ETCD_CONFIG_FILE=/etc/etcd.yml'
 refuses '2: found a Kubernetes StatefulSet' 'apiVersion: apps/v1\nkind: StatefulSet'
 refuses '2: found no container whose command' 'kind: Pod\nspec: {containers: [{command: [sh, -c, etcd]}]}'
+refuses '1: election-timeout: found a string' 'election-timeout: "1000"'
+refuses '2: max-wals: found both a flag and its variable' 'ETCD_MAX_WALS=3\nDAEMON_ARGS=--max-wals=3'
+refuses '1: pre-vote: etcd .* refuses' 'DAEMON_ARGS="--pre-vote false"'
+refuses '2: log-level: etcd .* refuses' 'logger: zap\nlog-level: verbose'
+refuses '2: max-wals: etcd .* invalid value "many"' \
+    "kind: Pod\\nspec: {containers: [{command: [etcd, --max-wals=\$(N)], env: [{name: N, value: many}]}]}"
 refuses '1: found no setting' '# Comment'
 configured 2 'absent: No such file' absent
 gives 2 'without --server' run case.lua --server-config etcd.env

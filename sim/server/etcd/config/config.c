@@ -142,6 +142,15 @@ static void decide_all(struct etcd_config *config, const struct server_binary *b
 
 /* --- the trial start --- */
 
+/* Some replaced settings do not depend on the host, so etcd can still check their values. */
+static bool is_tried(const struct etcd_config *config, uint32_t slot)
+{
+    static const char *const portable[] = {"log-level", "log-format", "logger", "tls-*-version", NULL};
+    enum fate fate = config->fates[slot];
+    return fate == OPTION || fate == FLAG ||
+           (fate == REPLACED && etcd_name_matches(config->file.settings[slot].name, portable));
+}
+
 /* Returns etcd's output, for free(), if it does not start with the first `count` settings. Otherwise NULL. */
 static char *try_start(const struct etcd_config *config, const struct server_binary *binary, uint32_t count)
 {
@@ -150,7 +159,10 @@ static char *try_start(const struct etcd_config *config, const struct server_bin
     server_arguments_add(&command.environment, "GODEBUG=netdns=go");
     for (uint32_t i = 0; i < count; i++) {
         const struct etcd_setting *setting = &config->file.settings[i];
-        if (config->fates[i] == OPTION || config->fates[i] == FLAG) {
+        if (is_tried(config, i) && setting->has_separate_value) {
+            server_arguments_add(&command.arguments, "--%s", setting->name);
+            server_arguments_add(&command.arguments, "%s", setting->value);
+        } else if (is_tried(config, i)) {
             server_arguments_add(&command.arguments, "--%s=%s", setting->name, setting->value);
         }
     }
@@ -185,7 +197,7 @@ static bool check_by_starting(struct etcd_config *config, const struct server_bi
     }
     for (uint32_t count = file->count; output && count-- > 0;) {
         const struct etcd_setting *setting = &file->settings[count];
-        if (config->fates[count] == OPTION || config->fates[count] == FLAG) {
+        if (is_tried(config, count)) {
             (void)etcd_file_fail(file, setting->line, "%s: etcd %s refuses it: %.300s", setting->name,
                                  binary->version, quote_cause(output));
             free(output);

@@ -38,8 +38,11 @@ bool etcd_name_matches(const char *name, const char *const *patterns)
     return *patterns != NULL;
 }
 
-static bool add(struct etcd_file *file, uint32_t line, const char *name, const char *value, bool is_foreign)
+enum form { FOREIGN, KEY, VARIABLE, FLAG, FLAG_AND_VALUE };
+
+static bool add(struct etcd_file *file, uint32_t line, const char *name, const char *value, enum form form)
 {
+    bool is_foreign = form == FOREIGN;
     if (name[0] == '\0' || name[0] == '-' || name[strspn(name, NAME_LETTERS "-.")] != '\0' ||
         strlen(name) >= ETCD_NAME_MAX) {
         return etcd_file_fail(file, line, "found \"%.100s\", expected the name of a setting", name);
@@ -58,7 +61,14 @@ static bool add(struct etcd_file *file, uint32_t line, const char *name, const c
                               ETCD_SETTINGS_MAX);
     }
     struct etcd_setting *setting = &file->settings[slot];
-    *setting = (struct etcd_setting){.line = line, .is_foreign = is_foreign};
+    setting->line = line;
+    setting->is_foreign = is_foreign;
+    setting->is_variable |= form == VARIABLE && value[0] != '\0';
+    setting->is_flag |= form == FLAG;
+    setting->has_separate_value = form == FLAG_AND_VALUE;
+    if (setting->is_variable && setting->is_flag) {
+        return etcd_file_fail(file, line, "%s: found both a flag and its variable, which etcd refuses", name);
+    }
     memcpy(setting->name, name, strlen(name) + 1);
     memcpy(setting->value, value, strlen(value) + 1);
     file->count += slot == file->count;
@@ -67,12 +77,12 @@ static bool add(struct etcd_file *file, uint32_t line, const char *name, const c
 
 bool etcd_file_add(struct etcd_file *file, uint32_t line, const char *name, const char *value)
 {
-    return add(file, line, name, value, false);
+    return add(file, line, name, value, KEY);
 }
 
 bool etcd_file_add_foreign(struct etcd_file *file, uint32_t line, const char *name)
 {
-    return add(file, line, name, "", true);
+    return add(file, line, name, "", FOREIGN);
 }
 
 bool etcd_file_add_word(struct etcd_file *file, uint32_t line, const char *previous, const char *word)
@@ -82,12 +92,12 @@ bool etcd_file_add_word(struct etcd_file *file, uint32_t line, const char *previ
         const char *start = word + (word[1] == '-' ? 2 : 1);
         size_t size = strcspn(start, "=");
         (void)snprintf(name, sizeof name, "%.*s", (int)size, start);
-        return etcd_file_add(file, line, name, start[size] == '=' ? start + size + 1 : "true");
+        return add(file, line, name, start[size] == '=' ? start + size + 1 : "true", FLAG);
     }
     if (previous[0] != '-' || strchr(previous, '=')) {
         return etcd_file_fail(file, line, "found \"%.100s\", expected a flag of etcd", word);
     }
-    return etcd_file_add(file, line, previous + strspn(previous, "-"), word);
+    return add(file, line, previous + strspn(previous, "-"), word, FLAG_AND_VALUE);
 }
 
 static bool add_command_line(struct etcd_file *file, uint32_t line, const char *text)
@@ -124,7 +134,7 @@ bool etcd_file_add_variable(struct etcd_file *file, uint32_t line, const char *n
         }
         *at = (char)(*at == '_' ? '-' : tolower((unsigned char)*at));
     }
-    return etcd_file_add(file, line, flag, value);
+    return add(file, line, flag, value, VARIABLE);
 }
 
 /* --- environment files --- */

@@ -14,6 +14,10 @@ struct etcd_setting {
     char value[ETCD_VALUE_MAX];
     uint32_t line;
     bool is_foreign; /* It is not for etcd's flags, like ETCDCTL_API or a pod's probe. */
+    /* How the file gave it, which etcd can refuse whatever the value is. */
+    bool is_variable;
+    bool is_flag;
+    bool has_separate_value;
 };
 
 /* Zero-initialise. */

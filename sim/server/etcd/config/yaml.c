@@ -89,6 +89,20 @@ static bool is_in_nanoseconds(const char *name, const char *value)
            etcd_name_matches(name, durations) && !etcd_name_matches(name, in_milliseconds);
 }
 
+/* etcd does not convert a string to a number or a boolean. */
+static bool is_wrongly_quoted(const char *name, const yaml_node_t *node)
+{
+    static const char *const numbers[] = {"*-interval", "*-timeout", "*-count", "*-bytes",
+                                          "*-limit",    "max-*",     NULL};
+    static const char *const booleans[] = {"true", "false", NULL};
+    const char *text = text_of(node);
+    if (node->type != YAML_SCALAR_NODE || node->data.scalar.style == YAML_PLAIN_SCALAR_STYLE) {
+        return false;
+    }
+    bool is_number = text[0] != '\0' && text[strspn(text, "0123456789")] == '\0';
+    return (is_number && etcd_name_matches(name, numbers)) || etcd_name_matches(text, booleans);
+}
+
 static bool read_setting(struct reading *reading, const char *prefix, const yaml_node_t *key,
                          const yaml_node_t *node)
 {
@@ -98,6 +112,10 @@ static bool read_setting(struct reading *reading, const char *prefix, const yaml
     if (node->type == YAML_MAPPING_NODE) {
         return etcd_file_fail(reading->file, line_of(key),
                               "%s: found a map, expected a setting of etcd with a value", name);
+    }
+    if (is_wrongly_quoted(name, node)) {
+        return etcd_file_fail(reading->file, line_of(key),
+                              "%s: found a string, which etcd refuses; remove the quotes", name);
     }
     const char *text = flag_value(node);
     (void)snprintf(value, sizeof value, "%s%s", text, is_in_nanoseconds(name, text) ? "ns" : "");
@@ -162,6 +180,46 @@ static bool read_variables(struct reading *reading, const yaml_node_t *container
     return is_good;
 }
 
+/* The value of the variable whose name is the first `size` bytes, or NULL if the file does not give one. */
+static const char *variable_value(struct reading *reading, const yaml_node_t *container, const char *name,
+                                  size_t size)
+{
+    const char *found = NULL;
+    const yaml_node_t *item = NULL;
+    for (int i = 0; (item = item_at(reading, find(reading, container, "env"), i)); i++) {
+        const char *own = text_of(find(reading, item, "name"));
+        if (strlen(own) == size && strncmp(own, name, size) == 0 && !find(reading, item, "valueFrom")) {
+            found = text_of(find(reading, item, "value"));
+        }
+    }
+    return found;
+}
+
+/* A word that is cut to this size is still refused for its length. */
+enum { WORD_BYTES = 2 * ETCD_VALUE_MAX };
+
+/* Kubernetes replaces $(NAME) and $$, and leaves an unknown name as it is. */
+static void expand(struct reading *reading, const yaml_node_t *container, const char *text,
+                   char word[WORD_BYTES])
+{
+    size_t used = 0;
+    while (*text != '\0' && used < WORD_BYTES - 1) {
+        const char *end = strncmp(text, "$(", 2) == 0 ? strchr(text, ')') : NULL;
+        const char *value =
+            end ? variable_value(reading, container, text + 2, (size_t)(end - text) - 2) : NULL;
+        if (value) {
+            while (*value != '\0' && used < WORD_BYTES - 1) {
+                word[used++] = *value++;
+            }
+            text = end + 1;
+        } else {
+            word[used++] = *text;
+            text += strncmp(text, "$$", 2) == 0 ? 2 : 1;
+        }
+    }
+    word[used] = '\0';
+}
+
 static bool read_container(struct reading *reading, const yaml_node_t *container)
 {
     static const char *const unsimulated[] = {"image", "*Probe", "resources", "volumeMounts", NULL};
@@ -174,7 +232,9 @@ static bool read_container(struct reading *reading, const yaml_node_t *container
     bool is_good = read_variables(reading, container);
     for (int list = 0; list < 2; list++) {
         for (int i = list == 0 ? 1 : 0; is_good && (node = item_at(reading, lists[list], i)); i++) {
-            is_good = etcd_file_add_word(reading->file, line_of(node), previous, text_of(node));
+            char word[WORD_BYTES];
+            expand(reading, container, text_of(node), word);
+            is_good = etcd_file_add_word(reading->file, line_of(node), previous, word);
             previous = text_of(node);
         }
     }
