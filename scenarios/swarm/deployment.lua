@@ -10,7 +10,7 @@ local names = require "names"
 local subset = require "subset"
 
 local kinds = faults.kinds
-local START_LIMIT, JITTER_MS = 30*s, 30
+local START_LIMIT, JOB_LIMIT, JITTER_MS = 30*s, 300*s, 30
 -- The names of --faults that differ from the fuzzer's.
 local OWN_NAMES = { delay = "hold", loss = "storm" }
 -- The faults that a service's labels can exclude. Each may hit any member, so one member's label turns it off.
@@ -33,6 +33,29 @@ local function is_hit_by_outage(service)
   return service.app.alive and (service.is_member or service.restart == "always" and not service.excluded.kill)
 end
 
+-- `up` runs the jobs that a service awaits again. One that awaits a running server is left out, as none is up yet.
+---@param project faultline.project
+---@param service faultline.compose_service
+---@param has_run table<faultline.compose_service, boolean>
+---@return boolean awaits_only_jobs
+local function rerun_jobs(project, service, has_run)
+  local awaits_only_jobs = true
+  for _, dependency in ipairs(service.depends_on) do
+    local job = project.by_name[dependency.service]
+    if dependency.condition == "service_completed_successfully" and has_run[job] == nil then
+      has_run[job] = rerun_jobs(project, job, has_run)
+      if has_run[job] then
+        project.start(job)
+        project.await(JOB_LIMIT, function() return job.is_complete end)
+      else
+        project.note(("redeploy did not run %s again, since it depends on a running service"):format(job.name))
+      end
+    end
+    if not has_run[job] then awaits_only_jobs = false end
+  end
+  return awaits_only_jobs
+end
+
 ---@param project faultline.project
 ---@param method string
 ---@return fun(): function
@@ -44,6 +67,8 @@ local function outage(project, method)
     end
     for _, service in ipairs(hit) do service.app[method](service.app) end
     return function()
+      local has_run = {}
+      for _, service in ipairs(method == "recreate" and hit or {}) do rerun_jobs(project, service, has_run) end
       for _, service in ipairs(hit) do project.start(service) end
     end
   end

@@ -155,6 +155,13 @@ static void read_listeners(struct source *source, struct server_settings *out)
 {
     struct server_hazard *hazard = &out->hazards[SERVER_AFTER_START];
     bool has_peers = strchr(text_of(source, "initial-cluster", ""), ',') != NULL;
+    const char *advertised = text_of(source, "advertise-client-urls", NULL);
+    uint16_t port = 0;
+    bool has_tls = false;
+    if (advertised && hazard->text[0] == '\0' && !read_listener(advertised, &port, &has_tls)) {
+        set_hazard(source, "advertise-client-urls", hazard,
+                   "its advertise-client-urls is only local, which misleads clients that discover endpoints");
+    }
     out->client_port = ETCD_CLIENT_PORT;
     out->peer_port = ETCD_PEER_PORT;
     if (!read_listener(text_of(source, "listen-peer-urls", ""), &out->peer_port, &out->has_peer_tls) &&

@@ -16,9 +16,13 @@
 
 #include "sim/check/finding/finding.h"
 #include "sim/check/verdict.h"
+#include "sim/server/services/inside.h"
+#include "sim/server/services/networks.h"
 #include "sim/server/services/services.h"
 
 #include <assert.h>
+#include <stdio.h>
+#include <string.h>
 
 #define DECLARE_JOB "if it is a one-time job, give it x-faultline: {exits: {final: completed}}"
 
@@ -76,12 +80,54 @@ static void report_completed_server(struct server_node *node)
     report(node->world, finding);
 }
 
+static bool lists_as_voter(const struct server_node *member, const struct sim_machine *service)
+{
+    const struct wire_response *list = &member->member_list->response;
+    for (uint32_t i = 0; i < list->member_count; i++) {
+        char url[300];
+        char host[256];
+        (void)server_printable(list->members[i].peer_url, url, sizeof url);
+        if (!list->members[i].is_learner && sscanf(url, "%*[a-z]://%255[^:]", host) == 1 &&
+            server_service_look_up(member->machine, service, host) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* One member's list may lag behind a removal, so all that are known must agree. */
+static bool is_voter(const struct server_node *node)
+{
+    bool is_listed = false;
+    for (uint32_t number = 1; node->server->members && number <= node->world->member_count; number++) {
+        const struct server_node *member = node->world->machines[number]->target_state;
+        if (member->member_list && !lists_as_voter(member, node->machine)) {
+            return false;
+        }
+        is_listed |= member->member_list != NULL;
+    }
+    return is_listed;
+}
+
+static void report_absent_voter(const struct server_node *node)
+{
+    struct check_finding *finding = new_finding(node, "is a voter of the cluster, but has exited for good");
+    char place[SERVICE_PLACE_MAX];
+    service_place(node->server->project, server_service_of(node->machine), NULL, place);
+    const char *slash = strrchr(place, '/');
+    check_finding_note(finding, "%s: %s exited with status 0", slash ? slash + 1 : place,
+                       node->machine->name);
+    report(node->world, finding);
+}
+
 /* A job that resumes its work and a server that finds its old lock file both exit early, and nothing tells them apart. */
 static void check_presumed_job(const struct server_node *node)
 {
     const struct sim_machine *machine = node->machine;
     uint64_t uptime_ns = node->evidence.ended_ns - node->evidence.started_ns;
-    if (uptime_ns < node->history.interrupted_ns / 2 && !node->world->options.tolerance_exceeded) {
+    if (server_service_of(machine) && is_voter(node)) {
+        report_absent_voter(node);
+    } else if (uptime_ns < node->history.interrupted_ns / 2 && !node->world->options.tolerance_exceeded) {
         check_fact_missing(
             node->world->check, CHECK_FACT_PROCESSES,
             "the service %s exited with status 0 soon after a restart, and stays down; " DECLARE_JOB

@@ -10,6 +10,7 @@
 #include "sim/linux/inspect.h"
 #include "sim/server/host/mounts.h"
 #include "sim/server/services/inside.h"
+#include "sim/server/services/networks.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -188,6 +189,63 @@ static bool describe(const struct sim_world *world, int kind, char out[CHECK_LIM
     return out[0] != '\0';
 }
 
+/* Its peers can refill a member, so a run may hold although a folder does not outlast its container. */
+static void note_volatile_stores(const struct server_node *node)
+{
+    const struct server_store *stores = node->container->settings.stores;
+    for (int i = 0; i < SERVER_STORES_MAX; i++) {
+        const struct service_mount *mount = mount_of(node, &stores[i]);
+        bool is_kept = mount && mount->settings.kind != LINUX_MOUNT_MEMORY && !mount->settings.is_anonymous;
+        if (stores[i].folder[0] == '\0' || is_kept) {
+            continue;
+        }
+        char place[SERVICE_PLACE_MAX];
+        struct server_store shown = stores[i];
+        sim_environment_hide_in(shown.folder, sizeof shown.folder, SIM_HIDE_LONG);
+        check_limit(
+            node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
+            "%s: %s (%s): `down` and `up` lose its data in %s, unless that links to a named volume or bind",
+            place_of(node, "volumes", place), server_service_name(server_service_of(node->machine), 0),
+            node->machine->name, shown.folder);
+    }
+}
+
+enum { NETWORKS_TEXT_MAX = 140 };
+
+static const char *describe_networks(const struct sim_machine *machine, char out[NETWORKS_TEXT_MAX])
+{
+    const struct server_service *service = server_service_of(machine);
+    const json_t *networks = json_object_get(service->settings, "networks");
+    char place[SERVICE_PLACE_MAX];
+    (void)snprintf(out, NETWORKS_TEXT_MAX, "%.50s: %.40s", place_of(machine->target_state, "networks", place),
+                   server_service_name(service, 0));
+    for (uint32_t i = 0; i < service->network_count; i++) {
+        const char *key = service_text(json_array_get(networks, i), "key");
+        size_t used = strlen(out);
+        (void)snprintf(out + used, NETWORKS_TEXT_MAX - used, "%s%s", i == 0 ? " on " : ", ",
+                       key ? key : service->networks[i].name);
+    }
+    return out;
+}
+
+/* Describes the first two members that share no network. Returns false if there are none. */
+static bool describe_separation(const struct sim_world *world, char out[CHECK_LIMIT_TEXT_MAX])
+{
+    char first[NETWORKS_TEXT_MAX];
+    char second[NETWORKS_TEXT_MAX];
+    for (uint32_t a = 1; a <= world->member_count; a++) {
+        for (uint32_t b = a + 1; b <= world->member_count; b++) {
+            if (!server_can_reach(world->machines[a], world->machines[b])) {
+                (void)snprintf(out, CHECK_LIMIT_TEXT_MAX, "%s shares no network with %s",
+                               describe_networks(world->machines[a], first),
+                               describe_networks(world->machines[b], second));
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /* A run can end before it has created its services. */
 static bool are_bound(const struct sim_world *world)
 {
@@ -200,12 +258,15 @@ void server_members_explain(struct sim_world *world, struct check_finding *findi
         return;
     }
     bool has_cause = false;
+    char text[CHECK_LIMIT_TEXT_MAX];
     for (int kind = 0; kind < CAUSE_COUNT; kind++) {
-        char text[CHECK_LIMIT_TEXT_MAX];
         if (describe(world, kind, text)) {
             check_finding_note(finding, "%s", text);
             has_cause = true;
         }
+    }
+    if (describe_separation(world, text)) {
+        check_finding_note(finding, "%s", text);
     }
     if (!has_cause && finding->machine >= 1 && finding->machine <= world->member_count) {
         const struct sim_machine *machine = world->machines[finding->machine];
@@ -233,6 +294,12 @@ void server_members_note(struct sim_world *world)
                 text,
                 server->options.binary_count > 0 ? "; they run their images' binaries, not --server-binary"
                                                  : "");
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        note_volatile_stores(world->machines[number]->target_state);
+    }
+    if (describe_separation(world, text)) {
+        check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "%s", text);
+    }
     if (describe(world, CAUSE_HAZARD + SERVER_AFTER_START, text)) {
         check_limit(world->check, CHECK_LIMIT_NOTE, CHECK_ALL, "%s", text);
     }

@@ -88,6 +88,25 @@ outage none 1 'm1 exited unexpectedly.*m1 is the service e1'
 cluster 1 "$volume" --listen-client-urls=http://127.0.0.1:2379
 outage none 1 'its listen-client-urls has no address'
 
+echo "case: a run that holds notes a WAL on no volume and a local advertised URL"
+cluster 1 "$volume" '--wal-dir /wal --advertise-client-urls http://localhost:2379'
+outage none 0 'compose.yaml:2: e1 (m1): .* lose its data in /wal'
+has 'compose.yaml:2: e1 (m1): its advertise-client-urls is only local'
+
+echo "case: a redeployment reruns an awaited job"
+cluster 1 "$volume, depends_on: {init: {condition: service_completed_successfully}}"
+echo '  init: {image: "etcd:debian", command: rm -rf /db/member, volumes: ["./e1:/db"]}' >>compose.yaml
+outage redeploy 1 'its data folder /db was empty after a restart'
+
+echo "case: members without a common network"
+cluster 2 "$volume, networks: [@]" --initial-cluster=@=http://@:2380
+echo 'networks: {e1: {}, e2: {}}' >>compose.yaml
+outage none 1 'compose.yaml:2: e1 on e1 shares no network with compose.yaml:3: e2 on e2'
+
+echo "case: a user who may not write the data folder"
+cluster 1 'volumes: [/db], user: "1001"'
+outage none 1 'denied access to /db.*(compose.yaml:2)'
+
 echo "case: a short election timeout"
 cluster 1 "$volume" '--heartbeat-interval 10 --election-timeout 50'
 outage redeploy 0 'compose.yaml:2: e1 (m1): its election timeout is only 50 ms'
