@@ -103,6 +103,13 @@ cluster 2 "$volume, networks: [@]" --initial-cluster=@=http://@:2380
 echo 'networks: {e1: {}, e2: {}}' >>compose.yaml
 outage none 1 'compose.yaml:2: e1 on e1 shares no network with compose.yaml:3: e2 on e2'
 
+if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
+    echo "case: a voter whose script exits before etcd starts"
+    cluster 3 "$volume"
+    sed -i '4s/command:/entrypoint: [sh, -c, exit], &/' compose.yaml
+    outage none 1 'is a voter of the cluster.*compose.yaml:4: e3'
+fi
+
 echo "case: a user who may not write the data folder"
 cluster 1 'volumes: [/db], user: "1001"'
 outage none 1 'denied access to /db.*(compose.yaml:2)'
