@@ -20,6 +20,7 @@
  *     checkers      {ran black_box unsupported disabled}: lists of names; absent if not recorded
  *     evidence      by checker that ran: {examined unit limits: [text]}
  *     faults        {KIND: n} that took effect
+ *     states        {NAME: runs that reached it}, if any rare state was declared
  *     assertions_read   of the Antithesis SDKs, if an application ran or a program made any
  *     planted       with --plant: {KIND: {planted detected}}
  *     not_shown     by fact (served, processes, operations, inputs) that some run lacked: {waived missing}, in runs
@@ -52,6 +53,7 @@
 #include "sim/campaign/limits.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
+#include "sim/campaign/states.h"
 #include "sim/check/ledger.h"
 #include "sim/check/verdict.h"
 #include "sim/world/plant/kinds.h"
@@ -324,6 +326,21 @@ static json_t *operations(const struct campaign_tally *tally)
                      number(campaign_exempt_operations(tally)), "exempt_by_reason", reasons);
 }
 
+static void add_states(json_t *one, const struct campaign_tally *tally)
+{
+    json_t *states = json_object();
+    for (size_t i = 0; i < tally->count_count; i++) {
+        const char *name = campaign_state_name(&tally->counts[i].limit);
+        if (name) {
+            json_object_set_new(states, name, number(tally->counts[i].limit.count));
+        }
+    }
+    if (json_object_size(states) > 0) {
+        json_object_set(one, "states", states);
+    }
+    json_decref(states);
+}
+
 static void add_counts(json_t *one, const struct campaign_tally *tally)
 {
     struct campaign_fault_count kinds[CAMPAIGN_FAULT_KINDS_MAX];
@@ -334,6 +351,7 @@ static void add_counts(json_t *one, const struct campaign_tally *tally)
         json_object_set_new(faults, kinds[i].kind, number(kinds[i].count));
     }
     json_object_set_new(one, "faults", faults);
+    add_states(one, tally);
     if (campaign_count(tally, 1, CHECK_OPERATIONS_RECORDED, NULL) > 0) {
         json_object_set_new(one, "operations", operations(tally));
     }

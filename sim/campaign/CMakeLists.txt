@@ -35,6 +35,7 @@ faultline_sources(sim
         result.c
         run_options.c
         sharding.c
+        states.c
         statistics/expect.c
         statistics/grid.c
         statistics/interval.c

@@ -87,8 +87,7 @@ const char *campaign_input_text(const char *input, char out[SCRIPT_TEXT_MAX])
              "the Compose file, which the server's checkers do not see",
              ""},
         [SCRIPT_INPUT_FAULTS] =
-            {"--faults: found no scenario that calls c:app or runs the Compose fuzzer, so it "
-             "injected nothing. The shipped fuzzers of servers take --param faults=LIST, and a "
+            {"--faults: found no scenario that calls c:app or is a fuzzer, so it injected nothing. A "
              "scenario can call c:nemesis",
              ""},
         [SCRIPT_INPUT_FAULT_KIND] = {"--faults ",

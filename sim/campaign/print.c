@@ -13,10 +13,12 @@
 #include "sim/campaign/limits.h"
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/states.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/verdict.h"
 #include "sim/script/unconfirmed.h"
+#include "sim/world/target.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -317,6 +319,10 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
     print_demands(printer, tally);
     if (printer->volume != CAMPAIGN_QUIET) {
         print_metrics(printer, tally);
+    }
+    bool is_fuzzing = sim_target_or_default(campaign->options->plan.target)->is_fuzzing;
+    if (printer->volume == CAMPAIGN_LOUD || (is_fuzzing && printer->volume != CAMPAIGN_QUIET)) {
+        campaign_states_print(out, "              ", tally, printer->volume == CAMPAIGN_LOUD);
     }
     if (printer->volume == CAMPAIGN_LOUD) {
         print_figures(printer, tally);

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/environment.h"
 #include "sim/check/state.h"
+#include "sim/check/states.h"
 #include "sim/check/utf8.h"
 
 #include <assert.h>
@@ -36,6 +37,14 @@ void check_tally(struct check *check, const char *name, uint64_t count)
     struct check_limit limit = {.kind = CHECK_LIMIT_TALLY};
     (void)snprintf(limit.text, sizeof limit.text, "%s", name);
     find_or_add(check, &limit)->count += count;
+}
+
+void check_state(struct check *check, const char *name, bool is_reached)
+{
+    struct check_limit limit = {.kind = CHECK_LIMIT_TALLY, .text = CHECK_STATE_PREFIX};
+    size_t used = strlen(limit.text);
+    (void)check_utf8_print(limit.text + used, sizeof limit.text - used, (const unsigned char *)name, strlen(name));
+    find_or_add(check, &limit)->count |= is_reached;
 }
 
 static uint32_t count_causes(const struct check *check)

@@ -62,8 +62,8 @@ void cmd_plan_doubt(const struct campaign_plan *plan);
      cmd_plan_set_env, "NAME or NAME=VALUE in UTF-8, at most 128 times"}, \
     {"--allow-bind", "FOLDER", "let a Compose file read this folder besides its own; repeatable", \
      cmd_plan_set_allow_bind, "a folder, at most 16 times"}, \
-    {"--faults", "LIST", "add random faults to scenarios with applications: all (fuzz's default), none or kinds", \
-     cmd_plan_set_faults, "all, none or a comma-separated list of the kinds " SCRIPT_FUZZ_KINDS ",stop,delay,loss,blackout,recreate"}
+    {"--faults", "LIST", "the faults of a fuzzer, or of a scenario with applications: all, none or kinds", \
+     cmd_plan_set_faults, "all, none or a comma-separated list of kinds, such as " SCRIPT_FUZZ_KINDS ",stop,delay,loss,blackout,recreate"}
 /* clang-format on */
 
 #define CMD_SEED_TIME_HELP "CPU budget of a run, beyond which it is not judged (default: 60s; servers: 10min)"

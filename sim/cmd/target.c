@@ -281,7 +281,7 @@ static bool open_target(struct cmd_plan *plan, const char *command)
                 command);
         return false;
     }
-    if (!options->server && (options->programs[0] || options->mounts[0] || options->faults ||
+    if (!options->server && (options->programs[0] || options->mounts[0] ||
                              options->app_image || options->compose)) {
         fprintf(stderr,
                 "faultline %s: found an option for applications without --server; add --server etcd\n",
@@ -375,6 +375,7 @@ static bool select_plants(struct cmd_plan *plan, const char *command)
     struct sim_target *target = &plan->checked_target;
     *target = *sim_target_or_default(plan->options.target);
     plan->options.target = target;
+    target->faults = plan->options.faults;
     target->is_fuzzing =
         plan->is_fuzzing && !(plan->options.faults && strcmp(plan->options.faults, "none") == 0);
     if (!plan->options.plant || !plant_kinds_parse(plan->options.plant, &target->plants)) {
@@ -436,5 +437,5 @@ bool cmd_plan_use_core(struct cmd_plan *plan, const char *command)
     return (!plan->options.checks || select_checks(plan, command)) &&
            (!plan->options.known || accept_known(plan, command)) &&
            (!plan->options.exhaust || select_trial(plan, command)) &&
-           ((!plan->options.plant && !plan->is_fuzzing) || select_plants(plan, command));
+           ((!plan->options.plant && !plan->options.faults && !plan->is_fuzzing) || select_plants(plan, command));
 }

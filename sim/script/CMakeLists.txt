@@ -40,6 +40,7 @@ faultline_sources(sim
         experiment/curve.c
         experiment/figure.c
         experiment/grid.c
+        fault_kinds.c
         file.c
         fuzz.c
         globals.c
@@ -67,6 +68,7 @@ faultline_sources(sim
         sandbox/sort.c
         sandbox/string.c
         scenario.c
+        search.c
         shared_boot.c
         state.c
         tape.c

@@ -4,6 +4,7 @@
 
 #include "sim/check/verdict.h"
 #include "sim/script/bindings/application.h"
+#include "sim/script/fault_kinds.h"
 #include "sim/script/inputs.h"
 #include "sim/script/needs.h"
 #include "sim/script/prelude.h"
@@ -13,54 +14,16 @@
 
 enum { RUN_TASK = 1 }; /* The number of the task that executes the scenario's run function. */
 
-#define COUNTED_BY_NAME UINT32_MAX
-
+/* Their addresses are keys of the registry. */
 static const char fuzzer_key;
-
-/* A kind is used once the simulation has counted its effect, whatever a fuzzer claims to have injected. */
-static const struct kind {
-    const char *name;
-    const char *alias; /* Of release 0.3 or of the servers' fuzzers; may be NULL. */
-    uint32_t effect;   /* A number of sim_coverage_name, or COUNTED_BY_NAME. */
-} kinds[] = {
-    {"crash", NULL, SIM_FAULT_CRASH},
-    {"power_off", NULL, SIM_FAULT_POWER_OFF},
-    {"pause", NULL, SIM_FAULT_PAUSE},
-    {"isolate", NULL, SIM_FAULT_CUT},
-    {"partition", NULL, SIM_FAULT_CUT},
-    {"cut", NULL, SIM_FAULT_CUT},
-    {"disk_stall", "disk", SIM_FAULT_DISK_STALL},
-    {"slow", NULL, SIM_FAULT_SLOW},
-    {"skew", "clock", SIM_FAULT_CLOCK},
-    {"stop", NULL, SIM_FAULT_STOP},
-    {"delay", "hold", SIM_FAULT_HOLD},
-    {"loss", NULL, SIM_FAULT_COUNT + SIM_FRAME_LOSE},
-    {"blackout", NULL, SIM_FAULT_POWER_OFF},
-    {"recreate", NULL, COUNTED_BY_NAME},
-};
-
-static bool starts_with_word(const char *list, const char *word)
-{
-    return word && strlen(word) == strcspn(list, ",") && strncmp(word, list, strlen(word)) == 0;
-}
-
-/* The kind that the list starts with, or NULL. */
-static const struct kind *first_kind(const char *list)
-{
-    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
-        if (starts_with_word(list, kinds[i].name) || starts_with_word(list, kinds[i].alias)) {
-            return &kinds[i];
-        }
-    }
-    return NULL;
-}
+static const char was_requested_key;
 
 bool script_fuzz_is_list(const char *list)
 {
     if (strcmp(list, "all") == 0 || strcmp(list, "none") == 0) {
         return true;
     }
-    while (first_kind(list)) {
+    while (script_fault_kind_first(list)) {
         list += strcspn(list, ",");
         if (*list++ == '\0') {
             return true;
@@ -79,7 +42,7 @@ void script_fuzz_push_list(lua_State *lua, const char *list)
     luaL_buffinit(lua, &text);
     while (*list != '\0') {
         size_t length = strcspn(list, ",");
-        const struct kind *kind = first_kind(list);
+        const struct script_fault_kind *kind = script_fault_kind_first(list);
         if (kind) {
             luaL_addstring(&text, kind->name);
         } else {
@@ -91,21 +54,30 @@ void script_fuzz_push_list(lua_State *lua, const char *list)
     luaL_pushresult(&text);
 }
 
+int script_call_requested_faults(lua_State *lua)
+{
+    lua_pushboolean(lua, true); /* A file's top level has no run to count it in yet. */
+    lua_rawsetp(lua, LUA_REGISTRYINDEX, &was_requested_key);
+    script_fuzz_push_list(lua, script_target(lua)->faults);
+    return 1;
+}
+
 void script_fuzz_count_inputs(const struct script_run *run, const char *list)
 {
     if (!list || strcmp(list, "none") == 0) {
         return;
     }
-    script_input_count(run, SCRIPT_INPUT_FAULTS, "", false); /* A fuzzer that took it has counted that. */
+    bool was_requested = lua_rawgetp(run->state->lua, LUA_REGISTRYINDEX, &was_requested_key) != LUA_TNIL;
+    lua_pop(run->state->lua, 1);
+    script_input_count(run, SCRIPT_INPUT_FAULTS, "", was_requested); /* Other uses have been counted. */
     if (strcmp(list, "all") == 0) {
         script_input_count(run, SCRIPT_INPUT_FAULT_KIND, list, sim_has_fault(run->world));
         return;
     }
     do {
-        const struct kind *kind = first_kind(list);
+        const struct script_fault_kind *kind = script_fault_kind_first(list);
         assert(kind);
-        bool has_occurred = kind->effect == COUNTED_BY_NAME ? sim_has_fault_named(run->world, kind->name)
-                                                            : sim_has_fault_of(run->world, kind->effect);
+        bool has_occurred = script_fault_kind_has_occurred(kind, run->world);
         script_input_count(run, SCRIPT_INPUT_FAULT_KIND, kind->name, has_occurred);
         list += strcspn(list, ",");
     } while (*list++ != '\0');

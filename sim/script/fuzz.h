@@ -14,6 +14,7 @@ struct script_run;
 bool script_fuzz_is_list(const char *list);
 /* Pushes such an argument with the current name of each fault, or nil for NULL. */
 void script_fuzz_push_list(struct lua_State *lua, const char *list);
+int script_call_requested_faults(struct lua_State *lua);
 /* Counts the argument and each of its kinds as inputs of a run that has ended. Accepts NULL. */
 void script_fuzz_count_inputs(const struct script_run *run, const char *list);
 

@@ -7,10 +7,8 @@ local min, move, shuffle = math.min, table.move, shuffle
 
 local SHORTEST_IDLE, ADDED_IDLE, SHORTEST_FAULT, LONGEST_FAULT = 2, 30, 0.05, 60
 local FAULTY_SHARE = 0.8 -- The rest of an idle period is for recovery.
-local NETWORK = { isolate = true, partition = true, cut = true, delay = true }
 local BETWEEN_MACHINES = { partition = true, cut = true, delay = true, loss = true }
-local FOR_SERVICES = { recreate = true, blackout = true }
-local GUARANTEES = { power_off = "power_loss", skew = "clock_jumps" }
+local KINDS = fault_kinds()
 
 local kinds = {}
 for kind in list:gmatch("[^,]+") do kinds[#kinds + 1] = kind end
@@ -39,6 +37,12 @@ function own_faults.loss(_, _, pool)
   return function() c:link(order[1], order[2], { loss = 0 }) end
 end
 
+---@param pool fun(): table[]
+function own_faults.reset(_, _, pool)
+  local all = pool()
+  if all[1] then c:reset(choose(all)) end
+end
+
 ---One fault at a time, so that the members keep a quorum outside partitions.
 ---@param pool fun(): table[]
 ---@param duration number
@@ -49,10 +53,10 @@ local function inject(pool, duration, may_cut)
     local pause, kind, share = random() * longest / 4, choose(kinds), random()
     if now() + pause + SHORTEST_FAULT >= stop then return end
     sleep(pause)
-    if FOR_SERVICES[kind] then error("--faults: " .. kind .. " applies only to the services of a Compose file", 0) end
     local length = min(SHORTEST_FAULT + share * share * longest, stop - now())
-    local is_claimed = pool ~= members or not GUARANTEES[kind] or offers(GUARANTEES[kind])
-    if is_claimed and (may_cut or not NETWORK[kind]) then
+    local is_network, needs = KINDS[kind].exclusion == "network", KINDS[kind].needs
+    local is_claimed = pool ~= members or is_network or not needs or offers(needs)
+    if is_claimed and (may_cut or not is_network or kind == "loss") then
       local heal = (own_faults[kind] or faults[kind])(c, length, BETWEEN_MACHINES[kind] and machines or pool)
       if heal or kind == "disk_stall" then sleep(length) end
       if heal then heal() end
@@ -78,6 +82,11 @@ end
 ---@param cluster faultline.cluster
 ---@param app faultline.application
 function fuzzer.add(cluster, app)
+  for _, kind in ipairs(kinds) do
+    if not (own_faults[kind] or faults[kind]) then
+      error("--faults: " .. kind .. " applies only to the fuzzers of servers or of Compose files", 0)
+    end
+  end
   c, apps[#apps + 1] = cluster, app
   if #apps == 1 then spawn(extend_if_never_idle) end
 end

@@ -3,12 +3,14 @@
 #include "sim/script/api.h"
 #include "sim/script/compose/compose.h"
 #include "sim/script/dist.h"
+#include "sim/script/fault_kinds.h"
 #include "sim/script/fuzz.h"
 #include "sim/script/needs.h"
 #include "sim/script/object.h"
 #include "sim/script/params.h"
 #include "sim/script/run.h"
 #include "sim/script/sandbox/sandbox.h"
+#include "sim/script/search.h"
 #include "sim/script/text.h"
 #include "sim/script/value.h"
 
@@ -247,6 +249,26 @@ static int call_random(lua_State *lua)
 static int call_choose(lua_State *lua)
 {
     return script_call_choose(lua);
+}
+
+static int call_choose_evenly(lua_State *lua)
+{
+    return script_call_choose_evenly(lua);
+}
+
+static int call_reached(lua_State *lua)
+{
+    return script_call_reached(lua);
+}
+
+static int call_fault_kinds(lua_State *lua)
+{
+    return script_call_fault_kinds(lua);
+}
+
+static int call_requested_faults(lua_State *lua)
+{
+    return script_call_requested_faults(lua);
 }
 
 static int call_shuffle(lua_State *lua)

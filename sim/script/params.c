@@ -326,7 +326,8 @@ int script_call_declare_param(lua_State *lua)
     if (given && luaL_len(lua, CHOICES) > 0) {
         options.is_list ? check_list(lua, given) : check_word(lua, given, given->value);
     }
-    return 0;
+    (void)lua_pushstring(lua, given ? given->value : NULL);
+    return 1;
 }
 
 void script_params_use_aliases(struct script_state *state)

@@ -21,6 +21,7 @@
 #include "sim/script/taping.h"
 #include "sim/script/text.h"
 #include "sim/script/relay.h"
+#include "sim/script/search.h"
 #include "sim/script/shared_boot.h"
 #include "sim/script/trial_run.h"
 #include "sim/script/unconfirmed.h"
@@ -808,6 +809,7 @@ static void attempt(const struct script_file *file, uint32_t number, const struc
     run.ready_end = &run.ready;
     run.state = script_state_new(script_file_sources(file), options->params, options->param_count,
                                  script_boot_seed(run.scenario, options->seed));
+    script_search_set_seed(run.state->lua, options->seed, run.scenario->seeds_per_boot);
     if (options->sink || options->variation) {
         run.intercept = script_intercept_new(run.state, options->variation);
     }

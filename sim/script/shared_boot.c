@@ -2,6 +2,7 @@
 #include "sim/script/shared_boot.h"
 
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/search.h"
 
 #include <stdio.h>
 
@@ -18,6 +19,7 @@ int script_cluster_end_boot(lua_State *lua)
     run->has_ended_boot = true;
     uint64_t seed = options->at_boot_end ? options->at_boot_end(options->context) : options->seed;
     sim_random_diverge(seed == script_boot_seed(run->scenario, seed) ? 0 : seed);
+    script_search_set_seed(lua, seed, 1);
     return 0;
 }
 

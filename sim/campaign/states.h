@@ -1,0 +1,15 @@
+/* The rare states (sim/check/states.h) that a campaign's runs have reached. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CAMPAIGN_STATES_H
+#define SIM_CAMPAIGN_STATES_H
+
+#include "sim/campaign/statistics/tally.h"
+
+#include <stdio.h>
+
+/* Returns NULL unless this count is that of a state. */
+const char *campaign_state_name(const struct check_limit *count);
+/* Lists the states that no run reached, or all with their numbers of runs. Prints nothing if there are no states. */
+void campaign_states_print(FILE *out, const char *indent, const struct campaign_tally *tally, bool lists_all);
+
+#endif

@@ -1,0 +1,77 @@
+/* Independent draws leave gaps: eight draws from six values miss one of them nine times in ten. choose_evenly() deals
+ * like cards instead. Consecutive seeds take turns, and each round of as many turns as the list has items goes through
+ * one permutation of it. The permutation depends only on the name and the round's number. A seed therefore still
+ * determines its run alone, and two parameters meet in ever new combinations. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/search.h"
+
+#include "core/base/hash.h"
+#include "sim/check/states.h"
+#include "sim/script/run.h"
+#include "sim/script/value.h"
+
+#include <assert.h>
+
+/* Its address is the registry's key for the turn. */
+static const char turn_key;
+
+void script_search_set_seed(lua_State *lua, uint64_t seed, uint64_t seeds_per_boot)
+{
+    uint64_t turn = seed - 1;
+    if (seeds_per_boot > 1) {
+        turn /= seeds_per_boot;
+    }
+    lua_pushinteger(lua, (lua_Integer)turn);
+    lua_rawsetp(lua, LUA_REGISTRYINDEX, &turn_key);
+}
+
+/* Follows one slot through a Fisher-Yates shuffle. */
+static uint64_t slot_of(const char *name, uint64_t turn, uint64_t count)
+{
+    uint64_t key = base_hash_u64(0, turn / count);
+    for (const char *letter = name; *letter != '\0'; letter++) {
+        key = base_hash_u64(key, (unsigned char)*letter);
+    }
+    uint64_t slot = turn % count;
+    for (uint64_t last = count - 1; last > 0; last--) {
+        key = base_hash_u64(key, last);
+        uint64_t other = (key >> 24) % (last + 1);
+        if (slot == last) {
+            slot = other;
+        } else if (slot == other) {
+            slot = last;
+        }
+    }
+    assert(slot < count);
+    return slot;
+}
+
+int script_call_choose_evenly(lua_State *lua)
+{
+    static const char call[] = "choose_evenly(name, list)";
+    const char *name = script_check_text(lua, 1, call);
+    if (!lua_istable(lua, 2)) {
+        script_argument_error(lua, 2, call, "a list");
+    }
+    uint64_t count = lua_rawlen(lua, 2);
+    if (count == 0) {
+        script_error(lua, "%s: found an empty list", call);
+    }
+    (void)lua_rawgetp(lua, LUA_REGISTRYINDEX, &turn_key); /* Nil, and so turn 0, while a file is only read. */
+    uint64_t turn = (uint64_t)lua_tointeger(lua, -1);
+    (void)lua_rawgeti(lua, 2, (lua_Integer)slot_of(name, turn, count) + 1);
+    return 1;
+}
+
+int script_call_reached(lua_State *lua)
+{
+    static const char call[] = "reached(name, cond)";
+    const struct script_run *run = script_run_check(lua, call);
+    const char *name = script_check_text(lua, 1, call);
+    if (name[0] == '\0' || strlen(name) > CHECK_STATE_NAME_MAX) {
+        script_error(lua, "%s: found a name of %zu bytes, expected 1 to %d", call, strlen(name),
+                     CHECK_STATE_NAME_MAX);
+    }
+    check_state(sim_world_check(run->world), name, lua_isnone(lua, 2) || lua_toboolean(lua, 2));
+    return 0;
+}
