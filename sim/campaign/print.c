@@ -18,7 +18,7 @@
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/verdict.h"
 #include "sim/script/unconfirmed.h"
-#include "sim/world/target.h"
+#include "sim/target/target.h"
 
 #include <assert.h>
 #include <inttypes.h>
