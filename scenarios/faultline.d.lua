@@ -1224,6 +1224,9 @@ function always(fn, options) end
 ---`sometimes(name, cond)`: require cond to be true in at least one seed
 function sometimes(name, cond) end
 
+---`reached(name, cond)`: count the runs that reach a rare state, which a false cond only declares; fuzz lists those that no run reached
+function reached(name, cond) end
+
 ---`record(name, number)`: record a metric
 function record(name, number) end
 
@@ -1250,6 +1253,10 @@ function random(...) end
 ---@return any
 function choose(list) end
 
+---`choose_evenly(name, list)`: return an item, so that every #list seeds (before c:end_boot(), boots) get each once, in an order that depends on the name
+---@return any
+function choose_evenly(name, list) end
+
 ---`shuffle(list)`: shuffle the list in place and return it
 ---@return any[]
 function shuffle(list) end
@@ -1261,8 +1268,17 @@ function deployment() end
 ---@return any
 function param(name, default) end
 
----`declare_param(name, {values=, unlisted=, list=, alias=, value_aliases=})`: refuse a --param outside `values` and `unlisted`, which errors do not offer (with `list`, any of its items, separated by commas); accept and show `alias` for the name and `value_aliases[value]` for a value
+---`declare_param(name, {values=, unlisted=, list=, alias=, value_aliases=})`: refuse a --param outside `values` and `unlisted`, which errors do not offer (with `list`, any of its items, separated by commas); accept and show `alias` for the name and `value_aliases[value]` for a value; return the text that --param gave, or nil
+---@return string?
 function declare_param(name, options) end
+
+---`fault_kinds()`: return the faults that --faults knows, by name and alias: {name=, alias=, needs= (a capability), members= (the fewest), exclusion= (in Compose labels)}
+---@return table<string, table>
+function fault_kinds() end
+
+---`requested_faults()`: for a fuzzer of your own: return the value of --faults, or nil
+---@return string?
+function requested_faults() end
 
 ---`at(point, {member=, peer=, nth=, every=, hold=}, fn)`: call fn(member, event) at an injection point
 ---@param options? faultline.at_options
