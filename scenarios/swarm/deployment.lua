@@ -11,15 +11,6 @@ local subset = require "subset"
 
 local kinds = faults.kinds
 local START_LIMIT, JOB_LIMIT, JITTER_MS = 30*s, 300*s, 30
--- The names of --faults that differ from the fuzzer's.
-local OWN_NAMES = { delay = "hold", loss = "storm" }
--- The faults that a service's labels can exclude. Each may hit any member, so one member's label turns it off.
-local EXCLUSIONS = {
-  network = { "partition", "isolate", "cut", "hold", "late", "lag", "storm", "client" },
-  kill = { "crash", "power_off", "blackout", "crash_all", "recreate", "redeploy" },
-  pause = { "pause", "slow", "disk_stall" },
-  stop = { "stop" },
-}
 
 ---@class swarm.product
 ---@field faults string[] those that a seed draws from, besides the faults of deployments
@@ -106,18 +97,18 @@ local function add_kinds()
   names.declare_faults(kinds)
 end
 
+-- A fault may hit any member, so one member's label turns it off.
 ---@param project faultline.project
 ---@param list string[]
 ---@return string[]
 local function allowed(project, list)
-  local is_off, kept = { blackout = not offers("power_loss") }, {}
-  for _, service in ipairs(project.services) do
-    for exclusion, is_set in pairs(service.is_member and service.excluded or {}) do
-      for _, kind in ipairs(is_set and EXCLUSIONS[exclusion] or {}) do is_off[kind] = true end
+  local all, kept = fault_kinds(), {}
+  for _, name in ipairs(list) do
+    local is_off = name == "blackout" and not offers("power_loss")
+    for _, service in ipairs(project.services) do
+      if service.is_member and all[name] and service.excluded[all[name].exclusion] then is_off = true end
     end
-  end
-  for _, kind in ipairs(list) do
-    if not is_off[kind] then kept[#kept + 1] = kind end
+    if not is_off then kept[#kept + 1] = name end
   end
   return kept
 end
@@ -129,13 +120,10 @@ end
 ---@return string[] requested by --faults; each is injected at least once
 ---@return string ending
 local function draw_faults(project, product)
-  local option, requested = project.faults, {}
-  if option == "none" then return {}, {}, "none" end
+  local requested = names.requested_faults(kinds) or {}
+  if project.faults == "none" then return {}, {}, "none" end
   local chosen, is_drawn = subset("faults", { "recreate", "blackout", table.unpack(product.faults) }, 7, kinds)
-  for name in (option ~= "all" and option or ""):gmatch "[^,]+" do
-    requested[#requested + 1] = OWN_NAMES[name] or name
-    chosen[#chosen + 1] = requested[#requested]
-  end
+  table.move(requested, 1, #requested, #chosen + 1, chosen)
   local endings = is_drawn and allowed(project, { "blackout", "redeploy" }) or {}
   local ending = param("ending", #endings > 0 and choose(endings) or "none")
   return allowed(project, chosen), allowed(project, requested), ending

@@ -3,11 +3,15 @@
 
 if offers("revisions") then return end
 
+local bootstrap = require "programs.bootstrap"
 local check_effective = require "effective"
+local evenly = require "programs.evenly"
 local fault_loop = require "fault_loop"
 local faults = require "faults"
 local general = require "workloads.general"
 local names = require "names"
+local sequences = require "programs.sequences"
+local shared = require "programs.faults"
 local subset = require "subset"
 
 -- Each is one step of a client. `value` is unique.
@@ -57,22 +61,6 @@ local function offered(list, optional)
   end
   return list
 end
-
----@param kind string a fault of one member
----@return fun(swarm: swarm.state): function
-local function on_all(kind)
-  return function(swarm)
-    local restarts = {}
-    for _, m in ipairs(swarm.c:members()) do
-      if m.alive then restarts[#restarts + 1] = faults.kinds[kind](swarm, m) end
-    end
-    return function()
-      for _, restart in ipairs(restarts) do restart() end
-    end
-  end
-end
-
-faults.kinds.blackout, faults.kinds.crash_all = on_all("power_off"), on_all("crash")
 
 local is_failing = {} -- By member name.
 
@@ -136,11 +124,7 @@ local POINTS = {
   { "before:sync", 10 }, { "after:sync", 10 }, { "after:append", 10 }, { "after:write", 10 }, { "before:rename", 2 },
   { "after:rename", 2 }, { "after:remove", 2 }, { "role:leader", 1 },
 }
-local FAULTS = offered({ "crash", "stop", "pause", "disk_stall", "slow", "storm", "client" }, {
-  power_off = "power_loss", blackout = "power_loss", sync_error = "power_loss", skew = "clock_jumps",
-  bit_flip = "file_damage", crash_all = "replication",
-  partition = "replication", isolate = "replication", cut = "replication", hold = "replication", late = "replication",
-})
+local FAULTS = shared.with { "sync_error", "bit_flip" }
 local WORKLOADS = offered(offers("registers") and { "registers", "inserts" } or {}, {
   swaps = "cas", leases = "leases", transactions = "transactions", logs = "logs", sets = "sets", queues = "queues",
 })
@@ -157,6 +141,8 @@ local function start_client(swarm, name, m)
   local step = workloads[name]
   local client = swarm.c:client { endpoints = m, timeout = 3*s, reconnect = 1*s }
   table.insert(swarm.clients, client)
+  swarm.clients_of[m.name] = swarm.clients_of[m.name] or {}
+  table.insert(swarm.clients_of[m.name], client)
   spawn(function()
     while not swarm.is_over do
       step_count = step_count + 1
@@ -177,24 +163,28 @@ local function start_workloads(swarm)
 end
 
 if deployment() then
-  local usual = offered({ "crash", "stop", "pause", "disk_stall", "slow" }, {
-    power_off = "power_loss", partition = "replication", isolate = "replication", cut = "replication",
-  })
+  local usual = shared.offered {
+    "crash", "stop", "pause", "disk_stall", "slow", "power_off", "partition", "isolate", "cut",
+  }
   local product = { points = POINTS, faults = usual, start_workloads = start_workloads }
   return scenario "deployment" (require "deployment" (product))
 end
 
+local requested, are_pinned = shared.request()
+local SEQUENCES = { "none", "none", "none", table.unpack(names.keys(sequences.all)) }
+sequences.declare()
+
 local members = param("members", 0) -- 0: the driver's.
 -- Computation takes no time, so only a fast network lets a client overtake a delayed thread.
-local latency = param("latency", choose { 200*us, 1*ms, 10*ms })
+local latency = evenly("latency", { 200*us, 1*ms, 10*ms })
 local world = {
   cluster = {
     members = members > 0 and members or nil,
-    snapshot_entries = param("snapshot_entries", choose { 20, 10000 }),
-    thread_delay = param("thread_delay", choose { 0, 1*ms, 10*ms }),
-    tcp_split = param("tcp_split", choose { 0, 0.02, 0.3 }),
-    socket_buffer = param("socket_buffer", choose { 4*KiB, 64*KiB, 1*MiB }),
-    ordered_names = param("ordered_names", random(4) == 1),
+    snapshot_entries = evenly("snapshot_entries", { 20, 10000 }),
+    thread_delay = evenly("thread_delay", { 0, 1*ms, 10*ms }),
+    tcp_split = evenly("tcp_split", { 0, 0.02, 0.3 }),
+    socket_buffer = evenly("socket_buffer", { 4*KiB, 64*KiB, 1*MiB }),
+    ordered_names = evenly("ordered_names", { false, false, false, true }),
   },
   network = { latency = { math.min(0.1*ms, latency / 4), latency }, loss = 0, reorder = 0 },
   points = POINTS,
@@ -204,14 +194,17 @@ scenario "swarm: server with a driver" {
   tags = { "swarm" }, seeds = 100, seeds_per_boot = param("seeds_per_boot", 8), limit = 30*min,
   cluster = world.cluster, network = world.network,
   run = function(c)
-    c:await_healthy { within = 60*E }
+    bootstrap.run(c, are_pinned, offers("interrupted_bootstrap") and #c or 0, 60*E)
     if offers("file_damage") then sleep(WRITE_BACK) end -- The first files become durable.
     c:end_boot()
-    world.kinds, world.ambushes = subset("faults", FAULTS, 7, faults.kinds), param("triggered", random(2) == 1)
-    check_effective(#c, { bit_flip = #c < 3 and "needs at least three members" or nil })
+    world.kinds, world.has_pinned_faults = subset("faults", FAULTS, 7, faults.kinds, requested), are_pinned
+    world.ambushes = evenly("triggered", { false, true })
+    check_effective(#c, { membership = not offers("change") and "needs the hook add_member" or nil }, requested)
     world.cluster.members, world.cluster.election, world.fault_scale = #c, E, E
     local swarm = faults.begin(c, world, {})
+    local began = now()
     start_workloads(swarm)
-    fault_loop(swarm, E)
+    for _, name in ipairs(sequences.draw(swarm, { #c > 1 and SEQUENCES or nil })) do sequences.run(swarm, name) end
+    fault_loop(swarm, E, now() - began)
   end,
 }

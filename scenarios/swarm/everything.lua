@@ -60,7 +60,8 @@ end
 
 scenario "swarm: everything at once, within what is promised" {
   tags = { "swarm" }, seeds = 1000, limit = story.limit or 10*min,
-  arms = param("story", "drawn") == "drawn" and armed or nil, -- One subject alone does not come to all.
+  -- One subject alone does not come to all.
+  arms = param("story", "drawn") == "drawn" and not world.has_pinned_faults and armed or nil,
   tolerance = story.tolerance, checks = checks,
   cluster = world.cluster, network = world.network, disk = world.disk, clock = world.clock, cpu = world.cpu,
   run = function(c)
@@ -78,7 +79,7 @@ scenario "swarm: everything at once, within what is promised" {
     end
     swarm.is_over = true
     faults.heal(swarm) -- An operator may have struck during the last quiet window.
-    if offers("etcd") or c:leader() then
+    if not world.has_pinned_faults and (offers("etcd") or c:leader()) then
       sometimes("a leader is elected during the faults", c:leader() and c:leader().term > 3)
     end
   end,

@@ -9,6 +9,9 @@ local setup = require "sequences.setup"
 
 local faults = {}
 
+---@type table<string, boolean> by name, the members that an operator has taken out of service
+faults.retired = {}
+
 local function live(c)
   local all = {}
   for _, m in ipairs(c:members()) do
@@ -49,6 +52,7 @@ end
 -- A member that does not trust its disk any more stays away, and so does one that was
 -- taken out of the cluster.
 local function comes_back(m)
+  if faults.retired[m.name] then return false end
   local exit = m.exit or ""
   return exit == "crashed" or exit == "powered off" or exit:find("stopped", 1, true) == 1 or asks_again(m)
 end
@@ -433,6 +437,7 @@ function faults.begin(c, world, doomed)
   local swarm = {
     c = c, world = world, doomed = doomed,
     clients = {}, paused = {},               -- Clients, and which of them are paused, by number.
+    clients_of = {},                         -- By member name: the clients that use only that member.
     round = 0,                               -- Quiet windows so far.
     moves = 0,                               -- To other addresses.
     late = {},                               -- Links that are slow,

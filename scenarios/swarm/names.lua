@@ -58,18 +58,38 @@ function names.keys(set, first)
   return keys
 end
 
--- The earlier names of two faults in --faults, which `--param faults` accepts too.
----@type table<string, string>
-names.faults = { disk = "disk_stall", clock = "skew" }
+-- A fuzzer may define a fault under its alias.
+---@param word string
+---@param kinds table<string, function>
+---@return string? # its key in `kinds`
+function names.fault(word, kinds)
+  if kinds[word] then return word end
+  local kind = fault_kinds()[word] or {}
+  for _, name in ipairs { kind.name, kind.alias } do
+    if kinds[name] then return name end
+  end
+end
+
+---@param kinds table<string, function>
+---@return string[]? # the keys that --faults names; nil without it, and for `all`
+function names.requested_faults(kinds)
+  local option, list = requested_faults() or "all", {}
+  if option == "all" then return nil end
+  for word in (option == "none" and "" or option):gmatch "[^,]+" do
+    list[#list + 1] = names.fault(word, kinds) or error(("--faults: this fuzzer has no fault %s"):format(word), 0)
+  end
+  return list
+end
 
 -- Declare `faults` for the fuzzers of servers.
 ---@param kinds table<string, function>
+---@return string? given
 function names.declare_faults(kinds)
   -- The last three need the built-in core, and a run that asks for them says so.
-  local unlisted, offered = { "disk", "clock", "piece", "ruin", "replace" }, {}
+  local unlisted, offered = { "disk", "clock", "delay", "piece", "ruin", "replace" }, {}
   for kind in pairs(kinds) do offered[kind] = true end
   for _, kind in ipairs(unlisted) do offered[kind] = nil end
-  declare_param("faults", { values = names.keys(offered), unlisted = unlisted, list = true })
+  return declare_param("faults", { values = names.keys(offered), unlisted = unlisted, list = true })
 end
 
 -- Declare the parameters that world.lua draws.

@@ -16,6 +16,7 @@ local overlaps = require "etcd.overlaps"
 local subset = require "subset"
 local workloads = require "etcd.workloads"
 require "etcd.faults"
+require "programs.faults"
 
 local POINTS = {
   { "before:syscall fdatasync", 20 }, { "after:syscall fdatasync", 20 }, { "after:syscall fdatasync /snap/", 8 },

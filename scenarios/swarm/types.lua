@@ -22,6 +22,7 @@
 ---@field world swarm.config
 ---@field load faultline.load
 ---@field clients faultline.client[]
+---@field clients_of table<string, faultline.client[]> by member name, those that use only that member
 ---@field paused table<integer, boolean> paused clients by id
 ---@field doomed faultline.member[] members whose disks may fail permanently
 ---@field round integer number of heals; a pending fault is canceled when it changes

@@ -2,6 +2,7 @@
 -- faults exist in it at all. Everything is drawn, always, in the same order; then
 -- `--param name=value` decides. So a pinned value moves none of the others.
 
+local faults = require "faults"
 local names = require "names"
 
 local world = {}
@@ -213,7 +214,9 @@ function world.draw(is_beyond)
   self.pace = draw("pace", random(1, 20) / 10) -- Seconds between two faults, about.
   self.cluster.async_storage = exists("async_storage", 30)
   background(self)
-  self.story = where("story", 50, stories, "none")
+  local requested = names.requested_faults(faults.kinds)
+  self.story = where("story", requested and 0 or 50, stories, "none")
+  if requested then self.kinds, self.drills, self.has_pinned_faults = requested, false, true end
   return self
 end
 

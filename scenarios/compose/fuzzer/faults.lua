@@ -66,21 +66,21 @@ end
 
 ---@type {name: string, exclusion: string?, is_default: boolean?, inject: fun(fault: faultline.service_fault)}[]
 local kinds = {
-  { name = "isolate", exclusion = "network", is_default = true, inject = function(fault) split(fault, 1) end },
-  { name = "partition", exclusion = "network", is_default = true, inject = function(fault)
+  { name = "isolate", is_default = true, inject = function(fault) split(fault, 1) end },
+  { name = "partition", is_default = true, inject = function(fault)
     split(fault, 1 + math.floor(fault.share * #fault.others))
   end },
-  { name = "cut", exclusion = "network", is_default = true, inject = function(fault)
+  { name = "cut", is_default = true, inject = function(fault)
     fault.c:cut(fault.victim.app, fault.share < 0.5 and fault.others[1] or fault.others)
     fault.wait(fault.length)
     fault.c:heal()
   end },
-  { name = "delay", exclusion = "network", is_default = true, inject = function(fault)
+  { name = "delay", is_default = true, inject = function(fault)
     fault.c:hold(fault.victim.app, fault.share < 0.5 and fault.others[1] or fault.others)
     fault.wait(fault.length / 2)
     fault.c:heal()
   end },
-  { name = "loss", exclusion = "network", is_default = true, inject = function(fault)
+  { name = "loss", is_default = true, inject = function(fault)
     local function set(loss)
       for i = 1, min(#fault.others, LOSSY_PEERS_MAX) do
         fault.c:link(fault.victim.app, fault.others[i], { loss = loss })
@@ -90,22 +90,22 @@ local kinds = {
     fault.wait(fault.length)
     set(0)
   end },
-  { name = "pause", exclusion = "pause", is_default = true, inject = function(fault)
+  { name = "pause", is_default = true, inject = function(fault)
     local app = fault.victim.app
     app:pause()
     fault.wait(fault.length)
     if app.paused then app:resume() end
   end },
-  { name = "slow", exclusion = "pause", is_default = true, inject = function(fault)
+  { name = "slow", is_default = true, inject = function(fault)
     local service = fault.victim
     service.app:slow(2 + math.floor(98 * fault.share))
     fault.wait(fault.length)
     if service.app.alive then service.app:slow(1) else service.is_slow = true end
   end },
-  { name = "crash", exclusion = "kill", inject = function(fault) end_and_restart(fault, "crash") end },
-  { name = "power_off", exclusion = "kill", inject = function(fault) end_and_restart(fault, "power_off") end },
-  { name = "stop", exclusion = "stop", inject = function(fault) end_and_restart(fault, "stop") end },
-  { name = "disk_stall", exclusion = "pause", inject = function(fault)
+  { name = "crash", inject = function(fault) end_and_restart(fault, "crash") end },
+  { name = "power_off", inject = function(fault) end_and_restart(fault, "power_off") end },
+  { name = "stop", inject = function(fault) end_and_restart(fault, "stop") end },
+  { name = "disk_stall", inject = function(fault)
     local ends_at = now() + fault.length
     fault.victim.app:disk { stall = fault.length }
     fault.project.await(fault.length, function() return now() >= ends_at or fault.project.is_quiet() end)
@@ -115,8 +115,13 @@ local kinds = {
     for _, service in ipairs(fault.project.services) do service.app:clock { jump = 20 * fault.share - 10 } end
   end },
   { name = "recreate", exclusion = "stop", inject = function(fault) end_and_restart(fault, "stop", true) end },
-  { name = "blackout", exclusion = "kill", inject = black_out },
+  { name = "blackout", inject = black_out },
 }
+
+local known, is_defined = fault_kinds(), { all = true, none = true }
+for _, kind in ipairs(kinds) do
+  kind.exclusion, is_defined[kind.name] = kind.exclusion or known[kind.name].exclusion, true
+end
 
 ---Test commands need their container, so nothing ends it.
 ---@param service faultline.compose_service
@@ -132,6 +137,9 @@ end
 ---@return table[][]
 function module.plan(project)
   local list, lanes, off = project.faults or "", { {}, {} }, {}
+  for name in list:gmatch "[^,]+" do
+    if not is_defined[name] then project.refuse("--faults: this fuzzer has no fault " .. name) end
+  end
   for _, kind in ipairs(list == "none" and {} or kinds) do
     local is_named, count = ("," .. list .. ","):find("," .. kind.name .. ",", 1, true), 0
     for _, service in ipairs(project.services) do count = count + (is_eligible(service, kind.exclusion) and 1 or 0) end

@@ -1,0 +1,81 @@
+-- Faults during the first start. The cluster must form once they have ended.
+
+local setup = require "sequences.setup"
+
+local bootstrap = {}
+
+---@type table<string, fun(c: faultline.cluster, m: faultline.member, length: number): function?>
+local kinds = {}
+
+for _, method in ipairs { "crash", "power_off" } do
+  kinds[method] = function(_, m)
+    m[method](m)
+    return function() if not m.alive then m:restart() end end
+  end
+end
+
+function kinds.pause(_, m)
+  m:pause()
+  return function() if m.paused then m:resume() end end
+end
+
+function kinds.disk_stall(_, m, length) m:disk { stall = length } end
+
+function kinds.isolate(c, m)
+  c:isolate(m)
+  return function() c:heal() end
+end
+
+function kinds.hold(c, m)
+  c:hold(m, setup.others(c:members(), m))
+  return function() c:heal() end
+end
+
+-- Each victim gets one fault, at one of its first syncs or when it first leads. Returns once the cluster is healthy.
+---@param c faultline.cluster
+---@param kills integer how many members may die; a server may document that a failed first start needs a wipe
+---@param within number
+function bootstrap.disturb(c, kills, within)
+  local is_armed, active = true, 0
+  local lethal = { "crash", offers("power_loss") and "power_off" or nil }
+  local mild = #c > 1 and { "pause", "disk_stall", "isolate", "hold" } or { "pause", "disk_stall" }
+  for i, victim in ipairs(shuffle(c:members())) do
+    local is_lethal, has_fired = i <= kills and (i == 1 or random(2) == 1), false
+    local function inject(m)
+      if not is_armed or has_fired then return end
+      local length = random(0.1, 2.0) * E
+      local undo = kinds[choose(is_lethal and lethal or mild)](c, m, length)
+      has_fired, active = true, active + 1
+      reached("a fault interrupted the bootstrap")
+      spawn(function()
+        sleep(length)
+        if undo then undo() end
+        active = active - 1
+      end)
+    end
+    local nth = random(choose { 4, 12, 12, 100 })
+    at(choose { "before:sync", "after:sync" }, { member = victim, nth = nth }, inject)
+    at("role:leader", { member = victim, nth = 1 }, inject)
+  end
+  c:await_healthy { within = within }
+  is_armed = false
+  while active > 0 do sleep(E / 10) end
+  c:await_healthy { within = within }
+end
+
+-- A quarter of the boots have faults.
+---@param c faultline.cluster
+---@param are_faults_pinned boolean
+---@param kills integer
+---@param within number
+function bootstrap.run(c, are_faults_pinned, kills, within)
+  local is_drawn = choose_evenly("bootstrap_faults", { false, false, false, true })
+  reached("a fault interrupted the bootstrap", false)
+  if param("bootstrap_faults", is_drawn and not are_faults_pinned) then
+    bootstrap.disturb(c, kills, within)
+  else
+    c:await_healthy { within = within }
+  end
+end
+
+return bootstrap

@@ -1,0 +1,79 @@
+-- The faults that the fuzzers of etcd and of drivers share. Those that cores lack are added to `faults.kinds`.
+
+local faults = require "faults"
+local names = require "names"
+local setup = require "sequences.setup"
+
+local kinds, shared = faults.kinds, {}
+
+local USUAL = {
+  "crash", "power_off", "crash_all", "blackout", "stop", "pause", "slow", "skew", "disk_stall", "isolate", "partition",
+  "cut", "hold", "late", "lag", "loss", "storm", "reset", "client",
+}
+
+---@param kind string a fault of one member
+---@return fun(swarm: swarm.state): function
+local function on_all(kind)
+  return function(swarm)
+    local restarts = {}
+    for _, m in ipairs(swarm.c:members()) do
+      if m.alive then restarts[#restarts + 1] = kinds[kind](swarm, m) end
+    end
+    return function()
+      for _, restart in ipairs(restarts) do restart() end
+    end
+  end
+end
+
+kinds.blackout, kinds.crash_all = on_all("power_off"), on_all("crash")
+
+-- Half the time, the member's own clients stay with it, and so cannot follow a redirect to the other side.
+---@param swarm swarm.state
+---@param m faultline.member
+---@return function undo
+function kinds.isolate(swarm, m)
+  local c = swarm.c
+  c:isolate(m)
+  for _, client in ipairs(random(2) == 1 and swarm.clients_of[m.name] or {}) do
+    c:cut(client, setup.others(c:members(), m))
+  end
+  return function() c:heal() end
+end
+
+---@param swarm swarm.state
+---@return function undo
+function kinds.loss(swarm)
+  swarm.c:network { loss = random(5, 30) / 100 }
+  return function() swarm.c:network(swarm.world.network) end
+end
+
+---@param swarm swarm.state
+---@param m? faultline.member
+function kinds.reset(swarm, m)
+  if m then spawn(function() swarm.c:reset(m) end) end
+end
+
+---@param list string[]
+---@return string[] # those that the server is meant to tolerate
+function shared.offered(list)
+  local all, kept = fault_kinds(), {}
+  for _, name in ipairs(list) do
+    if not all[name].needs or offers(all[name].needs) then kept[#kept + 1] = name end
+  end
+  return kept
+end
+
+---@param own string[] the fuzzer's further kinds
+---@return string[] # what its seeds draw from
+function shared.with(own) return shared.offered(table.move(own, 1, #own, #USUAL + 1, { table.unpack(USUAL) })) end
+
+-- Call it once all kinds are defined.
+---@return string? requested the list from --faults, which is empty for `none`
+---@return boolean are_pinned the user has chosen the faults, so the fuzzer adds none
+function shared.request()
+  local given, requested = names.declare_faults(kinds), names.requested_faults(kinds)
+  if given and requested then error("found --faults and --param faults, expected one of them", 0) end
+  return requested and table.concat(requested, ","), (given or requested) ~= nil
+end
+
+return shared

@@ -1,0 +1,223 @@
+-- Scripted sequences for any replicated server. Each leads to a state that a safety argument of consensus is about,
+-- and that independent faults rarely reach. sequences/quorums.lua has the counterparts for cores.
+
+local compound = require "faults.compound"
+local faults = require "faults"
+local names = require "names"
+local setup = require "sequences.setup"
+local stage = require "programs.stage"
+
+---@class swarm.server_sequence
+---@field state string what it is meant to reach
+---@field voters integer the fewest that it needs
+---@field applies? fun(swarm: swarm.state): any
+---@field run fun(on: swarm.stage): any returns whether it reached the state
+
+---@type table<string, swarm.server_sequence>
+local all = {}
+local sequences = { all = all }
+
+all.largest_minority = {
+  state = "clients stayed with a deposed leader while its successor committed", voters = 3,
+  run = function(on)
+    local near, far = on:split()
+    on:separate(far)
+    on:keep_reading(near)
+    on:send_writes(on.leader, choose { 0, 2 })
+    local has_written = on:write(stage.elect(far))
+    on:send_reads(near)
+    on:send_writes(on.leader, 2)
+    sleep(E)
+    return has_written
+  end,
+}
+
+-- A leader that trusts its timers has had no chance to notice that it was deposed. It also gets late
+-- acknowledgements of what it sent before the pause.
+all.paused_leader = {
+  state = "a deposed leader woke up to waiting requests", voters = 3,
+  run = function(on)
+    local near, far = on:split(choose { 1, #on.followers // 2 })
+    on:send_reads { on.leader }
+    sleep(random() * 3 * on.swarm.world.network.latency[2])
+    for _, m in ipairs(near) do m:pause() end
+    sleep(E / 10)
+    on:separate(far)
+    local has_written = on:write(stage.elect(far))
+    on:send_reads(near)
+    sleep(E / 10)
+    for _, m in ipairs(near) do m:resume() end
+    on:keep_reading(near, E / 8)
+    on:send_writes(on.leader, 1)
+    sleep(E)
+    return has_written
+  end,
+}
+
+-- The old leader may be paused meanwhile, so that it does not step down.
+all.switch_sides = {
+  state = "a voter served a new leader, restarted and returned to the old one", voters = 3,
+  run = function(on)
+    local near, far = on:split()
+    on:separate(far)
+    if random(2) == 1 then on.leader:pause() end
+    local new = stage.elect(far)
+    local has_written = on:write(new)
+    local pivots = { table.unpack(setup.others(far, new), 1, #far - #near) }
+    stage.reboot(pivots)
+    on:separate(setup.others(far, table.unpack(pivots)))
+    if on.leader.paused then
+      sleep(E / 2)
+      on.leader:resume()
+    end
+    on:keep_reading { on.leader }
+    on:send_writes(on.leader, 2)
+    sleep(3 * E)
+    return has_written
+  end,
+}
+
+-- Only the disks of a bare quorum have the write, and the next quorum shares as few of them as possible.
+all.bare_quorum = {
+  state = "the only holders of a write died right after its acknowledgement", voters = 1,
+  run = function(on)
+    local quorum, behind = on:split((#on.followers + 1) // 2 + 1)
+    on:separate(quorum)
+    sleep(choose { 0, 2 * E }) -- The others may raise their terms.
+    local has_written = on:write(on.leader)
+    stage.kill(quorum)
+    on.c:heal()
+    local next_quorum = behind
+    for i = #quorum, #behind + 1, -1 do next_quorum[#next_quorum + 1] = quorum[i] end
+    compound.revive(next_quorum)
+    stage.elect(next_quorum)
+    on:send_reads(next_quorum)
+    sleep(E / 4)
+    return has_written
+  end,
+}
+
+all.longer_log_older_term = {
+  state = "a long log of an old term competed with a short one of a newer term", voters = 3,
+  run = function(on)
+    local near, far = on:split()
+    on:separate(far)
+    on:send_writes(on.leader, random(20, 40))
+    local new = stage.elect(far)
+    if not on:write(new) then return false end
+    -- The others cannot start an election before the old leader does.
+    local voters = setup.others(far, new)
+    on:separate(near, { new })
+    sleep(E / 2)
+    stage.reboot(voters)
+    on:separate { new }
+    on:write(stage.elect(setup.others(on.c:members(), new)))
+    if random(2) == 1 then stage.reboot(near) end -- The overwritten entries must not return from the disk.
+    return true
+  end,
+}
+
+-- The partition drops the message that would tell the followers of the commit.
+all.unannounced_commit = {
+  state = "a new leader got reads before it knew the last commit", voters = 3,
+  run = function(on)
+    local c = on.c
+    for _, from in ipairs { on.leader, table.unpack(on.followers) } do
+      for _, to in ipairs(setup.others(on.followers, from)) do
+        c:link(from, to, { latency = E / 20 })
+        table.insert(on.swarm.late, { from, to })
+      end
+    end
+    local has_written = on:write(on.leader)
+    on:separate { on.leader }
+    at("role:leader", { member = on.followers, nth = 1 }, function()
+      if not on.is_over then on:keep_reading(on.followers, E / 25) end
+    end)
+    local new = stage.elect(on.followers)
+    sleep(E / 3)
+    return has_written and new
+  end,
+}
+
+-- All requests for votes arrive together, and a voter may restart between two of them.
+all.rival_candidates = {
+  state = "all members asked for votes at once", voters = 2,
+  run = function(on)
+    local c, members = on.c, on.c:members()
+    for _, m in ipairs(members) do c:hold(m, setup.others(members, m)) end
+    sleep(random(2.1, 3.0) * E)
+    c:heal()
+    if random(2) == 1 then
+      sleep(random() * 6 * on.swarm.world.network.latency[2])
+      stage.reboot { choose(members) }
+    end
+    sleep(E / 4)
+    for _, m in ipairs(members) do on:send_writes(m, 1) end
+    return on:write(stage.elect(members))
+  end,
+}
+
+-- Learners stay with the leader. With an even number of voters, both sides have half.
+all.no_quorum = {
+  state = "every side of a partition was short of a quorum", voters = 2,
+  run = function(on)
+    local near, far = on:split((#on.followers + 1) // 2)
+    on:separate({ table.unpack(far, 1, #near) }, { far[#near + 1] })
+    on:keep_reading { on.leader, far[1] }
+    for _ = 1, 4 do
+      on:send_writes(on.leader, 1)
+      on:send_writes(far[1], 1)
+      sleep(E)
+    end
+    return true
+  end,
+}
+
+-- Declares the parameter `sequence`. Call it once all sequences are defined.
+function sequences.declare() declare_param("sequence", { values = names.keys(all, "none"), list = true }) end
+
+---@param swarm swarm.state
+---@param name string
+---@return boolean
+local function applies(swarm, name)
+  local sequence = all[name]
+  return sequence.voters <= swarm.world.cluster.members and (not sequence.applies or sequence.applies(swarm))
+end
+
+-- Each list gives one sequence, so that all of its own get their turn. One that does not apply gives way to another.
+---@param swarm swarm.state
+---@param lists string[][] "none" is a turn without a sequence
+---@return string[]
+function sequences.draw(swarm, lists)
+  local drawn, chosen = {}, {}
+  for i, list in ipairs(swarm.world.has_pinned_faults and {} or lists) do
+    local name, usable = choose_evenly("sequence " .. i, list), { "none" }
+    for _, other in ipairs(list) do
+      if all[other] then reached(all[other].state, false) end
+      if all[other] and applies(swarm, other) then usable[#usable + 1] = other end
+    end
+    if not setup.has(usable, name) then name = choose(usable) end
+    if name ~= "none" then drawn[#drawn + 1] = name end
+  end
+  for name in param("sequence", #drawn > 0 and table.concat(drawn, ",") or "none"):gmatch "[^,]+" do
+    if name ~= "none" then chosen[#chosen + 1] = name end
+  end
+  return chosen
+end
+
+---@param swarm swarm.state
+---@param name string
+function sequences.run(swarm, name)
+  local c, sequence = swarm.c, all[name]
+  reached(sequence.state, false)
+  c:await_healthy { within = 60*s + 60 * E }
+  local on = stage.new(swarm, c:leader() or c[1]) -- A driver need not name a leader.
+  if not applies(swarm, name) or #on.followers + 1 < sequence.voters then return record("skipped_sequences", 1) end
+  note("sequence " .. name)
+  on:write(on.leader)
+  reached(sequence.state, sequence.run(on) or false)
+  on.is_over = true
+  faults.heal(swarm)
+end
+
+return sequences

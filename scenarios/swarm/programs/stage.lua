@@ -1,0 +1,149 @@
+-- What the scripted sequences of real servers are made of. A sequence knows only who leads and whether requests
+-- succeed, so it suits any protocol. It expects nothing: the checkers find the stale read or the lost write.
+
+local compound = require "faults.compound"
+local setup = require "sequences.setup"
+
+local KEY = "sequence"
+
+---@class swarm.stage
+---@field swarm swarm.state
+---@field c faultline.cluster
+---@field leader faultline.member at the start
+---@field followers faultline.member[] the other voters, shuffled
+---@field clients table<string, faultline.client> by member name; each stays on its member's side of a partition
+---@field is_over? boolean
+local stage = {}
+stage.__index = stage
+
+local write_count = 0
+
+---@param swarm swarm.state
+---@param leader faultline.member
+---@return swarm.stage
+function stage.new(swarm, leader)
+  local c = swarm.c
+  local voters = offers("several_leaders") and c:leaders() or {}
+  for _, m in ipairs(c:followers()) do
+    if not setup.has(voters, m) then voters[#voters + 1] = m end
+  end
+  local self = { swarm = swarm, c = c, leader = leader, clients = {} }
+  self.followers = shuffle(setup.others(voters, leader))
+  for _, m in ipairs(c:members()) do
+    self.clients[m.name] = c:client { endpoints = m, timeout = E, reconnect = 1*s }
+  end
+  return setmetatable(self, stage)
+end
+
+-- Unlike `eventually`, it gives up quietly.
+---@param duration number
+---@param is_done fun(): any
+---@return any
+function stage.await(duration, is_done)
+  local deadline = now() + duration
+  repeat
+    local result = is_done()
+    if result then return result end
+    sleep(E / 50)
+  until now() >= deadline
+end
+
+---@param size? integer of the leader's side; default: the largest that lets the others elect
+---@return faultline.member[] near with the leader
+---@return faultline.member[] far
+function stage:split(size)
+  size = size or #self.followers // 2
+  return { self.leader, table.unpack(self.followers, 1, size - 1) }, { table.unpack(self.followers, size) }
+end
+
+-- Replaces the partition. The members of no group, such as learners, form one more.
+---@param ... faultline.member[]
+function stage:separate(...)
+  local groups, rest = {}, self.c:members()
+  local function add(members)
+    local group = {}
+    for _, m in ipairs(members) do
+      group[#group + 1] = m
+      group[#group + 1] = self.clients[m.name]
+      for _, client in ipairs(self.swarm.clients_of[m.name] or {}) do group[#group + 1] = client end
+    end
+    if #group > 0 then groups[#groups + 1] = group end
+  end
+  for _, members in ipairs { ... } do
+    add(members)
+    rest = setup.others(rest, table.unpack(members))
+  end
+  add(rest)
+  if #groups > 1 then self.c:partition(table.unpack(groups)) else self.c:heal() end
+end
+
+---@param group faultline.member[]
+---@return faultline.member? leader
+function stage.elect(group)
+  return stage.await(8 * E, function()
+    for _, m in ipairs(group) do
+      if m.role == "leader" and not m.paused then return m end
+    end
+  end)
+end
+
+-- Overwrites the key that is read, and adds one that stays for the final reads. Without get and put, the seed's
+-- workloads make the requests.
+---@param m faultline.member?
+---@return boolean is_acknowledged
+function stage:write(m)
+  if not m then return false end
+  if not offers("registers") then
+    sleep(E)
+    return false
+  end
+  for _ = 1, 3 do
+    write_count = write_count + 1
+    local client, value = self.clients[m.name], tostring(write_count)
+    if client:put(KEY .. value, value) and client:put(KEY, value) then return true end
+    sleep(E / 4)
+  end
+  return false
+end
+
+---@param m faultline.member
+---@param count integer
+function stage:send_writes(m, count)
+  for _ = 1, offers("registers") and count or 0 do
+    write_count = write_count + 1
+    self.clients[m.name]:async("put", KEY .. write_count, tostring(write_count))
+  end
+end
+
+---@param members faultline.member[]
+function stage:send_reads(members)
+  for _, m in ipairs(offers("registers") and members or {}) do self.clients[m.name]:async("get", KEY) end
+end
+
+-- Reads until the sequence ends.
+---@param members faultline.member[]
+---@param gap? number
+function stage:keep_reading(members, gap)
+  spawn(function()
+    while not self.is_over do
+      self:send_reads(members)
+      sleep(gap or E / 3)
+    end
+  end)
+end
+
+---@param members faultline.member[]
+function stage.kill(members)
+  local method = offers("power_loss") and choose { "power_off", "power_off", "crash" } or "crash"
+  for _, m in ipairs(members) do
+    if m.alive then m[method](m) end
+  end
+end
+
+---@param members faultline.member[]
+function stage.reboot(members)
+  stage.kill(members)
+  compound.revive(members)
+end
+
+return stage
