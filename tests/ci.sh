@@ -97,3 +97,4 @@ END
     as_one
     echo "ci: the jobs of $file do what one run does"
 done
+finish

@@ -2,12 +2,26 @@
 # shellcheck shell=sh disable=SC2034
 # Helpers of the shell tests whose first argument is the program, or a build folder for `install_build`.
 # Sourcing this moves to a temporary folder, $work.
-# A failed check lets the test go on, and `finish` then fails it.
+# A failed check lets the test go on, and `finish` then fails it. So does ending before `finish`.
 faultline=$(realpath -e "$1")
 program=$faultline # Tests use either name.
 work=$(mktemp -d)
 campaign= # The process id of a background campaign, which must not outlive the test.
-trap '[ -z "$campaign" ] || kill "$campaign" 2>/dev/null || true; rm -rf "$work"' EXIT
+has_finished='' case_name=''
+
+# The exit trap. Status 77 means skipped, which must not hide an earlier failure either.
+end_test() {
+    end_status=$?
+    if [ "$end_status" = 0 ] && [ -z "$has_finished" ]; then
+        echo "FAIL: the test ended before finish"
+        end_status=1
+    fi
+    [ ! -e "$work/failed" ] || end_status=1
+    [ -z "$campaign" ] || kill "$campaign" 2>/dev/null || true
+    rm -rf "$work"
+    exit "$end_status"
+}
+trap end_test EXIT
 cd "$work" || exit
 
 # Install that build folder under $work/usr. The installed program becomes the program, also on PATH.
@@ -17,13 +31,19 @@ install_build() {
     program=$faultline
 }
 
+# test_case NAME: name the checks that follow.
+test_case() { case_name=$1; }
+
 fail() {
-    echo "FAIL: $*"
+    echo "FAIL: ${case_name:+$case_name: }$*"
     [ ! -f out ] || head -n 8 out
     : >"$work/failed"
 }
 
-finish() { [ ! -e "$work/failed" ]; }
+finish() {
+    has_finished=yes
+    [ ! -e "$work/failed" ]
+}
 
 # abort MESSAGE: for a failure after which the test cannot go on.
 abort() {

@@ -28,3 +28,4 @@ LUA
 exits 1 faultline sweep bound.lua --trials 30 --jobs 1
 exits 0 faultline sweep bound.lua --trials 30 --jobs 1 --param most=0.5
 contains "open: "
+finish

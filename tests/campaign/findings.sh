@@ -79,3 +79,4 @@ exits 0 faultline run both.lua --seeds 3 --jobs 1 --known stale.txt
 contains "3 known"
 exits 1 faultline run both.lua --seeds 3 --jobs 1 --known stale.txt --param lie=true
 contains "follows a known finding"
+finish

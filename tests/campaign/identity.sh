@@ -96,3 +96,4 @@ for option in '"--core=exec:sh core.sh"' '"--json","stray.json"'; do
 done
 [ ! -e started ] || abort "verify started the bundle's program"
 exits 0 faultline verify figures.tar.gz --jobs 1 --core "exec:sh core.sh"
+finish

@@ -40,3 +40,4 @@ for mode in 0 444; do
     contains "folder/sub"
     contains "cannot be read: Permission denied"
 done
+finish

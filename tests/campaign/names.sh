@@ -45,3 +45,4 @@ end
 LUA
 exits 0 faultline sweep slugs.lua -o slugs --tables --jobs 1
 equal 8 "$(cat slugs/*.csv | grep -c '^1,v,[1-8]$')"
+finish

@@ -56,3 +56,4 @@ page=$(sqlite3 damaged.db "SELECT rootpage - 1 FROM sqlite_schema WHERE name = '
 dd if=/dev/zero of=damaged.db bs=4096 seek="$page" count=1 conv=notrunc 2>/dev/null
 exits 2 faultline report damaged.db -o damaged.json
 exits 2 faultline merge damaged.db -o f.db
+finish

@@ -37,3 +37,4 @@ END
 cmake -B build -DCMAKE_C_COMPILER="$2" -DCMAKE_PREFIX_PATH="$work/usr" >/dev/null
 cmake --build build
 build/user
+finish

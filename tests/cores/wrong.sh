@@ -35,3 +35,4 @@ if grep -v '^    adapter: the adapter breaks the contract: ' now | grep '^    ';
 fi
 [ "${REWRITE:-}" != 1 ] || cp now "$here/wrong.txt"
 diff "$here/wrong.txt" now
+finish

@@ -26,3 +26,4 @@ done
 grep -v ReceiveRequestVoteResponse restart.ndjson >corrupt.ndjson
 ! validate corrupt.ndjson || abort "a leader without votes was accepted"
 contains violated
+finish

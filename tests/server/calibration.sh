@@ -14,3 +14,4 @@ fi
 for filter; do
     "$faultline" "$root/tests/calibration/etcd-3.4.23" --server-binary "$etcd" --seeds $seeds --filter "$filter"
 done
+finish

@@ -10,7 +10,7 @@ faultline=$work/faultline
 mkdir site
 python3 -u "$here/release_site.py" site >address 2>/dev/null &
 site=$!
-trap 'kill "$site" 2>/dev/null; rm -rf "$work"' EXIT
+campaign=$site # The exit trap ends it.
 until grep -q port address; do
     kill -0 "$site"
     sleep 0.1

@@ -9,3 +9,4 @@ mkdir -p built/usr/bin
 cp ending built/usr/bin
 image ending ending:1 --add built
 python3 "$here/matrix.py" "$faultline"
+finish
