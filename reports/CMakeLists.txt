@@ -50,6 +50,7 @@ faultline_sources(reports
         json_values.c
         markdown.c
         origin.c
+        regressions.c
         report.c
         run.c
         scripts.c

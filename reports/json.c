@@ -40,6 +40,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/functions.h"
 #include "reports/json_values.h"
+#include "reports/regressions.h"
 #include "reports/report.h"
 #include "reports/steps.h"
 #include "reports/text.h"
@@ -622,6 +623,9 @@ void report_json(const struct campaign *campaign, FILE *out)
     json_object_set_new(document, "findings", findings_of(campaign));
     json_object_set_new(document, "unused_known", unused_known(campaign));
     json_object_set_new(document, "scenarios", all);
+    if (campaign->changes) {
+        json_object_set_new(document, "regressions", report_regressions_json(campaign->changes));
+    }
     if (campaign->options->functions) {
         json_object_set_new(document, "functions", report_functions_json(campaign->options->functions));
     }

@@ -8,6 +8,7 @@
 #include "reports/text.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/statistics/regression.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -225,10 +226,23 @@ bool report_trend_path(struct report_trend_paths *paths, const char *path)
     return true;
 }
 
+bool report_trend_limit(struct report_trend_paths *paths, const char *text)
+{
+    char *end = NULL;
+    paths->has_limit = true;
+    paths->limit_percent = strtod(text, &end);
+    bool is_decimal = end > text && end == text + strspn(text, "0123456789.");
+    return is_decimal && isfinite(paths->limit_percent) && (*end == '\0' || strcmp(end, "%") == 0);
+}
+
 bool report_trend_init(struct report_trend *trend, const struct report_trend_paths *paths,
                        char error[REPORT_TEXT_MAX])
 {
-    *trend = (struct report_trend){.count = paths->count + 1};
+    if (paths->has_limit && paths->count == 0) {
+        (void)snprintf(error, REPORT_TEXT_MAX, "is missing; --max-regression needs a results file to compare with");
+        return false;
+    }
+    *trend = (struct report_trend){.count = paths->count + 1, .limit_percent = paths->limit_percent};
     trend->campaigns = campaign_alloc(trend->count * sizeof trend->campaigns[0]);
     for (size_t i = 0; i < paths->count; i++) {
         struct report_loaded *loaded = report_db_load(paths->paths[i], error);
@@ -237,7 +251,11 @@ bool report_trend_init(struct report_trend *trend, const struct report_trend_pat
             return false;
         }
         add_campaign(trend, report_loaded_campaign(loaded), paths->paths[i]);
-        report_loaded_free(loaded);
+        if (paths->has_limit && i + 1 == paths->count) {
+            trend->baseline = loaded;
+        } else {
+            report_loaded_free(loaded);
+        }
     }
     return true;
 }
@@ -245,6 +263,9 @@ bool report_trend_init(struct report_trend *trend, const struct report_trend_pat
 void report_trend_end(struct report_trend *trend, const struct campaign *campaign, const char *name)
 {
     add_campaign(trend, campaign, name);
+    if (trend->baseline) {
+        trend->changes = campaign_changes_new(report_loaded_campaign(trend->baseline), campaign, trend->limit_percent);
+    }
     for (size_t i = 0; i < trend->row_count; i++) {
         trend->rows[i].change = change_of(trend, &trend->rows[i]);
         trend->rows[i].place = i;
@@ -262,6 +283,10 @@ void report_trend_release(struct report_trend *trend)
         free(trend->rows[i].figure);
         free(trend->rows[i].points);
         free(trend->rows[i].why);
+    }
+    campaign_changes_free(trend->changes);
+    if (trend->baseline) {
+        report_loaded_free(trend->baseline);
     }
     free(trend->campaigns);
     free(trend->rows);

@@ -56,11 +56,16 @@ enum { REPORT_TREND_MAX = 1000 };
 #define REPORT_TREND_HELP                                                                                    \
     "report regressions since this results file; repeat the option, oldest file first, to draw a trend"
 #define REPORT_TREND_EXPECTED "a results file (at most 1000)"
+/* And of --max-regression. */
+#define REPORT_LIMIT_HELP "fail if a metric is significantly worse than in the last --against file, by more than this"
+#define REPORT_LIMIT_EXPECTED "a percentage of 0 or more, such as 20"
 
 /* Earlier results files, the oldest first. */
 struct report_trend_paths {
     const char *paths[REPORT_TREND_MAX];
     size_t count;
+    bool has_limit; /* --max-regression */
+    double limit_percent;
 };
 
 struct report_trend_campaign {
@@ -75,10 +80,16 @@ struct report_trend {
     size_t added;                  /* Campaigns read so far. */
     struct report_trend_row *rows; /* The most severe changes first. */
     size_t row_count;
+    /* With --max-regression. report_trend_end sets `changes`. */
+    struct report_loaded *baseline;
+    double limit_percent;
+    struct campaign_changes *changes;
 };
 
 /* Adds a path. Returns false if it is empty or the list is full. */
 bool report_trend_path(struct report_trend_paths *paths, const char *path);
+/* Sets --max-regression. Returns false unless the text is a percentage. */
+bool report_trend_limit(struct report_trend_paths *paths, const char *text);
 /* Reads the earlier results files. Sets `error` on failure. */
 bool report_trend_init(struct report_trend *trend, const struct report_trend_paths *paths,
                        char error[REPORT_TEXT_MAX]);

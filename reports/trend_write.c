@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/html/html.h"
+#include "reports/regressions.h"
 #include "reports/text.h"
 #include "reports/trend.h"
 
@@ -85,8 +86,11 @@ void report_trend_print(const struct report_trend *trend, FILE *out)
             fprintf(out, "               and %zu more\n", alike + 1 - NAMES_SHOWN);
         }
     }
-    if (changed == 0) {
+    if (changed == 0 && campaign_changes_status(trend->changes) == 0) {
         fputs("  no significant changes\n", out);
+    }
+    if (trend->changes) {
+        report_regressions_print(trend->changes, out);
     }
 }
 

@@ -122,7 +122,7 @@ faultline_test(core wal SOURCES log_twin.c model_disk.c test_crash.c test_create
     test_wal.c)
 faultline_test(core wire SOURCES equal.c messages.c test_wire.c)
 
-faultline_test(campaign . SOURCES fake_script.c fixture.c test_campaign.c test_cpu_count.c test_interval.c test_pool.c test_reduce.c test_story.c test_text.c)
+faultline_test(campaign . SOURCES fake_script.c fixture.c test_campaign.c test_cpu_count.c test_interval.c test_pool.c test_rank_test.c test_reduce.c test_story.c test_text.c)
 faultline_test(reports . SOURCES ../campaign/fake_script.c ../campaign/fixture.c page_read.c test_db.c test_flight.c
     test_page.c test_perfetto.c test_reports.c tiny.c NEEDS PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_XML)
 target_compile_definitions(test_reports PRIVATE GOLDEN_FOLDER="${CMAKE_CURRENT_SOURCE_DIR}/reports")
@@ -197,6 +197,7 @@ faultline_test_script(shards "campaign;reports" campaign/shards.sh $<TARGET_FILE
 faultline_test_script(trace "campaign;sim" campaign/trace.sh $<TARGET_FILE:faultline>)
 faultline_test_script(consumers "reports" reports/consumers.sh $<TARGET_FILE:faultline>)
 faultline_test_script(trend "reports" reports/trend.sh $<TARGET_FILE:faultline>)
+faultline_test_script(regressions "reports" reports/regressions.sh $<TARGET_FILE:faultline>)
 faultline_test_script(exports "reports" reports/exports.sh $<TARGET_FILE:faultline>)
 faultline_test_script(tla "reports" reports/tla.sh $<TARGET_FILE:faultline>)
 faultline_test_script(browser "reports" reports/browser.sh $<TARGET_FILE:faultline> ${CMAKE_CURRENT_BINARY_DIR}/pages)

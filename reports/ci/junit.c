@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
+#include "reports/regressions.h"
 #include "reports/report.h"
 #include "reports/steps.h"
 #include "reports/text.h"
@@ -274,5 +275,8 @@ void report_junit(const struct campaign *campaign, FILE *out)
         i = write_suite(writer, campaign, i);
     }
     write_unfinished(writer, campaign);
+    if (campaign->changes) {
+        report_regressions_junit(campaign->changes, writer);
+    }
     report_xml_close(writer);
 }

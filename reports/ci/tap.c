@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/regressions.h"
 #include "reports/report.h"
 #include "reports/text.h"
 #include "sim/campaign/exhaust/plan.h"
@@ -75,7 +76,7 @@ static void print_failure(FILE *out, const struct campaign *campaign, const stru
 void report_tap(const struct campaign *campaign, FILE *out)
 {
     bool has_failure = false;
-    fprintf(out, "TAP version 13\n1..%zu\n", campaign->tally_count);
+    fprintf(out, "TAP version 13\n1..%zu\n", campaign->tally_count + (campaign->changes != NULL));
     for (size_t i = 0; i < campaign->tally_count; i++) {
         const struct campaign_tally *tally = &campaign->tallies[i];
         enum campaign_verdict verdict = campaign_verdict_of(tally);
@@ -101,6 +102,9 @@ void report_tap(const struct campaign *campaign, FILE *out)
             char limit[SCRIPT_TEXT_MAX];
             fprintf(out, "# %s\n", campaign_limit_text(&tally->limits[j], limit));
         }
+    }
+    if (campaign->changes) {
+        report_regressions_tap(campaign->changes, campaign->tally_count + 1, out);
     }
     if (!has_failure && campaign->gap_count > 0) {
         fputs("Bail out! ", out);

@@ -8,6 +8,7 @@
 #include "reports/html/html_runs.h"
 #include "reports/html/page_text.h"
 #include "reports/html/svg.h"
+#include "reports/regressions.h"
 #include "reports/report.h"
 #include "reports/steps.h"
 #include "reports/text.h"
@@ -108,7 +109,10 @@ static void write_verdict(const struct campaign *campaign, size_t held, size_t f
     campaign_text_time(campaign->time_ns, time);
     size_t broken = campaign_claims_with_bugs(campaign);
     fputs("<header>\n<p class=\"brand\">Faultline</p>\n<h1>", out);
-    if (failed == 0 && campaign->gap_count > 0) {
+    if (failed == 0 && campaign_changes_status(campaign->changes) != 0) {
+        fprintf(out, "<span class=\"bad\">%s</span>",
+                campaign->changes->regressed_count > 0 ? "Metrics regressed" : "No metric could be compared");
+    } else if (failed == 0 && campaign->gap_count > 0) {
         fputs("<span class=\"open\">Incomplete campaign</span>", out);
     } else if (failed == 0 && campaign_known_runs(campaign) > 0) {
         fprintf(out, "<span class=\"open\">Known findings in %" PRIu64 " of %" PRIu64 " run%s</span>, and no new one",
@@ -162,6 +166,9 @@ void report_html_page(const struct campaign *campaign, const struct report_files
     write_verdict(campaign, held, failed, out);
     report_steps_html(campaign, out);
     report_html_failures(campaign, out);
+    if (campaign->changes) {
+        report_regressions_html(campaign->changes, out);
+    }
     report_html_limits(campaign, out);
     if (files->trend) {
         report_trend_html(files->trend, out);

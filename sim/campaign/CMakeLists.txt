@@ -39,6 +39,8 @@ faultline_sources(sim
         statistics/expect.c
         statistics/grid.c
         statistics/interval.c
+        statistics/rank_test.c
+        statistics/regression.c
         statistics/student.c
         statistics/tally.c
         text.c

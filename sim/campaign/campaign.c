@@ -8,6 +8,7 @@
 #include "sim/campaign/inputs.h"
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/statistics/regression.h"
 #include "sim/campaign/workers/load_watchdog.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/sharing.h"
@@ -448,6 +449,8 @@ int campaign_exit_status(const struct campaign *campaign)
         inapplicable += tally->inapplicable;
         is_unjudged = is_unjudged || tally->unjudged > 0 || tally->parted > 0 || campaign_lacks_faults(tally);
     }
+    is_violated = is_violated || campaign_changes_status(campaign->changes) == 1;
+    is_unjudged = is_unjudged || campaign_changes_status(campaign->changes) == 3;
     /* Nothing is no proof of anything. */
     is_unjudged = is_unjudged || campaign->tallied == inapplicable ||
                   campaign_lacks_plants(campaign->tallies, campaign->tally_count);

@@ -76,6 +76,7 @@ struct campaign {
     size_t undone_count;
     uint64_t began_ns; /* Real time. */
     uint64_t took_ns;
+    const struct campaign_changes *changes; /* The result of --max-regression, borrowed; or NULL. */
 };
 
 /* false: `error` says why the plan is none. Else release it afterwards. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/units.h"
 
+#include <ctype.h>
 #include <math.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -29,6 +30,33 @@ bool campaign_metric_has_unit(const char *metric)
 {
     return is_time(metric) || ends_with(metric, "_bytes") || ends_with(metric, "_ratio") ||
            ends_with(metric, "_share");
+}
+
+static bool has_word(const char *metric, const char *word)
+{
+    for (const char *at = strstr(metric, word); at; at = strstr(at + 1, word)) {
+        bool starts = at == metric || !isalpha((unsigned char)at[-1]);
+        if (starts && !isalpha((unsigned char)at[strlen(word)])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool campaign_metric_is_gain(const char *metric)
+{
+    static const char *const words[] = {"throughput", "per_second",   "served", "succeeded",
+                                        "success",    "availability", "kept",   "writable"};
+    static const char *const costs[] = {"errors",   "failed", "failures", "syncs",
+                                        "messages", "bytes",  "elections"};
+    bool is_gain = false;
+    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+        is_gain |= has_word(metric, words[i]);
+    }
+    for (size_t i = 0; has_word(metric, "per_second") && i < sizeof costs / sizeof costs[0]; i++) {
+        is_gain &= !has_word(metric, costs[i]);
+    }
+    return ends_with(metric, "_margin") || (is_gain && !is_time(metric));
 }
 
 const char *campaign_value_text(const char *metric, double value, char out[CAMPAIGN_VALUE_TEXT_MAX])

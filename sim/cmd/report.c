@@ -82,6 +82,11 @@ static bool set_output(void *target, const char *value)
                                                                 : set_html(target, value));
 }
 
+static bool set_max_regression(void *target, const char *value)
+{
+    return report_trend_limit(&((struct target *)target)->against, value);
+}
+
 static bool set_against(void *target, const char *value)
 {
     return report_trend_path(&((struct target *)target)->against, value);
@@ -95,6 +100,7 @@ static const struct campaign_argument known_to_merge[] = {
     {"--coverage", "FILE", CMD_COVERAGE_HELP, set_coverage, "a file name"},
     {"--known", "FILE", CMD_KNOWN_HELP, set_known, "a file name"},
     {"--against", "DB", REPORT_TREND_HELP, set_against, REPORT_TREND_EXPECTED},
+    {"--max-regression", "PERCENT", REPORT_LIMIT_HELP, set_max_regression, REPORT_LIMIT_EXPECTED},
 };
 
 static const struct campaign_argument known_to_report[] = {
@@ -103,6 +109,7 @@ static const struct campaign_argument known_to_report[] = {
     {"--coverage", "FILE", CMD_COVERAGE_HELP, set_coverage, "a file name"},
     {"--known", "FILE", CMD_KNOWN_HELP, set_known, "a file name"},
     {"--against", "DB", REPORT_TREND_HELP, set_against, REPORT_TREND_EXPECTED},
+    {"--max-regression", "PERCENT", REPORT_LIMIT_HELP, set_max_regression, REPORT_LIMIT_EXPECTED},
 };
 
 /* Prints the failures as `run` does, and returns the exit status. */
@@ -157,7 +164,8 @@ static bool prepare(const char *command, struct target *target)
         (void)report_write_error(command, unwritable, errno);
         return false;
     }
-    if (target->against.count > 0 && !report_trend_init(&target->trend, &target->against, error)) {
+    if ((target->against.count > 0 || target->against.has_limit) &&
+        !report_trend_init(&target->trend, &target->against, error)) {
         fprintf(stderr, "faultline %s: --against: %s\n", command, error);
         return false;
     }
@@ -188,12 +196,15 @@ static int write_reports(const char *command, const char *db, struct target *tar
     if (target->files.html) {
         report_loaded_find_scripts(loaded);
     }
-    const struct campaign *campaign = report_loaded_campaign(loaded);
+    struct campaign compared = *report_loaded_campaign(loaded);
+    const struct campaign *campaign = &compared;
     int status = print_verdict(campaign);
     if (target->against.count > 0) {
         report_trend_end(&target->trend, campaign, db);
         report_trend_print(&target->trend, stdout);
         target->files.trend = &target->trend;
+        compared.changes = target->trend.changes;
+        status = campaign_exit_status(campaign);
     }
     uint32_t count = report_write(&target->files, campaign, failed);
     if (is_merged && !report_github(campaign, stderr)) {

@@ -276,7 +276,7 @@ static int run_campaign(struct run *run)
         return CMD_WRONG;
     }
     char why[REPORT_TEXT_MAX];
-    if (run->against.count > 0 && !report_trend_init(&run->trend, &run->against, why)) {
+    if ((run->against.count > 0 || run->against.has_limit) && !report_trend_init(&run->trend, &run->against, why)) {
         fprintf(stderr, "faultline %s: --against: %s\n", run->command->name, why);
         return CMD_WRONG;
     }
@@ -290,6 +290,10 @@ static int run_campaign(struct run *run)
     }
     if (!campaign_run(&campaign, &run->campaign, error)) {
         return refuse(run, error);
+    }
+    if (run->against.count > 0) {
+        report_trend_end(&run->trend, &campaign, run->db_path ? run->db_path : "this campaign");
+        campaign.changes = run->trend.changes;
     }
     int status = cmd_run_report(run, &campaign);
     campaign_release(&campaign);

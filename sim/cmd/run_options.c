@@ -94,6 +94,11 @@ static bool set_html(void *target, const char *value)
     return value[0] != '\0';
 }
 
+static bool set_max_regression(void *target, const char *value)
+{
+    return report_trend_limit(&((struct run *)target)->against, value);
+}
+
 static bool set_against(void *target, const char *value)
 {
     struct run *run = target;
@@ -217,6 +222,7 @@ static const struct campaign_argument known[] = {
      NULL},
     {"--html", "FILE", "write an HTML report", set_html, "a file name"},
     {"--against", "DB", REPORT_TREND_HELP, set_against, REPORT_TREND_EXPECTED},
+    {"--max-regression", "PERCENT", REPORT_LIMIT_HELP, set_max_regression, REPORT_LIMIT_EXPECTED},
     {"--junit", "FILE", "write a JUnit XML report", set_junit, "a file name"},
     {"--coverage", "FILE", CMD_COVERAGE_HELP, set_coverage, "a file name"},
     {"--tap", NULL, "print TAP instead of the normal output", set_tap, NULL},

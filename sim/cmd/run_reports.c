@@ -178,7 +178,6 @@ int cmd_run_report(struct run *run, const struct campaign *campaign)
         }
     }
     if (run->against.count > 0) {
-        report_trend_end(&run->trend, campaign, run->db_path ? run->db_path : "this campaign");
         run->files.trend = &run->trend;
         if (!run->files.tap) {
             putchar('\n');

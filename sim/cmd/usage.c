@@ -32,8 +32,8 @@ static const struct task tasks[] = {
     {"Inspect a machine", .options = "--at --stacks --core-file --run --copy --gdb --gdb-socket --trap "},
     {"Save the run", .options = "--trace --perfetto --from --export --disks --pcap "},
     {"Report", .options =
-                   "-o --tables --html --compare --json --junit --coverage --against --md --tap --claims "
-                   "--brief -q -v "},
+                   "-o --tables --html --compare --json --junit --coverage --against --max-regression --md "
+                   "--tap --claims --brief -q -v "},
     {"Reproduce a run (replay lines set these)", .options = "--server-build --preempt --digest --inputs "},
     {"Other", .options = ""},
 };

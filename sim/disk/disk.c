@@ -414,6 +414,7 @@ void sim_disk_write(struct sim_disk *disk, uint64_t token, disk_file file, uint6
     uint64_t more = space_needed(disk, inode, offset, offset + bytes.size);
     bool is_full = behaviour->full_bytes > 0 && more > 0 && disk->used_bytes + more > behaviour->full_bytes;
     if (!fails && !is_full) {
+        disk->written_bytes += bytes.size;
         sim_disk_file_write(disk, inode, offset, bytes, goes_astray ? draw : 0);
         sim_disk_file_tag(inode, tags, tag_count);
         for (uint32_t i = 0; disk->host->written && i < tag_count; i++) {
@@ -731,6 +732,11 @@ uint64_t sim_disk_unsynced_bytes(const struct sim_disk *disk)
         }
     }
     return bytes;
+}
+
+uint64_t sim_disk_written_bytes(const struct sim_disk *disk)
+{
+    return disk->written_bytes;
 }
 
 uint64_t sim_disk_syncs(const struct sim_disk *disk)

@@ -71,6 +71,7 @@ void sim_disk_reset(struct sim_disk *disk)
     disk->is_log_apart = false;
     disk->armed_ns = UINT64_MAX;
     disk->syncs = 0;
+    disk->written_bytes = 0;
     disk->has_journal = false;
     disk->is_ordered = false;
     disk->journal_committed = 0;

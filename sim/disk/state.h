@@ -150,6 +150,7 @@ struct sim_disk {
     bool is_log_apart;
     uint64_t armed_ns; /* The next event; UINT64_MAX for none. */
     uint64_t syncs;
+    uint64_t written_bytes;
 
     bool has_journal;           /* See posix.h. */
     bool is_ordered;            /* A sync commits all earlier name changes. */

@@ -36,6 +36,8 @@ struct linux_mapping_view {
 
 /* Lists the live threads in order of creation. Returns their count; the caller frees `*threads`. */
 uint32_t linux_inspect_threads(struct linux_kernel *kernel, struct linux_thread_view **threads);
+/* The sum over all processes. */
+uint64_t linux_inspect_descriptor_count(const struct linux_kernel *kernel);
 /* Returns false if there is no such thread. */
 bool linux_inspect_registers(struct linux_kernel *kernel, int tid, struct linux_registers *registers);
 /* Returns how many bytes were readable. Code appears without Faultline's breakpoints and patches. */

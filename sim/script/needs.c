@@ -46,6 +46,9 @@ static const struct {
     {"lease", "ttl", SIM_CAN_REVISIONS},
     {"member", "stall", SIM_CAN_INTERNALS},
     {"member", "memory", SIM_CAN_INTERNALS},
+    {"member", "descriptors", SIM_CAN_PROCESSES},
+    {"member", "threads", SIM_CAN_PROCESSES},
+    {"member", "goroutines", SIM_CAN_PROCESSES},
     {"backup", "hash", SIM_CAN_INTERNALS},
 };
 

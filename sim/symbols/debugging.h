@@ -16,6 +16,19 @@ enum symbols_go symbols_go_kind(const char *path);
  * inlined calls and how to unwind. Variables and types are lost. Returns 0 or an errno value. */
 int symbols_write_unstripped(const char *path, int fd);
 
+/* --- goroutines.c --- */
+
+/* Addresses are those of the file. */
+struct symbols_goroutines {
+    uint64_t entry;  /* The program's entry point, which tells how far it has been moved. */
+    uint64_t length; /* The variable that counts the goroutines, */
+    uint64_t array;  /* and the one that points to their addresses. */
+    uint32_t status_offset;
+};
+
+/* Returns false unless the file is a Go program with a runtime that is recognised. */
+bool symbols_find_goroutines(const char *path, struct symbols_goroutines *list);
+
 /* --- unwind.c --- */
 
 enum { SYMBOLS_REGISTER_COUNT = 17 };

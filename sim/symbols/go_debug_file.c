@@ -509,29 +509,9 @@ static int write_file(struct writer *writer, const struct symbols_reading *readi
     return error != 0 ? error : pwrite(fd, &header, sizeof header, 0) == sizeof header ? 0 : errno;
 }
 
-/* Calls `use` if the file is a Go program. Returns false otherwise. */
-static bool with_table(const char *path, void (*use)(const struct go_table *table, int *value), int *value)
+static void look_for_dwarf(const struct go_table *table, void *context)
 {
-    struct symbols_reading reading = {0};
-    struct go_table table;
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    (void)elf_version(EV_CURRENT);
-    reading.elf = fd < 0 ? NULL : elf_begin(fd, ELF_C_READ_MMAP, NULL);
-    bool is_elf = reading.elf && gelf_getclass(reading.elf) == ELFCLASS64;
-    reading.file.data = is_elf ? (const uint8_t *)elf_rawfile(reading.elf, &reading.file.size) : NULL;
-    bool is_go = reading.file.data && symbols_find_go_table(&reading, &table);
-    if (is_go) {
-        use(&table, value);
-    }
-    (void)elf_end(reading.elf);
-    if (fd >= 0) {
-        (void)close(fd);
-    }
-    return is_go;
-}
-
-static void look_for_dwarf(const struct go_table *table, int *has_dwarf)
-{
+    int *has_dwarf = context;
     Elf *elf = table->reading->elf;
     *has_dwarf = find_section(elf, ".debug_info") != 0 || find_section(elf, ".zdebug_info") != 0;
 }
@@ -539,14 +519,14 @@ static void look_for_dwarf(const struct go_table *table, int *has_dwarf)
 enum symbols_go symbols_go_kind(const char *path)
 {
     int has_dwarf = 0;
-    return !with_table(path, look_for_dwarf, &has_dwarf) ? SYMBOLS_NOT_GO
-           : has_dwarf                                   ? SYMBOLS_GO_WITH_DWARF
-                                                         : SYMBOLS_GO_STRIPPED;
+    return !symbols_with_go_table(path, look_for_dwarf, &has_dwarf) ? SYMBOLS_NOT_GO
+           : has_dwarf                                              ? SYMBOLS_GO_WITH_DWARF
+                                                                    : SYMBOLS_GO_STRIPPED;
 }
 
-/* `value` is the descriptor, and then the error. */
-static void write_program(const struct go_table *table, int *value)
+static void write_program(const struct go_table *table, void *context)
 {
+    int *value = context; /* The descriptor, and then the error. */
     struct writer writer = {.table = *table};
     add_units(&writer);
     *value = write_file(&writer, table->reading, *value);
@@ -559,5 +539,5 @@ static void write_program(const struct go_table *table, int *value)
 
 int symbols_write_unstripped(const char *path, int fd)
 {
-    return with_table(path, write_program, &fd) ? fd : ENOEXEC;
+    return symbols_with_go_table(path, write_program, &fd) ? fd : ENOEXEC;
 }

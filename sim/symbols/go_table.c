@@ -2,6 +2,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/symbols/go_table.h"
 
+#include <fcntl.h>
+#include <unistd.h>
+
 #define MAGIC_1_18 0xfffffff0u
 #define MAGIC_1_20 0xfffffff1u
 
@@ -69,4 +72,25 @@ bool symbols_find_go_table(struct symbols_reading *reading, struct go_table *tab
         }
     }
     return false;
+}
+
+bool symbols_with_go_table(const char *path, void (*use)(const struct go_table *table, void *context),
+                           void *context)
+{
+    struct symbols_reading reading = {0};
+    struct go_table table;
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    (void)elf_version(EV_CURRENT);
+    reading.elf = fd < 0 ? NULL : elf_begin(fd, ELF_C_READ_MMAP, NULL);
+    bool is_elf = reading.elf && gelf_getclass(reading.elf) == ELFCLASS64;
+    reading.file.data = is_elf ? (const uint8_t *)elf_rawfile(reading.elf, &reading.file.size) : NULL;
+    bool is_go = reading.file.data && symbols_find_go_table(&reading, &table);
+    if (is_go) {
+        use(&table, context);
+    }
+    (void)elf_end(reading.elf);
+    if (fd >= 0) {
+        (void)close(fd);
+    }
+    return is_go;
 }

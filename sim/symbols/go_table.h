@@ -61,6 +61,9 @@ struct go_inlined_call {
 
 /* Returns false if the file has none. */
 bool symbols_find_go_table(struct symbols_reading *reading, struct go_table *table);
+/* Calls `use` if the file is a Go program. Returns false otherwise. */
+bool symbols_with_go_table(const char *path, void (*use)(const struct go_table *table, void *context),
+                           void *context);
 
 static inline uint64_t go_load(struct base_bytes bytes, uint64_t offset, size_t size)
 {

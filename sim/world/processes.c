@@ -42,6 +42,13 @@ void sim_processes_list(struct sim_world *world, sim_machine_number number, sim_
     }
 }
 
+bool sim_processes_count(struct sim_world *world, sim_machine_number number, enum sim_resource resource,
+                         uint64_t *count)
+{
+    struct sim_machine *machine = sim_machine_at(world, number);
+    return machine->is_alive && host_of(world)->count(machine, resource, count);
+}
+
 const char *sim_process_signal(struct sim_world *world, sim_machine_number number,
                                const struct sim_process_choice *choice, int signal, const char *name)
 {

@@ -14,6 +14,8 @@ struct sim_process_choice {
     uint32_t place;   /* or the driver's command with this number, from 1. */
 };
 
+enum sim_resource { SIM_RESOURCE_DESCRIPTORS, SIM_RESOURCE_THREADS, SIM_RESOURCE_GOROUTINES };
+
 typedef void (*sim_process_visitor)(void *context, const char *command);
 
 /* What the target does. Machines are alive, and not in a step. */
@@ -25,11 +27,15 @@ struct sim_process_host {
     bool (*restart)(struct sim_machine *machine);
     void (*resume)(struct sim_machine *machine); /* Undoes every SIGSTOP. */
     uint32_t (*reset)(struct sim_machine *machine, const struct sim_machine *peer);
+    bool (*count)(struct sim_machine *machine, enum sim_resource resource, uint64_t *count);
 };
 
 /* The command lines of a member's or application's processes, oldest first. */
 void sim_processes_list(struct sim_world *world, sim_machine_number number, sim_process_visitor visit,
                         void *context);
+/* The sum over a machine's processes. Returns false if it is down, or none of them has such a resource. */
+bool sim_processes_count(struct sim_world *world, sim_machine_number number, enum sim_resource resource,
+                         uint64_t *count);
 const char *sim_process_signal(struct sim_world *world, sim_machine_number number,
                                const struct sim_process_choice *choice, int signal, const char *name);
 /* The next exit of this process of a member is no finding. */

@@ -812,6 +812,7 @@ void sim_world_cost(const struct sim_world *world, struct sim_cost *out)
     out->time_ns = world->now_ns;
     for (uint32_t number = 1; number <= world->member_count; number++) {
         out->syncs += sim_disk_syncs(world->machines[number]->disk);
+        out->disk_bytes += sim_disk_written_bytes(world->machines[number]->disk);
     }
 }
 

@@ -63,6 +63,7 @@ struct sim_cost {
     uint64_t bytes;            /* Of them. */
     uint64_t entries;          /* Appended, on each member. */
     uint64_t syncs;            /* Asked of the disks. */
+    uint64_t disk_bytes;       /* Written by members, except through mappings. Not stored with results. */
 };
 void sim_world_cost(const struct sim_world *world, struct sim_cost *out);
 uint64_t sim_world_events(const struct sim_world *world);

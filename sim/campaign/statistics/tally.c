@@ -47,6 +47,7 @@ void campaign_tally_release(struct campaign_tally *tally)
         free(tally->metrics[i].points);
         free(tally->metrics[i].sums);
         free(tally->metrics[i].unsorted);
+        free(tally->metrics[i].runs.values);
     }
     for (size_t i = 0; i < tally->sometimes_count; i++) {
         free(tally->sometimes[i].name);
@@ -66,6 +67,7 @@ void campaign_tally_release(struct campaign_tally *tally)
     free(tally->counts);
     free(tally->needs);
     free(tally->trials);
+    free(tally->held_times.values);
     free(tally->metrics);
     free(tally->sometimes);
     free(tally->failures);
@@ -126,12 +128,33 @@ static void add_to_run(struct campaign_metric *metric, uint64_t seed, double val
     metric->unsorted[metric->count - 1] = value;
 }
 
+static void add_to_mean(struct campaign_run_means *means, uint64_t seed, double value)
+{
+    if (means->count > 0 && means->last_seed == seed) {
+        double *mean = &means->values[means->count - 1];
+        *mean += (value - *mean) / (double)++means->last_count;
+    } else if (means->count < CAMPAIGN_RUN_MEANS_MAX) {
+        means->values = campaign_grow(means->values, means->count, sizeof value);
+        means->values[means->count++] = value;
+        means->last_seed = seed;
+        means->last_count = 1;
+    }
+}
+
+/* Seeds that share a boot are not independent, so they count as one. */
+static uint64_t sample_of(const struct campaign_tally *tally, uint64_t seed)
+{
+    uint64_t size = tally->scenario->seeds_per_boot;
+    return size > 1 ? (seed - 1) / size : seed;
+}
+
 static void add_lists(struct campaign_tally *tally, uint64_t seed, const struct script_outcome *outcome)
 {
     for (uint32_t i = 0; i < outcome->metric_count; i++) {
         struct campaign_metric *metric = metric_named(tally, outcome->metrics[i].name);
         metric->values = campaign_grow(metric->values, metric->count, sizeof metric->values[0]);
         metric->values[metric->count++] = outcome->metrics[i].value;
+        add_to_mean(&metric->runs, sample_of(tally, seed), outcome->metrics[i].value);
         if (tally->scenario->is_experiment) {
             add_to_run(metric, seed, outcome->metrics[i].value);
         }
@@ -331,6 +354,9 @@ bool campaign_tally_add(struct campaign_tally *tally, uint64_t seed, const struc
         exhaust_note_result(tally, seed, (struct exhaust_result){.status = exhaust_status_if_held(outcome)});
         add_to_sum(&tally->held_s, (double)outcome->time_ns / 1e9);
         add_to_sum(&tally->held_events, (double)outcome->events);
+        if (!tally->scenario->exhaust) {
+            add_to_mean(&tally->held_times, sample_of(tally, seed), (double)outcome->time_ns / 1e9);
+        }
         return true;
     case SCRIPT_VIOLATED:
         return add_violation(tally, seed, outcome);

@@ -27,6 +27,15 @@ struct campaign_run_sum {
     double count;
 };
 
+/* One value for each of the first runs, which --max-regression compares. */
+enum { CAMPAIGN_RUN_MEANS_MAX = 10000 };
+struct campaign_run_means {
+    double *values;
+    size_t count;
+    uint64_t last_seed;
+    uint64_t last_count; /* Of the values in the last mean. */
+};
+
 /* Every value of a metric; `record` may give several in one run. */
 struct campaign_metric {
     char *name;
@@ -38,6 +47,7 @@ struct campaign_metric {
         *sums; /* Of each run of an experiment, by seed: points are compared seed by seed. */
     size_t sum_count;
     double *unsorted; /* An experiment's values, grouped by run in the order of `sums`. */
+    struct campaign_run_means runs;
 };
 
 struct campaign_quantiles {
@@ -163,6 +173,7 @@ struct campaign_tally {
     bool is_server; /* The system under test is one. */
     const char *unused_input; /* One that no run of the campaign used, or NULL; borrowed from `counts`. */
     struct exhaust_result *trials; /* With --exhaust: by the number of the trial. */
+    struct campaign_run_means held_times; /* Simulated seconds. */
 };
 
 void campaign_tally_init(struct campaign_tally *tally, const struct campaign_unit *unit);

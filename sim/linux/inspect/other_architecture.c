@@ -13,6 +13,7 @@
     }
 
 UNREACHABLE(uint32_t linux_inspect_threads(struct linux_kernel *kernel, struct linux_thread_view **threads))
+UNREACHABLE(uint64_t linux_inspect_descriptor_count(const struct linux_kernel *kernel))
 UNREACHABLE(bool linux_inspect_registers(struct linux_kernel *kernel, int tid,
                                          struct linux_registers *registers))
 UNREACHABLE(size_t linux_inspect_memory(struct linux_kernel *kernel, int pid, uint64_t address, void *bytes,

@@ -40,6 +40,17 @@ uint32_t linux_inspect_threads(struct linux_kernel *kernel, struct linux_thread_
     return count;
 }
 
+uint64_t linux_inspect_descriptor_count(const struct linux_kernel *kernel)
+{
+    uint64_t count = 0;
+    for (const struct linux_process *process = kernel->processes; process; process = process->next) {
+        for (uint32_t fd = 0; fd < process->descriptor_capacity; fd++) {
+            count += process->descriptors[fd].file != NULL;
+        }
+    }
+    return count;
+}
+
 bool linux_inspect_registers(struct linux_kernel *kernel, int tid, struct linux_registers *registers)
 {
     static_assert(offsetof(struct linux_registers, fxsave) == sizeof(struct user_regs_struct), "one layout");

@@ -188,6 +188,7 @@ int script_cluster_cost(lua_State *lua)
                   {"messages", cost.messages},
                   {"bytes", cost.bytes},
                   {"entries", cost.entries},
+                  {"disk_bytes", cost.disk_bytes},
                   {"syncs", cost.syncs}};
     lua_createtable(lua, 0, 6);
     for (size_t i = 0; i < sizeof counts / sizeof counts[0]; i++) {

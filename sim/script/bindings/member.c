@@ -193,6 +193,17 @@ static void push_store_hash(lua_State *lua, struct sim_world *world, uint64_t ha
     }
 }
 
+static void push_resource(lua_State *lua, struct sim_world *world, sim_machine_number member,
+                          enum sim_resource resource)
+{
+    uint64_t count = 0;
+    if (sim_processes_count(world, member, resource, &count)) {
+        push_count(lua, count);
+    } else {
+        lua_pushnil(lua);
+    }
+}
+
 static void get_member(lua_State *lua, const void *object, size_t field)
 {
     const struct member_object *member = object;
@@ -224,6 +235,9 @@ static void get_member(lua_State *lua, const void *object, size_t field)
     case FIELD_memory: push_count(lua, view.memory_bytes); break;
     case FIELD_requests_served: push_count(lua, view.requests_served); break;
     case FIELD_connections: push_count(lua, view.connections); break;
+    case FIELD_descriptors: push_resource(lua, run->world, view.number, SIM_RESOURCE_DESCRIPTORS); break;
+    case FIELD_threads: push_resource(lua, run->world, view.number, SIM_RESOURCE_THREADS); break;
+    case FIELD_goroutines: push_resource(lua, run->world, view.number, SIM_RESOURCE_GOROUTINES); break;
     case FIELD_COUNT: break;
     }
 }

@@ -238,4 +238,5 @@ const struct sim_process_host server_process_host = {.list = list,
                                                      .allow_exit = allow_exit,
                                                      .restart = restart,
                                                      .resume = resume,
-                                                     .reset = reset};
+                                                     .reset = reset,
+                                                     .count = server_count_resource};

@@ -33,4 +33,7 @@ struct server_node *server_host_of(const struct server_node *node);
 /* The application on the host's machine that has spawned `pid`; otherwise the host. */
 struct server_node *server_owner_of(struct server_node *host, int pid);
 
+/* resources.c: sim_process_host.count. */
+bool server_count_resource(struct sim_machine *machine, enum sim_resource resource, uint64_t *count);
+
 #endif

@@ -1,0 +1,181 @@
+/* A metric has regressed if its median or mean is worse by more than the limit, and a rank test finds the change
+ * significant. A run counts once, with the mean of its values, because those are not independent.
+ *
+ * Each test gets an equal share of the rate of false alarms (Bonferroni). Metrics that could never reach their
+ * share, such as constants, take none (Tarone, 1990). That depends only on the pooled values, so it keeps the rate. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/campaign/statistics/regression.h"
+
+#include "sim/campaign/memory.h"
+#include "sim/campaign/statistics/rank_test.h"
+#include "sim/campaign/units.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* For the whole comparison: one side of the 95 % that all other intervals have. */
+static const double false_alarm_rate = 0.025;
+
+/* --- pairing --- */
+
+/* A name alone matches if it is unique, since the two campaigns may come from different folders. */
+static const struct campaign_tally *find_tally(const struct campaign *campaign,
+                                               const struct script_scenario *scenario)
+{
+    const struct campaign_tally *found = NULL;
+    size_t count = 0;
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        if (strcmp(campaign->tallies[i].scenario->name, scenario->name) == 0) {
+            found = &campaign->tallies[i];
+            count++;
+            if (strcmp(found->scenario->file, scenario->file) == 0) {
+                return found;
+            }
+        }
+    }
+    return count == 1 ? found : NULL;
+}
+
+static void add_change(struct campaign_changes *changes, const struct campaign_tally *tally,
+                       const char *metric, struct campaign_run_means before, struct campaign_run_means now)
+{
+    if (before.count + now.count == 0) {
+        return;
+    }
+    struct campaign_change change = {
+        .scenario = tally->scenario, .metric = metric, .runs_before = before, .runs_now = now, .p_value = 1};
+    if (before.count == 0 || now.count == 0) {
+        change.result = CAMPAIGN_CHANGE_ONE_SIDED;
+    }
+    changes->items = campaign_grow(changes->items, changes->count, sizeof change);
+    changes->items[changes->count++] = change;
+}
+
+static void add_scenario(struct campaign_changes *changes, const struct campaign_tally *before,
+                         const struct campaign_tally *now)
+{
+    const struct campaign_run_means none = {0};
+    for (size_t i = 0; i < now->metric_count; i++) {
+        const struct campaign_metric *metric = &now->metrics[i];
+        const struct campaign_metric *earlier = campaign_tally_metric(before, metric->name);
+        add_change(changes, now, metric->name, earlier ? earlier->runs : none, metric->runs);
+    }
+    for (size_t i = 0; i < before->metric_count; i++) {
+        if (!campaign_tally_metric(now, before->metrics[i].name)) {
+            add_change(changes, now, before->metrics[i].name, before->metrics[i].runs, none);
+        }
+    }
+    add_change(changes, now, "simulated_time", before->held_times, now->held_times);
+}
+
+/* --- testing --- */
+
+/* Calls a function of rank_test.h, for the hypothesis that the metric has become worse. */
+static double for_worse(double (*test)(struct campaign_sample low, struct campaign_sample high),
+                        const struct campaign_change *change)
+{
+    struct campaign_sample before = {change->runs_before.values, change->runs_before.count};
+    struct campaign_sample now = {change->runs_now.values, change->runs_now.count};
+    return campaign_metric_is_gain(change->metric) ? test(now, before) : test(before, now);
+}
+
+/* The smallest k for which at most k metrics could reach a k-th of the rate. */
+static size_t count_shares(const struct campaign_changes *changes)
+{
+    struct campaign_metric floors = {.values = campaign_alloc((changes->count + 1) * sizeof(double))};
+    for (size_t i = 0; i < changes->count; i++) {
+        if (changes->items[i].result != CAMPAIGN_CHANGE_ONE_SIDED) {
+            floors.values[floors.count++] = for_worse(campaign_rank_test_floor, &changes->items[i]);
+        }
+    }
+    campaign_metric_sort(&floors);
+    size_t shares = 1;
+    while (shares < floors.count && floors.values[shares] * (double)shares <= false_alarm_rate) {
+        shares++;
+    }
+    free(floors.values);
+    return shares;
+}
+
+static struct campaign_quantiles summary_of(const struct campaign_run_means *runs)
+{
+    size_t size = runs->count * sizeof *runs->values;
+    struct campaign_metric sorted = {.values = memcpy(campaign_alloc(size), runs->values, size),
+                                     .count = runs->count};
+    struct campaign_quantiles summary;
+    campaign_metric_sort(&sorted);
+    campaign_metric_quantiles(&sorted, &summary);
+    free(sorted.values);
+    return summary;
+}
+
+static bool is_beyond(const char *metric, double before, double now, double limit_percent)
+{
+    const double rounding = 1e-9; /* 1.1 exceeds 1 by a little more than 10 % in floating point. */
+    double loss = campaign_metric_is_gain(metric) ? before - now : now - before;
+    return loss > (limit_percent / 100 + rounding) * fabs(before);
+}
+
+static enum campaign_change_result decide(struct campaign_change *change, double limit_percent, double shares)
+{
+    struct campaign_quantiles before = summary_of(&change->runs_before);
+    struct campaign_quantiles now = summary_of(&change->runs_now);
+    change->is_mean = !is_beyond(change->metric, before.median, now.median, limit_percent);
+    change->before = change->is_mean ? before.mean : before.median;
+    change->now = change->is_mean ? now.mean : now.median;
+    if (campaign_rank_test_size_floor(change->runs_before.count, change->runs_now.count) * shares >
+        false_alarm_rate) {
+        return CAMPAIGN_CHANGE_FEW_RUNS;
+    }
+    if (!is_beyond(change->metric, change->before, change->now, limit_percent)) {
+        return CAMPAIGN_CHANGE_WITHIN;
+    }
+    /* An approximation of the test can fall below what is possible. */
+    double p_value = fmax(for_worse(campaign_rank_test, change), for_worse(campaign_rank_test_floor, change));
+    change->p_value = fmin(1, p_value * shares);
+    return change->p_value <= false_alarm_rate ? CAMPAIGN_CHANGE_REGRESSED : CAMPAIGN_CHANGE_INSIGNIFICANT;
+}
+
+struct campaign_changes *campaign_changes_new(const struct campaign *before, const struct campaign *now,
+                                              double limit_percent)
+{
+    static const struct campaign_tally absent;
+    struct campaign_changes *changes = campaign_alloc(sizeof *changes);
+    changes->limit_percent = limit_percent;
+    for (size_t i = 0; i < now->tally_count; i++) {
+        const struct campaign_tally *earlier = find_tally(before, now->tallies[i].scenario);
+        add_scenario(changes, earlier ? earlier : &absent, &now->tallies[i]);
+    }
+    double shares = (double)count_shares(changes);
+    for (size_t i = 0; i < changes->count; i++) {
+        struct campaign_change *change = &changes->items[i];
+        if (change->result != CAMPAIGN_CHANGE_ONE_SIDED) {
+            change->result = decide(change, limit_percent, shares);
+            changes->compared_count += change->result != CAMPAIGN_CHANGE_FEW_RUNS;
+            changes->regressed_count += change->result == CAMPAIGN_CHANGE_REGRESSED;
+        }
+    }
+    size_t runs = 1;
+    while (campaign_rank_test_size_floor(runs, runs) * fmax(1, (double)changes->count) > false_alarm_rate) {
+        runs++;
+    }
+    changes->runs_needed = runs;
+    return changes;
+}
+
+void campaign_changes_free(struct campaign_changes *changes)
+{
+    if (changes) {
+        free(changes->items);
+        free(changes);
+    }
+}
+
+int campaign_changes_status(const struct campaign_changes *changes)
+{
+    if (changes && changes->regressed_count > 0) {
+        return 1;
+    }
+    return changes && changes->compared_count == 0 ? 3 : 0;
+}
