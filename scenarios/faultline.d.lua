@@ -660,7 +660,7 @@ function cluster:nemesis(options) end
 ---@return faultline.duration?
 function cluster:lease_margin() end
 
----`c:cost()`: return totals so far: time, operator_actions (commands, not faults), messages, bytes, entries, syncs
+---`c:cost()`: return totals so far: time, operator_actions (commands, not faults), messages, bytes, entries, syncs, disk_bytes
 ---@return table<string, number>
 function cluster:cost() end
 
@@ -689,6 +689,9 @@ function cluster:cost() end
 ---@field memory integer memory usage in bytes
 ---@field requests_served integer client requests served during the run
 ---@field connections integer number of client connections
+---@field descriptors integer with --server: open descriptors of its processes; nil while it is down
+---@field threads integer with --server: threads of its processes; nil while it is down
+---@field goroutines integer with --server: goroutines, including the runtime's; nil unless it runs a Go program
 local member = {}
 
 ---`m:term_at(i)`: return the term of log entry i, or nil

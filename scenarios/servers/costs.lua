@@ -1,6 +1,7 @@
 -- Measures what a server costs. Store one build's results with --db, and run another --against them with
 -- --max-regression. The network and the disk are steady, so that a difference comes from the server.
-local REQUESTS, BACKLOG, ROUNDS = 10, 60, 3
+local REQUESTS, BACKLOG = 10, 60
+local COMMIT_DELAY = 150*ms -- What a server writes shortly after its reply belongs to the request.
 local RESOURCES = { "descriptors", "threads", "goroutines" }
 
 ---Runs an action, and records its syncs and bytes for each of `count` units of work.
@@ -14,7 +15,7 @@ local function measure(c, unit, count, action)
   local after = c:cost()
   record("syncs_per_" .. unit, (after.syncs - before.syncs) / count)
   record("disk_bytes_per_" .. unit, (after.disk_bytes - before.disk_bytes) / count)
-  record("network_bytes_per_" .. unit, (after.bytes - before.bytes) / count)
+  record("sent_bytes_per_" .. unit, (after.bytes - before.bytes) / count)
 end
 
 ---@param metric string
@@ -47,15 +48,16 @@ end
 local function measure_requests(c, client)
   measure(c, "write", REQUESTS, function()
     for i = 1, REQUESTS do timed("write_latency", function() expect(client:put("k" .. i, "one")) end) end
+    sleep(COMMIT_DELAY)
   end)
-  measure(c, "concurrent_write", REQUESTS, function()
-    timed("concurrent_write_latency", function() burst(client, "put", REQUESTS, "many") end)
+  measure(c, "burst_write", REQUESTS, function()
+    timed("burst_write_latency", function() burst(client, "put", REQUESTS, "many") end)
+    sleep(COMMIT_DELAY)
   end)
-  sleep(300*ms) -- Delayed commits belong to the writes.
   measure(c, "read", REQUESTS, function()
     for i = 1, REQUESTS do timed("read_latency", function() expect(client:get("k" .. i)) end) end
   end)
-  timed("concurrent_read_latency", function() burst(client, "get", REQUESTS) end)
+  timed("burst_read_latency", function() burst(client, "get", REQUESTS) end)
   measure(c, "idle_second", 1, function() sleep(1*s) end)
 end
 
@@ -90,14 +92,15 @@ end
 ---@param c faultline.cluster
 ---@param client faultline.client
 local function use_etcd(c, client)
-  local revision = expect(client:put("watched", "earlier"))
+  local revision = client:put("watched", "earlier")
+  expect(revision)
   local current, behind = client:watch("watched"), client:watch("watched", { rev = revision })
   timed("watch_latency", function() expect(client:put("watched", "later") and current:next()) end)
   expect(behind:next())
   current:cancel()
   behind:cancel()
   timed("compaction_time", function() expect(client:compact(revision)) end)
-  timed("backup_time", function() expect(c:backup()) end)
+  timed("backup_time", function() expect(c:backup(c:await_leader())) end)
   timed("defragmentation_time", function() expect(c:await_leader():defrag()) end)
 end
 
@@ -116,9 +119,12 @@ local function churn(c)
     if offers("etcd") and member.role == "leader" then use_etcd(c, client) end
     client:disconnect()
   end
-  local follower = c:followers()[1]
-  if follower then c:reset(follower) end
-  sleep(E / 2)
+  for _, follower in ipairs(c:followers()) do
+    for _ = 1, 2 do
+      c:reset(follower)
+      sleep(0.3*E)
+    end
+  end
   c:await_healthy()
 end
 
@@ -138,6 +144,46 @@ local function resources(c)
   return least
 end
 
+---@param c faultline.cluster
+---@param round fun(c: faultline.cluster)
+---@param count integer
+local function measure_growth(c, round, count)
+  round(c) -- The first round fills pools and caches.
+  local before = resources(c)
+  for _ = 1, count do round(c) end
+  local after = resources(c)
+  for _, name in ipairs(RESOURCES) do
+    if before[name] > 0 then record(name .. "_gained", after[name] - before[name]) end
+  end
+end
+
+local releases_log_at = 0 -- etcd keeps its log for 30 s after a transfer.
+
+---Leaks hide on error paths. A follower is cut off, so that requests time out there. It then needs a snapshot, whose
+---first transfer breaks. If it catches up without one, the leader has kept a log that it should have released.
+---@param c faultline.cluster
+local function fail_requests_and_transfer(c)
+  local leader, follower = c:await_leader(), c:followers()[1]
+  local writer, stranded = c:client { endpoints = leader }, c:client { endpoints = follower, timeout = 100*ms }
+  c:isolate(follower)
+  c:reset(follower)
+  burst(stranded, "get", REQUESTS)
+  burst(stranded, "put", REQUESTS, "stranded")
+  sleep(math.max(0, releases_log_at - now()))
+  for _ = 1, 3 do burst(writer, "put", REQUESTS, "missed") end
+  local has_snapshot = false
+  at("send MsgSnap", { member = leader, nth = 1 }, function()
+    has_snapshot = true
+    c:reset(follower)
+  end)
+  c:heal()
+  timed("rejoin_time", function() c:await_healthy() end)
+  record("log_retained", has_snapshot and 0 or 1)
+  releases_log_at = now() + 31*s
+  writer:disconnect()
+  stranded:disconnect()
+end
+
 scenario "the cost of requests, reconnections and recovery" {
   needs = { "processes", "registers" }, seeds = 8,
   network = { latency = { 4*ms, 5*ms } },
@@ -146,18 +192,20 @@ scenario "the cost of requests, reconnections and recovery" {
     local client = c:client { endpoints = c:await_leader() }
     await_write(client, "first")
     measure_requests(c, client)
-
-    churn(c) -- The first round fills pools and caches.
-    local before = resources(c)
-    for _ = 1, ROUNDS do churn(c) end
-    local after = resources(c)
-    for _, name in ipairs(RESOURCES) do
-      if before[name] > 0 then record(name .. "_gained", after[name] - before[name]) end
-    end
-
+    measure_growth(c, churn, 2)
     if offers("failover") and #c >= 3 then
       measure_catch_up(c, c:client { endpoints = c:await_leader() }, c:followers()[1])
       measure_failover(c)
     end
+  end,
+}
+
+scenario "the cost of failed requests and snapshot transfers" {
+  needs = { "processes", "etcd" }, seeds = 8,
+  cluster = { snapshot_entries = 5, catchup_entries = 5, heartbeat = 500*ms, election = 2500*ms },
+  network = { latency = { 4*ms, 5*ms } },
+  run = function(c)
+    c:await_healthy()
+    measure_growth(c, fail_requests_and_transfer, 1)
   end,
 }
