@@ -84,6 +84,7 @@ static void push_witness(lua_State *lua, const struct check_witness *operation)
     script_field_machine(lua, "client", operation->client);
     script_field_machine(lua, "member", operation->member);
     script_field_text(lua, "action", operation->action);
+    script_field_text(lua, "value", operation->value);
     script_field_flag(lua, "ok", operation->outcome == CHECK_TXN_OK);
     if (operation->sent_ns != 0) {
         script_field_seconds(lua, "sent_at", (int64_t)operation->sent_ns);
