@@ -230,7 +230,8 @@
 
 ---@class faultline.bootstrap_options
 ---@field token? string `token = nil`: cluster token; nil: the scenario's
----@field discovery? string `discovery = nil`: bootstrap through the discovery service with this token
+---@field discovery? string `discovery = nil`: bootstrap through the discovery service with this token; on real etcd, the call waits until the token exists
+---@field srv? string `srv = nil`: with --server etcd: bootstrap from the SRV records of this domain, which list the voters unless c:dns has set them
 ---@field size? integer|false `size = nil`: cluster size registered for the token; nil: all members; false: unset
 ---@field only? faultline.any_member[] `only = nil`: members to start; the others are only configured; nil: all
 ---@field member? table<integer, faultline.bootstrap_member_options> `member = {}`: per-member overrides: { [3] = {…} }
@@ -487,7 +488,7 @@ function cluster:minority() end
 ---@return faultline.member[]
 function cluster:majority() end
 
----`c:bootstrap{token=, discovery=, size=, only={…}, member={[3]={token=, peers=, name=, url=, state=, discovery=}}}`: start new or wiped members
+---`c:bootstrap{token=, discovery=, srv=, size=, only={…}, member={[3]={token=, peers=, name=, url=, state=, discovery=}}}`: start new or wiped members
 ---@param options? faultline.bootstrap_options
 function cluster:bootstrap(options) end
 
@@ -543,7 +544,7 @@ function cluster:link(a, b, options) end
 ---@return integer
 function cluster:reset(a, b) end
 
----`c:dns(m, how)`: with --server: false removes the member's host name, {latency=, silent=, fails=, address=} impairs its lookups, and true restores it; without m, a table or true applies to all names
+---`c:dns(m, how)`: with --server: false removes the member's host name, {latency=, silent=, fails=, address=} impairs its lookups, and true restores it; without m, a table or true applies to all names; c:dns(name, {srv={"m1:2380", …}}) sets SRV records
 function cluster:dns(m, how) end
 
 ---`c:heal()`: end cuts and partitions, and release buffered traffic

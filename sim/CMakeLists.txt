@@ -4,14 +4,17 @@
 
 # What is written in Lua, as arrays of bytes.
 set(script_prelude ${CMAKE_CURRENT_BINARY_DIR}/prelude_text.c)
-foreach(name prelude tape fuzz workloads)
+foreach(name bootstrap prelude tape fuzz workloads)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS script/${name}.lua)
     file(READ script/${name}.lua hex HEX)
     string(REGEX REPLACE "(..)" "0x\\1," ${name}_bytes "${hex}")
 endforeach()
 file(CONFIGURE OUTPUT ${script_prelude} @ONLY CONTENT [=[
 #include "sim/script/bindings/operation.h"
+#include "sim/script/bindings/server_boot.h"
 #include "sim/script/prelude.h"
+const unsigned char script_bootstrap_text[] = {@bootstrap_bytes@};
+const size_t script_bootstrap_text_size = sizeof script_bootstrap_text;
 const unsigned char script_prelude[] = {@prelude_bytes@};
 const size_t script_prelude_size = sizeof script_prelude;
 const unsigned char script_tape_text[] = {@tape_bytes@};

@@ -108,6 +108,9 @@ struct linux_lookup {
     uint32_t further_count;
     enum linux_name_outcome outcome;
     uint64_t delay_ns;
+    uint32_t srv_count; /* A name with SRV records has no address. The two lists are borrowed. */
+    const char *const *srv_hosts;
+    const uint16_t *srv_ports;
 };
 
 /* Callbacks must not call the kernel, except where noted. Those from `output` on may be NULL. */

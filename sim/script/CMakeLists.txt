@@ -26,6 +26,8 @@ faultline_sources(sim
         bindings/point.c
         bindings/processes.c
         bindings/reconfigure.c
+        bindings/server_boot.c
+        bindings/srv.c
         bindings/watch.c
         define.c
         diagnostics/expect_values.c

@@ -6,6 +6,7 @@
 #include "sim/script/bindings/application.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/bindings/server_boot.h"
 #include "sim/script/dist.h"
 #include "sim/script/fuzz.h"
 #include "sim/script/bindings/lock.h"
@@ -249,6 +250,7 @@ void script_prelude_open(lua_State *lua)
     lua_pushvalue(lua, top + 1);
     lua_pushvalue(lua, top + 2);
     lua_call(lua, 3, 0);
+    script_server_boot_open(lua, top + 2);
     add_methods(lua, top + 1, &script_client_class, client_names);
     add_methods(lua, top + 2, &script_cluster_class, cluster_names);
     lua_settop(lua, top);

@@ -4,6 +4,7 @@
 #include "sim/check/finding/finding.h"
 #include "sim/check/verdict.h"
 #include "sim/script/bindings/application.h"
+#include "sim/script/bindings/server_boot.h"
 #include "sim/script/catalogue/catalogue.h"
 #include "sim/script/catalogue/continuation.h"
 #include "sim/script/catalogue/evidence.h"
@@ -605,7 +606,7 @@ static int set_up(lua_State *lua)
     }
     (void)script_object_new(lua, &script_cluster_class, 1);
     (void)lua_rawgeti(lua, LUA_REGISTRYINDEX, reading->point_reference);
-    (void)script_run_spawn(lua, run, 2);
+    script_spawn_scenario(lua, run);
     return 0;
 }
 

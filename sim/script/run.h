@@ -96,6 +96,7 @@ struct script_run {
     struct script_task *abandoned;
     bool is_failure_final; /* A check of Faultline's own has raised it, so no fault of a trial excuses it. */
     bool is_trial;
+    uint64_t joining; /* Bits: initial learners of a real server that are waiting to be added. */
 };
 
 /* The run under way; an error when a file is only read. */

@@ -52,6 +52,7 @@ add_library(faultline_server STATIC
     clients.c
     etcd/backup.c
     etcd/command.c
+    etcd/discovery.c
     etcd/config/config.c
     etcd/config/file.c
     etcd/config/yaml.c

@@ -17,7 +17,9 @@ static uint32_t peers_of(const struct sim_machine *machine, struct member_peer *
         }
         return boot->peer_count;
     }
-    uint32_t count = boot->discovery ? 0 : cluster->members + cluster->learners;
+    /* A real server's learners are added later: see sim_member_must_join. */
+    uint32_t learners = sim_world_can(machine->world, SIM_CAN_PROCESSES) ? 0 : cluster->learners;
+    uint32_t count = boot->discovery || boot->srv ? 0 : cluster->members + learners;
     for (uint32_t i = 0; i < count; i++) {
         sim_member_first_url(i + 1, urls[i]);
         snprintf(names[i], 16, "m%" PRIu32, i + 1);

@@ -2,6 +2,7 @@
 faultline_sources(sim
     SOURCES
         application.c
+        bootstrap.c
         client/caller.c
         client/capacity.c
         client/final_reads.c

@@ -164,7 +164,7 @@ void sim_apps_end(struct sim_world *world)
     }
     for (uint32_t i = 1; i <= world->apps.count; i++) {
         struct sim_machine *machine = app_at(world, SIM_MACHINES_MAX + i);
-        if (machine->is_alive) {
+        if (machine->is_alive && machine->number != world->registry) {
             (void)snprintf(machine->exit, sizeof machine->exit, "the scenario has ended");
             sim_emit_text(world, SIM_EVENT_STOPPED, machine->number, NULL, base_bytes_of(machine->exit));
             sim_machine_end(machine, SIM_DOOM_NONE, false);

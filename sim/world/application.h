@@ -9,6 +9,7 @@
 #include "sim/world/exit_messages.h"
 #include "sim/world/world.h"
 
+struct base_arena;
 struct sim_machine;
 struct sim_service_host;
 struct sim_process_host;
@@ -86,6 +87,9 @@ struct sim_app_host {
     const char *(*request)(struct sim_world *world, const struct sim_http_request *request);
     const struct sim_process_host *processes;
     const struct sim_service_host *services;
+    /* With SIM_CAN_DISCOVERY: describes the discovery service, and returns the version of its protocol. */
+    uint32_t (*discovery)(const struct sim_world *world, struct base_arena *arena,
+                          struct sim_app_options *out);
 };
 
 /* Creates the machine and starts the program. Returns NULL, or why it cannot. */
@@ -110,7 +114,7 @@ void sim_app_tell(struct sim_world *world, const struct sim_app_report *report);
 /* Puts a line that the scenario acts on into failure timelines, which omit other output. */
 void sim_app_note(struct sim_world *world, sim_machine_number app, struct base_bytes line);
 
-/* Ends all applications, and forgets the reports that are still queued. */
+/* Ends all applications but the discovery service, and forgets the reports that are still queued. */
 void sim_apps_end(struct sim_world *world);
 void sim_apps_drop_reports(struct sim_world *world);
 

@@ -372,6 +372,7 @@ struct sim_world {
     struct plant *plant; /* NULL without --plant. */
     struct sim_served *served;
     struct sim_steps *steps; /* NULL without --exhaust. */
+    const struct sim_srv_set *srv_sets; /* Newest first. */
 };
 
 /* NULL if no machine has this number. */

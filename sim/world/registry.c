@@ -120,6 +120,9 @@ bool sim_registry_is_alive(const struct sim_world *world)
 const char *sim_registry_crash(struct sim_world *world)
 {
     struct sim_machine *machine = world->machines[world->registry];
+    if (machine->role == SIM_ROLE_APPLICATION) {
+        return sim_member_crash(world, machine->number);
+    }
     if (!machine->is_alive) {
         return "discovery is down already";
     }
@@ -138,6 +141,9 @@ const char *sim_registry_crash(struct sim_world *world)
 const char *sim_registry_restart(struct sim_world *world)
 {
     struct sim_machine *machine = world->machines[world->registry];
+    if (machine->role == SIM_ROLE_APPLICATION) {
+        return sim_member_restart(world, machine->number);
+    }
     if (machine->is_alive) {
         return "discovery is running already";
     }

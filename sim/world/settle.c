@@ -6,6 +6,7 @@
 #include "core/raft/conf_change.h"
 #include "core/raft/id_set.h"
 #include "sim/world/application.h"
+#include "sim/world/bootstrap.h"
 #include "sim/world/client/final_reads.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/evidence/served.h"
@@ -64,6 +65,7 @@ void sim_world_heal_all(struct sim_world *world)
     uint64_t actions = world->cost.operator_actions;
     sim_network_heal(world);
     sim_apps_end(world);
+    sim_discovery_heal(world);
     world->options.network.loss_ppm = 0;
     world->options.network.duplicate_ppm = 0;
     world->options.network.reorder_ppm = 0;

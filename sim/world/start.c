@@ -1,6 +1,7 @@
 /* Creates and starts members. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/application.h"
+#include "sim/world/bootstrap.h"
 #include "sim/world/evidence/served.h"
 #include "sim/world/fault_counts.h"
 #include "sim/world/inside.h"
@@ -189,6 +190,9 @@ static void begin(struct sim_machine *machine)
 const char *sim_world_boot(struct sim_world *world)
 {
     for (uint32_t number = 1; number <= world->member_count; number++) {
+        if (sim_member_must_join(world, number)) {
+            continue;
+        }
         begin(world->machines[number]);
         world->cost.operator_actions++;
     }

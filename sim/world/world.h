@@ -177,6 +177,7 @@ struct sim_boot {
     uint32_t peer_count;
     const char *peer_names[SIM_MEMBERS_MAX];
     const char *peer_urls[SIM_MEMBERS_MAX];
+    const char *srv; /* A domain whose SRV records list the members; NULL: none. */
 };
 /* Start a member that never ran, was wiped, or is down; `boot` may be NULL. */
 const char *sim_member_start(struct sim_world *world, sim_machine_number member, const struct sim_boot *boot);

@@ -1,5 +1,6 @@
-/* The name server at LINUX_NAME_SERVER, after RFC 1035. It speaks UDP, and knows addresses and their reverse
- * names. The host decides each answer and its delay. It is no machine, so network faults do not affect it. */
+/* The name server at LINUX_NAME_SERVER, after RFC 1035. It speaks UDP, and knows addresses, their reverse
+ * names and SRV records. The host decides each answer and its delay. It is no machine, so network faults do not
+ * affect it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
@@ -96,6 +97,23 @@ static void put_address(struct linux_name_reply *reply, int type, uint32_t addre
     }
 }
 
+/* RFC 2782: priority, weight, port and an uncompressed name. The host publishes only sets that fit a reply. */
+static void put_service(struct linux_name_reply *reply, const char *host, uint16_t port)
+{
+    enum { FIXED_BYTES = 6 };
+    uint8_t data[UINT8_MAX] = {0, 0, 0, 0, (uint8_t)(port >> 8), (uint8_t)port};
+    size_t size = FIXED_BYTES;
+    assert(FIXED_BYTES + strlen(host) + 2 <= sizeof data);
+    while (*host != '\0') {
+        size_t length = strcspn(host, ".");
+        data[size] = (uint8_t)length;
+        memcpy(data + size + 1, host, length);
+        size += 1 + length;
+        host += length + (host[length] == '.');
+    }
+    put_record(reply, ns_t_srv, data, size + 1);
+}
+
 /* Adds the answer, if the name has one of that type, and returns what the host said. */
 static struct linux_lookup look_up(struct linux_kernel *kernel, struct question *question,
                                    struct linux_name_reply *reply)
@@ -113,6 +131,10 @@ static struct linux_lookup look_up(struct linux_kernel *kernel, struct question 
         kernel->host.resolve(kernel->host.context, &lookup);
     }
     int type = is_reverse ? ns_t_ptr : is_ipv6 ? ns_t_aaaa : ns_t_a;
+    if (lookup.srv_count > 0) {
+        type = ns_t_srv;
+        lookup.outcome = is_ipv6 ? LINUX_NAME_UNKNOWN : lookup.outcome;
+    }
     if (lookup.outcome != LINUX_NAME_FOUND || (question->type != type && question->type != ns_t_any)) {
         return lookup;
     }
@@ -120,6 +142,10 @@ static struct linux_lookup look_up(struct linux_kernel *kernel, struct question 
         uint8_t label[sizeof lookup.name + 1] = {(uint8_t)strlen(lookup.name)};
         memcpy(label + 1, lookup.name, label[0]);
         put_record(reply, type, label, label[0] + 2u);
+    } else if (type == ns_t_srv) {
+        for (uint32_t i = 0; i < lookup.srv_count; i++) {
+            put_service(reply, lookup.srv_hosts[i], lookup.srv_ports[i]);
+        }
     } else {
         put_address(reply, type, lookup.address);
         for (uint32_t i = 0; i < lookup.further_count; i++) {

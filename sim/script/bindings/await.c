@@ -251,6 +251,9 @@ static bool follows_one_leader(struct script_run *run, struct script_wait *wait)
     uint64_t live = script_cluster_live(run->world);
     sim_machine_number leader = sim_leader(run->world);
     (void)wait;
+    if (run->joining != 0) {
+        return false;
+    }
     for (sim_machine_number member = 1; leader != 0 && member <= sim_member_count(run->world); member++) {
         if ((live & script_member_bit(member)) && !sim_member_has_leader(run->world, member)) {
             return false;
@@ -302,6 +305,9 @@ static int ask_next(lua_State *lua, int status, lua_KContext context)
     struct script_run *run = script_state_of(lua)->run;
     uint64_t missing = script_cluster_live(run->world) & ~healthy->served;
     (void)status;
+    if (run->joining != 0 && sim_leader(run->world) != 0) {
+        fail_late(lua, wait, "the initial learners to be added");
+    }
     if (!follows_one_leader(run, wait)) {
         fail_late(lua, wait, "one leader that all live members follow");
     }

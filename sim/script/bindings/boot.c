@@ -2,6 +2,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/bindings/server_boot.h"
+#include "sim/script/needs.h"
+#include "sim/world/bootstrap.h"
 
 #include <stdio.h>
 
@@ -14,6 +17,7 @@ static char *keep(struct script_run *run, const char *text)
 struct boot_options {
     const char *token;
     const char *discovery;
+    const char *srv;
     const char *name;
     const char *url;
     const char *state;
@@ -106,12 +110,38 @@ static void read_boot(lua_State *lua, struct script_run *run, const struct scrip
 static void start_member(lua_State *lua, struct script_run *run, sim_machine_number member, const char *call)
 {
     const struct sim_boot *boot = run->has_boots ? &run->boots[member] : NULL;
+    if (sim_member_must_join(run->world, member) && !(boot && boot->has_peers)) {
+        script_join_learner(lua, run, member);
+        return;
+    }
     script_check_done(lua, call, sim_member_start(run->world, member, boot));
 }
 
+/* The end of c:bootstrap. `context` has a bit for each member to start. */
+static int start_chosen(lua_State *lua, int status, lua_KContext context)
+{
+    struct script_run *run = script_state_of(lua)->run;
+    (void)status;
+    for (sim_machine_number member = 1; member <= sim_member_count(run->world); member++) {
+        if ((uint64_t)context & script_member_bit(member)) {
+            start_member(lua, run, member, "c:bootstrap");
+        }
+    }
+    return 0;
+}
+
+static void check_discovery(lua_State *lua, const char *token)
+{
+    if (token && sim_target_can(script_target(lua), SIM_CAN_PROCESSES)) {
+        script_need(lua, SIM_CAN_DISCOVERY);
+        script_check_token(lua, token, "c:bootstrap: discovery");
+    }
+}
+
 /* `size = n`: what the token is for; anything may stand there, as in a registry that
- * somebody else has filled. false: nothing does. */
-static void open_registry(lua_State *lua, struct script_run *run, const char *token)
+ * somebody else has filled. false: nothing does. With a real service the call
+ * waits, and continues in start_chosen. */
+static void open_registry(lua_State *lua, struct script_run *run, const char *token, uint64_t only)
 {
     char size[32];
     (void)snprintf(size, sizeof size, "%u", (unsigned)sim_world_options(run->world)->cluster.members);
@@ -121,6 +151,14 @@ static void open_registry(lua_State *lua, struct script_run *run, const char *to
     }
     if (lua_istable(lua, 2) && lua_getfield(lua, 2, "size") != LUA_TNIL) {
         text = lua_type(lua, -1) == LUA_TBOOLEAN ? NULL : luaL_tolstring(lua, -1, NULL);
+    }
+    if (sim_target_can(script_target(lua), SIM_CAN_PROCESSES)) {
+        (void)script_wait_begin(lua, "c:bootstrap"); /* Names this call if it cannot block here. */
+        script_server_boot_push(lua, "open");
+        (void)lua_pushstring(lua, token);
+        (void)lua_pushstring(lua, text);
+        lua_callk(lua, 2, 0, (lua_KContext)only, start_chosen);
+        return;
     }
     script_client_reserve(lua, run->world, 1);
     (void)sim_registry_open(run->world, token, text);
@@ -133,6 +171,7 @@ int script_cluster_bootstrap(lua_State *lua)
     static const struct script_key keys[] = {
         {"token", SCRIPT_TEXT, offsetof(struct boot_options, token), 0, 0, NULL},
         {"discovery", SCRIPT_TEXT, offsetof(struct boot_options, discovery), 0, 0, NULL},
+        {"srv", SCRIPT_TEXT, offsetof(struct boot_options, srv), 0, 0, NULL},
         {"size", SCRIPT_ANY, 0, 0, 0, NULL},
         {"only", SCRIPT_TABLE, 0, 0, 0, NULL},
         {"member", SCRIPT_TABLE, 0, 0, 0, NULL},
@@ -143,8 +182,14 @@ int script_cluster_bootstrap(lua_State *lua)
     struct boot_options options = {.token = NULL};
     lua_settop(lua, 2);
     script_read_table(lua, 2, &path, keys, sizeof keys / sizeof keys[0], &options);
-    if (options.discovery) {
-        open_registry(lua, run, options.discovery);
+    check_discovery(lua, options.discovery);
+    if (options.srv && options.discovery) {
+        script_error(lua, "c:bootstrap: found both discovery and srv, expected one of them");
+    }
+    if (options.srv) {
+        script_need(lua, SIM_CAN_PROCESSES);
+        script_need(lua, SIM_CAN_DISCOVERY);
+        script_srv_publish_voters(lua, run, options.srv);
     }
     uint32_t count = sim_member_count(run->world);
     uint64_t only = count == 64 ? UINT64_MAX : (UINT64_C(1) << count) - 1;
@@ -156,18 +201,18 @@ int script_cluster_bootstrap(lua_State *lua)
     run->has_boots = true;
     for (sim_machine_number member = 1; member <= count; member++) {
         run->boots[member] = (struct sim_boot){.token = keep_or(run, options.token, NULL),
-                                               .discovery = keep_or(run, options.discovery, NULL)};
+                                               .discovery = keep_or(run, options.discovery, NULL),
+                                               .srv = keep_or(run, options.srv, NULL)};
         if (has_members && lua_rawgeti(lua, 3, member) != LUA_TNIL) {
             read_boot(lua, run, &inner, &run->boots[member]);
+            check_discovery(lua, run->boots[member].discovery);
         }
         lua_settop(lua, has_members ? 3 : 2);
     }
-    for (sim_machine_number member = 1; member <= count; member++) {
-        if (only & script_member_bit(member)) {
-            start_member(lua, run, member, call);
-        }
+    if (options.discovery) {
+        open_registry(lua, run, options.discovery, only);
     }
-    return 0;
+    return start_chosen(lua, LUA_OK, (lua_KContext)only);
 }
 
 int script_cluster_start(lua_State *lua)

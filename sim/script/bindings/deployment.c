@@ -4,6 +4,7 @@
 
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/bindings/server_boot.h"
 #include "sim/script/needs.h"
 
 #include <arpa/inet.h>
@@ -44,6 +45,10 @@ int script_cluster_dns(lua_State *lua)
 {
     static const char call[] = "c:dns(m, how)";
     struct script_run *run = script_cluster_self(lua, "dns");
+    if (lua_istable(lua, 3) && lua_getfield(lua, 3, "srv") != LUA_TNIL) {
+        script_srv_set(lua, run);
+        return 0;
+    }
     bool is_for_all =
         lua_gettop(lua) == 2 && (lua_istable(lua, 2) || (lua_isboolean(lua, 2) && lua_toboolean(lua, 2)));
     sim_machine_number member = is_for_all ? 0 : script_check_member(lua, 2, call);

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/api.h"
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/bindings/server_boot.h"
 #include "sim/script/object.h"
 
 #include <stdio.h>
@@ -43,21 +44,43 @@ static int call_restart(lua_State *lua)
 static int call_pause(lua_State *lua)
 {
     struct sim_world *world = self(lua, "pause");
-    script_check_done(lua, "discovery:pause()", sim_client_pause(world, sim_registry(world)));
+    sim_machine_number service = sim_registry(world);
+    script_check_done(lua, "discovery:pause()",
+                      sim_is_app_number(service) ? sim_member_pause(world, service)
+                                                 : sim_client_pause(world, service));
     return 0;
 }
 
 static int call_resume(lua_State *lua)
 {
     struct sim_world *world = self(lua, "resume");
-    script_check_done(lua, "discovery:resume()", sim_client_resume(world, sim_registry(world)));
+    sim_machine_number service = sim_registry(world);
+    script_check_done(lua, "discovery:resume()",
+                      sim_is_app_number(service) ? sim_member_resume(world, service)
+                                                 : sim_client_resume(world, service));
     return 0;
+}
+
+static int return_count(lua_State *lua, int status, lua_KContext context)
+{
+    (void)lua;
+    (void)status;
+    (void)context;
+    return 1;
 }
 
 static int call_registered(lua_State *lua)
 {
     struct sim_world *world = self(lua, "registered");
     const char *token = script_check_text(lua, 2, "discovery:registered(token)");
+    if (sim_is_app_number(sim_registry(world))) {
+        script_check_token(lua, token, "discovery:registered(token)");
+        (void)script_wait_begin(lua, "discovery:registered"); /* Names this call if it cannot block here. */
+        script_server_boot_push(lua, "registered");
+        lua_pushvalue(lua, 2);
+        lua_callk(lua, 1, 1, 0, return_count);
+        return 1;
+    }
     lua_pushinteger(lua, (lua_Integer)sim_registry_count(world, token));
     return 1;
 }

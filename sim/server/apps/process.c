@@ -4,6 +4,7 @@
 #include "sim/server/apps/apps.h"
 
 #include "sim/linux/control.h"
+#include "sim/server/etcd/discovery.h"
 #include "sim/server/machine/processes.h"
 #include "sim/server/others.h"
 #include "sim/server/sdk/sdk.h"
@@ -232,5 +233,6 @@ const struct sim_app_host server_app_host = {.check = check,
                                              .address = address_of,
                                              .endpoint = endpoint,
                                              .request = server_http_request,
+                                             .discovery = etcd_discovery_service,
                                              .services = &server_service_host,
                                              .processes = &server_process_host};

@@ -3,6 +3,7 @@
 #include "sim/server/etcd/etcd.h"
 
 #include "sim/server/etcd/config/config.h"
+#include "sim/server/etcd/discovery.h"
 #include "sim/server/members/members.h"
 #include "sim/server/services/services.h"
 #include "sim/target/member_config.h"
@@ -141,15 +142,12 @@ void etcd_command(struct server_node *node, struct server_command *before, struc
     char url[64];
     sim_member_config_init(&told, node->machine);
     client_url(node->world, node->machine->number, url);
-    if (told.config.discovery) {
-        sim_world_halt(node->world, SIM_HALT_INAPPLICABLE,
-                       "needs the discovery service, which %s does not offer", node->server->name);
-    }
     if (node->machine->as_member.restore) {
         restore_command(node, &told.config, before);
     }
     server_arguments_add(arguments, "etcd");
     add_identity(node->world, arguments, &told.config);
+    etcd_add_discovery(node, arguments);
     server_arguments_add(arguments, "--initial-cluster-state=%s",
                          told.config.state ? told.config.state : "new");
     etcd_add_security(node, server);
@@ -180,7 +178,8 @@ void etcd_tool(struct server_node *node, struct server_command *command)
      * together with the flag. */
     bool has_endpoints = sim_is_member(node->machine);
     for (uint32_t i = 0; i < command->arguments.count; i++) {
-        has_endpoints |= strstr(command->arguments.items[i], "--endpoints") != NULL;
+        const char *word = command->arguments.items[i];
+        has_endpoints |= strstr(word, "--endpoints") || strstr(word, "--discovery-srv");
     }
     uint64_t members = has_endpoints ? 0 : sim_members_open(node->world);
     for (uint32_t number = 1; number <= node->world->member_count; number++) {

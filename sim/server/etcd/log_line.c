@@ -44,6 +44,17 @@ static const char *message_of(const char *line)
     return message ? message : line;
 }
 
+/* etcd exits after these, but logs them as mere errors (3.4) or warnings. */
+static bool is_discovery_error(const char *message)
+{
+    return starts(message, "failed to join discovery cluster") ||
+           starts(message, "failed to bootstrap; discovery token") ||
+           starts(message, "member has been registered with discovery service") ||
+           starts(message, "member with duplicated name has ") ||
+           (starts(message, "member \"") &&
+            strstr(message, " has previously registered with discovery service"));
+}
+
 static bool is_fatal(const char *line, const char *message)
 {
     static const char *const line_starts[] = {"panic: ",
@@ -63,9 +74,10 @@ static bool is_fatal(const char *line, const char *message)
         }
     }
     return (line[0] != '{' && bar && bar - line >= 3 && starts(bar - 3, " C |")) ||
-           starts(message, "failed to verify flags") || starts(message, "error verifying flags") ||
-           starts(message, "failed to start\"") || starts(message, "couldn't find local name") ||
-           starts(message, "--initial-cluster ") || starts(message, "--initial-advertise-peer-urls ");
+           is_discovery_error(message) || starts(message, "failed to verify flags") ||
+           starts(message, "error verifying flags") || starts(message, "failed to start\"") ||
+           starts(message, "couldn't find local name") || starts(message, "--initial-cluster ") ||
+           starts(message, "--initial-advertise-peer-urls ");
 }
 
 static void take_fatal(const char *line, const char *message, struct etcd_line *out)
@@ -74,7 +86,8 @@ static void take_fatal(const char *line, const char *message, struct etcd_line *
     out->kind = ETCD_LINE_FATAL;
     if (line[0] != '{') {
         (void)snprintf(out->text, sizeof out->text, "%s", message);
-    } else if (error && starts(message, "discovery failed")) { /* Its heading for any start-up error. */
+    } else if (error && (starts(message, "discovery failed") || starts(message, "failed to bootstrap; "))) {
+        /* These headings blame the discovery or its token for any error. */
         (void)snprintf(out->text, sizeof out->text, "%.*s", string_length(error), error);
     } else {
         (void)snprintf(out->text, sizeof out->text, "%.*s%s%.*s", string_length(message), message,
@@ -182,6 +195,10 @@ static const struct {
     {"error parsing CompactionRetention", MEMBER_END_OPTIONS},
     {"unsupported compaction mode", MEMBER_END_OPTIONS},
     {"has already been bootstrapped", MEMBER_END_BOOTSTRAP},
+    {"failed to join discovery cluster", MEMBER_END_BOOTSTRAP},
+    {"registered with discovery service", MEMBER_END_BOOTSTRAP},
+    {"member with duplicated name has ", MEMBER_END_BOOTSTRAP},
+    {" has duplicate url", MEMBER_END_BOOTSTRAP},
     {"couldn't find local name", MEMBER_END_BOOTSTRAP},
     {"--initial-", MEMBER_END_BOOTSTRAP},
     {"initial cluster", MEMBER_END_BOOTSTRAP},

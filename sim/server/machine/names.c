@@ -10,6 +10,7 @@
 #include "sim/server/services/networks.h"
 #include "sim/server/services/services.h"
 #include "sim/server/state.h"
+#include "sim/world/bootstrap.h"
 #include "sim/world/processes.h"
 
 #include <inttypes.h>
@@ -86,6 +87,11 @@ static void visit_records(const struct server_node *asker, record_visitor visit,
             struct record record = service_record(machine, name, server_address_of(machine));
             visit(world, &record, context);
         }
+    }
+    if (world->registry != 0) {
+        const struct sim_machine *machine = sim_machine_at(world, world->registry);
+        struct record record = service_record(machine, machine->name, server_address_of(machine));
+        visit(world, &record, context);
     }
     for (uint32_t i = 1; world->apps.count > 0 && i <= SIM_APPS_MAX; i++) {
         struct record record = {.address = server_free_address(world, SIM_MACHINES_MAX + i, 0)};
@@ -183,6 +189,13 @@ void server_resolve(void *context, struct linux_lookup *lookup)
     const struct record *record = &search.found;
     const struct sim_name_fault *fault = fault_of(world, record);
     bool exists = record->address != 0 && !(record->member && record->member->is_unresolvable);
+    const struct sim_srv_set *set = sim_srv_find(world, lookup->name);
+    if (set && set->count > 0) {
+        exists = true;
+        lookup->srv_count = set->count;
+        lookup->srv_hosts = set->hosts;
+        lookup->srv_ports = set->ports;
+    }
     lookup->outcome = fault->is_silent ? LINUX_NAME_SILENT
                       : fault->fails   ? LINUX_NAME_FAILS
                       : exists         ? LINUX_NAME_FOUND

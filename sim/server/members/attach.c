@@ -174,7 +174,8 @@ void server_members_complete(struct server *server)
 
     server_members_choose_date(server->project, options);
     target->deployment = options;
-    target->capabilities &= ~(SIM_CAN(CHANGE) | SIM_CAN(BOOTSTRAP) | SIM_CAN(TLS) | SIM_CAN(AUTH));
+    target->capabilities &= ~(SIM_CAN(CHANGE) | SIM_CAN(BOOTSTRAP) | SIM_CAN(TLS) | SIM_CAN(AUTH) |
+                              SIM_CAN(DISCOVERY) | SIM_CAN(LEARNERS));
     target->snapshot_directory = "";
 }
 

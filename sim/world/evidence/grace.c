@@ -35,6 +35,9 @@ static const struct sim_machine *find_stopping(const struct sim_world *world)
 static uint64_t probation_ns(const struct sim_machine *app)
 {
     struct sim_world *world = app->world;
+    if (app->number == world->registry) {
+        return 0; /* It outlives the scenario. */
+    }
     if (app->life < 2 || app->is_leaving || app->as_app.options->service || !can_fail(app) ||
         life_of(app).uptime_ns >= SIM_GRACE_NS) {
         return 0;
