@@ -113,9 +113,7 @@ static void report_absent_voter(const struct server_node *node)
 {
     struct check_finding *finding = new_finding(node, "is a voter of the cluster, but has exited for good");
     char place[SERVICE_PLACE_MAX];
-    service_place(node->server->project, server_service_of(node->machine), NULL, place);
-    const char *slash = strrchr(place, '/');
-    check_finding_note(finding, "%s: %s exited with status 0", slash ? slash + 1 : place,
+    check_finding_note(finding, "%s: %s exited with status 0", service_short_place(node, NULL, place),
                        node->machine->name);
     report(node->world, finding);
 }

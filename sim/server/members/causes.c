@@ -158,15 +158,6 @@ static void append_name(char *list, size_t capacity, const char *lead, const str
                    server_service_name(server_service_of(machine), 0));
 }
 
-/* Without the file's folder, which would make a finding depend on where the command runs. */
-static const char *place_of(const struct server_node *node, const char *key, char buffer[SERVICE_PLACE_MAX])
-{
-    const struct server_service *service = server_service_of(node->machine);
-    service_place(node->server->project, service, key, buffer);
-    const char *slash = strrchr(buffer, '/');
-    return slash ? slash + 1 : buffer;
-}
-
 /* Describes the first member that has this kind of cause, and lists the others. Returns false if none has. */
 static bool describe(const struct sim_world *world, int kind, char out[CHECK_LIMIT_TEXT_MAX])
 {
@@ -181,7 +172,7 @@ static bool describe(const struct sim_world *world, int kind, char out[CHECK_LIM
         } else if (cause.text[0] != '\0') {
             sim_environment_hide_in(cause.text, sizeof cause.text, SIM_HIDE_LONG);
             (void)snprintf(out, CHECK_LIMIT_TEXT_MAX, "%.50s: %.40s (%.3s): %s",
-                           place_of(machine->target_state, cause.key, place),
+                           service_short_place(machine->target_state, cause.key, place),
                            server_service_name(server_service_of(machine), 0), machine->name, cause.text);
         }
     }
@@ -205,8 +196,8 @@ static void note_volatile_stores(const struct server_node *node)
         check_limit(
             node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
             "%s: %s (%s): `down` and `up` lose its data in %s, unless that links to a named volume or bind",
-            place_of(node, "volumes", place), server_service_name(server_service_of(node->machine), 0),
-            node->machine->name, shown.folder);
+            service_short_place(node, "volumes", place),
+            server_service_name(server_service_of(node->machine), 0), node->machine->name, shown.folder);
     }
 }
 
@@ -217,7 +208,8 @@ static const char *describe_networks(const struct sim_machine *machine, char out
     const struct server_service *service = server_service_of(machine);
     const json_t *networks = json_object_get(service->settings, "networks");
     char place[SERVICE_PLACE_MAX];
-    (void)snprintf(out, NETWORKS_TEXT_MAX, "%.50s: %.40s", place_of(machine->target_state, "networks", place),
+    (void)snprintf(out, NETWORKS_TEXT_MAX, "%.50s: %.40s",
+                   service_short_place(machine->target_state, "networks", place),
                    server_service_name(service, 0));
     for (uint32_t i = 0; i < service->network_count; i++) {
         const char *key = service_text(json_array_get(networks, i), "key");
@@ -271,8 +263,9 @@ void server_members_explain(struct sim_world *world, struct check_finding *findi
     if (!has_cause && finding->machine >= 1 && finding->machine <= world->member_count) {
         const struct sim_machine *machine = world->machines[finding->machine];
         char place[SERVICE_PLACE_MAX];
-        check_finding_note(finding, "%s: %s is the service %s", place_of(machine->target_state, NULL, place),
-                           machine->name, server_service_name(server_service_of(machine), 0));
+        check_finding_note(finding, "%s: %s is the service %s",
+                           service_short_place(machine->target_state, NULL, place), machine->name,
+                           server_service_name(server_service_of(machine), 0));
     }
 }
 

@@ -193,14 +193,12 @@ static void note_denial(void *context, uint32_t user, const char *path,
 {
     const struct server_node *node = context;
     char place[SERVICE_PLACE_MAX];
-    service_place(node->server->project, service_on(node), "user", place);
-    const char *slash = strrchr(place, '/');
     char printable[160];
     (void)server_printable(base_bytes_of(path), printable, sizeof printable);
     check_limit(node->world->check, CHECK_LIMIT_NOTE, CHECK_ALL,
                 "user %u of %s was denied access to %s, which has owner %u:%u and mode %03o (%s)", user,
                 service_on(node)->name, printable, file->user, file->group, file->mode & 07777,
-                slash ? slash + 1 : place);
+                service_short_place(node, "user", place));
 }
 
 void server_service_note_damage(const struct server_node *node)

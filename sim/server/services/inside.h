@@ -93,6 +93,10 @@ enum { SERVICE_PLACE_MAX = 512 };
 /* project.c: sets "FILE:LINE" of the service's key, or of the service if the key is NULL or missing. */
 void service_place(const struct server_project *project, const struct server_service *service,
                    const char *key, char out[SERVICE_PLACE_MAX]);
+/* The same for a node's service, without the file's folder, which would make a finding depend on where the command
+ * runs. The result points into `buffer`. */
+const char *service_short_place(const struct server_node *node, const char *key,
+                                char buffer[SERVICE_PLACE_MAX]);
 
 /* networks.c */
 bool service_plan_networks(struct server_project *project, char error[SERVER_ERROR_MAX]);

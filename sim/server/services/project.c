@@ -41,6 +41,14 @@ void service_place(const struct server_project *project, const struct server_ser
     }
 }
 
+const char *service_short_place(const struct server_node *node, const char *key,
+                                char buffer[SERVICE_PLACE_MAX])
+{
+    service_place(node->server->project, server_service_of(node->machine), key, buffer);
+    const char *slash = strrchr(buffer, '/');
+    return slash ? slash + 1 : buffer;
+}
+
 bool service_fail(const struct server_project *project, const struct server_service *service,
                   const json_t *place, char error[SERVER_ERROR_MAX], const char *format, ...)
 {
