@@ -178,7 +178,7 @@ static json_t *read_included_variables(struct compose_reader *reader, const stru
             compose_fail(reader, item->line, "env_file: %.300s: %s", path, strerror(errno));
         }
     }
-    (void)json_object_update(variables, compose_source_at(reader, entry->line)->defaults);
+    (void)json_object_update(variables, compose_source_at(reader, entry->line)->dotenv);
     return variables;
 }
 
@@ -197,7 +197,7 @@ static const struct compose_node *include(struct compose_reader *reader, const s
     const struct compose_node *folder = compose_get(entry, "project_directory");
     struct compose_source source = {.folder = folder ? path_at(reader, folder)
                                                      : folder_of(reader, path_at(reader, item->value))};
-    source.defaults = read_included_variables(reader, entry, source.folder);
+    source.dotenv = read_included_variables(reader, entry, source.folder);
     const struct compose_node *top = NULL;
     for (; item; item = item->next) {
         source.path = path_at(reader, item->value);
@@ -270,9 +270,9 @@ const struct compose_node *compose_load(struct compose_reader *reader)
     if (!realpath(folder, reader->folder)) {
         compose_fail(reader, 0, "%s", strerror(errno));
     }
-    struct compose_source source = {.folder = reader->folder, .defaults = compose_own(reader, json_object())};
-    (void)compose_read_variables(reader, compose_format(reader, "%s.env", folder), source.defaults);
-    reader->defaults = source.defaults;
+    struct compose_source source = {.folder = reader->folder, .dotenv = compose_own(reader, json_object())};
+    (void)compose_read_variables(reader, compose_format(reader, "%s.env", folder), source.dotenv);
+    reader->dotenv = source.dotenv;
 
     /* Any value may use the project's name, which the last file decides. */
     struct compose_item *files = NULL;

@@ -53,7 +53,7 @@ struct compose_source {
     const char *path;
     const char *name;   /* Relative to the main file's folder. */
     const char *folder; /* Where its relative paths start. */
-    json_t *defaults;   /* From .env. */
+    json_t *dotenv;     /* From .env. */
 };
 
 struct compose_block;
@@ -66,11 +66,14 @@ struct compose_reader {
     bool is_named; /* Otherwise the project has the name of its folder. */
     struct compose_source sources[COMPOSE_SOURCES_MAX + 1];
     uint32_t source_count;
-    json_t *given;      /* The variables of the options, before any came from the environment. */
-    json_t *defaults;   /* Of the source whose value was read last. */
-    json_t *needs;      /* By name in .env, the outside variables that its value has taken. */
-    json_t *line_needs; /* Those of the line of .env that is being read, or NULL. */
-    json_t *values;     /* Holds every JSON value until the end. */
+
+    /* variables.c explains these. */
+    json_t *explicit_variables; /* options->variables, before any came from the environment. */
+    json_t *dotenv;         /* Of the source whose value was read last; NULL while the main .env is read. */
+    json_t *dotenv_inputs;  /* For each name in the main .env, the outside variables that its value uses. */
+    json_t *pending_inputs; /* Those of the line of that file that is being read, or NULL. */
+
+    json_t *values; /* Holds every JSON value until the end. */
     struct compose_block *blocks;
     size_t used_bytes;
     jmp_buf failure;

@@ -21,7 +21,7 @@ static uint32_t line_of(const json_t *object)
 static bool is_enabled(struct compose_reader *reader, const struct compose_node *service)
 {
     const json_t *profiles = compose_texts(reader, compose_get(service, "profiles"), "profiles");
-    reader->defaults = reader->sources[COMPOSE_MAIN_SOURCE].defaults;
+    reader->dotenv = reader->sources[COMPOSE_MAIN_SOURCE].dotenv;
     const char *active = json_array_size(profiles) > 0 ? compose_variable(reader, "COMPOSE_PROFILES") : "*";
     char *list = compose_format(reader, "%s", active ? active : "");
     for (char *comma; (comma = strchr(list, ','));) {
@@ -190,12 +190,12 @@ json_t *compose_read(const struct compose_options *options, char error[COMPOSE_E
     reader->options = options;
     reader->path = options->path;
     reader->values = json_array();
-    reader->needs = compose_own(reader, json_object());
+    reader->dotenv_inputs = compose_own(reader, json_object());
     reader->refusals = compose_own(reader, json_object());
     reader->notes = compose_own(reader, json_object());
     reader->addresses = compose_own(reader, json_object());
     reader->memory_volumes = compose_own(reader, json_object());
-    reader->given = compose_own(reader, json_copy(options->variables));
+    reader->explicit_variables = compose_own(reader, json_copy(options->variables));
     json_t *services = try_reading(reader);
     if (services) {
         compose_hide_inherited(reader, services);

@@ -83,7 +83,7 @@ static void read_environment(const struct compose_service *service)
     struct compose_reader *reader = service->reader;
     json_t *all = read_environment_files(service, "env_file");
     json_t *given = compose_pairs(reader, compose_get(service->node, "environment"), "environment");
-    reader->defaults = compose_source_at(reader, service->entry->line)->defaults;
+    reader->dotenv = compose_source_at(reader, service->entry->line)->dotenv;
     for (void *at = json_object_iter(given); at; at = json_object_iter_next(given, at)) {
         const char *name = json_object_iter_key(at);
         const char *value = json_string_value(json_object_iter_value(at));

@@ -29,7 +29,7 @@ bool compose_is_among(const char *word, const char *list)
 const char *compose_text(struct compose_reader *reader, const struct compose_node *node, const char *key)
 {
     check_kind(reader, node, COMPOSE_TEXT, key);
-    reader->defaults = compose_source_at(reader, node->line)->defaults;
+    reader->dotenv = compose_source_at(reader, node->line)->dotenv;
     return node->is_literal ? node->text : compose_interpolate(reader, node->line, node->text, NULL);
 }
 
