@@ -1,3 +1,9 @@
+/* The error of a run with an unconfirmed violation has this form, in a buffer of fixed size:
+ *
+ *   REASON; unconfirmed failure: CHECKER: SENTENCE
+ *
+ * The part after REASON is for display, and is always complete. The data is in outcome->finding. The text is
+ * parsed only for an outcome that has no such record. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/unconfirmed.h"
 
@@ -35,23 +41,30 @@ static void write_suffix(const struct check_violation *violation, char out[SUFFI
                    violation->sentence);
 }
 
-void script_unconfirmed_add(struct script_outcome *outcome, const struct check_violation *violation)
+/* Cuts a longer text to at most `size_max` bytes, of which the last are an ellipsis. */
+static void shorten(char *text, size_t size_max)
 {
     static const char ellipsis[] = "…";
-    char text[SUFFIX_BYTES];
-    assert(outcome->verdict == SCRIPT_UNJUDGED);
-    write_suffix(violation, text);
-    size_t used = strlen(outcome->error);
-    size_t room = sizeof outcome->error - strlen(text) - 1;
-    if (used > room) {
-        used = room - strlen(ellipsis);
-        while ((outcome->error[used] & 0xc0) == 0x80) { /* Inside a UTF-8 character. */
-            used--;
-        }
-        memcpy(outcome->error + used, ellipsis, sizeof ellipsis);
-        used += strlen(ellipsis);
+    assert(size_max >= strlen(ellipsis));
+    if (strlen(text) <= size_max) {
+        return;
     }
-    memcpy(outcome->error + used, text, strlen(text) + 1);
+    size_t kept = size_max - strlen(ellipsis);
+    while (kept > 0 && (text[kept] & 0xc0) == 0x80) { /* Inside a UTF-8 character. */
+        kept--;
+    }
+    memcpy(text + kept, ellipsis, sizeof ellipsis);
+}
+
+void script_unconfirmed_add(struct script_outcome *outcome, const struct check_violation *violation)
+{
+    assert(outcome->verdict == SCRIPT_UNJUDGED);
+    char suffix[SUFFIX_BYTES];
+    static_assert(sizeof suffix < sizeof outcome->error, "the suffix leaves space for a reason");
+    write_suffix(violation, suffix);
+    size_t suffix_bytes = strlen(suffix) + 1;
+    shorten(outcome->error, sizeof outcome->error - suffix_bytes);
+    memcpy(outcome->error + strlen(outcome->error), suffix, suffix_bytes);
     outcome->violation = *violation;
 }
 

@@ -1,3 +1,11 @@
+/* The C half of c:compose. Three layers run a Compose project:
+ *
+ *   services.lua             decides when a service starts, restarts, is healthy and has recovered
+ *   this file                gives it the table `native`, and gives scenarios their methods
+ *   struct sim_service_host  creates containers and runs commands; sim/server/services implements it
+ *
+ * The Compose file is read before the run, and arrives here as a JSON description. A call that takes simulated
+ * time yields its coroutine, so it ends in a continuation: push_status, push_health or return_services. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/compose/compose.h"
 
@@ -72,7 +80,11 @@ static int push_status(lua_State *lua, int status, lua_KContext context)
 {
     int result = (int)((const struct script_wait *)context)->number;
     (void)status;
-    result == SIM_COMMAND_KILLED ? lua_pushnil(lua) : lua_pushinteger(lua, result);
+    if (result == SIM_COMMAND_KILLED) {
+        lua_pushnil(lua);
+    } else {
+        lua_pushinteger(lua, result);
+    }
     return 1;
 }
 
@@ -83,14 +95,18 @@ static int push_health(lua_State *lua, int status, lua_KContext context)
     return 1;
 }
 
+/* Runs a test command, or the health check if `command` has no name, and waits for its end. */
 static int run_command(lua_State *lua, const char *call, struct sim_service_command command)
 {
     struct script_wait *wait = script_wait_begin(lua, call);
     command.done = on_status;
     command.context = wait;
     script_check_done(lua, call, host_of(lua)->run(world_of(lua), &command));
-    script_state_of(lua)->run->expects += command.name != NULL;
-    return script_wait(lua, wait, UINT64_MAX, command.name ? push_status : push_health);
+    if (!command.name) {
+        return script_wait(lua, wait, UINT64_MAX, push_health);
+    }
+    script_state_of(lua)->run->expects++; /* A test command counts as something that the run has checked. */
+    return script_wait(lua, wait, UINT64_MAX, push_status);
 }
 
 int script_app_command(lua_State *lua)
@@ -256,38 +272,65 @@ static int return_services(lua_State *lua, int status, lua_KContext context)
     return 2;
 }
 
+/* The command has read no Compose file. Asks it for the one that the scenario names, and ends this run. */
+static _Noreturn void request_file(lua_State *lua, const char *name)
+{
+    /* A scenario chooses no host file outside its own folder; --compose does that. */
+    if (name && name[0] != '/' && !strstr(name, "..")) {
+        script_input_wanted(lua, SCRIPT_WANTS_COMPOSE, name);
+    }
+    script_error(lua, "c:compose: expected --images, and the name of a file in the scenario's folder or "
+                      "--compose FILE");
+}
+
+/* The scenario must name the file that the command has read, whose description is on top of the stack. */
+static void check_file_name(lua_State *lua, const char *name)
+{
+    const char *slash = strrchr(name, '/');
+    const char *base = slash ? slash + 1 : name;
+    if (lua_getfield(lua, -1, "file") == LUA_TSTRING && strcmp(base, lua_tostring(lua, -1)) != 0) {
+        script_error(lua, "c:compose: found \"%.200s\", but this command has the Compose file %.200s", name,
+                     lua_tostring(lua, -1));
+    }
+    lua_pop(lua, 1);
+}
+
+/* Pushes the two results of an earlier c:compose. Returns false if there was none. */
+static bool push_earlier_results(lua_State *lua)
+{
+    if (lua_rawgetp(lua, LUA_REGISTRYINDEX, &result_keys[0]) == LUA_TNIL) {
+        lua_pop(lua, 1);
+        return false;
+    }
+    (void)lua_rawgetp(lua, LUA_REGISTRYINDEX, &result_keys[1]);
+    return true;
+}
+
 int script_cluster_compose(lua_State *lua)
 {
-    enum { CLUSTER = 1, NAME, DESCRIPTION };
+    enum { CLUSTER = 1, NAME, DESCRIPTION }; /* Stack slots. */
     const struct script_run *run = script_cluster_self(lua, "compose");
     const struct sim_target *target = script_target(lua);
     const char *description = target->apps ? target->apps->services->describe(target) : NULL;
     lua_settop(lua, NAME);
     const char *name = lua_isnil(lua, NAME) ? NULL : script_check_text(lua, NAME, "c:compose(file)");
     if (!description) {
-        /* A scenario chooses no host file outside its own folder; --compose does that. */
-        if (name && name[0] != '/' && !strstr(name, "..")) {
-            script_input_wanted(lua, SCRIPT_WANTS_COMPOSE, name);
-        }
-        script_error(lua, "c:compose: expected --images, and the name of a file in the scenario's folder or "
-                          "--compose FILE");
+        request_file(lua, name);
     }
     if (!target->deployment && (!run->current || run->current->number != RUN_TASK)) {
         script_error(lua, "c:compose: call it from run");
     }
+
     lua_pushcfunction(lua, script_json_decode);
     (void)lua_pushstring(lua, description);
     lua_call(lua, 1, 1);
-    const char *base = name && strrchr(name, '/') ? strrchr(name, '/') + 1 : name;
-    if (base && lua_getfield(lua, DESCRIPTION, "file") == LUA_TSTRING &&
-        strcmp(base, lua_tostring(lua, -1)) != 0) {
-        script_error(lua, "c:compose: found \"%.200s\", but this command has the Compose file %.200s", name,
-                     lua_tostring(lua, -1));
+    if (name) {
+        check_file_name(lua, name);
     }
-    if (target->deployment && lua_rawgetp(lua, LUA_REGISTRYINDEX, &result_keys[0]) != LUA_TNIL) {
-        (void)lua_rawgetp(lua, LUA_REGISTRYINDEX, &result_keys[1]);
+    if (target->deployment && push_earlier_results(lua)) {
         return 2;
     }
+
     load_services(lua);
     lua_pushvalue(lua, CLUSTER);
     (void)lua_getfield(lua, DESCRIPTION, "services");
