@@ -5,29 +5,68 @@ set -eu
 # shellcheck source=tests/results/common.sh
 . "$(dirname "$0")/common.sh"
 
-# exits LUA: the member prints these lines, the last of which ends it.
-exits() {
-    write_case "c:exec({ 'member', 'write', '/data/script', $1 .. '\\n' }, { on = c[1] }); sleep(10)"
-    on_member 1 violated run case.lua --json r.json
+# member_follows: runs a member that follows the script on standard input, and expects a violation.
+# The line "wait" sleeps for 6 s, "exit" and "abort" end the member, and any other line goes to its log.
+member_follows() {
+    write_case "local script = [[
+$(cat)
+]]
+c:exec({ 'member', 'write', '/data/script', script }, { on = c[1] })
+sleep(10)"
+    on_member 1 violated run case.lua --json report.json
 }
-# accepts SIGNATURE
-accepts() {
+
+# is_accepted_by SIGNATURE: with this line in --known, the last run is a known finding.
+is_accepted_by() {
     echo "$1" >known.txt
     on_member 0 ' 1 known' run case.lua --known known.txt
 }
-exits '"ERROR: cannot open raft.db: invalid database\nshutting down\ngoodbye\nexit"'
-has '^  assertion: mN exited unexpectedly: exit status N after: ERROR: cannot open raft.db: invalid database$'
-accepts 'assertion: mN exited unexpectedly: exit status N after: goodbye'
-exits '"ERROR: a peer is unreachable\nwait\ngoodbye\nexit"'
-has '^  assertion: mN exited unexpectedly: exit status N after: goodbye$'
 
-# A long crash report follows the error, as in Valkey.
-exits '"loading\n# Unrecoverable error: corrupted nodes.conf \"" .. ("x"):rep(200) .. "\"\n$ objdump core\n" .. ("total_error_replies:0\n"):rep(200) .. "the end\nabort"'
-has '^  assertion: mN exited unexpectedly: signal 6 after: # Unrecoverable error: corrupted nodes.conf \[at follow_script'
+exited='assertion: mN exited unexpectedly:'
+
+test_case "the signature has the error, not the last line of the log"
+member_follows <<END
+ERROR: cannot open raft.db: invalid database
+shutting down
+goodbye
+exit
+END
+has "^  $exited exit status N after: ERROR: cannot open raft.db: invalid database\$"
+
+test_case "an older signature, with the last line, still matches"
+is_accepted_by "$exited exit status N after: goodbye"
+
+test_case "an error that the server survived is not its exit's message"
+member_follows <<END
+ERROR: a peer is unreachable
+wait
+goodbye
+exit
+END
+has "^  $exited exit status N after: goodbye\$"
+
+test_case "the error is found before a long crash report, such as Valkey's"
+long_operand=$(printf '%200s' '' | tr ' ' x)
+statistics=$(seq 200 | sed 's/.*/total_error_replies:0/')
+member_follows <<END
+loading
+# Unrecoverable error: corrupted nodes.conf "$long_operand"
+\$ objdump core
+$statistics
+the end
+abort
+END
+has "^  $exited signal 6 after: # Unrecoverable error: corrupted nodes.conf \\[at follow_script"
 has ' m1  *log: # Unrecoverable error: corrupted nodes.conf '
-for line in 's loading"' 's # Unrecoverable error' '"… lines left out: 1[0-9][0-9]"' 's the end"'; do
-    has "$line" r.json
-done
-accepts "assertion: mN exited unexpectedly: signal 6 $(sed -n 's/^  assertion: .* \(\[at .*\)/\1/p' out)"
-accepts 'assertion: mN exited unexpectedly: signal 6 after: the end'
+frame=$(sed -n 's/^  assertion: .* \(\[at .*\)/\1/p' out)
+
+test_case "the report keeps the log around the error and at its end"
+has 's loading"' report.json
+has 's # Unrecoverable error' report.json
+has '"… lines left out: 1[0-9][0-9]"' report.json
+has 's the end"' report.json
+
+test_case "older signatures of that crash, with only its frame or last line, still match"
+is_accepted_by "$exited signal 6 $frame"
+is_accepted_by "$exited signal 6 after: the end"
 finish
