@@ -1,3 +1,8 @@
+/* Every copy of the simulation inherits the descriptors, but only the newest copy runs, so no lock is needed. A
+ * copy may end after reading ahead; the input buffer and the decoder are in shared memory so that those bytes are
+ * not lost.
+ *
+ * Until debug_link_start, only the keeper process writes to gdb (see keep_waiting). Afterwards only the copies do. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/debug/link.h"
 

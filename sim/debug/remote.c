@@ -1,4 +1,14 @@
-/* Answers gdb's requests. Nothing can be written, because that would change the run. */
+/* Answers gdb's requests. Nothing can be written, because that would change the run.
+ *
+ * gdb believes that it talks to one process. In fact, one copy of the simulation may receive a request to resume,
+ * and another send the reply. `conversation` is therefore in shared memory, and its state says which reply is due:
+ *
+ *   AWAITS_FIRST_STOP --debug_serve--> AWAITS_NOTHING --detach--> HAS_LEFT
+ *   AWAITS_NOTHING --resume--> AWAITS_STOP --stop packet--> AWAITS_NOTHING
+ *   AWAITS_NOTHING --monitor--> AWAITS_MONITOR --"OK"--> AWAITS_NOTHING
+ *
+ * Requests are answered only in AWAITS_NOTHING, and the simulation advances only in the other states. Breakpoints
+ * and watchpoints are merely listed here; travel.c applies them whenever a thread runs. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/debug/session.h"
 

@@ -1,4 +1,12 @@
-/* The life of a gdb session, and what gdb sees of the simulation. */
+/* The life of a gdb session, and what gdb sees of the simulation.
+ *
+ * gdb sees one program on one machine. The threads of all processes that run this program appear as threads of a
+ * single process, so breakpoints stay valid across a fork or a restart.
+ *
+ * Going back relies on every pass repeating the same run. The `trail` checks that: the first copy to reach every
+ * 64th step stores a digest of the events and all kernels, and later copies compare theirs. A newly found busy
+ * loop changes the run, because it is preempted from then on. The trail is then discarded, and the run starts
+ * again from step 0. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/debug/session.h"
 

@@ -1,5 +1,31 @@
-/* Moves the run to where gdb wants it. Going back means running forward from a checkpoint, first to learn
- * the last hit before the present position, and then to stop there. session.h draws the modes. */
+/* Moves the run to where gdb wants it.
+ *
+ * Nothing is recorded or undone. The run is deterministic, so going back means ending this copy of the simulation
+ * and running a new one forward from a checkpoint. One such trip is a pass, and its mode says what it is for
+ * (session.h draws the modes). reverse-continue takes at least two passes:
+ *
+ *   checkpoint -----hit-------hit-------> present    DEBUG_SCANS learns which hit is the last
+ *   checkpoint ---------------^                      DEBUG_SEEKS stops there
+ *
+ * A scan without a hit is repeated for the interval before its checkpoint. reverse-stepi has to learn the previous
+ * instruction by single-stepping (DEBUG_COUNTS). That is slow, so it first looks for a nearby address from which
+ * to start (DEBUG_APPROACHES).
+ *
+ * The state has three lifetimes:
+ *
+ *   SESSION  Shared memory: the mode, the target and gdb's breakpoints. Of the three, only it survives a rewind.
+ *   HERE     This copy's position. Step and stretch are always current; the moves lag while it follows a target.
+ *   pass     What this pass has found. A new copy inherits stale values from its checkpoint.
+ *
+ * Control arrives between the world's steps (debug_travel_before_step), when a thread is about to run (`begins`),
+ * at each trap of a traced thread (`stopped`), and at the end of the run.
+ *
+ * Invariants:
+ * - Every rewind increments SESSION->generation. A copy that finds another value in `pass` calls begin_pass.
+ * - Checkpoints are made only between steps, when no thread runs.
+ * - `serve` returns only to go forward. A request to go back ends the copy inside it.
+ * - A pass that misses its target, or arrives with other registers, has diverged. gdb then gets control with a
+ *   warning; this is no assertion, because a breakpoint inside an instruction can cause it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/debug/session.h"
 
@@ -63,7 +89,7 @@ static struct {
     uint32_t sample_count;
     struct arrival *arrivals;
     uint32_t arrival_count, arrival_capacity;
-} own;
+} pass;
 
 #define SESSION (debug_state.session)
 #define HERE (&debug_state.here)
@@ -83,13 +109,14 @@ static bool is_in_target_stretch(void)
 /* NULL if there is none in this stretch. */
 static const struct debug_move *next_move(void)
 {
-    return is_in_target_stretch() && own.slot < SESSION->target.move_count ? &SESSION->target.moves[own.slot]
-                                                                           : NULL;
+    return is_in_target_stretch() && pass.slot < SESSION->target.move_count
+               ? &SESSION->target.moves[pass.slot]
+               : NULL;
 }
 
 static bool is_on_last_leg(void)
 {
-    return next_move() && own.slot + 1 == SESSION->target.move_count && own.done + 1 == next_move()->count;
+    return next_move() && pass.slot + 1 == SESSION->target.move_count && pass.done + 1 == next_move()->count;
 }
 
 static struct debug_move break_move(uint64_t address, uint64_t count)
@@ -121,9 +148,9 @@ static void read_watched(int pid, uint64_t values[DEBUG_WATCH_COUNT_MAX])
 
 static struct sample *find_sample(int pid)
 {
-    for (uint32_t i = 0; i < own.sample_count; i++) {
-        if (own.samples[i].pid == pid) {
-            return &own.samples[i];
+    for (uint32_t i = 0; i < pass.sample_count; i++) {
+        if (pass.samples[i].pid == pid) {
+            return &pass.samples[i];
         }
     }
     return NULL;
@@ -131,11 +158,11 @@ static struct sample *find_sample(int pid)
 
 static void take_sample(int pid, struct hit place)
 {
-    assert(own.sample_count <= SAMPLE_COUNT_MAX);
+    assert(pass.sample_count <= SAMPLE_COUNT_MAX);
     struct sample *sample = find_sample(pid);
     if (!sample) {
-        own.sample_count %= SAMPLE_COUNT_MAX; /* Most of those processes have ended. */
-        sample = &own.samples[own.sample_count++];
+        pass.sample_count %= SAMPLE_COUNT_MAX; /* Most of those processes have ended. */
+        sample = &pass.samples[pass.sample_count++];
     }
     *sample = (struct sample){.pid = pid, .place = place};
     read_watched(pid, sample->values);
@@ -145,7 +172,7 @@ static void sample_all(struct hit place)
 {
     struct linux_thread_view *threads = NULL;
     uint32_t count = SESSION->watch_count > 0 ? debug_threads(&threads) : 0;
-    own.sample_count = 0;
+    pass.sample_count = 0;
     for (uint32_t i = 0; i < count; i++) {
         if (!find_sample(threads[i].pid)) {
             take_sample(threads[i].pid, place);
@@ -275,7 +302,7 @@ static void serve(struct debug_stop stop)
     if (debug_is_shown_running() && stop.kind != DEBUG_STOP_PLAIN) {
         SESSION->pid = debug_state.thread.pid;
     }
-    own.is_interrupted = false;
+    pass.is_interrupted = false;
     debug_serve(&stop);
     assert(!follows_target());
     debug_checkpoints_tighten();
@@ -303,12 +330,12 @@ static void arrive_by_seeking(void)
 static _Noreturn void look_further_back(void)
 {
     assert(SESSION->mode == DEBUG_SCANS || SESSION->mode == DEBUG_FINDS_THREAD);
-    if (own.first.step != 0) {
-        SESSION->first_step = own.first.step;
-        SESSION->first_stretch = own.first.stretch;
+    if (pass.first.step != 0) {
+        SESSION->first_step = pass.first.step;
+        SESSION->first_stretch = pass.first.stretch;
     }
-    if (own.start_step > 1) {
-        debug_position_set(&SESSION->target, own.start_step, 0);
+    if (pass.start_step > 1) {
+        debug_position_set(&SESSION->target, pass.start_step, 0);
         rewind_to_target(SESSION->mode);
     }
     struct hit first = {.step = SESSION->first_step > 0 ? SESSION->first_step : 1,
@@ -328,10 +355,10 @@ static _Noreturn void look_further_back(void)
 static _Noreturn void finish_approach(void)
 {
     struct debug_position *target = &SESSION->target;
-    if (own.last_hit.step != 0 && target->move_count + 2 <= DEBUG_MOVE_COUNT_MAX) {
+    if (pass.last_hit.step != 0 && target->move_count + 2 <= DEBUG_MOVE_COUNT_MAX) {
         uint64_t state = target->state;
         struct debug_move last = debug_position_drop(target);
-        (void)debug_position_add(target, own.last_hit.move);
+        (void)debug_position_add(target, pass.last_hit.move);
         (void)debug_position_add(target, last);
         target->state = state;
     }
@@ -341,24 +368,24 @@ static _Noreturn void finish_approach(void)
 static _Noreturn void finish_count(const struct linux_trap *trap)
 {
     struct debug_position *target = &SESSION->target;
-    uint32_t count = own.arrival_count;
+    uint32_t count = pass.arrival_count;
     /* The last arrival is the target itself, also if it is a fault. Only a call ends after its instruction. But
      * from the thread's next stretch, the faulting instruction is the one before. */
     bool is_from_next = trap->kind == LINUX_TRAP_END && SESSION->tid != 0;
-    count -= count > 0 && own.arrivals[count - 1].address == trap->address && !is_from_next;
+    count -= count > 0 && pass.arrivals[count - 1].address == trap->address && !is_from_next;
     (void)debug_position_drop(target);
     uint32_t anchor = count > KEPT_STEPS ? count - KEPT_STEPS : 0;
     while (anchor > 0 && !linux_inspect_is_code(debug_state.kernel, debug_state.thread.pid,
-                                                own.arrivals[anchor - 1].address)) {
+                                                pass.arrivals[anchor - 1].address)) {
         anchor--;
     }
-    struct debug_move move = break_move(anchor > 0 ? own.arrivals[anchor - 1].address : 0, 0);
+    struct debug_move move = break_move(anchor > 0 ? pass.arrivals[anchor - 1].address : 0, 0);
     for (uint32_t i = 0; i < anchor; i++) {
-        move.count += own.arrivals[i].address == move.place.address;
+        move.count += pass.arrivals[i].address == move.place.address;
     }
     if (debug_position_add(target, move) &&
         debug_position_add(target, (struct debug_move){.kind = DEBUG_MOVE_STEP, .count = count - anchor})) {
-        target->state = count > 0 ? own.arrivals[count - 1].state : 0;
+        target->state = count > 0 ? pass.arrivals[count - 1].state : 0;
     }
     rewind_to_target(DEBUG_SEEKS);
 }
@@ -380,12 +407,12 @@ static void reach_target(const struct linux_trap *trap)
     } else if (SESSION->mode == DEBUG_COUNTS) {
         assert(trap);
         finish_count(trap);
-    } else if (own.last_hit.step == 0) {
+    } else if (pass.last_hit.step == 0) {
         look_further_back();
     } else {
         /* gdb wants to see the value before a write. */
-        seek(&own.last_hit,
-             SESSION->mode == DEBUG_FINDS_THREAD || own.last_hit.move.kind == DEBUG_MOVE_WATCH);
+        seek(&pass.last_hit,
+             SESSION->mode == DEBUG_FINDS_THREAD || pass.last_hit.move.kind == DEBUG_MOVE_WATCH);
     }
 }
 
@@ -393,10 +420,10 @@ static void reach_target(const struct linux_trap *trap)
 
 static void begin_pass(void)
 {
-    own.generation = SESSION->generation;
-    own.start_step = HERE->step;
-    own.last_hit.step = own.first.step = 0;
-    own.is_interrupted = false;
+    pass.generation = SESSION->generation;
+    pass.start_step = HERE->step;
+    pass.last_hit.step = pass.first.step = 0;
+    pass.is_interrupted = false;
     if (SESSION->mode == DEBUG_SCANS) {
         sample_all(hit_here((struct debug_move){0}, 0));
     }
@@ -439,26 +466,26 @@ static bool arrives_at_time(void)
 void debug_travel_before_step(void)
 {
     assert(SESSION->mode != DEBUG_IS_DETACHED);
-    assert(own.generation <= SESSION->generation);
+    assert(pass.generation <= SESSION->generation);
     assert(HERE->stretch == 0);
-    if (own.generation == SESSION->generation) {
+    if (pass.generation == SESSION->generation) {
         maybe_make_checkpoint();
     }
-    if (own.generation != SESSION->generation) {
+    if (pass.generation != SESSION->generation) {
         begin_pass();
     }
     enum gdb_request_kind input = HERE->step % LOOK_STEPS == 0 ? debug_link_poll() : GDB_UNKNOWN;
     if (input == GDB_KILL) {
         debug_checkpoints_exit(DEBUG_EXIT_FAILED);
     }
-    own.is_interrupted |= input == GDB_STOP_REASON;
+    pass.is_interrupted |= input == GDB_STOP_REASON;
     if (follows_target() && HERE->step == SESSION->target.step && SESSION->target.stretch == 0) {
         reach_target(NULL);
     } else if (follows_target() && HERE->step > SESSION->target.step) {
         serve_with_note("warning: the run has diverged, and has passed the position");
     } else if (SESSION->mode == DEBUG_FINDS_TIME && arrives_at_time()) {
         serve((struct debug_stop){.kind = DEBUG_STOP_PLAIN});
-    } else if (own.is_interrupted) {
+    } else if (pass.is_interrupted) {
         SESSION->chooses_process = false;
         serve((struct debug_stop){.kind = DEBUG_STOP_SIGNAL, .signal = SIGINT});
     } else if (is_stepped_thread_gone()) {
@@ -481,7 +508,7 @@ static void print_outcome(FILE *out, const struct script_outcome *outcome)
 static void finish_survey(void)
 {
     struct debug_spot spot;
-    if (!debug_survey_locate(&own.survey, debug_state.world, debug_state.outcome, &SESSION->moment, &spot)) {
+    if (!debug_survey_locate(&pass.survey, debug_state.world, debug_state.outcome, &SESSION->moment, &spot)) {
         debug_checkpoints_exit(DEBUG_EXIT_USAGE);
     }
     print_outcome(stderr, debug_state.outcome);
@@ -537,8 +564,8 @@ static void note_heeded(void)
 {
     bool is_other = SESSION->mode == DEBUG_RUNS && SESSION->is_alone && !SESSION->may_yield &&
                     SESSION->tid != debug_state.thread.tid;
-    own.is_heeded = (SESSION->mode == DEBUG_RUNS || SESSION->mode == DEBUG_SCANS) && !is_other &&
-                    debug_is_shown_running();
+    pass.is_heeded = (SESSION->mode == DEBUG_RUNS || SESSION->mode == DEBUG_SCANS) && !is_other &&
+                     debug_is_shown_running();
 }
 
 static enum linux_attention begins(void *context, struct linux_kernel *kernel,
@@ -547,7 +574,7 @@ static enum linux_attention begins(void *context, struct linux_kernel *kernel,
     (void)context;
     debug_position_set(HERE, HERE->step, HERE->stretch + 1);
     if (SESSION->mode == DEBUG_SURVEYS) {
-        debug_survey_note(&own.survey,
+        debug_survey_note(&pass.survey,
                           (struct debug_stretch){kernel, thread->pid, HERE->stretch, HERE->step});
         return LINUX_ATTEND_NONE;
     }
@@ -557,10 +584,10 @@ static enum linux_attention begins(void *context, struct linux_kernel *kernel,
     note_heeded();
     if (SESSION->mode == DEBUG_FINDS_THREAD && !is_in_target_stretch() && thread->tid == SESSION->tid &&
         debug_is_shown_running()) {
-        own.last_hit = hit_here(end_move, 0);
-        own.last_hit.stop.kind = DEBUG_STOP_STEP;
+        pass.last_hit = hit_here(end_move, 0);
+        pass.last_hit.stop.kind = DEBUG_STOP_STEP;
     }
-    debug_state.is_in_stretch = own.is_heeded || is_in_target_stretch();
+    debug_state.is_in_stretch = pass.is_heeded || is_in_target_stretch();
     return debug_state.is_in_stretch                                ? LINUX_ATTEND_TRACE
            : follows_target() && HERE->step == SESSION->target.step ? LINUX_ATTEND_EXACT
                                                                     : LINUX_ATTEND_NONE;
@@ -592,7 +619,7 @@ static bool is_library_event(uint64_t address)
  * same points have been set since. */
 static bool find_hit(const struct linux_trap *trap, struct hit *hit)
 {
-    assert(own.is_heeded);
+    assert(pass.is_heeded);
     assert(SESSION->break_count <= DEBUG_BREAK_COUNT_MAX);
     *hit = hit_here((struct debug_move){0}, trap->state);
     if (trap->kind == LINUX_TRAP_END) {
@@ -602,18 +629,18 @@ static bool find_hit(const struct linux_trap *trap, struct hit *hit)
     }
     int slot = find_address(SESSION->breaks, SESSION->break_count, trap->address);
     if (slot >= 0 && trap->kind == LINUX_TRAP_MOVED) {
-        hit->move = break_move(trap->address, ++own.break_counts[slot]);
+        hit->move = break_move(trap->address, ++pass.break_counts[slot]);
     }
     if (slot >= 0 && !(SESSION->mode == DEBUG_SCANS && is_library_event(trap->address))) {
         hit->stop.kind = DEBUG_STOP_BREAK;
     }
     for (uint32_t i = 0; i < SESSION->watch_count; i++) {
-        own.watch_counts[i] += trap->watch_bits >> i & 1;
-        own.has_hit_watch |= trap->watch_bits >> i & 1;
+        pass.watch_counts[i] += trap->watch_bits >> i & 1;
+        pass.has_hit_watch |= trap->watch_bits >> i & 1;
         /* Backwards, the breakpoint after a write comes first. */
         if ((trap->watch_bits >> i & 1) &&
             (SESSION->mode != DEBUG_SCANS || hit->stop.kind != DEBUG_STOP_BREAK || is_on_last_leg())) {
-            hit->move = (struct debug_move){DEBUG_MOVE_WATCH, SESSION->watches[i], own.watch_counts[i]};
+            hit->move = (struct debug_move){DEBUG_MOVE_WATCH, SESSION->watches[i], pass.watch_counts[i]};
             hit->stop = (struct debug_stop){.kind = DEBUG_STOP_WATCH, .watch = SESSION->watches[i]};
         }
     }
@@ -631,7 +658,7 @@ static bool find_hit(const struct linux_trap *trap, struct hit *hit)
  * threads, and finish the step later. */
 static void maybe_yield(const struct linux_trap *trap)
 {
-    if (trap->kind == LINUX_TRAP_BEGIN && own.is_heeded && SESSION->may_yield &&
+    if (trap->kind == LINUX_TRAP_BEGIN && pass.is_heeded && SESSION->may_yield &&
         SESSION->tid != debug_state.thread.tid) {
         serve((struct debug_stop){.kind = DEBUG_STOP_SIGNAL, .signal = SIGALRM});
         note_heeded();
@@ -642,8 +669,8 @@ static void run_to(const struct linux_trap *trap)
 {
     maybe_yield(trap);
     struct hit hit = {0};
-    bool steps = own.is_heeded && SESSION->tid == debug_state.thread.tid && trap->kind != LINUX_TRAP_END;
-    if (!own.is_heeded || (!find_hit(trap, &hit) && !steps)) {
+    bool steps = pass.is_heeded && SESSION->tid == debug_state.thread.tid && trap->kind != LINUX_TRAP_END;
+    if (!pass.is_heeded || (!find_hit(trap, &hit) && !steps)) {
         return;
     }
     bool is_exact = true;
@@ -667,11 +694,11 @@ static bool advance(const struct linux_trap *trap)
     bool is_match = move &&
                     trap->kind == (move->kind == DEBUG_MOVE_END ? LINUX_TRAP_END : LINUX_TRAP_MOVED) &&
                     (move->kind != DEBUG_MOVE_BREAK || move->place.address == trap->address) &&
-                    (move->kind != DEBUG_MOVE_WATCH || (trap->watch_bits & own.move_watch_bit));
-    assert(!move || own.done < move->count);
-    if (is_match && ++own.done == move->count) {
-        own.slot++;
-        own.done = 0;
+                    (move->kind != DEBUG_MOVE_WATCH || (trap->watch_bits & pass.move_watch_bit));
+    assert(!move || pass.done < move->count);
+    if (is_match && ++pass.done == move->count) {
+        pass.slot++;
+        pass.done = 0;
     }
     return is_in_target_stretch() && !next_move();
 }
@@ -679,26 +706,26 @@ static bool advance(const struct linux_trap *trap)
 static void follow(const struct linux_trap *trap)
 {
     struct hit hit;
-    bool has_hit = own.is_heeded && find_hit(trap, &hit);
+    bool has_hit = pass.is_heeded && find_hit(trap, &hit);
     bool is_last_leg = is_on_last_leg() && trap->kind == LINUX_TRAP_MOVED;
     bool is_target = advance(trap);
-    if (own.is_heeded && own.first.step == 0) {
-        own.first = hit_here((struct debug_move){0}, 0);
+    if (pass.is_heeded && pass.first.step == 0) {
+        pass.first = hit_here((struct debug_move){0}, 0);
     }
     /* A write that has led to the target lies before it. */
     if (has_hit && (!is_target || hit.stop.kind == DEBUG_STOP_WATCH)) {
-        own.last_hit = hit;
+        pass.last_hit = hit;
     }
     int guess = SESSION->mode == DEBUG_APPROACHES && is_last_leg && !is_target
                     ? find_address(SESSION->guesses, SESSION->guess_count, trap->address)
                     : -1;
     if (guess >= 0) {
-        own.last_hit = hit_here(break_move(trap->address, ++own.break_counts[guess]), 0);
+        pass.last_hit = hit_here(break_move(trap->address, ++pass.break_counts[guess]), 0);
     }
     if (SESSION->mode == DEBUG_COUNTS && is_last_leg) {
-        own.arrivals =
-            sim_grow(own.arrivals, &own.arrival_capacity, own.arrival_count + 1, sizeof *own.arrivals);
-        own.arrivals[own.arrival_count++] = (struct arrival){trap->address, trap->state};
+        pass.arrivals =
+            sim_grow(pass.arrivals, &pass.arrival_capacity, pass.arrival_count + 1, sizeof *pass.arrivals);
+        pass.arrivals[pass.arrival_count++] = (struct arrival){trap->address, trap->state};
     }
     if (is_target) {
         reach_target(trap);
@@ -711,16 +738,16 @@ static void follow(const struct linux_trap *trap)
 
 static void add_breaks(struct linux_probe *probe, const uint64_t *addresses, uint32_t count)
 {
-    assert(probe->break_count + count <= sizeof own.breaks / sizeof own.breaks[0]);
-    memcpy(own.breaks + probe->break_count, addresses, count * sizeof addresses[0]);
+    assert(probe->break_count + count <= sizeof pass.breaks / sizeof pass.breaks[0]);
+    memcpy(pass.breaks + probe->break_count, addresses, count * sizeof addresses[0]);
     probe->break_count += count;
 }
 
 static void fill_probe(struct linux_probe *probe)
 {
     const struct debug_move *move = next_move();
-    probe->breaks = own.breaks;
-    if (own.is_heeded) {
+    probe->breaks = pass.breaks;
+    if (pass.is_heeded) {
         add_breaks(probe, SESSION->breaks, SESSION->break_count);
         memcpy(probe->watches, SESSION->watches, sizeof SESSION->watches);
         probe->watch_count = SESSION->watch_count;
@@ -743,7 +770,7 @@ static void fill_probe(struct linux_probe *probe)
         assert(slot < LINUX_WATCH_COUNT_MAX); /* gdb never gets the last register. */
         probe->watches[slot] = move->place;
         probe->watch_count += slot == probe->watch_count;
-        own.move_watch_bit = 1u << slot;
+        pass.move_watch_bit = 1u << slot;
     }
 }
 
@@ -752,15 +779,15 @@ static void stopped(void *context, const struct linux_trap *trap, struct linux_p
     (void)context;
     assert(debug_state.is_in_stretch);
     if (trap->kind == LINUX_TRAP_BEGIN) {
-        own.slot = own.arrival_count = 0;
-        own.done = 0;
-        own.has_hit_watch = false;
-        memset(own.break_counts, 0,
-               (SESSION->break_count + DEBUG_GUESS_COUNT_MAX) * sizeof own.break_counts[0]);
-        memset(own.watch_counts, 0, sizeof own.watch_counts);
+        pass.slot = pass.arrival_count = 0;
+        pass.done = 0;
+        pass.has_hit_watch = false;
+        memset(pass.break_counts, 0,
+               (SESSION->break_count + DEBUG_GUESS_COUNT_MAX) * sizeof pass.break_counts[0]);
+        memset(pass.watch_counts, 0, sizeof pass.watch_counts);
     }
-    if (trap->has_lost_watch && !own.has_warned_of_watch) {
-        own.has_warned_of_watch = true;
+    if (trap->has_lost_watch && !pass.has_warned_of_watch) {
+        pass.has_warned_of_watch = true;
         fputs("faultline: warning: a watchpoint found no free debug register\n", debug_link_console());
     }
     (follows_target() ? follow : run_to)(trap);
@@ -769,9 +796,9 @@ static void stopped(void *context, const struct linux_trap *trap, struct linux_p
         fill_probe(probe);
         return;
     }
-    if (own.is_heeded && own.has_hit_watch) { /* Other processes may share the memory. */
+    if (pass.is_heeded && pass.has_hit_watch) { /* Other processes may share the memory. */
         sample_all(hit_here(end_move, trap->state));
-    } else if (own.is_heeded && SESSION->watch_count > 0) {
+    } else if (pass.is_heeded && SESSION->watch_count > 0) {
         take_sample(debug_state.thread.pid, hit_here(end_move, trap->state));
     }
     debug_state.is_in_stretch = false;

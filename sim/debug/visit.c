@@ -1,5 +1,10 @@
-/* Performs the actions of replay --at. If the moment depends on the violation, one run finds it and the next
- * one acts. */
+/* Performs the actions of replay --at, such as printing stacks.
+ *
+ *   VISIT_SURVEYS --end of a run--> VISIT_APPROACHES --the spot is reached--> VISIT_IS_OVER
+ *
+ * If the moment depends on the violation, a first run finds it (survey.c), and a second run stops there. With both
+ * a machine and a time given, the first run is skipped. The caller repeats the run for as long as
+ * debug_visit_observer returns an observer. The actions are performed at most once. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/debug/machines.h"
 

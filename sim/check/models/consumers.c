@@ -32,7 +32,7 @@ void check_consumers_init(struct check_consumers *consumers, const struct check_
                                                                     sizeof(struct check_position)),
                                           .epochs = check_numbers_new(txns->count, 0),
                                           .is_subscribed = check_numbers_new(txns->count, 0)};
-    uint32_t *latest = check_numbers_new(txns->session_count, 0xff);
+    uint32_t *latest = check_numbers_new(txns->session_count, CHECK_FILL_NONE);
     for (uint32_t slot = 0; slot < txns->count; slot++) {
         const struct check_txn *txn = &txns->all[slot];
         uint32_t before = latest[txn->session];

@@ -1,5 +1,20 @@
-/* Components decide the verdict in linear time. Breadth-first searches inside them then find and classify
- * examples; only those are limited by the effort. */
+/* Finds the dependency cycles that an isolation level forbids, with a short example of each class.
+ *
+ * A cycle's class follows from its edges. Session and real-time edges add a suffix to the name.
+ *
+ *   G0             only ww
+ *   G1c            ww and wr
+ *   G-single       exactly one rw
+ *   G-nonadjacent  several rw, but no two in a row
+ *   G2-item        two rw in a row
+ *
+ * 1. Find the strongly connected components. If none is cyclic, the check ends here, in linear time.
+ * 2. Copy the cyclic components into a smaller graph, and find the components of the level's view of it (graph.h).
+ * 3. If cycles remain, search breadth-first inside the components, once for each class.
+ *
+ * Step 2 decides the verdict, and the effort limits only how many and how short the examples are. The exception is
+ * a level that forbids G-single but permits G-nonadjacent: components cannot count rw edges, so step 3 decides,
+ * and abstains if the effort runs out. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/models/graph.h"
 
@@ -261,7 +276,7 @@ static bool search_class(struct search *search, enum check_cycle_shape shape, en
 static void extract(struct search *search, const struct check_graph *whole, uint32_t order_relay,
                     const struct check_components *components)
 {
-    uint32_t *nodes = check_numbers_new(order_relay, 0xff);
+    uint32_t *nodes = check_numbers_new(order_relay, CHECK_FILL_NONE);
     search->slots = check_numbers_new(whole->txn_count, 0);
     for (uint32_t node = 0; node < order_relay; node++) {
         if (components->is_cyclic[components->of[node]]) {
@@ -296,7 +311,7 @@ static void search_classes(struct search *search)
     search->queue = check_resize(NULL, state_count, sizeof(uint32_t));
     search->relays = check_resize(NULL, state_count, sizeof(uint32_t));
     search->walk = check_resize(NULL, state_count, sizeof(struct check_link));
-    search->positions = check_numbers_new(search->graph.txn_count, 0xff);
+    search->positions = check_numbers_new(search->graph.txn_count, CHECK_FILL_NONE);
     for (enum check_cycle_order order = CHECK_ORDER_NONE; order <= level->order; order++) {
         for (enum check_cycle_shape shape = CHECK_SHAPE_G0; shape <= level->shape; shape++) {
             result->is_exhausted |= !search_class(search, shape, order);

@@ -1,3 +1,14 @@
+/* Adjacency lists, the edges for session and real-time order, and strongly connected components.
+ *
+ * If A and B were acknowledged before C and D began, each of the first two precedes each of the others. Relays
+ * keep the number of such edges linear. Here, E began after C was acknowledged:
+ *
+ *   A --+         +--> D
+ *       +--> r1 --+--> C --> r2 --> E
+ *   B --+         +----------^
+ *
+ * An acknowledgement joins the latest relay only while no edge leaves that relay. Otherwise it would be ordered
+ * before a transaction that had already begun. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/models/graph.h"
 
@@ -47,7 +58,7 @@ void check_graph_add_order(struct check_graph *graph, const struct check_txns *t
 {
     assert(order != CHECK_ORDER_NONE);
     bool is_process = order == CHECK_ORDER_PROCESS;
-    uint32_t *moments = check_numbers_new(is_process ? txns->session_count : 1, 0xff);
+    uint32_t *moments = check_numbers_new(is_process ? txns->session_count : 1, CHECK_FILL_NONE);
     for (uint32_t event = 0; event < txns->event_count; event++) {
         const struct check_txn *txn = &txns->all[txns->events[event]];
         uint32_t node = nodes[txns->events[event]];

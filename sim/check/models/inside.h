@@ -127,7 +127,8 @@ static inline int64_t check_step_offset(const struct check_txns *txns, const str
 
 /* Returns `array` with room for `count` items. */
 void *check_reserve(void *array, uint32_t *capacity, uint64_t count, size_t size);
-/* An array of `count` numbers whose bytes are all `fill`: 0, or 0xff for CHECK_TXN_NONE. */
+enum { CHECK_FILL_NONE = 0xff }; /* Every byte of CHECK_TXN_NONE. */
+/* An array of `count` numbers whose bytes are all `fill`: 0 or CHECK_FILL_NONE. */
 uint32_t *check_numbers_new(size_t count, int fill);
 /* The text of a symbol, or NULL for a number. */
 const char *check_txns_symbol_text(const struct check_txns *txns, int64_t value);

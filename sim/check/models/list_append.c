@@ -1,4 +1,18 @@
-/* Turns version orders into dependencies, and cycles of those into anomalies. */
+/* Turns version orders into dependencies, and cycles of those into anomalies.
+ *
+ * versions.c has ordered the appends to each key. Suppose that T1 appended 1, T2 appended 2, the order is [1 2],
+ * and T3 read [1]. That gives one edge of each kind:
+ *
+ *   T1 --ww--> T2   T2 wrote the version after T1's
+ *   T1 --wr--> T3   T3 read T1's version
+ *   T3 --rw--> T2   T2 replaced the version that T3 read
+ *
+ * Each edge must hold in every execution that fits the history, or a cycle would be a false alarm. So a
+ * transaction of unknown outcome gets edges only if a read shows that it committed, a read that contradicts the
+ * order gets none, and appends that nobody read are not ordered among themselves (unread.c tries their orders
+ * where that matters).
+ *
+ * A history without any dependency shows nothing about isolation, so the checker then abstains. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/models/lists.h"
 
@@ -308,7 +322,8 @@ static bool is_fractured(struct check_lists *lists, uint32_t read, uint32_t writ
 static void find_fractured_read(struct check_lists *lists)
 {
     const struct check_txns *txns = lists->txns;
-    uint32_t *readers = check_numbers_new(txns->count, 0xff); /* By writer: the last one compared with it. */
+    uint32_t *readers =
+        check_numbers_new(txns->count, CHECK_FILL_NONE); /* By writer: the last one compared with it. */
     bool is_found = false;
     for (uint32_t slot = 0; slot < txns->count && !is_found; slot++) {
         const struct check_txn *txn = &txns->all[slot];
@@ -369,8 +384,8 @@ void check_list_append(struct check_analysis *analysis)
                                 .is_committed = flags_new(txns->count),
                                 .order = check_numbers_new(analysis->write_starts[txns->key_count], 0),
                                 .order_counts = check_numbers_new(txns->key_count, 0),
-                                .places = check_numbers_new(txns->step_count, 0xff),
-                                .observers = check_numbers_new(txns->step_count, 0xff),
+                                .places = check_numbers_new(txns->step_count, CHECK_FILL_NONE),
+                                .observers = check_numbers_new(txns->step_count, CHECK_FILL_NONE),
                                 .is_intermediate = flags_new(txns->step_count)};
     bool has_final = false;
     for (uint32_t slot = 0; slot < txns->count; slot++) {

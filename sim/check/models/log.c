@@ -1,5 +1,13 @@
 /* The log checker: each message has one offset, each offset one message, and nothing committed disappears. The
- * rules for offsets and polls are those of Jepsen's Kafka workload. */
+ * rules for offsets and polls are those of Jepsen's Kafka workload.
+ *
+ * A transaction counts as committed if it was acknowledged, or if its outcome is unknown and one of its messages
+ * was read. For each key, place_messages collects the (offset, value) pairs of committed sends and of all reads,
+ * and sorts them. That reconstructed log is then compared with the order of the sends (check_order), each
+ * consumer's progress (consumers.c) and the whole reads (presence.c).
+ *
+ * Offsets need not be consecutive, so a gap alone is no anomaly. With at-least-once delivery a message may have
+ * several offsets, and the lowest determines its order. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/models/inside.h"
 
@@ -278,8 +286,8 @@ void check_log_messages(struct check_analysis *analysis)
                       .txns = txns,
                       .is_committed = check_numbers_new(txns->count, 0),
                       .offsets = check_resize(NULL, write_count + 1, sizeof(int64_t)),
-                      .sources = check_numbers_new(write_count, 0xff),
-                      .readers = check_numbers_new(write_count, 0xff)};
+                      .sources = check_numbers_new(write_count, CHECK_FILL_NONE),
+                      .readers = check_numbers_new(write_count, CHECK_FILL_NONE)};
     log.messages = check_reserve(NULL, &log.capacity, 1, sizeof *log.messages);
     struct check_consumers consumers;
     check_consumers_init(&consumers, txns);

@@ -1,3 +1,13 @@
+/* The entry point of the transaction checkers: indexes a history by key, runs its model's checker, and forms the
+ * verdict. The history is not changed, so it can be checked again after it has grown.
+ *
+ * All checkers rely on two indexes. For key k:
+ * - steps[starts[k] .. starts[k + 1]) has its steps, by transaction in the order of invocation;
+ * - writes[write_starts[k] .. write_starts[k + 1]) has its appends, by value. Among equal values, failed ones come
+ *   last, so check_write_find returns a failed write only if there is no other.
+ *
+ * Verdicts take precedence in this order: malformed, violated, not judged, held. An anomaly that the options allow
+ * is listed, but does not affect the verdict. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/models/inside.h"
 

@@ -1,5 +1,13 @@
 /* Whole reads must contain what was committed before they began. This is the set checker, and a part of those for
- * lists and logs. */
+ * lists and logs.
+ *
+ * A write is known to have taken effect once its witness has completed. The witness is the write's acknowledgement
+ * or a read that returned it, whichever came first. So a write of unknown outcome may never appear, but must stay
+ * once it has been read.
+ *
+ * Final reads are always checked: a write that one lacks is lost, and the replicas have diverged if another
+ * member's final read has it. Other reads are checked only for linearizable sets and logs, where a missing write
+ * is a stale read. For lists, such a read shows as a dependency cycle instead. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/models/inside.h"
 
@@ -268,7 +276,7 @@ static void check_nesting(struct check_analysis *analysis, uint32_t key, uint32_
 void check_set(struct check_analysis *analysis)
 {
     const struct check_txns *txns = analysis->txns;
-    uint32_t *stamps = check_numbers_new(analysis->write_starts[txns->key_count], 0xff);
+    uint32_t *stamps = check_numbers_new(analysis->write_starts[txns->key_count], CHECK_FILL_NONE);
     bool has_final = false;
     for (uint32_t key = 0; key < txns->key_count; key++) {
         for (uint32_t at = analysis->starts[key]; at < analysis->starts[key + 1]; at++) {

@@ -1,4 +1,16 @@
-/* The queue checker. A value may be enqueued several times, so it counts copies. */
+/* The queue checker. A value may be enqueued several times, so it counts copies. Each queue is checked in three
+ * passes:
+ *
+ * 1. follow_dequeues: each dequeued message needs an enqueue that can have caused it, and one of its own unless
+ *    delivery is at least once.
+ * 2. check_loss: once the queue has been drained, each message that was acknowledged before the drain needs a
+ *    dequeue.
+ * 3. check_fifo, if the queue is ordered: a message whose enqueue was acknowledged before another's began must
+ *    leave first. Concurrent operations may take either order.
+ *
+ * A dequeue of unknown outcome may have removed a message that nobody saw. Each one excuses one missing message,
+ * and a final drain of unknown outcome any number. With at-least-once delivery it excuses no loss, because the
+ * message must come back. The result says how many messages were excused or never drained. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/models/inside.h"
 

@@ -1,4 +1,13 @@
-/* The counter and bank checkers. */
+/* The counter and bank checkers. Amounts are not unique, so a read does not show which writes it includes, and
+ * only sums can be checked.
+ *
+ * A counter's read must lie between two bounds. If +5 was acknowledged before it began, while +2 and -1 are in
+ * flight or of unknown outcome, it may return 4 to 7. Whether some subset of the additions gives exactly that
+ * value is not checked.
+ *
+ * Transfers preserve a bank's total, whatever their outcome, so every read of all accounts must have the same sum.
+ * Unless the options give the total, that of the majority of reads is expected, so that the report blames the odd
+ * one. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/models/inside.h"
 

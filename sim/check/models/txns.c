@@ -1,3 +1,12 @@
+/* Stores a history in flat arrays that refer to each other by slot, because growing an array moves it.
+ *
+ * `events` lists invocations and completions in real-time order. A transaction's `invoked` and `completed` are
+ * positions in that list, so "A ended before B began" is a comparison of two integers.
+ *
+ * The results of reads are in `pool`. Most reads of a list are prefixes of each other, and storing each would take
+ * quadratic space. So a key keeps its longest read there, with spare capacity, and a read that is a prefix of it
+ * or extends it shares those values (pool_share). A stored value never changes. Of two nonempty results that start
+ * at the same slot, one is therefore a prefix of the other. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/models/inside.h"
 
@@ -261,7 +270,7 @@ void check_txns_reorder(struct check_txns *txns, const uint32_t *events, uint32_
 {
     assert(count == txns->event_count);
     struct check_txn *all = check_resize(NULL, txns->capacity, sizeof *all);
-    uint32_t *slots = check_numbers_new(txns->count, 0xff);
+    uint32_t *slots = check_numbers_new(txns->count, CHECK_FILL_NONE);
     for (uint32_t event = 0, next = 0; event < count; event++) {
         uint32_t *slot = &slots[events[event]];
         if (*slot == CHECK_TXN_NONE) {

@@ -322,7 +322,7 @@ bool check_lists_order_unread(struct check_lists *lists)
     assert(!components.has_cycle || lists->level->shape == CHECK_SHAPE_SINGLE);
     search.positions = components.of;
     search.states = check_numbers_new(count, 0);
-    search.parents = check_numbers_new(count, 0xff);
+    search.parents = check_numbers_new(count, CHECK_FILL_NONE);
     search.edges = check_numbers_new(count, 0);
     for (uint32_t state = 0; state < count; state++) {
         search.positions[state] = count - 1 - components.of[state];

@@ -1,4 +1,13 @@
-/* Derives each list's version order from its reads, and finds the anomalies that a single key shows. */
+/* Derives each list's version order from its reads, and finds the anomalies that a single key shows.
+ *
+ * A list only grows and its values are unique, so every read must be a prefix of one sequence. The longest read
+ * gives that order, and the others are compared with it. For example, [1 2 3] and [1 2] agree, while [1 3] is an
+ * incompatible order. The order contains only committed appends, each once: values that nobody wrote, that a
+ * failed transaction wrote, or that repeat are left out.
+ *
+ * A second pass follows each transaction's own steps on the key (a `run`). Its reads must end with its appends so
+ * far. These are then subtracted from the read's place, so that the place names the version that it got from
+ * others. A read that breaks either rule gets CHECK_PLACE_STRAY and yields no dependency. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/models/lists.h"
 
@@ -271,8 +280,8 @@ static void check_runs(struct check_lists *lists, struct scratch *scratch, const
 void check_lists_find_versions(struct check_lists *lists)
 {
     const struct check_analysis *analysis = lists->analysis;
-    struct scratch scratch = {.stamps =
-                                  check_numbers_new(analysis->write_starts[lists->txns->key_count], 0xff)};
+    struct scratch scratch = {
+        .stamps = check_numbers_new(analysis->write_starts[lists->txns->key_count], CHECK_FILL_NONE)};
     scratch.own = check_reserve(NULL, &scratch.own_capacity, 1, sizeof(int64_t));
     for (uint32_t key = 0; key < lists->txns->key_count; key++) {
         const uint32_t *steps = analysis->steps + analysis->starts[key];
@@ -281,7 +290,7 @@ void check_lists_find_versions(struct check_lists *lists)
         uint32_t versions = lists->order_counts[key] + 1;
         scratch.readers =
             check_reserve(scratch.readers, &scratch.readers_capacity, versions, sizeof(uint32_t));
-        memset(scratch.readers, 0xff, versions * sizeof(uint32_t));
+        memset(scratch.readers, CHECK_FILL_NONE, versions * sizeof(uint32_t));
         check_runs(lists, &scratch, steps, count);
     }
     free(scratch.stamps);

@@ -1,4 +1,12 @@
-/* Checks a workload's history, and reports its anomalies. The class of an anomaly is the rule of its finding. */
+/* Checks a workload's history during a run, and reports its anomalies. The class of an anomaly is the rule of its
+ * finding.
+ *
+ * Every check reads the history from its start, and so finds earlier anomalies again. A run continues after a
+ * known finding, so `known_classes` ensures that each class is reported once.
+ *
+ * An early check may have too little to go on; only the last one withholds the verdict for that. A workload that
+ * had nothing to check, or whose final reads did not finish, makes the run inconclusive. If the scenario has
+ * declared that it exceeds the cluster's fault tolerance, the report lists the gap instead. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/finding/finding.h"
 #include "sim/check/generations.h"

@@ -1,4 +1,12 @@
-/* Passes other clients' gRPC calls to the checkers, as if the built-in client had made them. */
+/* Passes other clients' gRPC calls to the checkers, as if the built-in client had made them.
+ *
+ * A write that the checkers do not know of would make a later, correct read look wrong. So a request that can
+ * change what they check takes one of two paths. If it can be decoded, it enters the history. Otherwise `allow`
+ * tells the checkers what it may have changed, as narrowly as its method permits, and names the call as evidence
+ * for the report.
+ *
+ * A request whose reply is missing or cannot be decoded stays open in the history, with an unknown outcome. A
+ * stream of renewals has several open requests, and a reply belongs to the oldest one for its lease. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/observer.h"
 

@@ -1,4 +1,15 @@
-/* A client connection to etcd. Every request is one gRPC stream, except renewals and watches. */
+/* A client connection to etcd. Every request is one gRPC stream, except streamed renewals and watches.
+ *
+ *   begin_call --> transmit --> stream open --> on_call_finished --> finish: one reply, and the call is freed
+ *                   |   ^                              |
+ *                   v   +------- token refused --------+
+ *            waits for a login, until etcd_session_resume transmits or fails it
+ *
+ * The checkers assume that a request takes effect at most once. A call is therefore sent again only after etcd has
+ * refused its token, which means that it had no effect. All other retries are left to the client. Closing the
+ * session frees the open calls without a reply.
+ *
+ * The session's arena is reset for each message in either direction, so a call copies what it must keep. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/session.h"
 

@@ -1,5 +1,14 @@
-/* Excuses an exit by damage. That takes two pieces of evidence: the disk model has recorded that the damage
- * was delivered, and the process ended with a message that is declared for this kind of damage. */
+/* Excuses an exit by damage. That takes two pieces of evidence: the disk model has recorded that the damage was
+ * delivered, and the process ended with a message that is declared for this kind of damage.
+ *
+ *   kind        counts as delivered
+ *   disk error  for EFFECT_NS after the disk returned an error to this incarnation
+ *   bad data    while the disk has lost or corrupted synced data; also soon after a failed write, and during a
+ *               recovery that is the first to meet its effects
+ *   lost data   while this machine or any member has lost synced data or its directory
+ *
+ * An injected error that no call has met excuses nothing. An invalid memory access is never a proper reaction to
+ * an error code, so only lost or corrupted data on the process's own disk can excuse one. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 

@@ -1,4 +1,12 @@
-/* Starts and ends a member's process. */
+/* Starts and ends a member's process.
+ *
+ * server_start has three paths. A Compose service starts as a container. A Lua driver prepares the start itself,
+ * and calls server_launch for the server and each sidecar. Otherwise the driver returns a command line, and
+ * perhaps a restore tool to run before it. While that tool runs, the server's command waits in `node->next`, and
+ * server_exited spawns it if the tool succeeds.
+ *
+ * server_stop only asks the processes to end. An incarnation ends in server_kill, whether it exited or was
+ * crashed. That function first lets exits/table.c decide an open exit, so that a fault cannot hide one. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 

@@ -1,4 +1,16 @@
-/* Attaches a simulated kernel to the clock, network and disk of a machine. */
+/* Attaches a simulated kernel to the clock, network and disk of a machine.
+ *
+ * A node is created on first use and lasts for the run. Its kernel survives restarts, and is replaced only if the
+ * machine boots with another address. The kernel reaches the world through the callbacks of struct linux_host, and
+ * the world drives it through server_wake and server_packet.
+ *
+ * The kernel must not be re-entered, yet a callback can reach a scenario's injection point, which may inject a
+ * fault on this very machine. Between `enter` and `leave`, such changes are only noted in `deferred`. `leave`
+ * applies them, then a pending crash, and then handles the exits that the kernel has seen.
+ *
+ * Wake-ups are never removed from the world's queue. `due_ns` is when the kernel wants to run, and `event_ns` the
+ * time of the queued wake-up that counts; event_ns <= due_ns. A wake-up for another time is ignored, and one that
+ * comes too early queues the next. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/server/state.h"

@@ -1,3 +1,11 @@
+/* A member has a slot for each process that its driver launched: slot 0 for the server, and the following ones for
+ * sidecars. A slot keeps the command, so that the process can be restarted alone. It also keeps the signals and
+ * the may_exit that the scenario has given, which exits/table.c takes as evidence; a restart clears both.
+ *
+ * Children have no slots. A signal to one is recorded for the launched process that it descends from.
+ *
+ * An application may run on another machine's kernel. server_host_of leads from a node to the one with that
+ * kernel, and server_owner_of leads back. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/server/machine/processes.h"

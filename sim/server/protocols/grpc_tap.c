@@ -1,4 +1,11 @@
-/* Frames are as in RFC 9113 §4 and §6. libnghttp2 has no passive mode, so only its HPACK decoder is used. */
+/* Frames are as in RFC 9113 §4 and §6. libnghttp2 has no passive mode, so only its HPACK decoder is used.
+ *
+ * Input may be cut anywhere, so three layers each buffer their incomplete unit: frames and header blocks for each
+ * direction, and gRPC messages for each direction of each stream. HPACK's table depends on all earlier headers.
+ * The tap must therefore see a connection from its first byte, and cannot resume after a malformed frame.
+ *
+ * Every call that `begun` accepts gets exactly one `ended`. The server's flow-control windows are followed so that
+ * a client that does not read is not mistaken for a server that does not send. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/server/protocols/grpc_tap.h"

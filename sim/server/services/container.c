@@ -1,4 +1,15 @@
-/* A service during a run: its machine, its first process, its exits and what its SDK says. */
+/* A service during a run: its machine, its first process, its exits and what its SDK says.
+ *
+ * The project and its struct server_service are read once per command. What changes during a run is in the
+ * service's node, or in struct server_services if services share it, such as shared volumes.
+ *
+ * Each service has a machine of its own. `create` assigns it: a member's machine if the service runs the driver's
+ * server, and otherwise a new one. The first start builds the container from the image and the mounts. Later
+ * starts reuse its files, as `docker restart` does, unless `recreate` has discarded them. The command always runs
+ * as PID 1.
+ *
+ * Nothing here restarts a service. server_service_accepts only tells the table of exits whether the restart policy
+ * covers an exit, which it never does for a crash. sim/script/compose/services.lua carries the policy out. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _GNU_SOURCE
 #include "sim/server/services/inside.h"

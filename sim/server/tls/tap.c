@@ -1,5 +1,16 @@
 /* Follows RFC 8446 for a full handshake with SHA-256 and X25519; at the end of a server in Go, also P-256 or
- * P-384. Resumption, HelloRetryRequest and KeyUpdate make the connection opaque. */
+ * P-384. Resumption, HelloRetryRequest and KeyUpdate make the connection opaque.
+ *
+ * Each direction passes through three phases:
+ *
+ *   AWAITS_HELLO --its hello--> AWAITS_FINISHED --its Finished--> CARRIES_DATA
+ *   plain text                  handshake keys                    application keys
+ *
+ * The server's hello completes the key exchange, and gives both directions their handshake keys. The server's
+ * Finished completes the transcript from which both application secrets derive.
+ *
+ * Every encrypted record's tag is verified. A wrong key therefore makes the connection opaque, for good, and never
+ * passes wrong bytes to the checkers. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/tls/tap.h"
 
