@@ -1,4 +1,11 @@
-/* A connection is recognised where it starts, by the process that writes to it, and observed where it ends. */
+/* A connection is recognised where it starts, by the process that writes to it, and observed where it ends.
+ *
+ * The first bytes that a tool or application sends to a member's address create a flow, keyed by the connection's
+ * id, which both kernels know. The flow has no effect until bytes arrive, so a request that a partition swallows
+ * weakens no checker. From then on, the member's end goes to the driver's `observe`; without that function, the
+ * sender becomes an unobserved client. A flow to a port on which another application listens is ignored.
+ *
+ * A struct server_other lasts for the whole run, because its bytes can arrive after its process has ended. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/others.h"
 

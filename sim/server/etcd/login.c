@@ -1,5 +1,12 @@
-/* Authentication as clientv3 does it: a client has one token for all its connections, and logs in again
- * when a member refuses it. The monitors enable authentication in a new cluster. */
+/* Authentication as clientv3 does it: a client has one token for all its connections, and logs in again when a
+ * member refuses it.
+ *
+ * Tokens are numbered, and each call remembers the number that it was sent with. A refusal invalidates the
+ * client's token only if the numbers match, so late refusals of an old token do not discard its successor. A
+ * session has at most one login in flight, and calls without a token wait for it.
+ *
+ * The monitors enable authentication in a new cluster. Each goes round `steps` until the probe shows that it is
+ * on, and only then reports its connection as established. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/session.h"
 

@@ -1,3 +1,12 @@
+/* A state machine over a process's output, which sees each line once, before anyone knows whether the process will
+ * exit. The first line of a runtime's report calls `begin`, and continue_report or see_java reads the rest.
+ *
+ * Servers also log exceptions that they survive, so there are two kinds of report. A final one, such as a Go panic
+ * with its goroutines or a failed assert, means that the runtime ends the process. It is never replaced and never
+ * expires. Any other is provisional: a later report may replace it, and it explains an exit only for
+ * SIM_ERROR_RECENT_NS and LATER_LINES_MAX further lines.
+ *
+ * Independently, `error` keeps the gravest recent line, for a process that exits without any report. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/server/exits/crash.h"

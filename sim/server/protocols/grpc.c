@@ -1,3 +1,11 @@
+/* libnghttp2 does no I/O here: on_data feeds it what has arrived, and grpc_channel_flush sends what it has queued.
+ *
+ * The channel owns its streams. A stream lasts until libnghttp2 closes it or the channel is freed; cancelling only
+ * silences its callbacks. Its code starts as GRPC_UNAVAILABLE, so a stream that ends without a status never passes
+ * for a success.
+ *
+ * After GOAWAY no stream can be opened. The channel disconnects once its unary calls have finished, and does not
+ * wait for streaming calls, which may never end. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/server/protocols/grpc.h"
