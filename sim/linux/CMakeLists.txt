@@ -114,6 +114,7 @@ set(sources
     process/memory.c
     process/memory_limit.c
     process/origin.c
+    process/polling.c
     process/process.c
     process/scheduler.c
     process/settings.c

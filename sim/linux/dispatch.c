@@ -54,7 +54,7 @@ void linux_kernel_hook_call(struct linux_kernel *kernel, const char *name, bool 
 {
     static_assert(ENTRY_COUNT < 8 * sizeof kernel->hooked, "an unknown name sets a bit without an entry");
     uint32_t number = number_of(name);
-    /* The stub predicts these two calls on sockets alone, so it need not know of such a hook. */
+    /* The stub can then still predict these two calls on sockets. */
     bool spares_sockets = !with_sockets && (number == SYS_read || number == SYS_write);
     struct linux_call_set *set = spares_sockets ? &kernel->hooked_except_on_sockets : &kernel->hooked;
     set->words[number / 64] |= UINT64_C(1) << number % 64;
@@ -129,7 +129,7 @@ bool linux_call_enter(struct linux_thread *thread)
     memcpy(thread->arg, values + (subject == SUBJECT_PATH ? 0 : 1), sizeof thread->arg);
     thread->is_in_call = true;
     thread->is_retry = false;
-    thread->wait = (struct linux_wait){.deadline_ns = LINUX_NEVER};
+    thread->wait = (struct linux_wait){.start_ns = thread->kernel->clock_ns, .deadline_ns = LINUX_NEVER};
     if (subject == SUBJECT_FD || subject == SUBJECT_SOCKET) {
         thread->file = linux_file_keep(linux_descriptor_file(thread->process, thread->arg[0].i32));
     }
@@ -234,6 +234,7 @@ bool linux_call_continue(struct linux_thread *thread)
     if (result != LINUX_NO_RESULT) {
         registers->rax = (uint64_t)result;
     }
+    linux_polling_note_result(thread, result);
     linux_signal_deliver(thread, may_restart);
     return reports && call_hook(thread, path, true, result == LINUX_NO_RESULT ? 0 : result);
 }

@@ -14,6 +14,7 @@ static void freeze(struct linux_thread *thread, uint64_t until_ns)
 {
     if (thread->state != LINUX_ENDED) {
         thread->state = LINUX_DESCHEDULED;
+        thread->polling.is_asleep = false;
         thread->resume_ns = until_ns;
     }
 }
@@ -157,6 +158,7 @@ static void isolate(struct linux_kernel *kernel, const struct linux_dump *dump)
 static void capture_output(struct linux_process *process)
 {
     for (int fd = 1; fd <= 2 && fd < (int)process->descriptor_capacity; fd++) {
+        linux_hints_forget(process->descriptors[fd].file);
         process->descriptors[fd].file = linux_output_open(process->kernel, -process->pid, fd);
     }
 }

@@ -40,6 +40,7 @@ union linux_argument {
 
 /* What a blocked call keeps between retries. */
 struct linux_wait {
+    uint64_t start_ns;      /* Monotonic. */
     uint64_t deadline_ns;   /* Monotonic. */
     uint64_t idle_slack_ns; /* How much later it may end while nothing else happens on the machine. */
     bool is_wall;           /* The deadline moves when the wall clock jumps. */
@@ -81,6 +82,19 @@ struct linux_busy {
     char *report; /* Set once it has looped for long. */
 };
 
+/* See polling.c. */
+struct linux_polling {
+    uint64_t streak;
+    uint64_t round_count;
+    uint32_t round_polls;
+    uint32_t anchor_call;
+    uint32_t anchor_argument;
+    uint32_t waiting_call; /* The kind of poll, select or epoll_wait in which it last waited; otherwise 0. */
+    uint32_t used_allowance;
+    bool may_have_input; /* Since the last round ended. */
+    bool is_asleep;      /* Until it is next chosen. */
+};
+
 struct linux_thread {
     struct linux_kernel *kernel;
     struct linux_process *process;
@@ -96,12 +110,14 @@ struct linux_thread {
     union linux_argument arg[6];
     struct linux_file *file; /* Of the first argument; referenced during the call. */
 
+    struct linux_polling polling;
     struct linux_busy busy;
     uint32_t repeat_count; /* How often in a row it has made this call before. */
     bool was_delayed;
     bool has_polled; /* It has taken three short sleeps in a row. */
     bool has_blocked;
     bool is_go_monitor;
+    bool is_relieved; /* Go's monitor has dealt with it since it last ran. */
     uint64_t clear_tid;
     char name[16];
 
@@ -312,6 +328,15 @@ void linux_backtrace(const struct linux_thread *thread, char *text, size_t capac
 /* The thread is about to die of a signal that it caused: tells the host where. */
 void linux_backtrace_fatal(const struct linux_thread *thread, int signal);
 
+/* --- polling.c --- */
+
+/* Call when a system call has its result. The thread may be descheduled afterwards. */
+void linux_polling_note_result(struct linux_thread *thread, int64_t result);
+/* If so, no call may be predicted. */
+bool linux_polling_may_sleep_soon(const struct linux_thread *thread);
+/* Something that the thread polls may have changed. */
+void linux_polling_note_input(struct linux_thread *thread);
+
 /* --- memory_limit.c --- */
 
 uint64_t linux_memory_limit(const struct linux_kernel *kernel);
@@ -365,6 +390,8 @@ void linux_environment_pin(char **list, uint32_t *count, const char *program);
 
 /* --- hints.c --- */
 
+/* The descriptor has been opened. */
+void linux_hints_add(struct linux_process *process, uint32_t fd);
 void linux_hints_note_call(struct linux_thread *thread);
 void linux_hints_outdate(struct linux_file *file);
 /* A descriptor of the file closes. */

@@ -63,6 +63,7 @@ void linux_wake(struct linux_thread *thread)
 void linux_wake_waiters(struct linux_kernel *kernel, const struct linux_file *file)
 {
     for (struct linux_thread *thread = kernel->scheduler.threads; thread; thread = thread->next) {
+        linux_polling_note_input(thread);
         if (thread->state == LINUX_WAITS_ANY || (thread->state == LINUX_WAITS_FILE && thread->file == file)) {
             linux_wake(thread);
         }
@@ -150,10 +151,14 @@ static bool execute(struct linux_thread *thread)
     /* The thread may run ahead only past calls after which it would continue anyway. */
     page->hooked = kernel->hooked;
     bool is_due = linux_memory_limit_prepare(thread);
-    page->prediction_limit = is_due ? 0 : (uint32_t)scheduler->slice_calls - 1;
+    page->prediction_limit = (uint32_t)scheduler->slice_calls - 1;
+    if (is_due || linux_polling_may_sleep_soon(thread)) {
+        page->prediction_limit = 0;
+    }
     if (kernel->arena.has_fast_path && !linux_tracee_is_ahead(linux_tracee_of(thread))) {
         linux_hints_publish(thread);
     }
+    thread->is_relieved = false;
     siginfo_t fault;
     enum linux_stop stop = linux_stretch_run(thread, &fault);
     if (linux_memory_limit_enforce(thread, is_due, stop == LINUX_STOP_MEMORY)) {
@@ -194,6 +199,7 @@ static bool execute(struct linux_thread *thread)
 static bool step(struct linux_thread *thread)
 {
     struct linux_scheduler *scheduler = &thread->kernel->scheduler;
+    thread->polling.is_asleep = false;
     if (thread->is_in_call) {
         return linux_call_continue(thread);
     }

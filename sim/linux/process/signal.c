@@ -36,6 +36,7 @@ void linux_signal_send(struct linux_process *process, struct linux_thread *threa
     for (struct linux_thread *other = kernel->scheduler.threads; other; other = other->next) {
         if (other->process == process && other->state != LINUX_ENDED && (!thread || other == thread)) {
             is_blocked = is_blocked && (other->mask & linux_signal_bit(signal));
+            linux_polling_note_input(other);
             linux_wake(other);
         }
     }

@@ -12,13 +12,6 @@ static int has(const char *word)
     return strstr(guest_argument, word) != NULL;
 }
 
-static long now_us(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return now.tv_sec * 1000000 + now.tv_nsec / 1000;
-}
-
 /* All of Go's threads wait at one instruction; here it is that of syscall(). */
 static void park(const struct timespec *timeout)
 {
@@ -32,9 +25,9 @@ static void *monitor(void *unused)
     syscall(SYS_nanosleep, &(struct timespec){0, has("other") ? 21000 : 20000}, NULL);
     park(MILLISECONDS(10));
     for (int i = 0; i < SLEEP_COUNT; i++) {
-        long before = now_us();
+        long before = guest_now_us();
         syscall(SYS_nanosleep, MILLISECONDS(5), NULL);
-        slept_us[i] = now_us() - before;
+        slept_us[i] = guest_now_us() - before;
     }
     printf("late by %ld ms, then by %ld ms\n", slept_us[0] / 1000 - 5, slept_us[SLEEP_COUNT - 1] / 1000 - 5);
     exit(0);

@@ -46,6 +46,7 @@ long guest_show(const char *text, long value);
 int guest_events(int fd, short events);
 /* Waits for a child, and returns its status without the core flag. */
 int guest_status(long pid);
+int64_t guest_now_us(void);
 int64_t guest_now_ms(void);
 
 #endif

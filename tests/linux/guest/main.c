@@ -37,11 +37,16 @@ int guest_status(long pid)
     return waitpid(pid, &status, 0) == pid ? status & ~WCOREFLAG : -1;
 }
 
-int64_t guest_now_ms(void)
+int64_t guest_now_us(void)
 {
     struct timespec now;
     clock_gettime(CLOCK_MONOTONIC, &now);
-    return now.tv_sec * 1000 + now.tv_nsec / 1000000;
+    return now.tv_sec * 1000000 + now.tv_nsec / 1000;
+}
+
+int64_t guest_now_ms(void)
+{
+    return guest_now_us() / 1000;
 }
 
 int main(int count, char **arguments)
