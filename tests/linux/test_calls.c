@@ -14,7 +14,8 @@ static const char *const cases[] = {
     "segments",      "semaphores",     "named_pipes",  "orphans",     "proc",          "settings",
     "times",         "inotify",        "holes",        "oddities",    "socket_limits", "address_space",
     "option_values", "option_structs", "dual_stack",   "udp_control", "udp_errors",    "multicast",
-    "credentials",   "packet_streams", "socket_lists", "seccomp",     "notices"};
+    "credentials",   "packet_streams", "socket_lists", "seccomp",     "notices",       "hot_descriptors",
+    "hot_signals",   "hot_stores"};
 
 enum { CASE_COUNT = sizeof cases / sizeof cases[0] };
 

@@ -54,6 +54,38 @@ static size_t transfer(struct linux_tracee *tracee, bool writes, uint64_t addres
     return done < 0 ? 0 : (size_t)done;
 }
 
+bool linux_tracee_maybe_defer(struct linux_tracee *tracee, uint64_t address, const void *bytes, size_t size)
+{
+    struct linux_stores *stores = &tracee->stores;
+    if (!tracee->is_in_stub || tracee->is_ahead || stores->count == LINUX_STORE_COUNT_MAX ||
+        size > LINUX_STORE_BYTES - stores->total_bytes) {
+        return false;
+    }
+    const struct linux_region *region = linux_layout_find(tracee->layout, address);
+    if (!region || region->is_shared || !(region->protection & PROT_WRITE) || size > region->end - address) {
+        return false;
+    }
+    tracee->arena->recorder = NULL;
+    memcpy(stores->bytes + stores->total_bytes, bytes, size);
+    stores->addresses[stores->count] = address;
+    stores->sizes[stores->count++] = (uint32_t)size;
+    stores->total_bytes += (uint32_t)size;
+    return true;
+}
+
+void linux_control_flush(struct linux_tracee *tracee)
+{
+    struct linux_stores *stores = &tracee->stores;
+    uint8_t *bytes = stores->bytes;
+    for (uint32_t i = 0; i < stores->count; i++) {
+        /* It fails only if the tracee is lost, which its next run reports. */
+        (void)transfer(tracee, true, stores->addresses[i], bytes, stores->sizes[i]);
+        bytes += stores->sizes[i];
+    }
+    stores->count = 0;
+    stores->total_bytes = 0;
+}
+
 size_t linux_tracee_read(struct linux_tracee *tracee, uint64_t address, void *bytes, size_t size)
 {
     const struct linux_record *record = tracee->arena->record;
@@ -64,6 +96,7 @@ size_t linux_tracee_read(struct linux_tracee *tracee, uint64_t address, void *by
         }
     }
     assert(!tracee->is_ahead);
+    linux_control_flush(tracee);
     return transfer(tracee, false, address, bytes, size);
 }
 
@@ -73,5 +106,6 @@ size_t linux_tracee_write(struct linux_tracee *tracee, uint64_t address, const v
         return size;
     }
     tracee->arena->recorder = NULL;
+    linux_control_flush(tracee);
     return transfer(tracee, true, address, (void *)(uintptr_t)bytes, size);
 }

@@ -67,6 +67,7 @@ struct linux_tracee {
     uint32_t pass_stretch;
     uint64_t loop_address;
     siginfo_t fault;
+    struct linux_stores stores; /* Not yet in its memory: see access.c. */
     uint32_t trampoline_bytes[LINUX_TRAMPOLINE_AREA_COUNT];
     uint8_t site_hits[1021]; /* By address, modulo its size. */
     struct linux_breakpoints breakpoints;
@@ -98,6 +99,9 @@ void linux_control_start_ticks(struct linux_tracee *tracee);
 struct linux_tracee *linux_control_clone(struct linux_tracee *tracee);
 /* Ends and reaps the process. */
 void linux_control_kill(struct linux_tracee *tracee);
+
+/* Carries out the deferred stores. Call before anything but the stub uses the tracee's memory. */
+void linux_control_flush(struct linux_tracee *tracee);
 
 /* In the copy of a checkpoint: the parent's arenas are this process's now. */
 void linux_arena_inherit(pid_t parent);

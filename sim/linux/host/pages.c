@@ -66,6 +66,7 @@ int linux_tracee_visit_pages(struct linux_tracee *tracee, const struct linux_pag
 {
     char path[64];
     struct stat arena = {0};
+    linux_control_flush(tracee);
     (void)snprintf(path, sizeof path, "/proc/%d/maps", tracee->pid);
     FILE *maps = fopen(path, "re");
     if (!maps) {

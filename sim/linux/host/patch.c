@@ -24,6 +24,7 @@ static size_t movable_size(const uint8_t code[8], uint64_t number)
 {
     bool may_be_prefixed = code[2] >> 4 == 4;
     if ((code[3] == 0xb8 && base_load_u32(code + 4) == number && !may_be_prefixed) || /* mov $number, %eax */
+        memcmp(code + 3, "\x4c\x8b\x4c\x24\x08", 5) == 0 || /* syscall(3): mov 8(%rsp), %r9 */
         memcmp(code + 3, "\x48\x8b\x44\x24\x08", 5) == 0) { /* Go to 1.18: mov 8(%rsp), %rax */
         return 5;
     }

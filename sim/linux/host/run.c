@@ -79,6 +79,7 @@ static enum linux_stop resume(struct linux_tracee *tracee, struct linux_context 
     page->is_in_stub = false;
     page->swaps_vectors = tracee->loaded != context;
     if (!can_resume_in_stub(tracee, &context->registers)) {
+        linux_control_flush(tracee);
         if (!linux_control_load(tracee, context) ||
             ptrace(PTRACE_SETREGS, tracee->pid, NULL, &page->registers) != 0) {
             return LINUX_STOP_LOST;
@@ -88,6 +89,9 @@ static enum linux_stop resume(struct linux_tracee *tracee, struct linux_context 
         replaced = tracee->loaded;
         tracee->loaded = context;
     }
+    memcpy(&page->stores, &tracee->stores, offsetof(struct linux_stores, bytes) + tracee->stores.total_bytes);
+    tracee->stores.count = 0;
+    tracee->stores.total_bytes = 0;
     enum linux_stop stop = run_until_stop(tracee);
     if (replaced) {
         memcpy(replaced->vectors, page->old_vectors, tracee->arena->vector_bytes);

@@ -98,6 +98,7 @@ static bool makes_forks_inexact(uint64_t number, const uint64_t arguments[6])
 int64_t linux_tracee_call(struct linux_tracee *tracee, uint64_t number, const uint64_t arguments[6])
 {
     assert(!tracee->is_ahead);
+    linux_control_flush(tracee);
     tracee->forks_inexactly |= makes_forks_inexact(number, arguments);
     tracee->is_in_stub = false;
     tracee->arena->recorder = NULL;

@@ -93,6 +93,7 @@ static int add_from(struct linux_process *process, int fd, struct linux_file *fi
         sim_grow(process->descriptors, &process->descriptor_capacity, (uint32_t)fd + 1, size);
     memset(process->descriptors + old, 0, (process->descriptor_capacity - old) * size);
     process->descriptors[fd] = (struct linux_descriptor){file, closes_on_exec};
+    linux_hints_add(process, (uint32_t)fd);
     return fd;
 }
 

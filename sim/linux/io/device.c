@@ -53,12 +53,19 @@ static void output_close(struct linux_file *file)
     free(output);
 }
 
+static void output_describe(struct linux_file *file, struct linux_hint *hint)
+{
+    (void)file;
+    hint->is_output = true;
+}
+
 struct linux_file *linux_output_open(struct linux_kernel *kernel, int pid, int stream)
 {
     static const struct linux_file_type type = {.mode = S_IFIFO,
                                                 .write = output_write,
                                                 .poll = output_poll,
-                                                .close = output_close};
+                                                .close = output_close,
+                                                .describe = output_describe};
     static const struct linux_file_type report_type = {.mode = S_IFCHR,
                                                        .write = output_write,
                                                        .poll = output_poll,

@@ -55,6 +55,16 @@ void linux_epoll_notify(struct linux_file *file, uint32_t events)
     }
 }
 
+uint32_t linux_epoll_watcher(const struct linux_file *file, int fd)
+{
+    for (const struct linux_interest *interest = file->interests; interest; interest = interest->next) {
+        if (interest->fd == fd) {
+            return interest->epoll->file.number;
+        }
+    }
+    return 0;
+}
+
 static void remove_interest(struct linux_interest *interest)
 {
     struct linux_interest **link = &interest->file->interests;
@@ -62,6 +72,7 @@ static void remove_interest(struct linux_interest *interest)
         link = &(*link)->next;
     }
     *link = interest->next;
+    linux_hints_outdate(interest->file);
     set_queued(interest, false);
     LIST_REMOVE(interest, in_all);
     free(interest);
@@ -96,6 +107,7 @@ static void epoll_close(struct linux_file *file)
 
 static void epoll_describe(struct linux_file *file, struct linux_hint *hint)
 {
+    hint->is_epoll = true;
     hint->is_quiet_epoll = ((struct epoll *)file)->queued_count == 0;
 }
 
@@ -139,6 +151,7 @@ static int change_interest(struct epoll *epoll, int operation, struct linux_file
         interest = sim_allocate(sizeof *interest);
         *interest = (struct linux_interest){.epoll = epoll, .file = file, .fd = fd, .next = file->interests};
         file->interests = interest;
+        linux_hints_outdate(file);
         LIST_INSERT_HEAD(&epoll->all, interest, in_all);
     } else if (operation == EPOLL_CTL_DEL) {
         remove_interest(interest);

@@ -108,6 +108,8 @@ int64_t linux_await_file(struct linux_thread *thread, bool writes, int64_t other
 /* --- kinds of files --- */
 
 void linux_epoll_notify(struct linux_file *file, uint32_t events);
+/* The file number of an instance that watches the file as `fd`, or 0. */
+uint32_t linux_epoll_watcher(const struct linux_file *file, int fd);
 void linux_epoll_forget(struct linux_file *file);
 /* The reading end of a pipe that holds these bytes and has no writer. */
 struct linux_file *linux_pipe_of(struct linux_kernel *kernel, struct base_bytes bytes);

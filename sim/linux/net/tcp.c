@@ -269,7 +269,8 @@ static void tcp_describe(struct linux_file *file, struct linux_hint *hint)
     const struct linux_stream *stream = (struct linux_stream *)file;
     const struct linux_socket *socket = &stream->socket;
     hint->is_tcp = true;
-    hint->is_loopback = linux_network_is_local(file->kernel, socket->peer.ip);
+    hint->is_loopback = socket->is_listening || linux_network_is_local(file->kernel, socket->peer.ip);
+    hint->is_idle_listener = socket->is_listening && socket->backlog_count == 0 && (file->flags & O_NONBLOCK);
     if (stream->state != LINUX_TCP_ESTABLISHED || socket->is_read_shut || socket->is_write_shut) {
         return;
     }

@@ -20,25 +20,58 @@ void linux_hints_forget(struct linux_file *file)
     }
 }
 
-void linux_hints_note_call(struct linux_thread *thread)
+void linux_hints_add(struct linux_process *process, uint32_t fd)
 {
-    struct linux_hints *hints = &thread->kernel->hints;
-    struct linux_file *file = thread->file;
-    uint32_t fd = thread->arg[0].u32;
-    if (!file->has_hint && fd < LINUX_HINT_COUNT && hints->pid == thread->process->pid &&
-        linux_descriptor_file(thread->process, (int)fd) == file) {
+    struct linux_hints *hints = &process->kernel->hints;
+    struct linux_file *file = linux_descriptor_file(process, (int)fd);
+    if (file && !file->has_hint && fd < LINUX_HINT_COUNT && hints->pid == process->pid) {
+        assert(!hints->files[fd]);
         hints->files[fd] = file;
         file->has_hint = true;
         file->hint_fd = fd;
+        linux_hints_outdate(file);
     }
-    linux_hints_outdate(file);
+}
+
+void linux_hints_note_call(struct linux_thread *thread)
+{
+    if (!thread->file->has_hint) {
+        linux_hints_add(thread->process, thread->arg[0].u32);
+    }
+    linux_hints_outdate(thread->file);
 }
 
 static void describe(struct linux_file *file, struct linux_hint *hint)
 {
     memset(hint, 0, offsetof(struct linux_hint, unread));
-    if (file && file->type->describe) {
+    if (!file || file->owner != 0) { /* A predicted call must not raise SIGIO. */
+        return;
+    }
+    hint->is_open = true;
+    hint->flags = file->flags;
+    hint->number = file->number;
+    hint->is_unwatchable = !file->type->poll;
+    hint->is_unwatched = !file->interests;
+    hint->watcher = linux_epoll_watcher(file, (int)file->hint_fd);
+    if (file->type->describe) {
         file->type->describe(file, hint);
+    }
+}
+
+static void describe_thread(const struct linux_thread *thread, struct linux_page *page)
+{
+    const struct linux_process *process = thread->process;
+    page->thread = (struct linux_thread_hint){
+        .pid = process->pid,
+        .tid = thread->tid,
+        .is_output_hooked = linux_call_set_has(&thread->kernel->hooked_except_on_sockets, SYS_write),
+        .has_pending_signal = (thread->pending.set | process->pending.set) != 0,
+        .mask = thread->mask};
+    /* The table is too large to copy every time. Runtimes set their actions in one long series. */
+    if (thread->call == SYS_rt_sigaction) {
+        static_assert(sizeof page->actions == sizeof process->actions, "they have the same layout");
+        memcpy(page->actions, process->actions, sizeof page->actions);
+        page->thread.knows_actions = true;
     }
 }
 
@@ -67,5 +100,6 @@ void linux_hints_publish(struct linux_thread *thread)
             describe(hints->files[fd], &page->hints[fd]);
         }
     }
+    describe_thread(thread, page);
     list_waiters(thread, page);
 }

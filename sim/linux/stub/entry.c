@@ -39,6 +39,8 @@ __attribute__((used)) static void define_entry(void)
 
         "mov $39, %%eax\n" /* getpid */
         "syscall\n"
+        "mov %%rbx, %%rdi\n"
+        "call linux_stub_store\n"
         "mov %c[fs_base](%%rbx), %%rax\n"
         "wrfsbase %%rax\n"
         "cmpb $0, %c[swaps_vectors](%%rbx)\n"

@@ -19,6 +19,8 @@ enum {
     LINUX_VECTOR_BYTES = 2688,    /* and their XSAVE area. */
     LINUX_PREDICTION_COUNT_MAX = 19,
     LINUX_RECORD_BYTES = 4096,
+    LINUX_STORE_COUNT_MAX = 4,
+    LINUX_STORE_BYTES = 8192,
     LINUX_HINT_COUNT = 128,
     LINUX_WAITER_COUNT_MAX = 64
 };
@@ -35,9 +37,18 @@ static inline bool linux_call_set_has(const struct linux_call_set *set, uint64_t
 
 /* What the stub may assume about a descriptor. Zeros allow no prediction. */
 struct linux_hint {
+    bool is_open;
+    int flags;           /* For F_GETFL. */
+    uint32_t number;     /* Of the file. */
+    uint32_t watcher;    /* The number of an epoll instance that watches this descriptor, or 0. */
+    bool is_unwatchable; /* epoll refuses it. */
+    bool is_unwatched;   /* No epoll instance watches the file. */
+    bool is_epoll;
     bool is_quiet_epoll;
+    bool is_idle_listener; /* accept fails with EAGAIN. */
+    bool is_output;        /* Standard output or error, on which every write succeeds. */
     bool is_tcp;
-    bool is_loopback;
+    bool is_loopback; /* A call on it may change other sockets of this machine. */
     bool knows_position;
     bool knows_unread; /* A read returns `unread`, and the next one EAGAIN. */
     uint32_t unread_size;
@@ -56,6 +67,25 @@ struct linux_record {
     uint8_t bytes[LINUX_RECORD_BYTES];
 };
 
+/* Output of system calls, which the stub copies into the program when it resumes. */
+struct linux_stores {
+    uint32_t count;
+    uint32_t total_bytes;
+    uint64_t addresses[LINUX_STORE_COUNT_MAX];
+    uint32_t sizes[LINUX_STORE_COUNT_MAX];
+    uint8_t bytes[LINUX_STORE_BYTES]; /* One store after the other. */
+};
+
+/* What the stub may assume about the running thread. */
+struct linux_thread_hint {
+    int pid;
+    int tid;
+    bool is_output_hooked;
+    bool has_pending_signal;
+    bool knows_actions; /* The page's `actions` are current. */
+    uint64_t mask;
+};
+
 struct linux_page {
     uint64_t clock_ns; /* Monotonic. */
     int64_t wall_offset_ns;
@@ -69,18 +99,23 @@ struct linux_page {
     struct linux_call_set hooked; /* Never predicted. */
     bool is_in_stub;              /* Then one more record follows the predicted ones. */
     bool swaps_vectors;
+    struct linux_thread_hint thread;
     struct user_regs_struct registers;
     uint32_t waiter_count;                    /* Beyond the maximum, `waiters` is incomplete. */
     uint64_t waiters[LINUX_WAITER_COUNT_MAX]; /* Futex addresses. */
     _Alignas(64) uint8_t old_vectors[LINUX_VECTOR_BYTES];
     _Alignas(64) uint8_t new_vectors[LINUX_VECTOR_BYTES];
+    struct linux_stores stores;
     struct linux_record records[LINUX_PREDICTION_COUNT_MAX + 1];
     struct linux_hint hints[LINUX_HINT_COUNT];
-    char argument[4096]; /* For native calls that take a pointer. */
+    uint64_t actions[64][4]; /* Each signal's struct sigaction. */
+    char argument[4096];     /* For native calls that take a pointer. */
 };
 
 /* In the stub: records the call in `registers`. Returns true if it has also set the result. */
 bool linux_stub_predict(struct linux_page *page) __attribute__((visibility("hidden")));
+/* In the stub: carries out the page's stores. */
+void linux_stub_store(const struct linux_page *page) __attribute__((visibility("hidden")));
 
 /* CLOCK_REALTIME, its coarse and alarm variants, and CLOCK_TAI. */
 static inline bool linux_is_wall_clock(int id)

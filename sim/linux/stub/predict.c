@@ -8,11 +8,14 @@
 
 #include <asm/errno.h>
 #include <asm/unistd.h>
+#include <linux/eventpoll.h>
+#include <linux/fcntl.h>
 #include <linux/fs.h>
 #include <linux/futex.h>
 #include <stddef.h>
 
-enum { UNKNOWN = -5000, TIMESPEC_BYTES = 16 };
+enum { UNKNOWN = -5000, TIMESPEC_BYTES = 16, POLLFD_BYTES = 8, ACTION_BYTES = 32 };
+enum { MASK_BLOCK, MASK_UNBLOCK, MASK_SET, SIGNAL_KILL = 9, SIGNAL_STOP = 19 };
 enum {
     LEVEL_SOCKET = 1,
     OPTION_KEEPALIVE = 9,
@@ -27,15 +30,14 @@ static void copy(void *to, const void *from, size_t size)
     __asm__ volatile("rep movsb" : "+D"(to), "+S"(from), "+c"(size) : : "memory");
 }
 
-static bool capture(struct linux_record *record, int slot, uint64_t address, uint64_t size)
+static void capture(struct linux_record *record, int slot, uint64_t address, uint64_t size)
 {
     if (address == 0 || size > LINUX_RECORD_BYTES) {
-        return false;
+        return;
     }
     copy(record->bytes + (slot == 0 ? 0 : record->sizes[0]), (const void *)address, size);
     record->addresses[slot] = address;
     record->sizes[slot] = size;
-    return true;
 }
 
 static int64_t predict_wake(struct linux_page *page, uint64_t address, int count)
@@ -74,7 +76,10 @@ static void note_output(struct linux_page *page, const struct linux_hint *hint)
 
 static int64_t predict_write(struct linux_page *page, struct linux_hint *hint, uint64_t size)
 {
-    if (size == 0 || size > hint->room_bytes) {
+    if (hint->is_output && !page->thread.is_output_hooked) {
+        return (int64_t)size;
+    }
+    if (size > hint->room_bytes) {
         return UNKNOWN;
     }
     hint->room_bytes -= (uint32_t)size;
@@ -101,41 +106,227 @@ static int64_t predict_option(struct linux_page *page, const struct linux_hint *
     return 0;
 }
 
-static int64_t examine(struct linux_page *page, struct linux_record *record, bool may_predict)
+/* Go sets and clears O_NONBLOCK on every file that it opens. */
+static int64_t predict_fcntl(struct linux_hint *hint, int command, int flags)
+{
+    if (command == F_GETFL) {
+        return hint->flags;
+    }
+    if (command != F_SETFL || ((flags ^ hint->flags) & ~O_NONBLOCK)) {
+        return UNKNOWN;
+    }
+    hint->flags = flags;
+    hint->knows_unread = false;
+    hint->is_idle_listener = false;
+    return 0;
+}
+
+static struct linux_hint *find_hint(struct linux_page *page, uint64_t fd)
+{
+    return fd < LINUX_HINT_COUNT && page->hints[fd].is_open ? &page->hints[fd] : NULL;
+}
+
+/* Nested instances are left to the supervisor. */
+static int64_t predict_interest(struct linux_hint *epoll, int operation, struct linux_hint *file)
+{
+    if (!epoll->is_epoll || !epoll->is_unwatched || !file || file->is_epoll) {
+        return UNKNOWN;
+    }
+    if (file->is_unwatchable) {
+        return -EPERM;
+    }
+    if (operation == EPOLL_CTL_ADD && file->is_unwatched) {
+        file->is_unwatched = false;
+        file->watcher = epoll->number;
+        epoll->is_quiet_epoll = false;
+        return 0;
+    }
+    if (operation == EPOLL_CTL_DEL && file->watcher == epoll->number) {
+        file->watcher = 0;
+        return 0;
+    }
+    return UNKNOWN;
+}
+
+/* Closing anything but a socket may release locks, or notify a reader. */
+static int64_t predict_close(struct linux_page *page, struct linux_hint *hint)
+{
+    if (!hint->is_tcp) {
+        return UNKNOWN;
+    }
+    note_output(page, hint);
+    hint->is_open = false;
+    return 0;
+}
+
+static int64_t predict_on_descriptor(struct linux_page *page, const struct linux_record *record)
 {
     const struct user_regs_struct *call = &record->registers;
-    struct linux_hint *hint = may_predict && call->rdi < LINUX_HINT_COUNT ? &page->hints[call->rdi] : NULL;
-    int operation = (int)call->rsi & FUTEX_CMD_MASK;
+    struct linux_hint *hint = find_hint(page, call->rdi);
+    bool has_input = record->sizes[0] > 0;
+    if (!hint) {
+        return UNKNOWN;
+    }
     switch (call->rax) {
     case __NR_read:
-        return hint ? predict_read(hint, call->rsi, call->rdx) : UNKNOWN;
+        return predict_read(hint, call->rsi, call->rdx);
     case __NR_write:
-        return capture(record, 0, call->rsi, call->rdx) && hint ? predict_write(page, hint, call->rdx)
-                                                                : UNKNOWN;
+        return has_input ? predict_write(page, hint, call->rdx) : UNKNOWN;
     case __NR_setsockopt:
-        return (uint32_t)call->r8 == sizeof(int) && capture(record, 0, call->r10, sizeof(int)) && hint
-                   ? predict_option(page, hint, record)
-                   : UNKNOWN;
+        return record->sizes[0] == sizeof(int) ? predict_option(page, hint, record) : UNKNOWN;
     case __NR_lseek:
-        return hint && hint->knows_position && call->rsi == 0 && call->rdx == SEEK_CUR ? hint->position
-                                                                                       : UNKNOWN;
+        return hint->knows_position && call->rsi == 0 && call->rdx == SEEK_CUR ? hint->position : UNKNOWN;
+    case __NR_fcntl:
+        return predict_fcntl(hint, (int)call->rsi, (int)call->rdx);
+    case __NR_close:
+        return predict_close(page, hint);
+    case __NR_accept4:
+        return hint->is_idle_listener && !((int)call->r10 & ~(O_NONBLOCK | O_CLOEXEC)) ? -EAGAIN : UNKNOWN;
+    case __NR_epoll_ctl:
+        if (!has_input && (int)call->rsi != EPOLL_CTL_DEL) {
+            return UNKNOWN;
+        }
+        return predict_interest(hint, (int)call->rsi, find_hint(page, call->rdx));
+    case __NR_epoll_wait:
     case __NR_epoll_pwait:
-        return hint && hint->is_quiet_epoll && (int)call->rdx > 0 && (int)call->r10 == 0 && call->r8 == 0
-                   ? 0
-                   : UNKNOWN;
+        if (call->rax == __NR_epoll_pwait && call->r8 != 0) {
+            return UNKNOWN;
+        }
+        return hint->is_quiet_epoll && (int)call->rdx > 0 && (int)call->r10 == 0 ? 0 : UNKNOWN;
+    default:
+        return UNKNOWN;
+    }
+}
+
+static int64_t predict_mask(struct linux_thread_hint *thread, const struct linux_record *record)
+{
+    const struct user_regs_struct *call = &record->registers;
+    if (thread->has_pending_signal || call->rdi > MASK_SET) {
+        return UNKNOWN;
+    }
+    if (call->rdx != 0) {
+        copy((void *)call->rdx, &thread->mask, sizeof thread->mask);
+    }
+    if (call->rsi == 0) {
+        return 0;
+    }
+    uint64_t set = 0;
+    copy(&set, record->bytes, sizeof set);
+    set &= ~(UINT64_C(1) << (SIGNAL_KILL - 1) | UINT64_C(1) << (SIGNAL_STOP - 1));
+    if (call->rdi == MASK_BLOCK) {
+        thread->mask |= set;
+    } else if (call->rdi == MASK_UNBLOCK) {
+        thread->mask &= ~set;
+    } else {
+        thread->mask = set;
+    }
+    return 0;
+}
+
+static int64_t predict_action(struct linux_page *page, const struct linux_record *record)
+{
+    const struct user_regs_struct *call = &record->registers;
+    uint64_t signal = call->rdi;
+    if (!page->thread.knows_actions || signal < 1 || signal > sizeof page->actions / ACTION_BYTES ||
+        signal == SIGNAL_KILL || signal == SIGNAL_STOP) {
+        return UNKNOWN;
+    }
+    if (call->rdx != 0) {
+        copy((void *)call->rdx, page->actions[signal - 1], ACTION_BYTES);
+    }
+    if (call->rsi != 0) {
+        copy(page->actions[signal - 1], record->bytes, ACTION_BYTES);
+    }
+    return 0;
+}
+
+static int64_t predict(struct linux_page *page, const struct linux_record *record)
+{
+    const struct user_regs_struct *call = &record->registers;
+    switch (call->rax) {
+    case __NR_futex:
+        return (int)call->rsi == FUTEX_WAKE_PRIVATE ? predict_wake(page, call->rdi, (int)call->rdx) : UNKNOWN;
+    case __NR_rt_sigprocmask:
+        return predict_mask(&page->thread, record);
+    case __NR_rt_sigaction:
+        return predict_action(page, record);
+    case __NR_getpid:
+        return page->thread.pid;
+    case __NR_gettid:
+        return page->thread.tid;
+    case __NR_set_robust_list: /* These two have fixed results in calls.def. */
+        return 0;
+    case __NR_clone3:
+        return -ENOSYS;
+    default:
+        return predict_on_descriptor(page, record);
+    }
+}
+
+/* A predicted call needs this copy, since the program may overwrite its input. For any other it saves a host call. */
+static void capture_input(struct linux_record *record)
+{
+    const struct user_regs_struct *call = &record->registers;
+    int operation = (int)call->rsi & FUTEX_CMD_MASK;
+    switch (call->rax) {
+    case __NR_write:
+    case __NR_pwrite64:
+    case __NR_sendto:
+    case __NR_connect:
+        capture(record, 0, call->rsi, call->rdx);
+        break;
+    case __NR_setsockopt:
+        capture(record, 0, call->r10, (uint32_t)call->r8);
+        break;
+    case __NR_getsockopt:
+        capture(record, 0, call->r8, sizeof(uint32_t));
+        break;
+    case __NR_accept4:
+    case __NR_getsockname:
+    case __NR_getpeername:
+        capture(record, 0, call->rdx, sizeof(uint32_t));
+        break;
+    case __NR_epoll_ctl:
+        capture(record, 0, call->r10, sizeof(struct epoll_event));
+        break;
+    case __NR_poll:
+        capture(record, 0, call->rdi, call->rsi * POLLFD_BYTES);
+        break;
+    case __NR_select:
+    case __NR_pselect6: /* The timeout, and a read set of up to 64 descriptors. */
+        capture(record, 0, call->r8, TIMESPEC_BYTES);
+        capture(record, 1, call->rsi, sizeof(uint64_t));
+        break;
+    case __NR_rt_sigprocmask:
+        capture(record, 0, call->rsi, sizeof(uint64_t));
+        break;
+    case __NR_rt_sigaction:
+        capture(record, 0, call->rsi, ACTION_BYTES);
+        break;
     case __NR_nanosleep:
         capture(record, 0, call->rdi, TIMESPEC_BYTES);
-        return UNKNOWN;
+        break;
+    case __NR_clock_nanosleep:
+        capture(record, 0, call->rdx, TIMESPEC_BYTES);
+        break;
     case __NR_futex:
         if (operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET) {
             capture(record, 0, call->rdi, sizeof(uint32_t));
             capture(record, 1, call->r10, TIMESPEC_BYTES);
         }
-        return may_predict && (int)call->rsi == FUTEX_WAKE_PRIVATE
-                   ? predict_wake(page, call->rdi, (int)call->rdx)
-                   : UNKNOWN;
+        break;
     default:
-        return UNKNOWN;
+        break;
+    }
+}
+
+void linux_stub_store(const struct linux_page *page)
+{
+    const struct linux_stores *stores = &page->stores;
+    const uint8_t *bytes = stores->bytes;
+    for (uint32_t i = 0; i < stores->count; i++) {
+        copy((void *)stores->addresses[i], bytes, stores->sizes[i]);
+        bytes += stores->sizes[i];
     }
 }
 
@@ -146,11 +337,13 @@ bool linux_stub_predict(struct linux_page *page)
     record->clock_ns = page->clock_ns;
     record->sizes[0] = 0;
     record->sizes[1] = 0;
+    capture_input(record);
     uint64_t after_ns = page->clock_ns + page->call_cost_ns;
-    record->result =
-        examine(page, record,
-                page->predicted_count < page->prediction_limit && after_ns < page->burst_end_ns &&
-                    !linux_call_set_has(&page->hooked, page->registers.rax));
+    if (page->predicted_count >= page->prediction_limit || after_ns >= page->burst_end_ns ||
+        linux_call_set_has(&page->hooked, page->registers.rax)) {
+        return false;
+    }
+    record->result = predict(page, record);
     if (record->result == UNKNOWN) {
         return false;
     }

@@ -58,8 +58,10 @@ static void want_calls(struct server_run *run, const struct sim_point_match *mat
         want_call(run, match->call, !strchr(match->path, '/'));
         return;
     }
-    bool is_traffic =
-        match->verb == SIM_VERB_SEND || match->verb == SIM_VERB_RECEIVE || match->verb == SIM_VERB_COMMIT;
+    if (match->verb == SIM_VERB_RECEIVE) { /* A peer's message arrives between bursts. */
+        return;
+    }
+    bool is_traffic = match->verb == SIM_VERB_SEND || match->verb == SIM_VERB_COMMIT;
     for (size_t i = 0; i < sizeof output_calls / sizeof output_calls[0]; i++) {
         want_call(run, output_calls[i], is_traffic);
     }
