@@ -210,7 +210,7 @@ int64_t linux_sys_epoll_wait(struct linux_thread *thread)
         return -EINVAL;
     }
     bool has_timespec = thread->call == SYS_epoll_pwait2;
-    linux_timeout_ms(thread, has_timespec ? -1 : thread->arg[3].i32);
+    linux_timeout_ms(thread, has_timespec ? -1 : linux_go_poll_timeout_ms(thread, thread->arg[3].i32));
     int error = linux_timeout_after(thread, has_timespec ? thread->arg[3].u64 : 0, 1);
     error = error < 0
                 ? error

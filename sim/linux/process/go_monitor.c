@@ -1,12 +1,19 @@
-/* Lengthens the sleeps of the Go runtime's monitor thread (sysmon) while it has nothing to do.
+/* Spares the Go runtime two kinds of needless wake-up, each of which costs a stop. Linux, too, may end any sleep
+ * late.
  *
- * Any activity wakes the monitor. It sleeps for 20 us, finds the process idle, and waits for the next wake-up. That
- * was two fifths of etcd's bursts, each with at least one stop. Its work is to take the processor from a thread that
- * blocks or computes, so it is punctual only when there is such a thread. Linux, too, may end any sleep late. */
+ * Any activity wakes the monitor thread (sysmon). It sleeps for 20 us, finds the process idle, and waits for the
+ * next wake-up. Its work is to take the processor from a thread that blocks or computes, so it is punctual only
+ * when there is such a thread. Once it has passed the processor on, that thread is relieved. This is inferred from
+ * the monitor's futex calls, which a contended lock also makes, so the monitor then still looks every
+ * RELIEVED_SLACK_NS.
+ *
+ * The network poller rounds the time until its next timer down to milliseconds. It thus wakes too early, and waits
+ * for another millisecond. The two waits are joined here, and the timer fires when it would have fired anyway. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
-#define IDLE_SLACK_NS (200 * LINUX_MS)
+#define IDLE_SLACK_NS LINUX_SECOND
+#define RELIEVED_SLACK_NS (20 * LINUX_MS)
 #define FUTILE_SLACK_NS (2 * LINUX_MS)
 
 enum {
@@ -21,7 +28,19 @@ void linux_go_monitor_note_sleep(struct linux_thread *thread, uint64_t duration_
     thread->is_go_monitor |= !thread->has_blocked && thread->tid != thread->process->pid &&
                              thread->call == SYS_nanosleep && thread->arg[1].u64 == 0 &&
                              duration_ns == FIRST_SLEEP_NS;
+    thread->process->has_go_monitor |= thread->is_go_monitor;
     thread->process->monitor_sleep_count += thread->is_go_monitor;
+}
+
+/* The monitor wakes a thread only to give it a free processor, and parks only if all processors are free. */
+static void relieve_stuck_threads(const struct linux_thread *monitor)
+{
+    for (struct linux_thread *thread = monitor->kernel->scheduler.threads; thread; thread = thread->next) {
+        if (thread->process == monitor->process && thread->state != LINUX_RUNNABLE &&
+            thread->call != SYS_futex) {
+            thread->is_relieved = true;
+        }
+    }
 }
 
 void linux_go_monitor_note_call(struct linux_thread *thread)
@@ -30,13 +49,20 @@ void linux_go_monitor_note_call(struct linux_thread *thread)
         thread->process->monitor_sleep_count = 0;
     } else if (thread->call == SYS_futex) {
         thread->process->go_futex_site = thread->context.registers.rip;
+        relieve_stuck_threads(thread);
     }
 }
 
-static bool is_poller(const struct linux_thread *thread)
+bool linux_go_is_polling(const struct linux_thread *thread)
 {
-    return thread->state == LINUX_WAITS_FILE && thread->call == SYS_epoll_pwait &&
+    return thread->process->has_go_monitor && thread->call == SYS_epoll_pwait &&
            thread->arg[2].i32 == POLLER_EVENT_COUNT;
+}
+
+int linux_go_poll_timeout_ms(const struct linux_thread *thread, int timeout_ms)
+{
+    bool is_rounded_down = linux_go_is_polling(thread) && timeout_ms > 1 && timeout_ms < INT_MAX;
+    return is_rounded_down ? timeout_ms + 1 : timeout_ms;
 }
 
 /* A futex of the C library does not count: a thread that waits there during a cgo call holds the processor. */
@@ -46,21 +72,30 @@ static bool is_parked(const struct linux_thread *thread)
            thread->context.registers.rip == thread->process->go_futex_site;
 }
 
-static bool is_needed(const struct linux_thread *monitor)
+/* Returns 0 if the monitor has work to do. */
+static uint64_t harmless_slack(const struct linux_thread *monitor)
 {
     const struct linux_scheduler *scheduler = &monitor->kernel->scheduler;
+    uint64_t slack_ns = IDLE_SLACK_NS;
     bool is_attended = false; /* Some thread will notice timers and the network. */
     for (const struct linux_thread *thread = scheduler->threads; thread; thread = thread->next) {
         if (thread == monitor || thread->process != monitor->process || thread->state == LINUX_ENDED ||
             is_parked(thread)) {
             continue;
         }
-        if (thread->state == LINUX_RUNNABLE ? scheduler->busy_calls >= BUSY_CALL_COUNT : !is_poller(thread)) {
-            return true;
+        if (thread->state == LINUX_RUNNABLE && scheduler->busy_calls >= BUSY_CALL_COUNT) {
+            return 0;
         }
-        is_attended = true;
+        if (thread->state == LINUX_RUNNABLE ||
+            (thread->state == LINUX_WAITS_FILE && linux_go_is_polling(thread))) {
+            is_attended = true;
+        } else if (thread->is_relieved) {
+            slack_ns = RELIEVED_SLACK_NS;
+        } else {
+            return 0;
+        }
     }
-    return !is_attended;
+    return is_attended ? slack_ns : 0;
 }
 
 uint64_t linux_go_monitor_slack(const struct linux_thread *thread)
@@ -68,8 +103,9 @@ uint64_t linux_go_monitor_slack(const struct linux_thread *thread)
     if (thread->call != SYS_nanosleep) {
         return 0;
     }
-    if (!is_needed(thread)) {
-        return IDLE_SLACK_NS;
+    uint64_t slack_ns = harmless_slack(thread);
+    if (slack_ns > 0) {
+        return slack_ns;
     }
     return thread->process->monitor_sleep_count <= PUNCTUAL_SLEEP_COUNT ? 0 : FUTILE_SLACK_NS;
 }

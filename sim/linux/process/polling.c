@@ -96,7 +96,8 @@ static void note_empty_poll(struct linux_thread *thread)
         return;
     }
     if (polling->used_allowance < ALLOWANCE) {
-        bool is_event_loop = is_multiplexer(thread->call) && thread->call == polling->waiting_call;
+        bool is_event_loop = linux_go_is_polling(thread) ||
+                             (is_multiplexer(thread->call) && thread->call == polling->waiting_call);
         polling->used_allowance += is_event_loop ? 1 : SPINNING_COST;
         return;
     }

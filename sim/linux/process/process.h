@@ -244,6 +244,7 @@ struct linux_process {
     struct linux_settings settings;
     struct linux_credentials credentials;
     struct linux_startup startup;
+    bool has_go_monitor;
     uint64_t go_futex_site;       /* Where Go's runtime calls futex. */
     uint32_t monitor_sleep_count; /* Of Go's monitor, since another thread last made a call. */
 
@@ -353,6 +354,10 @@ void linux_go_monitor_note_sleep(struct linux_thread *thread, uint64_t duration_
 void linux_go_monitor_note_call(struct linux_thread *thread);
 /* How long after its deadline the monitor's current wait ends, as things stand. */
 uint64_t linux_go_monitor_slack(const struct linux_thread *thread);
+/* Is the current call that of Go's network poller? */
+bool linux_go_is_polling(const struct linux_thread *thread);
+/* The timeout to use in place of the one that any thread has passed to epoll. */
+int linux_go_poll_timeout_ms(const struct linux_thread *thread, int timeout_ms);
 
 /* --- instructions.c --- */
 

@@ -7,6 +7,8 @@
 
 enum { SLEEP_COUNT = 6 };
 
+static pthread_t main_thread;
+
 static int has(const char *word)
 {
     return strstr(guest_argument, word) != NULL;
@@ -24,6 +26,9 @@ static void *monitor(void *unused)
     long slept_us[SLEEP_COUNT];
     syscall(SYS_nanosleep, &(struct timespec){0, has("other") ? 21000 : 20000}, NULL);
     park(MILLISECONDS(10));
+    if (has("again")) {
+        pthread_kill(main_thread, SIGUSR1);
+    }
     for (int i = 0; i < SLEEP_COUNT; i++) {
         long before = guest_now_us();
         syscall(SYS_nanosleep, MILLISECONDS(5), NULL);
@@ -41,11 +46,19 @@ static void *poller(void *unused)
     return unused;
 }
 
+static void on_signal(int signal)
+{
+    (void)signal;
+}
+
 /* The argument says whether there is a network "poller", and whether the main thread is "parked", in a "cgo" call
- * or otherwise in a system call. With "other", the first sleep is not the monitor's. */
+ * or otherwise in a system call. With "other", the first sleep is not the monitor's. With "again", the main
+ * thread enters a new call after the monitor has parked. */
 CASE(go_monitor)
 {
     pthread_t thread;
+    main_thread = pthread_self();
+    signal(SIGUSR1, on_signal);
     if (has("poller")) {
         pthread_create(&thread, NULL, poller, NULL);
     }
@@ -56,4 +69,28 @@ CASE(go_monitor)
         pthread_join(thread, NULL);
     }
     pause();
+    pause();
+}
+
+static void *start_as_monitor(void *unused)
+{
+    syscall(SYS_nanosleep, &(struct timespec){0, 20000}, NULL);
+    return unused;
+}
+
+/* Prints how long the poller's waits of 0, 1 and 10 ms take, in a process with a "monitor" or without. */
+CASE(go_poller)
+{
+    static const int timeouts_ms[] = {0, 1, 10};
+    struct epoll_event events[128];
+    pthread_t thread;
+    if (has("monitor")) {
+        pthread_create(&thread, NULL, start_as_monitor, NULL);
+        pthread_join(thread, NULL);
+    }
+    for (int i = 0; i < 3; i++) {
+        long before = guest_now_us();
+        epoll_pwait(epoll_create1(0), events, 128, timeouts_ms[i], NULL);
+        printf("%ld\n", (guest_now_us() - before) / 1000);
+    }
 }
