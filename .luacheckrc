@@ -5,7 +5,7 @@ std = {
     "rawget", "rawlen", "rawset", "require", "select", "tonumber", "tostring", "type", "load", "math", "string", "table",
     "utf8", "coroutine",
     "scenario", "experiment", "E", "us", "ms", "s", "min", "hour", "KiB", "MiB", "ppm", "now", "sleep", "spawn", "expect",
-    "eventually", "always", "sometimes", "record", "note", "offers", "checker_runs", "json",
+    "eventually", "always", "sometimes", "record", "note", "offers", "checker_runs", "json", "claim",
     "choose_evenly", "reached", "fault_kinds", "requested_faults",
     "E", "random", "choose", "shuffle", "param", "declare_param", "system_name", "deployment", "at", "when", "uniform",
     "normal", "lognormal", "exponential", "pareto", "constant", "empirical",
@@ -19,7 +19,7 @@ unused_args = false
 files["**/*driver.lua"] = {
   read_globals = {
     "tcp", "http", "exec", "unix", "base64", "url_encode", "read_file", "write_file", "make_directory", "fail", "reject",
-    "redirect", "try", "sha256", "hmac_sha256", "hex",
+    "redirect", "try", "sha256", "hmac_sha256", "hex", "list_files",
   },
 }
 files["sim/server/lua"] = { std = "lua54" }

@@ -4,7 +4,7 @@
  *   schema       1                        status   the exit status
  *   made         what made the results: a list, as origin.h has it
  *   claims       a list: {claim promise verdict scenarios runs notes main_figure broken_by: [{id title fix}]
- *                  figures: [{scenario metric count min median p99 max}]}
+ *                  figures: [{scenario metric count min median p99 max}]}, optionally with `difference` and `needs`
  *   findings     a list: {signature checker known count}, and of the shortest run
  *                  {file scenario seed time_ns sentence finding replay}; scenarios/manual/formats.md describes `finding`
  *   unused_known a list: {line pattern}, of the known-findings file
@@ -517,6 +517,12 @@ static json_t *claims_of(const struct campaign *campaign)
         json_object_set_new(one, "claim", text(claim->id));
         json_object_set_new(one, "promise", text(claim->promise));
         json_object_set_new(one, "verdict", json_string(campaign_verdict_word(claim->verdict)));
+        if (claim->difference) {
+            json_object_set_new(one, "difference", text(claim->difference));
+        }
+        if (claim->needs) {
+            json_object_set_new(one, "needs", text(claim->needs));
+        }
         json_object_set_new(one, "scenarios", number(claim->scenario_count));
         json_object_set_new(one, "runs", number(claim->runs));
         json_object_set_new(one, "notes", notes);

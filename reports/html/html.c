@@ -28,8 +28,8 @@
 const char *report_html_class(enum campaign_verdict verdict)
 {
     bool is_open = verdict == CAMPAIGN_VERDICT_NOT_RUN || verdict == CAMPAIGN_VERDICT_NOT_FIT ||
-                   verdict == CAMPAIGN_VERDICT_KNOWN;
-    return verdict == CAMPAIGN_VERDICT_HELD ? "good" : is_open ? "open" : "bad";
+                   verdict == CAMPAIGN_VERDICT_KNOWN || verdict == CAMPAIGN_VERDICT_DIFFERS;
+    return verdict == CAMPAIGN_VERDICT_HELD || verdict == CAMPAIGN_VERDICT_MATCHES ? "good" : is_open ? "open" : "bad";
 }
 
 bool report_html_has_failed(const struct campaign_tally *tally)

@@ -70,13 +70,32 @@ static void write_figures(const struct campaign *campaign, const char *claim, FI
     free(names.items);
 }
 
+static void write_note(const char *text, FILE *out)
+{
+    if (text) {
+        fputs("<p class=\"note\">", out);
+        report_text_escape(out, text);
+        fputs("</p>\n", out);
+    }
+}
+
+static void write_legend(const struct campaign_claims *claims, FILE *out)
+{
+    for (size_t i = 0; i < claims->count; i++) {
+        if (claims->rows[i].verdict == CAMPAIGN_VERDICT_MATCHES || claims->rows[i].difference) {
+            fputs("<p class=\"soft\">These are etcd's guarantees. Those that the driver does not claim cannot fail: "
+                  "the measured behaviour <em>matches</em> etcd's, or <em>differs</em> from it in some run.</p>\n",
+                  out);
+            return;
+        }
+    }
+}
+
 static void write_notes(const struct campaign *campaign, const char *claim, FILE *out)
 {
     for (size_t i = 0; i < campaign->tally_count; i++) {
         if (campaign_claim_has_note(campaign, i, claim)) {
-            fputs("<p class=\"note\">", out);
-            report_text_escape(out, campaign->tallies[i].scenario->note);
-            fputs("</p>\n", out);
+            write_note(campaign->tallies[i].scenario->note, out);
         }
     }
 }
@@ -176,6 +195,7 @@ void report_html_claims(const struct campaign *campaign, FILE *out)
         fputs("<h2 id=\"claims\">Documented guarantees</h2>\n<section class=\"card\" "
               "aria-labelledby=\"claims\">\n",
               out);
+        write_legend(&claims, out);
     }
     for (size_t i = 0; i < claims.count; i++) {
         const struct campaign_claim *claim = &claims.rows[i];
@@ -187,6 +207,8 @@ void report_html_claims(const struct campaign *campaign, FILE *out)
         if (claim->has_bugs) {
             write_bugs_of(campaign, claim, out);
         }
+        write_note(claim->difference, out);
+        write_note(claim->needs, out);
         write_figures(campaign, claim->id, out);
         write_notes(campaign, claim->id, out);
         write_carriers(campaign, claim, out);

@@ -24,7 +24,7 @@ scenario "a backup is restored" {
 
 -- The survivor keeps only what it knows to be committed, and a power loss can make it forget the last commit.
 scenario "a survivor is forced into a new cluster" {
-  seeds = 1, needs = { "backup" }, tolerance = offers("model") and "lossy" or nil, checks = { expect = true },
+  seeds = 1, needs = { "force" }, tolerance = offers("model") and "lossy" or nil, checks = { expect = true },
   run = function(c)
     common.begin(c)
     local survivor = c:leader()

@@ -4,7 +4,8 @@ local common = require "common"
 ---@param c faultline.cluster
 local function begin(c)
   common.begin(c)
-  sleep(5*s) -- etcd refuses a change until its members have been connected for this long.
+  -- etcd refuses a change until its members have been connected for this long.
+  if offers("revisions") then sleep(5*s) end
 end
 
 scenario "a member joins" {

@@ -127,3 +127,129 @@ scenario "members restart after SIGTERM and after a crash" {
     c:await_healthy()
   end,
 }
+
+-- The remaining checks are for a driver's optional hooks.
+if offers("revisions") then return end
+
+---@param c faultline.cluster
+---@param key string
+local function write(c, key)
+  c:await_healthy()
+  if not offers("registers") then return end
+  local client = c:client { endpoints = c:await_leader(), reconnect = 1*s }
+  eventually(function() return client:put(key, "v") end, { every = E / 4 })
+end
+
+---@type fun(c: faultline.cluster, m: faultline.member, key: string, value: string?)
+local function read(c, m, key, value)
+  if offers("registers") then await_value(c:client { endpoints = m }, key, value) end
+end
+
+---@param members faultline.member[]
+local function destroy(members)
+  for _, m in ipairs(members) do
+    if m.alive then m:crash() end
+    m:wipe()
+  end
+end
+
+scenario "status follows writes and elections" {
+  note = "status must return the member's present term and commit index, or nil for what it does not know",
+  needs = { "status", "registers" }, seeds = 1,
+  run = function(c)
+    write(c, "first")
+    sleep(E)
+    local old = c:await_leader()
+    local commit = old.commit
+    write(c, "second")
+    if commit > 0 then eventually(function() return old.commit > commit end) end
+    if not offers("failover") or #c < 3 then return end
+    old:crash()
+    c:await_leader { other_than = old } -- The election checker compares the terms.
+  end,
+}
+
+scenario "a member is added, and others are removed" {
+  note = "check add_member, remove_member, and start with m.mode == \"join\" and m.peers; see also "
+    .. "add_before_start and stop_before_remove",
+  needs = { "change", "replication" }, seeds = 1,
+  run = function(c)
+    write(c, "before")
+    local initial = c:members()
+    local added, err = c:add_member()
+    expect(added, err)
+    write(c, "grown")
+    read(c, added, "before", "v")
+    -- Removed members are stopped, so the quorum would be lost if half of them still counted.
+    for i = #initial, #initial // 2 + 1, -1 do
+      expect(c:remove_member(initial[i]))
+      write(c, "without-" .. i)
+    end
+  end,
+}
+
+scenario "a backup is restored" {
+  note = "check backup, and start or setup with m.mode == \"restore\" and m.backup",
+  needs = { "backup" }, seeds = 1,
+  run = function(c)
+    write(c, "saved")
+    sleep(E)
+    local backup, err = c:backup(c:await_leader())
+    expect(backup, err)
+    write(c, "later")
+    destroy(c:members())
+    expect(c:restore(backup))
+    write(c, "restored")
+    for _, m in ipairs(c:members()) do read(c, m, "saved", "v") end
+    read(c, c[1], "later", nil)
+  end,
+}
+
+scenario "a survivor is forced into a new cluster" {
+  note = "with m.mode == \"force\", start must keep the data and make the member a cluster of one",
+  needs = { "force" }, seeds = 1,
+  run = function(c)
+    write(c, "kept")
+    sleep(E)
+    local survivor = c:await_leader()
+    destroy(c:followers())
+    survivor:crash()
+    expect(c:force_new_cluster(survivor))
+    write(c, "forced")
+    read(c, survivor, "kept", "v")
+  end,
+}
+
+scenario "a bootstrap takes its peers, and is repeated after a wipe" {
+  note = "with m.mode == \"bootstrap\", start must form a cluster of m.peers, whatever m.incarnation is",
+  needs = { "bootstrap" }, seeds = 1, cluster = { start = "none" },
+  run = function(c)
+    local half = { table.unpack(c:members(), 1, math.max(#c // 2, 1)) }
+    local settings = {}
+    for i in ipairs(half) do settings[i] = { peers = half } end
+    c:bootstrap { only = half, member = settings }
+    write(c, "old")
+    destroy(half)
+    c:bootstrap { token = "second" }
+    write(c, "new")
+    read(c, c[1], "old", nil)
+  end,
+}
+
+scenario "a member with another token stays out" {
+  note = "start must pass m.token to the server; if that has no such setting, leave out uses_token",
+  needs = { "token", "replication" }, seeds = 1, cluster = { start = "none" },
+  run = function(c)
+    local stranger = c[#c]
+    c:bootstrap { member = { [#c] = { token = "other" } } }
+    for _ = 1, 40 do
+      sleep(E / 4)
+      for _, m in ipairs(offers("leader") and c:members() or {}) do
+        expect(not m.leader or (m.leader == stranger) == (m == stranger), "no member follows one with another token")
+      end
+    end
+    destroy(c:members())
+    c:bootstrap { token = "second" }
+    write(c, "k")
+  end,
+}

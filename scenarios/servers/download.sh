@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # download.sh NAME[@VERSION] [FOLDER]: unpack a server into FOLDER (default: build/servers/NAME), where
 # --server finds it: the distribution's packages, or an official release of etcd. Needs no root and
-# starts no service. The program embeds this script for `faultline server --get`.
+# starts no service. The program embeds this script for `faultline server --get`, and then passes the text of
+# hashicorp/main.go as a third argument.
 set -eu
 name=${1:-}
 
@@ -25,6 +26,11 @@ nats) packages="nats-server" is_self_contained=yes ;;
 redis) packages="redis-server redis-tools" ;;
 valkey) packages="valkey-server valkey-tools" ;;
 dqlite) packages="go-dqlite" ;;
+hashicorp)
+    packages="golang-github-hashicorp-raft-dev golang-github-hashicorp-raft-boltdb-dev"
+    command -v go >/dev/null 2>&1 || packages="$packages golang-go"
+    go_source=${3:-$(cat "$(dirname "$0")/hashicorp/main.go")}
+    ;;
 mariadb | galera) packages="mariadb-server mariadb-server-core mariadb-client-core galera-4 rsync iproute2 procps lsof" ;;
 postgres) packages=$(postgresql_packages) ;;
 zookeeper)
@@ -35,7 +41,7 @@ patroni) packages="patroni python3-etcd python3-psycopg2 $(postgresql_packages)"
 python-etcd3) packages="python3-etcd3 python3-grpcio python3-protobuf" ;;
 etcd@* | kube-apiserver | postgres12) ;;
 *@*) die "found '$name', but only etcd can be chosen by version" ;;
-*) die "found '$name', expected etcd, etcd@VERSION, dqlite, galera, mariadb, nats, postgres, postgres12, redis, valkey, zookeeper, patroni, python-etcd3 or kube-apiserver" ;;
+*) die "found '$name', expected etcd, etcd@VERSION, dqlite, galera, hashicorp, mariadb, nats, postgres, postgres12, redis, valkey, zookeeper, patroni, python-etcd3 or kube-apiserver" ;;
 esac
 
 die_full() {
@@ -138,6 +144,18 @@ unpack_packages() {
     done
 }
 
+# The packages hold only the library's source. Our server is built against it, and takes its place.
+build_hashicorp() {
+    mv tree packages
+    mkdir -p tree/usr/bin packages/usr/share/gocode/src/raftkv
+    version=$(dpkg-deb --field golang-github-hashicorp-raft-dev_*.deb Version)
+    printf '%s\n' "$go_source" >packages/usr/share/gocode/src/raftkv/main.go
+    echo "building raftkv against hashicorp/raft $version" >&2
+    PATH=$PATH:$work/packages/usr/bin GO111MODULE=off GOPATH=$work/packages/usr/share/gocode:/usr/share/gocode \
+        GOFLAGS='' CGO_ENABLED=0 go build -trimpath -ldflags "-X main.version=$version" -o tree/usr/bin/raftkv raftkv ||
+        die_writing "go build failed; it needs Go 1.18 or later"
+}
+
 unpack_kubernetes() {
     command -v micromamba >/dev/null 2>&1 || die "found no micromamba; install it, or pass --program PATH"
     echo "downloading conda-forge's kubernetes-server into $folder" >&2
@@ -181,5 +199,6 @@ cd "$work"
 exec 9<.
 if flock 9 2>/dev/null; then touch locked || die_full; fi
 case $name in *@*) unpack_release ;; kube-apiserver) unpack_kubernetes ;; postgres12) unpack_old_postgres ;; *) unpack_packages ;; esac
+[ "$name" != hashicorp ] || build_hashicorp
 # In one step, so that an interrupted download is repeated. A concurrent one may have finished first.
 mv -T tree/usr "$folder/usr" 2>/dev/null || [ -d "$folder/usr" ] || die "cannot write to $folder"

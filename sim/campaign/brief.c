@@ -149,7 +149,9 @@ static void print_claim(const struct claim_table *table, const struct campaign_c
         print_pooled(&line, table->model, claim->id, metric);
     }
     fputc('\n', line.out);
-    if (on_model != claim->verdict) {
+    campaign_claim_print_details(line.out, claim, table->indent + 2);
+    bool is_explained = claim->verdict == CAMPAIGN_VERDICT_MATCHES || claim->difference || claim->needs;
+    if (on_model != claim->verdict && !(is_explained && on_model == CAMPAIGN_VERDICT_HELD)) {
         fprintf(line.out, "%*son the model: %s\n", table->indent, "", campaign_verdict_word(on_model));
     }
     if (claim->has_bugs) {

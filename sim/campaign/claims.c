@@ -3,6 +3,7 @@
 
 #include "sim/campaign/memory.h"
 #include "sim/campaign/units.h"
+#include "sim/script/claims.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -155,6 +156,27 @@ void campaign_claim_print_bugs(FILE *out, const struct campaign *campaign, const
     }
 }
 
+static void print_wrapped(FILE *out, const char *text, int indent)
+{
+    enum { LINE_COLUMNS = 100 };
+    while (text && *text != '\0') {
+        size_t size = strcspn(text, " ");
+        for (size_t end = size; end <= strlen(text) && (int)end + indent <= LINE_COLUMNS; end++) {
+            if (text[end] == ' ' || text[end] == '\0') {
+                size = end;
+            }
+        }
+        fprintf(out, "%*s%.*s\n", indent, "", (int)size, text);
+        text += size + strspn(text + size, " ");
+    }
+}
+
+void campaign_claim_print_details(FILE *out, const struct campaign_claim *claim, int indent)
+{
+    print_wrapped(out, claim->difference, indent);
+    print_wrapped(out, claim->needs, indent);
+}
+
 const char *campaign_system(const struct campaign *campaign)
 {
     const char *name = campaign->tally_count > 0 ? campaign->tallies[0].system : NULL;
@@ -197,6 +219,80 @@ static struct campaign_claim *row_of(struct campaign_claims *claims, const char 
     return &claims->rows[place];
 }
 
+/* The weightiest result that the scenario's runs have counted for the claim, or -1 if they have counted none. */
+static int take_results(struct campaign_claim *row, const struct campaign_tally *tally)
+{
+    int weightiest = -1;
+    for (int result = 0; result < SCRIPT_CLAIM_RESULT_COUNT; result++) {
+        for (size_t i = 0; i < tally->count_count; i++) {
+            const char *detail = script_claim_detail(&tally->counts[i].limit, row->id, (enum script_claim_result)result);
+            if (!detail) {
+                continue;
+            }
+            weightiest = result;
+            if (result == SCRIPT_CLAIM_DIFFERS && !row->difference) {
+                row->difference = detail;
+            } else if (result == SCRIPT_CLAIM_MISSING && !row->needs) {
+                row->needs = detail;
+            }
+        }
+    }
+    return weightiest;
+}
+
+static enum campaign_verdict verdict_of_result(const struct campaign_tally *tally, int result)
+{
+    static const enum campaign_verdict verdicts[SCRIPT_CLAIM_RESULT_COUNT] = {
+        [SCRIPT_CLAIM_MISSING] = CAMPAIGN_VERDICT_NOT_FIT, [SCRIPT_CLAIM_UNREACHED] = CAMPAIGN_VERDICT_NOT_JUDGED,
+        [SCRIPT_CLAIM_MATCHES] = CAMPAIGN_VERDICT_MATCHES, [SCRIPT_CLAIM_HELD] = CAMPAIGN_VERDICT_HELD,
+        [SCRIPT_CLAIM_DIFFERS] = CAMPAIGN_VERDICT_DIFFERS, [SCRIPT_CLAIM_VIOLATED] = CAMPAIGN_VERDICT_VIOLATED};
+    enum campaign_verdict whole = campaign_verdict_of(tally);
+    if (result < 0 || whole == CAMPAIGN_VERDICT_WRONG) {
+        return whole;
+    }
+    if (result == SCRIPT_CLAIM_VIOLATED && tally->violated == 0 && tally->known > 0) {
+        return CAMPAIGN_VERDICT_KNOWN;
+    }
+    bool has_unmet_demand = whole == CAMPAIGN_VERDICT_VIOLATED && tally->violated == 0;
+    if (result == SCRIPT_CLAIM_HELD && (whole == CAMPAIGN_VERDICT_NOT_JUDGED || has_unmet_demand)) {
+        return whole;
+    }
+    return verdicts[result];
+}
+
+/* On a driver, each claim of a scenario has a result of its own, and one scenario that applies is enough. */
+static void use_driver_results(struct campaign_claim *row, const struct campaign *campaign)
+{
+    static const int weights[] = {
+        [CAMPAIGN_VERDICT_NOT_FIT] = 0,    [CAMPAIGN_VERDICT_MATCHES] = 1, [CAMPAIGN_VERDICT_HELD] = 1,
+        [CAMPAIGN_VERDICT_NOT_RUN] = 2,    [CAMPAIGN_VERDICT_KNOWN] = 3,   [CAMPAIGN_VERDICT_NOT_JUDGED] = 4,
+        [CAMPAIGN_VERDICT_DIFFERS] = 5,    [CAMPAIGN_VERDICT_WRONG] = 6,   [CAMPAIGN_VERDICT_VIOLATED] = 7};
+    enum campaign_verdict verdict = CAMPAIGN_VERDICT_NOT_FIT;
+    bool has_results = false;
+    const char *needs = NULL;
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        const struct campaign_tally *tally = &campaign->tallies[i];
+        if (!campaign_claim_is_carried(tally->scenario, row->id)) {
+            continue;
+        }
+        int result = take_results(row, tally);
+        enum campaign_verdict own = verdict_of_result(tally, result);
+        has_results |= result >= 0;
+        if (weights[own] > weights[verdict]) {
+            verdict = own;
+        }
+        if (!needs) {
+            needs = tally->needs;
+        }
+    }
+    if (has_results) {
+        row->verdict = verdict;
+    }
+    if (row->verdict == CAMPAIGN_VERDICT_NOT_FIT && !row->needs) {
+        row->needs = needs;
+    }
+}
+
 void campaign_claims_init(struct campaign_claims *claims, const struct campaign *campaign)
 {
     *claims = (struct campaign_claims){0};
@@ -217,6 +313,9 @@ void campaign_claims_init(struct campaign_claims *claims, const struct campaign 
             row->known_runs += tally->known;
             row->has_bugs = script_bugs_next(campaign->options->bugs, *id, &(size_t){0}) != NULL;
         }
+    }
+    for (size_t i = 0; i < claims->count; i++) {
+        use_driver_results(&claims->rows[i], campaign);
     }
 }
 

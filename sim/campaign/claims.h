@@ -18,6 +18,8 @@ struct campaign_claim {
     uint64_t runs;
     uint64_t known_runs;
     bool has_bugs; /* A catalogued bug of this version breaks it, whatever the runs showed. */
+    const char *difference; /* From etcd; NULL if none was seen. */
+    const char *needs;      /* Why it does not apply, with the missing hook; or NULL. */
 };
 
 struct campaign_claims {
@@ -43,6 +45,8 @@ const char *campaign_claim_sentence(const struct campaign_claim *claim);
 size_t campaign_claims_with_bugs(const struct campaign *campaign);
 /* A line for each bug that breaks the claim. */
 void campaign_claim_print_bugs(FILE *out, const struct campaign *campaign, const char *claim, int indent);
+/* A line each for the difference and the missing hook. */
+void campaign_claim_print_details(FILE *out, const struct campaign_claim *claim, int indent);
 /* The figure that claims.def names, if a scenario recorded it. Otherwise the metric that says most about the
  * claim, preferably one with a unit; or NULL. */
 const char *campaign_claim_main_metric(const struct campaign *campaign, const char *claim);

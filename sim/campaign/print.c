@@ -42,9 +42,12 @@ const char *campaign_verdict_text(const struct campaign_tally *tally)
 void campaign_print_verdict_in(const struct campaign_printer *printer, enum campaign_verdict verdict, int columns)
 {
     const char *word = campaign_verdict_word(verdict);
-    const char *colour = verdict == CAMPAIGN_VERDICT_HELD ? "\033[32m"
-                         : verdict == CAMPAIGN_VERDICT_KNOWN ? "\033[33m"
-                                                             : "\033[31m";
+    const char *colour = "\033[31m";
+    if (verdict == CAMPAIGN_VERDICT_HELD || verdict == CAMPAIGN_VERDICT_MATCHES) {
+        colour = "\033[32m";
+    } else if (verdict == CAMPAIGN_VERDICT_KNOWN || verdict == CAMPAIGN_VERDICT_DIFFERS) {
+        colour = "\033[33m";
+    }
     if (printer->has_colour) {
         fprintf(printer->out, "  %s%-*s\033[0m  ", colour, columns, word);
     } else {
@@ -368,6 +371,7 @@ static void print_claim(const struct campaign_printer *printer, const struct cam
         fprintf(out, ", %" PRIu64 " with known findings", claim->known_runs);
     }
     fputs(")\n", out);
+    campaign_claim_print_details(out, claim, 14);
     campaign_claim_print_bugs(out, campaign, claim->id, 14);
     for (size_t i = 0; i < campaign->tally_count; i++) {
         if (campaign_claim_is_carried(campaign->tallies[i].scenario, claim->id)) {

@@ -30,7 +30,8 @@ const char *campaign_verdict_word(enum campaign_verdict verdict)
         [CAMPAIGN_VERDICT_HELD] = "held",       [CAMPAIGN_VERDICT_VIOLATED] = "violated",
         [CAMPAIGN_VERDICT_WRONG] = "wrong",     [CAMPAIGN_VERDICT_NOT_JUDGED] = "not judged",
         [CAMPAIGN_VERDICT_NOT_RUN] = "not run", [CAMPAIGN_VERDICT_NOT_FIT] = "does not apply",
-        [CAMPAIGN_VERDICT_KNOWN] = "known",
+        [CAMPAIGN_VERDICT_KNOWN] = "known",     [CAMPAIGN_VERDICT_MATCHES] = "matches",
+        [CAMPAIGN_VERDICT_DIFFERS] = "differs",
     };
     return words[verdict];
 }

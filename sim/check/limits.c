@@ -4,6 +4,7 @@
 #include "sim/check/state.h"
 #include "sim/check/states.h"
 #include "sim/check/utf8.h"
+#include "sim/check/verdict.h"
 
 #include <assert.h>
 #include <stdarg.h>
@@ -75,6 +76,11 @@ void check_limit(struct check *check, enum check_limit_kind kind, uint64_t check
     struct check_limit *entry = find_or_add(check, &limit);
     entry->checkers = kind == CHECK_LIMIT_NOTE ? 0 : entry->checkers | limit.checkers;
     entry->count++;
+}
+
+void check_exercised(struct check *check, enum check_judge checker)
+{
+    check->armed[checker] += check->plan.running >> checker & 1;
 }
 
 void check_blind(struct check *check, uint64_t checkers, const char *why)

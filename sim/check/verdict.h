@@ -58,4 +58,7 @@ struct check_fact_info {
 };
 const struct check_fact_info *check_fact_info(enum check_fact fact);
 
+/* Counts a piece of evidence for a checker whose rule the target applies itself. */
+void check_exercised(struct check *check, enum check_judge checker);
+
 #endif

@@ -49,6 +49,7 @@ void cmd_print_claims_beside_model(const struct campaign *model, const struct ca
         if (right.rows[row].promise[0] != '\0') {
             fprintf(out, "  %s\n", right.rows[row].promise);
         }
+        campaign_claim_print_details(out, &right.rows[row], 2);
         campaign_claim_print_bugs(out, server, id, 2);
         for (size_t i = 0; i < server->tally_count; i++) {
             if (campaign_claim_is_carried(server->tallies[i].scenario, id)) {

@@ -6,6 +6,7 @@ set(embedded_files
     scenarios/ci/gitlab.yml
     scenarios/examples/01-first.lua
     scenarios/servers/download.sh
+    scenarios/servers/hashicorp/main.go
     sim/cmd/checks.lua
     sim/cmd/init/luarc.json
     sim/cmd/init/server.lua

@@ -53,7 +53,8 @@ static const struct campaign_argument known[] = {
     {"--ci", "NAME", "CI system to configure: github or gitlab (default: github)", set_ci,
      "github or gitlab"},
     {"--server", "NAME|DRIVER.lua", "make CI download this server and run the scenarios on it", set_server,
-     "etcd, etcd@VERSION, dqlite, galera, mariadb, nats, postgres, redis, valkey, zookeeper, or a driver's "
+     "etcd, etcd@VERSION, dqlite, galera, hashicorp, mariadb, nats, postgres, redis, valkey, zookeeper, "
+     "or a driver's "
      "path in the "
      "project, without spaces"},
     {"--compose", "FILE", "write only a CI configuration, which fuzzes this Compose file", set_compose,

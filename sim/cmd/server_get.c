@@ -27,6 +27,8 @@ bool cmd_server_get(const char *name)
     server_arguments_add(&words, "download");
     server_arguments_add(&words, "%s", name);
     server_arguments_add(&words, "%s", folder);
+    struct base_bytes source = cmd_embedded("scenarios/servers/hashicorp/main.go");
+    server_arguments_add(&words, "%.*s", (int)source.size, (const char *)source.data);
     pid_t child = 0;
     int status = 0;
     (void)fflush(stdout);

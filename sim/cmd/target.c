@@ -234,8 +234,8 @@ static const struct sim_target *open_server(struct campaign_plan_options *option
     if (!server.name) {
         fprintf(
             stderr,
-            "faultline %s: --server: found \"%s\", expected etcd, dqlite, galera, mariadb, nats, postgres, "
-            "postgres12, redis, valkey, zookeeper or the path of a "
+            "faultline %s: --server: found \"%s\", expected etcd, dqlite, galera, hashicorp, mariadb, nats, "
+            "postgres, postgres12, redis, valkey, zookeeper or the path of a "
             "driver, such as ./driver.lua\n",
             command, options->server);
         return NULL;

@@ -26,7 +26,7 @@ static bool matches(const char *text, const char *pattern)
 bool cmd_workflow_downloads(const char *server)
 {
     return matches(server, "^(etcd(@[0-9]+\\.[0-9]+\\.[0-9]+[-.0-9a-z]*)?|dqlite|galera|mariadb|nats|"
-                           "postgres|redis|valkey|zookeeper)$");
+                           "hashicorp|postgres|redis|valkey|zookeeper)$");
 }
 
 bool cmd_workflow_accepts(const char *server)

@@ -33,6 +33,7 @@ int script_call_experiment(lua_State *lua);
 int script_call_expect(lua_State *lua);
 int script_call_eventually(lua_State *lua);
 int script_call_always(lua_State *lua);
+int script_call_claim(lua_State *lua);
 int script_call_random(lua_State *lua);
 int script_call_choose(lua_State *lua);
 int script_call_shuffle(lua_State *lua);

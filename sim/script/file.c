@@ -220,9 +220,12 @@ static void pick_scenario(lua_State *lua, struct script_reading *reading,
     struct script_path path = {.call = scenario->is_experiment ? "experiment" : "scenario"};
     (void)script_where(lua, &reading->place, NULL);
     reading->is_found = true;
-    /* Claims are etcd's promises, so they do not bind a server with another data model. */
+    /* Claims are etcd's promises, so their scenarios need its data model, unless they ask only for registers. */
     static const char *const etcd_model[] = {"revisions", NULL};
     bool is_foreign = scenario->claims[0] && !sim_target_can(script_target(lua), SIM_CAN_REVISIONS);
+    for (const char *const *need = scenario->needs; need && *need; need++) {
+        is_foreign &= strcmp(*need, script_offers[SIM_CAN_REGISTERS]) != 0;
+    }
     reading->needs = is_foreign ? etcd_model : scenario->needs;
     push_point(lua, scenario, reading->point);
     script_options_read(lua, 2, lua_gettop(lua), &path, reading->options);

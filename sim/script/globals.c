@@ -37,6 +37,11 @@ static int call_eventually(lua_State *lua)
     return script_call_eventually(lua);
 }
 
+static int call_claim(lua_State *lua)
+{
+    return script_call_claim(lua);
+}
+
 static int call_always(lua_State *lua)
 {
     return script_call_always(lua);

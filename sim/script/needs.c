@@ -16,6 +16,19 @@ static const char *const texts[] = {
 #include "sim/target/capabilities.def"
 };
 
+/* What a driver must have in order to offer a capability. */
+static const char *const hooks[SIM_CAPABILITY_COUNT] = {
+    [SIM_CAN_CHANGE] = "add_member and remove_member",
+    [SIM_CAN_BACKUP] = "backup and the mode \"restore\"",
+    [SIM_CAN_FORCE] = "the mode \"force\"",
+    [SIM_CAN_BOOTSTRAP] = "the mode \"bootstrap\"",
+    [SIM_CAN_TOKEN] = "uses_token",
+    [SIM_CAN_LEADER] = "leader or status",
+    [SIM_CAN_STATUS] = "status",
+    [SIM_CAN_LEASES] = "grant, renew and revoke",
+    [SIM_CAN_REGISTERS] = "get and put",
+};
+
 static const struct {
     const char *class;
     const char *name; /* Method or field name. */
@@ -29,13 +42,13 @@ static const struct {
     {"cluster", "move_leader", SIM_CAN_TRANSFER},
     {"cluster", "backup", SIM_CAN_BACKUP},
     {"cluster", "restore", SIM_CAN_BACKUP},
-    {"cluster", "force_new_cluster", SIM_CAN_BACKUP},
+    {"cluster", "force_new_cluster", SIM_CAN_FORCE},
     {"cluster", "bootstrap", SIM_CAN_BOOTSTRAP},
     {"cluster", "discovery", SIM_CAN_DISCOVERY},
     {"cluster", "await_applied", SIM_CAN_REVISIONS},
     {"cluster", "lost", SIM_CAN_REVISIONS},
     {"member", "vote", SIM_CAN_REVISIONS},
-    {"member", "commit", SIM_CAN_REVISIONS},
+    {"member", "commit", SIM_CAN_STATUS},
     {"member", "applied", SIM_CAN_REVISIONS},
     {"member", "last_index", SIM_CAN_REVISIONS},
     {"member", "last_term", SIM_CAN_REVISIONS},
@@ -61,8 +74,10 @@ void script_need(lua_State *lua, enum sim_capability capability)
 {
     const struct sim_target *target = script_target(lua);
     if (!sim_target_can(target, capability)) {
-        script_doom(lua, SCRIPT_INAPPLICABLE, "needs %s, which %s%s does not offer", texts[capability],
-                    target->deployment ? "a deployment of " : "", target->name);
+        const char *hook = target->hooks && !target->deployment ? hooks[capability] : NULL;
+        script_doom(lua, SCRIPT_INAPPLICABLE, "needs %s, which %s%s does not offer%s%s", texts[capability],
+                    target->deployment ? "a deployment of " : "", target->name,
+                    hook ? "; the driver lacks " : "", hook ? hook : "");
     }
 }
 

@@ -184,10 +184,61 @@ local function machine(c, call, on)
   return native.machine(c, call, on)
 end
 
+---A driver's hooks are idempotent, so any failure is retried.
+---@type fun(c: faultline.cluster, call: string, hook: string, m: faultline.member): boolean, table?
+local function retry_hook(c, call, hook, m)
+  local patience = native.hooks(c)
+  local deadline, is_unknown = now() + patience, false
+  while true do
+    local done, err = native.call_hook(c, call, hook, m)
+    if done then return true end
+    is_unknown = is_unknown or err.unknown
+    if now() >= deadline then
+      err.unknown, err.member = is_unknown, m
+      return false, err
+    end
+    sleep(patience / 120)
+  end
+end
+
+---@type fun(c: faultline.cluster, m: faultline.member, start: boolean, within: number): faultline.member|false, table?
+local function add_by_hook(c, m, start, within)
+  local call, _, adds_first = "c:add_member", native.hooks(c)
+  native.prepare_join(c, m)
+  if start and not adds_first then native.start(c, call, m) end
+  local done, err = retry_hook(c, call, "add_member", m)
+  if not done then return false, err end
+  if start and adds_first and not m.alive then native.start(c, call, m) end
+  if start then native.arrived(c, call, { m }, within) end
+  return m
+end
+
+---@type fun(m: faultline.member, patience: number)
+local function shut_down(m, patience)
+  local deadline = now() + patience / 3
+  if m.alive then m:stop() end
+  while m.alive and now() < deadline do sleep(0.05) end
+  if m.alive then m:crash() end
+end
+
+---Few servers exit when they are removed, so the operator stops them.
+---@type fun(c: faultline.cluster, m: faultline.member|integer): boolean, table?
+local function remove_by_hook(c, m)
+  local call, patience, _, stops_first = "c:remove_member", native.hooks(c)
+  if number_type(m) then m = c[m] end
+  if not native.is_member(m) then native.wrong(call, m, "a member") end
+  if stops_first then shut_down(m, patience) end
+  local done, err = retry_hook(c, call, "remove_member", m)
+  if not done then return false, err end
+  shut_down(m, patience)
+  return true
+end
+
 function cluster.add_member(c, options)
   local call = "c:add_member"
   local learner, start, within, on = native.check_add(c, options)
   local m = machine(c, call, on)
+  if native.hooks(c) and not learner then return add_by_hook(c, m, start, within) end
   local done, err = change(c, call, learner and "l" or "a", { m }, false)
   if not done then
     if on == nil and not err.unknown then idle[#idle + 1] = m end
@@ -205,6 +256,7 @@ function cluster.promote(c, m)
 end
 
 function cluster.remove_member(c, m)
+  if native.hooks(c) then return remove_by_hook(c, m) end
   return change(c, "c:remove_member", "r", { m }, false)
 end
 

@@ -8,6 +8,7 @@
 #include "sim/script/catalogue/catalogue.h"
 #include "sim/script/catalogue/continuation.h"
 #include "sim/script/catalogue/evidence.h"
+#include "sim/script/claims.h"
 #include "sim/script/compose/compose.h"
 #include "sim/script/inputs.h"
 #include "sim/script/last_check.h"
@@ -204,6 +205,16 @@ int script_wait_call(lua_State *lua, const char *what, sim_machine_number client
         }
         script_error(lua, "%s: found m%u, expected one of the client's endpoints", what, (unsigned)member);
     }
+    script_state_of(lua)->has_waited = true;
+    return lua_yieldk(lua, 0, (lua_KContext)wait, then);
+}
+
+int script_wait_hook(lua_State *lua, const char *what, enum sim_hook hook, sim_machine_number member,
+                     lua_KFunction then)
+{
+    struct script_wait *wait = script_wait_begin(lua, what);
+    wait->is_waiting = true;
+    script_target(lua)->hooks->call(script_state_of(lua)->run->world, hook, member, on_answer, wait);
     script_state_of(lua)->has_waited = true;
     return lua_yieldk(lua, 0, (lua_KContext)wait, then);
 }
@@ -668,6 +679,7 @@ static void fill_outcome(const struct script_run *run, struct script_outcome *ou
     if (out->verdict == SCRIPT_VIOLATED || out->verdict == SCRIPT_UNJUDGED) {
         out->log = script_log_tail_text(run->log_tail, out->violation.machine);
     }
+    script_claims_conclude(run, out);
     out->checkers = check_plan_of(check);
     const struct check_limit *limits = check_limits(check, &out->limit_count);
     if (out->limit_count > 0) {

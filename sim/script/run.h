@@ -6,6 +6,7 @@
 
 #include "core/base/arena.h"
 #include "sim/script/state.h"
+#include "sim/target/hooks.h"
 #include "sim/world/point.h"
 
 struct script_task;
@@ -97,6 +98,7 @@ struct script_run {
     bool is_failure_final; /* A check of Faultline's own has raised it, so no fault of a trial excuses it. */
     bool is_trial;
     uint64_t joining; /* Bits: initial learners of a real server that are waiting to be added. */
+    struct script_claim_block *claim_blocks; /* The newest first. */
 };
 
 /* The run under way; an error when a file is only read. */
@@ -122,6 +124,9 @@ void script_wait_wake(struct script_run *run, struct script_wait *wait);
  * 0) and wait for the answer, which is `wait->answer` in `then`. */
 int script_wait_call(lua_State *lua, const char *what, sim_machine_number client, sim_machine_number member,
                      const struct wire_request *request, lua_KFunction then);
+/* The same for one attempt of a driver's hook. */
+int script_wait_hook(lua_State *lua, const char *what, enum sim_hook hook, sim_machine_number member,
+                     lua_KFunction then);
 /* Wait for a lock, as client_lock does; the answer has its revision. */
 int script_wait_lock(lua_State *lua, const char *what, sim_machine_number client, struct base_bytes name,
                      int64_t lease, uint64_t within_ns, lua_KFunction then);

@@ -534,6 +534,7 @@ _Noreturn void script_doom(lua_State *lua, enum script_verdict verdict, const ch
     (void)vsnprintf(text + size, sizeof state->doom_text - size, format, arguments);
     va_end(arguments);
     sim_environment_hide_in(text + size, sizeof state->doom_text - size, SIM_HIDE_LONG);
+    state->doom_place_size = size;
     state->is_doomed = true;
     state->doom = verdict;
     (void)lua_pushstring(lua, "the run is over");

@@ -69,6 +69,7 @@ struct script_state {
     bool is_doomed;              /* The run is over, nothing in Lua may catch why: */
     enum script_verdict doom;
     char doom_text[SCRIPT_TEXT_MAX];
+    size_t doom_place_size; /* Of the file and line with which doom_text begins. */
     bool has_firm_expectations; /* checks = { expect = true }: they count after the fault of a trial too. */
 };
 

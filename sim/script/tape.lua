@@ -329,6 +329,18 @@ end
 globals.eventually = take_down_poll("eventually", globals.eventually)
 globals.always = take_down_poll("always", globals.always)
 
+local original_claim = globals.claim
+
+-- What the system does not claim is no demand of the shrunk scenario.
+function globals.claim(id, ...)
+  local task = running()
+  local before = watching[task]
+  watching[task] = before or not original_claim(id)
+  local has_passed = original_claim(id, ...)
+  watching[task] = before
+  return has_passed
+end
+
 -- --- the world that is asked for ---
 
 return function(name, value)

@@ -98,13 +98,16 @@ add_library(faultline_server STATIC
     host/mounts.c
     host/probe.c
     lua/attach.c
+    lua/clusters.c
     lua/events.c
+    lua/hooks.c
     lua/host_files.c
     lua/http.c
     lua/natives.c
     lua/open.c
     lua/requests.c
     lua/sandbox.c
+    lua/terms.c
     machine/addresses.c
     machine/arguments.c
     machine/emulation.c

@@ -30,6 +30,10 @@ enum base_status server_read_backup(const struct sim_world *world, struct base_b
 {
     const struct server *server = world->target->context;
     const struct server_run *run = world->target_state;
+    if (!server->driver->read_backup) { /* Only the server itself can tell a damaged one. */
+        *out = (struct member_backup_info){0};
+        return BASE_OK;
+    }
     enum base_status status = server->driver->read_backup(file, out);
     uint32_t sum = checksum(file);
     for (const struct server_backup *backup = run->backups; backup; backup = backup->next) {

@@ -118,7 +118,10 @@ struct server_node {
         uint64_t request;
         uint32_t open_count; /* Such requests that were not refused. */
         raft_id id;          /* The member id that is known to be removed. */
+        bool is_uncertain;   /* A driver has begun to add or remove it, without success so far. */
     } removal;
+    bool has_real_terms;    /* Its Lua driver has reported one. */
+    bool refuses_redirects; /* Of a client. */
     void *driver_state;
 
     /* A member's status, as last seen. */

@@ -51,11 +51,11 @@ void server_saw_identity(struct server_node *node, uint64_t cluster_id, raft_id 
     sim_emit(node->world, SIM_EVENT_IDENTITY, machine->number, (uint64_t[]){cluster_id, member_id});
 }
 
-/* A Lua driver knows no terms. It numbers the leaderships that it sees, and that number must not pass for the server's. */
+/* Without terms, a Lua driver numbers the leaderships that it sees, and that number must not pass for the server's. */
 static void emit_role(const struct server_node *node, enum raft_role role, raft_term term, raft_id leader)
 {
     uint32_t member = node->machine->number;
-    if (sim_world_can(node->world, SIM_CAN_RAFT_MESSAGES)) {
+    if (sim_world_can(node->world, SIM_CAN_RAFT_MESSAGES) || node->has_real_terms) {
         sim_emit(node->world, SIM_EVENT_ROLE, member, (uint64_t[]){role, term, leader});
         return;
     }
@@ -256,7 +256,11 @@ static bool term_at(const struct sim_machine *machine, raft_index index, raft_te
 
 static enum sim_removal removal(const struct sim_machine *machine)
 {
-    return machine->target_state && server_is_removed(machine->target_state) ? SIM_REMOVED : SIM_NOT_REMOVED;
+    const struct server_node *node = machine->target_state;
+    if (node && server_is_removed(node)) {
+        return SIM_REMOVED;
+    }
+    return node && node->removal.is_uncertain ? SIM_MAYBE_REMOVED : SIM_NOT_REMOVED;
 }
 
 /* 0 until the driver has read the store at its present revision, which this call requests. */

@@ -30,7 +30,7 @@ enum sim_capability {
 #define SIM_ETCD_SERVICE                                                                                     \
     (SIM_CAN(REVISIONS) | SIM_CAN(DELETE) | SIM_CAN(CAS) | SIM_CAN(LEASES) | SIM_CAN(REPLICATION) |          \
      SIM_CAN(FAILOVER) | SIM_CAN(POWER_LOSS) | SIM_CAN(CLOCK_JUMPS) | SIM_CAN(REGISTERS) |                   \
-     SIM_CAN(TRANSACTIONS))
+     SIM_CAN(TRANSACTIONS) | SIM_CAN(LEADER) | SIM_CAN(STATUS))
 
 /* A fault has changed this part of a machine's state. */
 enum sim_change {
@@ -148,6 +148,7 @@ struct sim_target {
     const struct sim_cluster_options *deployment;
     /* A JSON object, or NULL. It replaces the defaults of cluster options, and of parameters with their names. */
     const char *cluster_defaults;
+    const struct sim_hooks *hooks; /* NULL unless a Lua driver runs the server: see hooks.h. */
 };
 
 static inline bool sim_target_can(const struct sim_target *target, enum sim_capability capability)

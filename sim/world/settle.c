@@ -288,7 +288,7 @@ static bool is_converged(struct sim_world *world, const struct cluster_view *vie
     for (uint32_t i = 0; i < view->live; i++) {
         struct sim_member_view member;
         sim_member_view(world, view->members[i], false, &member);
-        if (is_expected(world, view, i) &&
+        if (is_expected(world, view, i) && sim_world_can(world, SIM_CAN_REVISIONS) &&
             (member.commit != member.applied || member.last_index != member.commit)) {
             return false;
         }

@@ -199,6 +199,9 @@ int script_cluster_bootstrap(lua_State *lua)
     lua_settop(lua, 2);
     bool has_members = lua_istable(lua, 2) && lua_getfield(lua, 2, "member") != LUA_TNIL;
     run->has_boots = true;
+    if (script_target(lua)->hooks) {
+        script_target(lua)->hooks->prepare_bootstrap(run->world);
+    }
     for (sim_machine_number member = 1; member <= count; member++) {
         run->boots[member] = (struct sim_boot){.token = keep_or(run, options.token, NULL),
                                                .discovery = keep_or(run, options.discovery, NULL),

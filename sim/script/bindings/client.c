@@ -143,6 +143,7 @@ void script_client_endpoints(lua_State *lua, int index, const char *call, struct
 struct client_reading {
     struct sim_client_options options;
     uint32_t renew;
+    bool follows_redirects;
 };
 
 static const char *const renew_choices[] = {"stream", "turn", NULL};
@@ -154,6 +155,7 @@ int script_cluster_client(lua_State *lua)
         {"timeout", SCRIPT_NS, offsetof(struct sim_client_options, timeout_ns), 1, 0, NULL},
         {"keepalive", SCRIPT_TABLE, 0, 0, 0, NULL},
         {"reconnect", SCRIPT_NS, offsetof(struct sim_client_options, reconnect_ns), 1, 0, NULL},
+        {"redirects", SCRIPT_BOOL, offsetof(struct client_reading, follows_redirects), 0, 0, NULL},
         {"renew", SCRIPT_CHOICE, offsetof(struct client_reading, renew), 0, 0, renew_choices},
         {"user", SCRIPT_NAME, offsetof(struct sim_client_options, user), 1, SIM_CREDENTIAL_MAX, NULL},
         {"password", SCRIPT_NAME, offsetof(struct sim_client_options, password), 1, SIM_CREDENTIAL_MAX, NULL},
@@ -167,7 +169,7 @@ int script_cluster_client(lua_State *lua)
     struct script_run *run = script_cluster_self(lua, "client");
     const struct script_path path = {.call = "c:client"};
     struct script_path inner = script_path_in(&path, "keepalive");
-    struct client_reading reading = {.renew = 0};
+    struct client_reading reading = {.follows_redirects = true};
     struct sim_client_options options;
     lua_settop(lua, 2);
     script_read_table(lua, 2, &path, keys, sizeof keys / sizeof keys[0], &reading);
@@ -195,6 +197,9 @@ int script_cluster_client(lua_State *lua)
     }
     script_client_reserve(lua, run->world, 1);
     sim_machine_number machine = sim_client_new(run->world, &options);
+    if (!reading.follows_redirects && script_target(lua)->hooks) {
+        script_target(lua)->hooks->forbid_redirects(run->world, machine);
+    }
     struct script_client *client = script_object_new(lua, &script_client_class, sizeof *client);
     client->head.number = machine;
     return 1;

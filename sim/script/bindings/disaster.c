@@ -58,6 +58,9 @@ static int ask_piece(lua_State *lua)
         .revision = lua_tointeger(lua, OFFSET),
     };
     sim_machine_number member = script_check_member(lua, 2, "c:backup(m)");
+    if (script_target(lua)->hooks) {
+        return script_wait_hook(lua, "c:backup", SIM_HOOK_BACKUP, member, piece_came);
+    }
     return script_wait_call(lua, "c:backup", script_cluster_admin(lua, run), member, &request, piece_came);
 }
 
@@ -337,6 +340,9 @@ int script_cluster_restore(lua_State *lua)
     script_read_table(lua, 3, &path, restore_keys, sizeof restore_keys / sizeof restore_keys[0], &options);
     struct sim_restore restore = {.bump_revision = options.bump_revision,
                                   .mark_compacted = options.mark_compacted};
+    if (options.bump_revision > 0 || options.mark_compacted) {
+        script_need(lua, SIM_CAN_REVISIONS);
+    }
     files[0] = check_file(lua, 2);
     read_own_files(lua, files);
     enum base_status status = judge_files(lua, files);

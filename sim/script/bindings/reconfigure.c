@@ -5,6 +5,7 @@
 
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
+#include "sim/script/needs.h"
 
 #include <stdio.h>
 
@@ -173,6 +174,9 @@ int script_reconfigure_change(lua_State *lua)
 {
     const char *call = NULL;
     struct script_run *run = script_cluster_self(lua, "change");
+    if (script_target(lua)->hooks) {
+        script_doom(lua, SCRIPT_INAPPLICABLE, "needs learners, which drivers do not offer");
+    }
     struct changing *changing = read_changes(lua, run, &call);
     static const enum wire_request_kind kinds[WIRE_CHANGE_KIND_COUNT] = {
         [WIRE_CHANGE_ADD] = WIRE_MEMBER_ADD,
@@ -362,6 +366,40 @@ int script_reconfigure_check_many(lua_State *lua)
         lua_settop(lua, 7 + i);
     }
     return 7;
+}
+
+/* --- with a driver's hooks --- */
+
+/* native.hooks(c) returns how long to retry, add_before_start and stop_before_remove; or nothing without a driver. */
+int script_reconfigure_hooks(lua_State *lua)
+{
+    const struct sim_hooks *hooks = script_target(lua)->hooks;
+    if (!hooks) {
+        return 0;
+    }
+    script_push_ns(lua, script_cluster_within(script_cluster_self(lua, "hooks")));
+    lua_pushboolean(lua, hooks->adds_before_start);
+    lua_pushboolean(lua, hooks->stops_before_remove);
+    return 3;
+}
+
+/* native.prepare_join(c, m) */
+int script_reconfigure_prepare_join(lua_State *lua)
+{
+    struct script_run *run = script_cluster_self(lua, "add_member");
+    sim_machine_number member = script_check_member(lua, 2, "c:add_member");
+    run->boots[member] = (struct sim_boot){0};
+    script_target(lua)->hooks->prepare_join(run->world, member);
+    return 0;
+}
+
+/* native.call_hook(c, call, hook, m) */
+int script_reconfigure_call_hook(lua_State *lua)
+{
+    static const char *const names[] = {SIM_HOOK_NAMES, NULL};
+    const char *call = lua_tostring(lua, 2);
+    enum sim_hook hook = (enum sim_hook)luaL_checkoption(lua, 3, NULL, names);
+    return script_wait_hook(lua, call, hook, script_check_member(lua, 4, call), script_client_done);
 }
 
 /* --- one member, or nobody --- */

@@ -13,5 +13,8 @@ int script_reconfigure_change(lua_State *lua);
 int script_reconfigure_listed(lua_State *lua);
 int script_reconfigure_start(lua_State *lua);
 int script_reconfigure_arrived(lua_State *lua);
+int script_reconfigure_hooks(lua_State *lua);
+int script_reconfigure_prepare_join(lua_State *lua);
+int script_reconfigure_call_hook(lua_State *lua);
 
 #endif

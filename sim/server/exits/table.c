@@ -126,7 +126,7 @@ static bool misconfigured(struct server_exit *exit)
     if (node->container && !sim_steps_have_fault(node->world)) {
         return false; /* A deployment's configuration is what the run tests. */
     }
-    bool is_new = node->command_hash != node->served_hash;
+    bool is_new = node->command_hash != node->served_hash || node->world->target->hooks;
     /* Only a scenario that configures members itself can have meant one to have wrong options. */
     bool is_scripted = node->world->options.cluster.start_none || machine->as_member.boot.has_peers;
     if (exit->end == MEMBER_END_OPTIONS && !is_scripted) {

@@ -16,6 +16,11 @@ local FIELDS = {
   transact = "function", append = "function", read_log = "function", add = "function", read_set = "function",
   enqueue = "function", dequeue = "function", serve_from = "function", attach = "function",
 }
+-- Unlike the names above, these remain free for a driver's own operations.
+local HOOKS = {
+  add_member = "function", remove_member = "function", backup = "function", status = "function", modes = "table",
+  uses_token = "boolean", add_before_start = "boolean", stop_before_remove = "boolean", claims = "table",
+}
 -- The functions that each capability needs.
 local NEEDS = {
   registers = { "get", "put" }, delete = { "delete" }, cas = { "cas" }, leases = { "grant", "renew", "revoke" },
@@ -65,9 +70,11 @@ local function check_fields()
   check.that(type(driver) == "table", shared.path .. ":1", driver, "the file to return the driver's table")
   local names = {}
   for name in pairs(FIELDS) do names[#names + 1] = name end
+  for name in pairs(HOOKS) do names[#names + 1] = name end
   for key, value in pairs(driver) do
     check.one_of(at(key) .. ": unknown field", key, names)
-    check.that(FIELDS[key]:find(type(value)), at(key), value, "a " .. FIELDS[key])
+    local kind = FIELDS[key] or HOOKS[key]
+    check.that(kind:find(type(value)), at(key), value, "a " .. kind)
   end
   for key in ("name programs guarantees start ready"):gmatch("%S+") do
     check.that(driver[key], shared.path .. ":1: " .. key, nil, "a " .. FIELDS[key])
@@ -158,6 +165,35 @@ local function declare()
   end
   if driver.tls then native.declare("tls") end
   for _, name in ipairs(list("optional_calls")) do native.add_optional_call(name) end
+end
+
+local function declare_hooks()
+  local modes = {}
+  for _, name in ipairs(list("modes")) do
+    check.one_of(at("modes"), name, { "bootstrap", "join", "restore", "force" })
+    modes[name] = true
+  end
+  ---@type fun(key: string, is_used: any, is_complete: any, what: string)
+  local function requires(key, is_used, is_complete, what)
+    if is_used and not is_complete then error(("%s: needs %s as well"):format(at(key), what), 0) end
+  end
+  requires("add_member", driver.add_member, driver.remove_member, "remove_member")
+  for _, key in ipairs { "remove_member", "add_before_start", "stop_before_remove" } do
+    requires(key, driver[key], driver.add_member, "add_member")
+  end
+  requires("modes", modes.join, driver.add_member, "add_member")
+  requires("modes", modes.restore, driver.backup, "backup")
+  requires("backup", driver.backup, modes.restore, '"restore" in modes')
+  requires("uses_token", driver.uses_token, modes.bootstrap, '"bootstrap" in modes')
+  for _, id in ipairs(list("claims")) do check.one_of(at("claims"), id, native.claims()) end
+  for name, is_offered in pairs {
+    change = driver.add_member, backup = driver.backup, force = modes.force, token = driver.uses_token,
+    status = driver.status, vote = driver.status, election = driver.status and not driver.several_leaders,
+    leader = driver.status or driver.leader,
+  } do
+    if is_offered then native.declare(name) end
+  end
+  native.set_hooks(list("claims"), driver.add_before_start, driver.stop_before_remove, modes)
 end
 
 ---Members and client programs serve until the run ends, so neither can be "completed".
@@ -269,6 +305,7 @@ declare_operations()
 declare_rules()
 declare_roles()
 declare()
+declare_hooks()
 declare_exits()
 local cluster = check.options(at("cluster"), driver.cluster, { "members", "election" })
 local members = check.count(at("cluster") .. ".members", cluster.members or 3, MEMBERS_MAX)

@@ -3,7 +3,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/lua/lua_driver.h"
 
-#include "core/raft/id_set.h"
 #include "sim/base/memory.h"
 #include "sim/world/steps/steps.h"
 
@@ -74,6 +73,7 @@ static void drain(void *context)
             handle(run, event);
         }
         if (is_last) {
+            driver_end_hooks(event->scope);
             free_scope(event->scope);
         }
         run->events = event->next;
@@ -100,15 +100,16 @@ void driver_post(struct driver_scope *scope, const char *kind, lua_Integer id, s
     run->last_event = event;
 }
 
-static struct driver_run *run_of(const struct server_node *node)
+struct driver_run *driver_run_of(struct sim_world *world)
 {
-    struct server_run *outer = node->world->target_state;
+    struct server_run *outer = world->target_state;
     char error[SCRIPT_TEXT_MAX];
     if (!outer->driver_state) {
         struct driver_run *run = sim_allocate(sizeof *run);
         outer->driver_state = run;
-        run->world = node->world;
-        run->file = node->server->driver_state;
+        run->world = world;
+        run->file = ((const struct server *)world->target->context)->driver_state;
+        driver_clusters_init(run);
         run->state = driver_state_new(run->file, run->world->seed, "runtime", driver_natives, run, error);
         if (run->state) {
             lua_rawsetp(run->state->lua, LUA_REGISTRYINDEX, run);
@@ -117,6 +118,16 @@ static struct driver_run *run_of(const struct server_node *node)
         }
     }
     return outer->driver_state;
+}
+
+static struct driver_run *run_of(const struct server_node *node)
+{
+    return driver_run_of(node->world);
+}
+
+struct driver_scope *driver_scope_of(const struct server_node *node)
+{
+    return ((const struct driver_member *)node->driver_state)->scope;
 }
 
 static struct driver_scope *open_scope(struct server_node *node, const char *kind, uint32_t member)
@@ -139,15 +150,11 @@ static void close_scope(struct driver_scope *scope)
 static void start_member(struct server_node *node)
 {
     struct driver_member *member = node->driver_state;
-    struct raft_conf_state configuration = {0};
     if (node->machine->address + node->machine->readdress_count != 0) {
         sim_world_halt(node->world, SIM_HALT_INAPPLICABLE, "needs m:move, which drivers do not offer");
     }
-    for (raft_id id = 1; id <= node->world->member_count; id++) {
-        (void)raft_id_set_add(&configuration.voters, id);
-    }
-    server_saw_identity(node, DRIVER_CLUSTER_ID, node->machine->number);
-    server_saw_configuration(node, &configuration);
+    driver_clusters_start(run_of(node), node);
+    driver_terms_start(run_of(node), node->machine);
     member->scope = open_scope(node, "start", node->machine->number);
     member->scope->binary = node->next.binary;
     node->next.binary = NULL;
@@ -161,6 +168,8 @@ static void end_member(struct server_node *node)
     }
     close_scope(member->scope);
     member->scope = NULL;
+    run_of(node)->members[node->machine->number].terms.has_lost_power =
+        node->machine->killed_by == SIM_DOOM_POWER_OFF;
     for (struct driver_scope *scope = run_of(node)->scopes; scope; scope = scope->next) {
         if (!scope->is_closed && scope->session.address == node->address) {
             driver_post(scope, "member_ended", 0, (struct base_bytes){0});
@@ -168,12 +177,15 @@ static void end_member(struct server_node *node)
     }
 }
 
-/* A driver in Lua knows no classes. But a server that never gets going has probably been given a wrong command. */
+/* A server may refuse a bootstrap that the scenario has spoilt. Otherwise, one that never gets going has probably been given a wrong command. */
 static enum member_end explain_exit(struct server_node *node, struct server_exit_words *out)
 {
     const struct driver_run *run = run_of(node);
     const char *line = server_last_line_of(node, node->exited_pid);
     (void)out;
+    if (node->exit_signal == 0 && !node->crash.is_final && driver_is_misconfigured(run, node->machine)) {
+        return MEMBER_END_BOOTSTRAP;
+    }
     if (!node->container && node->exit_signal == 0 && !node->machine->is_leaving && !run->was_ready &&
         node->machine->life == 1 && sim_disk_damage(node->machine->disk)->error_count == 0 &&
         !server_has_unsupported(node)) {
@@ -218,6 +230,10 @@ static void complete_tool(struct server_node *node, struct server_command *comma
 static void conclude(struct sim_world *world)
 {
     const struct driver_run *run = ((const struct server_run *)world->target_state)->driver_state;
+    if (run) {
+        driver_conclude_hooks(run);
+        driver_terms_conclude(run);
+    }
     if (sim_steps_have_fault(world)) {
         return; /* The run without that fault has shown that the driver works. */
     }
@@ -240,11 +256,23 @@ static void end_run(struct sim_world *world)
     script_state_free(run->state);
     run->state = NULL;
     drain(run);
+    driver_clusters_release(run);
     free(run);
 }
 
-void driver_bind(struct server_driver *table)
+static void forbid_redirects(struct sim_world *world, sim_machine_number client)
 {
+    server_node_of(sim_machine_at(world, client))->refuses_redirects = true;
+}
+
+void driver_bind(struct driver_file *file)
+{
+    struct server_driver *table = &file->table;
+    file->hooks = (struct sim_hooks){.call = driver_call_hook,
+                                     .prepare_join = driver_prepare_join,
+                                     .prepare_bootstrap = driver_prepare_bootstrap,
+                                     .forbid_redirects = forbid_redirects};
+    file->server->target.hooks = &file->hooks;
     table->member_size = sizeof(struct driver_member);
     table->start = start_member;
     table->tool = complete_tool;

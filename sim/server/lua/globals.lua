@@ -106,6 +106,15 @@ function api.make_directory(path) create("make_directory", path) end
 ---@return string?
 function api.read_file(path) return native.read_file(absolute("read_file", path)) end
 
+---@param path string
+---@return string[]? names
+function api.list_files(path)
+  local joined, names = native.list_files(absolute("list_files", path)), {}
+  if not joined then return nil end
+  for name in joined:gmatch("[^\0]+") do names[#names + 1] = name end
+  return names
+end
+
 ---@param seconds number
 function api.sleep(seconds) tasks.sleep(check.duration("sleep", seconds)) end
 

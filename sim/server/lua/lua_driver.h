@@ -5,8 +5,7 @@
 
 #include "sim/script/state.h"
 #include "sim/server/state.h"
-
-enum { DRIVER_CLUSTER_ID = 1 };
+#include "sim/target/hooks.h"
 
 /* A driver file and the host files that it names, in server.driver_state. */
 struct driver_file {
@@ -20,6 +19,8 @@ struct driver_file {
     struct server_arguments roles;
     struct server_arguments search_path; /* Folders, for PATH. */
     struct server_arguments exit_messages[SIM_DAMAGE_KIND_COUNT];
+    struct server_arguments claims;
+    struct sim_hooks hooks;
 };
 
 /* A member's incarnation or a client's session. It owns sockets, timers and programs. */
@@ -34,6 +35,46 @@ struct driver_scope {
     bool is_closed;
 };
 
+enum driver_mode { DRIVER_BOOTSTRAP, DRIVER_JOIN, DRIVER_RESTORE, DRIVER_FORCE, DRIVER_RESTART };
+
+struct driver_terms {
+    raft_term latest; /* Of this incarnation. */
+    raft_term settled;
+    uint32_t poll_count; /* Those that count towards settling `latest`, */
+    uint64_t since_ns;   /* and when the first was. */
+    bool has_lost_power;
+};
+
+struct driver_membership {
+    uint32_t cluster;      /* Its id, from 1. */
+    enum driver_mode mode; /* Of every start until the member is ready. */
+    bool is_scripted;      /* c:bootstrap has set that mode. */
+    const char *token;     /* The script's; NULL for that of the cluster options. */
+    struct base_buffer backup;
+    uint64_t tried;      /* The members on which its addition or removal has failed, */
+    uint64_t redirected; /* and the one that the last attempt named. */
+    struct driver_terms terms;
+};
+
+struct driver_leadership {
+    raft_term term;
+    uint32_t member;
+};
+
+struct driver_cluster {
+    uint64_t voters;   /* Includes uncertain members. */
+    const char *token; /* Of the member that started first. */
+    bool has_started;
+    bool was_ready; /* Any member. */
+    struct driver_leadership *leaderships;
+    uint32_t leadership_count, leadership_capacity;
+};
+
+static inline uint64_t driver_bit(uint32_t member)
+{
+    return UINT64_C(1) << (member - 1);
+}
+
 /* In server_run.driver_state. */
 struct driver_run {
     struct sim_world *world;
@@ -46,6 +87,11 @@ struct driver_run {
     lua_Integer last_id;
     bool was_ready;      /* Any member, ever. */
     char not_ready[200]; /* Why the last readiness check failed. */
+    struct driver_membership members[SIM_MEMBERS_MAX + 1];
+    struct driver_cluster *clusters;
+    uint32_t cluster_count, cluster_capacity;
+    struct driver_hook_call *calls;
+    bool has_terms;
 };
 
 /* Generated from this folder's Lua files. */
@@ -86,8 +132,46 @@ void driver_find_members(lua_State *lua, int function);
  * or nothing unless it is a service. */
 int driver_describe_service(lua_State *lua);
 
+/* clusters.c */
+void driver_clusters_init(struct driver_run *run);
+void driver_clusters_release(struct driver_run *run);
+struct driver_cluster *driver_cluster_of(const struct driver_run *run, uint32_t member);
+void driver_prepare_join(struct sim_world *world, sim_machine_number member);
+void driver_prepare_bootstrap(struct sim_world *world);
+void driver_clusters_start(struct driver_run *run, struct server_node *node);
+void driver_clusters_ready(struct driver_run *run, uint32_t member);
+/* Has the scenario bootstrapped this incarnation with other peers or another token than the rest of its cluster, or
+ * without the data that it had there? */
+bool driver_is_misconfigured(const struct driver_run *run, const struct sim_machine *machine);
+void driver_set_voter(struct driver_run *run, uint32_t member, bool is_voter);
+/* native.membership(member) returns its peers as bits, its mode and token, whether its cluster was ready, and the
+ * backup to restore. */
+int driver_describe_membership(lua_State *lua);
+/* native.cluster(member) returns its cluster's id, and whether it still belongs to that. */
+int driver_describe_cluster(lua_State *lua);
+
+/* hooks.c */
+void driver_call_hook(struct sim_world *world, enum sim_hook hook, sim_machine_number member,
+                      sim_call_done done, void *context);
+/* native.hook(call) returns the function's name and the member that it is about. */
+int driver_describe_hook(lua_State *lua);
+/* native.finish_hook(call, "ok", "refused" or "unknown", the backup or the reason, the target of a redirect) */
+int driver_finish_hook(lua_State *lua);
+/* Fails the calls that ran in a scope that has ended. */
+void driver_end_hooks(const struct driver_scope *scope);
+void driver_conclude_hooks(const struct driver_run *run);
+
+/* terms.c */
+void driver_terms_start(struct driver_run *run, const struct sim_machine *machine);
+void driver_terms_see(struct driver_run *run, const struct sim_machine *machine, raft_term term,
+                      raft_id leader);
+void driver_terms_conclude(const struct driver_run *run);
+
 /* events.c */
-void driver_bind(struct server_driver *table);
+void driver_bind(struct driver_file *file);
+struct driver_run *driver_run_of(struct sim_world *world);
+/* NULL while the member is down. */
+struct driver_scope *driver_scope_of(const struct server_node *node);
 /* Queues an event for runtime.lua. The bytes are copied. */
 void driver_post(struct driver_scope *scope, const char *kind, lua_Integer id, struct base_bytes bytes);
 

@@ -302,6 +302,22 @@ static int read_file(lua_State *lua)
     return 1;
 }
 
+/* native.list_files(path) returns the names with a zero byte after each, or nil. */
+static int list_files(lua_State *lua)
+{
+    const struct server_node *node = scope_of(lua)->node;
+    const char *path = luaL_checkstring(lua, 1);
+    struct base_buffer names;
+    base_buffer_init(&names, &server_memory);
+    if (node->world->target->list_files(node->world, node->machine->number, path, &names) == 0) {
+        driver_push_bytes(lua, base_buffer_view(&names));
+    } else {
+        lua_pushnil(lua);
+    }
+    base_buffer_release(&names);
+    return 1;
+}
+
 /* native.create(path, bytes or nil for a directory) returns why it failed, or nil. */
 static int create(lua_State *lua)
 {
@@ -346,6 +362,7 @@ static int report_ready(lua_State *lua)
     scope->run->was_ready |= scope->node->status.is_ready;
     if (scope->node->status.is_ready) {
         server_saw_ready(scope->node);
+        driver_clusters_ready(scope->run, scope->node->machine->number);
     }
     scope->run->world->has_changed = true;
     (void)snprintf(scope->run->not_ready, sizeof scope->run->not_ready, "%s", luaL_optstring(lua, 1, ""));
@@ -360,6 +377,32 @@ static int report_leader(lua_State *lua)
     server_saw_role(node, leader == node->machine->number ? RAFT_LEADER : RAFT_FOLLOWER,
                     (raft_term)luaL_checkinteger(lua, 2), leader);
     return 0;
+}
+
+/* native.report_status(leader or 0, the server's term or nil, its commit index or nil) */
+static int report_status(lua_State *lua)
+{
+    const struct driver_scope *scope = scope_of(lua);
+    struct raft_status_report *raft = &scope->node->status.raft;
+    if (!lua_isnil(lua, 2)) {
+        raft_term term = (raft_term)luaL_checkinteger(lua, 2);
+        scope->node->has_real_terms = true;
+        driver_terms_see(scope->run, scope->node->machine, term, (raft_id)luaL_checkinteger(lua, 1));
+        if (term < raft->hard_state.term) { /* Otherwise its roles would be taken for old news from now on. */
+            raft->hard_state.term = term;
+        }
+    }
+    if (!lua_isnil(lua, 3)) {
+        server_saw_commit(scope->node, (raft_index)luaL_checkinteger(lua, 3));
+        raft->last_index = 0; /* Unknown, like the applied index with which it is compared. */
+    }
+    return 0;
+}
+
+static int follows_redirects(lua_State *lua)
+{
+    lua_pushboolean(lua, !scope_of(lua)->node->refuses_redirects);
+    return 1;
 }
 
 /* native.report_session(whether it is now open, or lost) */
@@ -399,5 +442,12 @@ const luaL_Reg driver_natives[] = {{"close", close_handle},
                                    {"report_leader", report_leader},
                                    {"report_session", report_session},
                                    {"reply", driver_reply},
+                                   {"report_status", report_status},
+                                   {"follows_redirects", follows_redirects},
+                                   {"list_files", list_files},
+                                   {"membership", driver_describe_membership},
+                                   {"cluster", driver_describe_cluster},
+                                   {"hook", driver_describe_hook},
+                                   {"finish_hook", driver_finish_hook},
                                    {"skip", skip},
                                    {NULL, NULL}};

@@ -75,6 +75,44 @@ static int set_rules(lua_State *lua)
     return 0;
 }
 
+/* native.claims() returns the ids of etcd's claims. */
+static int list_claims(lua_State *lua)
+{
+    static const char *const ids[] = {
+#define CLAIM(id, ...) id,
+#include "sim/campaign/claims.def"
+    };
+    lua_newtable(lua);
+    for (size_t i = 0; i < sizeof ids / sizeof ids[0]; i++) {
+        (void)lua_pushstring(lua, ids[i]);
+        lua_rawseti(lua, -2, (lua_Integer)i + 1);
+    }
+    return 1;
+}
+
+/* native.set_hooks(claims, add_before_start, stop_before_remove, modes as a set) */
+static int set_hooks(lua_State *lua)
+{
+    struct driver_file *file = driver_context(lua);
+    for (lua_Integer i = 1; lua_rawgeti(lua, 1, i) == LUA_TSTRING; i++) {
+        server_arguments_add(&file->claims, "%s", lua_tostring(lua, -1));
+        lua_pop(lua, 1);
+    }
+    file->hooks.claims = (const char *const *)file->claims.items;
+    file->hooks.claim_count = file->claims.count;
+    file->hooks.adds_before_start = lua_toboolean(lua, 2);
+    file->hooks.stops_before_remove = lua_toboolean(lua, 3);
+    if (lua_getfield(lua, 4, "bootstrap") !=
+        LUA_TNIL) { /* native.declare would enable the checker of that name. */
+        file->table.capabilities |= SIM_CAN(BOOTSTRAP);
+    }
+    if (file->table.capabilities &
+        SIM_CAN(STATUS)) { /* Polled terms stand in for those in peers' messages. */
+        file->table.observations |= CHECK_SEES_PEER_TRAFFIC;
+    }
+    return 0;
+}
+
 /* native.set_roles(names, whether each serves clients). The last one is also that of all further members. */
 static int set_roles(lua_State *lua)
 {
@@ -192,6 +230,7 @@ static void free_file(struct server *server)
     script_sources_release(&file->sources);
     server_arguments_release(&file->search_path);
     server_arguments_release(&file->rules);
+    server_arguments_release(&file->claims);
     server_arguments_release(&file->roles);
     for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {
         server_arguments_release(&file->exit_messages[kind]);
@@ -204,6 +243,8 @@ bool server_open_lua_driver(struct server *server, char error[SERVER_ERROR_MAX])
     static const luaL_Reg natives[] = {{"begin", begin},
                                        {"declare", declare},
                                        {"set_rules", set_rules},
+                                       {"set_hooks", set_hooks},
+                                       {"claims", list_claims},
                                        {"set_roles", set_roles},
                                        {"level", script_check_level},
                                        {"add_mount", driver_add_mount},
@@ -227,7 +268,7 @@ bool server_open_lua_driver(struct server *server, char error[SERVER_ERROR_MAX])
                                          .observations = CHECK_SEES_BLACK_BOX,
                                          .guarantees = CHECK_BIT(EXPECT),
                                          .free = free_file};
-    driver_bind(&file->table);
+    driver_bind(file);
     base_sha256_init(&file->sha);
     server->driver = &file->table;
     server->driver_state = file;

@@ -81,7 +81,7 @@ int driver_reply(lua_State *lua)
         response->status++;
     }
     response->id = (uint64_t)lua_tointeger(lua, field(lua, "id"));
-    response->cluster_id = DRIVER_CLUSTER_ID;
+    response->cluster_id = (uint64_t)lua_tointeger(lua, field(lua, "cluster"));
     response->member_id = server_machine_at(run->world, session->address);
     response->lease = lua_tointeger(lua, field(lua, "lease"));
     response->ttl_s = response->granted_s = lua_tointeger(lua, field(lua, "ttl"));

@@ -17,7 +17,9 @@ local scopes, running = {}, {}
 ---@type table<integer, { value: any, ttl: integer }>
 local leases = {}
 local term, lease_count = 0, 0
-local is_set_up = type(driver.setup) ~= "function"
+local has_real_terms = false
+---@type table<integer, boolean> by cluster
+local is_set_up = {}
 ---@type driver.scope? the member that is running `setup`
 local setting_up
 
@@ -36,6 +38,18 @@ local function serves(id)
     if members[id].role == role then return true end
   end
   return not driver.serves
+end
+
+---A driver without hooks does not get these fields, because it may keep its own under the same names.
+---@param m table
+local function describe_membership(m)
+  if not (driver.modes or driver.add_member) then return end
+  local peers
+  m.peers = {}
+  peers, m.mode, m.token, m.cluster_was_ready, m.backup = native.membership(m.id)
+  for id, peer in ipairs(members) do
+    if peers >> (id - 1) & 1 == 1 then table.insert(m.peers, peer) end
+  end
 end
 
 ---Calls a function of the driver, then closes what it opened.
@@ -92,47 +106,103 @@ end
 ---@param m table
 ---@return string? problem
 local function poll_setup(task, m)
-  if is_set_up or setting_up then return not is_set_up and (task.scope.problem or "setup: in progress") or nil end
+  local cluster = task.scope.cluster
+  if m.mode == "force" then is_set_up[cluster] = true end
+  if type(driver.setup) ~= "function" or is_set_up[cluster] then return nil end
+  if setting_up then return task.scope.problem or "setup: in progress" end
   setting_up = task.scope
   local ok, failure = call(task, driver.setup, native.now() + START_TIMEOUT, m)
-  is_set_up, setting_up = ok, nil
+  is_set_up[cluster], setting_up = ok, nil
   return not ok and "setup: " .. failure.reason or nil
 end
 
+---@param id integer
+---@param cluster integer
+---@return boolean
+local function belongs(id, cluster)
+  local own, is_member = native.cluster(id)
+  return own == cluster and is_member
+end
+
+---@param cluster integer
 ---@return integer id of the member that most recently began to lead, or 0
-local function newest_leader()
-  local newest = { member = 0, term = 0 }
+local function newest_leader(cluster)
+  local newest = { member = 0, term = -1 }
   for id, scope in pairs(running) do
-    if scope.leader == id and scope.term > newest.term then newest = scope end
+    if scope.leader == id and scope.term > newest.term and belongs(id, cluster) then newest = scope end
   end
   return newest.member
+end
+
+---@param scope driver.scope
+---@param name string of the function that has named the leader
+---@param leader any
+---@return integer id or 0
+local function leader_id(scope, name, leader)
+  if leader == nil or leader == "" or leader == 0 then return 0 end
+  if leader == false then
+    scope.leader = 0
+    return newest_leader(scope.cluster)
+  end
+  return leader == true and scope.member or network.member_id(at(name), leader)
+end
+
+---@param status table
+---@param field string
+---@return integer?
+local function status_number(status, field)
+  if status[field] == nil then return nil end
+  local number = math.tointeger(tonumber(status[field]) or -1) or -1
+  check.that(number >= 0, at("status") .. ": " .. field, status[field], "a whole number from 0, or nil")
+  return number
 end
 
 ---@param task driver.task
 ---@param m table
 ---@return integer id of the leader that the member knows, or 0
-local function poll_leader(task, m)
-  local scope = task.scope
-  if not driver.leader then return newest_leader() ~= 0 and newest_leader() or scope.member end
-  local ok, result = call(task, driver.leader, native.now() + POLL_TIMEOUT, m)
-  log_problem(scope, not ok and "leader: " .. result.reason or nil)
-  if not ok or result == nil or result == "" or result == 0 then return 0 end
-  if result == false then
-    scope.leader = 0
-    return newest_leader()
+---@return integer? term
+---@return integer? commit
+local function ask_status(task, m)
+  local scope, name = task.scope, driver.status and "status" or "leader"
+  if not driver[name] then
+    local stand_in = newest_leader(scope.cluster)
+    return stand_in ~= 0 and stand_in or scope.member
   end
-  return result == true and scope.member or network.member_id(at("leader"), result)
+  local ok, result = call(task, driver[name], native.now() + POLL_TIMEOUT, m)
+  log_problem(scope, not ok and name .. ": " .. result.reason or nil)
+  if not ok then return 0 end
+  if name == "leader" then return leader_id(scope, name, result) end
+  local status = check.options(at(name), result, { "leader", "term", "commit" })
+  return leader_id(scope, name, status.leader), status_number(status, "term"), status_number(status, "commit")
 end
 
----Terms count the leaderships seen. c:leader() needs the highest, so a leader that outlasts a rival gets a new one.
+---Stands in for the server's term by counting the leaderships seen. c:leader() needs the highest, so a leader that
+---outlasts a rival gets a new one.
 ---@param scope driver.scope
 ---@param leader integer
-local function report_leader(scope, leader)
-  if leader == scope.member and (scope.leader ~= leader or (scope.term < term and newest_leader() == leader)) then
-    term = term + 1
-    scope.term = term
+---@return integer
+local function count_term(scope, leader)
+  local has_outlasted = scope.term < term and newest_leader(scope.cluster) == leader
+  if leader == scope.member and (scope.leader ~= leader or has_outlasted) then
+    if not has_real_terms then term = term + 1 end
+    return term
   end
-  scope.leader, scope.term = leader, math.max(scope.term, running[leader] and running[leader].term or 0)
+  return math.max(scope.term, running[leader] and running[leader].term or 0)
+end
+
+---@param task driver.task
+---@param m table
+local function poll_leader(task, m)
+  local scope = task.scope
+  local leader, real_term, commit = ask_status(task, m)
+  -- A status may combine the role from before an election with the term after it, but not twice in a row.
+  if real_term and leader == scope.member and (scope.leader ~= leader or scope.term ~= real_term) then
+    local second_leader, second_term = ask_status(task, m)
+    if second_leader ~= leader or second_term ~= real_term then leader = 0 end
+  end
+  if real_term then has_real_terms, term = true, math.max(term, real_term) end
+  scope.leader, scope.term = leader, real_term or count_term(scope, leader)
+  native.report_status(leader, real_term, commit)
   native.report_leader(leader, scope.term)
 end
 
@@ -146,8 +216,9 @@ local function run_member(task)
     native.report_ready(scope.problem)
   until not scope.problem
   scope.is_ready = true
+  describe_membership(m)
   while true do
-    report_leader(scope, poll_leader(task, m))
+    poll_leader(task, m)
     tasks.sleep(POLL)
   end
 end
@@ -255,13 +326,14 @@ local function attempt(task, request, id)
   return nil, result
 end
 
+---@param cluster integer
 ---@param tried table<integer, boolean>
 ---@return integer? id
-local function next_candidate(tried)
-  local leader = newest_leader()
+local function next_candidate(cluster, tried)
+  local leader = newest_leader(cluster)
   if running[leader] and not tried[leader] and serves(leader) then return leader end
   for id in pairs(running) do
-    if not tried[id] and serves(id) then return id end
+    if not tried[id] and serves(id) and belongs(id, cluster) then return id end
   end
 end
 
@@ -277,8 +349,9 @@ local function perform(task, request)
   if request.name == "ttl" then return "invalid argument" end
   if request.key == "" then return "key is not provided" end
   if request.name ~= "grant" and request.lease ~= 0 and not leases[request.lease] then return "lease not found" end
-  if not serves(id) then id, is_searching = next_candidate(tried), true end
+  if not serves(id) then id, is_searching = next_candidate(request.cluster, tried), true end
   for _ = 0, id and #members or -1 do
+    if native.cluster(id) ~= request.cluster then break end -- The reply would enter the wrong history.
     local failure, result = attempt(task, request, id)
     if not failure then return "ok", result end
     if failure.kind == "redirect" then
@@ -291,8 +364,8 @@ local function perform(task, request)
       if not is_searching then break end
     end
     tried[id] = true
-    id = failure.target or next_candidate(tried)
-    if not id then break end
+    id = failure.target or next_candidate(request.cluster, tried)
+    if not id or not native.follows_redirects() then break end
     native.log(("driver: %s redirected to m%d"):format(request.name, id))
   end
   return "no leader"
@@ -321,10 +394,7 @@ local function adopt_service(m)
   for _, name in ipairs(names) do network.service_ids[name] = m.id end
 end
 
----@type table<string, fun(scope: driver.scope, number: integer, data: any)>
-local events = {}
-
-function events.start(scope, id)
+local function update_members()
   while native.options(#members + 1) do
     local number = #members + 1
     members[number] = { id = number, name = "m" .. number, address = "10.0.0." .. number, members = members }
@@ -333,7 +403,48 @@ function events.start(scope, id)
   end
   for _, m in ipairs(members) do
     m.incarnation, m.election, m.heartbeat, m.snapshot_entries, m.client_tls, m.peer_tls = native.options(m.id)
+    describe_membership(m)
   end
+end
+
+---Calls add_member, remove_member or backup on the task's own member.
+---@param task driver.task
+---@param number integer of the call
+local function run_hook(task, number)
+  local via, name, id = members[task.scope.member], native.hook(number)
+  local ok, result = call(task, function()
+    local connection = via
+    if driver.connect then connection = driver.connect(via) end
+    task.has_sent = false
+    if name == "backup" then return (driver.backup(connection, via)) end
+    return (driver[name](connection, members[id], via))
+  end, native.now() + START_TIMEOUT)
+  native.log(("driver: %s of m%d: %s"):format(name, id, ok and "done" or result.reason))
+  local hint = "; report errors with fail() or reject()"
+  if not ok then
+    local is_refused = result.kind == "reject" or result.kind == "redirect" or not task.has_sent
+    native.finish_hook(number, is_refused and "refused" or "unknown", result.reason, result.target)
+  elseif name == "backup" then
+    check.that(type(result) == "string", at(name), result, "it to return the backup as a string" .. hint)
+    native.finish_hook(number, "ok", result)
+  else
+    check.that(result == true, at(name), result, "it to return true" .. hint)
+    native.finish_hook(number, "ok", "")
+    update_members()
+  end
+end
+
+---@type table<string, fun(scope: driver.scope, number: integer, data: any)>
+local events = {}
+
+function events.hook(scope, number)
+  update_members()
+  tasks.spawn(scope, run_hook, number)
+end
+
+function events.start(scope, id)
+  update_members()
+  scope.cluster = native.cluster(id)
   scope.member, scope.leader, scope.term, running[id] = id, 0, 0, scope
   tasks.spawn(scope, run_member)
 end
@@ -367,7 +478,7 @@ function events.request(scope, timeout_ns, request)
   if not (function_for(request) or name == "status" or name == "ttl") then
     return native.skip(name == "grant" and "leases" or name)
   end
-  request.deadline = native.now() + timeout_ns / 1e9
+  request.deadline, request.cluster = native.now() + timeout_ns / 1e9, native.cluster(scope.member)
   table.insert(scope.queue, request)
   if scope.workers < CONCURRENCY then tasks.spawn(scope, serve) end
 end
