@@ -78,6 +78,7 @@ add_subdirectory(db)
 add_subdirectory(export)
 add_subdirectory(html)
 add_subdirectory(plot)
+add_subdirectory(systems)
 
 # How it is built, for who asks what made a result.
 string(TOUPPER "${CMAKE_BUILD_TYPE}" build_type)

@@ -197,6 +197,7 @@ faultline_test_script(shards "campaign;reports" campaign/shards.sh $<TARGET_FILE
 faultline_test_script(trace "campaign;sim" campaign/trace.sh $<TARGET_FILE:faultline>)
 faultline_test_script(consumers "reports" reports/consumers.sh $<TARGET_FILE:faultline>)
 faultline_test_script(trend "reports" reports/trend.sh $<TARGET_FILE:faultline>)
+faultline_test_script(systems "reports" reports/systems.sh $<TARGET_FILE:faultline>)
 faultline_test_script(regressions "reports" reports/regressions.sh $<TARGET_FILE:faultline>)
 faultline_test_script(exports "reports" reports/exports.sh $<TARGET_FILE:faultline>)
 faultline_test_script(tla "reports" reports/tla.sh $<TARGET_FILE:faultline>)

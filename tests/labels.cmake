@@ -50,6 +50,7 @@ faultline_label(reports/export exports perfetto tla)
 faultline_label(reports/html reports page view browser)
 faultline_label(reports/page page view browser)
 faultline_label(reports/plot figures sweep)
+faultline_label(reports/systems systems)
 
 # The step `tests` of run.sh leaves these to the step `extended`. First the documents and examples,
 faultline_label(extended readme links teaching editor guarantees "cores_(adapters|etcd|libraft)")

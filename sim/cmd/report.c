@@ -3,11 +3,13 @@
 #include "reports/ci/github.h"
 #include "reports/db/db_lock.h"
 #include "reports/db/db_request.h"
+#include "reports/systems/systems.h"
 #include "reports/trend.h"
 #include "reports/write_error.h"
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/known.h"
+#include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/reached.h"
 #include "sim/cmd/cmd.h"
@@ -220,6 +222,78 @@ static int write_reports(const char *command, const char *db, struct target *tar
     return status == CMD_HELD && target->is_outdated ? CMD_UNJUDGED : status;
 }
 
+/* As within a campaign, a violation outranks a wrong script, and that outranks a missing verdict. */
+static int worse_status(int a, int b)
+{
+    if (a == CMD_HELD || b == CMD_HELD) {
+        return a + b;
+    }
+    return a < b ? a : b;
+}
+
+/* Returns the results, which `systems` borrows, or NULL after printing the error. */
+static struct report_loaded *load_system(struct report_systems *systems, const char *path, struct target *target)
+{
+    char error[REPORT_TEXT_MAX];
+    check_outdated("report", path, target);
+    struct report_loaded *loaded = report_db_load_known(path, target->known, error);
+    if (!loaded) {
+        fprintf(stderr, "faultline report: %s\n", error);
+        return NULL;
+    }
+    const char *refusal = report_systems_add(systems, report_loaded_campaign(loaded), path);
+    if (refusal) {
+        fprintf(stderr, "faultline report: %s: cannot be compared: %s\n", path, refusal);
+        report_loaded_free(loaded);
+        return NULL;
+    }
+    return loaded;
+}
+
+static int write_systems(struct report_systems *systems, const char *path)
+{
+    report_systems_finish(systems);
+    report_systems_markdown(systems, stdout);
+    if (!path) {
+        return CMD_HELD;
+    }
+    FILE *out = fopen(path, "w");
+    if (!out) {
+        return report_write_error("report", path, errno);
+    }
+    report_systems_html(systems, out);
+    bool is_written = ferror(out) == 0;
+    return fclose(out) == 0 && is_written ? CMD_HELD : report_write_error("report", path, errno);
+}
+
+static int compare_systems(const char **paths, uint32_t count, struct target *target)
+{
+    const char *page = target->files.html;
+    if (target->files.json || target->files.junit || target->coverage || target->against.count > 0 ||
+        target->against.has_limit || (page && ends_with(page, ".db"))) { /* As after `report -o *.db`. */
+        fputs("faultline report: a comparison of several files takes only --known and -o F.html\n", stderr);
+        return CMD_WRONG;
+    }
+    struct report_systems systems = {0};
+    struct report_loaded **all = campaign_alloc(count * sizeof(struct report_loaded *));
+    int status = CMD_HELD;
+    uint32_t slot = 0;
+    for (; slot < count && (all[slot] = load_system(&systems, paths[slot], target)); slot++) {
+        int own = campaign_exit_status(report_loaded_campaign(all[slot]));
+        if (own != CMD_HELD) {
+            fprintf(stderr, "faultline report: %s: not everything held; its own report says why\n", paths[slot]);
+        }
+        status = worse_status(status, own);
+    }
+    status = slot < count ? CMD_WRONG : worse_status(status, write_systems(&systems, page));
+    report_systems_release(&systems);
+    for (uint32_t i = 0; i < count; i++) {
+        report_loaded_free(all[i]);
+    }
+    free(all);
+    return worse_status(status, target->is_outdated ? CMD_UNJUDGED : CMD_HELD);
+}
+
 static int compare_paths(const void *a, const void *b)
 {
     return strcmp(*(const char *const *)a, *(const char *const *)b);
@@ -262,20 +336,22 @@ static int merge(const char **paths, uint32_t count, struct target *target)
     return is_good ? write_reports("merge", output, target, true) : failure;
 }
 
-static int run(struct campaign_arguments *arguments, int argc, char **argv, uint32_t words_max)
+static int run(struct campaign_arguments *arguments, int argc, char **argv, bool is_merge)
 {
     struct target target = {0};
     arguments->target = &target;
     int status = CMD_WRONG;
     if (!cmd_usage_read(arguments, argc, argv, NULL)) {
         status = cmd_usage_status(arguments);
-    } else if (arguments->word_count == 0 || arguments->word_count > words_max ||
-               (!target.output && (words_max > 1 || (target.against.count == 0 && !target.coverage)))) {
+    } else if (!is_merge && arguments->word_count > 1) {
+        status = compare_systems(arguments->words, arguments->word_count, &target);
+    } else if (arguments->word_count == 0 ||
+               (!target.output && (is_merge || (target.against.count == 0 && !target.coverage)))) {
         bool is_output = target.output != NULL;
         fprintf(stderr, "faultline %s: found %" PRIu32 " file%s and %s, expected %s\n", arguments->command,
                 arguments->word_count, arguments->word_count == 1 ? "" : "s", is_output ? "-o" : "no -o",
                 arguments->usage);
-    } else if (words_max == 1) {
+    } else if (!is_merge) {
         check_outdated("report", arguments->words[0], &target);
         status = prepare("report", &target) ? write_reports("report", arguments->words[0], &target, false)
                                             : CMD_WRONG;
@@ -291,10 +367,10 @@ static int run(struct campaign_arguments *arguments, int argc, char **argv, uint
 int cmd_report(int argc, char **argv)
 {
     struct campaign_arguments arguments = {.command = "report",
-                                           .usage = "DB -o F.html",
+                                           .usage = "DB… -o F.html",
                                            .known = known_to_report,
                                            .known_count = sizeof known_to_report / sizeof known_to_report[0]};
-    return run(&arguments, argc, argv, 1);
+    return run(&arguments, argc, argv, false);
 }
 
 int cmd_merge(int argc, char **argv)
@@ -303,5 +379,5 @@ int cmd_merge(int argc, char **argv)
                                            .usage = "DB… -o DB",
                                            .known = known_to_merge,
                                            .known_count = sizeof known_to_merge / sizeof known_to_merge[0]};
-    return run(&arguments, argc, argv, UINT32_MAX);
+    return run(&arguments, argc, argv, true);
 }

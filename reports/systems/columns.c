@@ -1,0 +1,161 @@
+/* Sorts the scenarios of several campaigns into columns. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/systems/systems.h"
+
+#include "sim/campaign/memory.h"
+#include "sim/campaign/run_options.h"
+
+#include <assert.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+void report_systems_append(char **text, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    size_t size = (size_t)vsnprintf(NULL, 0, format, arguments) + 1;
+    va_end(arguments);
+    size_t used = *text ? strlen(*text) : 0;
+    *text = campaign_resize(*text, used + size);
+    va_start(arguments, format);
+    (void)vsnprintf(*text + used, size, format, arguments);
+    va_end(arguments);
+}
+
+/* The others only locate the system, which its name and build identify, or say how it was examined. */
+static bool is_setting(const struct campaign_run_option *option)
+{
+    static const char *const others[] = {"--server", "--server-binary", "--server-build",
+                                         "--images", "--exhaust",       "--known"};
+    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+        if (strcmp(option->name, others[i]) == 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static char *settings_of(const struct campaign_plan_options *plan)
+{
+    char *text = NULL;
+    for (uint32_t i = 0; i < plan->param_count; i++) {
+        report_systems_append(&text, "%s%s=%s", text ? " " : "", plan->params[i].name, plan->params[i].value);
+    }
+    for (const struct campaign_run_option *option = campaign_run_options; option->name; option++) {
+        const char *value;
+        for (size_t i = 0; is_setting(option) && (value = campaign_run_option_value(option, plan, i)); i++) {
+            report_systems_append(&text, "%s%s %s", text ? " " : "", option->name, value);
+        }
+    }
+    return text ? text : campaign_text_copy("default");
+}
+
+static struct report_column *column_for(struct report_systems *systems, const char *system,
+                                        const struct campaign_plan_options *plan)
+{
+    struct report_column wanted = {.system = system,
+                                   .build = plan->server_build ? plan->server_build : "",
+                                   .settings = settings_of(plan)};
+    size_t namesake_count = 0;
+    for (size_t i = 0; i < systems->column_count; i++) {
+        struct report_column *column = &systems->columns[i];
+        if (strcmp(column->system, system) != 0) {
+            continue;
+        }
+        if (strcmp(column->build, wanted.build) == 0 && strcmp(column->settings, wanted.settings) == 0) {
+            free(wanted.settings);
+            return column;
+        }
+        namesake_count++;
+    }
+    wanted.title = campaign_text_copy(system);
+    if (namesake_count > 0) {
+        report_systems_append(&wanted.title, " (%zu)", namesake_count + 1);
+    }
+    systems->columns = campaign_grow(systems->columns, systems->column_count, sizeof wanted);
+    systems->columns[systems->column_count] = wanted;
+    return &systems->columns[systems->column_count++];
+}
+
+static bool has_claims(const struct campaign_tally *tally)
+{
+    return tally->scenario->claims && tally->scenario->claims[0];
+}
+
+static const char *check_campaign(const struct campaign *campaign)
+{
+    bool has_results = false;
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        const struct campaign_tally *tally = &campaign->tallies[i];
+        has_results |= tally->scenario->exhaust || has_claims(tally);
+        /* A campaign has one list of known bugs, which would be held against each of them. */
+        if (tally->system && strcmp(tally->system, campaign_system(campaign)) != 0) {
+            return "it merges the results of several systems; pass their own files";
+        }
+    }
+    return has_results ? NULL : "it has neither claims nor steps of --exhaust; run scenarios/servers/claims";
+}
+
+const char *report_systems_add(struct report_systems *systems, const struct campaign *campaign,
+                               const char *fallback)
+{
+    assert(systems->row_count == 0);
+    const char *refusal = check_campaign(campaign);
+    if (refusal) {
+        return refusal;
+    }
+    for (size_t i = 0; i < campaign->tally_count; i++) {
+        const struct campaign_tally *tally = &campaign->tallies[i];
+        const struct campaign_plan_options *plan =
+            campaign_run_options_of(&campaign->options->plan, tally->scenario);
+        struct report_column *column = column_for(systems, tally->system ? tally->system : fallback, plan);
+        struct campaign *own = &column->scenarios;
+        column->is_incomplete |= campaign->gap_count > 0 || tally->is_incomplete;
+        if (!own->options || has_claims(tally)) {
+            own->options = campaign->options; /* Only results with claims list the known bugs. */
+        }
+        if (tally->scenario->exhaust) {
+            column->explored =
+                campaign_grow(column->explored, column->explored_count, sizeof *column->explored);
+            column->explored[column->explored_count++] =
+                (struct report_explored){tally, plan->exhaust ? plan->exhaust : "faults"};
+        } else {
+            own->tallies = campaign_grow(own->tallies, own->tally_count, sizeof *tally);
+            own->tallies[own->tally_count++] = *tally;
+        }
+    }
+    return NULL;
+}
+
+static void release_cell(struct report_cell *cell)
+{
+    for (size_t i = 0; i < cell->note_count; i++) {
+        free(cell->notes[i]);
+    }
+    free(cell->notes);
+    free(cell->text);
+    free(cell->figure);
+}
+
+void report_systems_release(struct report_systems *systems)
+{
+    for (size_t i = 0; i < systems->row_count; i++) {
+        for (size_t j = 0; j < systems->column_count; j++) {
+            release_cell(&systems->rows[i].cells[j]);
+        }
+        free(systems->rows[i].cells);
+        free(systems->rows[i].label);
+    }
+    for (size_t i = 0; i < systems->column_count; i++) {
+        struct report_column *column = &systems->columns[i];
+        campaign_claims_release(&column->claims);
+        free(column->scenarios.tallies);
+        free(column->explored);
+        free(column->settings);
+        free(column->title);
+    }
+    free(systems->rows);
+    free(systems->columns);
+    *systems = (struct report_systems){0};
+}

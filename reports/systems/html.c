@@ -1,0 +1,102 @@
+/* The table as a page of its own, without scripts or requests. A cell with notes opens on a click. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "reports/systems/systems.h"
+
+#include "reports/html/html.h"
+#include "reports/html/page_text.h"
+#include "reports/report.h"
+#include "reports/text.h"
+
+#include <string.h>
+
+static const char introduction[] =
+    "<p class=\"soft\">The claims are those of etcd's page on failure modes. Figures are medians, in "
+    "simulated time. "
+    "Failover depends mostly on each system's timeouts, so this is no benchmark.</p>\n"
+    "<ul class=\"key\">\n"
+    "<li><b class=\"good\">held</b>, <b class=\"bad\">violated</b>: the system makes this claim</li>\n"
+    "<li><b class=\"good\">matches</b>, <b class=\"open\">differs</b>: it does not, and was compared with "
+    "etcd</li>\n"
+    "<li><b class=\"open\">held here</b>: a known bug breaks it elsewhere</li>\n"
+    "<li><b class=\"open\">known</b>: a run met an accepted finding</li>\n"
+    "<li><b>–</b>: not measured</li>\n"
+    "</ul>\n";
+
+static void write_element(const char *open, const char *text, const char *close, FILE *out)
+{
+    fputs(open, out);
+    report_text_escape(out, text);
+    fputs(close, out);
+}
+
+static void write_cell(const struct report_cell *cell, FILE *out)
+{
+    static const char *const classes[] = {[REPORT_PLAIN] = "plain",
+                                          [REPORT_ABSENT] = "soft",
+                                          [REPORT_GOOD] = "good",
+                                          [REPORT_OPEN] = "open",
+                                          [REPORT_BAD] = "bad"};
+    if (!cell->text) {
+        fputs("<td class=\"soft\">–</td>", out);
+        return;
+    }
+    fprintf(out, "<td class=\"%s\">", classes[cell->tone]);
+    if (cell->note_count == 0) {
+        write_element("<b>", cell->text, "</b>", out);
+    } else {
+        write_element("<details><summary><b>", cell->text, "</b></summary>", out);
+        for (size_t i = 0; i < cell->note_count; i++) {
+            write_element("<p>", cell->notes[i], "</p>", out);
+        }
+        fputs("</details>", out);
+    }
+    if (cell->figure) {
+        write_element("<small>", cell->figure, "</small>", out);
+    }
+    if (cell->share > 0) {
+        fprintf(out, "<i style=\"width:%d%%\"></i>", (int)(100 * cell->share));
+    }
+    fputs("</td>", out);
+}
+
+static void write_rows(const struct report_systems *systems, FILE *out)
+{
+    for (size_t i = 0; i < systems->row_count; i++) {
+        const struct report_row *row = &systems->rows[i];
+        if (i > 0 && strcmp(row->section, systems->rows[i - 1].section) != 0) {
+            fprintf(out, "</tbody><tbody>\n<tr><th scope=\"rowgroup\" colspan=\"%zu\">%s</th></tr>\n",
+                    systems->column_count + 1, row->section);
+        }
+        write_element("<tr><th scope=\"row\">", row->label, "", out);
+        if (row->metric) {
+            fputs("<small>", out);
+            report_html_name(row->metric, out);
+            fputs("</small>", out);
+        }
+        fputs("</th>", out);
+        for (size_t j = 0; j < systems->column_count; j++) {
+            write_cell(&row->cells[j], out);
+        }
+        fputs("</tr>\n", out);
+    }
+}
+
+void report_systems_html(const struct report_systems *systems, FILE *out)
+{
+    fputs("<!DOCTYPE html>\n<html lang=\"en\"><head><title>Faultline: failure modes by system</title>\n"
+          "<meta charset=\"utf-8\"><meta name=\"viewport\" "
+          "content=\"width=device-width,initial-scale=1\">\n<style>\n",
+          out);
+    (void)fwrite(report_campaign_style, 1, report_campaign_style_size, out);
+    fprintf(out,
+            "</style></head>\n<body class=\"systems\" style=\"--columns:%zu\">\n<header>\n"
+            "<p class=\"brand\">Faultline %s</p>\n<h1>Failure modes by system</h1>\n%s</header>\n"
+            "<main><table>\n<thead><tr><td></td>",
+            systems->column_count, report_version(), introduction);
+    for (size_t i = 0; i < systems->column_count; i++) {
+        write_element("<th scope=\"col\">", systems->columns[i].title, "</th>", out);
+    }
+    fputs("</tr></thead>\n<tbody>\n", out);
+    write_rows(systems, out);
+    fputs("</tbody></table></main>\n</body></html>\n", out);
+}
