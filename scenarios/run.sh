@@ -6,7 +6,7 @@
 # -v prints every scenario with its metrics.
 # --all, as the first argument, runs every seed instead of a sample.
 # --server etcd downloads etcd and tests the same claims on it, beside the model.
-# --server with the name of a shipped driver downloads that server and runs scenarios/servers/failures.
+# --server with the name of a shipped driver downloads that server and measures them there; a driver's path works too.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
 # After an interrupted run, the previous report must not pass for the new one. A server's report has its own name.
@@ -39,8 +39,7 @@ for argument; do
 done
 case $server in
 '') set -- scenarios/failures --claims "$@" ;;
-etcd | etcd@*) set -- scenarios/servers/claims --claims "$@" ;;
-*) set -- scenarios/servers/failures "$@" ;;
+*) set -- scenarios/servers/claims --claims "$@" ;;
 esac
 case $server in
 '' | /*) ;;

@@ -1,10 +1,17 @@
--- Helpers for scenarios that run on both the built-in model and real etcd. They rely on what
+-- Helpers for scenarios that run on the built-in model, real etcd and any driver. They rely on what
 -- clients see and on roles, and keep workloads light, because a real server costs far more CPU time.
-local common = {}
+--
+-- Whatever another system may rightly do otherwise belongs in a claim() block. Such a block may end at any
+-- expectation, so the code after it must not depend on its completion.
+local common, guarantees = {}, require "guarantees"
+
+---etcd and its model are held to details beyond a claim's sentence, and their roles are known without polling.
+---@type boolean
+common.is_etcd = offers("revisions")
 
 ---Seeds per scenario.
 ---@type integer
-common.SEEDS = 8
+common.SEEDS = common.is_etcd and 8 or 3
 
 local USUAL = { election = 1*s, heartbeat = 100*ms, pre_vote = true }
 
@@ -23,9 +30,38 @@ common.election, common.heartbeat, common.pre_vote = actual.election, actual.hea
 ---@type number
 common.longest_election = deployed and deployed.E or math.max(asked.election, 1*s)
 
----A client's timeout that outlasts an election; nil if the default does.
----@type number?
-common.patience = common.longest_election > 1*s and 7 * common.longest_election or nil
+---@return number? timeout for a client that outlasts an election; nil if the default does
+function common.patience()
+  if not common.is_etcd then return 7*E end
+  return common.longest_election > 1*s and 7 * common.longest_election or nil
+end
+
+---@param seconds number a timeout or pause that suits etcd
+---@return number seconds that suit the system under test
+function common.scaled(seconds) return common.is_etcd and seconds or math.max(seconds, 1) * math.max(E, 1*s) end
+
+---@generic T
+---@param value T
+---@return T? value nil on a driver
+function common.on_etcd(value) return common.is_etcd and value or nil end
+
+---@param ... string further capabilities
+---@return string[] needs of a scenario that applies to drivers too
+function common.needs(...) return { "registers", "replication", ... } end
+
+---Like eventually, with a sentence for the report.
+---@param text string
+---@param fn fun(): any
+---@param options? { within: number?, every: number? }
+function common.await(text, fn, options)
+  options = options or {}
+  local deadline, is_observed = now() + (options.within or 30 * math.max(E, common.longest_election)), fn()
+  while not is_observed and now() < deadline do
+    sleep(options.every or (common.is_etcd and 10*ms or E / 20))
+    is_observed = fn()
+  end
+  expect(is_observed, text)
+end
 
 ---Adds timing, TLS and authentication to a scenario's cluster options, if the parameters ask for them.
 ---@param options? table
@@ -50,35 +86,131 @@ function common.settle(c)
   return c:await_leader()
 end
 
----@param c faultline.cluster
----@param member faultline.member
----@param timeout? number
----@return faultline.client client connected to this member only
-function common.client_of(c, member, timeout)
-  local client = c:client { endpoints = { member }, timeout = timeout, reconnect = 1*s }
+---@type fun(c: faultline.cluster, member: faultline.member, timeout: number?, redirects: boolean): faultline.client
+local function connect(c, member, timeout, redirects)
+  local client = c:client { endpoints = { member }, timeout = timeout, reconnect = 1*s, redirects = redirects }
   expect(client:status(member), "the member accepts a connection")
   return client
 end
 
----@type fun(member: faultline.member)
-common.kill = require("guarantees").kill
+---@param c faultline.cluster
+---@param member faultline.member
+---@param timeout? number
+---@return faultline.client client connected to this member, which may redirect it
+function common.client_of(c, member, timeout) return connect(c, member, timeout, true) end
 
----Retries with short deadlines, because a write that goes to a dead leader only times out.
+---No other member serves this client.
+---@type fun(c: faultline.cluster, member: faultline.member, timeout: number?): faultline.client
+function common.pinned_to(c, member, timeout) return connect(c, member, timeout, false) end
+
+---@param member faultline.member
+function common.kill(member)
+  if offers("power_loss") then guarantees.kill(member) else member:crash() end
+end
+
+---@param member faultline.member
+function common.power_off(member)
+  if offers("power_loss") then member:power_off() else member:crash() end
+end
+
+---@param members faultline.member[]
+function common.wipe(members)
+  for _, m in ipairs(members) do
+    if m.alive then m:crash() end
+    m:wipe()
+  end
+end
+
+---@type fun(c: faultline.cluster, leader: faultline.member, term: integer): boolean
+function common.still_leads(c, leader, term)
+  if common.is_etcd then return guarantees.still_leads(c, leader, term) end
+  return leader.role == "leader"
+end
+
+---@param c faultline.cluster
+---@param old faultline.member
+---@param within? number
+---@return faultline.member
+function common.await_successor(c, old, within)
+  if not common.is_etcd then
+    common.await("another member becomes the leader", function() return (c:leader() or old) ~= old end,
+      { within = within, every = 10*ms })
+  end
+  return c:await_leader { other_than = old, within = within }
+end
+
+---A write that goes to a dead leader only times out, so etcd gets short deadlines. Another system may need longer for
+---any write, so its attempts overlap instead.
 ---@param c faultline.cluster
 ---@param endpoints? faultline.member[]
----@return number seconds until a write succeeded
+---@return number? seconds until a write succeeded
+function common.try_to_write(c, endpoints)
+  local began, elapsed = now(), nil
+  local timeout = common.scaled(200*ms)
+  local client = c:client { endpoints = endpoints, timeout = timeout, reconnect = 1*s }
+  local function attempt()
+    if client:put("probe", "x") then elapsed = elapsed or now() - began end
+  end
+  while not elapsed and now() < began + (common.is_etcd and 60*s + 10*E or 30 * timeout) do
+    if common.is_etcd then attempt() else spawn(attempt) end
+    for _ = 1, common.is_etcd and 1 or timeout / 4 // (10*ms) do
+      if not elapsed then sleep(10*ms) end
+    end
+  end
+  return elapsed
+end
+
+---@type fun(c: faultline.cluster, endpoints: faultline.member[]?): number
 function common.time_to_write(c, endpoints)
-  local began = now()
-  local client = c:client { endpoints = endpoints, timeout = 200*ms, reconnect = 1*s }
-  eventually(function() return client:put("probe", "x") end, { within = 60*s + 10 * E })
-  return now() - began
+  local elapsed = common.try_to_write(c, endpoints)
+  expect(elapsed, "a write succeeds")
+  return elapsed
+end
+
+---A driver's own guarantee, which binds whatever it claims. Call it outside the blocks.
+---@param c faultline.cluster
+---@param failed faultline.member
+function common.expect_failover(c, failed)
+  if common.is_etcd or not offers("failover") or #c < 3 then return end
+  local others = c:members()
+  table.remove(others, failed.id)
+  expect(common.try_to_write(c, others), "the driver guarantees failover, so a majority accepts writes")
+end
+
+---Prepares data. Another system may refuse the first writes of a cluster that already serves reads.
+---@type fun(client: faultline.client, key: string, value: string)
+function common.put(client, key, value)
+  common.await("a write succeeds", function() return client:put(key, value) end, { within = common.on_etcd(0) })
+end
+
+---Another system's reads may be stale. If its driver says otherwise, the history checker is stricter than this.
+---@type fun(client: faultline.client, key: string, value: string?, text: string)
+function common.expect_value(client, key, value, text)
+  common.await(text, function() return client:get(key) == value end, { within = common.on_etcd(0), every = E / 4 })
+end
+
+---Writes new keys one after another, until `stop`. Without revisions, they show what a recovery has kept.
+---@param c faultline.cluster
+---@param member faultline.member
+---@return { keys: string[], stop: fun() } writer with the keys that were acknowledged
+function common.writer(c, member)
+  local keys, is_stopped, client = {}, false, common.client_of(c, member, common.scaled(1*s))
+  spawn(function()
+    for i = 1, 40 do
+      if is_stopped then return end
+      if client:put("written/" .. i, "v") then keys[#keys + 1] = "written/" .. i end
+      sleep(common.scaled(1*s) / 5)
+    end
+  end)
+  return { keys = keys, stop = function() is_stopped = true end }
 end
 
 ---@param client faultline.client
 ---@param key string
 ---@return number time at which the key was first seen to be gone
 function common.await_deletion(client, key)
-  eventually(function() return client:get(key) == nil end, { within = 60*s + 10 * E, every = 200*ms })
+  common.await("the lease expires", function() return client:get(key) == nil end,
+    { within = 60*s + 10 * E, every = 200*ms })
   return now()
 end
 

@@ -1,106 +1,169 @@
 -- The leader fails. See https://etcd.io/docs/v3.5/op-guide/failures/
 local common, guarantees = require "common", require "guarantees"
 
+---@return number seconds by which polling may delay the news of a leader
+local function poll_delay() return common.on_etcd(0) or math.max(E / 2, 0.5*s) end
+
+---A split vote can prolong any one election. For etcd the median over all seeds decides. A driver gets further
+---attempts instead, so that each run has a result.
+---@param c faultline.cluster
+---@param failed faultline.member
+---@param elapsed number the duration of the first election
+local function expect_prompt_election(c, failed, elapsed)
+  local bound = 2*E + poll_delay()
+  for _ = 1, 3 do
+    if elapsed <= bound then break end
+    failed:restart()
+    failed = common.settle(c)
+    common.kill(failed)
+    local began = now()
+    common.await_successor(c, failed)
+    elapsed = now() - began
+  end
+  expect(elapsed <= bound, "one of four elections ends within two election timeouts")
+end
+
 scenario "a failed leader is replaced" {
   claims = { "leader.elected", "leader.election-time", "leader.no-writes" },
   measures = { ["leader.elected"] = { "terms_used" }, ["leader.election-time"] = { "election_time" },
                ["leader.no-writes"] = { "write_gap" } },
-  seeds = 3 * common.SEEDS,
+  needs = common.needs("leader"),
+  seeds = (common.on_etcd(3) or 1) * common.SEEDS,
   cluster = common.cluster(),
   run = function(c)
     local old = common.settle(c)
-    local term, survivors, gap = old.term, c:followers(), nil
+    local term, survivors = old.term, c:followers()
+    local gap, has_tried, election_time
+    record("detection_time", E)
     common.kill(old)
     local failed = now()
-    spawn(function() gap = common.time_to_write(c, survivors) end)
-    local new = c:await_leader { other_than = old }
-    local H = common.heartbeat -- The last heartbeat can precede the failure by this much.
-    expect(gap == nil, "no write is acknowledged before the election ends")
-    expect(now() - failed >= guarantees.earliest_campaign(common.election, H) - H,
-      "no follower campaigns before its timeout")
-    expect(new.term > term, "the new leader has a higher term")
-    record("election_time", now() - failed)
-    record("terms_used", new.term - term)
-    eventually(function() return gap end)
-    record("write_gap", gap)
+    spawn(function() gap, has_tried = common.try_to_write(c, survivors), true end)
+    claim("leader.elected", function()
+      local new = common.await_successor(c, old)
+      election_time = now() - failed
+      record("election_time", election_time)
+      if common.is_etcd then expect(new.term > term, "the new leader has a higher term") end
+      if offers("status") then record("terms_used", new.term - term) end
+    end)
+    while not has_tried do sleep(10*ms) end
+    if gap then record("write_gap", gap) end
+    claim("leader.no-writes", function()
+      expect(not gap or election_time and gap + poll_delay() >= election_time,
+        "no write is acknowledged before the election ends")
+    end)
+    if offers("failover") and #c > 2 then expect(gap, "a majority accepts writes after the failover") end
+    claim("leader.election-time", function()
+      expect(election_time, "another member becomes the leader")
+      if not common.is_etcd then return expect_prompt_election(c, old, election_time) end
+      local H = common.heartbeat -- The last heartbeat can precede the failure by this much.
+      expect(election_time >= guarantees.earliest_campaign(common.election, H) - H,
+        "no follower campaigns before its timeout")
+    end)
   end,
-  expect = { { stat = "median", of = "election_time", min = common.election - common.heartbeat,
-               max = 2 * common.longest_election } },
+  expect = common.on_etcd { { stat = "median", of = "election_time", min = common.election - common.heartbeat,
+                              max = 2 * common.longest_election } },
 }
 
 scenario "a write during the election waits for the new leader" {
   claims = { "leader.queued" },
-  note = guarantees.notes["leader.queued"],
+  note = common.on_etcd(guarantees.notes["leader.queued"]),
+  needs = common.needs("leader"),
   seeds = common.SEEDS,
   cluster = common.cluster(),
   run = function(c)
     local old = common.settle(c)
     local others = shuffle(c:followers())
     local member = table.remove(others, 1)
-    local client = common.client_of(c, member, common.patience)
+    local client = common.pinned_to(c, member, common.patience())
     old:crash()
     for _, other in ipairs(others) do other:pause() end -- Prolongs the election, so that a write arrives during it.
-    local failed, forwarded = now(), client:async("put", "forwarded", "v")
-    eventually(function() return member.leader == nil end)
-    local sent, queued = now(), client:async("put", "queued", "v")
-    sleep(200*ms)
-    expect(not queued.done, "the write waits")
-    for _, other in ipairs(others) do other:resume() end
-    expect(queued:await(), "the write succeeds after the election")
-    record("queued_for", now() - sent)
-    local ok, err = forwarded:await()
-    expect(not ok and err.unknown, "the forwarded write ends with an unknown outcome")
-    record("forwarded_fails_after", now() - failed)
+    claim("leader.queued", function()
+      local failed, forwarded = now(), client:async("put", "forwarded", "v")
+      common.await("the member notices that it has no leader", function() return member.leader == nil end)
+      local sent, queued = now(), client:async("put", "queued", "v")
+      sleep(200*ms)
+      expect(not queued.done, "the write waits")
+      for _, other in ipairs(others) do other:resume() end
+      expect(queued:await(), "the write succeeds after the election")
+      record("queued_for", now() - sent)
+      if not common.is_etcd then return end
+      local ok, err = forwarded:await()
+      expect(not ok and err.unknown, "the forwarded write ends with an unknown outcome")
+      record("forwarded_fails_after", now() - failed)
+    end)
   end,
 }
 
 scenario "uncommitted writes are lost, committed ones are kept" {
   claims = { "leader.uncommitted" },
+  needs = common.needs("leader"),
   seeds = common.SEEDS,
   cluster = common.cluster(),
   run = function(c)
     local old = common.settle(c)
-    local client = common.client_of(c, old, 100*ms)
-    for i = 1, 5 do expect(client:put("committed/" .. i, "v")) end
+    local client, acknowledged = common.client_of(c, old, common.scaled(100*ms)), {}
+    for i = 1, 5 do
+      acknowledged[i] = "committed/" .. i
+      common.put(client, acknowledged[i], "v")
+    end
+    client = common.pinned_to(c, old, common.scaled(100*ms))
     c:isolate(old)
-    for i = 1, 3 do expect(not client:put("uncommitted/" .. i, "v"), "an isolated leader acknowledges nothing") end
-    old:power_off()
-    local reader = common.client_of(c, c:await_leader { other_than = old })
-    expect(reader:put("after", "v"))
-    c:heal()
-    old:restart()
-    c:await_healthy()
-    local kept, revived = reader:range("committed/", "committed0"), reader:range("uncommitted/", "uncommitted0")
-    expect(#kept == 5, "every acknowledged write survives")
-    expect(#revived == 0, "entries that only the old leader had are overwritten")
-    record("committed_kept", #kept)
-    record("uncommitted_kept", #revived)
+    claim("leader.uncommitted", function()
+      for i = 1, 3 do
+        if client:put("uncommitted/" .. i, "v") then table.insert(acknowledged, "uncommitted/" .. i) end
+      end
+      if common.is_etcd then expect(#acknowledged == 5, "an isolated leader acknowledges nothing") end
+      common.power_off(old)
+      local reader = common.client_of(c, common.await_successor(c, old))
+      common.put(reader, "after", "v")
+      c:heal()
+      old:restart()
+      c:await_healthy()
+      for _, key in ipairs(acknowledged) do
+        common.expect_value(reader, key, "v", "every acknowledged write survives")
+      end
+      local revived = 0
+      for i = 1, 3 do revived = revived + (reader:get("uncommitted/" .. i) ~= nil and 1 or 0) end
+      if common.is_etcd then expect(revived == 0, "entries that only the old leader had are overwritten") end
+      record("committed_kept", #acknowledged)
+      record("uncommitted_kept", revived)
+    end)
   end,
 }
 
 scenario "a new leader extends a lease" {
   claims = { "leader.lease-extended", "leader.lease-kept" },
   measures = { ["leader.lease-extended"] = { "life_after_election" }, ["leader.lease-kept"] = { "lease_life" } },
-  arms = { "lease" },
+  arms = common.on_etcd { "lease" },
+  needs = common.needs("leases", "leader"),
   seeds = common.SEEDS,
   cluster = common.cluster(),
   run = function(c)
     local old = common.settle(c)
     local client, granted = c:client { endpoints = c:followers() }, now()
-    expect(client:put("k", "v", { lease = client:grant(4*s) }))
-    sleep(2*s)
+    local ttl, deleted = math.ceil(common.scaled(4*s)), nil
+    expect(client:put("k", "v", { lease = client:grant(ttl) }))
+    record("granted_life", ttl)
+    sleep(ttl / 2)
     common.kill(old)
-    c:await_leader { other_than = old }
-    local elected = now()
-    local deleted = common.await_deletion(client, "k")
-    expect(deleted - elected >= 4*s, "the lease gets its full TTL again")
-    record("life_after_election", deleted - elected)
-    record("lease_life", deleted - granted)
+    claim("leader.lease-extended", function()
+      common.await_successor(c, old)
+      local elected = now()
+      deleted = common.await_deletion(client, "k")
+      record("life_after_election", deleted - elected)
+      expect(deleted - elected >= ttl - poll_delay(), "the lease gets its full TTL again")
+    end)
+    claim("leader.lease-kept", function()
+      expect(deleted, "the lease expires under a new leader")
+      record("lease_life", deleted - granted)
+      expect(deleted - granted >= ttl, "the lease lasts for its TTL")
+    end)
   end,
 }
 
 scenario "the leader's disk stalls" {
   claims = { "disk.slow-leader" },
+  needs = common.needs("leader"),
   seeds = common.SEEDS,
   cluster = common.cluster(),
   run = function(c)
@@ -109,7 +172,9 @@ scenario "the leader's disk stalls" {
     old:disk { stall = 30 * math.max(E, 1*s) }
     client:async("put", "k", "v")
     local stalled = now()
-    c:await_leader { other_than = old, within = 20 * math.max(E, 1*s) }
-    record("replaced_after", now() - stalled)
+    claim("disk.slow-leader", function()
+      common.await_successor(c, old, 20 * math.max(E, 1*s))
+      record("replaced_after", now() - stalled)
+    end)
   end,
 }

@@ -5,91 +5,158 @@ scenario "a failed majority stops writes until it returns" {
   claims = { "majority.no-writes", "majority.recovers", "majority.lease-kept" },
   measures = { ["majority.no-writes"] = { "write_fails_after" }, ["majority.recovers"] = { "recovery_time" },
                ["majority.lease-kept"] = { "life_after_recovery" } },
+  needs = common.needs(),
   seeds = common.SEEDS,
   cluster = common.cluster(),
   run = function(c)
     local leader = common.settle(c)
-    local client, failed = common.client_of(c, leader, common.patience), c:followers()
-    expect(client:put("leased", "v", { lease = client:grant(4 * math.ceil(E)) }))
+    local client, failed, ttl = common.client_of(c, leader, common.patience()), c:followers(), 4 * math.ceil(E)
+    if offers("leases") then
+      expect(client:put("leased", "v", { lease = client:grant(ttl) }))
+      record("granted_life", ttl)
+    end
     for _, m in ipairs(failed) do common.kill(m) end
     local began = now()
-    expect(not client:put("k", "v"), "no write succeeds without a quorum")
-    record("write_fails_after", now() - began)
-    expect(c:leader() == nil, "the leader has stepped down")
+    claim("majority.no-writes", function()
+      expect(not client:put("k", "v"), "no write succeeds without a quorum")
+      record("write_fails_after", now() - began)
+      if common.is_etcd then return expect(c:leader() == nil, "the leader has stepped down") end
+      sleep(3*E)
+      expect(not client:put("k", "later"), "no write succeeds once the survivor has noticed the failures")
+    end)
+    if offers("leases") then sleep(math.max(began + ttl + E - now(), 0)) end
     for _ = 1, #c // 2 do table.remove(failed, random(#failed)):restart() end
-    record("recovery_time", common.time_to_write(c, { leader }))
-    local recovered = now()
-    expect(client:get("leased") == "v", "an outage longer than the TTL does not expire the lease")
-    record("life_after_recovery", common.await_deletion(client, "leased") - recovered)
+    claim("majority.recovers", function() record("recovery_time", common.time_to_write(c, { leader })) end)
+    claim("majority.lease-kept", function()
+      local recovered = now()
+      common.expect_value(client, "leased", "v", "an outage longer than the TTL does not expire the lease")
+      record("life_after_recovery", common.await_deletion(client, "leased") - recovered)
+    end, "leases")
   end,
 }
 
 scenario "the survivor of a lost majority is forced into a new cluster" {
   claims = { "majority.disaster" },
-  note = "stop the survivor gracefully: after a kill, etcd's --force-new-cluster can drop applied entries from its "
-    .. "log, and members added later never get them",
-  tolerance = "lossy",
+  note = common.on_etcd("stop the survivor gracefully: after a kill, etcd's --force-new-cluster can drop applied "
+    .. "entries from its log, and members added later never get them"),
+  tolerance = common.on_etcd("lossy"),
+  needs = common.needs("force"),
   seeds = common.SEEDS,
   cluster = common.cluster(),
   run = function(c)
     local survivor = common.settle(c)
-    expect(c:client():put("k", "v"))
-    sleep(500*ms)
-    for _, m in ipairs(c:followers()) do
-      m:crash()
-      m:wipe()
-    end
+    common.put(c:client(), "k", "v")
+    sleep(common.scaled(500*ms))
+    common.wipe(c:followers())
     survivor:stop()
-    eventually(function() return not survivor.alive end)
-    local began = now()
-    expect(c:force_new_cluster(survivor))
-    common.time_to_write(c, { survivor })
-    record("forced_recovery_time", now() - began)
-    local added = c:add_member {}
-    expect(added, "the new cluster can grow")
-    c:await_healthy()
-    expect(common.client_of(c, added):get("k") == "v", "a new member gets the survivor's data")
+    local deadline = now() + 10*E
+    eventually(function() return not survivor.alive or not common.is_etcd and now() > deadline end)
+    if survivor.alive then survivor:crash() end -- Ignoring SIGTERM breaks no guarantee of a driver.
+    claim("majority.disaster", function()
+      local began = now()
+      expect(c:force_new_cluster(survivor), "the survivor leads a cluster of its own")
+      common.time_to_write(c, { survivor })
+      record("forced_recovery_time", now() - began)
+      common.expect_value(common.client_of(c, survivor), "k", "v", "the survivor keeps its data")
+      if not offers("change") then return end
+      local added = c:add_member {}
+      expect(added, "the new cluster can grow")
+      c:await_healthy()
+      common.expect_value(common.client_of(c, added), "k", "v", "a new member gets the survivor's data")
+    end)
   end,
 }
 
-scenario "a backup taken under load restores" {
-  claims = { "backup.always", "majority.disaster" },
-  measures = { ["backup.always"] = { "revisions_lost" }, ["majority.disaster"] = { "restore_time" } },
-  tolerance = "lossy",
-  seeds = common.SEEDS,
-  cluster = common.cluster(),
-  run = function(c)
-    common.settle(c)
-    local client = c:client()
-    local load = c:load { rate = 20, mix = { put = 1 }, keys = 10 }
-    sleep(500*ms + random() * s)
-    local backup = c:backup(choose(c:members()))
-    expect(backup, "the member streams a backup")
-    sleep(500*ms)
-    load:stop()
-    local saved = client:range("\0", "\0", { rev = backup.revision })
-    for _, m in ipairs(c:members()) do m:power_off() end
-    expect(not c:restore(backup:copy():flip(backup.size // 2)), "a damaged backup is refused")
-    local began = now()
-    expect(c:restore(backup))
-    local restored = c:client():range("\0", "\0")
-    record("restore_time", now() - began)
+---Takes a backup under load, and returns it with a function that checks the restored store.
+---@alias claims.back_up fun(c: faultline.cluster): faultline.backup|false, fun(client: faultline.client)
+
+---@type claims.back_up
+local function back_up_revisions(c)
+  local reader = c:client()
+  local load = c:load { rate = 20, mix = { put = 1 }, keys = 10 }
+  sleep(500*ms + random() * s)
+  local backup = c:backup(choose(c:members()))
+  expect(backup, "the member streams a backup")
+  sleep(500*ms)
+  load:stop()
+  local saved = reader:range("\0", "\0", { rev = backup.revision })
+  return backup, function(client)
+    local restored = client:range("\0", "\0")
     expect(restored.revision == backup.revision and #restored == #saved, "the store is that of the backup")
     for i, pair in ipairs(saved) do
       expect(restored[i].key == pair.key and restored[i].value == pair.value, "every key has its saved value")
     end
     record("revisions_lost", saved.revision - restored.revision)
+  end
+end
+
+---A member may lag, so only older writes must be in its backup. Of the rest, it must have the first ones.
+---@type claims.back_up
+local function back_up_keys(c)
+  local writer = common.writer(c, c:await_leader())
+  common.await("a write succeeds", function() return #writer.keys >= 3 end)
+  sleep((1 + random()) * E)
+  local backup
+  for _, m in ipairs(shuffle(c:members())) do backup = backup or c:backup(m) end
+  sleep(E)
+  writer.stop()
+  return backup, function(client)
+    local lost = 0
+    for i, key in ipairs(writer.keys) do
+      local value
+      if i <= 3 then common.expect_value(client, key, "v", "the backup has the writes that preceded it") end
+      common.await("the restored cluster serves reads", function()
+        value = client:get(key)
+        return value ~= false
+      end)
+      expect(value == nil or value == "v" and lost == 0, "the backup shows the store at one moment")
+      if value == nil then lost = lost + 1 end
+    end
+    record("revisions_lost", lost)
+  end
+end
+
+scenario "a backup taken under load restores" {
+  claims = { "backup.always", "majority.disaster" },
+  measures = { ["backup.always"] = { "revisions_lost" }, ["majority.disaster"] = { "restore_time" } },
+  tolerance = common.on_etcd("lossy"),
+  needs = { "registers", "backup" },
+  seeds = common.SEEDS,
+  cluster = common.cluster(),
+  run = function(c)
+    common.settle(c)
+    local backup, check_contents = (common.is_etcd and back_up_revisions or back_up_keys)(c)
+    local is_restored = claim("majority.disaster", function()
+      expect(backup, "a member takes a backup under load")
+      for _, m in ipairs(c:members()) do m:power_off() end
+      if common.is_etcd then
+        expect(not c:restore(backup:copy():flip(backup.size // 2)), "a damaged backup is refused")
+      end
+      local began = now()
+      expect(c:restore(backup), "the restored cluster elects a leader")
+      local client = c:client()
+      common.await("the restored cluster serves reads", function() return client:get("k") ~= false end)
+      record("restore_time", now() - began)
+    end)
+    claim("backup.always", function()
+      expect(is_restored, "the backup can be restored")
+      check_contents(c:client { endpoints = c:await_leader() })
+    end)
   end,
 }
 
 scenario "all members lose power under load" {
   claims = { "several.at-once" },
-  arms = { "durability" },
+  arms = common.on_etcd { "durability" },
+  needs = { "registers", "power_loss" },
   seeds = common.SEEDS,
   cluster = common.cluster({}, 1),
   run = function(c)
     local leader = common.settle(c)
-    local load = c:load { rate = 40, clients = 2, mix = { put = 1 }, timeout = 1*s }
+    -- A driver need not enable the durability checker, so there the scenario reads its writes back.
+    local writer = not common.is_etcd and common.writer(c, leader)
+    if writer then common.await("a write succeeds", function() return #writer.keys > 0 end) end
+    local load = c:load { rate = common.on_etcd(40) or 8, clients = 2, mix = { put = 1 }, timeout = 1*s }
     if #c >= 3 then c:isolate(choose(c:followers())) end
     local has_lost_power = false
     local function cut_power()
@@ -102,8 +169,16 @@ scenario "all members lose power under load" {
     eventually(function() return has_lost_power or now() > deadline end, { within = 20*s })
     cut_power() -- A server that never syncs has not reached the trigger.
     load:stop()
+    if writer then writer.stop() end
     c:heal()
     for _, m in ipairs(c:members()) do m:restart() end
-    record("recovery_time", common.time_to_write(c))
+    claim("several.at-once", function()
+      record("recovery_time", common.time_to_write(c))
+      if not writer then return end
+      local reader = c:client()
+      for _, key in ipairs(writer.keys) do
+        common.expect_value(reader, key, "v", "every acknowledged write survives")
+      end
+    end)
   end,
 }

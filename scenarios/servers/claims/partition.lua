@@ -4,75 +4,137 @@ local common, guarantees = require "common", require "guarantees"
 scenario "the leader is on the majority side" {
   claims = { "partition.majority-side", "partition.heal" },
   measures = { ["partition.majority-side"] = { "median_latency" }, ["partition.heal"] = { "catch_up_time" } },
+  needs = common.needs(),
   seeds = common.SEEDS,
   cluster = common.cluster(),
   run = function(c)
     local leader = common.settle(c)
     local term, isolated = leader.term, choose(c:followers())
-    local client = common.client_of(c, isolated, 3*s)
+    local client, writer = common.client_of(c, isolated, 3*s), common.client_of(c, leader)
     c:isolate(isolated)
-    local load = c:load { rate = 10, endpoints = { leader } }
-    expect(client:get("k") == false, "the minority serves no linearizable read")
-    load:stop()
-    expect(common.client_of(c, leader):put("k", "v") and load.ok == load.offered, "the majority keeps serving")
-    record("median_latency", load:latency(0.5))
-    c:heal()
-    local healed = now()
-    eventually(function() return client:get("k", { serializable = true }) == "v" end, { every = 50*ms })
-    record("catch_up_time", now() - healed)
-    if common.pre_vote then
-      expect(guarantees.still_leads(c, leader, term), "with PreVote the returning member causes no election")
+    local load = c:load { rate = 10 / common.scaled(1*s), endpoints = { leader } }
+    if common.is_etcd then
+      expect(client:get("k") == false, "the minority serves no linearizable read")
+    else
+      sleep(3*E)
     end
+    load:stop()
+    local is_written = writer:put("k", "v")
+    if not common.is_etcd then sleep(E) end
+    if load.ok > 0 then record("median_latency", load:latency(0.5)) end
+    claim("partition.majority-side", function()
+      expect(is_written and load.ok == load.offered, "the majority keeps serving")
+    end)
+    common.expect_failover(c, isolated)
+    local commit = offers("status") and leader.commit
+    c:heal()
+    claim("partition.heal", function()
+      local healed = now()
+      if not is_written then common.put(writer, "k", "v") end
+      -- A member that redirects reads shows its own progress only in its status.
+      common.await("the member catches up", function()
+        return client:get("k", { serializable = common.is_etcd }) == "v"
+          and (common.is_etcd or isolated.leader and (not commit or isolated.commit == 0 or isolated.commit >= commit))
+      end, { every = common.on_etcd(50*ms) })
+      record("catch_up_time", now() - healed)
+      if common.is_etcd and common.pre_vote then
+        expect(guarantees.still_leads(c, leader, term), "with PreVote the returning member causes no election")
+      end
+    end)
   end,
 }
 
 scenario "the leader is on the minority side" {
   claims = { "partition.minority-side", "partition.heal" },
   measures = { ["partition.minority-side"] = { "step_down_time" }, ["partition.heal"] = { "rejoin_time" } },
+  needs = common.needs("leader"),
   seeds = common.SEEDS,
   cluster = common.cluster(),
   run = function(c)
     local old = common.settle(c)
-    local client = common.client_of(c, old, 1*s)
+    local pinned = common.pinned_to(c, old, common.scaled(1*s))
     c:isolate(old)
-    local cut = now()
-    eventually(function() return old.role ~= "leader" end, { within = guarantees.latest_step_down(E) + 200*ms })
-    record("step_down_time", now() - cut)
-    local new = c:await_leader { other_than = old }
-    expect(common.client_of(c, new):put("k", "new"), "the majority accepts writes")
-    expect(client:get("k") == false, "the old leader serves no stale read")
+    local is_replaced = claim("partition.minority-side", function()
+      local cut = now()
+      common.await("the leader steps down", function() return old.role ~= "leader" end,
+        { within = common.on_etcd(guarantees.latest_step_down(E) + 200*ms) })
+      record("step_down_time", now() - cut)
+      common.put(common.client_of(c, common.await_successor(c, old)), "k", "new")
+      local value = pinned:get("k") -- On a driver, the history checker decides whether it may be stale.
+      if common.is_etcd then return expect(value == false, "the old leader serves no stale read") end
+      expect(not pinned:put("minority", "v"), "the old leader accepts no write")
+    end)
+    common.expect_failover(c, old)
+    local new = c:leader()
     c:heal()
-    local healed = now()
-    eventually(function() return old.leader == new end)
-    record("rejoin_time", now() - healed)
-    eventually(function() return client:get("k") == "new" end)
+    claim("partition.heal", function()
+      local healed = now()
+      common.await("the old leader follows the present one", function()
+        return old.leader and (offers("several_leaders") or old.leader == (common.on_etcd(new) or c:leader()))
+      end)
+      record("rejoin_time", now() - healed)
+      if not is_replaced then common.put(common.client_of(c, c:await_leader()), "k", "new") end
+      local client = common.client_of(c, old, common.scaled(1*s))
+      common.await("the old leader catches up", function() return client:get("k") == "new" end)
+    end)
   end,
 }
 
+---@param clients faultline.client[]
+---@return integer count of those whose write is acknowledged
+local function writable(clients)
+  local calls, count = {}, 0
+  for i, client in ipairs(clients) do calls[i] = client:async("put", "k", now() .. "/" .. i) end
+  for _, call in ipairs(calls) do count = count + (call:await() and 1 or 0) end
+  return count
+end
+
+---@param c faultline.cluster
+local function split_four(c)
+  local m, clients = shuffle(c:members()), {}
+  for i = 1, 4 do clients[i] = common.client_of(c, m[i], 1*s) end
+  c:partition({ m[1], m[2] }, { m[3], m[4] })
+  sleep(math.max(guarantees.latest_step_down(E), 2*s))
+  local even = writable(clients)
+  expect(even == 0 and c:leader() == nil, "neither half of an even split has a quorum")
+  record("writable_of_2+2", even)
+  c:partition({ m[1] }, { m[2], m[3], m[4] })
+  for i = 2, 4 do common.time_to_write(c, { m[i] }) end
+  record("writable_of_1+3", writable(clients))
+  expect(not clients[1]:put("k", "minority"), "the minority accepts no write")
+end
+
+---A driver may work only at its own size. The leader gets the smaller side, which tempts the other to elect a second.
+---@param c faultline.cluster
+local function split_any(c)
+  local members, sides, clients = { c:await_leader(), table.unpack(shuffle(c:followers())) }, { {}, {} }, { {}, {} }
+  for i, m in ipairs(members) do
+    local side = i <= #members // 2 and 1 or 2
+    table.insert(sides[side], m)
+    table.insert(clients[side], common.pinned_to(c, m, common.scaled(1*s)))
+  end
+  c:partition(sides[1], sides[2])
+  local is_writable, count = {}, 0
+  for _ = 1, 10 do
+    for side = 1, 2 do
+      if not is_writable[side] and writable(clients[side]) > 0 then is_writable[side], count = true, count + 1 end
+    end
+    sleep(E)
+  end
+  record("writable_sides", count)
+  expect(count <= 1, "only one side acknowledges writes")
+end
+
 scenario "no partition gives two sides that accept writes" {
   claims = { "partition.shapes" },
-  arms = { "election", "history" },
+  arms = common.on_etcd { "election", "history" },
+  needs = common.needs(),
   seeds = common.SEEDS,
-  cluster = common.cluster { members = 4 },
+  cluster = common.cluster { members = common.on_etcd(4) },
   run = function(c)
     common.settle(c)
-    local m, clients = shuffle(c:members()), {}
-    for i = 1, 4 do clients[i] = common.client_of(c, m[i], 1*s) end
-    ---@return integer count of the members that acknowledge a write
-    local function writable()
-      local calls, count = {}, 0
-      for i = 1, 4 do calls[i] = clients[i]:async("put", "k", now() .. "/" .. i) end
-      for i = 1, 4 do count = count + (calls[i]:await() and 1 or 0) end
-      return count
-    end
-    c:partition({ m[1], m[2] }, { m[3], m[4] })
-    sleep(math.max(guarantees.latest_step_down(E), 2*s))
-    local even = writable()
-    expect(even == 0 and c:leader() == nil, "neither half of an even split has a quorum")
-    record("writable_of_2+2", even)
-    c:partition({ m[1] }, { m[2], m[3], m[4] })
-    for i = 2, 4 do common.time_to_write(c, { m[i] }) end
-    record("writable_of_1+3", writable())
-    expect(not clients[1]:put("k", "minority"), "the minority accepts no write")
+    claim("partition.shapes", function()
+      if common.is_etcd then split_four(c) else split_any(c) end
+    end)
   end,
 }
