@@ -37,7 +37,7 @@ faultline_label(sim/image "server_(containers|image_archives|images)")
 faultline_label(sim/linux "linux_(call_table|calls|go_monitor|host|journal|machine|marks|memory|storage|supervisor|tcp)"
     "server_(checkpoints|determinism|digests|hosts)" debugger_walks_subject)
 faultline_label(sim/script "script_.*" catalogue_drivers catalogue_note editor input_warnings workloads_guarded)
-faultline_label(sim/server "server_(claims|digests|drivers|errors|etcd|http|processes|replay|scenarios|tls)"
+faultline_label(sim/server "server_(claims|digests|drivers|errors|etcd|hooks|http|processes|replay|scenarios|tls)"
     "verdicts_(crash|exit_table|members|restore)" clients_decoders etcd_wal_file)
 faultline_label(sim/shrink shrink campaign_reduce server_shared_boots)
 faultline_label(sim/symbols server_functions debugger_gdb)

@@ -2,6 +2,7 @@
 faultline_test(server . SOURCES test_etcd.c test_http.c test_tls.c NEEDS faultline_server PkgConfig::FAULTLINE_GRPC)
 faultline_test_script(server_scenarios "server" server/scenarios.sh $<TARGET_FILE:faultline>)
 faultline_test_script(server_drivers "server" server/drivers.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(server_hooks "server" server/hooks.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(server_replay "server" server/replay.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(server_digests "server;unsanitized" server/digests.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 add_test(NAME server_image_archives COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/server/image_archives.py

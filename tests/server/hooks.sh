@@ -1,0 +1,132 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# hooks.sh PROGRAM COMPILER: a driver's optional hooks, and the claims on a driver.
+set -eu
+root=$(cd "$(dirname "$0")/../.." && pwd)
+[ "$(uname -m)" = x86_64 ] || { echo "skipped: server binaries need x86-64"; exit 77; }
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
+cp "$root/tests/server/drivers/quorum_driver.lua" .
+ln -s "$root/scenarios" scenarios
+"$2" -o echo "$root/tests/server/drivers/echo.c"
+
+# given NAME LUA: begins a case. d.lua is the correct driver `d`, changed on line 2; `old` keeps its functions.
+given() {
+    echo "case: $1"
+    printf 'local d, old = require "quorum_driver", {}; for k, v in pairs(d) do old[k] = v end\n%s\nreturn d\n' "$2" >d.lua
+}
+# plays STATUS PATTERN BODY [OPTIONS]
+plays() {
+    echo "scenario 'case' { seeds = 1, ${4:-} run = function(c) c:await_healthy(); expect(c:client():put('k', 'v')); $3 end }" >case.lua
+    gives "$1" "$2" run case.lua -v --claims --server d.lua
+}
+# checks STATUS SCENARIO: one check of `faultline server`.
+checks() { gives "$1" '^1 scenario' run scenarios/servers/checks.lua --filter "$2" --server d.lua; }
+# claims STATUS PATTERN ARGUMENT…
+claims() { gives "$@" scenarios/servers/claims --brief --server d.lua --seeds 1 --jobs 1; }
+results() { grep -cE '^  (held|matches|differs) ' out; }
+
+given 'faultline server tests each hook' ''
+gives 0 'nondeterminism: none in 9' server d.lua
+given 'an addition without effect' 'function d.add_member() return true end'
+checks 1 'is added'
+given 'a removal without effect' 'function d.remove_member() return true end'
+checks 1 'is added'
+given 'an empty backup' 'function d.backup() return "{}" end'
+checks 1 'backup'
+given 'a start that ignores its mode' 'function d.start(m) m.mode = nil; return old.start(m) end'
+checks 1 'forced'
+given 'a start that ignores its peers' 'function d.start(m) m.peers = nil; return old.start(m) end'
+checks 1 'its peers'
+given 'a start that ignores its token' 'function d.start(m) m.token = nil; return old.start(m) end'
+checks 1 'another token'
+
+given 'half of a pair of hooks' 'd.remove_member = nil'
+gives 2 'add_member: needs remove_member' server d.lua
+given 'a misspelt claim' 'd.claims = { "leader.electd" }'
+gives 2 'd.lua:2: claims: .*"leader.elected"' server d.lua
+given 'a backup of the wrong type' 'function d.backup() return true end'
+plays 2 'd.lua:2: backup: found true' 'c:backup(c[1])'
+given 'a term of the wrong type' 'function d.status() return { term = "x" } end'
+plays 2 'd.lua:2: status: term' ''
+
+given 'the leader is replaced, and its machine is used again' ''
+plays 0 '1 held' 'local m = c:leader(); expect(c:replace_member(m) and not m.alive); m:wipe()
+    expect(c:add_member { on = m }); c:await_healthy(); expect(#c:followers() == 3)'
+given 'an added member must recover' 'function d.ready(m) return m.id < 4 or m.mode == "join" end'
+plays 1 'm4 is not ready' 'c:add_member():crash()'
+given 'the other order of steps' 'd.add_before_start, d.stop_before_remove = true, true
+    function d.add_member(via, m) assert(m.incarnation == 0); return old.add_member(via, m) end
+    function d.remove_member(via, m) assert(not try(tcp, m, 80)); return old.remove_member(via, m) end'
+plays 0 '1 held' 'expect(c:replace_member(c[2]))'
+given 'a change survives the member that performs it' 'function d.add_member(...) sleep(1); return old.add_member(...) end'
+plays 0 '1 held' 'spawn(function() sleep(0.5); c:leader():crash() end); expect(c:add_member())'
+given 'a change that never completes is an exemption' 'function d.add_member() fail("busy") end'
+plays 0 'addition or removal did not complete' 'local m, err = c:add_member(); expect(not m and err.unknown and err.member == c[4])'
+given 'a refused removal excuses nothing' 'function d.remove_member() reject("no") end
+    function d.ready(m) return m.incarnation == 1 end'
+plays 1 'm3 is not ready' 'expect(not c:remove_member(c[3])); c[3]:crash()'
+given 'a backup reads the files of its member' 'function d.backup(_, via)
+    write_file("/data/" .. via.name, "\0\255"); return list_files("/data")[1] .. read_file("/data/m2") end'
+plays 0 '1 held' 'expect(c:backup(c[2]):data() == "m2" .. string.char(0, 255)); c[2]:crash(); expect(not c:backup(c[2]))'
+
+force='for i = 1, 3 do c[i]:crash() end; c[2]:wipe(); c[3]:wipe(); expect(c:force_new_cluster(c[1])); local cli = c:client()'
+given 'a forced survivor may be stale, but the new cluster must keep its own writes' \
+    'function d.start(m) if m.cluster then m.cluster.values = {} end return old.start(m) end'
+plays 0 'began a new history' "$force; expect(cli:get('k') == nil)"
+plays 1 'write lost' "$force; cli:get('k'); expect(cli:put('new', 'v')); c[1]:crash()"
+given 'only a spoilt bootstrap excuses an exit' 'd.programs = { "./echo", "false" }
+    function d.start(m) return m.token == "bad" and { "false" } or old.start(m) end'
+wipe='for i = 1, 3 do c[i]:crash(); c[i]:wipe() end'
+plays 0 'refused to start as configured' "$wipe; c:bootstrap { token = 'new', member = { [3] = { token = 'bad' } } }"
+plays 1 'exited unexpectedly' "$wipe; c:bootstrap { token = 'bad' }"
+
+# with_term NAME EXPRESSION: members report that term, where `t` is the true one.
+with_term() { given "$1" "function d.status(m) local r = old.status(m); local t = r.term; r.term = t and ($2); return r end"; }
+failover='local m = c:leader(); m:crash(); c:await_leader { other_than = m }'
+with_term 'two leaders in a term' '7'
+plays 1 'election: two leaders' "$failover"
+with_term 'terms may begin at 0' 't - 1'
+plays 0 '1 held' "expect(c:leader().term == 0); $failover"
+with_term 'a term that falls' 'now() < 3 and t + 5 or t'
+plays 1 'vote: term fell: ' 'sleep(4)'
+with_term 'a term that a restart forgets, unless it was new or the disk is gone' 'm.incarnation == 1 and t or 0'
+plays 1 'term fell across a restart' 'sleep(3); c:followers()[1]:crash()'
+plays 0 '1 held' 'c:followers()[1]:crash()'
+plays 0 'terms were not compared' 'sleep(3); local m = c:followers()[1]; m:crash(); m:wipe(); m:restart()'
+given 'one torn status is no second leader' 'function d.status(m) local r = old.status(m)
+    if now() > 2 and not m.was_torn then r.leader, m.was_torn = true, true end return r end'
+plays 0 '1 held' 'sleep(3)'
+
+given 'a client can refuse redirects' ''
+plays 0 '1 held' 'local m = c:followers()[1]
+    expect(c:client { endpoints = m }:get("k") and not c:client { endpoints = m, redirects = false }:get("k"))'
+
+given 'all hooks give all claims but those on leases' 'd.claims = { "leader.elected", "majority.disaster", "bootstrap.anew" }'
+claims 0 '^  held  *an operator can rebuild' run --json report.json --db results.db
+is 'claims with a result' 24 "$(results)"
+has '"difference": *"not observed: the write waits"' report.json
+gives 0 '' report results.db --html page.html
+has '>differs</span>' page.html
+has 'the driver lacks grant' page.html
+given 'get, put and leader give most claims' 'function d.leader(m) return old.status(m).leader end
+    d.status, d.modes, d.uses_token, d.add_member, d.remove_member, d.backup = nil'
+claims 0 'lacks' run --json report.json
+is 'claims with a result' 19 "$(results)"
+has '"needs": .*the driver lacks backup' report.json
+given 'a claim that the driver makes can fail' 'd.claims = { "leader.queued" }'
+claims 1 '^  violated  *a member that knows of no leader' run --claim leader.queued
+stuck='function d.status(m) if m.cluster.leader then m.cluster.led = now() end return old.status(m) end'
+given 'without failover, the system only differs' "$stuck d.guarantees = { 'history' }"
+claims 0 '^  differs  *a failed leader is replaced' run --claim leader.elected
+given 'the guarantee of failover binds without a claim' "$stuck"
+claims 1 '^  differs  *a failed leader is replaced' run --claim leader.elected
+
+own='claims = { "leader.elected" }, needs = { "registers" },'
+given 'a difference hides neither a lost write nor a mistake' 'function d.get(m) old.get(m, "k") end'
+plays 1 'write lost\|not linearizable' 'claim("leader.elected", function() expect(false) end)' "$own"
+plays 2 'oops' 'claim("leader.elected", function() error("oops") end)' "$own"
+plays 2 "one of the scenario's claims" 'claim("other", print)' "$own"
+given 'a claim that no block tested has no result' ''
+plays 0 '^leader.elected .* not judged' '' "$own"
+finish
