@@ -171,6 +171,7 @@ static void record_write(struct reply *reply, struct seen_key *key, const struct
     adopt_value(reply, key, access->action == CHECK_CAS ? &access->expected : NULL);
     if (op->lease != 0) {
         add_open_write(clients, key, (struct seen_value){0}, sent); /* The expiry. */
+        key->plain.had_lease = true;
     }
     key->plain.lease = key->plain.written_stamp < sent ? op->lease : 0;
     key->plain.written_stamp = clients->stamp;
@@ -252,6 +253,14 @@ void check_registers_reply(struct check_clients *clients, struct seen_cluster *c
     }
 }
 
+/* May the key's unknown initial value expire? Without unobserved clients, it comes from an earlier cluster, whose
+ * writes were all recorded unless the scenario is lossy. */
+static bool may_inherit_lease(const struct check_clients *clients, const struct seen_key *key)
+{
+    return key->plain.had_lease || key->unobserved_from != 0 || clients->has_unobserved_membership ||
+           clients->check->options.is_lossy;
+}
+
 static void add_unfinished_writes(struct check_clients *clients)
 {
     struct seen_range all = check_seen_all(clients);
@@ -270,7 +279,7 @@ static void add_unfinished_writes(struct check_clients *clients)
                 add_open_write(clients, key, (struct seen_value){0}, intent->write->stamp);
             }
         }
-        if (clients->unobserved_until != 0) { /* Its unknown initial value may have a lease. */
+        if (clients->unobserved_until != 0 && may_inherit_lease(clients, key)) {
             add_open_write(clients, key, (struct seen_value){0}, 0);
         }
     }

@@ -134,6 +134,7 @@ struct seen_register {
     uint64_t known_stamp;   /* The first reply that revealed its value after an unobserved client ran. */
     uint64_t written_stamp; /* The last acknowledgement of a write. */
     int64_t lease;          /* Of that write, unless it overlapped another. */
+    bool had_lease;         /* Of any acknowledged write, in any cluster. */
     uint64_t final_stamp;   /* The last final read, */
     uint32_t final_member;
     struct seen_value final_value;
