@@ -341,7 +341,8 @@ static bool resume_task(struct script_run *run, struct script_task *task, struct
     run->current = task;
     int status = script_state_resume(run->state, task->thread, task->arguments);
     task->arguments = 0;
-    if (task->wait.answer && !task->wait.is_waiting) {
+    /* A call that was answered at once has made the task ready again, and its answer is still unread. */
+    if (task->wait.answer && !task->wait.is_waiting && !task->is_ready) {
         drop_answer(&task->wait);
     }
     if (status == LUA_YIELD) {
