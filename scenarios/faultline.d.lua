@@ -289,6 +289,7 @@
 ---@field timeout? faultline.duration `timeout = 2*(5*s + 2*E)`: request deadline
 ---@field keepalive? faultline.keepalive_options `keepalive = nil`: {every=, timeout=, idle=, least=}: pings that detect dead connections; nil: off
 ---@field reconnect? faultline.duration `reconnect = 120*s`: maximum reconnect backoff; it starts at 1 s and grows by 1.6
+---@field redirects? boolean `redirects = true`: false: a driver's redirect() counts as a refusal, so that only the endpoints serve
 ---@field renew? "stream"|"turn" `renew = "stream"`: renew all leases over one connection, like etcd; "turn" rotates endpoints and tolerates a hung member
 ---@field user? string `user = nil`: with cluster.auth: log in as this user; nil: root
 ---@field password? string `password = nil`: that user's password
@@ -554,7 +555,7 @@ function cluster:heal() end
 ---@param options? faultline.network_options
 function cluster:network(options) end
 
----`c:client{endpoints=, timeout=, keepalive=, reconnect=, renew=, user=, password=}`: create a client on its own machine
+---`c:client{endpoints=, timeout=, keepalive=, reconnect=, redirects=, renew=, user=, password=}`: create a client on its own machine
 ---@param options? faultline.client_options
 ---@return faultline.client
 function cluster:client(options) end
@@ -1225,6 +1226,9 @@ function eventually(fn, options) end
 ---@param options? faultline.always_options
 function always(fn, options) end
 
+---`claim(id, fn, capability)`: run the expectations of one of the scenario's claims, and return whether they held; on a driver that does not make the claim, a failure is recorded as a difference from etcd. Without fn, return whether the system makes the claim
+function claim(id, fn, capability) end
+
 ---`sometimes(name, cond)`: require cond to be true in at least one seed
 function sometimes(name, cond) end
 
@@ -1234,7 +1238,7 @@ function reached(name, cond) end
 ---`record(name, number)`: record a metric
 function record(name, number) end
 
----`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "backup", "discovery", "internals" (timer stalls, stages), "model" (the built-in model; "server" is its older name), "processes" (--server), "tls", "auth", "revisions" (etcd's data model), "registers" (get and put), "transactions", "logs", "sets", "queues", "operations" (cli:invoke), "several_leaders", a driver's "delete", "cas", "leases", "replication", "failover", "power_loss", "clock_jumps" and "file_damage", "etcd" (etcd's timing and Raft extensions)
+---`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "token", "backup", "force" (c:force_new_cluster), "leader", "status" (m.term and m.commit), "discovery", "internals" (timer stalls, stages), "model" (the built-in model; "server" is its older name), "processes" (--server), "tls", "auth", "revisions" (etcd's data model), "registers" (get and put), "transactions", "logs", "sets", "queues", "operations" (cli:invoke), "several_leaders", a driver's "delete", "cas", "leases", "replication", "failover", "power_loss", "clock_jumps" and "file_damage", "etcd" (etcd's timing and Raft extensions)
 function offers(name) end
 
 ---`system_name()`: return the system under test as reports name it, such as "etcd 3.5.30"

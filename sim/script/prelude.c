@@ -175,6 +175,13 @@ static int is_member(lua_State *lua)
     return 1;
 }
 
+/* native.member(call, a member or its number or name) */
+static int to_member(lua_State *lua)
+{
+    script_push_member(lua, script_check_member(lua, 2, lua_tostring(lua, 1)));
+    return 1;
+}
+
 /* native.draw(distribution) */
 static int draw(lua_State *lua)
 {
@@ -216,6 +223,7 @@ void script_prelude_open(lua_State *lua)
                                       {"draw", draw},
                                       {"machines", list_machines},
                                       {"is_member", is_member},
+                                      {"member", to_member},
                                       {"check_add", script_reconfigure_check_add},
                                       {"check_replace", script_reconfigure_check_replace},
                                       {"check_many", script_reconfigure_check_many},

@@ -222,11 +222,10 @@ local function shut_down(m, patience)
 end
 
 ---Few servers exit when they are removed, so the operator stops them.
----@type fun(c: faultline.cluster, m: faultline.member|integer): boolean, table?
+---@type fun(c: faultline.cluster, m: faultline.member|integer|string): boolean, table?
 local function remove_by_hook(c, m)
   local call, patience, _, stops_first = "c:remove_member", native.hooks(c)
-  if number_type(m) then m = c[m] end
-  if not native.is_member(m) then native.wrong(call, m, "a member") end
+  m = native.member(call, m)
   if stops_first then shut_down(m, patience) end
   local done, err = retry_hook(c, call, "remove_member", m)
   if not done then return false, err end

@@ -5,7 +5,7 @@ set -eu
 # shellcheck source=tests/server/common.sh
 . "$(dirname "$0")/common.sh"
 
-on_etcd 0 '^claim  *model  *etcd 3' run "$root/scenarios/servers/claims" --claims --seeds 1 --jobs 1
+on_etcd 0 '^claim  *model  *etcd 3' run "$root/scenarios/servers/claims"/*.lua --claims --seeds 1 --jobs 1
 for claim in $("$faultline" list --claims | sed -n 's/^\([a-z]*\.[a-z-]*\) .*/\1/p'); do
     has "^$claim  *held  *held"
 done

@@ -58,7 +58,7 @@ plays 1 'm4 is not ready' 'c:add_member():crash()'
 given 'the other order of steps' 'd.add_before_start, d.stop_before_remove = true, true
     function d.add_member(via, m) assert(m.incarnation == 0); return old.add_member(via, m) end
     function d.remove_member(via, m) assert(not try(tcp, m, 80)); return old.remove_member(via, m) end'
-plays 0 '1 held' 'expect(c:replace_member(c[2]))'
+plays 0 '1 held' 'expect(c:replace_member("m2"))'
 given 'a change survives the member that performs it' 'function d.add_member(...) sleep(1); return old.add_member(...) end'
 plays 0 '1 held' 'spawn(function() sleep(0.5); c:leader():crash() end); expect(c:add_member())'
 given 'a change that never completes is an exemption' 'function d.add_member() fail("busy") end'
@@ -106,7 +106,7 @@ given 'all hooks give all claims but those on leases' 'd.claims = { "leader.elec
 claims 0 '^  held  *an operator can rebuild' run --json report.json --db results.db
 is 'claims with a result' 24 "$(results)"
 has '"difference": *"not observed: the write waits"' report.json
-gives 0 '' report results.db --html page.html
+ends 0 report results.db -o page.html
 has '>differs</span>' page.html
 has 'the driver lacks grant' page.html
 given 'get, put and leader give most claims' 'function d.leader(m) return old.status(m).leader end

@@ -30,10 +30,12 @@ fi
 
 if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
     gives 0 'nondeterminism: none' server redis
-    for name in dqlite postgres; do
+    for name in dqlite hashicorp postgres; do
         download $name
         gives 0 'nondeterminism: none' server $name
     done
+    gives 0 '^  held  *an operator can rebuild' run scenarios/servers/claims --brief --server hashicorp --seeds 1
+    is "hashicorp's claims with a result" 24 "$(grep -cE '^  (held|matches|differs) ' out)"
     # Debian 12 has no Valkey.
     if download valkey 2>/dev/null; then gives 0 'nondeterminism: none' server valkey; fi
     download zookeeper
