@@ -202,9 +202,9 @@ scenario "swarm: server with a driver" {
     check_effective(#c, { membership = not offers("change") and "needs the hook add_member" or nil }, requested)
     world.cluster.members, world.cluster.election, world.fault_scale = #c, E, E
     local swarm = faults.begin(c, world, {})
-    local began = now()
     start_workloads(swarm)
-    for _, name in ipairs(sequences.draw(swarm, { #c > 1 and SEQUENCES or nil })) do sequences.run(swarm, name) end
-    fault_loop(swarm, E, now() - began)
+    local chosen = sequences.draw(swarm, { #c > 1 and SEQUENCES or nil })
+    for _, name in ipairs(chosen) do sequences.run(swarm, name) end
+    fault_loop(swarm, E, #chosen > 0 and 7 or nil)
   end,
 }

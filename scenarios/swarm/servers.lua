@@ -4,19 +4,25 @@
 if not (offers("processes") and offers("revisions")) then return end
 
 local administration = require "etcd.administration"
+local api = require "etcd.api"
+local audit = require "etcd.audit"
+local bootstrap = require "programs.bootstrap"
 local chains = require "etcd.chains"
 local check_effective = require "effective"
 local endings = require "etcd.endings"
+local evenly = require "programs.evenly"
 local fault_loop = require "fault_loop"
 local faults = require "faults"
 local features = require "etcd.features"
 local holds = require "etcd.holds"
 local names = require "names"
 local overlaps = require "etcd.overlaps"
+local schedule = require "etcd.schedule"
+local sequences = require "programs.sequences"
+local shared = require "programs.faults"
 local subset = require "subset"
 local workloads = require "etcd.workloads"
 require "etcd.faults"
-require "programs.faults"
 
 local POINTS = {
   { "before:syscall fdatasync", 20 }, { "after:syscall fdatasync", 20 }, { "after:syscall fdatasync /snap/", 8 },
@@ -42,41 +48,43 @@ if deployment() then
   })
 end
 
-local election = param("election", choose { 0.5, 1 })
-local batch = param("compaction_batch", choose { 0, 2, 10 }) -- 0: the server's default.
+local election = evenly("election", { 0.5, 1 })
+local batch = evenly("compaction_batch", { 0, 0, 2, 10 }) -- 0: the server's default.
 local upgrade = param("upgrade", "") -- The NAME of a --server-binary to move to during the faults.
 local downgrade = param("downgrade", false) -- Then go back.
 if downgrade and upgrade == "" then error("--param downgrade: found no --param upgrade to go back from", 0) end
 local world = {
   cluster = {
-    members = param("members", choose { 1, 3, 3, 3, 3, 5 }),
+    members = evenly("members", { 1, 2, 3, 3, 3, 3, 4, 5 }),
     election = election,
-    pre_vote = param("pre_vote", random(3) > 1),
-    snapshot_entries = param("snapshot_entries", choose { 5, 20, 10000 }),
-    thread_delay = param("thread_delay", choose { 0, 1*ms, 10*ms }),
-    tcp_split = param("tcp_split", choose { 0, 0.02, 0.3 }),
-    socket_buffer = param("socket_buffer", choose { 4*KiB, 64*KiB, 1*MiB }),
-    ordered_names = param("ordered_names", random(4) == 1),
+    pre_vote = evenly("pre_vote", { true, true, false }),
+    snapshot_entries = evenly("snapshot_entries", { 5, 20, 10000 }),
+    thread_delay = evenly("thread_delay", { 0, 1*ms, 10*ms }),
+    tcp_split = evenly("tcp_split", { 0, 0.02, 0.3 }),
+    socket_buffer = evenly("socket_buffer", { 4*KiB, 64*KiB, 1*MiB }),
+    ordered_names = evenly("ordered_names", { false, true }),
     compaction_batch = batch > 0 and batch or nil,
   },
-  network = { latency = { 0.1*ms, param("latency", choose { 1*ms, 10*ms }) }, loss = 0, reorder = 0 },
-  disk = { sync = { 0.5*ms, param("sync_time", choose { 3*ms, 3*ms, 50*ms }) } },
-  points = POINTS,
+  network = { latency = { 0.1*ms, evenly("latency", { 1*ms, 10*ms }) }, loss = 0, reorder = 0 },
+  disk = { sync = { 0.5*ms, evenly("sync_time", { 3*ms, 3*ms, 50*ms }) } },
+  points = POINTS, send_read = api.send_read,
   answers = { each = 2*s, within = 60*s },
 }
 world.network.latency[1] = math.min(world.network.latency[1], world.network.latency[2] / 4)
 local needs = features.enable(world)
 
-local FAULTS = {
-  "crash", "power_off", "stop", "pause", "partition", "isolate", "cut", "hold", "late", "lag", "disk_stall", "slow",
-  "sick_host", "skew", "move_leader", "compact", "storm", "client", "membership", "defrag", "snapshot", "disk_full",
-  "disk_error", "dns", "update_member",
+local FAULTS = shared.with {
+  "membership", "sick_host", "move_leader", "compact", "defrag", "snapshot", "disk_full", "disk_error", "dns",
+  "update_member",
 }
 local WORKLOADS = {
   "kubernetes", "registers", "readers", "sessions", "requests", "keepalive", "watches", "rewatches", "compaction",
   "monitoring", "rewrites", "lookups", "proxy",
 }
-names.declare_faults(faults.kinds)
+local ENDINGS = { "restore", "force_new_cluster", "restart", "restart", "restart", "restart", "restart", "restart" }
+for i = #ENDINGS + 1, 24 do ENDINGS[i] = "none" end
+local requested, are_pinned = shared.request()
+local has_sequences = sequences.declare() or not are_pinned
 declare_param("workloads", { values = names.keys(workloads), list = true })
 declare_param("ending", { values = { "none", "restart", "restore", "force_new_cluster" } })
 declare_param("administration", { values = { "none", "before", "after" } })
@@ -86,16 +94,14 @@ declare_param("administration", { values = { "none", "before", "after" } })
 ---@return string ending
 local function draw_activities()
   local drawn
-  world.kinds, drawn = subset("faults", FAULTS, 7, faults.kinds)
+  world.kinds, drawn = subset("faults", FAULTS, 7, faults.kinds, requested)
   world.has_pinned_faults = not drawn
   local members = param("members", 0)
-  local needs_three = members > 0 and members < 3 and "needs at least three members" or nil
   check_effective(members, {
-    disk_full = needs_three, disk_error = needs_three,
     certificate = not (param("features", "tls"):find "tls") and "needs the feature tls" or nil,
-  })
-  table.move(needs.faults, 1, #needs.faults, #world.kinds + 1, world.kinds)
-  world.ambushes = param("triggered", random(2) == 1)
+  }, requested)
+  if not requested then table.move(needs.faults, 1, #needs.faults, #world.kinds + 1, world.kinds) end
+  world.ambushes = evenly("triggered", { false, #world.kinds > 0 })
   world.has_chains = param("chains", drawn and world.cluster.members > 1 and random(5) <= 2)
   world.has_holds = param("holds", drawn and random(6) == 1)
   local chosen, are_drawn = subset("workloads", WORKLOADS, world.has_chains and 2 or 4, workloads)
@@ -103,8 +109,8 @@ local function draw_activities()
     chosen[#chosen + 1] = "readers" -- Only a member's own clients show what a chain has done to it.
   end
   table.move(needs.workloads, 1, #needs.workloads, #chosen + 1, chosen)
-  local usual = random(10) == 1 and { "restore", "force_new_cluster" } or { "none", "restart" }
-  return chosen, param("ending", choose(usual))
+  local ending = choose_evenly("ending", ENDINGS)
+  return chosen, param("ending", requested and "none" or ending)
 end
 
 -- Versions store the membership differently, so an upgrade often follows a change. A held goroutine may delay a
@@ -141,13 +147,17 @@ scenario "swarm: server processes" {
   tags = { "swarm" }, seeds = 100, seeds_per_boot = param("seeds_per_boot", 4), limit = 10*min,
   cluster = world.cluster, network = world.network, disk = world.disk,
   run = function(c)
-    c:await_healthy { within = 60*s }
+    -- A majority that dies in its first start may need the documented wipe.
+    bootstrap.run(c, are_pinned, (world.cluster.members - 1) // 2, 60*s)
+    if has_sequences then sleep(5*s) end -- Until then, etcd refuses to change its membership.
     for _, prepare in ipairs(needs.preparations) do prepare(c) end
     c:end_boot()
     local chosen, ending = draw_activities()
     local swarm = faults.begin(c, world, {})
     -- If the reply is lost, the fuzzer never starts the new voter, and a cluster of one loses its quorum.
-    swarm.adds_only_learners = world.cluster.members == 1
+    swarm.adds_only_learners = world.cluster.members <= 2
+    -- A prepared feature is about to reach its moment, and makes restarts expensive.
+    local sequence_count = schedule.run(swarm, needs.sequences, #needs.preparations == 0)
     local administers = param("administration", draw_administration())
     if administers == "before" then administration.run(swarm) end
     if upgrade ~= "" then
@@ -163,7 +173,7 @@ scenario "swarm: server processes" {
     if world.has_holds then holds.start(swarm) end
     -- With further faults, the other members are often too impaired to replace the one that a chain has hit.
     swarm.is_drill = world.has_chains and not param("timed_faults", world.has_pinned_faults or random(4) == 1)
-    fault_loop(swarm, 1*s)
+    fault_loop(swarm, 1*s, sequence_count > 0 and 7 or nil)
     faults.await_answer(swarm, faults.prober(swarm))
     if downgrade then go_back(swarm) end
     if administers == "after" then administration.run(swarm) end
@@ -174,5 +184,9 @@ scenario "swarm: server processes" {
       record("skipped_endings", 1)
     end
     swarm.has_recovered = true
+    if ending == "none" or ending == "restart" then
+      audit.history(swarm)
+      if evenly("revoke_leases", { false, not are_pinned, not are_pinned }) then audit.revoke_leases(swarm) end
+    end
   end,
 }

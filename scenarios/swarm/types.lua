@@ -11,6 +11,7 @@
 ---@field work faultline.load_options the background workload
 ---@field kinds string[] enabled fault types
 ---@field has_pinned_faults? boolean the user has chosen `kinds`, so the etcd fuzzer adds none
+---@field send_read? fun(client: faultline.client, key: string) starts a linearizable read; default: a get
 ---@field has_chains? boolean
 ---@field has_holds? boolean
 ---@field pace number mean seconds between faults

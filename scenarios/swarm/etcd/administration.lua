@@ -54,6 +54,19 @@ local function maintain(c, voters, anyone)
   }))
 end
 
+---@param c faultline.cluster
+---@param options faultline.add_member_options
+---@return faultline.member # running
+function administration.add(c, options)
+  options.within = 60*s -- The call also awaits the member's start.
+  local m = require_success(c, "addition", function() return c:add_member(options) end, math.huge)
+  while not m.alive do -- It exits if the member that it asks has not applied its addition yet.
+    m:restart()
+    sleep(2*s)
+  end
+  return m
+end
+
 -- A learner joins, and may be promoted and removed, with maintenance between the steps.
 ---@param swarm swarm.state
 function administration.run(swarm)
@@ -64,12 +77,7 @@ function administration.run(swarm)
   c:await_healthy { within = 60*s }
   maintain(c, voters, choose(voters))
   swarm.newcomers = swarm.newcomers + 1
-  local function add() return c:add_member { learner = true, within = 60*s } end
-  local learner = require_success(c, "addition", add, math.huge) -- The call also awaits the member's start.
-  while not learner.alive do -- It exits if the member that it asks has not applied its addition yet.
-    learner:restart()
-    sleep(2*s)
-  end
+  local learner = administration.add(c, { learner = true })
   maintain(c, voters, choose { learner, choose(voters) })
   local is_promoted = random(4) > 1
   if is_promoted then require_success(c, "promotion", function() return c:promote(learner) end) end

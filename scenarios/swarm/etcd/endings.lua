@@ -29,17 +29,40 @@ local function running(c)
   return list
 end
 
+-- A new cluster begins a new history for the checkers, so they cannot tell whether it lacks the last write.
+---@param c faultline.cluster
+---@param m faultline.member
+---@return fun() verify
+local function write_last(c, m)
+  local cli = c:client { endpoints = m, timeout = 3*s }
+  local lease = cli:grant(1*hour)
+  local revision = lease and cli:put("last", "x", { lease = lease })
+  return function()
+    if not revision then return end
+    local new, value, record = c:client { endpoints = c:await_leader(), timeout = 3*s }, nil, nil
+    eventually(function()
+      value, record = new:get("last")
+      return value ~= false
+    end, { every = 100*ms })
+    expect(value and record.mod_revision == revision, "a recovered cluster has the last write")
+    expect(new:lease(lease.id):ttl() ~= nil, "a recovered cluster has the last lease")
+  end
+end
+
 function endings.restore(swarm)
   local c = swarm.c
-  local backup = c:backup(c:await_leader())
+  local leader = c:await_leader()
+  local verify, backup = write_last(c, leader), c:backup(leader)
   if not backup then return record("skipped_endings", 1) end
   for _, m in ipairs(running(c)) do m:crash() end
   expect(c:restore(backup, { within = 60*s }))
+  verify()
 end
 
 function endings.force_new_cluster(swarm)
   local c = swarm.c
   local survivor = c:await_leader()
+  local verify = write_last(c, survivor)
   for _, m in ipairs(running(c)) do
     if m ~= survivor then
       m:crash()
@@ -49,6 +72,7 @@ function endings.force_new_cluster(swarm)
   survivor:stop()
   eventually(function() return not survivor.alive end, { within = 60*s })
   expect(c:force_new_cluster(survivor))
+  verify()
 end
 
 return endings

@@ -1,10 +1,12 @@
--- Features of etcd that an operator can turn on. Half the seeds enable a few, because each makes a run slower.
+-- Features of etcd that an operator can turn on. Each is on in one of every few boots; the costly ones least often.
 
 local major, minor, patch = system_name():match "(%d+)%.(%d+)%.(%d+)"
 local VERSION = major and major * 1000000 + minor * 1000 + patch or 0
 
 ---@class swarm.feature
 ---@field since? integer the first version with its flags, such as 3005014
+---@field period? integer one of so many boots has it; default 8
+---@field sequences? string[] those that test it
 ---@field options fun(): faultline.cluster_options
 ---@field faults? string[] the faults and operations that come with it
 ---@field workload? string
@@ -37,9 +39,11 @@ local all = {
     options = function()
       return { auth = true, auth_token = choose { "simple", "jwt" }, auth_ttl = choose { 3*s, 5*min } }
     end,
-    workload = "users",
+    period = 4, workload = "users", sequences = { "changed_permissions", "credentials" },
   },
-  auto_compaction = { options = function() return { compact_period = choose { 1*s, 3*s } } end },
+  auto_compaction = {
+    options = function() return { compact_period = choose { 1*s, 3*s } } end, sequences = { "automatic_compaction" },
+  },
   corruption_checks = {
     options = function()
       local after_compaction = VERSION >= 3005005 and 2*s or nil
@@ -48,18 +52,20 @@ local all = {
   },
   lease_checkpoints = {
     since = 3005000, options = function() return { lease_checkpoint = true } end,
-    prepare = age_leases, workload = "old_leases",
+    period = 16, prepare = age_leases, workload = "old_leases",
   },
   progress_notify = { since = 3005000, options = function() return { progress_notify = 1*s } end },
-  short_log = { since = 3005014, options = function() return { snapshot_entries = 5, catchup_entries = 2 } end },
+  short_log = { -- Without it, only a restart leads to a snapshot transfer.
+    since = 3005014, period = 2, options = function() return { snapshot_entries = 5, catchup_entries = 2 } end,
+  },
   commit_interval = { options = function() return { commit_interval = choose { 5*ms, 2*s } } end },
   quota = { -- With small socket buffers, a leader resends large entries faster than a joining member receives them.
     options = function() return { quota = 256*KiB, socket_buffer = 1*MiB } end,
-    workload = "large_values",
+    workload = "large_values", sequences = { "over_quota" },
   },
   wal_cut = {
     options = function() return { socket_buffer = 1*MiB, tcp_split = 0 } end,
-    prepare = nearly_fill_segment,
+    period = 16, prepare = nearly_fill_segment,
     workload = "large_requests",
   },
 }
@@ -68,24 +74,26 @@ local features = {}
 
 -- Draw the features, and add their options to `world`.
 ---@param world swarm.config
----@return { faults: string[], workloads: string[], preparations: fun(c: faultline.cluster)[] } what they need
+---@return { faults: string[], workloads: string[], sequences: string[], preparations: function[] } what they need
 function features.enable(world)
-  local needs = { faults = {}, workloads = {}, preparations = {} }
+  local needs = { faults = {}, workloads = {}, sequences = {}, preparations = {} }
   local names = {}
   for name, feature in pairs(all) do
     if VERSION >= (feature.since or 0) then names[#names + 1] = name end
   end
   declare_param("features", { values = { "none", table.unpack(names) }, list = true })
-  local drawn = table.move(shuffle(names), 1, choose { 0, 0, 0, 1, 2, 3 }, 1, {})
-  -- Without a short log, only the fault `snapshot` leads to a transfer.
-  if VERSION >= all.short_log.since and random(4) == 1 and not table.concat(drawn):find "short_log" then
-    drawn[#drawn + 1] = "short_log"
+  local drawn = {}
+  for _, name in ipairs(names) do
+    local turns = { true }
+    for i = 2, all[name].period or 8 do turns[i] = false end
+    if choose_evenly("feature " .. name, turns) then drawn[#drawn + 1] = name end
   end
   for name in param("features", #drawn > 0 and table.concat(drawn, ",") or "none"):gmatch "[^,]+" do
     local feature = all[name]
     if feature then
       for option, value in pairs(feature.options()) do world.cluster[option] = value end
       table.move(feature.faults or {}, 1, #(feature.faults or {}), #needs.faults + 1, needs.faults)
+      table.move(feature.sequences or {}, 1, #(feature.sequences or {}), #needs.sequences + 1, needs.sequences)
       needs.workloads[#needs.workloads + 1] = feature.workload
       needs.preparations[#needs.preparations + 1] = feature.prepare
     end

@@ -1,5 +1,6 @@
 -- The workloads of the etcd fuzzer. Each runs until `swarm.is_over`.
 
+local api = require "etcd.api"
 local general = require "workloads.general"
 local kubernetes = require "workloads.kubernetes"
 local overlaps = require "etcd.overlaps"
@@ -19,7 +20,7 @@ function workloads.readers(swarm)
     local cli = swarm.c:client { endpoints = m, timeout = 1*s, reconnect = 1*s }
     spawn(function()
       while not swarm.is_over do
-        if random(4) == 1 then cli:async("put", "shared", m.name .. now()) else cli:async("get", "shared") end
+        if random(4) == 1 then cli:async("put", "shared", m.name .. now()) else api.send_read(cli, "shared") end
         sleep(random() * 400*ms)
       end
     end)

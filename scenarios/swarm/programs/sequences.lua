@@ -37,7 +37,7 @@ all.largest_minority = {
 all.paused_leader = {
   state = "a deposed leader woke up to waiting requests", voters = 3,
   run = function(on)
-    local near, far = on:split(choose { 1, #on.followers // 2 })
+    local near, far = on:split()
     on:send_reads { on.leader }
     sleep(random() * 3 * on.swarm.world.network.latency[2])
     for _, m in ipairs(near) do m:pause() end
@@ -121,13 +121,7 @@ all.longer_log_older_term = {
 all.unannounced_commit = {
   state = "a new leader got reads before it knew the last commit", voters = 3,
   run = function(on)
-    local c = on.c
-    for _, from in ipairs { on.leader, table.unpack(on.followers) } do
-      for _, to in ipairs(setup.others(on.followers, from)) do
-        c:link(from, to, { latency = E / 20 })
-        table.insert(on.swarm.late, { from, to })
-      end
-    end
+    on:delay_peers(E / 20)
     local has_written = on:write(on.leader)
     on:separate { on.leader }
     at("role:leader", { member = on.followers, nth = 1 }, function()
@@ -174,7 +168,8 @@ all.no_quorum = {
 }
 
 -- Declares the parameter `sequence`. Call it once all sequences are defined.
-function sequences.declare() declare_param("sequence", { values = names.keys(all, "none"), list = true }) end
+---@return string? given
+function sequences.declare() return declare_param("sequence", { values = names.keys(all, "none"), list = true }) end
 
 ---@param swarm swarm.state
 ---@param name string

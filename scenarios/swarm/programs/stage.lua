@@ -12,6 +12,7 @@ local KEY = "sequence"
 ---@field leader faultline.member at the start
 ---@field followers faultline.member[] the other voters, shuffled
 ---@field clients table<string, faultline.client> by member name; each stays on its member's side of a partition
+---@field compact? fun() the second compaction of etcd's subject `history`
 ---@field is_over? boolean
 local stage = {}
 stage.__index = stage
@@ -33,6 +34,21 @@ function stage.new(swarm, leader)
     self.clients[m.name] = c:client { endpoints = m, timeout = E, reconnect = 1*s }
   end
   return setmetatable(self, stage)
+end
+
+---@param m faultline.member
+---@return faultline.client # one that waits out an election, and that partitions leave alone
+function stage:patient_client(m) return self.c:client { endpoints = m, timeout = 5*s, reconnect = 1*s } end
+
+-- Slows what the followers receive from the other voters, until the sequence ends.
+---@param latency number
+function stage:delay_peers(latency)
+  for _, from in ipairs { self.leader, table.unpack(self.followers) } do
+    for _, to in ipairs(setup.others(self.followers, from)) do
+      self.c:link(from, to, { latency = latency })
+      table.insert(self.swarm.late, { from, to })
+    end
+  end
 end
 
 -- Unlike `eventually`, it gives up quietly.
@@ -117,7 +133,8 @@ end
 
 ---@param members faultline.member[]
 function stage:send_reads(members)
-  for _, m in ipairs(offers("registers") and members or {}) do self.clients[m.name]:async("get", KEY) end
+  local send_read = self.swarm.world.send_read or function(client, key) client:async("get", key) end
+  for _, m in ipairs(offers("registers") and members or {}) do send_read(self.clients[m.name], KEY) end
 end
 
 -- Reads until the sequence ends.

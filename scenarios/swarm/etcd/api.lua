@@ -1,0 +1,145 @@
+-- Expectations about single requests, and the parts of etcd's API that the built-in client lacks. The checkers also see
+-- requests to the JSON gateway.
+
+local api = {}
+
+local BASE64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
+
+-- These say nothing about the request. A cluster that keeps returning them fails `progress`.
+local TRANSIENT = {
+  ["no leader"] = true, ["not leader"] = true, ["leader changed"] = true, ["unavailable"] = true, ["timeout"] = true,
+  ["raft proposal dropped"] = true, ["corrupt cluster"] = true, ["invalid auth token"] = true,
+}
+
+---@param what string
+---@param result any of a request that is not allowed
+function api.refuses(what, result) expect(result == false, "etcd refuses " .. what) end
+
+---@param what string
+---@param result any of a valid request
+---@param err? faultline.error
+---@return any result
+function api.accepts(what, result, err)
+  if result == false then
+    expect(err.unknown or TRANSIENT[err.code], ("etcd accepts %s (%s)"):format(what, err.code))
+  end
+  return result
+end
+
+-- An expectation that depends on a default does not apply once the user has changed it.
+---@param c faultline.cluster
+---@param flag string
+---@return boolean
+function api.has_flag(c, flag)
+  for _, m in ipairs(c:members()) do
+    if m.alive and table.concat(m:processes(), " "):find(flag, 1, true) then return true end
+  end
+  return false
+end
+
+---@param bytes string
+---@return string
+function api.base64(bytes)
+  return (bytes:gsub("..?.?", function(group)
+    local bits, text = string.unpack(">I3", group .. "\0\0"), ""
+    for i = 0, #group do
+      local digit = (bits >> (18 - 6 * i) & 63) + 1
+      text = text .. BASE64:sub(digit, digit)
+    end
+    return text .. ("="):rep(3 - #group)
+  end))
+end
+
+-- c:http has no TLS.
+---@param swarm swarm.state
+---@return boolean
+function api.has_gateway(swarm)
+  return not swarm.c:endpoints():find "https:" and not api.has_flag(swarm.c, "enable-grpc-gateway=false")
+end
+
+---@param c faultline.cluster
+---@param m faultline.member
+---@param path string after /v3/
+---@param body table
+---@param token? string
+---@return table|false reply
+function api.post_as(c, m, path, body, token)
+  local text = next(body) and json.encode(body) or "{}"
+  local options = { body = text, headers = { Authorization = token }, timeout = 3*s }
+  local reply = c:http("POST", c:endpoints { m } .. "/v3/" .. path, options)
+  return reply and reply.status == 200 and reply.json or false
+end
+
+---@param c faultline.cluster
+---@param m faultline.member
+---@param user string
+---@param password string
+---@return string|false token
+function api.log_in(c, m, user, password)
+  local reply = api.post_as(c, m, "auth/authenticate", { name = user, password = password })
+  return reply and reply.token
+end
+
+-- As root.
+---@param swarm swarm.state
+---@param m faultline.member
+---@param path string
+---@param body table
+---@return table|false reply
+function api.post(swarm, m, path, body)
+  local token = swarm.world.cluster.auth and api.log_in(swarm.c, m, "root", "root") or nil
+  return api.post_as(swarm.c, m, path, body, token)
+end
+
+---@param m faultline.member
+---@return string # its unsigned id in decimal, as the gateway wants it
+function api.id(m)
+  local id = tonumber(m.member_id, 16)
+  local tens = (id >> 1) // 5
+  return ("%d%d"):format(tens, id - tens * 10)
+end
+
+-- Starts one of the linearizable ways to read a key. etcd decides for each separately whether it needs a quorum.
+---@param cli faultline.client
+---@param key string
+function api.send_read(cli, key)
+  local get, exists = { "get", key }, { { key, "version", ">", 0 } }
+  local unsafe = { "get", key, { serializable = true } }
+  cli:async(table.unpack(choose {
+    get, get, { "range", key, key .. "\0", { [choose { "count_only", "keys_only" }] = true } },
+    { "txn", { success = { get } } }, { "txn", { compare = exists, success = { get }, failure = { get } } },
+    { "txn", choose {
+      { success = shuffle { get, unsafe } }, { compare = exists, success = { get }, failure = { unsafe } },
+      { compare = { { key, "version", "<", 0 } }, success = { unsafe }, failure = { get } },
+    } },
+  }))
+end
+
+-- Sends the requests at once, so that they share messages and syncs, and waits for all.
+---@param cli faultline.client
+---@param count integer
+---@param request fun(i: integer): ... the arguments of cli:async
+---@return boolean have_all_succeeded
+function api.batch(cli, count, request)
+  local handles, have_all_succeeded = {}, true
+  for i = 1, count do handles[i] = cli:async(request(i)) end
+  for _, handle in ipairs(handles) do
+    if handle:await() == false then have_all_succeeded = false end
+  end
+  return have_all_succeeded
+end
+
+-- Takes events until one has that revision, or none comes.
+---@param watch faultline.watch|false
+---@param revision integer
+---@return boolean has_arrived
+function api.drain(watch, revision)
+  local event = watch
+  while event do
+    event = watch:next { within = 1*s }
+    if event and event.mod_revision >= revision then return true end
+  end
+  return false
+end
+
+return api

@@ -1,0 +1,224 @@
+-- A member recovers its state in each of the ways that etcd has. It then leads, and must serve all of that state.
+
+local administration = require "etcd.administration"
+local api = require "etcd.api"
+local compound = require "faults.compound"
+local create = require "etcd.sequences.subjects"
+local setup = require "sequences.setup"
+local stage = require "programs.stage"
+
+local SUBJECTS = { "history", "leases", "permissions", "members", "alarms" }
+local PURGE_INTERVAL, SNAPSHOTS_KEPT = 30*s, 5
+
+---@type table<string, swarm.server_sequence>
+local all = {}
+
+---@param swarm swarm.state
+---@return boolean
+local function takes_snapshots(swarm) return swarm.world.cluster.snapshot_entries <= 20 end
+
+-- A deletion of nothing fills the log, also during a space alarm.
+---@param on swarm.stage
+local function pass_snapshot(on)
+  if not takes_snapshots(on.swarm) then return end
+  local cli = on:patient_client(on.c:await_leader())
+  api.batch(cli, on.swarm.world.cluster.snapshot_entries + 5, function() return "delete", "absent" end)
+  sleep(300*ms)
+end
+
+-- Without the feature `short_log`, only a restart drops the entries before a snapshot.
+---@param on swarm.stage
+---@param m faultline.member isolated
+local function drop_log(on, m)
+  pass_snapshot(on)
+  if not on.swarm.world.cluster.catchup_entries then
+    local others = setup.others(on.c:members(), m)
+    stage.reboot(others)
+    stage.elect(others)
+  end
+  on.c:reset(m) -- TCP would otherwise deliver the entries that were sent meanwhile.
+end
+
+---@param on swarm.stage
+---@param m faultline.member
+---@param point string
+---@param nth integer
+---@param kills? boolean
+---@return fun(within: number): boolean await tells whether the member got there, and disarms the point
+local function arm(on, m, point, nth, kills)
+  local is_armed, has_fired = true, false
+  at(point, { member = m, nth = nth }, function()
+    has_fired = true
+    if kills and is_armed and not on.is_over then stage.kill { m } end
+  end)
+  return function(within)
+    stage.await(within, function() return has_fired end)
+    is_armed = false
+    return has_fired
+  end
+end
+
+---@param on swarm.stage
+---@param m faultline.member
+---@param subject swarm.subject
+local function conclude(on, m, subject)
+  compound.revive(on.c:members())
+  on.c:await_healthy { within = 60*s }
+  if on.c:leader() ~= m then on.c:move_leader(m) end
+  subject.verify()
+end
+
+-- The member finds the changes in its log, in its database, or in both.
+all.restart = {
+  state = "a member recovered keys, leases and members from its disk", voters = 1,
+  run = function(on)
+    local m = on.followers[1] or on.leader
+    local subject = create(on, m, SUBJECTS)
+    sleep(choose { 0, 200*ms })
+    subject.change()
+    if random(3) == 1 then on.compact() end
+    if random(3) > 1 then pass_snapshot(on) end
+    sleep(choose { 0, 200*ms })
+    stage.kill(random(3) == 1 and on.c:members() or { m })
+    conclude(on, m, subject)
+    return true
+  end,
+}
+
+all.interrupted_compaction = {
+  state = "a member died in its second compaction", voters = 1,
+  run = function(on)
+    local m = on.followers[1] or on.leader
+    local subject = create(on, m, { "history" })
+    subject.change()
+    sleep(500*ms)
+    local await = arm(on, m, "after:syscall fdatasync /snap/db", choose { 2, 2, 3, 4 }, true) -- A commit has two.
+    on.compact()
+    local has_died = await(500*ms)
+    conclude(on, m, subject)
+    return has_died
+  end,
+}
+
+all.interrupted_defrag = {
+  state = "a member died during or just after a defragmentation", voters = 1,
+  run = function(on)
+    local m = on.followers[1] or on.leader
+    local subject = create(on, m, SUBJECTS)
+    local point = choose {
+      { "before:syscall renameat", 1 }, { "after:syscall renameat", 1 }, { "after:sync", random(6) },
+    }
+    local await = arm(on, m, point[1], point[2], true)
+    m:defrag()
+    local has_died = await(0)
+    compound.revive { m }
+    on.c:await_healthy { within = 60*s }
+    subject.change() -- The next defragmentation must not revive what the first one left behind.
+    on:send_writes(on.leader, 3)
+    m:defrag()
+    if random(2) == 1 then stage.kill { m } end
+    conclude(on, m, subject)
+    return has_died
+  end,
+}
+
+all.snapshot = {
+  state = "a member learned of changed keys, leases and members from a snapshot", voters = 3, applies = takes_snapshots,
+  run = function(on)
+    local m = on.followers[1]
+    local subject, await = create(on, m, SUBJECTS), arm(on, m, "receive MsgSnap", 1)
+    on.c:isolate(m)
+    subject.change()
+    if random(2) == 1 then on.compact() end
+    drop_log(on, m)
+    on.c:heal()
+    local has_received = await(5*s)
+    on.c:await_healthy { within = 60*s }
+    pass_snapshot(on) -- Its own next snapshot must build on the one that it got.
+    if random(2) == 1 then stage.kill { m } end
+    conclude(on, m, subject)
+    return has_received
+  end,
+}
+
+all.interrupted_snapshot = {
+  state = "a member died while it installed a snapshot", voters = 3, applies = takes_snapshots,
+  run = function(on)
+    local m, await = on.followers[1], nil
+    local subject = create(on, m, { "history", "leases" })
+    on.c:isolate(m)
+    subject.change()
+    drop_log(on, m)
+    at("after:syscall renameat", { member = m, nth = 1 }, function()
+      local point = choose { "after:syscall fdatasync /wal/", "after:syscall fdatasync /wal/", "after:sync" }
+      await = arm(on, m, point, random(point == "after:sync" and 6 or 2), true)
+    end)
+    on.c:heal()
+    local has_died = stage.await(5*s, function() return await end) and await(1*s)
+    conclude(on, m, subject)
+    return has_died
+  end,
+}
+
+-- The removed member may be absent, and then learns of its removal only by being turned away.
+all.replacement = {
+  state = "an initial member was removed, wiped and added again", voters = 3,
+  run = function(on)
+    local c, m = on.c, choose { on.leader, on.followers[1] }
+    local subject = create(on, m, { "leases", "permissions" })
+    subject.change()
+    if m ~= on.leader and random(2) == 1 then m:crash() end
+    if not c:remove_member(m) then return false end
+    compound.revive { m }
+    eventually(function() return not m.alive end, { within = 60*s, every = 100*ms })
+    m:wipe()
+    administration.add(c, { on = m })
+    conclude(on, m, subject)
+    return true
+  end,
+}
+
+---@param m faultline.member
+---@return integer
+local function count_snapshots(m)
+  local count = 0
+  for _, name in ipairs(m:list_files "/data/etcd/member/snap" or {}) do
+    if name:find "%.snap$" then count = count + 1 end
+  end
+  return count
+end
+
+-- etcd holds on to old files and entries for 30 s. That the entries are gone shows when a follower needs them.
+all.retention = {
+  state = "old snapshots and entries were released after a failed transfer", voters = 3,
+  applies = function(swarm) return swarm.world.cluster.catchup_entries end,
+  run = function(on)
+    local c, m = on.c, on.followers[1]
+    local function fall_behind(kills)
+      m:crash()
+      for _ = 1, kills and SNAPSHOTS_KEPT + 1 or 2 do pass_snapshot(on) end
+      local await, has_written = arm(on, m, "receive MsgSnap", 1, kills), on:write(on.leader)
+      m:restart()
+      local has_received = await(5*s)
+      compound.revive { m }
+      c:await_healthy { within = 60*s }
+      return await(0) or has_received, has_written
+    end
+    local sent_at, term = 0, on.leader.term
+    at("send MsgSnap", { member = on.leader }, function() sent_at = now() end)
+    local has_failed = fall_behind(true)
+    sleep(1*s)
+    local applied = on.leader.applied
+    sleep(PURGE_INTERVAL + 2*s)
+    if on.leader.applied == applied and not api.has_flag(c, "max-snapshots") then
+      expect(count_snapshots(on.leader) <= SNAPSHOTS_KEPT, "a member deletes its old snapshots")
+    end
+    local is_released = now() > sent_at + PURGE_INTERVAL + 1*s and count_snapshots(on.leader) > 0
+    local has_received, has_written = fall_behind(false)
+    if not (is_released and has_written and setup.leads(on.leader, term)) then return false end
+    expect(has_received, "a leader releases the entries before its snapshot")
+    return has_failed
+  end,
+}
+
+return all
