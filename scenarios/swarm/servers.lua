@@ -19,6 +19,7 @@ local names = require "names"
 local overlaps = require "etcd.overlaps"
 local schedule = require "etcd.schedule"
 local sequences = require "programs.sequences"
+local setup = require "sequences.setup"
 local shared = require "programs.faults"
 local subset = require "subset"
 local workloads = require "etcd.workloads"
@@ -89,6 +90,25 @@ declare_param("workloads", { values = names.keys(workloads), list = true })
 declare_param("ending", { values = { "none", "restart", "restore", "force_new_cluster" } })
 declare_param("administration", { values = { "none", "before", "after" } })
 
+-- Few boots have these, because each costs another process.
+local extra = are_pinned and "none" or choose_evenly("start", {
+  "discovery", "learners", "none", "none", "none", "none", "none", "none", "none", "none", "none", "none",
+})
+local uses_discovery = param("discovery", extra == "discovery" and offers("discovery"))
+local has_learner = extra == "learners" and offers("learners") and not world.cluster.auth -- It cannot issue tokens.
+world.cluster.learners = param("learners", has_learner and 1 or 0)
+world.cluster.start = uses_discovery and "none" or nil
+
+-- etcd may need the documented wipe if a majority dies in its first start, or a member that has just registered for
+-- discovery. Initial learners have joined before the script runs.
+---@param c faultline.cluster
+local function start(c)
+  if uses_discovery then c:bootstrap { discovery = "swarm" } end
+  local kills = uses_discovery and 0 or (world.cluster.members - 1) // 2
+  bootstrap.run(c, are_pinned or world.cluster.learners > 0, kills, 60*s)
+  if uses_discovery then c:discovery():crash() end
+end
+
 -- The seeds of one boot share the configuration above, and differ in what this draws.
 ---@return string[] workloads
 ---@return string ending
@@ -147,8 +167,7 @@ scenario "swarm: server processes" {
   tags = { "swarm" }, seeds = 100, seeds_per_boot = param("seeds_per_boot", 4), limit = 10*min,
   cluster = world.cluster, network = world.network, disk = world.disk,
   run = function(c)
-    -- A majority that dies in its first start may need the documented wipe.
-    bootstrap.run(c, are_pinned, (world.cluster.members - 1) // 2, 60*s)
+    start(c)
     if has_sequences then sleep(5*s) end -- Until then, etcd refuses to change its membership.
     for _, prepare in ipairs(needs.preparations) do prepare(c) end
     c:end_boot()
@@ -186,7 +205,8 @@ scenario "swarm: server processes" {
     swarm.has_recovered = true
     if ending == "none" or ending == "restart" then
       audit.history(swarm)
-      if evenly("revoke_leases", { false, not are_pinned, not are_pinned }) then audit.revoke_leases(swarm) end
+      local may_revoke = not (are_pinned or setup.has(chosen, "sessions")) -- A lock's holder relies on its lease.
+      if evenly("revoke_leases", { false, may_revoke, may_revoke }) then audit.revoke_leases(swarm) end
     end
   end,
 }

@@ -67,6 +67,25 @@ function administration.add(c, options)
   return m
 end
 
+---@param c faultline.cluster
+---@return faultline.member[]
+function administration.learners(c)
+  local list = {}
+  for _, m in ipairs(c:members()) do
+    if m.role == "learner" then list[#list + 1] = m end
+  end
+  return list
+end
+
+-- A learner would refuse the workloads' requests, and take the only place from those that the faults add.
+---@param c faultline.cluster
+function administration.remove_learners(c)
+  for _, m in ipairs(administration.learners(c)) do
+    require_success(c, "removal", function() return c:remove_member(m) end, math.huge)
+    eventually(function() return not m.alive end, { within = 60*s, every = 100*ms })
+  end
+end
+
 -- A learner joins, and may be promoted and removed, with maintenance between the steps.
 ---@param swarm swarm.state
 function administration.run(swarm)

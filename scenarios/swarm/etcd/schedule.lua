@@ -1,6 +1,7 @@
 -- Which sequences a seed of the etcd fuzzer runs. They come before its workloads and random faults, while the cluster
 -- is healthy and quiet enough for exact expectations.
 
+local administration = require "etcd.administration"
 local faults = require "faults"
 local names = require "names"
 local sequences = require "programs.sequences"
@@ -33,6 +34,7 @@ function schedule.run(swarm, of_features, are_wanted)
     sequences.run(swarm, name)
     faults.await_answer(swarm, faults.prober(swarm))
   end
+  administration.remove_learners(swarm.c)
   -- A later fault could free a member that is stuck.
   if #chosen > 0 then swarm.c:await_healthy { within = 60*s } end
   return #chosen

@@ -6,17 +6,26 @@ local kubernetes = require "workloads.kubernetes"
 local overlaps = require "etcd.overlaps"
 local permissions = require "etcd.permissions"
 local requests = require "workloads.kv_requests"
+local setup = require "sequences.setup"
 
 ---@type table<string, fun(swarm: swarm.state, cli: faultline.client)>
 local workloads = { kubernetes = kubernetes.run, transactions = general.transactions, users = permissions.run }
 
+---@param swarm swarm.state
+---@param options faultline.load_options
+local function run_load(swarm, options)
+  local load = swarm.c:load(options)
+  while not swarm.has_recovered do sleep(200*ms) end
+  load:stop()
+end
+
 function workloads.registers(swarm)
-  swarm.c:load { clients = 2, rate = 8, keys = 4, timeout = 3*s, mix = { put = 3, get = 4, txn = 1, delete = 1 } }
+  run_load(swarm, { clients = 2, rate = 8, keys = 4, timeout = 3*s, mix = { put = 3, get = 4, txn = 1, delete = 1 } })
 end
 
 -- Each member has a client that reads what the others write. A member that is cut off still gets requests.
 function workloads.readers(swarm)
-  for _, m in ipairs(swarm.c:members()) do
+  for _, m in ipairs(setup.voters(swarm.c)) do
     local cli = swarm.c:client { endpoints = m, timeout = 1*s, reconnect = 1*s }
     spawn(function()
       while not swarm.is_over do
@@ -28,7 +37,7 @@ function workloads.readers(swarm)
 end
 
 function workloads.sessions(swarm)
-  swarm.c:load { clients = 2, rate = 4, keys = 4, timeout = 3*s, mix = { lease = 2, lock = 1, put = 1 } }
+  run_load(swarm, { clients = 2, rate = 4, keys = 4, timeout = 3*s, mix = { lease = 2, lock = 1, put = 1 } })
 end
 
 function workloads.requests(swarm, cli)
@@ -40,7 +49,7 @@ end
 
 -- Each member has a client that renews a lease through it.
 function workloads.keepalive(swarm)
-  for _, m in ipairs(swarm.c:members()) do
+  for _, m in ipairs(setup.voters(swarm.c)) do
     local cli = swarm.c:client { endpoints = m, reconnect = 1*s }
     local lease = cli:grant(random(2, 4))
     if lease and cli:put("session/" .. m.name, "alive", { lease = lease }) then
@@ -52,7 +61,7 @@ end
 
 -- Each member has a long-lived watch, from now or from a future revision.
 function workloads.watches(swarm)
-  for _, m in ipairs(swarm.c:members()) do
+  for _, m in ipairs(setup.voters(swarm.c)) do
     swarm.c:client { endpoints = m, reconnect = 1*s }:watch("\0", { ["end"] = "\0", rev = choose { 0, random(200) } })
   end
 end
@@ -80,7 +89,7 @@ end
 -- A lasting watch keeps the stream open, so that the server has to cancel the short ones individually.
 function workloads.rewatches(swarm)
   local asks_progress, shares_stream = random(5) == 1, random(2) == 1
-  for _, m in ipairs(swarm.c:members()) do
+  for _, m in ipairs(setup.voters(swarm.c)) do
     local cli = swarm.c:client { endpoints = m, timeout = 1*s, reconnect = 1*s }
     spawn(function()
       if shares_stream then cli:watch("\0", { ["end"] = "\0" }) end
@@ -112,7 +121,7 @@ end
 -- Each member is asked about a lease whose keys change, and which is renewed, revoked or left to expire.
 function workloads.lookups(swarm, owner)
   local lease
-  for _, m in ipairs(swarm.c:members()) do
+  for _, m in ipairs(setup.voters(swarm.c)) do
     local cli = swarm.c:client { endpoints = m, timeout = 1*s, reconnect = 1*s }
     spawn(function()
       while not swarm.is_over do

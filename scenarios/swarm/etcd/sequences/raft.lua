@@ -102,10 +102,7 @@ all.learner_in_minority = {
   state = "a learner stayed with a leader that had lost its quorum", voters = 3,
   run = function(on)
     local c = on.c
-    local initial = setup.others(c:members(), on.leader, table.unpack(on.followers))[1]
-    local learner = initial or administration.add(c, { learner = true })
-    c:await_healthy { within = 60*s }
-    if c:leader() ~= on.leader then return false end
+    local learner = administration.learners(c)[1] or administration.add(c, { learner = true })
     if stage.await(E, function() return learner.role == "learner" end) then
       api.refuses("a write on a learner", c:client { endpoints = learner, timeout = E / 4 }:put("learner", "x"))
       api.refuses("a transfer to a learner", c:move_leader(learner))
