@@ -259,9 +259,10 @@ static struct server_exit describe(struct server_node *node)
     }
     exit.has_message = exit.words.brief[0] != '\0';
     int stop_signal = node->container ? server_service_stop_signal(server_service_of(machine)) : SIGTERM;
-    bool is_stopped = is_member && machine->is_leaving &&
+    bool has_obeyed = is_member && machine->is_leaving &&
                       obeys(node, UINT64_C(1) << SIGTERM | UINT64_C(1) << stop_signal) &&
-                      (exit.is_clean || !node->crash.is_final) && !server_is_removed(node);
+                      (exit.is_clean || !node->crash.is_final);
+    bool is_stopped = has_obeyed && !server_is_removed(node);
     exit.is_requested = !exit.has_message && (is_signalled || is_stopped);
     if (exit.is_requested) {
         exit.end = MEMBER_END_STOPPED;
@@ -273,6 +274,9 @@ static struct server_exit describe(struct server_node *node)
         server_exit_take_status(&exit, server_last_line_of(node, exit.pid));
     }
     server_exit_take_crash(&exit);
+    if (has_obeyed && server_is_removed(node) && !node->crash.is_final) {
+        exit.is_crash = false; /* It has survived any exception that it logged. */
+    }
     return exit;
 }
 
