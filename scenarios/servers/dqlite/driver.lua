@@ -1,34 +1,141 @@
 -- dqlite, through the HTTP key-value demo of go-dqlite. Every member forwards its queries to the leader.
 local API, DATABASE = 8001, 9001
+local LEADER, REMOVE, CLUSTER = 0, 14, 16 -- Requests of the wire protocol.
+local FAILURE = 0
+local BUSY_ATTEMPTS = 8 -- SQLite refuses a write during another one, and leaves it to the client to try again.
+local VOTER, SPARE = 0, 2
 
 local driver = {
   name = "dqlite",
-  setup = "faultline server --get dqlite",
-  programs = { "dqlite-demo" },
+  install = "faultline server --get dqlite",
+  programs = { "dqlite-demo", "dqlite", "rm", "sync" },
   optional_calls = { "io_uring_setup" }, -- libuv falls back to threads.
   guarantees = { "history", "durability", "progress", "failover" },
+  claims = {
+    "minority.progress", "minority.disconnect", "leader.elected", "leader.no-writes", "leader.uncommitted",
+    "majority.no-writes", "majority.recovers", "majority.disaster", "partition.majority-side",
+    "partition.minority-side", "partition.heal", "partition.shapes", "several.at-once",
+  },
+  modes = { "bootstrap", "restore", "force" },
+  stop_before_remove = true, -- On SIGTERM a member hands over its role.
   cluster = { election = 3*s },
   ready = API,
 }
 
+---@type fun(m: table): string
+local function address_of(m) return m.address .. ":" .. DATABASE end
+
+---@type fun(m: table): string
+local function folder_of(m) return "/data/" .. address_of(m) .. "/" end
+
+---@param command string[]
+local function run(command)
+  local result = exec(command)
+  if result.status ~= 0 then fail(result.stderr) end
+end
+
+---Makes `m.peers` the voters of the data in the member's folder: part B.2 of go-dqlite's docs/restore-db.md.
+---@param m table
+local function reconfigure(m)
+  local folder, nodes = folder_of(m), {}
+  for i, peer in ipairs(m.peers) do
+    local node = json.encode { Address = address_of(peer), ID = peer.id, Role = VOTER }
+    if peer.id == m.id then write_file(folder .. "info.yaml", node) end
+    nodes[i] = "- " .. node .. "\n"
+  end
+  write_file(folder .. "cluster.yaml", table.concat(nodes))
+  run { "dqlite", "-s", address_of(m), "demo", (".reconfigure %s %scluster.yaml"):format(folder, folder) }
+end
+
+---@param m table
+local function restore(m)
+  local folder, offset = folder_of(m), 1
+  run { "rm", "-rf", folder }
+  while offset <= #m.backup do
+    local name, bytes
+    name, bytes, offset = ("s4s4"):unpack(m.backup, offset)
+    if m.id == m.peers[1].id or not name:find "^metadata" then write_file(folder .. name, bytes) end
+  end
+  reconfigure(m)
+  run { "sync" }
+  write_file("/data/restored", "")
+end
+
+---A member with an empty folder founds a cluster unless it has `--join`. Any other member ignores that option.
 ---@param m table
 ---@return table command
 function driver.start(m)
-  local command = { "dqlite-demo", "--api", m.address .. ":" .. API, "--db", m.address .. ":" .. DATABASE,
-    "--dir", "/data", "-v" }
-  if m.id > 1 then table.insert(command, ("--join=%s:%d"):format(m.members[1].address, DATABASE)) end
+  if m.mode == "restore" and not read_file("/data/restored") then restore(m) end
+  if m.mode == "force" then reconfigure(m) end
+  local command = { "dqlite-demo", "--api", m.address .. ":" .. API, "--db", address_of(m), "--dir", "/data", "-v" }
+  if m.mode == "bootstrap" and m.id == m.peers[1].id then return command end
+  for _, peer in ipairs(m.peers) do
+    if peer.id ~= m.id then command[#command + 1] = "--join=" .. address_of(peer) end
+  end
   return command
 end
 
----Sends the wire protocol's version, and then its request for the leader.
+---Sends the wire protocol's version, and then a request of one word.
 ---@param m table
+---@param request integer
+---@param word integer
+---@param timeout? number
+---@return string reply
+local function ask(m, request, word, timeout)
+  local socket = tcp(m, DATABASE, { timeout = timeout }):send(("<I8 I4BBI2 I8"):pack(1, 1, request, 0, 0, word))
+  local words, kind = ("<I4B"):unpack(socket:read(8))
+  local reply = socket:read(8 * words)
+  if kind == FAILURE then fail((("z"):unpack(reply, 9))) end
+  return reply
+end
+
+---@param m table
+---@param timeout? number
 ---@return string? address
-function driver.leader(m)
-  local socket = tcp(m, DATABASE):send(string.pack("<I8 I4BBI2 I8", 1, 1, 0, 0, 0, 0))
-  local words, kind = string.unpack("<I4B", socket:read(8))
-  if kind ~= 1 then return nil end
-  local _, address = string.unpack("<I8z", socket:read(8 * words))
-  return address
+local function leader_of(m, timeout)
+  local address = ("z"):unpack(ask(m, LEADER, 0, timeout), 9)
+  return address ~= "" and address or nil
+end
+
+---Looks `m` up in the latest configuration of `via`, which need not be committed.
+---@param via table
+---@param m table
+---@return integer? role
+---@return integer? id
+local function look_up(via, m)
+  local reply = ask(via, CLUSTER, 1)
+  local count, offset = ("<I8"):unpack(reply)
+  for _ = 1, count do
+    local id, address, role
+    id, address, role, offset = ("<!8 I8 z I8"):unpack(reply, offset)
+    if address == address_of(m) then return role, id end
+  end
+end
+
+---The protocol does not tell the term. The server stores it in two files by turns, before it answers anything else.
+---@param m table
+---@return integer term
+local function stored_term(m)
+  local term = 0
+  for _, name in ipairs { "metadata1", "metadata2" } do
+    local bytes = read_file(folder_of(m) .. name) or ""
+    if #bytes == 32 then term = math.max(term, (("<I8"):unpack(bytes, 17))) end
+  end
+  return term
+end
+
+---Only voters know the leader. Other members search for it, as the demo does for its queries.
+---@param m table
+---@return { leader: string?, term: integer? }
+function driver.status(m)
+  local term, leader = stored_term(m), leader_of(m)
+  local status = { leader = leader, term = term > 0 and term == stored_term(m) and term or nil }
+  if leader or look_up(m, m) == VOTER then return status end
+  for _, peer in ipairs(m.peers) do
+    local has_answered, address = try(leader_of, peer, 500*ms)
+    if has_answered and address == address_of(peer) then return { leader = address } end
+  end
+  return status
 end
 
 ---Older versions of the demo report an error only in the body, with status 200.
@@ -38,8 +145,13 @@ end
 ---@param body string?
 ---@return string? reply nil if the key is absent
 local function call(m, method, key, body)
-  local response = http(method, ("http://%s:%d/k%s"):format(m.name, API, url_encode(key)), { body = body })
-  local reply = response.body:gsub("\n$", "")
+  local response, reply
+  for _ = 1, BUSY_ATTEMPTS do
+    response = http(method, ("http://%s:%d/k%s"):format(m.name, API, url_encode(key)), { body = body })
+    reply = response.body:gsub("\n$", "")
+    if not reply:find("database is locked") then break end
+    sleep(random() * 20*ms)
+  end
   if response.status < 300 and not reply:find("^Error: ") then return reply end
   if method ~= "GET" or not reply:find("no rows in result set") then fail(reply) end
 end
@@ -54,5 +166,42 @@ function driver.get(m, key) return call(m, "GET", key) end
 ---@param value string
 ---@return true
 function driver.put(m, key, value) return call(m, "PUT", key, value) ~= nil end
+
+---A new member adds itself, and then opens its port.
+---@type fun(via: table, m: table): true
+function driver.add_member(_, m) return tcp(m, API, { timeout = 1*s }) ~= nil end
+
+---What `.remove` does in the dqlite shell.
+---@param via table
+---@param m table
+---@return true
+function driver.remove_member(via, m)
+  local status = driver.status(via)
+  if status.leader ~= address_of(via) then redirect() end
+  local _, id = look_up(via, m)
+  if id then return ask(via, REMOVE, id) ~= nil end
+  -- An earlier attempt has logged the change. It is committed once a later entry of this leader is.
+  driver.put(via, "faultline/removed", m.name .. now())
+  return not look_up(via, m) and driver.status(via).term == status.term or fail("the leader changed")
+end
+
+local UNUSED = ("\0"):rep(64*KiB) -- An open segment is 8 MiB long from the start.
+
+---Copies the Raft files at one instant, as a snapshot of the file system would.
+---@param via table
+---@return string backup names and contents
+function driver.backup(via)
+  if (look_up(via, via) or SPARE) == SPARE then reject("a spare has no data") end
+  local folder, files = folder_of(via), {}
+  for _, name in ipairs(list_files(folder)) do
+    if name:find "^metadata" or name:find "^snapshot%-" or name:find "^open%-" or name:find "^%d+%-%d+$" then
+      local bytes = read_file(folder .. name)
+      local unused = name:find "^open%-" and bytes:find(UNUSED, 1, true)
+      if unused then bytes = bytes:sub(1, (unused + #UNUSED) // 4096 * 4096) end
+      files[#files + 1] = ("s4s4"):pack(name, bytes)
+    end
+  end
+  return table.concat(files)
+end
 
 return driver

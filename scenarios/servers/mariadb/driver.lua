@@ -10,13 +10,14 @@ local driver = {
   isolation = {
     serializable = "serializable", ["repeatable read"] = "snapshot-isolation", ["read committed"] = "read-committed",
   },
+  claims = { "several.at-once" },
   exits = { disk_error = { "InnoDB: fdatasync() returned 5", "InnoDB: fsync() returned 5" } },
   cluster = { members = 1, election = 2*s },
   poll = 500*ms,
   optional_calls = { "io_uring_setup" },
 }
 
--- Without grant tables, an empty directory needs no installation.
+-- Without grant tables, an empty directory needs no installation. The server's own stack trace would run addr2line.
 local SETTINGS = [[
 [mariadbd]
 datadir = /data/db
@@ -24,6 +25,7 @@ socket = /tmp/mariadb.sock
 pid_file = /tmp/mariadb.pid
 skip_grant_tables
 skip_name_resolve
+skip_stack_trace
 innodb_stats_persistent = 0
 innodb_buffer_pool_size = 16M
 innodb_log_file_size = 4M

@@ -1,19 +1,69 @@
 -- The findings of NATS whose causes README.md explains.
+--
+-- All of them make a replica lack a message. A run can have several of the causes, and then counts for the first of
+-- these: a flipped bit, a power loss, a deposed leader.
 
 local ELECTION_TIME = 20 -- A cut-off leader accepts writes for at most that long before it has a successor.
+local WRITE_BACK = 60 -- The kernel makes a write durable within that time.
+
+---@type fun(run: table): string
+local function stream_of(run) return run.finding.checker == "log" and "logs" or "KV_main" end
+
+---@param run table
+---@return { key: string, sent_at: number, returned_at: number?, ok: boolean }[] writes of all clients to the bucket
+local function bucket_writes(run)
+  local writes = {}
+  for _, call in ipairs(run:select("invoke")) do
+    for _, op in ipairs(call.operations or {}) do
+      if op.kind == "put" or op.kind == "delete" then
+        local reply = call.reply or {}
+        local ok = reply.status_name == "ok"
+        writes[#writes + 1] = { key = op.key, sent_at = call.time, returned_at = reply.time, ok = ok }
+      end
+    end
+  end
+  return writes
+end
 
 ---@param run table
 ---@param from number
 ---@param to number
----@return boolean is_written a client tried to change the finding's key in that period
+---@return boolean is_written the finding's key or message was written in that period
 local function is_written(run, from, to)
-  for _, call in ipairs(run:select("invoke")) do
-    for _, op in ipairs(call.operations or {}) do
-      if op.key == run.finding.key and (op.kind == "put" or op.kind == "delete") and call.time <= to
-        and (not call.reply or call.reply.time >= from) then
-        return true
-      end
-    end
+  local is_log = stream_of(run) == "logs"
+  for _, write in ipairs(is_log and { run.finding.witness[1] } or bucket_writes(run)) do
+    if write.key == run.finding.key and write.sent_at <= to and (write.returned_at or to) >= from then return true end
+  end
+  return false
+end
+
+---@param run table
+---@param member string
+---@return boolean is_involved its replica may have given one of the conflicting replies
+local function is_involved(run, member)
+  local finding = run.finding
+  if finding.checker == "store" then return member == finding.member or member == finding.other_member end
+  if finding.rule == "lost-write" then return member == finding.witness[#finding.witness].member end
+  return true -- Outside the final reads, a member may forward a request to any replica.
+end
+
+---Bits of the stream's messages flipped, after the write, on the member that lacks it.
+---@param run table
+---@return boolean
+local function is_block_damaged(run)
+  for _, event in ipairs(run:select("fault", "^bits rot in .*/streams/" .. stream_of(run) .. "/msgs/")) do
+    if is_involved(run, event.machine) and is_written(run, 0, event.time) then return true end
+  end
+  return false
+end
+
+---A power loss took unsynced messages of the stream from a member, while the write could be among them.
+---@param run table
+---@return boolean
+local function is_unsynced(run)
+  if is_block_damaged(run) or run:select("log", "^%$ nats%-server .*/etc/sync%.conf")[1] then return false end
+  for _, loss in ipairs(run:select("disk lost", "/streams/" .. stream_of(run) .. "/msgs/")) do
+    if is_involved(run, loss.machine) and is_written(run, loss.time - WRITE_BACK, loss.time) then return true end
   end
   return false
 end
@@ -29,23 +79,62 @@ local function rejoined(run, member, since)
   return run.time
 end
 
+---Each entry that a deposed leader keeps takes the place of one of its successor's first writes, however late they come.
+---@param run table
+---@param began number when the deposed leader was elected
+---@param ended number when its successor was
+---@return boolean
+local function is_displaced(run, began, ended)
+  local uncommitted = 0
+  for _, write in ipairs(bucket_writes(run)) do
+    if write.sent_at < ended then
+      uncommitted = (write.ok or write.sent_at < began) and 0 or uncommitted + 1
+    elseif uncommitted > 0 then
+      if write.key == run.finding.key then return true end
+      if write.ok then uncommitted = uncommitted - 1 end
+    end
+  end
+  return false
+end
+
+---An involved member lost the stream's leadership, and the write came while its log could differ from its successor's.
+---@param run table
+---@return boolean
+local function is_leader_deposed(run)
+  if is_block_damaged(run) or is_unsynced(run) then return false end
+  local elections = run:select("log", "new stream leader for '%$G > " .. stream_of(run))
+  for i = 2, #elections do
+    local deposed, time = elections[i - 1].machine, elections[i].time
+    if deposed ~= elections[i].machine and is_involved(run, deposed) then
+      if is_written(run, time - ELECTION_TIME, rejoined(run, deposed, time)) then return true end
+      if is_displaced(run, elections[i - 1].time, time) then return true end
+    end
+  end
+  return false
+end
+
 return {
   {
     -- The release is the oldest on which the reproduction has been seen to hold.
     id = "deposed-leader", title = "A deposed leader keeps its uncommitted entries", fixed = { "2.10.27" },
     link = "https://github.com/nats-io/nats-server/pull/5957", reproductions = { "deposed-leader.lua" },
     symptoms = { "store: members disagree" },
-    -- One of the two members lost its leadership, and the key was written while their logs could differ.
-    cause = function(run)
-      local elections = run:select("role", { role_name = "leader" })
-      for i = 2, #elections do
-        local deposed, time = elections[i - 1].machine, elections[i].time
-        if deposed ~= elections[i].machine and (deposed == run.finding.member or deposed == run.finding.other_member)
-          and is_written(run, time - ELECTION_TIME, rejoined(run, deposed, time)) then
-          return true
-        end
-      end
-      return false
-    end,
+    consequences = { "log: lost-write" },
+    breaks = { "leader.uncommitted", "partition.heal" },
+    cause = is_leader_deposed,
+  },
+  {
+    id = "#7564", title = "A power loss destroys acknowledged messages, which are not synced",
+    link = "https://github.com/nats-io/nats-server/issues/7564",
+    symptoms = { "durability: acknowledged write lost", "log: lost-write", "log: inconsistent-offsets" },
+    consequences = { "store: members disagree" },
+    breaks = { "several.at-once" },
+    cause = is_unsynced,
+  },
+  {
+    id = "#7549", title = "A replica drops the messages after a flipped bit, and never fetches them again",
+    link = "https://github.com/nats-io/nats-server/issues/7549",
+    symptoms = { "log: lost-write" },
+    cause = is_block_damaged,
   },
 }

@@ -11,6 +11,10 @@ local driver = {
   isolation = {
     serializable = "serializable", ["repeatable read"] = "snapshot-isolation", ["read committed"] = "read-committed",
   },
+  claims = {
+    "minority.progress", "majority.no-writes", "majority.recovers", "partition.majority-side", "partition.heal",
+    "partition.shapes", "several.at-once", "disk.slow-follower",
+  },
   exits = { disk_error = { "PANIC: * Input/output error", "FATAL: * Input/output error" } },
   cluster = { election = 2*s },
   poll = 500*ms,

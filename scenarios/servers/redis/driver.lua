@@ -8,6 +8,7 @@ local driver = {
   version = { "redis-server", "--version" },
   -- Redis does not promise durability at failover. It is declared as a control: Faultline must find the loss.
   guarantees = { "durability", "store", "progress", "failover" },
+  claims = { "minority.progress", "leader.elected", "partition.majority-side", "partition.heal" },
   -- After a pause or a clock jump Sentinel does nothing for 30 s, which must fit in 30 election timeouts.
   cluster = { election = 3*s },
   poll = 500*ms,

@@ -1,19 +1,27 @@
 -- ZooKeeper, over its binary protocol. A key is a znode that is never removed, so its version never repeats. It holds
 -- "=VALUE", nothing if the key is deleted, or the path of an ephemeral znode with the value. A lease is a session.
 local PORT = 2181
-local CREATE, GET, SET, CLOSE = 1, 4, 5, -11
+local CREATE, GET, SET, RECONFIG, CLOSE = 1, 4, 5, 16, -11
 local NO_NODE, BAD_VERSION, NODE_EXISTS = -101, -103, -110
 local OPEN_ACL = (">i4i4s4s4"):pack(1, 31, "world", "anyone")
 local PERSISTENT, EPHEMERAL_SEQUENTIAL = 0, 3
 local JAR = "/usr/share/java/zookeeper.jar"
+local FILES = "/data/version-2/"
+local CONFIGURATION = "/data/conf/zoo.cfg" -- The server stores the membership beside it, so it is durable state.
 
 local driver = {
   name = "zookeeper",
-  setup = "faultline server --get zookeeper",
-  programs = { "java", "sync" },
+  install = "faultline server --get zookeeper",
+  programs = { "java", "rm", "sync" },
   mounts = { JAR },
   version = { "java", "-XX:-UsePerfData", "-cp", JAR, "org.apache.zookeeper.version.VersionInfoMain" },
   guarantees = { "history", "durability", "store", "lease", "progress", "failover" },
+  claims = {
+    "minority.progress", "minority.disconnect", "leader.elected", "leader.no-writes", "leader.uncommitted",
+    "leader.lease-kept", "majority.no-writes", "majority.recovers", "partition.majority-side",
+    "partition.minority-side", "partition.heal", "partition.shapes", "bootstrap.all", "several.at-once",
+  },
+  modes = { "bootstrap", "restore", "force" },
   exits = { bad_data = "has invalid magic number" },
   cluster = { election = 2*s },
   poll = 500*ms,
@@ -22,22 +30,68 @@ local driver = {
 ---@alias zookeeper.session { ttl: integer, id: integer?, password: string?, busy_until: number? }
 ---@alias zookeeper.connection { member: table, socket: driver.socket }
 
+---@type fun(m: table, role: string): string
+local function server_line(m, role) return ("server.%d=%s:2888:3888:%s;%d"):format(m.id, m.address, role, PORT) end
+
+---Replaces the stored membership with `m.peers`.
+---@param m table
+---@param own_role string
+local function configure(m, own_role)
+  local lines = {
+    "dataDir=/data", "admin.enableServer=false", "minSessionTimeout=1000", "maxSessionTimeout=3600000",
+    "tickTime=" .. math.floor(m.election / 4 / ms), "syncLimit=4", "initLimit=10", "preAllocSize=64",
+    "snapCount=" .. m.snapshot_entries, "reconfigEnabled=true", "standaloneEnabled=false", "skipACL=yes",
+  }
+  for _, peer in ipairs(m.peers) do
+    lines[#lines + 1] = server_line(peer, peer.id == m.id and own_role or "participant")
+  end
+  if list_files("/data/conf") then
+    exec { "rm", "-r", "/data/conf" }
+    exec { "sync" }
+  end
+  write_file(CONFIGURATION, table.concat(lines, "\n"))
+end
+
+---A joiner adopts the leader's membership, which lacks it until it is added. It cannot restart with that.
+---@param m table
+---@return boolean
+local function is_unlisted(m)
+  local path = (read_file(CONFIGURATION) or ""):match "dynamicConfigFile=(%S+)"
+  local membership = path and read_file(path)
+  return membership ~= nil and not membership:find(("server.%d="):format(m.id), 1, true)
+end
+
+---@param backup string
+local function restore(backup)
+  local offset = 1
+  while offset <= #backup do
+    local name, bytes
+    name, bytes, offset = ("s4s4"):unpack(backup, offset)
+    write_file(FILES .. name, bytes)
+  end
+end
+
 ---@param m table
 ---@return table command
 function driver.start(m)
-  local lines = {
-    "dataDir=/data", "clientPort=" .. PORT, "admin.enableServer=false", "minSessionTimeout=1000",
-    "maxSessionTimeout=3600000", "tickTime=" .. math.floor(m.election / 4 / ms), "syncLimit=4", "initLimit=10",
-    "preAllocSize=64", "snapCount=" .. m.snapshot_entries,
-  }
-  for _, peer in ipairs(m.members) do lines[#lines + 1] = ("server.%d=%s:2888:3888"):format(peer.id, peer.address) end
-  write_file("/etc/zoo.cfg", table.concat(lines, "\n"))
-  if not read_file("/data/myid") then write_file("/data/myid", m.id) end
+  if not read_file("/data/myid") then
+    if m.mode == "restore" then restore(m.backup) end
+    write_file("/data/myid", m.id)
+    m.is_synced, m.has_joined = false, m.mode == "join"
+  end
+  if m.mode == "force" then
+    configure(m, "participant")
+  elseif not read_file(CONFIGURATION) then
+    configure(m, m.has_joined and "observer" or "participant") -- Joiners must not form a quorum of their own.
+  elseif is_unlisted(m) then
+    configure(m, "observer")
+  end
   return {
     "java", "-Xmx128m", "-XX:-UsePerfData", "-XX:TieredStopAtLevel=1", "-Dzookeeper.jmx.log4j.disable=true",
+    "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote", -- It takes a quarter of a short run.
     "-Dorg.slf4j.simpleLogger.log.org.apache.zookeeper.server.NIOServerCnxn=error",
     "-cp", JAR .. ":/usr/share/java/slf4j-simple.jar",
-    "org.apache.zookeeper.server.quorum.QuorumPeerMain", "/etc/zoo.cfg",
+    "org.apache.zookeeper.server.quorum.QuorumPeerMain", CONFIGURATION,
   }
 end
 
@@ -63,18 +117,21 @@ end
 ---@type fun(m: table): driver.socket
 local function open(m) return tcp(m, m.settings and m.settings.port or PORT) end
 
+---The term is the epoch. A follower's last zxid can still have an earlier one, so only the leader reports it.
 ---@param m table
----@return boolean? leads nil during an election
-function driver.leader(m)
-  local mode = open(m):send("srvr"):read_all():match("Mode: (%a+)")
-  return mode and mode ~= "follower"
+---@return { leader: boolean, term: integer? }? status nil during an election
+function driver.status(m)
+  local zxid, mode = open(m):send("srvr"):read_all():match "Zxid: 0x(%x+)%s+Mode: (%a+)"
+  if not mode then return nil end
+  if mode == "leader" then return { leader = true, term = tonumber(zxid, 16) >> 32 } end
+  return { leader = mode == "standalone" }
 end
 
 ---Syncs the first snapshot, whose loss would otherwise end most runs with a power loss: see README.md.
 ---@param m table
 ---@return boolean
 function driver.ready(m)
-  if driver.leader(m) == nil then return false end
+  if not driver.status(m) then return false end
   m.is_synced = m.is_synced or exec { "sync" }.status == 0
   return m.is_synced
 end
@@ -184,6 +241,32 @@ function driver.renew(connection, lease) return attach(connection.member, lease)
 ---@type fun(connection: zookeeper.connection, lease: zookeeper.session): true
 function driver.revoke(connection, lease)
   return call(attach(connection.member, lease) or reject("lease not found"), CLOSE, "") ~= nil
+end
+
+---An incremental `reconfig`, which succeeds also if it changes nothing.
+---@type fun(connection: zookeeper.connection, joining: string, leaving: string): true
+local function reconfigure(connection, joining, leaving)
+  local absent, any_version = -1, -1
+  return call(connection.socket, RECONFIG, "s4s4i4i8", joining, leaving, absent, any_version) and true
+    or fail("reconfig was refused")
+end
+
+---@type fun(connection: zookeeper.connection, m: table): true
+function driver.add_member(connection, m) return reconfigure(connection, server_line(m, "participant"), "") end
+
+---@type fun(connection: zookeeper.connection, m: table): true
+function driver.remove_member(connection, m) return reconfigure(connection, "", tostring(m.id)) end
+
+---Copies the snapshots and transaction logs at one instant, as a snapshot of the file system would.
+---@return string backup names and contents
+function driver.backup()
+  local files = {}
+  for _, name in ipairs(list_files(FILES)) do
+    if name:find "^snapshot%." or name:find "^log%." then
+      files[#files + 1] = ("s4s4"):pack(name, read_file(FILES .. name))
+    end
+  end
+  return table.concat(files)
 end
 
 return driver

@@ -20,4 +20,18 @@ return {
       return false
     end,
   },
+  {
+    id = "lost-epoch", reproductions = { "lost-epoch.lua" }, breaks = { "several.at-once" },
+    title = "A member cannot start after a power loss, if its file system reorders directory changes",
+    symptoms = { "assertion: *The accepted epoch*" },
+    -- After a power loss, the member took its current epoch from a file whose rename was lost.
+    cause = function(run)
+      local member = run.finding.member
+      local repair = table.remove(run:select("log", "currentEpoch%.tmp found", member))
+      local outage = run:select("power off", nil, member)[1]
+      local epoch = run.finding.message:match "less than the current epoch, (%x+)"
+      return repair and outage and epoch and outage.time < repair.time
+        and tonumber(repair.text:match "epoch to (%d+)") == tonumber(epoch, 16)
+    end,
+  },
 }
