@@ -10,6 +10,7 @@ local fault_loop = require "fault_loop"
 local faults = require "faults"
 local general = require "workloads.general"
 local names = require "names"
+local operator = require "programs.operator"
 local sequences = require "programs.sequences"
 local shared = require "programs.faults"
 local subset = require "subset"
@@ -62,6 +63,8 @@ local function offered(list, optional)
   return list
 end
 
+faults.kinds.membership = operator.change_members
+
 local is_failing = {} -- By member name.
 
 -- Only a power loss shows what a failed sync did not write. A server that exits on the error is right, and
@@ -72,7 +75,7 @@ function faults.kinds.sync_error(_, m, length)
   if not (m and m.alive) or is_failing[m.name] then return end
   is_failing[m.name] = true
   m:disk { error = { sync = 0.3 } }
-  spawn(function()
+  operator.spawn(function()
     local stop = now() + E / 2
     while m.alive and now() < stop do sleep(1*ms) end
     m:disk { error = { sync = 0 } }
@@ -80,7 +83,7 @@ function faults.kinds.sync_error(_, m, length)
     if m.alive or m.exit ~= "powered off" then m:power_off() end
     is_failing[m.name] = false
     sleep(length)
-    if not m.alive then m:restart() end
+    if not (m.alive or faults.retired[m.name]) then m:restart() end
   end)
 end
 
@@ -91,12 +94,12 @@ end
 local function shut_down(m, length, meanwhile)
   local deadline = now() + 10*s
   m:stop()
-  spawn(function()
+  operator.spawn(function()
     while m.alive and now() < deadline do sleep(50*ms) end
     if m.alive then m:crash() end
     if meanwhile then meanwhile() end
     sleep(length)
-    if not m.alive then m:restart() end
+    if not (m.alive or faults.retired[m.name]) then m:restart() end
   end)
 end
 
@@ -114,7 +117,7 @@ function faults.kinds.bit_flip(swarm, m, length)
   if #swarm.c < 3 or not damaged then return end
   local file = random(4) > 1 and swarm.c:data_files() or nil -- Damage elsewhere mostly keeps it from starting.
   local function flip() pcall(damaged.disk, damaged, { rot = 1, file = file }) end -- No such file may exist yet.
-  spawn(function()
+  operator.spawn(function()
     sleep(WRITE_BACK)
     if damaged.alive and not damaged.paused then shut_down(damaged, length, flip) end
   end)
@@ -143,7 +146,7 @@ local function start_client(swarm, name, m)
   table.insert(swarm.clients, client)
   swarm.clients_of[m.name] = swarm.clients_of[m.name] or {}
   table.insert(swarm.clients_of[m.name], client)
-  spawn(function()
+  operator.spawn(function()
     while not swarm.is_over do
       step_count = step_count + 1
       step(client, tostring(step_count))
@@ -173,6 +176,7 @@ end
 local requested, are_pinned = shared.request()
 local SEQUENCES = { "none", "none", "none", table.unpack(names.keys(sequences.all)) }
 sequences.declare()
+declare_param("ending", { values = { "none", "restore", "force_new_cluster" } })
 
 local members = param("members", 0) -- 0: the driver's.
 -- Computation takes no time, so only a fast network lets a client overtake a delayed thread.
@@ -199,12 +203,15 @@ scenario "swarm: server with a driver" {
     c:end_boot()
     world.kinds, world.has_pinned_faults = subset("faults", FAULTS, 7, faults.kinds, requested), are_pinned
     world.ambushes = evenly("triggered", { false, true })
-    check_effective(#c, { membership = not offers("change") and "needs the hook add_member" or nil }, requested)
+    check_effective(#c, {
+      membership = (#c < 3 or not offers("change")) and "needs three members and the hook add_member" or nil,
+    }, requested)
     world.cluster.members, world.cluster.election, world.fault_scale = #c, E, E
-    local swarm = faults.begin(c, world, {})
+    local swarm, ending = faults.begin(c, world, {}), operator.draw_ending(are_pinned)
     start_workloads(swarm)
     local chosen = sequences.draw(swarm, { #c > 1 and SEQUENCES or nil })
     for _, name in ipairs(chosen) do sequences.run(swarm, name) end
     fault_loop(swarm, E, #chosen > 0 and 7 or nil)
+    if ending ~= "none" then operator.recover(swarm, ending) end
   end,
 }

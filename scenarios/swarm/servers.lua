@@ -75,8 +75,7 @@ world.network.latency[1] = math.min(world.network.latency[1], world.network.late
 local needs = features.enable(world)
 
 local FAULTS = shared.with {
-  "membership", "sick_host", "move_leader", "compact", "defrag", "snapshot", "disk_full", "disk_error", "dns",
-  "update_member",
+  "sick_host", "move_leader", "compact", "defrag", "snapshot", "disk_full", "disk_error", "dns", "update_member",
 }
 local WORKLOADS = {
   "kubernetes", "registers", "readers", "sessions", "requests", "keepalive", "watches", "rewatches", "compaction",

@@ -8,7 +8,7 @@ local kinds, shared = faults.kinds, {}
 
 local USUAL = {
   "crash", "power_off", "crash_all", "blackout", "stop", "pause", "slow", "skew", "disk_stall", "isolate", "partition",
-  "cut", "hold", "late", "lag", "loss", "storm", "reset", "client",
+  "cut", "hold", "late", "lag", "loss", "storm", "reset", "client", "membership",
 }
 
 ---@param kind string a fault of one member
