@@ -53,6 +53,17 @@ plays 2 'd.lua:2: status: term' ''
 given 'the leader is replaced, and its machine is used again' ''
 plays 0 '1 held' 'local m = c:leader(); expect(c:replace_member(m) and not m.alive); m:wipe()
     expect(c:add_member { on = m }); c:await_healthy(); expect(#c:followers() == 3)'
+given 'ready learns that another member was ready' 'function d.ready(m) return m.id == 1 or m.cluster_was_ready end'
+plays 0 '1 held' 'expect(#c:followers() == 2)'
+# logs_at_sigterm LINE STATUS: the server then prints that line with a Java frame, and exits.
+logs_at_sigterm() {
+    echo "d.programs = { 'sh', d.programs[1] }; function d.start(m) old.start(m)
+        return { 'sh', '-c', [[trap 'printf \"%s\n\tat a.B.c(B.java:1)\n\" \"\$0\" >&2; exit $2' TERM; (exec echo) & wait]], '$1' } end"
+}
+given 'a removed member has logged an exception' "$(logs_at_sigterm 'java.net.ConnectException: refused' 143)"
+plays 0 '1 held' 'expect(c:remove_member(c[3]))'
+given 'a removed member dies of an exception' "$(logs_at_sigterm 'Exception in thread "main" java.lang.Error: bug' 1)"
+plays 1 'm3 exited unexpectedly: .*bug' 'expect(c:remove_member(c[3]))'
 given 'an added member must recover' 'function d.ready(m) return m.id < 4 or m.mode == "join" end'
 plays 1 'm4 is not ready' 'c:add_member():crash()'
 given 'the other order of steps' 'd.add_before_start, d.stop_before_remove = true, true

@@ -212,6 +212,7 @@ local function run_member(task)
   if not m.settings then start(task, m) end
   repeat
     tasks.sleep(POLL)
+    describe_membership(m)
     log_problem(scope, poll_ready(task, m) or poll_setup(task, m))
     native.report_ready(scope.problem)
   until not scope.problem
