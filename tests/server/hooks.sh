@@ -105,6 +105,8 @@ with_term 'a term that a restart forgets, unless it was new or the disk is gone'
 plays 1 'term fell across a restart' 'sleep(3); c:followers()[1]:crash()'
 plays 0 '1 held' 'c:followers()[1]:crash()'
 plays 0 'terms were not compared' 'sleep(3); local m = c:followers()[1]; m:crash(); m:wipe(); m:restart()'
+with_term 'wiped followers may repeat a term, also if only leaders report one' 'r.leader == m and 1 or nil'
+plays 0 'terms were not compared' "for _, m in ipairs(c:followers()) do m:crash(); m:wipe(); m:restart() end; $failover"
 given 'one torn status is no second leader' 'function d.status(m) local r = old.status(m)
     if now() > 2 and not m.was_torn then r.leader, m.was_torn = true, true end return r end'
 plays 0 '1 held' 'sleep(3)'

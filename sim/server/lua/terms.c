@@ -37,7 +37,7 @@ void driver_terms_start(struct driver_run *run, const struct sim_machine *machin
 {
     struct driver_terms *terms = &run->members[machine->number].terms;
     const char *cause = why_forgotten(run, machine);
-    if (cause && (terms->latest > 0 || terms->settled > 0)) {
+    if (cause && machine->life > 1 && run->has_terms) {
         check_limit(run->world->check, CHECK_LIMIT_EVIDENCE, TERM_CHECKERS,
                     "terms were not compared across the restart of a member %s", cause);
         driver_cluster_of(run, machine->number)->leadership_count = 0;

@@ -37,6 +37,10 @@ static void interrupt(struct sim_machine *machine)
 static bool is_restoring(const struct sim_machine *machine)
 {
     const struct server_node *node = machine->target_state;
+    /* A driver may restore until the member is ready. With peers, it may have voted by then, and must not be wiped. */
+    if (node && machine->world->target->hooks) {
+        return !node->status.is_ready && node->configuration.voters.count == 1;
+    }
     return node && node->next.binary; /* The server's command still waits for the tool. */
 }
 
