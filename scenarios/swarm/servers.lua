@@ -68,7 +68,7 @@ local world = {
   },
   network = { latency = { 0.1*ms, evenly("latency", { 1*ms, 10*ms }) }, loss = 0, reorder = 0 },
   disk = { sync = { 0.5*ms, evenly("sync_time", { 3*ms, 3*ms, 50*ms }) } },
-  points = POINTS, send_read = api.send_read,
+  points = POINTS, send_read = api.send_read, may_slow_clocks = true,
   answers = { each = 2*s, within = 60*s },
 }
 world.network.latency[1] = math.min(world.network.latency[1], world.network.latency[2] / 4)

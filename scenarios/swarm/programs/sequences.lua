@@ -87,10 +87,10 @@ all.bare_quorum = {
     local has_written = on:write(on.leader)
     stage.kill(quorum)
     on.c:heal()
-    local next_quorum = behind
-    for i = #quorum, #behind + 1, -1 do next_quorum[#next_quorum + 1] = quorum[i] end
-    compound.revive(next_quorum)
-    stage.elect(next_quorum)
+    local witnesses = { table.unpack(quorum, #behind + 1) }
+    local next_quorum = table.move(behind, 1, #behind, #witnesses + 1, { table.unpack(witnesses) })
+    compound.revive(witnesses)
+    on:elect_others(next_quorum, witnesses)
     on:send_reads(next_quorum)
     sleep(E / 4)
     return has_written
@@ -105,13 +105,10 @@ all.longer_log_older_term = {
     on:send_writes(on.leader, random(20, 40))
     local new = stage.elect(far)
     if not on:write(new) then return false end
-    -- The others cannot start an election before the old leader does.
     local voters = setup.others(far, new)
-    on:separate(near, { new })
-    sleep(E / 2)
-    stage.reboot(voters)
     on:separate { new }
-    on:write(stage.elect(setup.others(on.c:members(), new)))
+    stage.reboot(voters)
+    on:write(on:elect_others(setup.others(on.c:members(), new), voters))
     if random(2) == 1 then stage.reboot(near) end -- The overwritten entries must not return from the disk.
     return true
   end,

@@ -94,13 +94,28 @@ function stage:separate(...)
 end
 
 ---@param group faultline.member[]
+---@param within? number
 ---@return faultline.member? leader
-function stage.elect(group)
-  return stage.await(8 * E, function()
+function stage.elect(group, within)
+  return stage.await(within or 8 * E, function()
     for _, m in ipairs(group) do
       if m.role == "leader" and not m.paused then return m end
     end
   end)
+end
+
+-- Lets the others campaign first, if the server's safety does not depend on the rate of its clock.
+---@param group faultline.member[]
+---@param reluctant faultline.member[] just restarted, so that they follow no leader
+---@return faultline.member? leader
+function stage:elect_others(group, reluctant)
+  if self.swarm.world.may_slow_clocks and #reluctant < #group then
+    sleep(E / 10)
+    for _, m in ipairs(reluctant) do m:clock { drift = -0.9 } end
+    stage.elect(group, 4 * E)
+    for _, m in ipairs(reluctant) do m:clock { drift = 0 } end
+  end
+  return stage.elect(group)
 end
 
 -- Overwrites the key that is read, and adds one that stays for the final reads. Without get and put, the seed's

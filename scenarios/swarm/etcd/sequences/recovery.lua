@@ -8,7 +8,7 @@ local setup = require "sequences.setup"
 local stage = require "programs.stage"
 
 local SUBJECTS = { "history", "leases", "permissions", "members", "alarms" }
-local PURGE_INTERVAL, SNAPSHOTS_KEPT = 30*s, 5
+local PURGE_INTERVAL, SNAPSHOTS_KEPT, INSTALLATION_SYNCS = 30*s, 5, 4
 
 ---@type table<string, swarm.server_sequence>
 local all = {}
@@ -49,7 +49,7 @@ local function arm(on, m, point, nth, kills)
   local is_armed, has_fired = true, false
   at(point, { member = m, nth = nth }, function()
     has_fired = true
-    if kills and is_armed and not on.is_over then stage.kill { m } end
+    if kills and is_armed and not on.is_over then m:power_off() end
   end)
   return function(within)
     stage.await(within, function() return has_fired end)
@@ -86,16 +86,19 @@ all.restart = {
 }
 
 all.interrupted_compaction = {
-  state = "a member died in its second compaction", voters = 1,
+  state = "a member died in a compaction that was not its first", voters = 1,
   run = function(on)
     local m = on.followers[1] or on.leader
-    local subject = create(on, m, { "history" })
-    subject.change()
-    sleep(500*ms)
-    local await = arm(on, m, "after:syscall fdatasync /snap/db", choose { 2, 2, 3, 4 }, true) -- A commit has two.
-    on.compact()
-    local has_died = await(500*ms)
-    conclude(on, m, subject)
+    local subject, has_died = create(on, m, { "history" }), false
+    -- A commit has two syncs. The first commit announces the compaction, and the later ones delete.
+    for _, nth in ipairs { 2, choose { 3, 4, 6 } } do
+      subject.change()
+      sleep(500*ms)
+      local await = arm(on, m, "after:syscall fdatasync /snap/db", nth, true)
+      on.compact()
+      has_died = await(500*ms) or has_died
+      conclude(on, m, subject)
+    end
     return has_died
   end,
 }
@@ -149,12 +152,20 @@ all.interrupted_snapshot = {
     on.c:isolate(m)
     subject.change()
     drop_log(on, m)
-    at("after:syscall renameat", { member = m, nth = 1 }, function()
-      local point = choose { "after:syscall fdatasync /wal/", "after:syscall fdatasync /wal/", "after:sync" }
-      await = arm(on, m, point, random(point == "after:sync" and 6 or 2), true)
-    end)
     on.c:heal()
-    local has_died = stage.await(5*s, function() return await end) and await(1*s)
+    -- The leader sends the snapshot again until the member's log has it, so it can die at one step after another.
+    local step, has_died = choose { 0, 1, 1, 2 }, false
+    at("after:syscall renameat", { member = m }, function()
+      if await or on.is_over or step == INSTALLATION_SYNCS then return end
+      step = step + 1
+      await = arm(on, m, "after:syscall fdatasync " .. (step <= 2 and "/wal/" or "/"), step, true)
+    end)
+    while stage.await(2*s, function() return await end) do
+      has_died = await(1*s) or has_died
+      await = nil
+      compound.revive { m }
+    end
+    step = INSTALLATION_SYNCS
     conclude(on, m, subject)
     return has_died
   end,
