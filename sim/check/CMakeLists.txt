@@ -29,6 +29,7 @@ faultline_sources(sim
         finding/finding.c
         finding/prose.c
         finding/sentence.c
+        deferred.c
         generations.c
         histories/configs.c
         histories/datum.c
@@ -79,6 +80,14 @@ faultline_sources(sim
         raft/lineage.c
         raft/log.c
         raft/membership.c
+        raft/observed/configurations.c
+        raft/observed/elections.c
+        raft/observed/logs.c
+        raft/observed/messages.c
+        raft/observed/quorums.c
+        raft/observed/reads.c
+        raft/observed/records.c
+        raft/observed/run.c
         raft/peer_traffic.c
         raft/persisted.c
         raft/reported_configuration.c

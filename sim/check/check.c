@@ -5,6 +5,7 @@
 #include "sim/check/finding/finding.h"
 #include "sim/check/ledger.h"
 #include "sim/check/plan.h"
+#include "sim/check/raft/observed/rules.h"
 #include "sim/check/raft/peer_traffic.h"
 #include "sim/check/signature.h"
 #include "sim/check/state.h"
@@ -30,6 +31,10 @@ static void reset_black_box(struct check *check, uint64_t checkers)
 {
     check_clients_free(check->clients);
     check_peers_free(check->peers);
+    check_rules_free(check->rules);
+    check->rules = NULL;
+    check_finding_free(check->deferred);
+    check->deferred = NULL;
     free(check->generations);
     check->clients = checkers & check_with_fallback(CHECK_SEES_CLIENTS) ? check_clients_new(check) : NULL;
     check->peers = checkers & check_with_fallback(CHECK_SEES_PEER_TRAFFIC) ? check_peers_new() : NULL;

@@ -48,6 +48,7 @@ enum check_observation {
     CHECK_SEES_TIMING = 1 << 10,      /* The built-in model's timers and costs. */
     CHECK_SEES_CONTRACT = 1 << 11,    /* Calls across faultline/core.h. */
     CHECK_SEES_USERS = 1 << 12,       /* As whom clients log in, and their changes to users and roles. */
+    CHECK_SEES_SYNCS = 1 << 13,       /* The syncs of a server that guarantees to make them. */
 
     CHECK_SEES_BLACK_BOX = CHECK_SEES_CLIENTS | CHECK_SEES_PROCESS,
     CHECK_SEES_INTERNALS = CHECK_SEES_RAFT_STATE | CHECK_SEES_DISK | CHECK_SEES_APPLY | CHECK_SEES_REQUESTS,

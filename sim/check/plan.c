@@ -31,7 +31,7 @@ const char *check_observation_name(uint32_t bit)
     static const char *const names[] = {
         "client traffic", "process events",  "exit reasons",     "peer traffic",  "Raft state",
         "disk records",   "applied entries", "request handling", "Raft messages", "membership changes",
-        "model timing",   "adapter calls",   "users and roles",
+        "model timing",   "adapter calls",   "users and roles",  "syncs",
     };
     return bit < sizeof names / sizeof names[0] ? names[bit] : NULL;
 }
@@ -75,8 +75,8 @@ struct check_plan check_plan_for(const struct check_options *options)
 
 uint32_t check_observations_used(const struct check_options *options)
 {
-    const uint32_t external =
-        CHECK_SEES_BLACK_BOX | CHECK_SEES_PEER_TRAFFIC | CHECK_SEES_CONTRACT | CHECK_SEES_USERS;
+    const uint32_t external = CHECK_SEES_BLACK_BOX | CHECK_SEES_PEER_TRAFFIC | CHECK_SEES_CONTRACT |
+                              CHECK_SEES_USERS | CHECK_SEES_SYNCS;
     struct check_plan plan = check_plan_for(options);
     /* White-box checkers build on each other's state, so one of them keeps all internals in use. */
     bool uses_internals = options->client_side == 0;

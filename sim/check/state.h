@@ -210,6 +210,8 @@ struct check {
     void *identify_context;
     struct check_facts *facts;
     struct check_ledger *ledger;
+    struct check_rules *rules;      /* NULL until a server's driver reports to them. */
+    struct check_finding *deferred; /* Or NULL. */
 };
 
 static inline const struct check_options *check_options_of(const struct check *check,

@@ -34,6 +34,7 @@ set(sources
     files/lock.c
     files/mirror.c
     files/name.c
+    files/observer.c
     files/overlay.c
     files/path.c
     files/permissions.c

@@ -47,6 +47,8 @@ struct linux_kernel {
     struct linux_scheduler scheduler;
     int caller_pid; /* The spawned_pid of the process whose system call is being handled; otherwise 0. */
     struct linux_contact_watcher contacts;
+    struct linux_file_observer file_observer;
+    bool stops_at_calls;
     struct linux_hints hints;
     struct linux_process *processes; /* Ascending by pid. */
     int last_id;

@@ -4,6 +4,7 @@
 #include "sim/linux/contacts.h"
 #include "sim/linux/container.h"
 #include "sim/linux/control.h"
+#include "sim/linux/file_events.h"
 #include "sim/linux/linux.h"
 
 #include <stdio.h>
@@ -122,4 +123,7 @@ UNREACHABLE(uint32_t linux_kernel_reset_connections(struct linux_kernel *kernel,
 UNREACHABLE(bool linux_kernel_is_in_call(const struct linux_kernel *kernel))
 UNREACHABLE(void linux_kernel_current_call(struct linux_kernel *kernel, struct linux_current_call *call))
 UNREACHABLE(void linux_kernel_interrupt(struct linux_kernel *kernel))
+UNREACHABLE(void linux_kernel_observe_files(struct linux_kernel *kernel, struct linux_file_observer observer))
+UNREACHABLE(void linux_kernel_stop_at_calls(struct linux_kernel *kernel, bool is_on))
+UNREACHABLE(int linux_kernel_stopped_caller(const struct linux_kernel *kernel))
 /* NOLINTEND(misc-unused-parameters) */

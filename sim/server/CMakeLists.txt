@@ -73,8 +73,10 @@ add_library(faultline_server STATIC
     etcd/reply.c
     etcd/request.c
     etcd/request_decoder.c
+    etcd/rules.c
     etcd/security.c
     etcd/session.c
+    etcd/storage.c
     etcd/traffic.c
     etcd/version.c
     etcd/wal_file.c
@@ -135,6 +137,8 @@ add_library(faultline_server STATIC
     sdk/outputs.c
     server.c
     status.c
+    syncs/files.c
+    syncs/writes.c
     tls/certificates.c
     tls/entropy.c
     tls/key_log.c

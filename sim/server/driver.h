@@ -8,6 +8,7 @@
 #include "sim/target/target.h"
 #include "sim/world/exit_messages.h"
 
+struct linux_file_event;
 struct server;
 struct server_binary;
 struct server_exit_words;
@@ -47,6 +48,8 @@ struct server_driver {
     uint64_t capabilities;
     uint32_t observations; /* For check_options. */
     uint64_t guarantees;
+    bool syncs_writes; /* Guarantees that make the notes of syncs/syncs.h violations. */
+    bool syncs_renames;
     struct sim_exit_messages exits;
     enum sim_final_state client_final; /* Of its client programs. */
     size_t member_size;                /* Of the zeroed state in server_node.driver_state. */
@@ -88,6 +91,10 @@ struct server_driver {
     enum base_status (*read_backup)(struct base_bytes file, struct member_backup_info *out);
 
     void (*conclude)(struct sim_world *world);
+    /* What the server does to a file. server_syncs_is_dirty still answers for the time before. */
+    void (*file)(struct server_node *node, const struct linux_file_event *event);
+    /* Limits `syncs_renames` to some names on a disk. */
+    bool (*is_data_file)(const char *name);
     /* Where client libraries reach a member; without it, its host name. */
     void (*endpoint)(struct sim_world *world, uint32_t member, char out[64]);
     void (*end_run)(struct sim_world *world); /* After every machine has been freed. */

@@ -16,6 +16,7 @@
 #include "sim/server/members/members.h"
 #include "sim/server/others.h"
 #include "sim/server/services/services.h"
+#include "sim/server/syncs/syncs.h"
 #include "sim/target/guarded.h"
 
 #include <stdio.h>
@@ -51,6 +52,8 @@ static void conclude(struct sim_world *world)
     }
     server_exits_conclude(world);
     server_check_final_states(world);
+    server_syncs_conclude(world);
+    check_deferred_conclude(world->check);
     server_members_note(world);
     server_note_preemption(world);
     server_check_unsupported(world);
@@ -79,6 +82,7 @@ static void end_run(struct sim_world *world)
         driver_of(world)->end_run(world);
     }
     server_others_free(world);
+    server_syncs_end_run(world);
     server_services_end_run(world);
     server_removals_release(&run->exits);
     while (run->backups) {

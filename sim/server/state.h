@@ -56,6 +56,7 @@ struct server_run {
     struct server_exit_ledger exits;
     struct server_services *services; /* NULL until needed. */
     struct server_backup *backups;
+    struct server_syncs *syncs; /* NULL until needed. */
     void *driver_state;
 };
 
@@ -110,6 +111,8 @@ struct server_node {
     struct server_crash crash;
     struct server_exit_evidence evidence;
     struct server_exit_history history;
+    struct server_dirty_files *dirty; /* NULL until needed. */
+    uint64_t held_until_ns;           /* The end of the last hold of a goroutine. */
     uint64_t command_hash;
     uint64_t served_hash;    /* The command that was last ready on this directory; 0 if none. */
     bool has_lost_directory; /* Under its present member id. */

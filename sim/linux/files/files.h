@@ -8,6 +8,7 @@
 #define SIM_LINUX_FILES_FILES_H
 
 #include "sim/disk/posix.h"
+#include "sim/linux/file_events.h"
 #include "sim/linux/io/file.h"
 #include "sim/linux/io/queue.h"
 
@@ -115,6 +116,11 @@ enum {
 };
 
 /* Functions that return int return 0 or -errno. */
+
+/* --- observer.c --- */
+
+/* Fills in the fields about the caller and the volume. */
+void linux_volume_publish(const struct linux_volume *volume, struct linux_file_event event);
 
 /* --- volume.c --- */
 

@@ -127,6 +127,12 @@ static int modified(struct linux_handle *handle)
     return linux_volume_result(handle->volume);
 }
 
+static void publish(const struct linux_handle *handle, struct linux_file_event event)
+{
+    event.file = handle->inode ? handle->inode->file : 0;
+    linux_volume_publish(handle->volume, event);
+}
+
 static int64_t handle_write(struct linux_file *file, struct linux_io *io)
 {
     struct linux_handle *handle = (struct linux_handle *)file;
@@ -149,6 +155,10 @@ static int64_t handle_write(struct linux_file *file, struct linux_io *io)
     linux_mirror_refresh(handle->inode, offset, offset + count);
     handle->position = io->has_offset ? handle->position : offset + count;
     handle->owes_error = count > 0 && error == -EIO;
+    if (count > 0) {
+        publish(handle,
+                (struct linux_file_event){.kind = LINUX_FILE_WRITTEN, .offset = offset, .size = count});
+    }
     return count > 0 ? (int64_t)count : error;
 }
 
@@ -230,6 +240,7 @@ static int resize(struct linux_handle *handle, uint64_t size)
     int error = modified(handle);
     if (error == 0) {
         linux_mirror_refresh(handle->inode, linux_min(old, size), LINUX_FILE_BYTES_MAX);
+        publish(handle, (struct linux_file_event){.kind = LINUX_FILE_RESIZED});
     }
     return error;
 }
@@ -432,7 +443,7 @@ int64_t linux_sys_openat(struct linux_thread *thread)
 
 /* --- syncing --- */
 
-int64_t linux_handle_sync(struct linux_thread *thread, struct linux_handle *handle)
+static int64_t sync_handle(struct linux_thread *thread, struct linux_handle *handle)
 {
     struct linux_wait *wait = &thread->wait;
     struct sim_disk *disk = thread->kernel->options.disk;
@@ -467,6 +478,18 @@ int64_t linux_handle_sync(struct linux_thread *thread, struct linux_handle *hand
         }
     }
     return linux_block(thread, LINUX_UNINTERRUPTIBLE, 0, 0);
+}
+
+int64_t linux_handle_sync(struct linux_thread *thread, struct linux_handle *handle)
+{
+    if (thread->wait.ticket == 0) {
+        publish(handle, (struct linux_file_event){.kind = LINUX_FILE_SYNC_BEGUN});
+    }
+    int64_t result = sync_handle(thread, handle);
+    if (result == 0) {
+        publish(handle, (struct linux_file_event){.kind = LINUX_FILE_SYNCED});
+    }
+    return result;
 }
 
 int64_t linux_sys_fsync(struct linux_thread *thread)

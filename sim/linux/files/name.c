@@ -216,6 +216,10 @@ static int rename_node(const struct linux_node *from, struct linux_node *to)
             linux_event_on_self(to, IN_ATTRIB);
         }
         linux_event_on_self(from, IN_MOVE_SELF);
+        linux_volume_publish(from->volume, (struct linux_file_event){.kind = LINUX_FILE_RENAMED,
+                                                                     .file = from->file,
+                                                                     .old_name = name,
+                                                                     .new_name = linux_node_name(to)});
     }
     linux_file_drop(replaced ? &replaced->file : NULL);
     return error;

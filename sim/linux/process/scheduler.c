@@ -150,6 +150,9 @@ static bool execute(struct linux_thread *thread)
     page->call_cost_ns = scheduler->call_cost_ns + scheduler->busy_cost_ns;
     /* The thread may run ahead only past calls after which it would continue anyway. */
     page->hooked = kernel->hooked;
+    if (kernel->stops_at_calls) {
+        memset(&page->hooked, 0xff, sizeof page->hooked);
+    }
     bool is_due = linux_memory_limit_prepare(thread);
     page->prediction_limit = (uint32_t)scheduler->slice_calls - 1;
     if (is_due || linux_polling_may_sleep_soon(thread)) {

@@ -2,6 +2,7 @@
 #include "sim/server/etcd/etcd.h"
 
 #include "sim/server/etcd/exit_messages.h"
+#include "sim/server/etcd/rules.h"
 
 #include <stdio.h>
 
@@ -13,6 +14,12 @@ static void started(struct server_node *node)
     member->token =
         (struct etcd_token){.is_current = true}; /* A login needs a quorum, so it waits for a refusal. */
     etcd_monitor_start(node);
+}
+
+static void ended(struct server_node *node)
+{
+    etcd_monitor_stop(node);
+    etcd_rules_reset(node);
 }
 
 static void release(struct server_node *node)
@@ -65,7 +72,9 @@ const struct server_driver etcd_driver = {
                     SIM_CAN(BACKUP) | SIM_CAN(RAFT_MESSAGES) | SIM_CAN(CONFIGURATION) | SIM_CAN(ROLE) |
                     SIM_CAN(ETCD) | SIM_CAN(TLS) | SIM_CAN(AUTH) | SIM_CAN(DISCOVERY) | SIM_CAN(LEARNERS) |
                     SIM_CAN(FORCE) | SIM_CAN(TOKEN),
-    .observations = CHECK_SEES_SERVER | CHECK_SEES_PEER_TRAFFIC | CHECK_SEES_USERS,
+    .observations = CHECK_SEES_SERVER | CHECK_SEES_PEER_TRAFFIC | CHECK_SEES_USERS | CHECK_SEES_SYNCS,
+    .syncs_writes = true,
+    .syncs_renames = true,
     .exits = {.after = {[SIM_DAMAGE_BAD_DATA] = etcd_bad_data_messages,
                         [SIM_DAMAGE_LOST_DATA] = etcd_lost_data_messages}},
     .member_size = sizeof(struct etcd_member),
@@ -84,9 +93,11 @@ const struct server_driver etcd_driver = {
     .refresh = etcd_refresh,
     .explain_exit = explain_exit,
     .conclude = conclude,
+    .file = etcd_see_file,
+    .is_data_file = etcd_is_data_file,
     .forces_new_cluster = etcd_forces_new_cluster,
     .recognise = etcd_recognise,
-    .ended = etcd_monitor_stop,
+    .ended = ended,
     .release = release,
     .open = etcd_session_open,
     .send = etcd_session_send,

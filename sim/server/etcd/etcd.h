@@ -42,6 +42,18 @@ struct etcd_heard {
     raft_index heartbeat_commit;
 };
 
+/* How far the files of the current process have been followed. */
+struct etcd_wal {
+    int pid; /* That has opened the WAL; 0 if none has. */
+    bool has_identity;
+    uint64_t segment_number;        /* The inode of the last segment, */
+    uint64_t offset;                /* and its next record. */
+    struct sim_disk *snapshot_disk; /* Of the last snapshot file that it wrote; NULL if there is none. */
+    const char *snapshot_prefix;
+    disk_file snapshot_file;
+    bool has_reported_database;
+};
+
 enum { ETCD_TOKEN_MAX = 2048 };
 
 /* In a client's server_node.driver_state. */
@@ -58,6 +70,7 @@ struct etcd_member {
     struct etcd_monitor monitor;
     struct etcd_token token; /* The monitor's, if it must use the user's password. */
     struct etcd_heard heard;
+    struct etcd_wal wal;
     struct etcd_tap *taps;
     struct tls_draws draws;
     struct server_other *gateway; /* NULL until it has connected. */

@@ -5,6 +5,7 @@
 
 #include "sim/base/environment.h"
 #include "sim/server/etcd/log_line.h"
+#include "sim/server/etcd/rules.h"
 
 #include <stdio.h>
 
@@ -40,6 +41,7 @@ void etcd_output(struct server_node *node, const char *line)
         log->configuration_ns = node->world->now_ns;
         member->monitor.wants_members = true;
         server_saw_configuration(node, &seen.configuration);
+        check_rules_switched(etcd_rules(node), node->machine->number, &seen.configuration);
         etcd_refresh(node);
         break;
     case ETCD_LINE_SNAPSHOT:

@@ -6,6 +6,7 @@
 #include "sim/server/etcd/etcd.h"
 
 #include "core/raft/id_set.h"
+#include "sim/server/etcd/rules.h"
 
 #define QUIET_NS (30 * SERVER_MS)
 #define INTERVAL_NS (500 * SERVER_MS)
@@ -81,6 +82,7 @@ static void see_status(struct server_node *node, const struct wire_response *res
     raft_index installed = ((const struct etcd_member *)node->driver_state)->log.snapshot_index;
     node->status.applied = response->applied > installed ? response->applied : installed;
     node->status.database_bytes = response->hash;
+    check_rules_applied(etcd_rules(node), node->machine->number, response->applied);
     server_saw_commit(node, (raft_index)response->result.count);
     see_role(node, response);
 }

@@ -4,6 +4,7 @@
 #define SIM_SERVER_ETCD_PROTOBUF_H
 
 #include "core/base/arena.h"
+#include "core/raft/types.h"
 
 #include <messages.pb-c.h>
 
@@ -12,6 +13,8 @@ void *etcd_unpack(struct base_arena *arena, const ProtobufCMessageDescriptor *ty
 ProtobufCBinaryData etcd_pack(struct base_arena *arena, const ProtobufCMessage *message);
 /* Zeroed. */
 void *etcd_array(struct base_arena *arena, size_t count, size_t size);
+/* Adds to `out`. `state` may be NULL. */
+void etcd_take_configuration(const Pb__ConfState *state, struct raft_conf_state *out);
 
 static inline struct base_bytes etcd_bytes(ProtobufCBinaryData data)
 {

@@ -125,6 +125,7 @@ static bool decode_message(struct rafthttp *connection, struct direction *direct
         }
         snapshot->index = raft->snapshot->place->index;
         snapshot->term = raft->snapshot->place->term;
+        etcd_take_configuration(raft->snapshot->place->configuration, &snapshot->configuration);
         message.snapshot = snapshot;
     }
     if (message.to != RAFT_NONE) { /* Otherwise it is the stream's keepalive. */

@@ -16,6 +16,7 @@
 #include "sim/base/memory.h"
 #include "sim/server/etcd/codec.h"
 #include "sim/server/etcd/protobuf.h"
+#include "sim/server/etcd/rules.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -306,6 +307,9 @@ static void begin_call(struct etcd_session *session, const struct wire_request *
 
 void etcd_session_send(struct server_session *base, const struct wire_message *message)
 {
+    if (message->kind == WIRE_REQUEST && message->request.kind == WIRE_MOVE_LEADER) {
+        etcd_rules_see_transfer(base->node);
+    }
     struct etcd_session *session = (struct etcd_session *)base;
     const struct wire_request *request = &message->request;
     base_arena_reset(&session->arena);

@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/server/etcd/protobuf.h"
 #include "sim/server/etcd/rafthttp.h"
+#include "sim/server/etcd/rules.h"
 #include "sim/server/members/members.h"
 
 #include <stdlib.h>
@@ -136,6 +137,16 @@ static void infer_log(struct server_node *node, const struct raft_message *messa
     }
 }
 
+/* The rules need both ends of each connection, and a proxy may use any port on its other side. */
+static bool is_between_members(const struct etcd_tap *tap)
+{
+    if (tap->peer > tap->node->world->member_count) {
+        check_rules_blind(etcd_rules(tap->node), "peer traffic passed through another program");
+        return false;
+    }
+    return true;
+}
+
 static void on_sent(void *context, uint64_t cluster_id, const struct raft_message *message)
 {
     const struct etcd_tap *tap = context;
@@ -155,6 +166,9 @@ static void on_sent(void *context, uint64_t cluster_id, const struct raft_messag
     }
     record(tap, SIM_VERB_SEND, message);
     check_peer_message(node->world->check, node->world->now_ns, node->machine->number, cluster_id, message);
+    if (is_between_members(tap)) {
+        etcd_rules_sent(node, message);
+    }
 }
 
 static void on_delivered(void *context, uint64_t cluster_id, const struct raft_message *message)
@@ -176,6 +190,9 @@ static void on_delivered(void *context, uint64_t cluster_id, const struct raft_m
     }
     enum sim_station sender = sim_station_of(node->world->machines[tap->peer]);
     node->world->coverage.passed[sim_coverage_message(&wire)][sender][sim_station_of(node->machine)]++;
+    if (is_between_members(tap)) {
+        check_rules_delivered(etcd_rules(node), node->machine->number, tap->peer, cluster_id, message);
+    }
     record(tap, SIM_VERB_RECEIVE, message);
 }
 
@@ -200,6 +217,7 @@ static void decode(struct etcd_tap *tap, const struct linux_tap *event)
         check_blind(tap->node->world->check,
                     CHECK_BIT(ELECTION) | CHECK_BIT(VOTE) | CHECK_BIT(LOG_MATCHING) | CHECK_BIT(COMPLETENESS),
                     "peer traffic was encrypted or unreadable");
+        check_rules_blind(etcd_rules(tap->node), "peer traffic was encrypted or unreadable");
         /* No commit index will announce a change, so any traffic prompts a poll now and then. */
         const struct etcd_member *member = tap->node->driver_state;
         if (tap->node->world->now_ns - member->monitor.polled_ns >= SERVER_SECOND / 2 &&
@@ -220,12 +238,29 @@ static const struct server_node *acceptor_of(const struct server_node *node, con
     return peer != 0 && peer <= node->world->member_count ? node->world->machines[peer]->target_state : NULL;
 }
 
+/* Whether a member opens what may be a Raft stream: in the clear, or with a TLS handshake to another member. */
+static bool may_open_stream(const struct server_node *node, const struct server_node *acceptor,
+                            const struct linux_tap *event)
+{
+    static const char request[] = "GET /raft/stream/";
+    if (event->kind != LINUX_TAP_SENT || !event->is_initiator || event->pid != node->pid ||
+        event->bytes.size < sizeof request) {
+        return false;
+    }
+    bool is_handshake = memcmp(event->bytes.data, "\x16\x03\x01", 3) == 0;
+    return memcmp(event->bytes.data, request, sizeof request - 1) == 0 ||
+           (is_handshake && acceptor && acceptor != node && event->peer_port != ETCD_CLIENT_PORT);
+}
+
 void etcd_traffic(struct server_node *node, const struct linux_tap *event)
 {
     struct etcd_tap **at = &((struct etcd_member *)node->driver_state)->taps;
     const struct server_node *acceptor = acceptor_of(node, event);
     const struct server_settings *settings = server_settings_of(acceptor);
     if ((event->is_initiator ? event->peer_port : event->port) != etcd_peer_port(acceptor)) {
+        if (may_open_stream(node, acceptor, event)) {
+            check_rules_blind(etcd_rules(node), "peer traffic used another port");
+        }
         etcd_find_gateway(node, event);
         return;
     }

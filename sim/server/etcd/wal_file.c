@@ -9,8 +9,7 @@
 
 #include <inttypes.h>
 
-enum { RECORD_METADATA = 1, RECORD_ENTRY, RECORD_STATE, RECORD_CHECKSUM, RECORD_SNAPSHOT };
-enum { WORD_BYTES = 8, SECTOR_BYTES = 512, SIZE_BITS = 56 };
+enum { WORD_BYTES = ETCD_WAL_WORD_BYTES, SECTOR_BYTES = 512, SIZE_BITS = 56 };
 
 struct reader {
     FILE *out;
@@ -25,6 +24,14 @@ static bool is_zero(const uint8_t *bytes, size_t size)
     return size == 0 || (bytes[0] == 0 && memcmp(bytes, bytes + 1, size - 1) == 0);
 }
 
+struct etcd_wal_frame etcd_wal_frame_at(uint64_t offset, const uint8_t *bytes)
+{
+    uint64_t word = base_load_u64(bytes);
+    uint64_t size = word & ((UINT64_C(1) << SIZE_BITS) - 1);
+    uint64_t padding = word >> 63 ? word >> SIZE_BITS & 7 : 0;
+    return (struct etcd_wal_frame){offset + WORD_BYTES, size, offset + WORD_BYTES + size + padding};
+}
+
 bool etcd_wal_is_segment(struct base_bytes file)
 {
     return file.size > WORD_BYTES + 3 && file.data[0] <= WORD_BYTES && is_zero(file.data + 1, 6) &&
@@ -34,23 +41,23 @@ bool etcd_wal_is_segment(struct base_bytes file)
 static bool print_record(struct reader *reader, uint64_t type, struct base_bytes data)
 {
     static const char *const entry_types[] = {"normal", "conf-change", "conf-change-v2", "of unknown type"};
-    bool is_pair = type == RECORD_METADATA || type == RECORD_SNAPSHOT;
+    bool is_pair = type == ETCD_WAL_METADATA || type == ETCD_WAL_SNAPSHOT;
     const Pb__WalPair *pair = is_pair ? etcd_unpack(&reader->arena, &pb__wal_pair__descriptor, data) : NULL;
-    const Pb__WalTriple *triple = type == RECORD_ENTRY || type == RECORD_STATE
+    const Pb__WalTriple *triple = type == ETCD_WAL_ENTRY || type == ETCD_WAL_STATE
                                       ? etcd_unpack(&reader->arena, &pb__wal_triple__descriptor, data)
                                       : NULL;
-    if (!pair && !triple && type != RECORD_CHECKSUM) {
+    if (!pair && !triple && type != ETCD_WAL_CHECKSUM) {
         return false;
     }
     fprintf(reader->out, "%10" PRIu64 "  ", reader->offset);
     if (pair) {
         fprintf(reader->out,
-                type == RECORD_METADATA ? "metadata    member %" PRIx64 " cluster %" PRIx64 "\n"
-                                        : "snapshot    index %" PRIu64 " term %" PRIu64 "\n",
+                type == ETCD_WAL_METADATA ? "metadata    member %" PRIx64 " cluster %" PRIx64 "\n"
+                                          : "snapshot    index %" PRIu64 " term %" PRIu64 "\n",
                 pair->first, pair->second);
     } else if (!triple) {
         fprintf(reader->out, "chain       %08" PRIx32 "\n", reader->checksum);
-    } else if (type == RECORD_STATE) {
+    } else if (type == ETCD_WAL_STATE) {
         fprintf(reader->out, "hard state  term %" PRIu64 " vote %" PRIx64 " commit %" PRIu64 "\n",
                 triple->first, triple->second, triple->third);
     } else {
@@ -71,7 +78,7 @@ static const char *take_record(struct reader *reader, struct base_bytes bytes)
     uint32_t expected = record->data.len > 0
                             ? base_crc32c(reader->checksum, record->data.data, record->data.len)
                             : reader->checksum;
-    if (record->checksum != expected && !(record->type == RECORD_CHECKSUM && reader->offset == 0)) {
+    if (record->checksum != expected && !(record->type == ETCD_WAL_CHECKSUM && reader->offset == 0)) {
         return "a wrong checksum";
     }
     reader->checksum = record->checksum;
@@ -99,16 +106,15 @@ bool etcd_wal_print(FILE *out, const char *path, struct base_bytes file)
     base_arena_init(&reader.arena, &server_memory);
     while (!damage && file.size - reader.offset >= WORD_BYTES &&
            base_load_u64(file.data + reader.offset) != 0) {
-        uint64_t word = base_load_u64(file.data + reader.offset);
-        uint64_t start = reader.offset + WORD_BYTES;
-        uint64_t size = word & ((UINT64_C(1) << SIZE_BITS) - 1);
-        uint64_t end = start + size + (word >> 63 ? word >> SIZE_BITS & 7 : 0);
-        damage = end > file.size ? "a record that ends after the file"
-                                 : take_record(&reader, (struct base_bytes){file.data + start, size});
+        struct etcd_wal_frame frame = etcd_wal_frame_at(reader.offset, file.data + reader.offset);
+        damage = frame.end > file.size
+                     ? "a record that ends after the file"
+                     : take_record(&reader, (struct base_bytes){file.data + frame.start, frame.size});
         /* A size that cannot be was not written by etcd, whose frames are aligned. */
-        is_tail = !damage || (end % WORD_BYTES == 0 &&
-                              (end > file.size ? size < UINT32_MAX : is_torn(file, start, end)));
-        reader.offset = damage ? reader.offset : end;
+        is_tail = !damage ||
+                  (frame.end % WORD_BYTES == 0 &&
+                   (frame.end > file.size ? frame.size < UINT32_MAX : is_torn(file, frame.start, frame.end)));
+        reader.offset = damage ? reader.offset : frame.end;
         count += !damage;
     }
     base_arena_release(&reader.arena);

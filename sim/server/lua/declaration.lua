@@ -27,7 +27,10 @@ local NEEDS = {
   transactions = { "transact" }, logs = { "append", "read_log" }, sets = { "add", "read_set" },
   queues = { "enqueue", "dequeue" },
 }
-local GUARANTEES = { "history", "durability", "store", "lease", "progress", "failover", "isolation", "log" }
+local GUARANTEES = {
+  "history", "durability", "store", "lease", "progress", "failover", "isolation", "log",
+  "synced_writes", "synced_renames",
+}
 local FAULTS = { "power_loss", "clock_jumps", "file_damage", "interrupted_bootstrap" }
 local DAMAGE = { "disk_error", "bad_data", "lost_data" } -- In the order of enum sim_damage_kind.
 -- Drivers that were copied from a release without exits.stop must keep working.

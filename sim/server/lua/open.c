@@ -52,13 +52,19 @@ static int begin(lua_State *lua)
     return 1;
 }
 
-/* native.declare(the name of a checker or of a capability) */
+/* native.declare(the name of a checker, of a guarantee about syncs, or of a capability) */
 static int declare(lua_State *lua)
 {
     struct driver_file *file = driver_context(lua);
     const char *name = luaL_checkstring(lua, 1);
     for (int i = 0; i < CHECK_COUNT; i++) {
         file->table.guarantees |= (uint64_t)(strcmp(check_info((enum check_judge)i)->name, name) == 0) << i;
+    }
+    file->table.syncs_writes |= strcmp(name, "synced_writes") == 0;
+    file->table.syncs_renames |= strcmp(name, "synced_renames") == 0;
+    if (file->table.syncs_writes || file->table.syncs_renames) {
+        file->table.guarantees |= CHECK_BIT(PERSISTED);
+        file->table.observations |= CHECK_SEES_SYNCS;
     }
     for (int i = 0; script_offers[i]; i++) {
         file->table.capabilities |= (uint64_t)(strcmp(script_offers[i], name) == 0) << i;

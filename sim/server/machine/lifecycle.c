@@ -13,6 +13,7 @@
 #include "core/base/hash.h"
 #include "sim/server/machine/processes.h"
 #include "sim/server/members/members.h"
+#include "sim/server/syncs/syncs.h"
 #include "sim/world/evidence/served.h"
 #include "sim/world/plant/plant.h"
 
@@ -192,6 +193,7 @@ void server_kill(struct sim_machine *machine)
     server_command_release(&node->next);
     node->server->driver->ended(node);
     linux_kernel_kill_all(node->kernel);
+    server_syncs_forget(node);
     server_tools_end(node, true);
     server_node_record_digest(node);
 }

@@ -26,6 +26,7 @@
 #include "sim/server/others.h"
 #include "sim/server/services/networks.h"
 #include "sim/server/services/services.h"
+#include "sim/server/syncs/syncs.h"
 #include "sim/server/tls/certificates.h"
 #include "sim/world/date.h"
 
@@ -127,6 +128,9 @@ static void tap(void *context, const struct linux_tap *event)
     if (sim_is_member(node->machine) && node->server->driver->traffic) {
         node->server->driver->traffic(node, event);
     }
+    if (sim_is_member(node->machine)) {
+        server_syncs_see_tap(node, event);
+    }
     server_others_tap(node, event);
     if (node->world->steps) {
         server_steps_tap(node, event);
@@ -191,6 +195,9 @@ static void create_kernel(struct server_node *node)
                                           .disk = machine->disk};
     node->kernel = linux_kernel_new(&host, &options);
     server_node_behave(node);
+    if (sim_is_member(machine)) {
+        linux_kernel_observe_files(node->kernel, (struct linux_file_observer){node, server_syncs_see_file});
+    }
     if (!node->server->members || !server_service_of(machine)) {
         server_binaries_mount(&node->server->binaries, node->kernel);
     }
@@ -268,6 +275,7 @@ void server_node_free(struct server_node *node)
     server_processes_free(node);
     free_kernel(node);
     node->machine->target_state = NULL;
+    server_syncs_forget(node);
     free(node->container);
     free(node->driver_state);
     free(node->member_list);

@@ -1,0 +1,17 @@
+/* Findings that wait for the end of the run.
+ *
+ * A server that breaks a rule, as by an acknowledgement before its sync, has not harmed a client yet. The run goes on,
+ * because a lost write says more than the rule does, and because scenarios and --known files name such consequences.
+ * The earliest broken rule fails the run if nothing else has, and is a note otherwise. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_CHECK_DEFERRED_H
+#define SIM_CHECK_DEFERRED_H
+
+#include "sim/check/finding/finding.h"
+
+void check_defer(struct check *check, struct check_finding *take_finding);
+void check_deferred_conclude(struct check *check);
+/* For checks outside this folder: adds one to check_armed. */
+void check_examined(struct check *check, enum check_judge checker);
+
+#endif

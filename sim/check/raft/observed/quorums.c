@@ -1,0 +1,137 @@
+/* Counts quorums, and with them checks each index that a member treats as committed. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/raft/observed/state.h"
+
+static bool supports(const struct rules_question *question, raft_id id)
+{
+    bool is_leader = id == question->term->leader;
+    const struct rules_peer *peer = question->term->peers;
+    while (peer && peer->id != id) {
+        peer = peer->next;
+    }
+    if (is_leader && question->support != RULES_STORED) {
+        return true;
+    }
+    if (!peer) {
+        return false;
+    }
+    switch (question->support) {
+    case RULES_VOTED:
+        return peer->vote == question->term->leader;
+    case RULES_STORED:
+        return peer->stored >= question->least && (is_leader || peer->match >= question->least);
+    case RULES_CONFIRMED:
+        return peer->confirmed_moment >= question->least;
+    case RULES_HEARD:
+        return peer->heard_tick >= question->least;
+    }
+    return false;
+}
+
+/* A member whose role is in doubt is a voter if that helps. */
+static struct rules_tally count_in(const struct rules_configuration *configuration,
+                                   const struct rules_question *question)
+{
+    struct rules_tally tally = {0};
+    for (uint32_t slot = 0; slot < configuration->seat_count; slot++) {
+        const struct rules_seat *seat = &configuration->seats[slot];
+        bool counts = (seat->roles & RULES_VOTER) != 0 && supports(question, seat->id);
+        tally.count += counts;
+        tally.voter_count += counts || seat->roles == RULES_VOTER;
+    }
+    /* Before 3.6, a sole voter commits as it appends, and only holds back its replies until the sync. */
+    uint32_t own_roles = rules_roles(configuration, question->term->leader);
+    bool is_sole_voter =
+        (own_roles & RULES_VOTER) != 0 && tally.voter_count == (own_roles == RULES_VOTER ? 1 : 0);
+    tally.is_quorum = tally.count > tally.voter_count / 2 || is_sole_voter;
+    return tally;
+}
+
+struct rules_tally rules_count(const struct rules_cluster *cluster, struct rules_question question)
+{
+    struct rules_tally tally = {0};
+    for (const struct rules_configuration *configuration = rules_configuration_of(cluster, question.log);
+         configuration; configuration = configuration->previous) {
+        tally = count_in(configuration, &question);
+        if (tally.is_quorum || configuration->place.index <= question.floor ||
+            configuration->place.term == RULES_FOUNDING_TERM) {
+            break;
+        }
+    }
+    return tally;
+}
+
+struct rules_tally rules_count_stored(const struct rules_cluster *cluster, const struct rules_term *term,
+                                      raft_index index)
+{
+    /* A change has no say in its own commit. */
+    struct rules_place before = rules_entry_at(cluster, rules_log_of(term->number), index - 1);
+    return rules_count(cluster, (struct rules_question){term, RULES_STORED, index, before, term->floor});
+}
+
+bool rules_may_be_committed(const struct rules_cluster *cluster, struct rules_place entry,
+                            raft_term last_term)
+{
+    if (entry.term <= RULES_FOUNDING_TERM || rules_has(cluster, cluster->committed, entry)) {
+        return true;
+    }
+    /* Raft §5.4.2: an older entry is committed only through the first one of the leader's own term. */
+    for (const struct rules_term *term = cluster->terms; term; term = term->next) {
+        if (term->number >= entry.term && term->number <= last_term &&
+            rules_has(cluster, rules_log_of(term->number), entry) &&
+            rules_count_stored(cluster, term, rules_max(entry.index, term->first_index)).is_quorum) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void report_commit(struct check_rules *rules, const struct rules_member *member,
+                          const struct rules_term *term, struct rules_place entry)
+{
+    struct rules_tally tally = rules_count_stored(member->cluster, term, entry.index);
+    if (tally.is_quorum && entry.term != term->number) {
+        rules_report(rules, member, CHECK_COMMIT, "commit of an older term's entry", entry,
+                     "committed entry %" PRIu64 " of term %" PRIu64
+                     " before a quorum had an entry of term %" PRIu64,
+                     entry.index, entry.term, term->number);
+    } else {
+        rules_report(rules, member, CHECK_COMMIT, "commit without a quorum", entry,
+                     "committed entry %" PRIu64 " of term %" PRIu64 " when %" PRIu32 " of %" PRIu32
+                     " voters had synced and acknowledged it",
+                     entry.index, entry.term, tally.count, tally.voter_count);
+    }
+}
+
+void rules_check_commit(struct check_rules *rules, const struct rules_member *member, raft_term number,
+                        struct rules_place entry)
+{
+    struct rules_cluster *cluster = member->cluster;
+    if (entry.term == RULES_UNKNOWN_TERM) {
+        return;
+    }
+    bool is_new = entry.index > cluster->committed.index;
+    if (is_new ? rules_lacks(cluster, entry, cluster->committed)
+               : rules_lacks(cluster, cluster->committed, entry)) {
+        rules_report(rules, member, CHECK_COMMIT, "conflicting commits", entry,
+                     "committed entry %" PRIu64 " of term %" PRIu64 ", but the log up to entry %" PRIu64
+                     " of term %" PRIu64 " is committed and differs",
+                     entry.index, entry.term, cluster->committed.index, cluster->committed.term);
+        return;
+    }
+    if (!is_new) {
+        return;
+    }
+    struct rules_term *term = rules_term(rules, cluster, number);
+    if (term->next_floor.from_index != 0 && entry.index >= term->next_floor.from_index) {
+        term->floor = term->next_floor.index;
+        memset(&term->next_floor, 0, sizeof term->next_floor);
+    }
+    if (!rules->blindness) {
+        check_examined(rules->check, CHECK_COMMIT);
+    }
+    if (!rules_may_be_committed(cluster, entry, number)) {
+        report_commit(rules, member, term, entry);
+    }
+    cluster->committed = entry;
+}
