@@ -110,7 +110,8 @@ local bugs = {
   },
   {
     id = "#20418", title = "A resumed leader serves a stale read", since = { "3.4.20" },
-    fixed = { "3.4.42", "3.5.28", "3.6.9" }, symptoms = { "history: stale read" },
+    fixed = { "3.4.42", "3.5.28", "3.6.9" },
+    symptoms = { "history: stale read", "commit: stale read index", "commit: read index without a quorum" },
     cause = causes.late_read_confirmation, reproductions = { "20418-stale-read.lua" },
   },
   {
@@ -167,7 +168,11 @@ local bugs = {
   },
   {
     id = "#22442", title = "A leader is elected without committed entries",
-    symptoms = { "completeness: leader lacks a committed entry" }, cause = causes.truncated_entries_return,
+    symptoms = {
+      "completeness: leader lacks a committed entry", "vote: vote for a stale log", "commit: conflicting commits",
+      "log-matching: entry without its predecessor",
+    },
+    cause = causes.truncated_entries_return,
     reproductions = { "22442-truncated-entries-return.lua" },
     breaks = { "leader.uncommitted", "several.at-once" },
   },

@@ -153,7 +153,7 @@ void server_syncs_conclude(struct sim_world *world)
                                                       "write acknowledged before any sync");
     check_finding_number(finding, "member", CHECK_OPERAND_MACHINE, write->sender);
     check_finding_number(finding, "client", CHECK_OPERAND_MACHINE, write->client);
-    check_finding_time(finding, "sent", write->sent_ns);
+    check_finding_time(finding, "sent_at", write->sent_ns);
     check_finding_bytes(finding, "caller", CHECK_OPERAND_TEXT, base_bytes_of(write->caller));
     check_finding_describe(finding,
                            "no member had synced in the %.3f ms since %s sent the write when %s replied%s%s",

@@ -85,6 +85,11 @@ end
 -- The leader had the vote of a member with such a log, which no other leader had repaired yet.
 function causes.truncated_entries_return(run)
   local finding = run.finding
+  if finding.rule ~= "leader lacks a committed entry" then
+    -- The member that broke the rule has such a log itself: Raft started with entries that the WAL had truncated.
+    local start = finding.truncated_after and last(run:select("log", "newRaft", finding.member), run.time)
+    return start and tonumber(start.text:match "lastindex: (%d+)") > finding.truncated_after
+  end
   local ballots = run:select("receive", { message_name = "MsgVoteResp", term = finding.term }, finding.member)
   if not evidence.is_recent(run, ballots[1], evidence.DORMANT_MAX) then return false end
   local voters = { finding.member }

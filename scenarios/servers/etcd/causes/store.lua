@@ -8,6 +8,7 @@ local causes = {}
 -- The deposed leader got the acknowledgement of a heartbeat that it had sent before the read began. The read misses
 -- only what clients have seen since the successor's election.
 function causes.late_read_confirmation(run)
+  if run.finding.rule ~= "stale read" then return run.finding.has_repeated_read end
   local sent, is_older = run.finding.sent_at, {}
   local leader = leaders.stale(run, run.finding.member, sent + 0.001)
   if not leader then return false end

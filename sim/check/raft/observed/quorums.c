@@ -43,7 +43,9 @@ static struct rules_tally count_in(const struct rules_configuration *configurati
     uint32_t own_roles = rules_roles(configuration, question->term->leader);
     bool is_sole_voter =
         (own_roles & RULES_VOTER) != 0 && tally.voter_count == (own_roles == RULES_VOTER ? 1 : 0);
-    tally.is_quorum = tally.count > tally.voter_count / 2 || is_sole_voter;
+    /* With one voter, reads need no heartbeat, even from a leader that has just removed itself. */
+    bool is_lone_read = question->support == RULES_CONFIRMED && tally.voter_count == 1;
+    tally.is_quorum = tally.count > tally.voter_count / 2 || is_sole_voter || is_lone_read;
     return tally;
 }
 
@@ -133,5 +135,8 @@ void rules_check_commit(struct check_rules *rules, const struct rules_member *me
     if (!rules_may_be_committed(cluster, entry, number)) {
         report_commit(rules, member, term, entry);
     }
-    cluster->committed = entry;
+    /* A power loss can still take back what a sole voter has committed. Its sync repeats this call. */
+    if (term->leader != member->identity->id || rules_has(cluster, member->identity->synced.last, entry)) {
+        cluster->committed = entry;
+    }
 }

@@ -208,6 +208,11 @@ static void count_leader(struct check_rules *rules, const struct rules_member *m
     if (term->leader == member->identity->id) {
         struct rules_peer *own = rules_peer(rules, term, term->leader);
         own->stored = rules_max(own->stored, member->syncing.last.index);
+        if (member->syncing.state.term == term->number) {
+            rules_check_commit(rules, member, term->number,
+                               rules_entry_at(member->cluster, member->syncing.last,
+                                              member->syncing.state.commit));
+        }
     }
 }
 

@@ -116,6 +116,9 @@ void check_rules_opened(struct check_rules *rules, uint32_t number, uint64_t clu
             cluster->inherited_term = UINT64_MAX; /* Until this member has read its log. */
         }
     }
+    if (generation < generations->intact_from) {
+        cluster->excuse = "the scenario permits data loss, and a member has restarted";
+    }
     member->cluster = cluster;
     member->identity = rules_identity(rules, cluster, id);
     member->is_recovering = true;

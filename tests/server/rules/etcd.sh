@@ -1,0 +1,32 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# etcd.sh PROGRAM COMPILER: Raft's rules on real etcd.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/../common.sh"
+
+test_case "unusual correct runs hold, with every message and record read"
+deep=false
+[ "${FAULTLINE_DEEP:-}" != 1 ] || deep=true
+on_etcd 0 'persisted exempted: the unsynced WAL records' run "$here/unusual.lua" --jobs 1 --param deep=$deep
+! grep -E '(election|commit).* exempted' out || fail "the rules were not checked"
+
+test_case "a snapshot's file is synced before the WAL names it"
+"$2" -o etcd "$here/hasty_snapshot.c"
+write_case 'sleep(1*s)'
+gives 1 '^persisted: snapshot not synced' run case.lua --server etcd --server-binary ./etcd --checks persisted
+
+test_case "--unsafe-no-fsync fails without a fault"
+write_case 'expect(c:client():put("k", "v"))' 'members = 2, peer_tls = true'
+on_etcd 1 '^persisted: database not synced: .* in bbolt' run case.lua --server-args --unsafe-no-fsync
+
+test_case "the WAL is found in any folder"
+on_etcd 1 '^commit: commit without a quorum: .* 0 of 2 voters' run case.lua --checks commit \
+    --server-args '--unsafe-no-fsync --wal-dir=/data/elsewhere'
+
+test_case "a scenario may permit the loss"
+sed 's/seeds = 1,/& tolerance = "lossy",/' case.lua >lossy.lua
+on_etcd 0 'permits data loss: entry not synced' run lossy.lua --server-args --unsafe-no-fsync
+has 'permits data loss: vote not synced'
+has 'permits data loss: write acknowledged before any sync'
+finish
