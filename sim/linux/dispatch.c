@@ -1,4 +1,16 @@
-/* Takes a system call from its entry, through hooks, handler and retries, to its result. */
+/* Takes a system call from its entry, through hooks, handler and retries, to its result.
+ *
+ *   linux_call_enter -> hook -> linux_call_continue -> handler -> digest -> signals -> hook
+ *                                       ^                 | LINUX_BLOCKED
+ *                                       +---- wake-up ----+
+ *
+ * The subject in calls.def says what happens before the handler: a descriptor is looked up, or AT_FDCWD is put in
+ * front of a path, so that one handler serves both `open` and `openat`.
+ *
+ * Invariants:
+ * - `thread->file` holds a reference until the result, even if another thread closes the descriptor.
+ * - A call's result enters the digest once, however often its handler has run.
+ * - A hook may end the burst before or after the call, but what it reads stays out of the digest. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 

@@ -1,4 +1,14 @@
-/* The life of a machine, and the entry points that concern all of it. */
+/* The life of a machine, and the entry points that concern all of it.
+ *
+ * The kernel does nothing by itself. It computes the next time at which a thread, the network or write-back has
+ * work, and asks its host for a run then. A run fires the network's timers, executes one burst, and reports exits
+ * and the news of the simulator's connections last, when no handler is active.
+ *
+ * Invariants:
+ * - Every entry point that may create work ends with linux_settle, so `armed_ns` is never later than the next
+ *   work.
+ * - Runs do not nest. Within one, linux_settle does nothing, because the run settles at its end.
+ * - The random streams depend only on the seed, the machine and its incarnation. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 

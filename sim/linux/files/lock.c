@@ -1,4 +1,11 @@
-/* Advisory locks: flock(2), and the byte-range locks of processes and of open files, after fcntl(2). */
+/* Advisory locks: flock(2), and the byte-range locks of processes and of open files, after fcntl(2).
+ *
+ * All three are ranges in one list, which belongs to the machine, or to the volume if that is shared. They differ
+ * in their owner, a process or an open file. Ranges of one owner never overlap, because a new lock or an unlock
+ * first cuts its range out of the old ones. Ranges of different owners overlap only if both are read locks.
+ *
+ * There is no queue of waiters. Each cut wakes them all, on every machine that mounts the volume, and they try
+ * again. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"

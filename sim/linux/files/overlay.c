@@ -1,5 +1,12 @@
 /* Changes to the host files that a container sees, after Linux's Documentation/filesystems/overlayfs.rst with
- * metacopy=on: a new owner or mode copies no data, and renaming a folder of the image gives EXDEV. */
+ * metacopy=on. The host's files are never written. Each is in one of three states:
+ *
+ * - Untouched: it has no `struct change`, and its attributes come from the image.
+ * - Changed: a `struct change` holds its new owner, mode or times. Its data is still the host's.
+ * - Hidden: it was copied to the simulated volume, and stays hidden if that copy is renamed or removed.
+ *
+ * A handler calls linux_overlay_prepare before it changes content or names, and then deals only with a simulated
+ * file. A folder with entries is never copied, so renaming one gives EXDEV. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"

@@ -1,5 +1,12 @@
-/* Path resolution. Symbolic links, the host's too, resolve within the simulated machine, so
- * neither they nor ".." lead out of a mount into the host. */
+/* Path resolution, after path_resolution(7).
+ *
+ * There is no tree of directories. A walk keeps the absolute path so far, free of links and dots, and looks it up
+ * again after each component. A lookup tries the simulated volume, then the host's mounts, then the generated
+ * files. So a node is simulated if it has a `file`, the host's if it has a `host_path`, and missing if its `mode`
+ * is 0. It is a snapshot, and holds no reference.
+ *
+ * Symbolic links, the host's too, resolve within the simulated machine, so neither they nor ".." lead out of a
+ * mount into the host. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"

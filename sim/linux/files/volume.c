@@ -1,4 +1,11 @@
-/* The two volumes, their initial content, and the simulator's own access to them. */
+/* The two volumes of every machine, their initial content, and the simulator's own access to them.
+ *
+ * Both are a sim_disk. The data volume is the machine's disk, with its latency and faults. A change to it starts
+ * the write-back timer, which repeats while anything may be unsynced. The root volume has no faults, never loses
+ * power, and completes each operation at once. A program that keeps its data there would escape every disk fault,
+ * so the first such folder is remembered for the report. share.c has the further volumes of containers.
+ *
+ * A disk operation's token is the ticket of the thread that waits for it, or 0 if none does. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"

@@ -1,7 +1,11 @@
 /* Reads and writes a tracee's memory.
  *
- * The seccomp profile of Docker 20 allows ptrace but not process_vm_readv. /proc/PID/mem serves there. It
- * ignores page protections, so they are checked here, to give a program the same EFAULT on every host. */
+ * Two shortcuts save host calls. A read is served from the stub's record of the current call, until anything is
+ * written. A small write to private memory is deferred, and the stub carries it out when it resumes. Any other use
+ * of the memory flushes the deferred writes first, so nobody can observe the delay.
+ *
+ * The seccomp profile of Docker 20 allows ptrace but not process_vm_readv. /proc/PID/mem serves there. It ignores
+ * page protections, so they are checked here, to give a program the same EFAULT on every host. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/host/control.h"
 

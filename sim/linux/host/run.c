@@ -1,6 +1,15 @@
-/* Runs a thread to its next stop. Its state travels through the page if the tracee is stopped in
- * the stub, and by ptrace otherwise. Calls whose results the stub predicted are handed out one by
- * one, as if each had stopped, so the caller sees the same sequence either way. */
+/* Runs a thread to its next stop. Its state travels through the page if the tracee is stopped in the stub, and by
+ * ptrace otherwise.
+ *
+ * One real run may pass several calls, whose results the stub predicts and records. They are handed out one by
+ * one, as if each had stopped, and the real stop comes last. The caller thus sees the same sequence with and
+ * without the fast path. Stops for ticks, cpuid and coverage depend on the host or on options, and are hidden
+ * here.
+ *
+ * Until the last predicted call has been handled, the tracee is ahead:
+ * - Its memory is newer than the call. Reads are served from the record, and writes are dropped.
+ * - No other thread may run, and no host call may be injected.
+ * - Each result must equal the stub's, which is asserted. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/host/control.h"
 

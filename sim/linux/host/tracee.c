@@ -1,3 +1,11 @@
+/* Resumes a tracee, waits for it, and makes it execute calls on the host.
+ *
+ * A tracee runs only while the supervisor waits for it, and its signals are always suppressed. The host may kill
+ * it at any time. Its `pid` is then 0 once it has been reaped, and further requests fail without harm, so callers
+ * need not check each one.
+ *
+ * A host call runs at the gadget, a syscall instruction and a breakpoint at the end of the stub. That overwrites
+ * the tracee's general registers, which is safe because every thread's are in its context. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/host/control.h"
 

@@ -1,4 +1,9 @@
-/* What may be done to a machine only in a copy of the simulation that will be discarded. */
+/* What may be done to a machine only in a copy of the simulation that will be discarded: running a user's command
+ * on it, and making a runtime dump its stacks.
+ *
+ * Both must disturb the state under inspection as little as possible, so existing threads are descheduled. Held
+ * ones are released once nothing else on the machine can run, and frozen ones never. A dump also replaces the
+ * kernel's host, so that the machine runs alone on a clock of its own. Nothing here can be undone. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/inspect/stretch.h"
 

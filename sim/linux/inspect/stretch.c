@@ -1,3 +1,11 @@
+/* Shows a debugger each stretch: the code that a thread runs between two entries to the scheduler.
+ *
+ * The tracer decides at the start of a stretch whether to follow it. If it does, it gets one LINUX_TRAP_BEGIN, a
+ * LINUX_TRAP_MOVED for each stop that its probe asks for, and one LINUX_TRAP_END unless the tracee is lost. The
+ * scheduler sees only the stop that ends the stretch, so tracing changes no run.
+ *
+ * At most one stretch is traced at a time. Its process leaves the fast path for good, because a thread that has
+ * run ahead cannot be shown at an earlier call. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/inspect/stretch.h"
 

@@ -1,5 +1,11 @@
-/* epoll. A notification queues an interest; a wait polls only the queued ones. The seed orders
- * the events of one wait. */
+/* epoll, after Linux's fs/eventpoll.c.
+ *
+ * An interest joins an instance to a file under one descriptor number. It holds no reference, and ends when either
+ * file does. A notification queues it, and a wait polls only the queued ones: being queued means "may be ready".
+ * Every change that can make a file ready must therefore call linux_file_notify.
+ *
+ * A level-triggered interest that was reported goes to the end of the queue. An edge-triggered one leaves it until
+ * the next notification. The seed orders the events of one wait. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 

@@ -1,4 +1,9 @@
-/* read, write and their relatives: scattering, gathering and blocking, for every kind of file. */
+/* read, write and their relatives: scattering, gathering and blocking, for every kind of file.
+ *
+ * A file's own functions never block and never see the program's memory. They work on a chunk in the kernel's
+ * scratch buffer, and return EAGAIN, which becomes a wait here. The bytes already moved are counted in
+ * `wait.progress`, so a retry continues after them. Once any byte has moved, the call returns that count rather
+ * than an error. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 

@@ -1,4 +1,10 @@
-/* The IP layer of a machine: packets, loopback and routes. */
+/* The IP layer of a machine: packets, loopback and routes.
+ *
+ * A packet is encoded in a format of our own, and handed to the host, which may lose, delay or duplicate it.
+ * Received bytes are not trusted: what does not parse, or is for another address, is dropped.
+ *
+ * A packet to the machine itself meets no fault, but is queued, and delivered after the current call. Sending thus
+ * never enters a protocol again while it is changing a socket. A machine without power neither sends nor receives. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"

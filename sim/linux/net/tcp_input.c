@@ -1,4 +1,12 @@
-/* What a TCP stream does with a packet. */
+/* What a TCP stream does with a packet. tcp.h draws the states.
+ *
+ * A packet finds its stream by the initiator's identifier, not by ports, and must also carry the acceptor's.
+ * Identifiers are not reused, even after a reboot, so an old packet cannot enter a new connection and there is no
+ * TIME_WAIT. Positions count bytes from 0 and never wrap. A FIN takes one position, and a SYN none.
+ *
+ * Packets may come twice and in any order. Everything below `delivered` has reached the socket and the tap exactly
+ * once and in order; later segments wait in `early`. linux_tcp_end may free the stream, so nothing uses it
+ * afterwards. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/net/tcp.h"
 

@@ -1,4 +1,13 @@
-/* What a TCP stream sends, and when: data, acknowledgements, retransmissions and probes. */
+/* What a TCP stream sends, and when: data, acknowledgements, retransmissions and probes.
+ *
+ * The stream keeps all bytes from `acknowledged` to `written`, and sends as far as the peer's window allows. A
+ * timeout goes back to `acknowledged` and sends one segment, or a probe if the window is closed. The rest follows
+ * only when the peer makes progress.
+ *
+ * Invariants:
+ * - While a SYN, data or a FIN is unacknowledged, the retransmission timer is set. Otherwise keepalive applies, or
+ *   the timeout of an orphan, which is a stream without a file.
+ * - `network.timer_ns` is not later than any stream's next deadline. It may be earlier, which costs only a scan. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/net/tcp.h"
 

@@ -1,4 +1,11 @@
-/* Clocks, timeouts and sleeping. */
+/* Clocks, timeouts and sleeping.
+ *
+ * There are three kinds of time. True time is the simulation's, and no program sees it. The monotonic clock,
+ * `clock_ns`, follows the host's clock for this machine, which may drift; it runs ahead during a burst, and never
+ * goes back while threads exist. The wall clock is the monotonic one plus an offset, which changes when it jumps.
+ *
+ * A call's deadline is always stored as monotonic time. One that the program gave as wall time is marked, and
+ * moves with each jump. It is set on the call's first attempt only, so that a retry does not extend it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 

@@ -1,4 +1,10 @@
-/* Starting programs. execve launches a new tracee, since nothing of the old one is needed. */
+/* Starting programs, for the simulator and for execve. Both launch a new tracee, since nothing of an old one is
+ * needed.
+ *
+ * The path is first followed through `#!` lines to an ELF file, which is then loaded into the new tracee. Only
+ * after that does the process lose its other threads and its old memory, so a missing or forbidden file leaves it
+ * intact. Such errors are the program's to handle. If instead the ELF file cannot be loaded or the host refuses,
+ * an execve abandons the run, because Linux might have succeeded. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"

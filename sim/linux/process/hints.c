@@ -1,6 +1,13 @@
-/* Tells the stub what it needs to predict the results of calls that neither block nor switch
- * threads. A descriptor gets a hint at its first use; any call on its file, and any notification,
- * makes the hint stale until the next thread runs. The hints describe one process at a time. */
+/* Tells the stub what it needs to predict the results of calls that neither block nor switch threads.
+ *
+ * The hints describe the descriptors of one process at a time. A descriptor gets a hint when it is opened or first
+ * used. Any call on its file, and any notification, marks the hint as stale, and stale hints are written again
+ * before a thread next runs.
+ *
+ * Invariants:
+ * - A file has at most one hint. The stub updates a hint as it predicts, and a duplicate's would not follow.
+ * - Whatever else changes a hinted property of a file calls linux_hints_outdate.
+ * - Nothing is published while a thread is ahead, since the stub's state is then newer than the emulation's. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 

@@ -1,3 +1,6 @@
+/* The regions are an array that is sorted by address. They are not empty and do not overlap, and neighbours with
+ * the same protection and sharing are merged. Every change first splits the regions at both ends of its range. A
+ * new mapping takes the highest gap that fits, so its address depends only on the program's earlier calls. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/process/layout.h"
 

@@ -1,5 +1,14 @@
-/* Address spaces. The host kernel holds their pages; this file chooses their addresses, redirects file
- * mappings, and remembers those of simulated files. */
+/* Address spaces. The host kernel holds their pages, and this file decides everything that a program can observe.
+ *
+ * Three records describe an address space. The layout has every range with its protection, and is the source of
+ * all new addresses. The origins say which file a range shows, for /proc and for stacks. The mappings keep
+ * simulated files open while they are mapped.
+ *
+ * Invariants:
+ * - The host never chooses an address, and the records change only after its call has succeeded.
+ * - A host file is mapped directly. A simulated file is mapped from its window in the arena (files/mirror.c).
+ * - A file is marked `has_stores` before a shared mapping of it becomes writable, or its changes would not reach
+ *   the disk. Anonymous shared memory needs no mark, because it is only ever mapped. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 

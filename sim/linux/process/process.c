@@ -1,4 +1,13 @@
-/* Creating, ending and waiting for threads and processes. */
+/* Creating, ending and waiting for threads and processes.
+ *
+ * A thread is only a register set here. A process has its own tracee, except that a vfork child borrows its
+ * parent's until it executes a program or ends; the calling thread waits meanwhile. Threads and processes take
+ * their ids from one counter, which never reuses one.
+ *
+ * A process ends in two steps. linux_process_end releases its memory, files and timers at once, and may be called
+ * from any handler. The structures stay allocated until the burst is over, so callers may keep their pointers, and
+ * whoever walks the lists must skip what has ended. An ended process is freed only when nobody waits for its
+ * status: it has no `parent`, and is not `is_spawned`. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"

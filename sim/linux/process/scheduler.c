@@ -1,5 +1,20 @@
-/* The seeded scheduler. One thread runs at a time, from one system call to the next. It keeps the
- * processor until it blocks or has used a slice of a random number of calls. */
+/* The seeded scheduler. One thread of a machine runs at a time, and its time is divided at three levels:
+ *
+ * - A stretch is the program's own code up to the next system call or fault. It costs one call's time, plus its
+ *   clock reads.
+ * - A slice is a random number of stretches of one thread. It ends early if the thread blocks. Timers fire and
+ *   waits time out only between slices.
+ * - A burst is what runs at one instant of true time, until BURST_NS is used up or all threads wait. The machine's
+ *   clock runs ahead meanwhile, and the next burst waits until true time has caught up. A slice may span bursts.
+ *
+ * Invariants:
+ * - A choice depends only on the seed and on the threads' states, in order of creation; never on the host's
+ *   timing.
+ * - A thread that has run ahead on predicted results is chosen again until the emulation has caught up. So the
+ *   stub never predicts the last call of a slice or burst, and a predicted call must not block or deschedule its
+ *   thread.
+ * - linux_scheduler_next may ask for a burst in which nothing can run, but is late only by a wait's declared
+ *   slack. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 

@@ -1,5 +1,12 @@
-/* Signal actions, masks and queues. A signal arrives when its thread leaves a system call or is
- * scheduled, which is a deterministic instruction. Real-time signals do not queue up. */
+/* Signal actions, masks and queues. No real signal is ever delivered to a program.
+ *
+ * A signal is pending for one thread or for the whole process, at most once in each: real-time signals do not
+ * queue up. Sending only records it and wakes the possible receivers, whose blocked calls then run again and
+ * decide whether to fail. SIGKILL alone takes effect at once.
+ *
+ * A signal is delivered when its thread leaves a system call or is scheduled, which is a deterministic
+ * instruction. An ignored signal is dropped when it is sent, unless every receiver blocks it. A call such as ppoll
+ * replaces the mask until its result; if a signal interrupts it, the handler's frame restores the old mask. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
