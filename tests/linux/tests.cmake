@@ -28,3 +28,4 @@ faultline_test_script(linux_memory "linux;unsanitized" linux/memory.sh $<TARGET_
 add_test(NAME linux_cpython COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/linux/cpython.sh $<TARGET_FILE:faultline>)
 set_tests_properties(linux_cpython PROPERTIES LABELS "linux;unsanitized" TIMEOUT 3600)
 faultline_test_script(linux_newer_library "server" linux/newer_library.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(cores_addresses "sim;script;unsanitized" cores/addresses.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})

@@ -444,6 +444,11 @@ const struct fl_core *guest_lockstep_open(const char *given, const char *options
         .state = lockstep_state,
     };
     bool is_good = probe_capabilities(why, why_size);
+    if (is_good && !guest_process_has_fixed_addresses()) {
+        (void)fputs("faultline: warning: addresses are random on this host, which refuses "
+                    "personality(ADDR_NO_RANDOMIZE); a core that depends on them will not replay\n",
+                    stderr);
+    }
     table.name = name[0] ? name : command;
     return is_good ? &table : NULL;
 }

@@ -33,6 +33,18 @@ static void close_if_open(int file)
     }
 }
 
+bool guest_process_has_fixed_addresses(void)
+{
+    if (personality(ADDR_NO_RANDOMIZE) >= 0) {
+        return true;
+    }
+    char setting = '\0';
+    int file = open("/proc/sys/kernel/randomize_va_space", O_RDONLY | O_CLOEXEC);
+    bool is_off = file >= 0 && read(file, &setting, 1) == 1 && setting == '0';
+    close_if_open(file);
+    return is_off;
+}
+
 static bool spawn(struct guest_process *process, const char *command, int in, int out)
 {
     char line[8192];

@@ -7,6 +7,8 @@
 
 struct guest_process;
 
+/* False if children get random addresses after all. Docker's default seccomp profile has that effect. */
+bool guest_process_has_fixed_addresses(void);
 /* Runs `sh -c "exec COMMAND"` without address or Python hash randomisation. Returns NULL on failure. */
 struct guest_process *guest_process_new(const char *command);
 void guest_process_free(struct guest_process *process);
