@@ -26,7 +26,7 @@ static bool follows_call(const struct linux_memory *memory, uint64_t address)
     return code[2] == 0xe8;
 }
 
-static size_t find_frames(const struct linux_thread *thread, uint64_t frames[FRAME_COUNT_MAX])
+static size_t find_frames(const struct linux_thread *thread, uint64_t *frames, size_t capacity)
 {
     const struct linux_memory *memory = thread->process->memory;
     const struct user_regs_struct *registers = &thread->context.registers;
@@ -39,7 +39,7 @@ static size_t find_frames(const struct linux_thread *thread, uint64_t frames[FRA
     size_t count = 0;
     frames[count++] = registers->rip;
     uint64_t frame = (registers->rbp - registers->rsp) / 8;
-    for (uint64_t slot = 0; slot < word_count && count < FRAME_COUNT_MAX; slot++) {
+    for (uint64_t slot = 0; slot < word_count && count < capacity; slot++) {
         if (follows_call(memory, words[slot])) {
             frames[count++] = words[slot] - 1;
         }
@@ -76,7 +76,7 @@ static void name_address(const struct linux_thread *thread, uint64_t address, bo
 void linux_backtrace(const struct linux_thread *thread, char *text, size_t capacity)
 {
     uint64_t frames[FRAME_COUNT_MAX];
-    size_t count = find_frames(thread, frames);
+    size_t count = find_frames(thread, frames, FRAME_COUNT_MAX);
     text[0] = '\0';
     for (size_t i = 0; i < count; i++) {
         char name[LINUX_SYMBOL_BYTES];
@@ -104,9 +104,10 @@ static bool is_in_runtime(const struct linux_memory *memory, uint64_t address)
 
 void linux_backtrace_fatal(const struct linux_thread *thread, int signal)
 {
-    uint64_t frames[FRAME_COUNT_MAX] = {thread->fault_address};
+    /* Any number of the runtime's addresses, live or stale, may come before the program's first. */
+    uint64_t frames[STACK_WORDS] = {thread->fault_address};
     bool was_handled = signal == thread->fault_signal && !is_in_runtime(thread->process->memory, frames[0]);
-    size_t count = was_handled ? 1 : find_frames(thread, frames);
+    size_t count = was_handled ? 1 : find_frames(thread, frames, STACK_WORDS);
     size_t slot = 0;
     while (slot < count && is_in_runtime(thread->process->memory, frames[slot])) {
         slot++;
