@@ -66,7 +66,9 @@ bool linux_tracee_maybe_defer(struct linux_tracee *tracee, uint64_t address, con
         return false;
     }
     const struct linux_region *region = linux_layout_find(tracee->layout, address);
-    if (!region || region->is_shared || !(region->protection & PROT_WRITE) || size > region->end - address) {
+    /* The stub must not fault, as it would beyond the end of a file. */
+    if (!region || region->is_shared || region->has_file || !(region->protection & PROT_WRITE) ||
+        size > region->end - address) {
         return false;
     }
     tracee->arena->recorder = NULL;

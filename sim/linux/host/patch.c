@@ -15,6 +15,7 @@
 #include <sys/syscall.h>
 
 enum { HITS_BEFORE_PATCH = 16, TRAMPOLINE_BYTES = 32, JUMP_BYTES = 5, SYSCALL_BYTES = 2 };
+enum { LEA_BYTES = 7, LEA_OPCODE = 0x8d, LEA_FROM_RBX = 0xb3, LEA_FROM_RIP = 0x35 };
 
 static const uint64_t areas[LINUX_TRAMPOLINE_AREA_COUNT] = {LINUX_TRAMPOLINE_LOW, LINUX_TRAMPOLINE_MIDDLE,
                                                             LINUX_TRAMPOLINE_HIGH};
@@ -28,8 +29,24 @@ static size_t movable_size(const uint8_t code[8], uint64_t number)
         memcmp(code + 3, "\x48\x8b\x44\x24\x08", 5) == 0) { /* Go to 1.18: mov 8(%rsp), %rax */
         return 5;
     }
+    /* glibc, when it starts a thread: lea set, %rsi */
+    if (number == SYS_rt_sigprocmask && code[0] == 0 && code[1] == 0x48 && code[2] == LEA_OPCODE &&
+        (code[3] == LEA_FROM_RBX || code[3] == LEA_FROM_RIP)) {
+        return LEA_BYTES;
+    }
     /* Later Go: mov %rcx, %rsi; mov %rbx, %rdi */
     return memcmp(code + 2, "\x48\x89\xce\x48\x89\xdf", 6) == 0 ? 6 : 0;
+}
+
+/* Adjusts a copy of a movable instruction for its new address. Returns false if its operand is then out of reach. */
+static bool relocate(uint8_t *copy, size_t size, uint64_t from, uint64_t to)
+{
+    if (size != LEA_BYTES || copy[2] != LEA_FROM_RIP) {
+        return true;
+    }
+    int64_t distance = (int32_t)base_load_u32(copy + 3) + (int64_t)(from - to);
+    base_store_u32(copy + 3, (uint32_t)distance);
+    return distance >= INT32_MIN && distance <= INT32_MAX;
 }
 
 /* Returns 0 if there is no room within reach. */
@@ -84,7 +101,8 @@ void linux_patch_site(struct linux_tracee *tracee, const struct user_regs_struct
     memcpy(at, "\x41\xff\xe3", 3);                           /* jmp *%r11 */
     moved[0] = 0xe9;
     base_store_u32(moved + 1, (uint32_t)(address - (site - size + JUMP_BYTES)));
-    if (linux_tracee_poke(tracee, address, trampoline, sizeof trampoline) &&
+    if (relocate(trampoline, size, site - size, address) &&
+        linux_tracee_poke(tracee, address, trampoline, sizeof trampoline) &&
         linux_tracee_poke(tracee, site - sizeof code, code, sizeof code)) {
         tracee->site_hits[site % sizeof tracee->site_hits] = 0;
     }
@@ -96,12 +114,18 @@ static void restore_site(struct linux_tracee *tracee, uint64_t address)
     uint8_t trampoline[TRAMPOLINE_BYTES] = {0};
     uint8_t code[8] = {0};
     (void)linux_tracee_peek(tracee, address, trampoline, sizeof trampoline);
-    size_t size = trampoline[0] == 0x48 && trampoline[1] == 0x89 ? 6 : 5;
+    size_t size = 5;
+    if (trampoline[0] == 0x48 && trampoline[1] == 0x89) {
+        size = 6;
+    } else if (trampoline[0] == 0x48 && trampoline[1] == LEA_OPCODE) {
+        size = LEA_BYTES;
+    }
     uint64_t site = base_load_u64(trampoline + size + 2) - SYSCALL_BYTES;
     uint8_t *moved = code + sizeof code - size;
     if (linux_tracee_read(tracee, site - sizeof code, code, sizeof code) == sizeof code && moved[0] == 0xe9 &&
         base_load_u32(moved + 1) == (uint32_t)(address - (site - size + JUMP_BYTES))) {
         memcpy(moved, trampoline, size);
+        (void)relocate(moved, size, address, site - size);
         (void)linux_tracee_poke(tracee, site - sizeof code, code, sizeof code);
     }
 }

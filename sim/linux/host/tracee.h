@@ -103,8 +103,7 @@ void linux_tracee_set_layout(struct linux_tracee *tracee, const struct linux_lay
 /* These return how many bytes were accessible. */
 size_t linux_tracee_read(struct linux_tracee *tracee, uint64_t address, void *bytes, size_t size);
 size_t linux_tracee_write(struct linux_tracee *tracee, uint64_t address, const void *bytes, size_t size);
-/* Leaves a write to the stub, which saves a host call. The range must not map a file, beyond whose end the stub
- * would fault. Returns false if the caller has to use linux_tracee_write. */
+/* Leaves a write to the stub, which saves a host call. Returns false if the caller has to use linux_tracee_write. */
 bool linux_tracee_maybe_defer(struct linux_tracee *tracee, uint64_t address, const void *bytes, size_t size);
 /* Writes into read-only code. `size` is a multiple of 8. */
 bool linux_tracee_poke(struct linux_tracee *tracee, uint64_t address, const uint8_t *code, size_t size);

@@ -18,13 +18,11 @@ int linux_copy_in(struct linux_thread *thread, uint64_t address, void *bytes, si
 int linux_copy_out(struct linux_thread *thread, uint64_t address, const void *bytes, size_t size)
 {
     linux_digest(thread->kernel, bytes, size);
-    const struct linux_memory *memory = thread->process->memory;
-    const struct linux_origin *file = linux_origin_from(memory->origins, address);
-    bool is_anonymous = !file || file->start >= address + size;
-    if (size == 0 || (is_anonymous && linux_tracee_maybe_defer(memory->tracee, address, bytes, size))) {
+    struct linux_tracee *tracee = linux_tracee_of(thread);
+    if (size == 0 || linux_tracee_maybe_defer(tracee, address, bytes, size)) {
         return 0;
     }
-    return linux_tracee_write(memory->tracee, address, bytes, size) == size ? 0 : -EFAULT;
+    return linux_tracee_write(tracee, address, bytes, size) == size ? 0 : -EFAULT;
 }
 
 int linux_copy_out_optional(struct linux_thread *thread, uint64_t address, const void *bytes, size_t size)

@@ -88,6 +88,7 @@ static void maybe_merge_down(struct linux_layout *layout, uint32_t slot)
     assert(low->end <= high->start);
     if (low->end == high->start && low->protection == high->protection && low->is_shared == high->is_shared) {
         low->end = high->end;
+        low->has_file |= high->has_file;
         erase(layout, slot, slot + 1);
     }
 }
@@ -114,7 +115,8 @@ void linux_layout_add(struct linux_layout *layout, struct linux_region region)
 void linux_layout_protect(struct linux_layout *layout, uint64_t start, uint64_t end, int protection)
 {
     for (const struct linux_region *old; start < end && (old = linux_layout_find(layout, start));) {
-        struct linux_region region = {start, old->end < end ? old->end : end, protection, old->is_shared};
+        struct linux_region region = {start, old->end < end ? old->end : end, protection, old->is_shared,
+                                      old->has_file};
         linux_layout_add(layout, region);
         start = region.end;
     }

@@ -13,6 +13,7 @@ struct linux_region {
     uint64_t end;
     int protection; /* PROT_READ and so on. */
     bool is_shared;
+    bool has_file; /* Some part of it may map a file. */
 };
 
 /* A zeroed layout is empty. */

@@ -146,7 +146,8 @@ int64_t linux_memory_map(struct linux_memory *memory, const uint64_t arguments[6
     if (result >= 0) {
         linux_layout_add(&memory->layout,
                          (struct linux_region){(uint64_t)result, (uint64_t)result + size,
-                                               (int)(arguments[2] & PROTECTIONS), flags & MAP_SHARED});
+                                               (int)(arguments[2] & PROTECTIONS), flags & MAP_SHARED,
+                                               !(flags & MAP_ANONYMOUS)});
         forget_range(memory, (uint64_t)result, (uint64_t)result + size);
     }
     return result;

@@ -104,8 +104,9 @@ static void note_empty_poll(struct linux_thread *thread)
     if (!advance_round(thread)) {
         return;
     }
-    if (polling->may_have_input) { /* Perhaps on a descriptor that this round had already passed. */
-        polling->may_have_input = false;
+    /* Input may have come for a descriptor that this round had already passed. */
+    if (polling->input_count != thread->kernel->scheduler.input_count) {
+        polling->input_count = thread->kernel->scheduler.input_count;
         return;
     }
     assert(!linux_tracee_is_ahead(linux_tracee_of(thread)));
@@ -144,8 +145,8 @@ bool linux_polling_may_sleep_soon(const struct linux_thread *thread)
 
 void linux_polling_note_input(struct linux_thread *thread)
 {
-    thread->polling.may_have_input = true;
-    if (thread->polling.is_asleep && thread->state == LINUX_DESCHEDULED) {
+    thread->kernel->scheduler.input_count++;
+    if (thread->state == LINUX_DESCHEDULED && thread->polling.is_asleep) {
         thread->state = LINUX_RUNNABLE;
     }
 }

@@ -91,8 +91,8 @@ struct linux_polling {
     uint32_t anchor_argument;
     uint32_t waiting_call; /* The kind of poll, select or epoll_wait in which it last waited; otherwise 0. */
     uint32_t used_allowance;
-    bool may_have_input; /* Since the last round ended. */
-    bool is_asleep;      /* Until it is next chosen. */
+    uint64_t input_count; /* The scheduler's, when the last round ended. */
+    bool is_asleep;       /* Until it is next chosen. */
 };
 
 struct linux_thread {
@@ -277,7 +277,8 @@ struct linux_scheduler {
     uint32_t delay_ppm;
     uint64_t delay_max_ns;
     uint64_t last_ticket;
-    bool is_interrupted; /* A watched function's callback has asked to end the burst. */
+    uint64_t input_count; /* Grows with whatever a polling thread may be looking for. */
+    bool is_interrupted;  /* A watched function's callback has asked to end the burst. */
 };
 
 struct linux_hints {
@@ -356,6 +357,8 @@ void linux_go_monitor_note_call(struct linux_thread *thread);
 uint64_t linux_go_monitor_slack(const struct linux_thread *thread);
 /* Is the current call that of Go's network poller? */
 bool linux_go_is_polling(const struct linux_thread *thread);
+/* Has no thread but the monitor made a call for a few milliseconds? */
+bool linux_go_is_quiet(const struct linux_process *process);
 /* The timeout to use in place of the one that any thread has passed to epoll. */
 int linux_go_poll_timeout_ms(const struct linux_thread *thread, int timeout_ms);
 

@@ -98,6 +98,29 @@ CASE(hot_signals)
     SHOW(hash);
 }
 
+static void *mix_mask(void *unused)
+{
+    sigset_t set;
+    pthread_sigmask(SIG_BLOCK, NULL, &set);
+    mix(sigismember(&set, SIGUSR1) + 2 * sigismember(&set, SIGUSR2));
+    return unused;
+}
+
+/* The C library blocks signals around the start of a thread, at sites of its own. */
+CASE(hot_threads)
+{
+    sigset_t set;
+    sigemptyset(&set);
+    sigaddset(&set, SIGUSR1);
+    for (int i = 0; i < 60; i++) {
+        pthread_t thread;
+        pthread_sigmask(i % 3 ? SIG_BLOCK : SIG_UNBLOCK, &set, NULL);
+        pthread_create(&thread, NULL, mix_mask, NULL);
+        pthread_join(thread, NULL);
+    }
+    SHOW(hash);
+}
+
 /* The stub stores a call's output, but only where that cannot fault. */
 CASE(hot_stores)
 {
