@@ -169,8 +169,8 @@ Test(linux_host, the_layout_agrees_with_a_table_of_pages)
         if (action == 0) {
             linux_layout_remove(&layout, address_of(start), address_of(end));
         } else if (action == 1) {
-            linux_layout_add(&layout,
-                             (struct linux_region){address_of(start), address_of(end), protection, false});
+            linux_layout_add(&layout, (struct linux_region){address_of(start), address_of(end), protection,
+                                                            false, false});
         } else {
             linux_layout_protect(&layout, address_of(start), address_of(end), protection);
         }

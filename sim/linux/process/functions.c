@@ -12,8 +12,10 @@
 
 #define GO_STACK_PREEMPT UINT64_C(0xfffffffffffffade)
 
-/* A held goroutine stays runnable. Its thread pauses for a round, or it would spin. */
-enum { GO_GUARD_OFFSET = 16, ROUND_NS = 400000, SHORT_JBE = 0x76, FLAGS_BELOW_OR_EQUAL = 0x41 };
+/* A held goroutine stays runnable. Its thread pauses for a round, or it would spin. Rounds are longer while
+ * the process has nothing else to do, except near the end of the hold. */
+enum { ROUND_NS = 400000, QUIET_ROUND_NS = 2000000, ENDING_NS = 100000000 };
+enum { GO_GUARD_OFFSET = 16, SHORT_JBE = 0x76, FLAGS_BELOW_OR_EQUAL = 0x41 };
 
 struct hold {
     int pid;
@@ -109,17 +111,19 @@ static uint64_t report(struct linux_thread *thread, const struct linux_function 
     return hold_ns;
 }
 
-/* Reports the entry, unless the goroutine is only coming back from a yield. */
-static bool is_held(struct linux_thread *thread, const struct linux_function *function)
+/* Reports the entry, unless the goroutine is only coming back from a yield. Returns how much longer it is held. */
+static uint64_t remaining_hold(struct linux_thread *thread, const struct linux_function *function)
 {
     struct linux_functions *functions = thread->kernel->functions;
     struct hold own = {thread->process->pid, thread->context.registers.r14, function->address, 0};
     for (struct hold *hold = functions->holds; hold && hold < functions->holds + functions->hold_count;
          hold++) {
         if (hold->pid == own.pid && hold->goroutine == own.goroutine && hold->address == own.address) {
-            bool goes_on = thread->kernel->clock_ns < hold->until_ns;
-            *hold = goes_on ? *hold : functions->holds[--functions->hold_count];
-            return goes_on;
+            if (thread->kernel->clock_ns < hold->until_ns) {
+                return hold->until_ns - thread->kernel->clock_ns;
+            }
+            *hold = functions->holds[--functions->hold_count];
+            return 0;
         }
     }
     uint64_t hold_ns = report(thread, function);
@@ -129,7 +133,7 @@ static bool is_held(struct linux_thread *thread, const struct linux_function *fu
             sim_grow(functions->holds, &functions->hold_capacity, functions->hold_count + 1, sizeof own);
         functions->holds[functions->hold_count++] = own;
     }
-    return hold_ns > 0;
+    return hold_ns;
 }
 
 static void take_stack_check(struct linux_thread *thread, const struct linux_breakpoint *breakpoint,
@@ -143,11 +147,15 @@ static void take_stack_check(struct linux_thread *thread, const struct linux_bre
     registers->rip = breakpoint->address + (is_short ? 2 : sizeof code);
     if (registers->eflags & FLAGS_BELOW_OR_EQUAL) {
         registers->rip += (uint64_t)distance;
-    } else if (is_held(thread, function)) {
+        return;
+    }
+    uint64_t remaining_ns = remaining_hold(thread, function);
+    if (remaining_ns > 0) {
         registers->rip += (uint64_t)distance;
         (void)linux_tracee_write(linux_tracee_of(thread), registers->r14 + GO_GUARD_OFFSET,
                                  &(uint64_t){GO_STACK_PREEMPT}, sizeof(uint64_t));
-        linux_deschedule(thread, ROUND_NS);
+        bool is_quiet = remaining_ns > ENDING_NS && linux_go_is_quiet(thread->process);
+        linux_deschedule(thread, is_quiet ? QUIET_ROUND_NS : ROUND_NS);
     }
 }
 

@@ -59,6 +59,11 @@ bool linux_go_is_polling(const struct linux_thread *thread)
            thread->arg[2].i32 == POLLER_EVENT_COUNT;
 }
 
+bool linux_go_is_quiet(const struct linux_process *process)
+{
+    return process->monitor_sleep_count > PUNCTUAL_SLEEP_COUNT + 1;
+}
+
 int linux_go_poll_timeout_ms(const struct linux_thread *thread, int timeout_ms)
 {
     bool is_rounded_down = linux_go_is_polling(thread) && timeout_ms > 1 && timeout_ms < INT_MAX;
