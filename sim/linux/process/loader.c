@@ -56,6 +56,22 @@ static int64_t map(struct linux_memory *memory, uint64_t start, uint64_t end, in
     return result < 0 ? result : 0;
 }
 
+/* A server runs for microseconds at a time, mostly with a cold TLB, so huge pages make a large program faster.
+ * The host keeps them in its page cache, for later processes too. No program can tell the difference. */
+static void request_huge_pages(struct linux_tracee *tracee, uint64_t start, uint64_t end, uint64_t offset)
+{
+    enum { HUGE_BYTES = 2 << 20, ADVICE_COLLAPSE = 25 /* Since Linux 6.1. */, REFUSAL_COUNT_MAX = 8 };
+    static uint32_t refusal_count; /* Many file systems cannot do it, and trying takes time. */
+    if ((end - start) / HUGE_BYTES < 2 || (start - offset) % HUGE_BYTES != 0 ||
+        refusal_count == REFUSAL_COUNT_MAX) {
+        return;
+    }
+    (void)linux_tracee_call(tracee, SYS_madvise, (uint64_t[6]){start, end - start, MADV_HUGEPAGE});
+    if (linux_tracee_call(tracee, SYS_madvise, (uint64_t[6]){start, end - start, ADVICE_COLLAPSE}) < 0) {
+        refusal_count++;
+    }
+}
+
 static int64_t map_segment(struct linux_memory *memory, const Elf64_Phdr *segment, uint64_t bias, int64_t fd)
 {
     static const uint8_t zeros[PAGE_SIZE];
@@ -64,6 +80,9 @@ static int64_t map_segment(struct linux_memory *memory, const Elf64_Phdr *segmen
     uint64_t data_end = address + segment->p_filesz;
     uint64_t file_end = segment->p_filesz == 0 ? start : linux_page_up(data_end);
     int64_t result = map(memory, start, file_end, protection_of(segment), fd, segment->p_offset & PAGE_MASK);
+    if (result == 0 && !(segment->p_flags & PF_W)) {
+        request_huge_pages(memory->tracee, start, file_end, segment->p_offset & PAGE_MASK);
+    }
     if (result < 0 || segment->p_memsz == segment->p_filesz) {
         return result;
     }
