@@ -4,7 +4,7 @@
 # -DCMAKE_COMPILE_WARNING_AS_ERROR=ON; for who makes a package, -DFAULTLINE_CONTACT="NAME <ADDRESS>".
 # Everything else is a matter of the source.
 cmake_minimum_required(VERSION 3.25)
-project(faultline VERSION 0.4.0 LANGUAGES C CXX)
+project(faultline VERSION 0.5.0 LANGUAGES C CXX)
 
 set(FAULTLINE_SANITIZE "" CACHE STRING "Sanitizers to build with, separated by commas")
 set(FAULTLINE_PROFILE "" CACHE STRING "Profile-guided optimisation: make records a profile, use applies it")
@@ -77,7 +77,12 @@ target_compile_options(faultline_strict INTERFACE
     $<$<C_COMPILER_ID:Clang>:-Wno-enum-enum-conversion -Wno-enum-float-conversion>)
 
 find_package(PkgConfig REQUIRED)
-pkg_check_modules(FAULTLINE_LUA REQUIRED IMPORTED_TARGET lua5.4)
+# Distributions name Lua differently, and plain "lua" can be any version.
+pkg_search_module(FAULTLINE_LUA IMPORTED_TARGET lua5.4 lua-5.4 lua54 lua>=5.4)
+if(NOT FAULTLINE_LUA_VERSION MATCHES "^5\\.4")
+    unset(FAULTLINE_LUA_FOUND CACHE)
+    message(FATAL_ERROR "pkg-config finds no Lua 5.4 as lua5.4, lua-5.4, lua54 or lua; install its development files")
+endif()
 pkg_check_modules(FAULTLINE_ZSTD REQUIRED IMPORTED_TARGET libzstd)
 pkg_check_modules(FAULTLINE_ZLIB REQUIRED IMPORTED_TARGET zlib)
 pkg_check_modules(FAULTLINE_JANSSON REQUIRED IMPORTED_TARGET jansson)
@@ -156,7 +161,11 @@ add_executable(faultline ${embedded})
 add_subdirectory(sim/cmd)
 target_link_libraries(faultline PRIVATE faultline_strict faultline_server faultline::reports)
 # Its C++ is one header of random numbers: not worth a library to load at start.
-target_link_options(faultline PRIVATE -static-libstdc++ -static-libgcc)
+# Some distributions package the static library separately.
+execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=libstdc++.a OUTPUT_VARIABLE static_runtime)
+if(IS_ABSOLUTE "${static_runtime}")
+    target_link_options(faultline PRIVATE -static-libstdc++ -static-libgcc)
+endif()
 # A core on trial is linked to what the program defines; sanitizers define the same.
 if(NOT FAULTLINE_SANITIZE)
     set(interposers interpose.c interpose_asan.c interpose_memory.c interpose_threads.c)
@@ -183,6 +192,11 @@ if(PROJECT_IS_TOP_LEVEL)
 endif()
 
 include(sim/cmd/libraries.cmake)
+
+option(FAULTLINE_QUICK_BUILD "Optimise only the code in which runs spend their time" OFF)
+if(FAULTLINE_QUICK_BUILD)
+    include(sim/cmd/quick_build.cmake)
+endif()
 
 if(NOT PROJECT_IS_TOP_LEVEL)
     return()

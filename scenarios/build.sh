@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Install missing packages and build the program in build/ (or $FAULTLINE_BUILD). With PREFIX or FILE.deb,
-# also install or package it; both imply profile-guided optimisation (--pgo), which compiles twice.
+# Install missing packages and build the program in build/ (or $FAULTLINE_BUILD). With PREFIX, FILE.deb or
+# FILE.tar.gz, also install or package it; these imply profile-guided optimisation (--pgo), which compiles twice.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
 folder=${FAULTLINE_BUILD:-$root/build}
@@ -12,23 +12,36 @@ for argument; do
     --pgo) pgo=yes ;;
     --no-pgo) pgo=no ;;
     -*)
-        echo "usage: sh scenarios/build.sh [--pgo|--no-pgo] [PREFIX|FILE.deb]" >&2
+        echo "usage: sh scenarios/build.sh [--pgo|--no-pgo] [PREFIX|FILE.deb|FILE.tar.gz]" >&2
         exit 2
         ;;
     *) destination=$argument pgo=${pgo:-yes} ;;
     esac
 done
+case $destination in *.deb | *.tar.gz | *.tgz)
+    if [ -d "$destination" ] || [ ! -w "$(dirname "$destination")" ]; then
+        echo "build: cannot write $destination" >&2
+        exit 2
+    fi
+    ;;
+esac
 case $destination in
 *.deb) sh "$root/scenarios/install.sh" dpkg-dev file ;; # These determine the package's dependencies.
+*.tar.gz | *.tgz) sh "$root/scenarios/install.sh" patchelf ;;
 *) sh "$root/scenarios/install.sh" ;;
 esac
 mkdir -p "$folder"
+# make starts three more processes for each file. A folder keeps the generator that it has.
+if command -v ninja >/dev/null 2>&1; then
+    export CMAKE_GENERATOR="${CMAKE_GENERATOR:-Ninja}" NINJA_STATUS='[%p] '
+fi
 
 # build PROFILE
 build() {
     [ -n "$1$destination" ] && slim=OFF || slim=ON
+    [ -n "$1$destination$pgo" ] && quick=OFF || quick=ON
     cmake -S "$root" -B "$folder" -DCMAKE_BUILD_TYPE=Release -DBUILD_TESTING=OFF -DFAULTLINE_PROFILE="$1" \
-        -DFAULTLINE_SLIM_LTO="$slim" &&
+        -DFAULTLINE_SLIM_LTO="$slim" -DFAULTLINE_QUICK_BUILD="$quick" &&
         cmake --build "$folder" --target faultline -j "$(nproc)"
 }
 
@@ -69,7 +82,7 @@ build_all() {
     fi
 }
 
-# Reduce make's output to one line per ten percent.
+# Reduce the build's output to one line per ten percent.
 progress() {
     last=
     while IFS= read -r line; do
@@ -116,6 +129,7 @@ case $destination in
     cp "$folder"/package/faultline_*.deb "$destination"
     echo "wrote the package $destination" >&2
     ;;
+*.tar.gz | *.tgz) sh "$root/scenarios/archive.sh" "$folder" "$destination" ;;
 *)
     quietly cmake --install "$folder" --prefix "$destination"
     echo "installed under $destination" >&2

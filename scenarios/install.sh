@@ -5,18 +5,19 @@
 # asks nobody when all is there. Without root it prints the line that an administrator can paste.
 set -eu
 
-wanted="gcc g++ cmake make pkg-config liblua5.4-dev libpcg-cpp-dev libmimalloc-dev libsqlite3-dev
+wanted="gcc g++ cmake make ninja-build pkg-config liblua5.4-dev libpcg-cpp-dev libmimalloc-dev libsqlite3-dev
 libjansson-dev libzstd-dev zlib1g-dev
 libnghttp2-dev libprotobuf-c-dev protobuf-c-compiler libseccomp-dev libarchive-dev libyaml-dev libdw-dev libssl-dev"
 # Debian's gnuplot packages exclude each other, and any of them will do.
 command -v gnuplot >/dev/null 2>&1 || wanted="$wanted gnuplot-nox"
-for_tests="gdb tshark libcriterion-dev libxml2-dev clang libclang-rt-dev llvm ninja-build git patch zstd perl python3
+for_tests="gdb tshark libcriterion-dev libxml2-dev clang libclang-rt-dev llvm patchelf git patch zstd perl python3
 libyaml-libyaml-perl libxml2-utils sqlite3 chromium libraft-dev golang-go golang-etcd-server-dev
 clang-format clang-tidy lua-check shellcheck mypy umoci skopeo musl-tools mmdebstrap lcov python3-psycopg2 golang-github-lib-pq-dev curl iproute2
 openssl"
+is_for_tests=
 while [ $# -gt 0 ]; do
     case $1 in
-    --tests) wanted="$wanted $for_tests" ;;
+    --tests) wanted="$wanted $for_tests" is_for_tests=yes ;;
     -*)
         echo "install: found $1, expected --tests or names of packages" >&2
         exit 2
@@ -26,9 +27,40 @@ while [ $# -gt 0 ]; do
     shift
 done
 
-if ! command -v dpkg-query >/dev/null 2>&1; then
-    echo "install: this system has no dpkg; make sure that the equivalents of these Debian packages are installed:" >&2
-    echo "$wanted" >&2
+# is_present PACKAGE: without dpkg, look for what the package provides. Status 2: there is no test for it.
+is_present() {
+    case $1 in
+    gcc) command -v "${CC:-cc}" ;;
+    g++) command -v "${CXX:-c++}" ;;
+    make | ninja-build) command -v make || command -v ninja ;;
+    cmake | pkg-config | patchelf) command -v "$1" ;;
+    protobuf-c-compiler) command -v protoc-gen-c || command -v protoc-c ;;
+    liblua5.4-dev) pkg-config lua5.4 || pkg-config lua-5.4 || pkg-config lua54 || pkg-config 'lua >= 5.4' 'lua < 5.5' ;;
+    libpcg-cpp-dev) echo '#include <pcg_random.hpp>' | "${CXX:-c++}" -x c++ -E - ;;
+    libmimalloc-dev) pkg-config mimalloc || echo '#include <mimalloc.h>' | "${CC:-cc}" -E - ;;
+    libsqlite3-dev) pkg-config sqlite3 ;;
+    libjansson-dev) pkg-config jansson ;;
+    zlib1g-dev) pkg-config zlib ;;
+    libyaml-dev) pkg-config yaml-0.1 ;;
+    libzstd-dev | libnghttp2-dev | libprotobuf-c-dev | libseccomp-dev | libarchive-dev | libdw-dev | libssl-dev)
+        pkg-config "${1%-dev}"
+        ;;
+    *) command -v "$1" || return 2 ;;
+    esac >/dev/null 2>&1 || return 1
+}
+
+# CMake may still find a library in a folder of the user's, so this only warns.
+if ! command -v dpkg-query >/dev/null 2>&1 || ! command -v apt-get >/dev/null 2>&1; then
+    missing='' unknown=''
+    for package in $wanted; do
+        is_present "$package" && status=0 || status=$?
+        case $status in 1) missing="$missing $package" ;; 2) unknown="$unknown $package" ;; esac
+    done
+    if [ -n "$missing" ]; then
+        echo "install: this system has no apt-get, and lacks the equivalents of these Debian packages:$missing" >&2
+        echo "Install them with its package manager, or use an archive: see scenarios/manual/installation.md" >&2
+    fi
+    [ -z "$unknown" ] || echo "install: without apt-get, these were not found, and only some features need them:$unknown" >&2
     exit 0
 fi
 
@@ -42,6 +74,8 @@ for package in $wanted; do
     fi
 done
 [ -n "$missing" ] || exit 0
+# Ninja only makes the build faster, which is not worth asking for root.
+[ "$missing" != " ninja-build" ] || [ "$(id -u)" = 0 ] || [ -n "$is_for_tests" ] || exit 0
 
 as_root="env"
 if [ "$(id -u)" != 0 ]; then

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # machine.sh [RELEASE…]: on a bare Debian 12 (bookworm) and 13 (trixie), clone this repository, run the
-# README's first command, then install, use and uninstall Faultline, from source and as a package.
+# README's first command, then install, use and uninstall Faultline, from source, as a package and as an archive.
 # Needs root, debootstrap, lintian and a Debian mirror. ROOT=FOLDER keeps the bare systems for the next run.
 set -eu
 source=$(cd "$(dirname "$0")/.." && pwd)
@@ -30,6 +30,7 @@ for release; do
         git clone -q file:///srv/faultline.git /tmp/faultline
         sh /tmp/faultline/scenarios/run.sh -q
         sh /tmp/faultline/scenarios/build.sh /root/faultline.deb
+        sh /tmp/faultline/scenarios/build.sh /root/faultline.tar.gz
         sh /tmp/faultline/scenarios/build.sh /usr/local
         cp /tmp/faultline/build/install_manifest.txt /root/manifest
         rm -rf /tmp/faultline
@@ -39,6 +40,8 @@ for release; do
         [ -z \"\$left\" ] || { echo \"$release: uninstalling left \$left\"; exit 1; }"
     echo "$release: the source installation works and uninstalls cleanly"
 
+    # The first release's archive must also run on the later ones.
+    [ -e "$work/faultline.tar.gz" ] || mv "$clean/root/faultline.tar.gz" "$work"
     # A package depends on the library versions of the release that built it.
     mv "$clean/root/faultline.deb" "$work"
     lintian --fail-on error --tag-display-limit 0 "$work/faultline.deb"
@@ -51,4 +54,5 @@ for release; do
         left=\$(find / -xdev -name '*faultline*' ! -path '/root/*' ! -path '/var/*')
         [ -z \"\$left\" ] || { echo \"$release: removing the package left \$left\"; exit 1; }"
     echo "$release: the package works and uninstalls cleanly"
+    sh "$source/tests/archive_on_bare.sh" "$work/faultline.tar.gz" "$root/$release"
 done

@@ -5,7 +5,7 @@
 # shellcheck disable=SC2317 # Steps are called by name.
 set -eu
 cd "$(dirname "$0")/.."
-all="tests extended scenarios lint clang fuzz determinism sanitizers mutants cluster machines"
+all="tests extended scenarios lint clang fuzz determinism sanitizers mutants cluster machines arm64"
 
 usage() {
     echo "usage: sh tests/run.sh [--quick|--deep] [--lto] [--jobs N] [STEP…]" >&2
@@ -167,6 +167,11 @@ step_machines() {
     release && check install-machines sh scenarios/install.sh debootstrap lintian || return
     check machines env "ROOT=$PWD/$logs/debian" sh tests/machine.sh
     check ci-jobs sh tests/ci.sh build-tests/faultline "$PWD/$logs/debian/bookworm"
+}
+
+step_arm64() {
+    release && check install-arm64 sh scenarios/install.sh g++-aarch64-linux-gnu qemu-user || return
+    check arm64 sh tests/arm64.sh build-tests/faultline build-arm64
 }
 
 for step in $steps; do

@@ -42,4 +42,11 @@ gives 2 cmake
 ! grep -q -e criterion -e clang out || fail "test dependencies are installed without --tests"
 gives 2 criterion --tests
 gives 2 "found --test, expected" --test
+
+test_case "without apt, only what is missing is listed"
+rm bin/apt-get bin/dpkg-query
+for tool in cc c++ make protoc-c gnuplot; do stand_in $tool true; done
+# shellcheck disable=SC2016
+stand_in pkg-config 'case $1 in lua5.4 | jansson) exit 1 ;; esac'
+gives 0 'no apt-get.*packages: cmake libjansson-dev$'
 finish

@@ -122,6 +122,9 @@ def main() -> None:
                         help="creates a folder, or changes a file")
     parser.add_argument("--config", default="{}", metavar="JSON", help="Entrypoint, Cmd, User and so on")
     args = parser.parse_args()
+    for program in ("apt-get", "dpkg-deb"):
+        if not shutil.which(program):
+            parser.exit(2, f"{parser.prog}: found no {program}; make the image on Debian, or use one from docker save\n")
     parent = args.archive.resolve().parent
     with tempfile.TemporaryDirectory(dir=parent, prefix=".") as work:
         root, layer = Path(work, "root"), Path(work, "layer.tar")

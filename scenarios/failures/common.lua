@@ -6,12 +6,12 @@ common.H, common.E = H, E
 common.REQUEST_TIMEOUT = 5*s + 2*E -- etcd's: how long a member works on a request
 
 -- The number of seeds; `--param quick=true` selects the smaller one, which must still satisfy every
--- `sometimes` of the scenario. Scenarios with statistical expectations always run all their seeds.
+-- `sometimes` and statistical expectation of the scenario.
 ---@param full integer
 ---@param quick? integer
 ---@return integer
 function common.seeds(full, quick)
-  return param("quick", false) and (quick or 4) or full
+  return param("quick", false) and (quick or 2) or full
 end
 
 -- The load that every claim is proven under unless it says otherwise.

@@ -10,7 +10,7 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("a failed leader is replaced, n=" .. n) {
     claims = { "leader.elected", "leader.no-writes" },
     measures = { ["leader.elected"] = { "election_time" }, ["leader.no-writes"] = { "commit_gap" } },
-    seeds = common.seeds(100, 20),
+    seeds = common.seeds(100, 10),
     cluster = { members = n },
     run = function(c)
       c:await_leader { within = 10*s }

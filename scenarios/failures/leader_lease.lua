@@ -44,7 +44,7 @@ for _, k in ipairs { 1, 999, 1000, 5000 } do
     measures = { ["leader.lease-extended"] = { "first_gone_after_promotion", "all_gone_after_promotion", "busiest_second", "lease_margin" } },
     note = "every lease gets its full TTL plus one election timeout; if a thousand would expire together, their "
       .. "expiry is spread out",
-    seeds = common.seeds(k < 5000 and 30 or 10, 10),
+    seeds = common.seeds(k < 5000 and 30 or 10, 5),
     cluster = { members = 3 },
     run = function(c)
       c:await_leader { within = 10*s }

@@ -24,7 +24,7 @@ for _, n in ipairs { 3, 5, 7 } do
       ["majority.recovers"] = { "recovery_time", "commits_after", "outage" },
     },
     note = "entries that a quorum already held can still commit through acknowledgements in flight",
-    seeds = 100,
+    seeds = common.seeds(100, 20),
     cluster = { members = n },
     run = function(c)
       c:await_leader { within = 10*s }

@@ -12,7 +12,7 @@ for _, n in ipairs { 3, 5, 7 } do
     measures = { ["minority.progress"] = { "served", "latency_p99_before", "latency_p99_after", "step_down_time" } },
     note = "the documented bound is too strict: any n - q followers may fail, which is two of four in a cluster of "
       .. "five and one of two in a cluster of three",
-    seeds = common.seeds(100, 20),
+    seeds = common.seeds(100, 10),
     cluster = { members = n },
     run = function(c)
       local leader = c:await_leader { within = 10*s }
@@ -197,7 +197,7 @@ for _, n in ipairs { 3, 5, 7 } do
     measures = { ["minority.load-shift"] = { "load_ratio", "load_ratio_of_one" } },
     note = "requests move but connections do not: a client connects to every endpoint it knows, and one with a "
       .. "single endpoint cannot fail over",
-    seeds = 30,
+    seeds = common.seeds(30, 5),
     cluster = { members = n },
     run = function(c)
       c:await_leader { within = 10*s }

@@ -21,7 +21,7 @@ for _, n in ipairs { 3, 5, 7 } do
     },
     note = "in a one-way partition, a member that still receives from the leader applies committed entries but "
       .. "cannot serve its clients",
-    seeds = common.seeds(100, 20),
+    seeds = common.seeds(100, 10),
     cluster = { members = n },
     run = function(c)
       local leader = c:await_leader { within = 10*s }
@@ -97,7 +97,7 @@ for _, n in ipairs { 3, 5, 7 } do
     },
     note = "two leaders of different terms can coexist for up to 2E; the old one cannot commit, serve linearizable "
       .. "reads, or renew or revoke leases",
-    seeds = common.seeds(200, 10),
+    seeds = common.seeds(200, 5),
     cluster = { members = n },
     run = function(c)
       c:await_leader { within = 10*s }
@@ -177,7 +177,7 @@ for _, n in ipairs { 3, 5, 7 } do
   scenario("a healed minority catches up, n=" .. n) {
     claims = { "partition.heal" },
     measures = { ["partition.heal"] = { "caught_up_after", "behind" } },
-    seeds = common.seeds(100, 20),
+    seeds = common.seeds(100, 10),
     cluster = { members = n, snapshot_entries = 200, catchup_entries = 100 },
     run = function(c)
       c:await_leader { within = 10*s }

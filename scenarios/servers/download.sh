@@ -111,12 +111,13 @@ fetch() {
 }
 
 unpack_packages() {
-    command -v apt-get >/dev/null 2>&1 ||
-        die "found no apt-get; install $name yourself, or pass --server-binary PATH"
+    others="install $name yourself, or pass --server-binary PATH, or --image ARCHIVE from docker save"
+    [ "$name" != etcd ] || others="get an official release with \`faultline server --get etcd@VERSION\`, or $others"
+    command -v apt-get >/dev/null 2>&1 || die "found no apt-get; $others"
     echo "downloading $packages into $folder" >&2
     if ! { fetch apt-get -qq || { with_own_lists update && fetch with_own_lists; }; } >log 2>&1; then
         cat log >&2
-        die_writing "apt-get failed; install $name yourself, or pass --server-binary PATH"
+        die_writing "apt-get failed; $others"
     fi
     for package in ./*.deb; do
         dpkg-deb -x "$package" tree || die_writing "cannot unpack $package"

@@ -121,6 +121,13 @@ void campaign_print_path(FILE *out, const char *path)
     campaign_print_quoted(out, path);
 }
 
+const char *campaign_portable_path(const char *path)
+{
+    static const char installed[] = "/share/faultline/scenarios/";
+    const char *found = path[0] == '/' ? strstr(path, installed) : NULL;
+    return found ? found + strlen(installed) : path;
+}
+
 void campaign_print_core(FILE *out, const struct campaign_plan_options *plan)
 {
     for (const struct campaign_run_option *option = campaign_run_options; option->name; option++) {
@@ -144,7 +151,7 @@ void campaign_print_command(FILE *out, const char *command, const struct campaig
     plan = &own;
     campaign_print_program(out);
     fprintf(out, " %s ", command);
-    campaign_print_path(out, scenario->file);
+    campaign_print_path(out, campaign_portable_path(scenario->file));
     fprintf(out, " --seed %" PRIu64 " --scenario ", seed);
     campaign_print_quoted(out, scenario->name);
     campaign_print_core(out, plan);

@@ -19,4 +19,7 @@ void campaign_print_recorded(FILE *out, const struct campaign_failure *failure);
 /* Returns the path of the executable that PATH gives for `name`, for free(), or NULL. */
 char *campaign_program_find(const char *name);
 
+/* For an installed scenario, the name by which any installation finds it. Any other path is returned as it is. */
+const char *campaign_portable_path(const char *path);
+
 #endif

@@ -2,6 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/cmd/find.h"
 
+#include "sim/campaign/command_line.h"
 #include "sim/campaign/memory.h"
 
 #include <stdio.h>
@@ -79,6 +80,9 @@ void cmd_find_words(struct campaign_arguments *arguments)
     static const char root[] = "scenarios";
     for (uint32_t i = 0; i < arguments->word_count; i++) {
         const char *word = arguments->words[i];
+        if (access(word, F_OK) != 0) { /* Replay lines up to 0.4.0 name their installation's prefix. */
+            word = campaign_portable_path(word);
+        }
         if (word[0] == '\0' || word[0] == '/' || word[0] == '.' || access(word, F_OK) == 0) {
             continue;
         }
@@ -87,6 +91,6 @@ void cmd_find_words(struct campaign_arguments *arguments)
         const char *name = !is_below ? word : word[size] == '/' ? word + size + 1 : "";
         /* A project whose own folder is missing must not test the installed scenarios instead. */
         const char *path = name[strspn(name, "/")] != '\0' ? find(name) : NULL;
-        arguments->words[i] = path ? path : word;
+        arguments->words[i] = path ? path : arguments->words[i];
     }
 }

@@ -4,7 +4,8 @@ set(generated ${CMAKE_CURRENT_BINARY_DIR}/generated)
 file(MAKE_DIRECTORY ${generated})
 # Regenerated after every link, so that they match the program's options.
 add_custom_command(TARGET faultline POST_BUILD
-    COMMAND sh ${PROJECT_SOURCE_DIR}/sim/cmd/generate_help.sh $<TARGET_FILE:faultline> ${generated} VERBATIM)
+    COMMAND sh ${PROJECT_SOURCE_DIR}/sim/cmd/generate_help.sh ${generated} ${CMAKE_CROSSCOMPILING_EMULATOR}
+        $<TARGET_FILE:faultline> VERBATIM)
 install(FILES ${generated}/man.gz DESTINATION ${CMAKE_INSTALL_MANDIR}/man1 RENAME faultline.1.gz)
 install(FILES ${generated}/bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME faultline)
 install(FILES ${generated}/zsh DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions RENAME _faultline)

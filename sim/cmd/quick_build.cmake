@@ -1,0 +1,34 @@
+# SPDX-License-Identifier: Apache-2.0
+# FAULTLINE_QUICK_BUILD optimises only where runs spend their time, so that the first result comes sooner.
+# The lists come from `perf record` of the fuzzers and of `faultline bench`; any other file gets -Og.
+
+# The simulation of cores, which gains from inlining across files.
+set(hot "^core/|^sim/(base|disk|trace|target|world(/client|/memory)?|check(/liveness|/observe|/raft|/service)?)/[^/]*$")
+# What takes long on large inputs, or runs at each step.
+set(warm "^sim/(bench|check/(histories|models)|guest/(effects|library|storage))/|^sim/guest/[^/]*$|^sim/script/run.c")
+# What runs once per command or failure.
+string(JOIN "|" cold "^reports/(ci|html|plot)/" "^sim/(cmd|compose|debug|explain|image|shrink|world/plant)/"
+    "^sim/script/(catalogue|compose|experiment)/" "^sim/server/(apps|etcd/config|host|members|services)/")
+
+foreach(target faultline faultline_sim faultline_server faultline_reports faultline_compose faultline_image
+        faultline_symbols)
+    get_target_property(sources ${target} SOURCES)
+    get_target_property(folder ${target} SOURCE_DIR)
+    foreach(source ${sources})
+        cmake_path(ABSOLUTE_PATH source BASE_DIRECTORY ${folder} NORMALIZE)
+        cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE name)
+        if(name MATCHES "${hot}")
+            continue()
+        elseif(name MATCHES "${warm}")
+            set(level -O2)
+        elseif(name MATCHES "${cold}")
+            set(level -O0)
+        else()
+            set(level -Og)
+        endif()
+        set_property(SOURCE ${source} TARGET_DIRECTORY ${target} APPEND PROPERTY COMPILE_OPTIONS ${level} -fno-lto)
+    endforeach()
+    # The tests' builds check for warnings, whose analyses take time.
+    target_compile_options(${target} PRIVATE -pipe -w)
+endforeach()
+set_property(GLOBAL PROPERTY TARGET_MESSAGES OFF)
