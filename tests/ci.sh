@@ -8,29 +8,28 @@ source=$(cd "$(dirname "$0")/.." && pwd)
 root=${2:+$(realpath -m "$2")}
 # shellcheck source=tests/helpers.sh
 . "$source/tests/helpers.sh"
-export FAULTLINE_REF=
+export FAULTLINE_REF='' FAULTLINE_BUILD_SERVER=''
+
+# commit FOLDER
+commit() {
+    [ -d "$1/.git" ] || git init -q -b main "$1"
+    git -C "$1" add -A
+    git -C "$1" -c user.name=test -c user.email=test@faultline.invalid commit -q --allow-empty -m test
+}
+
 if [ -n "$root" ]; then
     . "$source/tests/bare.sh"
     bare "$root"
     export FAULTLINE_URL=file:///shared/faultline.git
 else
-    export FAULTLINE_URL=file:///nowhere
-    mkdir "$work/bin"
-    ln -s "$program" "$work/bin/faultline"
-    # The mocks check that a package file is built before it is installed.
-    cat >"$work/bin/apt-get" <<'END'
-#!/bin/sh
-for word; do
-    case $word in ./*) [ -s "$word" ] || { echo "apt-get: found no $word" >&2; exit 1; } ;; esac
-done
-END
-    cat >"$work/bin/git" <<'END'
-#!/bin/sh
-for word; do folder=$word; done
-mkdir -p "$folder/scenarios"
-echo 'echo built >"$1"' >"$folder/scenarios/build.sh"
-END
-    chmod +x "$work/bin/apt-get" "$work/bin/git"
+    # The source is a repository whose build script counts its calls, and hands out an archive with PROGRAM.
+    mkdir -p bin faultline/bin source/scenarios
+    ln -s /bin/true bin/apt-get
+    ln -s "$program" faultline/bin/faultline
+    tar -czf faultline.tar.gz faultline
+    echo "echo built >>$work/builds; cp $work/faultline.tar.gz \"\$1\"" >source/scenarios/build.sh
+    commit source
+    export FAULTLINE_URL="file://$work/source"
 fi
 
 # jobs FILE STATUS: run all jobs in $all; the last must exit with STATUS, the others with 0.
@@ -74,6 +73,21 @@ as_one() {
     [ "$(grep -c '<failure' "$all/one.xml")" = "$(grep -c '<failure' "$junit")" ] || abort "found other failures than in one run"
 }
 
+# The server, its download and the recipe are mocked; tests/server/init.sh runs the real ones.
+# shellcheck disable=SC2016 # The jobs expand these.
+pull_request() {
+    rm -rf "$all/repository"
+    "$program" init "$all/repository" --ci "$system" --server etcd >/dev/null
+    sed -i 's/faultline server --get etcd/faultline version/; s/ --server etcd//' "$all/repository/$file"
+    echo 'mkdir faultline-report; cat "$1" "$2" >faultline-report/folders' >"$all/repository/pull-request.sh"
+    commit "$all/repository"
+    git -C "$all/repository" remote add origin "$all/repository"
+    FAULTLINE_BUILD_SERVER='test -d scenarios; basename "$PWD" >"$1"'
+    jobs "$file" 0
+    FAULTLINE_BUILD_SERVER=''
+    is "the folders" "job .faultline-base" "$(find "$all/artifacts" -name folders -exec cat {} + | xargs)"
+}
+
 for system in github gitlab; do
     file=.github/workflows/faultline.yml
     [ "$system" = github ] || file=.gitlab-ci.yml
@@ -83,6 +97,10 @@ for system in github gitlab; do
     if [ -n "$root" ]; then
         git clone -q --bare --dissociate "$source" "$all/faultline.git"
     else
+        test_case "$system: a commit is built once"
+        : >builds
+        FAULTLINE_REF=$(git -C source rev-parse HEAD)
+        commit source
         jobs $file 0
         as_one
     fi
@@ -96,5 +114,19 @@ END
     jobs $file 1
     as_one
     echo "ci: the jobs of $file do what one run does"
+    [ -z "$root" ] || continue
+    is "builds" 1 "$(wc -l <builds)"
+    rm "$all/repository/scenarios/first.lua"
+
+    test_case "$system: a branch that has moved is built again, and an archive is not built"
+    FAULTLINE_REF=main
+    jobs $file 1
+    FAULTLINE_URL=file://$work/faultline.tar.gz
+    jobs $file 1
+    FAULTLINE_URL=file://$work/source
+    is "builds" 2 "$(wc -l <builds)"
+
+    test_case "$system: a pull request builds the server twice, and runs the recipe"
+    pull_request
 done
 finish

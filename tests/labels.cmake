@@ -57,7 +57,9 @@ faultline_label(extended readme links teaching editor guarantees "cores_(adapter
 # trials at every step of real programs,
 faultline_label(extended "exhaust_(campaigns|compose|servers|windows)")
 # installation and packaging,
-faultline_label(extended ci cores_installed installed library outside released server_get server_installed setup)
+faultline_label(extended archive ci cores_installed installed library outside released server_get server_init
+    server_installed setup)
+faultline_label(unsanitized server_init)
 # the structure of the sources and of the tests,
 faultline_label(extended layering purity client_mutants mutant_catalogue)
 # other servers than etcd, and whole projects,

@@ -1,7 +1,8 @@
 # Runs this repository's scenarios in shards on GitHub Actions, and merges the results.
 # Save it as .github/workflows/faultline.yml
-# Set the repository's variable FAULTLINE_URL (Settings, Actions, Variables) to the git URL of
-# Faultline's source, and FAULTLINE_REF to a branch or tag to pin a version.
+# Set the repository's variable FAULTLINE_URL (Settings, Actions, Variables) to the address of
+# Faultline: the URL of an archive that ends in .tar.gz, or the git URL of its source. The source is
+# built at the commit below, or at the commit, tag or branch in the variable FAULTLINE_REF. Either is cached.
 # `faultline init --server NAME` writes this file for a real server.
 name: faultline
 on: [push, pull_request]
@@ -14,19 +15,41 @@ jobs:
       FAULTLINE_URL: ${{ vars.FAULTLINE_URL }}
       FAULTLINE_REF: ${{ vars.FAULTLINE_REF }}
     steps:
-      - name: build faultline
+      - name: choose the version
         run: |
-          set -eu
           apt-get -qq update
-          apt-get -qq -y install --no-install-recommends git ca-certificates >/dev/null
-          source=$(mktemp -d)
-          git clone -q --depth 1 ${FAULTLINE_REF:+--branch "$FAULTLINE_REF"} \
-              "${FAULTLINE_URL:?is not set: expected the git URL of Faultline}" "$source"
-          sh "$source/scenarios/build.sh" "$PWD/faultline.deb"
+          apt-get -qq -y install --no-install-recommends git curl ca-certificates >/dev/null
+          version=${FAULTLINE_REF:-HEAD}
+          case ${FAULTLINE_URL:?is not set, expected the URL of an archive or of a git repository} in
+          *.tar.gz) version=$(echo "$FAULTLINE_URL" | sha256sum | cut -c 1-40) ;;
+          *) version=$({ echo "$version"; git ls-remote "$FAULTLINE_URL" "$version"; } | cut -f 1 | tail -n 1) ;;
+          esac
+          echo "$version" >faultline.version
+      - uses: actions/cache@v4
+        with:
+          key: faultline-${{ hashFiles('faultline.version') }}
+          path: faultline-cache
+      - name: download or build faultline, unless it is cached
+        run: |
+          version=$(cat faultline.version)
+          if [ ! -e "faultline-cache/$version" ]; then
+              source=$(mktemp -d)
+              case $FAULTLINE_URL in
+              *.tar.gz) curl -fsSL --retry 3 -o "$source/faultline.tar.gz" "$FAULTLINE_URL" ;;
+              *)
+                  git clone -q --no-checkout "$FAULTLINE_URL" "$source"
+                  git -C "$source" checkout -q --detach "$version"
+                  sh "$source/scenarios/build.sh" "$source/faultline.tar.gz"
+                  ;;
+              esac
+              rm -rf faultline-cache && mkdir faultline-cache
+              mv "$source/faultline.tar.gz" "faultline-cache/$version"
+          fi
+          cp "faultline-cache/$version" faultline.tar.gz
       - uses: actions/upload-artifact@v4
         with:
-          name: faultline-package
-          path: faultline.deb
+          name: faultline-archive
+          path: faultline.tar.gz
 
   shards:
     needs: build
@@ -42,15 +65,16 @@ jobs:
       STRATEGY_JOB_TOTAL: ${{ strategy.job-total }}
     steps:
       - name: remove files of earlier jobs
-        run: rm -rf part-*.db faultline.deb
+        run: rm -rf part-*.db faultline.tar.gz
       - uses: actions/checkout@v4
       - uses: actions/download-artifact@v4
         with:
-          name: faultline-package
+          name: faultline-archive
       - name: install faultline
         run: |
-          apt-get -qq update
-          apt-get -qq -y install --no-install-recommends ./faultline.deb >/dev/null
+          rm -rf .faultline && mkdir .faultline
+          tar -xzf faultline.tar.gz -C .faultline --strip-components=1
+          echo "$PWD/.faultline/bin" >>"$GITHUB_PATH"
       - name: run scenarios
         # The merge job reports violations and annotations. Only invalid input (status 2) fails here.
         run: env -u GITHUB_ACTIONS faultline run scenarios --shard auto --db "part-$STRATEGY_JOB_INDEX.db" || [ $? != 2 ]
@@ -70,7 +94,7 @@ jobs:
     timeout-minutes: 30
     steps:
       - name: remove files of earlier jobs
-        run: rm -rf part-*.db faultline.deb faultline-report
+        run: rm -rf part-*.db faultline.tar.gz faultline-report
       - uses: actions/checkout@v4
       - uses: actions/download-artifact@v4
         with:
@@ -78,8 +102,9 @@ jobs:
           merge-multiple: true
       - name: install faultline
         run: |
-          apt-get -qq update
-          apt-get -qq -y install --no-install-recommends ./faultline.deb >/dev/null
+          rm -rf .faultline && mkdir .faultline
+          tar -xzf faultline.tar.gz -C .faultline --strip-components=1
+          echo "$PWD/.faultline/bin" >>"$GITHUB_PATH"
       - name: merge and report
         run: |
           mkdir faultline-report

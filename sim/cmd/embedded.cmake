@@ -4,10 +4,13 @@ set(embedded ${CMAKE_CURRENT_BINARY_DIR}/embedded.c)
 set(embedded_files
     scenarios/ci/github.yml
     scenarios/ci/gitlab.yml
+    scenarios/ci/pull-request.sh
     scenarios/examples/01-first.lua
     scenarios/servers/download.sh
     scenarios/servers/hashicorp/main.go
     sim/cmd/checks.lua
+    sim/cmd/init/github-pull-request.yml
+    sim/cmd/init/gitlab-pull-request.yml
     sim/cmd/init/luarc.json
     sim/cmd/init/server.lua
     sim/cmd/new/README

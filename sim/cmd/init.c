@@ -16,11 +16,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { PATH_BYTES_MAX = 4096, FILES = 4 };
+enum { PATH_BYTES_MAX = 4096, FILES = 5 };
 
 struct file {
     const char *from; /* An embedded file, or NULL for the Lua type definitions. */
     const char *to;
+    bool is_template;       /* Of cmd_workflow_write. */
+    const char *for_server; /* A template to append if a server is tested, or NULL. */
 };
 
 struct init {
@@ -32,7 +34,7 @@ static bool set_ci(void *target, const char *value)
 {
     struct init *init = target;
     if (strcmp(value, "gitlab") == 0) {
-        init->ci = (struct file){"scenarios/ci/gitlab.yml", ".gitlab-ci.yml"};
+        init->ci = (struct file){"scenarios/ci/gitlab.yml", ".gitlab-ci.yml", true, "init/gitlab-pull-request.yml"};
         return true;
     }
     return strcmp(value, "github") == 0;
@@ -81,8 +83,11 @@ static bool write_file(const struct init *init, const char *folder, const struct
     (void)snprintf(path, sizeof path, "%s/%s", folder, file->to);
     FILE *out = create(path);
     bool is_good = out != NULL;
-    if (out && init->server && file->from == init->ci.from) {
+    if (out && file->is_template) {
         cmd_workflow_write(out, cmd_embedded(file->from), init->server);
+        if (file->for_server && init->server && !script_is_compose_file(init->server)) {
+            cmd_workflow_write(out, cmd_embedded(file->for_server), init->server);
+        }
     } else if (out && file->from) {
         struct base_bytes text = cmd_embedded(file->from);
         (void)fwrite(text.data, 1, text.size, out);
@@ -131,15 +136,17 @@ static int begin_compose(const struct init *init, const char *folder)
 
 static int begin(const struct init *init, const char *folder)
 {
-    const struct file files[FILES] = {{init->server ? "init/server.lua" : "scenarios/examples/01-first.lua",
-                                       "scenarios/first.lua"},
-                                      {"init/luarc.json", ".luarc.json"},
-                                      {NULL, "faultline.d.lua"},
-                                      init->ci};
-    if (!is_free(folder, files, FILES)) {
+    const struct file files[FILES] = {
+        {.from = init->server ? "init/server.lua" : "scenarios/examples/01-first.lua", .to = "scenarios/first.lua"},
+        {.from = "init/luarc.json", .to = ".luarc.json"},
+        {.to = "faultline.d.lua"},
+        init->ci,
+        {.from = "scenarios/ci/pull-request.sh", .to = "pull-request.sh", .is_template = true}};
+    int count = init->server ? FILES : FILES - 1;
+    if (!is_free(folder, files, count)) {
         return CMD_WRONG;
     }
-    for (int i = 0; i < FILES; i++) {
+    for (int i = 0; i < count; i++) {
         if (!write_file(init, folder, &files[i])) {
             return CMD_WRONG;
         }
@@ -151,6 +158,9 @@ static int begin(const struct init *init, const char *folder)
     printf("/scenarios%s%s\n", init->server ? " --server " : "", init->server ? init->server : "");
     printf("%s/%s  points the Lua language server at %s\n", folder, files[1].to, files[2].to);
     printf("%s/%s  runs the scenarios in CI; its header lists the variables to set\n", folder, files[3].to);
+    if (init->server) {
+        printf("%s/%s  tests a change to the server: sh %s BINARY BASE-BINARY\n", folder, files[4].to, files[4].to);
+    }
     if (init->server && cmd_workflow_downloads(init->server)) {
         fputs("download the server with: ", stdout);
         campaign_print_program(stdout);
@@ -161,7 +171,8 @@ static int begin(const struct init *init, const char *folder)
 
 int cmd_init(int argc, char **argv)
 {
-    struct init init = {.ci = {"scenarios/ci/github.yml", ".github/workflows/faultline.yml"}};
+    struct init init = {.ci = {"scenarios/ci/github.yml", ".github/workflows/faultline.yml", true,
+                               "init/github-pull-request.yml"}};
     struct campaign_arguments arguments = {.command = "init",
                                            .usage = "[FOLDER] [options]",
                                            .known = known,

@@ -2,6 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/cmd/workflow.h"
 
+#include "sim/cmd/commit.h"
 #include "sim/script/compose/compose.h"
 #include "sim/server/host/cache.h"
 
@@ -10,6 +11,8 @@
 #include <string.h>
 
 #define RUN "faultline run scenarios"
+#define GITHUB_INDENT "          "
+#define GITLAB_INDENT "    - "
 
 enum { LINE_BYTES_MAX = 512 };
 
@@ -38,6 +41,9 @@ bool cmd_workflow_accepts(const char *server)
 /* `indent` starts a command in the CI system's list of commands. */
 static void write_download(FILE *out, const char *indent, const char *server)
 {
+    if (!script_is_compose_file(server)) {
+        fprintf(out, "%sapt-get -qq update\n", indent);
+    }
     if (server_is_release(server)) {
         fprintf(out, "%sapt-get -qq -y install --no-install-recommends curl ca-certificates >/dev/null\n",
                 indent);
@@ -55,8 +61,48 @@ static void write_download(FILE *out, const char *indent, const char *server)
     }
 }
 
+/* Writes the line with a replacement. Returns false, and writes nothing, if it does not contain `old`. */
+static bool write_replaced(FILE *out, const char *line, const char *old, const char *replacement)
+{
+    const char *at = strstr(line, old);
+    if (at) {
+        fprintf(out, "%.*s%s%s", (int)(at - line), line, replacement, at + strlen(old));
+    }
+    return at != NULL;
+}
+
+/* CI then runs the version that wrote its configuration, unless the build does not know its commit. */
+static bool write_pinned(FILE *out, const char *line)
+{
+    enum { HASH_DIGITS_MIN = 40 };
+    char pinned[REPORT_COMMIT_SIZE + sizeof "REF:-"];
+    int digits = (int)strspn(cmd_commit, "0123456789abcdef");
+    (void)snprintf(pinned, sizeof pinned, "REF:-%.*s", digits, cmd_commit);
+    return digits >= HASH_DIGITS_MIN && write_replaced(out, line, "REF:-HEAD", pinned);
+}
+
 static void write_line(FILE *out, const char *line, const char *server)
 {
+    if (write_pinned(out, line)) {
+        return;
+    }
+    if (!server) {
+        fputs(line, out);
+        return;
+    }
+    /* Debian 12 has no Valkey. */
+    if (strcmp(server, "valkey") == 0 && write_replaced(out, line, "debian:12", "debian:13")) {
+        return;
+    }
+    if (strcmp(line, "server=etcd\n") == 0) {
+        fprintf(out, "server=%s\n", server);
+        return;
+    }
+    if (strstr(line, "# The server is fetched here.")) {
+        bool is_gitlab = strspn(line, " ") < strlen(GITHUB_INDENT);
+        write_download(out, is_gitlab ? GITLAB_INDENT : GITHUB_INDENT, server);
+        return;
+    }
     const char *run = strstr(line, RUN);
     if (strstr(line, "init --server")) {
         fprintf(out,
@@ -68,9 +114,9 @@ static void write_line(FILE *out, const char *line, const char *server)
     if (strstr(line, "- name: run scenarios")) {
         fprintf(out, "      - name: get the %s\n        run: |\n",
                 script_is_compose_file(server) ? "images" : "server");
-        write_download(out, "          ", server);
+        write_download(out, GITHUB_INDENT, server);
     } else if (strstr(line, "# The merge job reports violations. ")) { /* GitLab's. */
-        write_download(out, "    - ", server);
+        write_download(out, GITLAB_INDENT, server);
     }
     if (run && script_is_compose_file(server)) {
         fprintf(out, "%.*sfaultline fuzz %s --images images.tar", (int)(run - line), line, server);

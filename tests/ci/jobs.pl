@@ -58,6 +58,10 @@ sub step {
 
 sub github {
     my ($name, $job) = @_;
+    if (($job->{if} // '') =~ /FAULTLINE_BUILD_SERVER/) {
+        return unless $ENV{FAULTLINE_BUILD_SERVER};
+        delete $job->{if};
+    }
     my $shards = $job->{strategy}{matrix} ? @{(values %{$job->{strategy}{matrix}})[0]} : 1;
     for my $index (0 .. $shards - 1) {
         my $known = {'strategy.job-index' => $index, 'strategy.job-total' => $shards};
@@ -75,14 +79,16 @@ sub github {
             die "$path: found if: $of->{if}, which is not known here\n";
         };
         my $out = begin($name, $job, $when->($job) eq 'always', $job->{container} // '');
-        print $out "export GITHUB_ACTIONS=true\n";
+        print $out "export GITHUB_ACTIONS=true GITHUB_PATH=\$PWD/.path\n";
         printf $out "export %s=%s\n", $_, quoted($value->($job->{env}{$_})) for sort keys %{$job->{env} // {}};
         for my $step (@{$job->{steps}}) {
             my $with = $step->{with} // {};
             if (defined $step->{run}) {
                 step($out, $when->($step), $value->($step->{run}));
             } elsif ($step->{uses} eq 'actions/checkout@v4') {
-                print $out "checkout\n";
+                printf $out "checkout %s\n", $with->{path} // '';
+            } elsif ($step->{uses} eq 'actions/cache@v4') {
+                printf $out "cache %s\n", quoted($with->{path});
             } elsif ($step->{uses} eq 'actions/upload-artifact@v4') {
                 printf $out "upload %s %s %s\n", $when->($step), quoted($value->($with->{name})), quoted($with->{path});
             } elsif ($step->{uses} eq 'actions/download-artifact@v4') {
@@ -97,11 +103,14 @@ sub github {
 
 sub gitlab {
     my ($name, $job) = @_;
+    return if $job->{rules} && !$ENV{FAULTLINE_BUILD_SERVER};
     my $shards = $job->{parallel} // 1;
     for my $index (1 .. $shards) {
         my $out = begin($name, $job, ($job->{when} // '') eq 'always', $job->{image} // '');
         print $out "export GITLAB_CI=true\n";
         printf $out "export FAULTLINE_URL=%s FAULTLINE_REF=%s\n", quoted($ENV{FAULTLINE_URL} // ''), quoted($ENV{FAULTLINE_REF} // '');
+        printf $out "export CI_DEFAULT_BRANCH=main FAULTLINE_BUILD_SERVER=%s\n", quoted($ENV{FAULTLINE_BUILD_SERVER} // '');
+        printf $out "cache %s\n", quoted($_) for @{$job->{cache}{paths} // []};
         print $out "export CI_NODE_INDEX=$index CI_NODE_TOTAL=$shards\n" if $job->{parallel};
         print $out "checkout\n";
         print $out 'download ', quoted("$_ *"), "\n" for @{needs($job)};

@@ -3,7 +3,7 @@
 # steps.sh: the functions called by the scripts that jobs.pl generates. Each job runs in an empty
 # folder beside jobs/, repository/, artifacts/ and results/.
 all=$(dirname "$PWD")
-status=0
+status=0 cached=''
 IFS= # Names and patterns may contain spaces.
 
 # job NAME WHEN [NEEDED…]: decide whether the job runs.
@@ -22,6 +22,7 @@ job() {
 }
 # Records the exit status of a failed job.
 end() {
+    [ -z "$cached" ] || [ "$status" != 0 ] || { rm -rf "$all/cache" && cp -r "$cached" "$all/cache"; }
     [ "$status" = 0 ] || echo "$status" >>"$result"
     exit "$status"
 }
@@ -29,9 +30,16 @@ end() {
 step() {
     [ "$status" = 0 ] || [ "$1" = always ] || return 0
     sh -e "$all/jobs/$2" || status=$?
+    [ ! -f "${GITHUB_PATH:-}" ] || PATH=$(cat "$GITHUB_PATH"):$PATH
 }
+# cache FOLDER: restore it now, and save it when the job ends.
+cache() {
+    cached=$1
+    [ ! -d "$all/cache" ] || cp -r "$all/cache" "$1"
+}
+# checkout [FOLDER]
 checkout() {
-    cp -r "$all/repository/." .
+    cp -r "$all/repository/." "${1:-.}"
 }
 # upload WHEN NAME PATTERN: files by their names, a folder by its contents.
 upload() {

@@ -45,6 +45,7 @@ for file in .github/workflows/faultline.yml .gitlab-ci.yml; do
     FAULTLINE_URL=file:///nowhere FAULTLINE_REF='' perl "$root/tests/ci/jobs.pl" "$system/repository/$file" "$system/jobs"
     ! grep -v '^ *#' "$system/repository/$file" | grep 'cap-add\|privileged\|unconfined' >out || fail "permissions in $file"
     cp -R "$system/repository/." "$system/job"
+    tar -czf "$system/job/faultline.tar.gz" ./bin/faultline
     grep -l 'server --get etcd\|run scenarios --server etcd' "$system"/jobs/*.step | head -n 2 | xargs cat |
         sed 's/ --shard auto//' >"$system/steps"
     (cd "$system/job" && env -i PATH="$work/bin:/usr/bin:/bin" HOME="$work/$system" "$work/apply_profile" \

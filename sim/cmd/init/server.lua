@@ -1,6 +1,6 @@
 -- A scenario sets something up, breaks it, and says what must be true. The checkers of the server's
 -- guarantees (no write lost, members agree …) run without being asked.
-scenario "a failed leader is replaced" {
+scenario "a write survives a crash of the leader" {
   seeds = 10,
   run = function(c)
     c:await_healthy()
@@ -9,7 +9,7 @@ scenario "a failed leader is replaced" {
     sleep(1*s) -- Some servers replicate after they acknowledge.
 
     old:crash()
-    c:await_leader { other_than = old, within = 60*s }
+    if offers("failover") then c:await_leader { other_than = old, within = 60*s } end
     old:restart()
     c:await_healthy()
 

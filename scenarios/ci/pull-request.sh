@@ -1,0 +1,69 @@
+#!/bin/sh
+# Tests a change to a server in four parts: its claims, random faults, a fault at each step, and its costs.
+#
+#   sh pull-request.sh BINARY [BASE-BINARY] [OPTION…]
+#
+# BINARY is the server with the change, and BASE-BINARY the one without, for the comparison of costs. Options such as
+# --jobs go to every campaign; --fail-fast also skips the parts after a failure. The file known.txt, if there is
+# one, replaces the shipped list of accepted findings. Reports go to the folder faultline-report.
+# The exit status is 1 if any part found a violation, else 2 or 3 if one was wrong or not judged, else 0.
+set -eu
+server=etcd
+fuzz_seeds=${FAULTLINE_SEEDS:-120}
+reports=faultline-report
+
+case ${1:-} in '' | -*)
+    echo "usage: sh $0 BINARY [BASE-BINARY] [OPTION…]" >&2
+    exit 2
+    ;;
+esac
+changed=$1 base=''
+shift
+case ${1:--} in -*) ;; *) base=$1 && shift ;; esac
+
+known=shipped
+[ ! -f known.txt ] || known=known.txt
+fails_fast=''
+for option; do
+    [ "$option" != --fail-fast ] || fails_fast=yes
+done
+set -- --server "$server" --known "$known" -q "$@"
+mkdir -p "$reports"
+for name in claims fuzz steps base costs; do
+    rm -f "$reports/$name.db" "$reports/$name.html" "$reports/$name.xml"
+done
+result=0 summary=''
+
+finish() {
+    printf '\n%b' "$summary"
+    exit "$result"
+}
+
+# part NAME ARGUMENT…: run one campaign on the changed server.
+part() {
+    name=$1 status=0
+    shift
+    echo "== $name"
+    faultline "$@" --server-binary "$changed" --db "$reports/$name.db" --html "$reports/$name.html" \
+        --junit "$reports/$name.xml" || status=$?
+    if [ "$status" = 0 ]; then
+        summary="$summary$name: passed\n"
+        return
+    fi
+    summary="$summary$name: failed with status $status\n"
+    if [ "$result" = 0 ] || [ "$status" -lt "$result" ]; then result=$status; fi
+    [ -z "$fails_fast" ] || finish
+}
+
+part claims run servers/claims --seeds 1 "$@"
+part fuzz fuzz --seeds "$fuzz_seeds" "$@"
+part steps run procedures/snapshots.lua procedures/maintenance.lua --exhaust crash,power_off "$@"
+if [ -n "$base" ]; then
+    # A failure of the base is not the change's. If the base leaves no metrics, the comparison is not judged.
+    echo "== base"
+    faultline run servers/costs.lua --server-binary "$base" --db "$reports/base.db" "$@" || true
+    part costs run servers/costs.lua --against "$reports/base.db" --max-regression 20 "$@"
+else
+    summary="${summary}costs: skipped without BASE-BINARY\n"
+fi
+finish

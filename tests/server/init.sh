@@ -1,0 +1,47 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# init.sh PROGRAM: what `faultline init --server NAME` writes works, for each shipped server. Servers that start
+# slowly run only with FAULTLINE_DEEP=1, as does the whole recipe for pull requests.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/common.sh"
+
+for name in etcd dqlite galera hashicorp mariadb nats postgres redis valkey zookeeper; do
+    test_case "$name"
+    gives 0 "server --get $name" init "$name" --server "$name"
+    has "^server=$name\$" "$name/pull-request.sh"
+    [ "$name" = valkey ] && image=debian:13 || image=debian:12
+    is "the images" "$image" "$(sed -n 's/ *container: //p' "$name"/.github/workflows/*.yml | sort -u)"
+    case ${FAULTLINE_DEEP:-}:$name in 1:* | *:etcd | *:postgres | *:redis) ;; *) continue ;; esac
+    if [ "$name" = valkey ] && ! apt-cache show valkey-server >out 2>&1; then
+        echo "skipped: this distribution has no Valkey"
+        continue
+    fi
+    sh "$root/scenarios/servers/download.sh" "$name"
+    gives 0 '1 held' run "$name/scenarios" --server "$name" --seeds "$((1 + ${FAULTLINE_DEEP:-0}))" --jobs 1
+done
+
+# recipe STATUS ARGUMENT…
+recipe() {
+    expected=$1 status=0
+    shift
+    PATH=$(dirname "$faultline"):$PATH FAULTLINE_SEEDS=4 sh etcd/pull-request.sh "$@" --jobs 1 >out 2>&1 || status=$?
+    is "the status" "$expected" "$status"
+}
+
+test_case "the recipe fails a server that does not sync"
+recipe 1 "$etcd" --server-args --unsafe-no-fsync --fail-fast
+has '^claims: failed'
+has '<failure' faultline-report/claims.xml
+
+test_case "the recipe fails in every part if the binary is missing"
+recipe 2 missing missing
+is "failed parts" 4 "$(grep -c ': failed with status 2' out)"
+[ ! -s faultline-report/claims.xml ] || fail "the previous report is left"
+
+if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
+    test_case "the recipe passes an unchanged server"
+    recipe 0 "$etcd" "$etcd"
+    is "passed parts" 4 "$(grep -c ': passed' out)"
+fi
+finish
