@@ -54,6 +54,16 @@ scenario "an initial learner serves when the scenario starts" {
   end,
 }
 
+scenario "a learner that has forgotten the operator's login counts as healthy" {
+  cluster = { members = 1, learners = 1, auth = true, snapshot_entries = 5 },
+  run = function(c)
+    sleep(500*ms)
+    c[2]:crash()
+    c[2]:restart()
+    c:await_healthy { within = 5*s }
+  end,
+}
+
 scenario "an initial learner joins each scripted bootstrap" {
   cluster = { start = "none", members = 2, learners = 1 },
   run = function(c)

@@ -5,7 +5,7 @@ set -eu
 # shellcheck source=tests/server/common.sh
 . "$(dirname "$0")/common.sh"
 
-on_etcd 0 ' 6 held' run "$root/tests/server/bootstrap.lua" --seeds 1 --jobs 1
+on_etcd 0 ' 7 held' run "$root/tests/server/bootstrap.lua" --seeds 1 --jobs 1
 
 # bootstraps NAME STATUS PATTERN BODY
 bootstraps() {

@@ -244,6 +244,7 @@ struct healthy {
     uint64_t within_ns;
     uint64_t served; /* Members that have answered, bits. */
     sim_machine_number asked;
+    bool needs_login;
 };
 
 static bool follows_one_leader(struct script_run *run, struct script_wait *wait)
@@ -291,6 +292,10 @@ static int answered(lua_State *lua, int status, lua_KContext context)
         healthy->served |= script_member_bit(healthy->asked);
         return wait_for_leader(lua);
     }
+    if (script_wait_response(wait)->status == BASE_NOT_SUPPORTED_FOR_LEARNER) {
+        healthy->served &= ~sim_voters(run->world); /* It does not know our token, and only voters issue one. */
+        healthy->needs_login = true;
+    }
     if (sim_world_now(run->world) >= healthy->deadline_ns) {
         fail_late(lua, wait, "all live members to serve reads");
     }
@@ -313,6 +318,9 @@ static int ask_next(lua_State *lua, int status, lua_KContext context)
     }
     if (missing == 0) {
         return 0;
+    }
+    if (healthy->needs_login && (missing & sim_voters(run->world)) != 0) {
+        missing &= sim_voters(run->world);
     }
     healthy->asked = 1;
     while ((missing & script_member_bit(healthy->asked)) == 0) {
