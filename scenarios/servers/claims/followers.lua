@@ -11,16 +11,20 @@ scenario "a follower fails and the others keep serving" {
   run = function(c)
     local leader = common.settle(c)
     local term, victim, survivor = leader.term, table.unpack(shuffle(c:followers()))
-    local pinned = common.pinned_to(c, victim, 2*s)
+    local pinned, bystander = common.pinned_to(c, victim, 2*s), common.client_of(c, leader)
     local load = c:load { rate = common.on_etcd(20) or 5 / common.scaled(1*s), clients = 2,
                           endpoints = { leader, survivor } }
     sleep(common.scaled(500*ms))
+    local in_flight
+    if common.is_etcd then -- The stall keeps a write open while the leader notices the failure.
+      for _, m in ipairs(c:followers()) do m:disk { stall = common.heartbeat / 4 } end
+      in_flight = bystander:async("put", "in flight", "v")
+      sleep(common.heartbeat / 10)
+    end
     victim:crash()
     local crashed = now()
-    claim("minority.disconnect", function()
-      expect(not pinned:put("k", "v"), "a client of the failed member gets an error")
-      record("disconnected_after", now() - crashed)
-    end)
+    local is_disconnected = not pinned:put("k", "v")
+    local disconnected_after = now() - crashed
     sleep(common.scaled(2*s))
     load:stop()
     sleep(common.scaled(100*ms))
@@ -28,8 +32,16 @@ scenario "a follower fails and the others keep serving" {
       record("served_share", load.ok / load.offered)
       record("median_latency", load:latency(0.5))
     end
+    claim("minority.disconnect", function()
+      expect(is_disconnected, "a client of the failed member gets an error")
+      record("disconnected_after", disconnected_after)
+      if in_flight then -- Whether it completes is a matter of progress.
+        return expect(not in_flight.done or in_flight:await(), "a write in flight at another member is not interrupted")
+      end
+      common.await("a client of another member is still served", function() return bystander:get("k") ~= false end)
+    end)
     claim("minority.progress", function()
-      expect(load.ok == load.offered, "every request to a survivor succeeds")
+      expect(load.ok == load.offered and (not in_flight or in_flight.done), "every request to a survivor succeeds")
       expect(common.still_leads(c, leader, term), "there is no election")
     end)
     common.expect_failover(c, victim)

@@ -161,6 +161,30 @@ scenario "a new leader extends a lease" {
   end,
 }
 
+scenario "a deposed leader is asked to renew a lease" {
+  claims = { "leader.lease-kept" },
+  needs = common.needs("leases", "leader"),
+  seeds = 3,
+  cluster = common.cluster(),
+  run = function(c)
+    local old = common.settle(c)
+    local client, reader = common.pinned_to(c, old, common.scaled(1*s)), c:client { endpoints = c:followers() }
+    local ttl = math.ceil(10*E)
+    local lease = client:grant(ttl)
+    expect(client:put("k", "v", { lease = lease }))
+    c:isolate(old)
+    claim("leader.lease-kept", function()
+      common.await_successor(c, old)
+      sleep(4*E) -- By now the old leader has stepped down, and the new one's extension would not cover a renewal.
+      local sent = now()
+      local renewed_for = lease:keepalive()
+      record("late_renewals", renewed_for and 1 or 0)
+      if not renewed_for then return end
+      expect(common.await_deletion(reader, "k") >= sent + renewed_for, "an acknowledged renewal lasts for its TTL")
+    end)
+  end,
+}
+
 scenario "the leader's disk stalls" {
   claims = { "disk.slow-leader" },
   needs = common.needs("leader"),

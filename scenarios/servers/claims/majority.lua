@@ -30,7 +30,10 @@ scenario "a failed majority stops writes until it returns" {
     claim("majority.lease-kept", function()
       local recovered = now()
       common.expect_value(client, "leased", "v", "an outage longer than the TTL does not expire the lease")
-      record("life_after_recovery", common.await_deletion(client, "leased") - recovered)
+      local life = common.await_deletion(client, "leased") - recovered
+      record("life_after_recovery", life)
+      -- Expiry takes a moment, so a lease whose time is over may still pass the read above.
+      if common.is_etcd then expect(life >= ttl / 2, "the lease keeps the time that it had before the outage") end
     end, "leases")
   end,
 }
@@ -131,6 +134,7 @@ scenario "a backup taken under load restores" {
       for _, m in ipairs(c:members()) do m:power_off() end
       if common.is_etcd then
         expect(not c:restore(backup:copy():flip(backup.size // 2)), "a damaged backup is refused")
+        expect(not c:restore(backup:copy():flip(backup.size - 1)), "a backup with a wrong hash is refused")
       end
       local began = now()
       expect(c:restore(backup), "the restored cluster elects a leader")

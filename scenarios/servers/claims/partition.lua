@@ -56,9 +56,11 @@ scenario "the leader is on the minority side" {
     c:isolate(old)
     local is_replaced = claim("partition.minority-side", function()
       local cut = now()
+      local early_read = common.is_etcd and pinned:async("get", "k")
       common.await("the leader steps down", function() return old.role ~= "leader" end,
         { within = common.on_etcd(guarantees.latest_step_down(E) + 200*ms) })
       record("step_down_time", now() - cut)
+      if early_read then expect(early_read:await() == false, "a leader without a quorum serves no read") end
       common.put(common.client_of(c, common.await_successor(c, old)), "k", "new")
       local value = pinned:get("k") -- On a driver, the history checker decides whether it may be stale.
       if common.is_etcd then return expect(value == false, "the old leader serves no stale read") end
@@ -94,6 +96,7 @@ local function split_four(c)
   local m, clients = shuffle(c:members()), {}
   for i = 1, 4 do clients[i] = common.client_of(c, m[i], 1*s) end
   c:partition({ m[1], m[2] }, { m[3], m[4] })
+  expect(writable(clients) == 0, "two of four voters commit nothing, even while one of them still leads")
   sleep(math.max(guarantees.latest_step_down(E), 2*s))
   local even = writable(clients)
   expect(even == 0 and c:leader() == nil, "neither half of an even split has a quorum")
