@@ -5,7 +5,11 @@ set -eu
 # shellcheck source=tests/server/common.sh
 . "$(dirname "$0")/common.sh"
 
-on_etcd 0 '^claim  *model  *etcd 3' run "$root/scenarios/servers/claims"/*.lua --claims --seeds 1 --jobs 1
+set -- # The scenarios in load/ carry no claims.
+for name in bootstrap discovery followers leader majority partition; do
+    set -- "$@" "$root/scenarios/servers/claims/$name.lua"
+done
+on_etcd 0 '^claim  *model  *etcd 3' run "$@" --claims --seeds 1 --jobs 1
 for claim in $("$faultline" list --claims | sed -n 's/^\([a-z]*\.[a-z-]*\) .*/\1/p'); do
     has "^$claim  *held  *held"
 done
