@@ -55,7 +55,7 @@ fuzzer() {
     # shellcheck disable=SC2086
     on_etcd "$want" "$text" fuzz $plain "$@"
 }
-fuzzer 2 'faults: found no scenario that calls c:app' --faults crash
+fuzzer 0 '^faults injected: [0-9]* crash$' --faults crash --param members=1
 fuzzer 2 'no script uses the parameter "fault"' --param fault=crash
 fuzzer 2 'no script uses the parameter "feature"' --param feature=tls
 fuzzer 2 'found no --param upgrade' --param downgrade=true

@@ -53,4 +53,9 @@ gives 2 "outside.lua:1: .* in the scenario's folder" run outside.lua "$@"
 gives 2 'no run started a service' run field.lua --compose compose.yaml "$@"
 gives 2 'faults: found no scenario' run chooses.lua "$@" --faults crash
 gives 0 '^faults injected: .* hold.* loss' fuzz compose.yaml "$@" --faults loss,delay --seeds 4
+test_case 'the Compose fuzzer has the same faults when it is named by its path'
+gives 0 '^faults injected' fuzz compose.yaml "$@" --seeds 2
+gives 0 "^$(grep '^faults injected' out)\$" fuzz "$root/scenarios/compose/fuzzer/fuzz.lua" --compose compose.yaml "$@" --seeds 2
+test_case 'the Compose fuzzer refuses a fault of servers'
+gives 2 'this fuzzer has no fault defrag' fuzz compose.yaml "$@" --faults defrag --seeds 1
 finish

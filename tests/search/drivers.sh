@@ -1,0 +1,49 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# drivers.sh PROGRAM COMPILER: each part of the drivers' fuzzer finds the flaw that it is for, and holds without it.
+set -eu
+root=$(cd "$(dirname "$0")/../.." && pwd)
+[ "$(uname -m)" = x86_64 ] || { echo "skipped: server binaries need x86-64"; exit 77; }
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
+cp "$root/tests/server/drivers/quorum_driver.lua" .
+ln -s "$root/scenarios" scenarios
+"$2" -o echo "$root/tests/server/drivers/echo.c"
+
+# finds PATTERN FLAW ARGUMENT…: FLAW changes the correct driver `d`.
+finds() {
+    finding=$1
+    printf 'local d = require "quorum_driver"; local get, put, start = d.get, d.put, d.start\n%s\nreturn d\n' "$2" >d.lua
+    shift 2
+    gives 0 '1 held' fuzz --server quorum_driver.lua --seeds 1 --jobs 1 "$@"
+    gives 1 "$finding" fuzz --server d.lua --seeds 1 --jobs 1 "$@"
+}
+
+test_case 'a deposed leader serves reads'
+stale='function d.put(m, k, v) put(m, k, v); m.copy = m.copy or {}; m.copy[k] = v; return true end
+function d.get(m, k) if m.copy and not m.checked then tcp(m, 80):send("."); return m.copy[k] end; return get(m, k) end'
+for sequence in largest_minority paused_leader; do
+    finds '^history: \|^durability: ' "$stale" --faults none --param workloads= --param sequence=$sequence
+done
+test_case 'the default campaign finds that too'
+gives 1 '^history: \|^durability: ' fuzz --server d.lua --seeds 8 --jobs 1 --fail-fast
+
+test_case 'an interrupted first start leaves a member unusable'
+finds 'await_healthy\|exited' 'function d.start(m) m.starts = (m.starts or 0) + 1; return start(m) end
+function d.ready(m) return m.starts == 1 and tcp(m, 80) end' --faults none --param bootstrap_faults=true --param members=1
+test_case 'a member cannot be removed'
+finds 'a healed cluster removes a member' 'function d.remove_member() reject("no") end' --faults membership --param triggered=false
+test_case 'a backup is empty'
+finds 'has the last write\|^durability: ' 'function d.backup() return "{}" end' --faults none --param ending=restore
+test_case 'a forced member forgets its data'
+finds 'has the last write\|^durability: ' 'function d.start(m) if m.mode == "force" then m.cluster.values = {} end; return start(m) end' \
+    --faults none --param ending=force_new_cluster
+
+set -- fuzz --server quorum_driver.lua --seeds 1 --jobs 1 --param triggered=false
+test_case '--faults takes a name or its alias, and adds nothing'
+for name in delay hold; do gives 0 '^faults injected: [0-9]* hold$' "$@" --faults $name; done
+test_case 'faults that cannot be injected are refused'
+gives 2 'this fuzzer has no fault dns' "$@" --faults dns
+gives 2 'faults: cut needs at least two members' "$@" --faults cut --param members=1
+gives 2 'expected one of them' "$@" --faults cut --param faults=crash
+finish

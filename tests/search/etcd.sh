@@ -1,0 +1,45 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# etcd.sh PROGRAM: the etcd fuzzer's sequences hold on etcd, reach their states, and fail on an etcd that is set up to
+# break them. FAULTLINE_DEEP=1 runs all of them.
+set -eu
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/../server/common.sh"
+
+# sequence STATUS PATTERN NAMES ARGUMENT…
+sequence() {
+    want=$1 text=$2 names=$3
+    shift 3
+    on_etcd "$want" "$text" fuzz "${fuzzer:-$root/scenarios/swarm/servers.lua}" --seeds 1 --jobs 1 --faults none -v \
+        --param duration=0 --param workloads= --param members=3 --param features=none --param compaction_batch=0 \
+        --param pre_vote=true --param snapshot_entries=5 --param socket_buffer=1048576 --param sync_time=0.003 \
+        --param "sequence=$names" "$@"
+}
+
+test_case 'sequences reach their states'
+sequence 0 '1 run: a restarted voter was asked again' invalid_requests,invalid_changes,second_vote
+has '1 run: invalid reads, writes and compactions were refused'
+has '1 run: unsafe and invalid changes of membership were refused'
+
+# This copy overlooks the user's flags, which therefore act like regressions.
+cp -RL "$root/scenarios/swarm" blind
+sed -i 's/^function api.has_flag(c, flag)$/& do return false end/' blind/etcd/api.lua
+test_case 'a changed default is no finding'
+sequence 0 '1 held' invalid_requests --param members=1 --server-args=--max-txn-ops=256
+fuzzer=blind/servers.lua
+test_case 'a limit that is not enforced'
+sequence 1 'etcd refuses too many operations' invalid_requests --param members=1 --server-args=--max-txn-ops=256
+test_case 'a limit that is too strict'
+sequence 1 'etcd accepts the most operations' invalid_requests --param members=1 --server-args=--max-txn-ops=127
+test_case 'an unsafe removal'
+sequence 1 'etcd refuses a removal that breaks the quorum' invalid_changes --server-args=--strict-reconfig-check=false
+fuzzer=
+
+if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
+    sed -n 's/^all\.\([a-z_]*\) = {$/\1/p' "$root"/scenarios/swarm/etcd/sequences/*.lua \
+        "$root/scenarios/swarm/programs/sequences.lua" | while read -r name; do
+        test_case "$name"
+        sequence 0 ' 0 did not' "$name" --known shipped --param features=auth
+    done
+fi
+finish
