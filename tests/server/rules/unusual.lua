@@ -12,7 +12,7 @@ scenario "a cluster grows from one voter and shrinks again, under TLS" {
   cluster = { members = 1, tls = true, election = 0.5, snapshot_entries = 5, strict_reconfig = false },
   run = function(c)
     write(c, 3)
-    at("before:syscall fdatasync /wal/", { nth = 1 }, function(m) m:power_off() end)
+    at("before:syscall fdatasync /wal/", { member = c[1], nth = 1 }, function(m) m:power_off() end)
     c:client { timeout = 0.2 }:put("k", "lost")
     c[1]:restart()
     write(c, 3)
