@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-faultline_test(server . SOURCES test_etcd.c test_http.c test_tls.c NEEDS faultline_server PkgConfig::FAULTLINE_GRPC)
+faultline_test(server . SOURCES rules/test_observed.c test_etcd.c test_http.c test_tls.c NEEDS faultline_server PkgConfig::FAULTLINE_GRPC)
 faultline_test_script(server_scenarios "server" server/scenarios.sh $<TARGET_FILE:faultline>)
 faultline_test_script(server_drivers "server" server/drivers.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(server_hooks "server" server/hooks.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
@@ -30,6 +30,8 @@ faultline_test_script(server_shared_boots "server;unsanitized" server/shared_boo
     $<TARGET_FILE:copies> ${CMAKE_C_COMPILER})
 faultline_test_script(server_processes "server" server/processes/members.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(server_processes_etcd "server;unsanitized" server/processes/etcd.sh $<TARGET_FILE:faultline>)
+faultline_test_script(server_syncs "server" server/rules/syncs.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(server_rules "server;unsanitized" server/rules/etcd.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 
 add_executable(server_config_fuzz server/config/fuzz.c)
 target_link_libraries(server_config_fuzz PRIVATE faultline_flags faultline_server)
