@@ -61,7 +61,7 @@ faultline_label(extended archive ci cores_installed installed library outside re
     server_installed setup)
 faultline_label(unsanitized server_init)
 # the structure of the sources and of the tests,
-faultline_label(extended layering purity client_mutants mutant_catalogue)
+faultline_label(extended layering purity claim_mutants client_mutants mutant_catalogue)
 # other servers than etcd, and whole projects,
 faultline_label(extended server_shipped workloads_shipped "debugger_walks_(postgres|redis|zookeeper)"
     "compose_(campaigns|members_.*|orders|postgres|rules|server)")
@@ -70,7 +70,7 @@ faultline_label(extended server_bugs browser)
 # and the longest tests of the product: loops over seeds or inputs, busy threads, and applications.
 faultline_label(extended calibrate server_calibration check_fuzz program_fuzz kv_random "txn_.*"
     "models_(published|stores)" debugger_walks_etcd "verdicts_(exit_matrix|plants|served)" "linux_(endless|marks|mistakes|preemption)"
-    server_applications server_config)
+    server_applications server_bootstrap server_config)
 
 get_directory_property(labels FAULTLINE_LABELS)
 list(JOIN labels "\n" labels)
