@@ -1,5 +1,12 @@
-/* Connects the built-in client to a driver's sessions. Endpoints, retries and failover stay the
- * client's, so they are the same on every target. */
+/* Connects the built-in client to a driver's sessions. Endpoints, retries and failover stay the client's, so they
+ * are the same on every target.
+ *
+ * The client speaks the model's wire messages. WIRE_HELLO opens a session, which translates requests into the
+ * server's protocol. The session delivers WIRE_WELCOME once it is connected, then responses, and NULL if the
+ * connection is lost.
+ *
+ * `deliver` runs inside the session, so it must neither free it nor call the client. It queues the message, and
+ * only marks a lost connection. free_lost closes that later, when the client opens or closes a connection. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 

@@ -1,5 +1,13 @@
-/* A server's status as last seen from outside. It serves scenarios, injection points, the diagram and the
- * wait for convergence. */
+/* A server's status as last seen from outside. It serves scenarios, injection points, the diagram and the wait for
+ * convergence.
+ *
+ * Drivers call the server_saw_ functions with what they learn from polls, logs and traffic. These sources lag by
+ * different amounts, so a report of an older term or commit index is ignored. Within an incarnation, the recorded
+ * values thus never decrease, whatever the server does. A restart resets them.
+ *
+ * This file also collects the evidence that a member was removed, which exits/removals.c needs: the reply to a
+ * removal no longer lists it, or it has disappeared from a member list of its cluster. That evidence is tied to
+ * the member's id, so it does not apply once the machine rejoins under a new one. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/state.h"
 

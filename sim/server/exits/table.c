@@ -1,5 +1,19 @@
-/* The one table that decides every exit. The first row that applies counts, and the last row, which reports
- * a finding, applies to all. Every other row needs evidence of its cause from this run. */
+/* The one table that decides every exit. The first row that applies counts, and the last row, which reports a
+ * finding, applies to all. Every other row needs evidence of its cause from this run.
+ *
+ * An exit passes through three stages:
+ *
+ * 1. server_exits_see records it, from inside the kernel, and sets the node's `has_exited`.
+ * 2. `describe` gathers the facts in a struct server_exit: status, signal, message, and whether it was requested.
+ * 3. `decide` offers those facts to the rows of `table`.
+ *
+ * Stages 2 and 3 normally follow when the kernel has returned (server_exits_decide). A fault or the end of the run
+ * may come first, and must not hide the exit, so server_exits_before_kill and server_exits_conclude decide an open
+ * one too.
+ *
+ * The ledger asserts that none is lost or decided twice: seen = decided + nodes with `has_exited`, and none is
+ * open when the run ends. A row that excuses a failure calls server_excuse_exit, which puts the cause in the
+ * report. final.c decides whether a process may stay down. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/server/state.h"
