@@ -281,8 +281,8 @@ static bool open_target(struct cmd_plan *plan, const char *command)
                 command);
         return false;
     }
-    if (!options->server && (options->programs[0] || options->mounts[0] ||
-                             options->app_image || options->compose)) {
+    if (!options->server &&
+        (options->programs[0] || options->mounts[0] || options->app_image || options->compose)) {
         fprintf(stderr,
                 "faultline %s: found an option for applications without --server; add --server etcd\n",
                 command);
@@ -437,5 +437,6 @@ bool cmd_plan_use_core(struct cmd_plan *plan, const char *command)
     return (!plan->options.checks || select_checks(plan, command)) &&
            (!plan->options.known || accept_known(plan, command)) &&
            (!plan->options.exhaust || select_trial(plan, command)) &&
-           ((!plan->options.plant && !plan->options.faults && !plan->is_fuzzing) || select_plants(plan, command));
+           ((!plan->options.plant && !plan->options.faults && !plan->is_fuzzing) ||
+            select_plants(plan, command));
 }
