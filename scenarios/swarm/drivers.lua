@@ -174,9 +174,18 @@ if deployment() then
 end
 
 local requested, are_pinned = shared.request()
-local SEQUENCES = { "none", "none", "none", table.unpack(names.keys(sequences.all)) }
 sequences.declare()
 declare_param("ending", { values = { "none", "restore", "force_new_cluster" } })
+
+---@param swarm swarm.state
+---@return string?
+local function draw_sequence(swarm)
+  if are_pinned or #swarm.c == 1 then return nil end
+  for _, sequence in pairs(sequences.all) do reached(sequence.state, false) end
+  local all = names.keys(sequences.all)
+  local name = choose_evenly("sequence", { "none", "none", "none", table.unpack(all) })
+  return name ~= "none" and sequences.usable(swarm, name, all) or nil
+end
 
 local members = param("members", 0) -- 0: the driver's.
 -- Computation takes no time, so only a fast network lets a client overtake a delayed thread.
@@ -209,7 +218,7 @@ scenario "swarm: server with a driver" {
     world.cluster.members, world.cluster.election, world.fault_scale = #c, E, E
     local swarm, ending = faults.begin(c, world, {}), operator.draw_ending(are_pinned)
     start_workloads(swarm)
-    local chosen = sequences.draw(swarm, { #c > 1 and SEQUENCES or nil })
+    local chosen = sequences.choose { draw_sequence(swarm) }
     for _, name in ipairs(chosen) do sequences.run(swarm, name) end
     fault_loop(swarm, E, #chosen > 0 and 7 or nil)
     if ending ~= "none" then operator.recover(swarm, ending) end

@@ -84,7 +84,12 @@ local WORKLOADS = {
 local ENDINGS = { "restore", "force_new_cluster", "restart", "restart", "restart", "restart", "restart", "restart" }
 for i = #ENDINGS + 1, 24 do ENDINGS[i] = "none" end
 local requested, are_pinned = shared.request()
-local has_sequences = sequences.declare() or not are_pinned
+local are_sequences_named = sequences.declare()
+-- A user who tunes the random faults or their workloads wants them in every seed.
+local is_tuned = are_pinned or upgrade ~= ""
+for _, name in ipairs { "workloads", "duration", "triggered", "chains", "holds", "timed_faults", "administration" } do
+  if declare_param(name, {}) then is_tuned = true end
+end
 declare_param("workloads", { values = names.keys(workloads), list = true })
 declare_param("ending", { values = { "none", "restart", "restore", "force_new_cluster" } })
 declare_param("administration", { values = { "none", "before", "after" } })
@@ -94,8 +99,7 @@ local extra = are_pinned and "none" or choose_evenly("start", {
   "discovery", "learners", "none", "none", "none", "none", "none", "none", "none", "none", "none", "none",
 })
 local uses_discovery = param("discovery", extra == "discovery" and offers("discovery"))
-local has_learner = extra == "learners" and offers("learners") and not world.cluster.auth -- It cannot issue tokens.
-world.cluster.learners = param("learners", has_learner and 1 or 0)
+world.cluster.learners = param("learners", extra == "learners" and offers("learners") and 1 or 0)
 world.cluster.start = uses_discovery and "none" or nil
 
 -- etcd may need the documented wipe if a majority dies in its first start, or a member that has just registered for
@@ -110,7 +114,6 @@ end
 
 -- The seeds of one boot share the configuration above, and differ in what this draws.
 ---@return string[] workloads
----@return string ending
 local function draw_activities()
   local drawn
   world.kinds, drawn = subset("faults", FAULTS, 7, faults.kinds, requested)
@@ -128,8 +131,7 @@ local function draw_activities()
     chosen[#chosen + 1] = "readers" -- Only a member's own clients show what a chain has done to it.
   end
   table.move(needs.workloads, 1, #needs.workloads, #chosen + 1, chosen)
-  local ending = choose_evenly("ending", ENDINGS)
-  return chosen, param("ending", requested and "none" or ending)
+  return chosen
 end
 
 -- Versions store the membership differently, so an upgrade often follows a change. A held goroutine may delay a
@@ -162,39 +164,49 @@ local function go_back(swarm)
   faults.await_answer(swarm, faults.prober(swarm))
 end
 
+---@param swarm swarm.state
+---@return boolean may_revoke no client relies on a lease for a lock
+local function run_random_faults(swarm)
+  local c, chosen = swarm.c, draw_activities()
+  -- If the reply is lost, the fuzzer never starts the new voter, and a small cluster loses its quorum.
+  swarm.adds_only_learners = world.cluster.members <= 2
+  local administers = param("administration", draw_administration())
+  if administers == "before" then administration.run(swarm) end
+  if upgrade ~= "" then
+    swarm.is_changing = true -- A member that joins on the old binary could not follow.
+    spawn(roll, c, upgrade)
+  end
+  for i, name in ipairs(chosen) do
+    swarm.clients[i] = c:client { timeout = 3*s, reconnect = 1*s }
+    spawn(workloads[name], swarm, swarm.clients[i])
+  end
+  if world.ambushes then overlaps.arm_rare_points(swarm) end
+  if world.has_chains then spawn(chains.run, swarm) end
+  if world.has_holds then holds.start(swarm) end
+  -- With further faults, the other members are often too impaired to replace the one that a chain has hit.
+  swarm.is_drill = world.has_chains and not param("timed_faults", world.has_pinned_faults or random(4) == 1)
+  fault_loop(swarm, 1*s)
+  faults.await_answer(swarm, faults.prober(swarm))
+  if downgrade then go_back(swarm) end
+  if administers == "after" then administration.run(swarm) end
+  return not setup.has(chosen, "sessions")
+end
+
 scenario "swarm: server processes" {
   tags = { "swarm" }, seeds = 100, seeds_per_boot = param("seeds_per_boot", 4), limit = 10*min,
   cluster = world.cluster, network = world.network, disk = world.disk,
   run = function(c)
     start(c)
-    if has_sequences then sleep(5*s) end -- Until then, etcd refuses to change its membership.
+    if are_sequences_named or not is_tuned then sleep(5*s) end -- Until then, etcd refuses to change its membership.
     for _, prepare in ipairs(needs.preparations) do prepare(c) end
     c:end_boot()
-    local chosen, ending = draw_activities()
     local swarm = faults.begin(c, world, {})
-    -- If the reply is lost, the fuzzer never starts the new voter, and a cluster of one loses its quorum.
-    swarm.adds_only_learners = world.cluster.members <= 2
+    local ending = param("ending", requested and "none" or choose_evenly("ending", ENDINGS))
     -- A prepared feature is about to reach its moment, and makes restarts expensive.
-    local sequence_count = schedule.run(swarm, needs.sequences, #needs.preparations == 0)
-    local administers = param("administration", draw_administration())
-    if administers == "before" then administration.run(swarm) end
-    if upgrade ~= "" then
-      swarm.is_changing = true -- A member that joins on the old binary could not follow.
-      spawn(roll, c, upgrade)
-    end
-    for i, name in ipairs(chosen) do
-      swarm.clients[i] = c:client { timeout = 3*s, reconnect = 1*s }
-      spawn(workloads[name], swarm, swarm.clients[i])
-    end
-    if world.ambushes then overlaps.arm_rare_points(swarm) end
-    if world.has_chains then spawn(chains.run, swarm) end
-    if world.has_holds then holds.start(swarm) end
-    -- With further faults, the other members are often too impaired to replace the one that a chain has hit.
-    swarm.is_drill = world.has_chains and not param("timed_faults", world.has_pinned_faults or random(4) == 1)
-    fault_loop(swarm, 1*s, sequence_count > 0 and 7 or nil)
-    faults.await_answer(swarm, faults.prober(swarm))
-    if downgrade then go_back(swarm) end
-    if administers == "after" then administration.run(swarm) end
+    local scripted = schedule.draw(swarm, needs.sequences, not is_tuned and #needs.preparations == 0)
+    schedule.run(swarm, scripted)
+    local may_revoke = false
+    if is_tuned or #scripted == 0 then may_revoke = run_random_faults(swarm) and not is_tuned end
     swarm.has_recovered = ending ~= "restart"
     if swarm.operators == 0 or ending == "restart" then
       endings[ending](swarm)
@@ -202,10 +214,7 @@ scenario "swarm: server processes" {
       record("skipped_endings", 1)
     end
     swarm.has_recovered = true
-    if ending == "none" or ending == "restart" then
-      audit.history(swarm)
-      local may_revoke = not (are_pinned or setup.has(chosen, "sessions")) -- A lock's holder relies on its lease.
-      if evenly("revoke_leases", { false, may_revoke, may_revoke }) then audit.revoke_leases(swarm) end
-    end
+    if ending == "none" or ending == "restart" then audit.history(swarm) end
+    if evenly("revoke_leases", { false, may_revoke, may_revoke }) then audit.revoke_leases(swarm) end
   end,
 }

@@ -9,7 +9,7 @@ struct linux_listed_process {
     int pid;
     int spawned_pid; /* Its own, or that of the spawned process that it descends from. */
     bool is_stopped;
-    char command[256]; /* As `ps` shows it. */
+    char command[4096]; /* As `ps` shows it. */
 };
 
 /* The running process with the lowest pid above `out->pid`. Returns false if there is none. */

@@ -28,14 +28,21 @@ end
 
 -- An expectation that depends on a default does not apply once the user has changed it.
 ---@param c faultline.cluster
----@param flag string
+---@param flag string in which `*` stands for any text
 ---@return boolean
 function api.has_flag(c, flag)
+  local pattern = flag:gsub("[-*]", { ["-"] = "%-", ["*"] = ".*" })
   for _, m in ipairs(c:members()) do
-    if m.alive and table.concat(m:processes(), " "):find(flag, 1, true) then return true end
+    if m.alive and table.concat(m:processes(), " "):find(pattern) then return true end
   end
   return false
 end
+
+-- The same for a flag that Faultline passes itself, and that --server-args repeats.
+---@param c faultline.cluster
+---@param flag string
+---@return boolean
+function api.is_overridden(c, flag) return api.has_flag(c, flag .. "*" .. flag) end
 
 ---@param bytes string
 ---@return string

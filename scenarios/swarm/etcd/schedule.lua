@@ -1,5 +1,5 @@
--- Which sequences a seed of the etcd fuzzer runs. They come before its workloads and random faults, while the cluster
--- is healthy and quiet enough for exact expectations.
+-- Which sequences a seed of the etcd fuzzer runs. A seed has either sequences or random faults: sequences need a quiet
+-- cluster for their exact expectations, and both together would double the cost of a run.
 
 local administration = require "etcd.administration"
 local faults = require "faults"
@@ -9,35 +9,50 @@ local sequences = require "programs.sequences"
 local schedule = {}
 
 for name, sequence in pairs(require "etcd.sequences.raft") do sequences.all[name] = sequence end
-local CONSENSUS = names.keys(sequences.all, "none")
+local CONSENSUS = names.keys(sequences.all)
 for _, module in ipairs { "recovery", "backlogs", "refusals", "access" } do
   for name, sequence in pairs(require("etcd.sequences." .. module)) do sequences.all[name] = sequence end
 end
 
 -- A sequence occurs more often if it has many variants, or applies to few configurations.
-local SERVICE = {
-  "restart", "restart", "snapshot", "snapshot", "snapshot", "interrupted_snapshot", "interrupted_snapshot",
-  "interrupted_compaction", "interrupted_defrag", "replacement", "retention", "retention", "watch_backlog",
-  "many_watches", "large_history", "large_events", "lease_queue", "invalid_requests", "invalid_changes", "alarms",
-  "rare_calls",
+local STORAGE = {
+  "restart", "restart", "snapshot", "snapshot", "snapshot", "interrupted_snapshot", "interrupted_compaction",
+  "interrupted_defrag", "replacement", "retention", "retention", "watch_backlog", "large_history", "large_history",
+  "large_events",
 }
+local REQUESTS = { "invalid_changes", "lease_queue", "invalid_requests", "alarms", "rare_calls", "many_watches" }
+
+-- A round of seeds goes through all lists. Its other turns are for random faults.
+local SCRIPTED_TURNS, RANDOM_TURNS = math.max(#CONSENSUS, #STORAGE), 10
 
 ---@param swarm swarm.state
 ---@param of_features string[] the sequences that test the boot's features
 ---@param are_wanted boolean false leaves only those that the user names
----@return integer count
-function schedule.run(swarm, of_features, are_wanted)
-  local lists = { { "none", table.unpack(of_features) }, SERVICE, CONSENSUS }
-  local chosen = sequences.draw(swarm, are_wanted and lists or {})
-  for _, sequence in pairs(swarm.world.has_pinned_faults and {} or sequences.all) do reached(sequence.state, false) end
+---@return string[]
+function schedule.draw(swarm, of_features, are_wanted)
+  local turns = {}
+  for i = 1, SCRIPTED_TURNS + RANDOM_TURNS do turns[i] = i end
+  local turn, drawn = choose_evenly("sequence", turns), {}
+  for _, sequence in pairs(are_wanted and sequences.all or {}) do reached(sequence.state, false) end
+  if are_wanted and turn <= SCRIPTED_TURNS then
+    if #of_features > 0 then drawn[1] = choose_evenly("sequence of a feature", of_features) end
+    for _, list in ipairs { REQUESTS, STORAGE, CONSENSUS } do
+      drawn[#drawn + 1] = sequences.usable(swarm, list[(turn - 1) % #list + 1], list)
+    end
+  end
+  return sequences.choose(drawn)
+end
+
+---@param swarm swarm.state
+---@param chosen string[]
+function schedule.run(swarm, chosen)
   for _, name in ipairs(chosen) do
     sequences.run(swarm, name)
     faults.await_answer(swarm, faults.prober(swarm))
   end
-  administration.remove_learners(swarm.c)
   -- A later fault could free a member that is stuck.
   if #chosen > 0 then swarm.c:await_healthy { within = 60*s } end
-  return #chosen
+  administration.remove_learners(swarm.c)
 end
 
 return schedule

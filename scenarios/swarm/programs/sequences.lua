@@ -176,21 +176,20 @@ local function applies(swarm, name)
   return sequence.voters <= swarm.world.cluster.members and (not sequence.applies or sequence.applies(swarm))
 end
 
--- Each list gives one sequence, so that all of its own get their turn. One that does not apply gives way to another.
 ---@param swarm swarm.state
----@param lists string[][] "none" is a turn without a sequence
----@return string[]
-function sequences.draw(swarm, lists)
-  local drawn, chosen = {}, {}
-  for i, list in ipairs(swarm.world.has_pinned_faults and {} or lists) do
-    local name, usable = choose_evenly("sequence " .. i, list), { "none" }
-    for _, other in ipairs(list) do
-      if all[other] then reached(all[other].state, false) end
-      if all[other] and applies(swarm, other) then usable[#usable + 1] = other end
-    end
-    if not setup.has(usable, name) then name = choose(usable) end
-    if name ~= "none" then drawn[#drawn + 1] = name end
+---@param name string
+---@param substitutes string[]
+---@return string? # that sequence or, if it does not apply, another
+function sequences.usable(swarm, name, substitutes)
+  for _, candidate in ipairs { name, table.unpack(shuffle { table.unpack(substitutes) }) } do
+    if applies(swarm, candidate) then return candidate end
   end
+end
+
+---@param drawn string[]
+---@return string[] # those, unless the parameter replaces them
+function sequences.choose(drawn)
+  local chosen = {}
   for name in param("sequence", #drawn > 0 and table.concat(drawn, ",") or "none"):gmatch "[^,]+" do
     if name ~= "none" then chosen[#chosen + 1] = name end
   end

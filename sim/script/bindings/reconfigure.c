@@ -6,6 +6,7 @@
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/needs.h"
+#include "sim/world/fault_counts.h"
 
 #include <stdio.h>
 
@@ -399,6 +400,7 @@ int script_reconfigure_call_hook(lua_State *lua)
     static const char *const names[] = {SIM_HOOK_NAMES, NULL};
     const char *call = lua_tostring(lua, 2);
     enum sim_hook hook = (enum sim_hook)luaL_checkoption(lua, 3, NULL, names);
+    sim_count_operation(script_state_of(lua)->run->world, SIM_ASK_CHANGE);
     return script_wait_hook(lua, call, hook, script_check_member(lua, 4, call), script_client_done);
 }
 

@@ -85,6 +85,7 @@ all.many_watches = {
       if watches[i] and random(8) > 1 then watches[i]:cancel() end
     end
     write()
+    sleep(300*ms)
     return opened == count
   end,
 }
@@ -135,6 +136,7 @@ all.large_events = {
 -- expiry to be 30 s late, since it must cope with faults; here there are none.
 all.lease_queue = {
   state = "leases of different lengths expired around a change of leader", voters = 1,
+  applies = function(swarm) return not api.is_overridden(swarm.c, "election-timeout") end,
   run = function(on)
     local c, cli, leases, longest = on.c, on:patient_client(on.leader), {}, math.ceil(1.5 * E) + 1
     for i = 1, 9 do

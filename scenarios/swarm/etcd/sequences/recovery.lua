@@ -21,7 +21,7 @@ local function takes_snapshots(swarm) return swarm.world.cluster.snapshot_entrie
 ---@param on swarm.stage
 local function pass_snapshot(on)
   if not takes_snapshots(on.swarm) then return end
-  local cli = on:patient_client(on.c:await_leader())
+  local cli = on:patient_client(stage.elect(on.c:members()) or on.leader)
   api.batch(cli, on.swarm.world.cluster.snapshot_entries + 5, function() return "delete", "absent" end)
   sleep(300*ms)
 end
@@ -47,9 +47,11 @@ end
 ---@return fun(within: number): boolean await tells whether the member got there, and disarms the point
 local function arm(on, m, point, nth, kills)
   local is_armed, has_fired = true, false
+  -- etcd does not sync the folder after a rename, and that known bug would end most runs that can lose one.
+  local method = (on.swarm.world.cluster.ordered_names or random(4) == 1) and "power_off" or "crash"
   at(point, { member = m, nth = nth }, function()
     has_fired = true
-    if kills and is_armed and not on.is_over then m:power_off() end
+    if kills and is_armed and not on.is_over then m[method](m) end
   end)
   return function(within)
     stage.await(within, function() return has_fired end)
@@ -202,7 +204,10 @@ end
 -- etcd holds on to old files and entries for 30 s. That the entries are gone shows when a follower needs them.
 all.retention = {
   state = "old snapshots and entries were released after a failed transfer", voters = 3,
-  applies = function(swarm) return swarm.world.cluster.catchup_entries end,
+  applies = function(swarm)
+    return swarm.world.cluster.catchup_entries and not api.is_overridden(swarm.c, "snapshot-count")
+      and not api.is_overridden(swarm.c, "catchup-entries")
+  end,
   run = function(on)
     local c, m = on.c, on.followers[1]
     local function fall_behind(kills)
@@ -224,7 +229,7 @@ all.retention = {
     if on.leader.applied == applied and not api.has_flag(c, "max-snapshots") then
       expect(count_snapshots(on.leader) <= SNAPSHOTS_KEPT, "a member deletes its old snapshots")
     end
-    local is_released = now() > sent_at + PURGE_INTERVAL + 1*s and count_snapshots(on.leader) > 0
+    local is_released = now() > sent_at + PURGE_INTERVAL + 1*s
     local has_received, has_written = fall_behind(false)
     if not (is_released and has_written and setup.leads(on.leader, term)) then return false end
     expect(has_received, "a leader releases the entries before its snapshot")

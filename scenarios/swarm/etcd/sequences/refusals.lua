@@ -142,7 +142,8 @@ all.alarms = {
 }
 
 all.over_quota = {
-  state = "a write exceeded the quota", voters = 1, applies = function(swarm) return swarm.world.cluster.quota end,
+  state = "a write exceeded the quota", voters = 1,
+  applies = function(swarm) return swarm.world.cluster.quota and not api.is_overridden(swarm.c, "quota-backend") end,
   run = function(on)
     local cli, put = on:patient_client(on.leader), { "put", "large", ("x"):rep(on.swarm.world.cluster.quota) }
     local requests = { put, { "txn", { success = { put } } }, { "txn", { compare = NEVER, failure = { put } } } }
@@ -159,7 +160,7 @@ all.over_quota = {
 -- The checkers accept every "compacted" once etcd compacts by itself.
 all.automatic_compaction = {
   state = "a revision outlived the retention period", voters = 1,
-  applies = function(swarm) return swarm.world.cluster.compact_period end,
+  applies = function(swarm) return swarm.world.cluster.compact_period and not api.is_overridden(swarm.c, "retention") end,
   run = function(on)
     local cli, period, writes = on:patient_client(on.leader), on.swarm.world.cluster.compact_period, {}
     eventually(function()
@@ -224,7 +225,7 @@ all.rare_calls = {
                            [bound .. "_revision"] = math.max(1, revision - random(0, 8)) })
       end
     end
-    if not on.swarm.world.cluster.compact_period then compare_hashes(on, revision) end
+    if not api.has_flag(on.c, "auto-compaction") then compare_hashes(on, revision) end
     local lease = { ID = revision, TTL = 3600 }
     if post("lease/grant", lease) then refuses("a lease id that is in use", post("lease/grant", lease)) end
     contend(cli, post)
