@@ -160,7 +160,9 @@ all.over_quota = {
 -- The checkers accept every "compacted" once etcd compacts by itself.
 all.automatic_compaction = {
   state = "a revision outlived the retention period", voters = 1,
-  applies = function(swarm) return swarm.world.cluster.compact_period and not api.is_overridden(swarm.c, "retention") end,
+  applies = function(swarm)
+    return swarm.world.cluster.compact_period and not api.is_overridden(swarm.c, "retention")
+  end,
   run = function(on)
     local cli, period, writes = on:patient_client(on.leader), on.swarm.world.cluster.compact_period, {}
     eventually(function()
