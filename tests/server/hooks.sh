@@ -57,7 +57,7 @@ given 'ready learns that another member was ready' 'function d.ready(m) return m
 plays 0 '1 held' 'expect(#c:followers() == 2)'
 # logs_at_sigterm LINE STATUS: the server then prints that line with a Java frame, and exits.
 logs_at_sigterm() {
-    echo "d.programs = { 'sh', d.programs[1] }; function d.start(m) old.start(m)
+    printf '%s\n' "d.programs = { 'sh', d.programs[1] }; function d.start(m) old.start(m)
         return { 'sh', '-c', [[trap 'printf \"%s\n\tat a.B.c(B.java:1)\n\" \"\$0\" >&2; exit $2' TERM; (exec echo) & wait]], '$1' } end"
 }
 given 'a removed member has logged an exception' "$(logs_at_sigterm 'java.net.ConnectException: refused' 143)"
