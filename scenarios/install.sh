@@ -58,7 +58,7 @@ if ! command -v dpkg-query >/dev/null 2>&1 || ! command -v apt-get >/dev/null 2>
     done
     if [ -n "$missing" ]; then
         echo "install: this system has no apt-get, and lacks the equivalents of these Debian packages:$missing" >&2
-        echo "Install them with its package manager, or use an archive: see scenarios/manual/installation.md" >&2
+        echo "Install them with its package manager, or use an archive: scenarios/manual/installation.md describes both." >&2
     fi
     [ -z "$unknown" ] || echo "install: without apt-get, these were not found, and only some features need them:$unknown" >&2
     exit 0
