@@ -44,7 +44,8 @@ void check_state(struct check *check, const char *name, bool is_reached)
 {
     struct check_limit limit = {.kind = CHECK_LIMIT_TALLY, .text = CHECK_STATE_PREFIX};
     size_t used = strlen(limit.text);
-    (void)check_utf8_print(limit.text + used, sizeof limit.text - used, (const unsigned char *)name, strlen(name));
+    (void)check_utf8_print(limit.text + used, sizeof limit.text - used, (const unsigned char *)name,
+                           strlen(name));
     find_or_add(check, &limit)->count |= is_reached;
 }
 
