@@ -17,7 +17,7 @@ static const char introduction[] =
     "<li><b class=\"good\">held</b>, <b class=\"bad\">violated</b>: the system makes this claim</li>\n"
     "<li><b class=\"good\">matches</b>, <b class=\"open\">differs</b>: it does not, and was compared with "
     "etcd</li>\n"
-    "<li><b class=\"open\">held here</b>: a known bug breaks it elsewhere</li>\n"
+    "<li><b class=\"open\">held here</b>: a bug in its catalogue breaks it elsewhere</li>\n"
     "<li><b class=\"open\">known</b>: a run met an accepted finding</li>\n"
     "<li><b>–</b>: not measured</li>\n"
     "</ul>\n";

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { LABEL_WIDTH_MAX = 80, CELL_WIDTH_MAX = 24 }; /* A longer text shifts only its own line. */
+enum { LABEL_WIDTH_MAX = 80, CELL_WIDTH_MAX = 28 }; /* A longer text shifts only its own line. */
 
 /* Escaped texts, line by line. */
 struct grid {

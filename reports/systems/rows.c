@@ -18,7 +18,7 @@ static const struct measurement {
     const char *claim;
     const char *metric;
 } measurements[] = {
-    {"Failover", "election timeout, as configured", "leader.election-time", "detection_time"},
+    {"Failover", "declared election timeout", "leader.election-time", "detection_time"},
     {"Failover", "a new leader is elected after", "leader.election-time", "election_time"},
     {"Failover", "writes resume after", "leader.no-writes", "write_gap"},
     {"Failover", "an isolated leader steps down after", "partition.minority-side", "step_down_time"},

@@ -23,7 +23,9 @@ while read -r claim id finding; do
 done <rows
 
 for claim in $chosen; do
-    set -- run "$scenarios" --claim "$claim" --checks client --jobs 1
+    checks=client
+    [ "$claim" != partition.shapes ] || checks=client,election # Its scenario demands that checker.
+    set -- run "$scenarios" --claim "$claim" --checks "$checks" --jobs 1
     faultline=$build/faultline
     ends 0 "$@"
     grep "^$claim " rows | while read -r _ id finding; do
