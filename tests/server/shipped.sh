@@ -10,14 +10,24 @@ ln -s "$root/scenarios" "$root/build" .
 
 download() { flock "$root/scenarios/servers" sh "$root/scenarios/servers/download.sh" "$1"; }
 
+# reproduces SERVER BUG: the catalogue names the bug, and would not name it for another member.
+reproduces() {
+    echo "case: $2 of $1"
+    mkdir -p "copies/$1"
+    cp -L "scenarios/servers/$1"/*.lua "copies/$1"
+    mv "copies/$1/known_bugs.lua" "copies/$1/shipped_bugs.lua"
+    cp "$root/tests/catalogue/other_member.lua" "copies/$1/known_bugs.lua"
+    gives 1 "known bug $2" run "copies/$1/$2.lua" --server "copies/$1/driver.lua" --fail-fast --jobs 1
+}
+
 download redis
 gives 1 'acknowledged write lost' run scenarios/servers/failures --filter 'minority side' --server redis --fail-fast --jobs 1
 has '^  failover-loss: '
 # Without a failover, a lost write is new.
 echo 'scenario "stale disk" { seeds = 1, cluster = { members = 1 }, run = function(c)
     c:await_healthy(); local image = c[1]:image(); expect(c:client():put("k", "v"))
-    c[1]:crash(); c[1]:restart { image = image } end }' >case.lua
-gives 1 'resembles failover-loss (cause not seen)' run case.lua --server redis --known scenarios/servers/redis/known.txt
+    c[1]:crash(); c[1]:restart { image = image } end }' >stale-disk.lua
+gives 1 'resembles failover-loss (cause not seen)' run stale-disk.lua --server redis --known scenarios/servers/redis/known.txt
 
 download nats
 gives 0 'nondeterminism: none' server nats
@@ -28,14 +38,33 @@ else
     gives 0 '1 held' run scenarios/servers/nats/deposed-leader.lua --server nats --seeds 3 --jobs 1
 fi
 
+download dqlite
+gives 0 '^ok *a survivor is forced' server dqlite
+if grep -q '^12' /etc/debian_version; then
+    for bug in repeated-write stale-read failed-append first-start; do reproduces dqlite $bug; done
+fi
+
+download mariadb
+reproduces mariadb read-before-sync
+
+for name in dqlite mariadb nats; do
+    echo "case: the catalogue of $name does not accept a stale disk"
+    gives 1 '^new findings' run stale-disk.lua --server $name --known shipped
+done
+
 if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
     gives 0 'nondeterminism: none' server redis
-    for name in dqlite hashicorp postgres; do
+    for name in galera hashicorp postgres; do
         download $name
         gives 0 'nondeterminism: none' server $name
     done
     gives 0 '^  held  *an operator can rebuild' run scenarios/servers/claims --brief --server hashicorp --seeds 1
     is "hashicorp's claims with a result" 24 "$(grep -cE '^  (held|matches|differs) ' out)"
+    gives 0 '1 held' run "$root/tests/server/drivers/interrupted_founder.lua" --server galera
+    if grep -q '^12' /etc/debian_version; then
+        reproduces galera tc-log-header
+        reproduces mariadb skipped-sync
+    fi
     # Debian 12 has no Valkey.
     if download valkey 2>/dev/null; then gives 0 'nondeterminism: none' server valkey; fi
     download zookeeper
@@ -43,6 +72,8 @@ if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
     set -- 0 '1 held'
     ! grep -q '^zookeeper 3\.8\.0' out || set -- 1 'known bug ZOOKEEPER-2332'
     gives "$@" run scenarios/servers/zookeeper/empty-log.lua --server zookeeper
+    [ "$1" = 0 ] || reproduces zookeeper lost-epoch
+    gives 0 '1 held' run scenarios/servers/zookeeper/lost-epoch.lua --server zookeeper --param ordered_names=true
     set -- run scenarios/servers/zookeeper/first-snapshot.lua
     gives 1 'exited unexpectedly' "$@" --server scenarios/servers/zookeeper/unsynced-driver.lua --fail-fast
     gives 0 '1 held' "$@" --server zookeeper --seeds 2

@@ -34,7 +34,7 @@ local function run(command)
   if result.status ~= 0 then fail(result.stderr) end
 end
 
----Makes `m.peers` the voters of the data in the member's folder: part B.2 of go-dqlite's docs/restore-db.md.
+---Makes `m.peers` the voters of the data in the member's folder: part B.2 of go-dqlite's guide "restore-db".
 ---@param m table
 local function reconfigure(m)
   local folder, nodes = folder_of(m), {}

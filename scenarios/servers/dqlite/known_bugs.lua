@@ -1,5 +1,7 @@
 -- The findings of dqlite whose causes README.md explains. No program of dqlite tells its version, so no entry has one.
 
+local POLL = 0.5 -- Roles are polled, so their events come up to this late.
+
 ---@type fun(run: table, kind: string, filter: string|table|nil, member: string?): table?
 local function last(run, kind, filter, member) return table.remove(run:select(kind, filter, member)) end
 
@@ -42,7 +44,46 @@ local function is_write_repeated(run)
   return false
 end
 
----The member dies as the leader, in the old libraft, while its disk fails syncs or within a heartbeat after that.
+---@param run table
+---@param time number
+---@return number? superseded when a member that still led at that time had got a successor
+local function superseded_at(run, time)
+  local roles = {}
+  for _, role in ipairs(run:select("role")) do
+    if role.time <= time or role.role_name == "leader" and role.time <= time + POLL then roles[role.machine] = role end
+  end
+  for _, election in ipairs(run:select("role", { role_name = "leader" })) do
+    for member, role in pairs(roles) do
+      local is_up = not any_between(run:select("crash", nil, member), role.time, time)
+        and not any_between(run:select("power off", nil, member), role.time, time)
+      local followed = roles[run.finding.member]
+      local is_asked = member == run.finding.member or followed and "m" .. followed.leader == member
+      if role.role_name == "leader" and role.term < election.term and is_up and is_asked then return election.time end
+    end
+  end
+end
+
+---The read went to a leader that had a successor, and missed only what happened after that election.
+---@param run table
+---@return boolean
+local function is_read_stale(run)
+  local read = run.finding.witness[1]
+  local elected = read and read.action == "get" and superseded_at(run, read.sent_at)
+  return elected and (run.finding.other_returned_at or 0) >= elected - POLL and not is_write_repeated(run) or false
+end
+
+---The member was killed before it had logged anything in its first start.
+---@param run table
+---@return boolean
+local function is_first_start_interrupted(run)
+  local member = run.finding.member
+  local since = (last(run, "wipe", nil, member) or { time = 0 }).time
+  return not any_between(run:select("log", "attempt %d+: server", member), since, run.time)
+    and (any_between(run:select("crash", nil, member), since, run.time)
+      or any_between(run:select("power off", nil, member), since, run.time))
+end
+
+---The member dies as the leader, in the old libraft, within seconds after its disk began to fail syncs.
 ---@param run table
 ---@return boolean
 local function has_leader_failed_to_write(run)
@@ -70,6 +111,18 @@ return {
     link = "https://github.com/canonical/dqlite/issues/46", reproductions = { "repeated-write.lua" },
     symptoms = { "history: not linearizable" },
     cause = is_write_repeated,
+  },
+  {
+    id = "stale-read", title = "A deposed leader serves stale reads, as documented",
+    link = "https://canonical.com/dqlite/docs/explanation/consistency-model", reproductions = { "stale-read.lua" },
+    symptoms = { "history: not linearizable" },
+    cause = is_read_stale,
+  },
+  {
+    id = "first-start", title = "A member cannot start after a crash between its first two files",
+    reproductions = { "first-start.lua" },
+    symptoms = { "assertion: *inconsistent info.yaml and cluster.yaml" },
+    cause = is_first_start_interrupted,
   },
   {
     id = "failed-append", title = "Before libraft 0.16.0, a leader crashes after a failed disk write",

@@ -9,7 +9,7 @@ local SYNC_TIME = 0.1 -- Ample for one sync of a disk that is not stalled.
 local function corrupted_pages(run)
   local pages = {}
   for _, pattern in ipairs { "to corrupted page (%d+) in file %.(%S+)", "read page (%d+) from file '%.([^']+)'" } do
-    for _, line in ipairs(run:select("log", pattern)) do
+    for _, line in ipairs(run:select("log", pattern, run.finding.member)) do
       local number, file = line.text:match(pattern)
       pages[#pages + 1] = { member = line.machine, file = file, offset = number * PAGE_BYTES, time = line.time }
     end

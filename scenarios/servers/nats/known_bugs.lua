@@ -1,6 +1,6 @@
 -- The findings of NATS whose causes README.md explains.
 --
--- All of them make a replica lack a message. A run can have several of the causes, and then counts for the first of
+-- Three of them make a replica lack a message. A run can have several of the causes, and then counts for the first of
 -- these: a flipped bit, a power loss, a deposed leader.
 
 local ELECTION_TIME = 20 -- A cut-off leader accepts writes for at most that long before it has a successor.
@@ -113,7 +113,30 @@ local function is_leader_deposed(run)
   return false
 end
 
+---Most members lost power before the kernel had written the new bucket's files, and came back without the bucket.
+---@param run table
+---@return boolean
+local function is_bucket_lost(run)
+  local creation = run:select("log", "new stream leader for '%$G > KV_main")[1]
+  local starts, lost = run:select("start"), 0
+  for _, start in ipairs(creation and starts or {}) do
+    local outage = run:select("power off", nil, start.machine)[1]
+    local recovery = table.remove(run:select("log", "Restored .* for stream '%$G > KV_main", start.machine))
+    if outage and outage.time >= creation.time and outage.time < creation.time + WRITE_BACK
+      and not (recovery and recovery.time >= outage.time) then
+      lost = lost + 1
+    end
+  end
+  return lost > #starts // 2
+end
+
 return {
+  {
+    id = "lost-stream", title = "A power loss destroys a new stream, whose files are not synced",
+    symptoms = { "progress: * but there is no leader" },
+    breaks = { "several.at-once" },
+    cause = is_bucket_lost,
+  },
   {
     -- The release is the oldest on which the reproduction has been seen to hold.
     id = "deposed-leader", title = "A deposed leader keeps its uncommitted entries", fixed = { "2.10.27" },
