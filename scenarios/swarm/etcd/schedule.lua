@@ -10,8 +10,13 @@ local schedule = {}
 
 for name, sequence in pairs(require "etcd.sequences.raft") do sequences.all[name] = sequence end
 local CONSENSUS = names.keys(sequences.all)
-for _, module in ipairs { "recovery", "backlogs", "refusals", "access" } do
-  for name, sequence in pairs(require("etcd.sequences." .. module)) do sequences.all[name] = sequence end
+-- The names must be literals. Otherwise a campaign of the whole folder does not recognise these files as modules.
+local recovery = require "etcd.sequences.recovery"
+local backlogs = require "etcd.sequences.backlogs"
+local refusals = require "etcd.sequences.refusals"
+local access = require "etcd.sequences.access"
+for _, module in ipairs { recovery, backlogs, refusals, access } do
+  for name, sequence in pairs(module) do sequences.all[name] = sequence end
 end
 
 -- A sequence occurs more often if it has many variants, or applies to few configurations.
