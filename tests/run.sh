@@ -132,6 +132,8 @@ step_sanitizers() {
     slow='calibrate|claims|readme|links|resume|browser|shards|trend|shrink|sweep|teaching'
     # The tests step runs these long loops too, and shorter tests take the same code through the sanitizers.
     is_deep || slow="$slow|kv_random|program_fuzz|wal_crash"
+    is_deep || slow="$slow|txn_brute_force|models_(published|reference)|workloads_(drivers|ledger)|editor|ci|outside"
+    is_deep || slow="$slow|server_applications|verdicts_plants|compose_(campaigns|recovery)"
     check sanitizers run_ctest build-sanitize -j "$jobs" -LE 'mutant|determinism|layering|unsanitized' \
         -E "^($slow|cores_(adapters|etcd|installed|libraft))\$"
 }
