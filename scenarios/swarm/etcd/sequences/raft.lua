@@ -102,7 +102,10 @@ all.learner_in_minority = {
   state = "a learner stayed with a leader that had lost its quorum", voters = 3,
   run = function(on)
     local c = on.c
-    local learner = administration.learners(c)[1] or administration.add(c, { learner = true })
+    local learner = administration.learners(c)[1]
+    -- An earlier sequence may have failed to remove a learner that never started.
+    if not learner and #(on:patient_client(on.leader):members() or {}) ~= #on.followers + 1 then return false end
+    learner = learner or administration.add(c, { learner = true })
     if stage.await(E, function() return learner.role == "learner" end) then
       api.refuses("a write on a learner", c:client { endpoints = learner, timeout = E / 4 }:put("learner", "x"))
       api.refuses("a transfer to a learner", c:move_leader(learner))
