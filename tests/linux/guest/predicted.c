@@ -72,7 +72,7 @@ CASE(hot_descriptors)
 
 static void on_signal(int signal)
 {
-    mix(signal);
+    hash += (uint64_t)signal;
 }
 
 CASE(hot_signals)
