@@ -59,7 +59,8 @@ if param("deep", false) then
     run = function(c)
       local client = c:client { endpoints = c:await_leader() }
       -- A comparison fills the log, but not the database.
-      for _ = 1, 66 do client:cas("k", ("x"):rep(1 << 20), "v") end
+      local large = { compare = { { "k", "value", "=", ("x"):rep(1 << 20) } }, success = { { "put", "k", "v" } } }
+      for _ = 1, 66 do expect(client:txn(large)) end
       c[1]:power_off()
       c[1]:restart()
       c:await_healthy()
