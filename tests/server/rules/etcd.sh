@@ -29,4 +29,8 @@ sed 's/seeds = 1,/& tolerance = "lossy",/' case.lua >lossy.lua
 on_etcd 0 'permits data loss: entry not synced' run lossy.lua --server-args --unsafe-no-fsync
 has 'permits data loss: vote not synced'
 has 'permits data loss: write acknowledged before any sync'
+
+test_case "the catalogue names a known bug by the rule that it breaks"
+on_etcd 1 '^vote: vote for a stale log: .*known bug #22442' run --checks vote,-assertion --fail-fast --jobs 1 \
+    "$root/scenarios/servers/etcd/22442-truncated-entries-return.lua"
 finish
