@@ -66,7 +66,7 @@ faultline_label(extended layering purity claim_mutants client_mutants mutant_cat
 faultline_label(extended server_shipped workloads_shipped "debugger_walks_(postgres|redis|zookeeper)"
     "compose_(campaigns|members_.*|orders|postgres|rules|server)")
 # the reproductions of etcd's bugs, and the pages in a browser,
-faultline_label(extended server_bugs browser)
+faultline_label(extended server_bugs server_rules browser)
 # and the longest tests of the product: loops over seeds or inputs, busy threads, and applications.
 faultline_label(extended calibrate server_calibration check_fuzz program_fuzz kv_random "txn_.*"
     "models_(published|stores)" debugger_walks_etcd "verdicts_(exit_matrix|plants|served)" "linux_(endless|marks|mistakes|preemption)"
