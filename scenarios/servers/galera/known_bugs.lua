@@ -1,5 +1,7 @@
 -- The findings of Galera whose causes ../mariadb/README.md explains.
 
+local WRITE_BACK = 60 -- Seconds after which the kernel has made a write durable.
+
 ---@param run table
 ---@param pattern string
 ---@return table? line that the finding's member logged just before it ended
@@ -27,7 +29,29 @@ local function is_header_missing(run)
   return is_interrupted and last_words(run, "Bad magic header in tc log") ~= nil
 end
 
+---The member cannot open one of Galera's tables, whose file a power loss tore soon after a state transfer.
+---@param run table
+---@return boolean
+local function is_transfer_unsynced(run)
+  local member = run.finding.member
+  local failure = last_words(run, "Wsrep_schema::execute_sql%(%) failed")
+  local name = failure and failure.text:match "mysql[./](wsrep_[%w_]+)"
+  if not name then return false end
+  for _, transfer in ipairs(run:select("log", "rsync SST completed on joiner", member)) do
+    for _, loss in ipairs(run:select("disk lost", "/mysql/" .. name .. "%.", member)) do
+      if loss.time > transfer.time and loss.time < transfer.time + WRITE_BACK then return true end
+    end
+  end
+  return false
+end
+
 return {
+  {
+    id = "unsynced-transfer", title = "A member cannot start after a power loss that follows a state transfer by rsync",
+    symptoms = { "assertion: *signal 6 [at libgalera_smm.so*" },
+    consequences = { "assertion: *[ERROR] Aborting" },
+    cause = is_transfer_unsynced,
+  },
   {
     id = "tc-log-header", title = "A member cannot start after it died while it created or removed tc.log",
     reproductions = { "tc-log-header.lua" },

@@ -79,7 +79,7 @@ local function rejoined(run, member, since)
   return run.time
 end
 
----Each entry that a deposed leader keeps takes the place of one of its successor's first writes, however late they come.
+---Each entry that a deposed leader keeps displaces one of its successor's first writes, however late they come.
 ---@param run table
 ---@param began number when the deposed leader was elected
 ---@param ended number when its successor was
