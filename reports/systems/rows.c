@@ -19,7 +19,7 @@ static const struct measurement {
     const char *metric;
 } measurements[] = {
     {"Failover", "declared election timeout", "leader.election-time", "detection_time"},
-    {"Failover", "a new leader is elected after", "leader.election-time", "election_time"},
+    {"Failover", "a new leader is seen after", "leader.election-time", "election_time"},
     {"Failover", "writes resume after", "leader.no-writes", "write_gap"},
     {"Failover", "an isolated leader steps down after", "partition.minority-side", "step_down_time"},
     {"Failover", "a returning quorum serves after", "majority.recovers", "recovery_time"},

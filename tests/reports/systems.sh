@@ -39,7 +39,7 @@ results 1 unclaimed --param delay=7
 gives 0 'the built-in core (2)' report fast.db slow.db steps.db -o page.html
 is 'settings separate columns' 'default;delay=4' "$(row settings)"
 is 'runs that do not apply are not counted' '3;2' "$(row runs)"
-is 'each column has its own figure' '1 s;4 s' "$(row 'a new leader is elected after')"
+is 'each column has its own figure' '1 s;4 s' "$(row 'a new leader is seen after')"
 is 'an absent claim is not shown as held' 'does not apply;–' "$(row 'a backup taken at any time')"
 is 'steps join the column of their system' 'all;–' "$(row 'start (crash)' | sed 's/^\([1-9][0-9]*\) of \1;/all;/')"
 has 'width:25%' page.html
