@@ -1,6 +1,25 @@
 -- The findings of ZooKeeper whose causes README.md explains.
 
+local WRITE_BACK = 60 -- Seconds after which the kernel has made a write durable.
+
 return {
+  {
+    id = "first-snapshot", title = "A new member cannot start after a power loss",
+    reproductions = { "first-snapshot.lua" },
+    symptoms = { "assertion: *No snapshot found, but there are log entries*" },
+    -- The member lost power before anything had synced its first snapshot.
+    cause = function(run)
+      local member = run.finding.member
+      local saved = table.remove(run:select("log", "Snapshotting: 0x0 ", member))
+      for _, event in ipairs(saved and run.events or {}) do
+        if event.machine == member and event.time >= saved.time and event.time < saved.time + WRITE_BACK then
+          if event.kind == "power off" then return true end
+          if event.kind == "role" and event.leader ~= 0 and run:select("log", "^%$ sync", member)[1] then break end
+        end
+      end
+      return false
+    end,
+  },
   {
     -- The release is the oldest on which the reproduction has been seen to hold.
     id = "ZOOKEEPER-2332", title = "A member cannot start with an empty transaction log", fixed = { "3.9.3" },
