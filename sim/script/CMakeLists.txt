@@ -29,6 +29,7 @@ faultline_sources(sim
         bindings/server_boot.c
         bindings/srv.c
         bindings/watch.c
+        claim_counts.c
         claims.c
         define.c
         diagnostics/expect_values.c

@@ -20,24 +20,6 @@ struct script_claim_block {
     char detail[200];
 };
 
-/* Results files store these names. */
-static size_t count_name(const char *claim, enum script_claim_result result, const char *detail,
-                         char out[CHECK_LIMIT_TEXT_MAX])
-{
-    static const char *const words[SCRIPT_CLAIM_RESULT_COUNT] = {"missing", "unreached", "matches",
-                                                                 "held",    "differs",   "violated"};
-    return (size_t)snprintf(out, CHECK_LIMIT_TEXT_MAX, "claim %.80s %.10s:%.200s", claim, words[result],
-                            detail);
-}
-
-const char *script_claim_detail(const struct check_limit *count, const char *claim,
-                                enum script_claim_result result)
-{
-    char name[CHECK_LIMIT_TEXT_MAX];
-    size_t size = count_name(claim, result, "", name);
-    return strncmp(count->text, name, size) == 0 ? count->text + size : NULL;
-}
-
 static bool is_made(const struct sim_hooks *hooks, const char *id)
 {
     for (uint32_t i = 0; hooks && i < hooks->claim_count; i++) {
@@ -140,7 +122,7 @@ static void count(const struct script_run *run, const char *id, enum script_clai
                   const char *detail)
 {
     char name[CHECK_LIMIT_TEXT_MAX];
-    (void)count_name(id, result, detail, name);
+    (void)script_claim_count_name(id, result, detail, name);
     check_tally(sim_world_check(run->world), name, 1);
 }
 

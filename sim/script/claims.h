@@ -24,6 +24,9 @@ enum script_claim_result {
 
 /* Counts the results, once the outcome has its verdict. */
 void script_claims_conclude(const struct script_run *run, const struct script_outcome *outcome);
+/* Returns the length of the name. */
+size_t script_claim_count_name(const char *claim, enum script_claim_result result, const char *detail,
+                               char out[CHECK_LIMIT_TEXT_MAX]);
 /* If the count is of this result for this claim, returns its detail, which may be empty. Otherwise NULL. */
 const char *script_claim_detail(const struct check_limit *count, const char *claim,
                                 enum script_claim_result result);
