@@ -15,7 +15,14 @@ for argument; do
         echo "usage: sh scenarios/build.sh [--pgo|--no-pgo] [PREFIX|FILE.deb|FILE.tar.gz]" >&2
         exit 2
         ;;
-    *) destination=$argument pgo=${pgo:-yes} ;;
+    *.tar | *.tar.xz | *.tar.bz2 | *.tar.zst | *.zip | *.rpm)
+        echo "build: cannot write $argument; the formats are .tar.gz and .deb" >&2
+        exit 2
+        ;;
+    *)
+        [ -z "$destination" ] || echo "build: warning: $destination is ignored; give one destination at a time" >&2
+        destination=$argument pgo=${pgo:-yes}
+        ;;
     esac
 done
 case $destination in *.deb | *.tar.gz | *.tgz)

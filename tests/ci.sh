@@ -29,6 +29,7 @@ else
     tar -czf faultline.tar.gz faultline
     echo "echo built >>$work/builds; cp $work/faultline.tar.gz \"\$1\"" >source/scenarios/build.sh
     commit source
+    git -C source branch release/main
     export FAULTLINE_URL="file://$work/source"
 fi
 
@@ -51,7 +52,7 @@ jobs() {
             fresh "$root" "$work/clean"
             inside "$work/clean" "cd /shared/job; . ../jobs/steps.sh; . ../jobs/$name" "$all" || status=$?
         else
-            (cd "$all/job" && env -i PATH="$work/bin:$PATH" sh -euc ". ../jobs/steps.sh; . ../jobs/$name") || status=$?
+            (cd "$all/job" && env -i HOME="$all" PATH="$work/bin:$PATH" sh -euc ". ../jobs/steps.sh; . ../jobs/$name") || status=$?
         fi >"$all/log" 2>&1
         if [ "$status" != "$wanted" ]; then
             cat "$all/log"
@@ -85,7 +86,7 @@ pull_request() {
     FAULTLINE_BUILD_SERVER='test -d scenarios; basename "$PWD" >"$1"'
     jobs "$file" 0
     FAULTLINE_BUILD_SERVER=''
-    is "the folders" "job .faultline-base" "$(find "$all/artifacts" -name folders -exec cat {} + | xargs)"
+    is "the folders" "job .faultline-base" "$(find "$all/artifacts" -name folders -exec paste -sd " " {} +)"
 }
 
 for system in github gitlab; do
@@ -121,6 +122,7 @@ END
     test_case "$system: a branch that has moved is built again, and an archive is not built"
     FAULTLINE_REF=main
     jobs $file 1
+    is "the version" "$(git -C source rev-parse main)" "$(ls "$all/cache")"
     FAULTLINE_URL=file://$work/faultline.tar.gz
     jobs $file 1
     FAULTLINE_URL=file://$work/source

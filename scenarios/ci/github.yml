@@ -21,8 +21,8 @@ jobs:
           apt-get -qq -y install --no-install-recommends git curl ca-certificates >/dev/null
           version=${FAULTLINE_REF:-HEAD}
           case ${FAULTLINE_URL:?is not set, expected the URL of an archive or of a git repository} in
-          *.tar.gz) version=$(echo "$FAULTLINE_URL" | sha256sum | cut -c 1-40) ;;
-          *) version=$({ echo "$version"; git ls-remote "$FAULTLINE_URL" "$version"; } | cut -f 1 | tail -n 1) ;;
+          *.tar.gz* | *.tgz*) version=$(echo "$FAULTLINE_URL" | sha256sum | cut -c 1-40) ;;
+          *) version=$({ echo "$version"; git ls-remote "$FAULTLINE_URL" | grep -E "\s(refs/(heads|tags)/)?$version$" || :; } | cut -f 1 | tail -n 1) ;;
           esac
           echo "$version" >faultline.version
       - uses: actions/cache@v4
@@ -35,13 +35,14 @@ jobs:
           if [ ! -e "faultline-cache/$version" ]; then
               source=$(mktemp -d)
               case $FAULTLINE_URL in
-              *.tar.gz) curl -fsSL --retry 3 -o "$source/faultline.tar.gz" "$FAULTLINE_URL" ;;
+              *.tar.gz* | *.tgz*) curl -fsSL --retry 3 -o "$source/faultline.tar.gz" "$FAULTLINE_URL" ;;
               *)
                   git clone -q --no-checkout "$FAULTLINE_URL" "$source"
-                  git -C "$source" checkout -q --detach "$version"
+                  git -C "$source" checkout -q --detach "$version" --
                   sh "$source/scenarios/build.sh" "$source/faultline.tar.gz"
                   ;;
               esac
+              tar -tzf "$source/faultline.tar.gz" faultline/bin/faultline # Never cache an error page.
               rm -rf faultline-cache && mkdir faultline-cache
               mv "$source/faultline.tar.gz" "faultline-cache/$version"
           fi
@@ -72,9 +73,9 @@ jobs:
           name: faultline-archive
       - name: install faultline
         run: |
-          rm -rf .faultline && mkdir .faultline
-          tar -xzf faultline.tar.gz -C .faultline --strip-components=1
-          echo "$PWD/.faultline/bin" >>"$GITHUB_PATH"
+          rm -rf ~/.faultline && mkdir ~/.faultline
+          tar -xzf faultline.tar.gz -C ~/.faultline --strip-components=1
+          echo "$HOME/.faultline/bin" >>"$GITHUB_PATH"
       - name: run scenarios
         # The merge job reports violations and annotations. Only invalid input (status 2) fails here.
         run: env -u GITHUB_ACTIONS faultline run scenarios --shard auto --db "part-$STRATEGY_JOB_INDEX.db" || [ $? != 2 ]
@@ -102,9 +103,9 @@ jobs:
           merge-multiple: true
       - name: install faultline
         run: |
-          rm -rf .faultline && mkdir .faultline
-          tar -xzf faultline.tar.gz -C .faultline --strip-components=1
-          echo "$PWD/.faultline/bin" >>"$GITHUB_PATH"
+          rm -rf ~/.faultline && mkdir ~/.faultline
+          tar -xzf faultline.tar.gz -C ~/.faultline --strip-components=1
+          echo "$HOME/.faultline/bin" >>"$GITHUB_PATH"
       - name: merge and report
         run: |
           mkdir faultline-report

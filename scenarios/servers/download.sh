@@ -113,7 +113,15 @@ fetch() {
 unpack_packages() {
     others="install $name yourself, or pass --server-binary PATH, or --image ARCHIVE from docker save"
     [ "$name" != etcd ] || others="get an official release with \`faultline server --get etcd@VERSION\`, or $others"
-    command -v apt-get >/dev/null 2>&1 || die "found no apt-get; $others"
+    if ! command -v apt-get >/dev/null 2>&1; then
+        for program in "$name" "$name-server"; do
+            if installed=$(command -v "$program"); then
+                echo "download: found no apt-get, but --server $name can use $installed" >&2
+                exit 0
+            fi
+        done
+        die "found no apt-get; $others"
+    fi
     echo "downloading $packages into $folder" >&2
     if ! { fetch apt-get -qq || { with_own_lists update && fetch with_own_lists; }; } >log 2>&1; then
         cat log >&2

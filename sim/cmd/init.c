@@ -8,6 +8,7 @@
 #include "sim/cmd/workflow.h"
 #include "sim/script/compose/compose.h"
 #include "sim/script/define.h"
+#include "sim/server/host/cache.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -28,13 +29,15 @@ struct file {
 struct init {
     struct file ci;
     const char *server; /* Or a Compose file. May be NULL. */
+    bool has_both;      /* A server and a Compose file were given. */
 };
 
 static bool set_ci(void *target, const char *value)
 {
     struct init *init = target;
     if (strcmp(value, "gitlab") == 0) {
-        init->ci = (struct file){"scenarios/ci/gitlab.yml", ".gitlab-ci.yml", true, "init/gitlab-pull-request.yml"};
+        init->ci =
+            (struct file){"scenarios/ci/gitlab.yml", ".gitlab-ci.yml", true, "init/gitlab-pull-request.yml"};
         return true;
     }
     return strcmp(value, "github") == 0;
@@ -42,7 +45,9 @@ static bool set_ci(void *target, const char *value)
 
 static bool set_server(void *target, const char *value)
 {
-    ((struct init *)target)->server = value;
+    struct init *init = target;
+    init->has_both |= init->server && script_is_compose_file(init->server) != script_is_compose_file(value);
+    init->server = value;
     return cmd_workflow_accepts(value);
 }
 
@@ -77,6 +82,12 @@ static FILE *create(char *path)
     return fopen(path, "wx");
 }
 
+/* A pull request brings its own binaries, which a chosen release would conflict with. */
+static const char *server_of_change(const struct init *init)
+{
+    return server_is_release(init->server) ? "etcd" : init->server;
+}
+
 static bool write_file(const struct init *init, const char *folder, const struct file *file)
 {
     char path[PATH_BYTES_MAX];
@@ -84,9 +95,10 @@ static bool write_file(const struct init *init, const char *folder, const struct
     FILE *out = create(path);
     bool is_good = out != NULL;
     if (out && file->is_template) {
-        cmd_workflow_write(out, cmd_embedded(file->from), init->server);
+        cmd_workflow_write(out, cmd_embedded(file->from),
+                           file->for_server ? init->server : server_of_change(init));
         if (file->for_server && init->server && !script_is_compose_file(init->server)) {
-            cmd_workflow_write(out, cmd_embedded(file->for_server), init->server);
+            cmd_workflow_write(out, cmd_embedded(file->for_server), server_of_change(init));
         }
     } else if (out && file->from) {
         struct base_bytes text = cmd_embedded(file->from);
@@ -137,7 +149,8 @@ static int begin_compose(const struct init *init, const char *folder)
 static int begin(const struct init *init, const char *folder)
 {
     const struct file files[FILES] = {
-        {.from = init->server ? "init/server.lua" : "scenarios/examples/01-first.lua", .to = "scenarios/first.lua"},
+        {.from = init->server ? "init/server.lua" : "scenarios/examples/01-first.lua",
+         .to = "scenarios/first.lua"},
         {.from = "init/luarc.json", .to = ".luarc.json"},
         {.to = "faultline.d.lua"},
         init->ci,
@@ -159,7 +172,8 @@ static int begin(const struct init *init, const char *folder)
     printf("%s/%s  points the Lua language server at %s\n", folder, files[1].to, files[2].to);
     printf("%s/%s  runs the scenarios in CI; its header lists the variables to set\n", folder, files[3].to);
     if (init->server) {
-        printf("%s/%s  tests a change to the server: sh %s BINARY BASE-BINARY\n", folder, files[4].to, files[4].to);
+        printf("%s/%s  tests a change to the server: sh %s BINARY BASE-BINARY\n", folder, files[4].to,
+               files[4].to);
     }
     if (init->server && cmd_workflow_downloads(init->server)) {
         fputs("download the server with: ", stdout);
@@ -185,6 +199,12 @@ int cmd_init(int argc, char **argv)
         fprintf(stderr, "faultline init: found %s, expected at most one FOLDER\n",
                 arguments.word_count > 1 ? "several folders" : "an empty name");
     } else {
+        if (init.has_both) {
+            fprintf(stderr,
+                    "faultline init: warning: of --server and --compose, only the last one applies (%s). To "
+                    "test a deployment, use --compose, and add --server to the workflow's fuzz command\n",
+                    init.server);
+        }
         bool is_compose = init.server && script_is_compose_file(init.server);
         status =
             (is_compose ? begin_compose : begin)(&init, arguments.word_count == 1 ? arguments.words[0] : ".");

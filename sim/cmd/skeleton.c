@@ -140,6 +140,9 @@ static void find_program(char out[PATH_MAX_BYTES])
     ssize_t size = readlink("/proc/self/exe", out, PATH_MAX_BYTES - 1);
     (void)snprintf(out + (size > 0 ? size : 0), size > 0 ? 1 : PATH_MAX_BYTES, "%s",
                    size > 0 ? "" : "faultline");
+    if (strpbrk(out, "'#$\n")) { /* make or its shell would interpret these. */
+        (void)snprintf(out, PATH_MAX_BYTES, "faultline");
+    }
 }
 
 bool cmd_skeleton_write(const char *folder, const char *name)

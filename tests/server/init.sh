@@ -21,6 +21,10 @@ for name in etcd dqlite galera hashicorp mariadb nats postgres redis valkey zook
     gives 0 '1 held' run "$name/scenarios" --server "$name" --seeds "$((1 + ${FAULTLINE_DEEP:-0}))" --jobs 1
 done
 
+test_case "the recipe of a chosen release takes the change's binaries"
+gives 0 pull-request.sh init release --server etcd@3.5.30
+has '^server=etcd$' release/pull-request.sh
+
 # recipe STATUS ARGUMENT…
 recipe() {
     expected=$1 status=0

@@ -10,6 +10,8 @@
     env:
       FAULTLINE_BUILD_SERVER: ${{ vars.FAULTLINE_BUILD_SERVER }}
     steps:
+      - name: install git
+        run: apt-get -qq update && apt-get -qq -y install --no-install-recommends git ca-certificates >/dev/null
       - uses: actions/checkout@v4
       - uses: actions/checkout@v4
         with:
@@ -20,16 +22,16 @@
           name: faultline-archive
       - name: install faultline
         run: |
-          rm -rf .faultline && mkdir .faultline
-          tar -xzf faultline.tar.gz -C .faultline --strip-components=1
-          echo "$PWD/.faultline/bin" >>"$GITHUB_PATH"
+          rm -rf ~/.faultline && mkdir ~/.faultline
+          tar -xzf faultline.tar.gz -C ~/.faultline --strip-components=1
+          echo "$HOME/.faultline/bin" >>"$GITHUB_PATH"
       - name: test the change
         run: |
           # The server is fetched here.
-          mkdir .faultline/changed .faultline/base
-          sh -ec "$FAULTLINE_BUILD_SERVER" sh "$PWD/.faultline/changed/server"
-          (cd .faultline-base && sh -ec "$FAULTLINE_BUILD_SERVER" sh "$OLDPWD/.faultline/base/server")
-          sh pull-request.sh .faultline/changed/server .faultline/base/server
+          mkdir ~/.faultline/changed ~/.faultline/base
+          sh -ec "$FAULTLINE_BUILD_SERVER" sh "$HOME/.faultline/changed/server"
+          (cd .faultline-base && sh -ec "$FAULTLINE_BUILD_SERVER" sh "$HOME/.faultline/base/server")
+          sh pull-request.sh ~/.faultline/changed/server ~/.faultline/base/server
       - name: upload the reports
         if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v4

@@ -1,6 +1,7 @@
 
 # For a repository with the server's source. Set the variable FAULTLINE_BUILD_SERVER to a shell command that
 # installs a compiler and builds the current folder into the file "$1". Without it, this job is skipped.
+# Turn off "Expand variable reference" for that variable.
 faultline pull request:
   image: debian:12
   timeout: 2 hours
@@ -10,17 +11,17 @@ faultline pull request:
   variables:
     GIT_DEPTH: 0 # The base is where the branch began.
   script:
-    - rm -rf .faultline .faultline-base && mkdir .faultline .faultline-base
-    - tar -xzf faultline.tar.gz -C .faultline --strip-components=1
-    - PATH=$PWD/.faultline/bin:$PATH
+    - rm -rf ~/.faultline .faultline-base && mkdir ~/.faultline .faultline-base
+    - tar -xzf faultline.tar.gz -C ~/.faultline --strip-components=1
+    - PATH=$HOME/.faultline/bin:$PATH
     # The server is fetched here.
     - apt-get -qq -y install --no-install-recommends git ca-certificates >/dev/null
     - git fetch -q origin "$CI_DEFAULT_BRANCH"
     - git archive "$(git merge-base FETCH_HEAD HEAD)" | tar -x -C .faultline-base
-    - mkdir .faultline/changed .faultline/base
-    - sh -ec "$FAULTLINE_BUILD_SERVER" sh "$PWD/.faultline/changed/server"
-    - (cd .faultline-base && sh -ec "$FAULTLINE_BUILD_SERVER" sh "$OLDPWD/.faultline/base/server")
-    - sh pull-request.sh .faultline/changed/server .faultline/base/server
+    - mkdir ~/.faultline/changed ~/.faultline/base
+    - sh -ec "$FAULTLINE_BUILD_SERVER" sh "$HOME/.faultline/changed/server"
+    - (cd .faultline-base && sh -ec "$FAULTLINE_BUILD_SERVER" sh "$HOME/.faultline/base/server")
+    - sh pull-request.sh ~/.faultline/changed/server ~/.faultline/base/server
   artifacts:
     when: always
     paths: [faultline-report]
