@@ -51,6 +51,7 @@ struct etcd_wal {
     struct sim_disk *snapshot_disk; /* Of the last snapshot file that it wrote; NULL if there is none. */
     const char *snapshot_prefix;
     disk_file snapshot_file;
+    uint64_t unwritten_snapshot; /* The index of one that it has recorded without having just written it. */
     bool has_reported_database;
 };
 

@@ -39,15 +39,21 @@ bool etcd_is_data_file(const char *name)
     return ends_with(name, ".wal") || strstr(name, "snap/");
 }
 
+static bool is_snapshot_at(const char *name, uint64_t index)
+{
+    char ending[48];
+    (void)snprintf(ending, sizeof ending, "-%016" PRIx64 ".snap", index);
+    return ends_with(name, ending);
+}
+
 /* The record allows etcd to delete the entries that the file replaces. */
 static void check_snapshot_file(const struct reading *reading, const struct raft_snapshot *snapshot)
 {
-    const struct etcd_wal *wal = reading->wal;
-    char ending[48];
-    (void)snprintf(ending, sizeof ending, "-%016" PRIx64 ".snap", snapshot->index);
+    struct etcd_wal *wal = reading->wal;
     const char *name = wal->snapshot_disk ? sim_disk_name(wal->snapshot_disk, wal->snapshot_file) : "";
-    if (ends_with(name, ending) &&
-        server_syncs_is_dirty(reading->node, wal->snapshot_disk, wal->snapshot_file)) {
+    if (!is_snapshot_at(name, snapshot->index)) {
+        wal->unwritten_snapshot = snapshot->index;
+    } else if (server_syncs_is_dirty(reading->node, wal->snapshot_disk, wal->snapshot_file)) {
         server_syncs_report_file(reading->node, "snapshot not synced", "recorded in its WAL the snapshot",
                                  wal->snapshot_prefix, name);
     }
@@ -153,6 +159,7 @@ static void recover(struct reading *reading, const char *name)
     etcd_rules_reset(node);
     reading->wal->pid = reading->event->pid;
     (void)sim_disk_list(reading->event->disk, reading->folder, read_if_segment, reading);
+    reading->wal->unwritten_snapshot = 0; /* An earlier process wrote those records. */
     const struct sim_disk_damage *damage = sim_disk_damage(reading->event->disk);
     check_rules_recovered(etcd_rules(node), node->machine->number,
                           damage->has_bad_data && damage->places[0] != '\0');
@@ -201,6 +208,10 @@ void etcd_see_file(struct server_node *node, const struct linux_file_event *even
     } else if (event->kind == LINUX_FILE_WRITTEN && ends_with(name, "snap/db")) {
         check_database_write(node, event, name);
     } else if (event->kind == LINUX_FILE_WRITTEN && ends_with(name, ".snap")) {
+        if (wal->unwritten_snapshot != 0 && is_snapshot_at(name, wal->unwritten_snapshot)) {
+            server_syncs_report_file(node, "snapshot not synced",
+                                     "had already recorded in its WAL the snapshot", event->prefix, name);
+        }
         wal->snapshot_disk = event->disk;
         wal->snapshot_prefix = event->prefix;
         wal->snapshot_file = event->file;

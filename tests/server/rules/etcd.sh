@@ -15,6 +15,8 @@ test_case "a snapshot's file is synced before the WAL names it"
 "$2" -o etcd "$here/hasty_snapshot.c"
 write_case 'sleep(1*s)'
 gives 1 '^persisted: snapshot not synced' run case.lua --server etcd --server-binary ./etcd --checks persisted
+"$2" -DIS_LATE=1 -o late "$here/hasty_snapshot.c"
+gives 1 '^persisted: snapshot not synced' run case.lua --server etcd --server-binary ./late --checks persisted
 
 test_case "--unsafe-no-fsync fails without a fault"
 write_case 'expect(c:client():put("k", "v"))' 'members = 2, peer_tls = true'

@@ -5,6 +5,10 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#ifndef IS_LATE
+#define IS_LATE 0 /* 1 writes the file only after the record. */
+#endif
+
 int main(int argc, char **argv)
 {
     /* Member 1 of cluster 7, and a snapshot at index 9 of term 2. */
@@ -16,8 +20,8 @@ int main(int argc, char **argv)
     }
     int wal = creat("/data/0-0.wal", 0600);
     int file = creat("/data/0000000000000002-0000000000000009.snap", 0600);
-    if (write(wal, metadata, sizeof metadata) < 0 || write(file, "x", 1) < 0 ||
-        write(wal, snapshot, sizeof snapshot) < 0) {
+    if (write(wal, metadata, sizeof metadata) < 0 || (!IS_LATE && write(file, "x", 1) < 0) ||
+        write(wal, snapshot, sizeof snapshot) < 0 || (IS_LATE && write(file, "x", 1) < 0)) {
         return 1;
     }
     return pause();
