@@ -155,6 +155,7 @@ json_t *report_regressions_json(const struct campaign_changes *changes)
         set_text(item, "file", change->scenario->file);
         set_text(item, "scenario", change->scenario->name);
         set_text(item, "metric", change->metric);
+        set_text(item, "better", campaign_metric_is_gain(change->metric) ? "higher" : "lower");
         if (change->result != CAMPAIGN_CHANGE_ONE_SIDED) {
             set_text(item, "statistic", change->is_mean ? "mean" : "median");
             json_object_set_new(item, "before", json_real(change->before));

@@ -6,6 +6,7 @@
 
 #include "reports/html/html.h"
 #include "reports/text.h"
+#include "sim/campaign/command_line.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/statistics/regression.h"
@@ -50,7 +51,8 @@ static struct report_trend_row *row_of(struct report_trend *trend, const struct 
     size_t after = trend->row_count; /* Insert after the scenario's other rows. */
     for (size_t i = 0; i < trend->row_count; i++) {
         struct report_trend_row *row = &trend->rows[i];
-        if (strcmp(row->scenario, scenario->name) == 0 && strcmp(row->file, scenario->file) == 0) {
+        if (strcmp(row->scenario, scenario->name) == 0 &&
+            strcmp(campaign_portable_path(row->file), campaign_portable_path(scenario->file)) == 0) {
             if (row->kind == kind && strcmp(row->figure, figure) == 0) {
                 return row;
             }
@@ -239,7 +241,8 @@ bool report_trend_init(struct report_trend *trend, const struct report_trend_pat
                        char error[REPORT_TEXT_MAX])
 {
     if (paths->has_limit && paths->count == 0) {
-        (void)snprintf(error, REPORT_TEXT_MAX, "is missing; --max-regression needs a results file to compare with");
+        (void)snprintf(error, REPORT_TEXT_MAX,
+                       "is missing; --max-regression needs a results file to compare with");
         return false;
     }
     *trend = (struct report_trend){.count = paths->count + 1, .limit_percent = paths->limit_percent};
@@ -264,7 +267,8 @@ void report_trend_end(struct report_trend *trend, const struct campaign *campaig
 {
     add_campaign(trend, campaign, name);
     if (trend->baseline) {
-        trend->changes = campaign_changes_new(report_loaded_campaign(trend->baseline), campaign, trend->limit_percent);
+        trend->changes =
+            campaign_changes_new(report_loaded_campaign(trend->baseline), campaign, trend->limit_percent);
     }
     for (size_t i = 0; i < trend->row_count; i++) {
         trend->rows[i].change = change_of(trend, &trend->rows[i]);

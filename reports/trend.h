@@ -57,7 +57,8 @@ enum { REPORT_TREND_MAX = 1000 };
     "report regressions since this results file; repeat the option, oldest file first, to draw a trend"
 #define REPORT_TREND_EXPECTED "a results file (at most 1000)"
 /* And of --max-regression. */
-#define REPORT_LIMIT_HELP "fail if a metric is significantly worse than in the last --against file, by more than this"
+#define REPORT_LIMIT_HELP                                                                                    \
+    "fail if a metric is significantly worse than in the last --against file, by more than this"
 #define REPORT_LIMIT_EXPECTED "a percentage of 0 or more, such as 20"
 
 /* Earlier results files, the oldest first. */

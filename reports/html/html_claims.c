@@ -83,8 +83,10 @@ static void write_legend(const struct campaign_claims *claims, FILE *out)
 {
     for (size_t i = 0; i < claims->count; i++) {
         if (claims->rows[i].verdict == CAMPAIGN_VERDICT_MATCHES || claims->rows[i].difference) {
-            fputs("<p class=\"soft\">These are etcd's guarantees. Those that the driver does not claim cannot fail: "
-                  "the measured behaviour <em>matches</em> etcd's, or <em>differs</em> from it in some run.</p>\n",
+            fputs("<p class=\"soft\">These are etcd's guarantees. Those that the driver does not claim "
+                  "cannot fail: "
+                  "the measured behaviour <em>matches</em> etcd's, or <em>differs</em> from it in some "
+                  "run.</p>\n",
                   out);
             return;
         }

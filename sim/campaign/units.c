@@ -6,6 +6,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 static bool ends_with(const char *text, const char *end)
 {
@@ -32,12 +33,15 @@ bool campaign_metric_has_unit(const char *metric)
            ends_with(metric, "_share");
 }
 
-static bool has_word(const char *metric, const char *word)
+/* Ignores case. The list ends with NULL. */
+static bool has_word(const char *metric, const char *const *words)
 {
-    for (const char *at = strstr(metric, word); at; at = strstr(at + 1, word)) {
+    for (const char *at = metric; *at != '\0'; at++) {
         bool starts = at == metric || !isalpha((unsigned char)at[-1]);
-        if (starts && !isalpha((unsigned char)at[strlen(word)])) {
-            return true;
+        for (const char *const *word = words; starts && *word; word++) {
+            if (strncasecmp(at, *word, strlen(*word)) == 0 && !isalpha((unsigned char)at[strlen(*word)])) {
+                return true;
+            }
         }
     }
     return false;
@@ -45,18 +49,14 @@ static bool has_word(const char *metric, const char *word)
 
 bool campaign_metric_is_gain(const char *metric)
 {
-    static const char *const words[] = {"throughput", "per_second",   "served", "succeeded",
-                                        "success",    "availability", "kept",   "writable"};
-    static const char *const costs[] = {"errors",   "failed", "failures", "syncs",
-                                        "messages", "bytes",  "elections"};
-    bool is_gain = false;
-    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
-        is_gain |= has_word(metric, words[i]);
-    }
-    for (size_t i = 0; has_word(metric, "per_second") && i < sizeof costs / sizeof costs[0]; i++) {
-        is_gain &= !has_word(metric, costs[i]);
-    }
-    return ends_with(metric, "_margin") || (is_gain && !is_time(metric));
+    static const char *const gains[] = {"throughput",   "served", "succeeded", "success", "successes",
+                                        "availability", "kept",   "writable",  NULL};
+    static const char *const work[] = {"ops",    "operations", "requests",     "reads",
+                                       "writes", "commits",    "transactions", NULL};
+    static const char *const rates[] = {"per_second", "per_sec", "per_s", NULL};
+    static const char *const failures[] = {"failed", "lost", "rejected", NULL};
+    bool is_gain = has_word(metric, gains) || (has_word(metric, work) && has_word(metric, rates));
+    return ends_with(metric, "_margin") || (is_gain && !has_word(metric, failures) && !is_time(metric));
 }
 
 const char *campaign_value_text(const char *metric, double value, char out[CAMPAIGN_VALUE_TEXT_MAX])

@@ -67,6 +67,13 @@ const struct script_fault_kind *script_fault_kind_first(const char *list)
 
 bool script_fault_kind_has_occurred(const struct script_fault_kind *kind, const struct sim_world *world)
 {
+    if (strcmp(kind->name, "compact") == 0) { /* An ordinary request, which no count of faults has. */
+        uint32_t asked = 0;
+        for (uint32_t role = 0; role < SIM_STATION_COUNT; role++) {
+            asked |= sim_world_coverage(world)->asked[SIM_ASK_COMPACT][role];
+        }
+        return asked != 0;
+    }
     if (!kind->effect) {
         return sim_has_fault(world);
     }
