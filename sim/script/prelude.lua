@@ -216,7 +216,8 @@ end
 ---@type fun(m: faultline.member, patience: number)
 local function shut_down(m, patience)
   local deadline = now() + patience / 3
-  if m.alive then m:stop() end
+  while m.paused and now() < deadline do sleep(0.05) end -- A paused process handles no SIGTERM.
+  if m.alive and not m.paused then m:stop() end
   while m.alive and now() < deadline do sleep(0.05) end
   if m.alive then m:crash() end
 end

@@ -70,6 +70,11 @@ given 'the other order of steps' 'd.add_before_start, d.stop_before_remove = tru
     function d.add_member(via, m) assert(m.incarnation == 0); return old.add_member(via, m) end
     function d.remove_member(via, m) assert(not try(tcp, m, 80)); return old.remove_member(via, m) end'
 plays 0 '1 held' 'expect(c:replace_member("m2"))'
+given 'a paused member is removed' ''
+plays 0 '1 held' 'c[3]:pause(); expect(c:remove_member(c[3]) and c[3].exit == "crashed")'
+given 'a removed member stops gracefully once it resumes' 'd.stop_before_remove = true'
+plays 0 '1 held' 'c[3]:pause(); spawn(function() sleep(1); c[3]:resume() end)
+    expect(c:remove_member(c[3]) and c[3].exit:find "^stopped")'
 given 'a change survives the member that performs it' 'function d.add_member(...) sleep(1); return old.add_member(...) end'
 plays 0 '1 held' 'spawn(function() sleep(0.5); c:leader():crash() end); expect(c:add_member())'
 given 'a change that never completes is an exemption' 'function d.add_member() fail("busy") end'
@@ -111,6 +116,9 @@ given 'one torn status is no second leader' 'function d.status(m) local r = old.
     if now() > 2 and not m.was_torn then r.leader, m.was_torn = true, true end return r end'
 plays 0 '1 held' 'sleep(3)'
 
+given 'a finding names the member that performed a redirected request' 'function d.get(m) return m.id ~= 2 and redirect(2) or nil end
+    function d.put(m) return m.id == 3 or redirect(3) end'
+plays 1 'on m2 found no value .* but m3 had acknowledged' 'local cli = c:client { endpoints = c[1] }; cli:put("k", "w"); cli:get("k")'
 given 'a client can refuse redirects' ''
 plays 0 '1 held' 'local m = c:followers()[1]
     expect(c:client { endpoints = m }:get("k") and not c:client { endpoints = m, redirects = false }:get("k"))'

@@ -94,10 +94,15 @@ int driver_reply(lua_State *lua)
                     CHECK_BIT(HISTORY) | CHECK_BIT(DURABILITY) | CHECK_BIT(STORE) | CHECK_BIT(EXPECT),
                     SERVER_OFFLINE_OPERATION);
     }
+    /* After a redirect, another member than the session's has answered. */
+    lua_Integer performer = lua_tointeger(lua, field(lua, "member"));
+    if (performer > 0) {
+        response->member_id = (raft_id)performer;
+    }
     bool has_result = response->status == BASE_OK && lua_toboolean(lua, 3);
     if (lua_toboolean(lua, field(lua, "arguments"))) {
         response->data = driver_bytes(lua, 3);
-        response->member_id = (raft_id)lua_tointeger(lua, field(lua, "member"));
+        response->member_id = (raft_id)performer;
     } else if (strcmp(name, "get") == 0 && has_result) {
         record.key = driver_bytes(lua, field(lua, "key"));
         record.value = driver_bytes(lua, 3);
@@ -113,8 +118,6 @@ int driver_reply(lua_State *lua)
         response->result.kind = KV_DELETE_RANGE;
     }
     session->deliver(session->context, &message);
-    /* After a redirect, another member than the session's has answered. */
-    lua_Integer performer = lua_tointeger(lua, field(lua, "member"));
     run->world->recorder.reply.member =
         performer > 0 ? (uint32_t)performer : run->world->recorder.reply.member;
     return 0;
