@@ -74,13 +74,20 @@ end
 
 ---The member was killed before it had logged anything in its first start.
 ---@param run table
+---@param member? string default: the finding's
 ---@return boolean
-local function is_first_start_interrupted(run)
-  local member = run.finding.member
+local function is_first_start_interrupted(run, member)
+  member = member or run.finding.member
   local since = (last(run, "wipe", nil, member) or { time = 0 }).time
-  return not any_between(run:select("log", "attempt %d+: server", member), since, run.time)
-    and (any_between(run:select("crash", nil, member), since, run.time)
-      or any_between(run:select("power off", nil, member), since, run.time))
+  local has_started = false
+  for _, event in ipairs(run.events) do
+    if event.machine == member and event.time >= since then
+      if event.kind == "log" and event.text:find "attempt %d+: server" then return false end
+      if has_started and (event.kind == "crash" or event.kind == "power off") then return true end
+      has_started = has_started or event.kind == "start" or event.kind == "restart"
+    end
+  end
+  return false
 end
 
 ---The member dies as the leader, in the old libraft, within seconds after its disk began to fail syncs.
@@ -105,6 +112,51 @@ local function is_start_disturbed(run)
   return false
 end
 
+---@param run table
+---@return table<string, number> starts since when each running member has named no leader, if it names none
+local function stuck_members(run)
+  local starts = {}
+  for _, event in ipairs(run.events) do
+    if event.kind == "start" or event.kind == "restart" then
+      starts[event.machine] = event.time
+    elseif event.kind == "crash" or event.kind == "power off" or event.kind == "stopped" then
+      starts[event.machine] = nil
+    elseif event.kind == "role" then
+      starts[event.machine] = event.leader == 0 and event.time or nil
+    end
+  end
+  return starts
+end
+
+---@type fun(run: table, member: string, pattern: string): boolean
+local function still_logs(run, member, pattern)
+  return any_between(run:select("log", pattern, member), run.time - 10, run.time)
+end
+
+---Every member that does not serve still asks to join, and the leader already has it.
+---@param run table
+---@return boolean
+local function is_join_repeated(run)
+  local stuck = stuck_members(run)
+  for member in pairs(stuck) do
+    if not still_logs(run, member, "join cluster: server ID already in use") then return false end
+  end
+  return stuck[run.finding.member or next(stuck)] ~= nil
+end
+
+---The member that founds the cluster was killed in its first start, and has never led.
+---@param run table
+---@return boolean
+local function is_configuration_missing(run)
+  local start, stuck = last(run, "log", "^%$ dqlite%-demo .* %-v$"), stuck_members(run)
+  if not (start and stuck[run.finding.member or start.machine]) then return false end
+  local founder = start.machine
+  return is_first_start_interrupted(run, founder) and still_logs(run, founder, "no known leader")
+    and not any_between(run:select("log", ": connected$"), start.time, run.time)
+end
+
+local NO_SERVICE = { "progress: *", "expect: *c:await_healthy" }
+
 return {
   {
     id = "repeated-write", title = "go-dqlite repeats a write whose outcome is unknown",
@@ -123,6 +175,18 @@ return {
     reproductions = { "first-start.lua" },
     symptoms = { "assertion: *inconsistent info.yaml and cluster.yaml" },
     cause = is_first_start_interrupted,
+  },
+  {
+    id = "no-configuration", title = "No cluster forms after a crash between the first term and the first entry",
+    reproductions = { "no-configuration.lua" },
+    symptoms = NO_SERVICE,
+    cause = is_configuration_missing,
+  },
+  {
+    id = "repeated-join", title = "A member that has not recorded the success of its join never serves",
+    reproductions = { "repeated-join.lua" },
+    symptoms = NO_SERVICE,
+    cause = is_join_repeated,
   },
   {
     id = "failed-append", title = "Before libraft 0.16.0, a leader crashes after a failed disk write",
