@@ -47,6 +47,8 @@ struct grpc_tap {
     int64_t initial_window;
     int64_t window; /* Of the server, for the connection. */
     bool is_malformed;
+    bool
+        are_all_open; /* No stream lacks credit, so a frame concerns only its own. A proxy can leak thousands. */
 };
 
 struct frame {
@@ -197,9 +199,18 @@ static void read_data(struct grpc_tap *tap, const struct frame *frame)
 static void add_credit(struct grpc_tap *tap, uint32_t id, int64_t stream_bytes, int64_t connection_bytes)
 {
     tap->window += connection_bytes;
+    struct stream *own = id != 0 ? *find(tap, id) : NULL;
+    if (own) {
+        own->credit += stream_bytes;
+        tap->are_all_open &= tap->initial_window + own->credit > 0;
+    }
+    if (tap->are_all_open && tap->window > 0 && tap->initial_window > 0) {
+        return;
+    }
+    tap->are_all_open = true;
     for (struct stream *stream = tap->streams; stream; stream = stream->next) {
-        stream->credit += stream->id == id ? stream_bytes : 0;
         if (tap->window <= 0 || tap->initial_window + stream->credit <= 0) {
+            tap->are_all_open = false;
             tap->events.throttled(stream->call);
         }
     }
@@ -210,6 +221,7 @@ static void read_settings(struct grpc_tap *tap, struct base_bytes body)
     for (size_t at = 0; at + SETTING_BYTES <= body.size; at += SETTING_BYTES) {
         if (number_at(body.data + at, 2) == NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE) {
             tap->initial_window = number_at(body.data + at + 2, 4);
+            tap->are_all_open = false;
         }
     }
 }
