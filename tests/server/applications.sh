@@ -67,7 +67,7 @@ plays 2 'expected an http URL of a simulated machine' 'c:http("GET", "http://a9/
 plays 2 'expected a member, an application or the cluster' 'c:nemesis { on = c:client(), during = 1 }'
 write_case 'c:app { "app" }'
 gives 3 'needs server processes' run case.lua
-gives 2 'without --server' run case.lua --program sleep
+gives 2 'without --server' run case.lua --server-args --verbose
 gives 3 'needs server processes' run case.lua --faults crash
 with_app 2 '--program: cannot find "absent"' run case.lua --program absent
 with_app 2 'outside /data' run case.lua --mount /data/x=src
