@@ -2,7 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/linux/support.h"
 
-static const char *const calls[] = {"select", "poll+yield", "epoll", "recv"};
+static const char *const calls[] = {"select", "poll+yield", "epoll", "epoll+access", "epoll+open", "recv"};
 
 struct outcome {
     long figure; /* What the case has printed. */

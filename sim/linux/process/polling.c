@@ -14,6 +14,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/kernel.h"
 
+#include <fcntl.h>
+#include <linux/futex.h>
+#include <sys/ioctl.h>
+
 #define SHORT_CALL_NS (200 * LINUX_US)
 #define LONG_WAIT_NS (10 * LINUX_MS)
 #define SLEEP_STEP_NS (8 * LINUX_US)
@@ -54,10 +58,68 @@ static bool is_empty_poll(uint32_t call, int64_t result)
     }
 }
 
-/* Idle loops make these calls too. */
-static bool is_incidental(uint32_t call)
+/* Idle loops make these calls too. They transfer no data, and change nothing that another thread could see. */
+static bool is_incidental(const struct linux_thread *thread, int64_t result)
 {
-    switch (call) {
+    uint32_t request = thread->arg[1].u32;
+    switch (thread->call) {
+    case SYS_open:
+    case SYS_openat:
+    case SYS_unlink:
+    case SYS_unlinkat:
+    case SYS_mkdir:
+    case SYS_mkdirat:
+    case SYS_flock:
+        return result < 0;
+    case SYS_read:
+    case SYS_readv:
+    case SYS_pread64:
+        return result == 0;
+    case SYS_futex:
+        return (request & ~(uint32_t)FUTEX_PRIVATE_FLAG) == FUTEX_WAKE && result == 0;
+    case SYS_fcntl:
+        return request == F_GETFL || request == F_GETFD || request == F_GETLK;
+    case SYS_ioctl:
+        return request == FIONREAD || result < 0;
+    case SYS_kill:
+        return request == 0;
+    case SYS_access:
+    case SYS_faccessat:
+    case SYS_faccessat2:
+    case SYS_stat:
+    case SYS_lstat:
+    case SYS_fstat:
+    case SYS_newfstatat:
+    case SYS_statx:
+    case SYS_statfs:
+    case SYS_fstatfs:
+    case SYS_readlink:
+    case SYS_readlinkat:
+    case SYS_getcwd:
+    case SYS_lseek:
+    case SYS_getsockopt:
+    case SYS_getsockname:
+    case SYS_getpeername:
+    case SYS_getuid:
+    case SYS_geteuid:
+    case SYS_getgid:
+    case SYS_getegid:
+    case SYS_getpgrp:
+    case SYS_getpgid:
+    case SYS_getsid:
+    case SYS_getrusage:
+    case SYS_getrlimit:
+    case SYS_getpriority:
+    case SYS_getcpu:
+    case SYS_sched_getaffinity:
+    case SYS_times:
+    case SYS_sysinfo:
+    case SYS_uname:
+    case SYS_rt_sigpending:
+    case SYS_getitimer:
+    case SYS_timer_gettime:
+    case SYS_timerfd_gettime:
+    case SYS_clock_getres:
     case SYS_clock_gettime:
     case SYS_gettimeofday:
     case SYS_time:
@@ -123,7 +185,7 @@ void linux_polling_note_result(struct linux_thread *thread, int64_t result)
             note_empty_poll(thread);
             return;
         }
-        if (is_incidental(thread->call)) {
+        if (is_incidental(thread, result)) {
             return;
         }
     } else if (is_multiplexer(thread->call)) {

@@ -39,6 +39,12 @@ static bool has_input(void)
         sched_yield();
         return poll(&(struct pollfd){fd, POLLIN, 0}, 1, 0) > 0;
     }
+    if (is_mode("epoll+access") && access("/data/stop", F_OK) == 0) {
+        return true;
+    }
+    if (is_mode("epoll+open") && open("/data/stop", O_RDONLY) >= 0) {
+        return true;
+    }
     if (is_mode("recv")) {
         bool is_found = false;
         for (int i = 0; i < SOCKET_COUNT; i++) {
