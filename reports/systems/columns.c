@@ -97,6 +97,37 @@ static const char *check_campaign(const struct campaign *campaign)
     return has_results ? NULL : "it has neither claims nor steps of --exhaust; run scenarios/servers/claims";
 }
 
+static bool has_same_runs(const struct campaign_tally *a, const struct campaign_tally *b)
+{
+    return a->runs == b->runs && a->digest == b->digest;
+}
+
+/* Copies of a scenario's file count as one if their runs are the same. */
+static bool may_share_runs(const struct campaign_tally *a, const struct campaign_tally *b)
+{
+    return a->all != b->all && a->runs > a->inapplicable && b->runs > b->inapplicable &&
+           strcmp(a->scenario->name, b->scenario->name) == 0 &&
+           (has_same_runs(a, b) || strcmp(a->scenario->file, b->scenario->file) == 0);
+}
+
+/* Returns an earlier campaign's results for the same scenario, or NULL. */
+static const struct campaign_tally *find_earlier(const struct report_column *column,
+                                                 const struct campaign_tally *tally, const char *faults)
+{
+    for (size_t i = 0; tally->scenario->exhaust && i < column->explored_count; i++) {
+        if (strcmp(column->explored[i].faults, faults) == 0 &&
+            may_share_runs(column->explored[i].tally, tally)) {
+            return column->explored[i].tally;
+        }
+    }
+    for (size_t i = 0; !tally->scenario->exhaust && i < column->scenarios.tally_count; i++) {
+        if (may_share_runs(&column->scenarios.tallies[i], tally)) {
+            return &column->scenarios.tallies[i];
+        }
+    }
+    return NULL;
+}
+
 const char *report_systems_add(struct report_systems *systems, const struct campaign *campaign,
                                const char *fallback)
 {
@@ -115,11 +146,19 @@ const char *report_systems_add(struct report_systems *systems, const struct camp
         if (!own->options || has_claims(tally)) {
             own->options = campaign->options; /* Only results with claims list the known bugs. */
         }
+        const char *faults = plan->exhaust ? plan->exhaust : "faults";
+        const struct campaign_tally *earlier = find_earlier(column, tally, faults);
+        if (earlier && has_same_runs(earlier, tally)) {
+            continue;
+        }
+        if (earlier) { /* A tally does not list its seeds, so the common ones cannot be left out. */
+            return "an earlier file has runs of the same scenario and system; combine them with faultline "
+                   "merge";
+        }
         if (tally->scenario->exhaust) {
             column->explored =
                 campaign_grow(column->explored, column->explored_count, sizeof *column->explored);
-            column->explored[column->explored_count++] =
-                (struct report_explored){tally, plan->exhaust ? plan->exhaust : "faults"};
+            column->explored[column->explored_count++] = (struct report_explored){tally, faults};
         } else {
             own->tallies = campaign_grow(own->tallies, own->tally_count, sizeof *tally);
             own->tallies[own->tally_count++] = *tally;
