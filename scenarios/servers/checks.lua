@@ -153,6 +153,37 @@ local function destroy(members)
   end
 end
 
+-- The claims that cannot be tested without a hook.
+local REQUIREMENTS = {
+  { hooks = "grant, renew and revoke", is_met = offers("leases"),
+    claims = { "leader.lease-extended", "leader.lease-kept", "majority.lease-kept" } },
+  { hooks = "leader or status", is_met = offers("leader"),
+    claims = { "leader.elected", "leader.election-time", "leader.no-writes", "leader.queued", "leader.uncommitted",
+               "leader.lease-extended", "leader.lease-kept", "partition.minority-side", "disk.slow-leader" } },
+  { hooks = "backup", is_met = offers("backup"), claims = { "backup.always", "bootstrap.costlier" } },
+  { hooks = 'backup or the mode "force"', is_met = offers("backup") or offers("force"),
+    claims = { "majority.disaster" } },
+  { hooks = 'the mode "bootstrap"', is_met = offers("bootstrap"),
+    claims = { "bootstrap.anew", "bootstrap.hazard", "bootstrap.costlier" } },
+  { hooks = "add_member and remove_member", is_met = offers("change"), claims = { "bootstrap.costlier" } },
+}
+
+local untestable = {}
+for _, requirement in ipairs(REQUIREMENTS) do
+  for _, id in ipairs(requirement.claims) do
+    if claim(id) and not requirement.is_met then table.insert(untestable, id .. " needs " .. requirement.hooks) end
+  end
+end
+
+-- A Compose file withholds hooks that the driver has.
+if #untestable > 0 and not deployment() then
+  scenario "the driver has the hooks for its claims" {
+    note = "add the hooks, or remove these claims from the driver",
+    seeds = 1,
+    run = function() expect(#untestable == 0, table.concat(untestable, "; ")) end,
+  }
+end
+
 scenario "status follows writes and elections" {
   note = "status must return the member's present term and commit index, or nil for what it does not know",
   needs = { "status", "registers" }, seeds = 1,
@@ -162,7 +193,11 @@ scenario "status follows writes and elections" {
     local old = c:await_leader()
     local commit = old.commit
     write(c, "second")
-    if commit > 0 then eventually(function() return old.commit > commit end) end
+    if commit > 0 then
+      eventually(function() return old.commit > commit end)
+    else -- Either it is left out, or the driver's runtime refuses it for staying at 0.
+      sleep(7*s)
+    end
     if not offers("failover") or #c < 3 then return end
     old:crash()
     c:await_leader { other_than = old } -- The election checker compares the terms.
@@ -189,12 +224,16 @@ scenario "a member is added, and others are removed" {
 }
 
 scenario "a backup is restored" {
-  note = "check backup, and start or setup with m.mode == \"restore\" and m.backup",
+  note = "backup must return the present data each time; check also start or setup with "
+    .. "m.mode == \"restore\" and m.backup",
   needs = { "backup" }, seeds = 1,
   run = function(c)
+    write(c, "early")
+    local source = c:await_leader()
+    expect(c:backup(source)) -- The next one must not repeat it.
     write(c, "saved")
     sleep(E)
-    local backup, err = c:backup(c:await_leader())
+    local backup, err = c:backup(source)
     expect(backup, err)
     write(c, "later")
     destroy(c:members())

@@ -72,6 +72,13 @@ static int lack_capability(lua_State *lua)
     return 0;
 }
 
+/* Its upvalue is a number of members that the cluster falls short of. */
+static int lack_members(lua_State *lua)
+{
+    script_doom(lua, SCRIPT_INAPPLICABLE, "needs at least %lld members",
+                lua_tointeger(lua, lua_upvalueindex(1)));
+}
+
 static enum sim_capability check_capability(lua_State *lua, int index)
 {
     const char *name = script_check_text(lua, index, CALL);
@@ -100,7 +107,12 @@ int script_call_claim(lua_State *lua)
         script_argument_error(lua, 1, CALL, "one of the scenario's claims");
     }
     script_check_function(lua, 2, CALL);
-    if (!lua_isnoneornil(lua, 3) && !sim_target_can(target, check_capability(lua, 3))) {
+    bool needs_members = lua_isinteger(lua, 3);
+    if (needs_members && sim_member_count(run->world) < lua_tointeger(lua, 3)) {
+        lua_pushvalue(lua, 3);
+        lua_pushcclosure(lua, lack_members, 1);
+    } else if (!needs_members && !lua_isnoneornil(lua, 3) &&
+               !sim_target_can(target, check_capability(lua, 3))) {
         lua_pushinteger(lua, check_capability(lua, 3));
         lua_pushcclosure(lua, lack_capability, 1);
     } else {

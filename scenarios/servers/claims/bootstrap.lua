@@ -29,8 +29,11 @@ scenario "a cluster serves once a quorum has started" {
       end
     end
     claim("bootstrap.all", function()
-      local is_served = c:client { timeout = 3*s }:put("k", "v")
-      if common.is_etcd then expect(not is_served, "one of three members serves nothing") end
+      if common.is_etcd then
+        expect(not c:client { timeout = 3*s }:put("k", "v"), "one of three members serves nothing")
+      else -- The first member may found the cluster alone, provided that the others then join it.
+        common.writes_during_outage(c, { m[1] })
+      end
       start(quorum)
       record("quorum_to_write", common.time_to_write(c, { m[1] }))
       start(#c)
@@ -91,7 +94,7 @@ scenario "the old token after a partial wipe loses data silently" {
       local is_lost = common.try_to_write(c, wiped) and c:client { endpoints = wiped }:get("k") == nil
       record("acknowledged_writes_lost", is_lost and 1 or 0)
       expect(is_lost and wiped[1].cluster_id == id, "the wiped members serve as an empty cluster under the old id")
-    end)
+    end, common.FAULT_TOLERANT)
     if common.is_etcd then leader:wipe() else start_again(c) end
   end,
 }
@@ -128,7 +131,7 @@ scenario "repairing a failed bootstrap takes longer than starting again" {
       record("repair_over_restart", repair / (now() - began))
       -- Each has an election of random length. For etcd, the median over all seeds decides.
       if not common.is_etcd then expect(repair >= now() - began, "the repair takes longer") end
-    end)
+    end, common.FAULT_TOLERANT)
     if not repair then start_again(c) end
   end,
   expect = common.on_etcd { { stat = "median", of = "repair_over_restart", min = 1 } },

@@ -13,6 +13,17 @@ common.is_etcd = offers("revisions")
 ---@type integer
 common.SEEDS = common.is_etcd and 8 or 3
 
+---The fewest members of which one may fail. A claim that is given this number does not apply to a smaller cluster.
+---@type integer
+common.FAULT_TOLERANT = 3
+
+---Whether the system says that it recovers, with its data, after all members have failed at once.
+---@type boolean
+common.is_durable = claim("several.at-once") or checker_runs("durability") and checker_runs("progress")
+
+---How many election timeouts a member is left without a quorum, in case it gives up or continues alone.
+local OUTAGE = 20
+
 local USUAL = { election = 1*s, heartbeat = 100*ms, pre_vote = true }
 
 -- --server-config sets these parameters.
@@ -68,7 +79,7 @@ end
 ---@param fewest? integer members that a deployment must have; by default 3, so that one may fail
 ---@return table
 function common.cluster(options, fewest)
-  options, fewest = options or {}, fewest or 3
+  options, fewest = options or {}, fewest or common.FAULT_TOLERANT
   if deployed and deployed.members < fewest then options.members = options.members or fewest end
   options.tls, options.auth = param("tls", false), param("auth", false)
   for name, value in pairs(asked) do
@@ -111,6 +122,13 @@ end
 ---@param member faultline.member
 function common.power_off(member)
   if offers("power_loss") then member:power_off() else member:crash() end
+end
+
+---@param members faultline.member[] of which some may be running
+function common.restart(members)
+  for _, m in ipairs(members) do
+    if not m.alive then m:restart() end
+  end
 end
 
 ---@param members faultline.member[]
@@ -187,6 +205,60 @@ end
 ---@type fun(client: faultline.client, key: string, value: string?, text: string)
 function common.expect_value(client, key, value, text)
   common.await(text, function() return client:get(key) == value end, { within = common.on_etcd(0), every = E / 4 })
+end
+
+---Offers writes to members that lack a quorum, until one succeeds or the outage is over.
+---@param c faultline.cluster
+---@param members faultline.member[]
+---@return boolean is_written
+function common.writes_during_outage(c, members)
+  local began, clients = now(), {}
+  for i, m in ipairs(members) do clients[i] = c:client { endpoints = { m }, timeout = 2*E, reconnect = 1*s } end
+  for elapsed = 0, OUTAGE, 4 do
+    sleep(math.max(began + elapsed * E - now(), 0))
+    for i, client in ipairs(clients) do
+      if client:put("outage/" .. i, tostring(now())) then return true end
+    end
+  end
+  return false
+end
+
+---Isolates as many followers as the cluster can spare, so that every write needs `needed`.
+---@param c faultline.cluster
+---@param needed faultline.member
+---@return faultline.member[] quorum which begins with `needed`
+---@return faultline.member[] isolated
+function common.narrow_quorum(c, needed)
+  local leader, quorum, isolated = c:await_leader(), { needed }, {}
+  local followers = shuffle(c:followers())
+  for _, m in ipairs(followers) do
+    if m ~= needed then table.insert(#isolated < #followers // 2 and isolated or quorum, m) end
+  end
+  if leader ~= needed then table.insert(quorum, leader) end
+  for _, m in ipairs(isolated) do c:isolate(m) end
+  return quorum, isolated
+end
+
+---Lets a minority miss a write, and then holds an election between that minority and `witness`, which has the write.
+---The witness restarts first. That tests its disk, and resets its timer so that a stale member campaigns before it.
+---@param c faultline.cluster
+---@param witness faultline.member
+function common.expect_witness_to_prevail(c, witness)
+  local quorum, electors = common.narrow_quorum(c, witness)
+  sleep(2*E)
+  common.time_to_write(c, quorum)
+  common.put(c:client { endpoints = quorum }, "witnessed", "v")
+  c:heal()
+  for _, m in ipairs(quorum) do
+    if common.is_durable then common.power_off(m) end
+    if #electors < #quorum then table.insert(electors, m) else c:isolate(m) end
+  end
+  common.restart(electors)
+  common.try_to_write(c, electors) -- Waiting for the others would be safe too.
+  c:heal()
+  common.restart(quorum)
+  c:await_healthy()
+  common.expect_value(common.client_of(c, witness), "witnessed", "v", "a write that a minority missed survives")
 end
 
 ---Writes new keys one after another, until `stop`. Without revisions, they show what a recovery has kept.

@@ -39,11 +39,11 @@ scenario "a follower fails and the others keep serving" {
         return expect(not in_flight.done or in_flight:await(), "a write in flight at another member is not interrupted")
       end
       common.await("a client of another member is still served", function() return bystander:get("k") ~= false end)
-    end)
+    end, common.FAULT_TOLERANT)
     claim("minority.progress", function()
       expect(load.ok == load.offered and (not in_flight or in_flight.done), "every request to a survivor succeeds")
       expect(common.still_leads(c, leader, term), "there is no election")
-    end)
+    end, common.FAULT_TOLERANT)
     common.expect_failover(c, victim)
   end,
 }
@@ -84,12 +84,14 @@ scenario "reads move to the surviving members" {
     end
     local after = read_30_times()
     record("slowest_read", slowest)
-    claim("minority.reads-hidden", function() expect(failures == 0, "the client hides the failure from reads") end)
+    claim("minority.reads-hidden", function()
+      expect(failures == 0, "the client hides the failure from reads")
+    end, common.FAULT_TOLERANT)
     claim("minority.load-shift", function()
       expect(has_share and before > 0, "followers serve reads, instead of redirecting them")
       record("load_ratio", after / before)
       expect(after > (guarantees.load_ratio(#c, 1) - 0.2) * before, "a survivor takes over a share of the reads")
-    end)
+    end, common.FAULT_TOLERANT)
   end,
 }
 
@@ -109,6 +111,6 @@ scenario "a follower's disk stalls" {
       local in_flight = common.on_etcd(1) or 5
       expect(load.ok >= load.offered - in_flight and common.still_leads(c, leader, term),
         "writes continue under the same leader")
-    end)
+    end, common.FAULT_TOLERANT)
   end,
 }

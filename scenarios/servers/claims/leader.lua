@@ -44,13 +44,13 @@ scenario "a failed leader is replaced" {
       record("election_time", election_time)
       if common.is_etcd then expect(new.term > term, "the new leader has a higher term") end
       if offers("status") then record("terms_used", new.term - term) end
-    end)
+    end, common.FAULT_TOLERANT)
     while not has_tried do sleep(10*ms) end
     if gap then record("write_gap", gap) end
     claim("leader.no-writes", function()
       expect(not gap or election_time and gap + poll_delay() >= election_time,
         "no write is acknowledged before the election ends")
-    end)
+    end, common.FAULT_TOLERANT)
     if offers("failover") and #c > 2 then expect(gap, "a majority accepts writes after the failover") end
     claim("leader.election-time", function()
       expect(election_time, "another member becomes the leader")
@@ -58,7 +58,7 @@ scenario "a failed leader is replaced" {
       local H = common.heartbeat -- The last heartbeat can precede the failure by this much.
       expect(election_time >= guarantees.earliest_campaign(common.election, H) - H,
         "no follower campaigns before its timeout")
-    end)
+    end, common.FAULT_TOLERANT)
   end,
   expect = common.on_etcd { { stat = "median", of = "election_time", min = common.election - common.heartbeat,
                               max = 2 * common.longest_election } },
@@ -90,7 +90,7 @@ scenario "a write during the election waits for the new leader" {
       local ok, err = forwarded:await()
       expect(not ok and err.unknown, "the forwarded write ends with an unknown outcome")
       record("forwarded_fails_after", now() - failed)
-    end)
+    end, common.FAULT_TOLERANT)
   end,
 }
 
@@ -127,7 +127,10 @@ scenario "uncommitted writes are lost, committed ones are kept" {
       if common.is_etcd then expect(revived == 0, "entries that only the old leader had are overwritten") end
       record("committed_kept", #acknowledged)
       record("uncommitted_kept", revived)
-    end)
+      if offers("failover") or claim("leader.elected") then
+        common.expect_witness_to_prevail(c, choose(c:followers()))
+      end
+    end, common.FAULT_TOLERANT)
   end,
 }
 
@@ -152,12 +155,12 @@ scenario "a new leader extends a lease" {
       deleted = common.await_deletion(client, "k")
       record("life_after_election", deleted - elected)
       expect(deleted - elected >= ttl - poll_delay(), "the lease gets its full TTL again")
-    end)
+    end, common.FAULT_TOLERANT)
     claim("leader.lease-kept", function()
       expect(deleted, "the lease expires under a new leader")
       record("lease_life", deleted - granted)
       expect(deleted - granted >= ttl, "the lease lasts for its TTL")
-    end)
+    end, common.FAULT_TOLERANT)
   end,
 }
 
@@ -181,7 +184,7 @@ scenario "a deposed leader is asked to renew a lease" {
       record("late_renewals", renewed_for and 1 or 0)
       if not renewed_for then return end
       expect(common.await_deletion(reader, "k") >= sent + renewed_for, "an acknowledged renewal lasts for its TTL")
-    end)
+    end, common.FAULT_TOLERANT)
   end,
 }
 
@@ -199,6 +202,6 @@ scenario "the leader's disk stalls" {
     claim("disk.slow-leader", function()
       common.await_successor(c, old, 20 * math.max(E, 1*s))
       record("replaced_after", now() - stalled)
-    end)
+    end, common.FAULT_TOLERANT)
   end,
 }

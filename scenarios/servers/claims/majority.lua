@@ -1,6 +1,21 @@
 -- A majority fails. See https://etcd.io/docs/v3.5/op-guide/failures/
 local common = require "common"
 
+---A second outage, which only followers survive. The member that ends it is stale, so a survivor has to lead.
+---@param c faultline.cluster with a bare quorum running
+---@param stale faultline.member? down since the first outage
+local function lose_leader_too(c, stale)
+  local leader = c:await_leader()
+  local survivors = c:followers()
+  common.kill(leader)
+  claim("majority.no-writes", function()
+    expect(not common.writes_during_outage(c, survivors), "followers without a quorum accept no write")
+  end)
+  local returning = offers("failover") and stale or leader
+  returning:restart()
+  claim("majority.recovers", function() common.time_to_write(c, { returning, table.unpack(survivors) }) end)
+end
+
 scenario "a failed majority stops writes until it returns" {
   claims = { "majority.no-writes", "majority.recovers", "majority.lease-kept" },
   measures = { ["majority.no-writes"] = { "write_fails_after" }, ["majority.recovers"] = { "recovery_time" },
@@ -15,18 +30,21 @@ scenario "a failed majority stops writes until it returns" {
       expect(client:put("leased", "v", { lease = client:grant(ttl) }))
       record("granted_life", ttl)
     end
+    local survivors = { leader } -- One too few for a quorum.
+    while #survivors < #c // 2 do table.insert(survivors, table.remove(failed, random(#failed))) end
     for _, m in ipairs(failed) do common.kill(m) end
     local began = now()
-    claim("majority.no-writes", function()
+    local has_stopped = claim("majority.no-writes", function()
       expect(not client:put("k", "v"), "no write succeeds without a quorum")
       record("write_fails_after", now() - began)
       if common.is_etcd then return expect(c:leader() == nil, "the leader has stepped down") end
-      sleep(3*E)
-      expect(not client:put("k", "later"), "no write succeeds once the survivor has noticed the failures")
+      expect(not common.writes_during_outage(c, survivors), "no write succeeds later in the outage")
     end)
     if offers("leases") then sleep(math.max(began + ttl + E - now(), 0)) end
-    for _ = 1, #c // 2 do table.remove(failed, random(#failed)):restart() end
-    claim("majority.recovers", function() record("recovery_time", common.time_to_write(c, { leader })) end)
+    table.remove(failed, random(#failed)):restart()
+    local has_recovered = claim("majority.recovers", function()
+      record("recovery_time", common.time_to_write(c, { leader }))
+    end)
     claim("majority.lease-kept", function()
       local recovered = now()
       common.expect_value(client, "leased", "v", "an outage longer than the TTL does not expire the lease")
@@ -35,8 +53,25 @@ scenario "a failed majority stops writes until it returns" {
       -- Expiry takes a moment, so a lease whose time is over may still pass the read above.
       if common.is_etcd then expect(life >= ttl / 2, "the lease keeps the time that it had before the outage") end
     end, "leases")
+    if has_stopped and has_recovered then lose_leader_too(c, failed[1]) end
   end,
 }
+
+---A rebuilt cluster must be as durable as the original, both for the key "k" that it began with and for new writes.
+---@param c faultline.cluster
+---@param members faultline.member[]
+local function expect_durable(c, members)
+  if not common.is_durable then return end
+  c:await_healthy()
+  common.put(c:client { endpoints = members }, "rebuilt", "v")
+  for _, m in ipairs(members) do common.power_off(m) end
+  common.restart(members)
+  c:await_healthy()
+  local client = c:client { endpoints = members }
+  for _, key in ipairs { "k", "rebuilt" } do
+    common.expect_value(client, key, "v", "the rebuilt cluster keeps its data across a restart")
+  end
+end
 
 scenario "the survivor of a lost majority is forced into a new cluster" {
   claims = { "majority.disaster" },
@@ -47,7 +82,7 @@ scenario "the survivor of a lost majority is forced into a new cluster" {
   seeds = common.SEEDS,
   cluster = common.cluster(),
   run = function(c)
-    local survivor = common.settle(c)
+    local survivor, size = common.settle(c), #c
     common.put(c:client(), "k", "v")
     sleep(common.scaled(500*ms))
     common.wipe(c:followers())
@@ -61,11 +96,18 @@ scenario "the survivor of a lost majority is forced into a new cluster" {
       common.time_to_write(c, { survivor })
       record("forced_recovery_time", now() - began)
       common.expect_value(common.client_of(c, survivor), "k", "v", "the survivor keeps its data")
+      expect_durable(c, { survivor })
       if not offers("change") then return end
       local added = c:add_member {}
       expect(added, "the new cluster can grow")
       c:await_healthy()
       common.expect_value(common.client_of(c, added), "k", "v", "a new member gets the survivor's data")
+      -- On etcd, the checkers see whether a member syncs before it acknowledges.
+      if common.is_etcd or not (common.is_durable and offers("failover")) then return end
+      if size < common.FAULT_TOLERANT then return end
+      expect(c:add_member {}, "the new cluster can grow to three members")
+      c:await_healthy()
+      common.expect_witness_to_prevail(c, added)
     end)
   end,
 }
@@ -96,11 +138,17 @@ end
 ---A member may lag, so only older writes must be in its backup. Of the rest, it must have the first ones.
 ---@type claims.back_up
 local function back_up_keys(c)
+  local sources = shuffle(c:members())
+  local function back_up()
+    local backup
+    for _, m in ipairs(sources) do backup = backup or c:backup(m) end
+    return backup
+  end
+  back_up() -- The next one must not repeat it.
   local writer = common.writer(c, c:await_leader())
   common.await("a write succeeds", function() return #writer.keys >= 3 end)
   sleep((1 + random()) * E)
-  local backup
-  for _, m in ipairs(shuffle(c:members())) do backup = backup or c:backup(m) end
+  local backup = back_up()
   sleep(E)
   writer.stop()
   return backup, function(client)
@@ -128,6 +176,7 @@ scenario "a backup taken under load restores" {
   cluster = common.cluster(),
   run = function(c)
     common.settle(c)
+    common.put(c:client(), "k", "v")
     local backup, check_contents = (common.is_etcd and back_up_revisions or back_up_keys)(c)
     local is_restored = claim("majority.disaster", function()
       expect(backup, "a member takes a backup under load")
@@ -146,6 +195,7 @@ scenario "a backup taken under load restores" {
       expect(is_restored, "the backup can be restored")
       check_contents(c:client { endpoints = c:await_leader() })
     end)
+    if is_restored then claim("majority.disaster", function() expect_durable(c, c:members()) end) end
   end,
 }
 

@@ -1,6 +1,18 @@
 -- The network partitions. See https://etcd.io/docs/v3.5/op-guide/failures/
 local common, guarantees = require "common", require "guarantees"
 
+---A member that redirects or forwards reads shows that it has caught up only when a write depends on it.
+---@param c faultline.cluster
+---@param healed faultline.member
+---@param has_served boolean whether the cluster worked without that member, and so can spare another
+local function expect_in_quorum(c, healed, has_served)
+  if common.is_etcd or not (has_served or offers("failover")) then return end
+  local quorum = common.narrow_quorum(c, healed)
+  local is_written = common.try_to_write(c, quorum)
+  c:heal()
+  expect(is_written, "a quorum that needs the healed member accepts writes")
+end
+
 scenario "the leader is on the majority side" {
   claims = { "partition.majority-side", "partition.heal" },
   measures = { ["partition.majority-side"] = { "median_latency" }, ["partition.heal"] = { "catch_up_time" } },
@@ -24,19 +36,19 @@ scenario "the leader is on the majority side" {
     if load.ok > 0 then record("median_latency", load:latency(0.5)) end
     claim("partition.majority-side", function()
       expect(is_written and load.ok == load.offered, "the majority keeps serving")
-    end)
+    end, common.FAULT_TOLERANT)
     common.expect_failover(c, isolated)
     local commit = offers("status") and leader.commit
     c:heal()
     claim("partition.heal", function()
       local healed = now()
       if not is_written then common.put(writer, "k", "v") end
-      -- A member that redirects reads shows its own progress only in its status.
       common.await("the member catches up", function()
         return client:get("k", { serializable = common.is_etcd }) == "v"
           and (common.is_etcd or isolated.leader and (not commit or isolated.commit == 0 or isolated.commit >= commit))
       end, { every = common.on_etcd(50*ms) })
       record("catch_up_time", now() - healed)
+      expect_in_quorum(c, isolated, is_written)
       if common.is_etcd and common.pre_vote then
         expect(guarantees.still_leads(c, leader, term), "with PreVote the returning member causes no election")
       end
@@ -65,7 +77,7 @@ scenario "the leader is on the minority side" {
       local value = pinned:get("k") -- On a driver, the history checker decides whether it may be stale.
       if common.is_etcd then return expect(value == false, "the old leader serves no stale read") end
       expect(not pinned:put("minority", "v"), "the old leader accepts no write")
-    end)
+    end, common.FAULT_TOLERANT)
     common.expect_failover(c, old)
     local new = c:leader()
     c:heal()
@@ -78,6 +90,7 @@ scenario "the leader is on the minority side" {
       if not is_replaced then common.put(common.client_of(c, c:await_leader()), "k", "new") end
       local client = common.client_of(c, old, common.scaled(1*s))
       common.await("the old leader catches up", function() return client:get("k") == "new" end)
+      expect_in_quorum(c, old, is_replaced)
     end)
   end,
 }

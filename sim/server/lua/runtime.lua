@@ -18,6 +18,9 @@ local scopes, running = {}, {}
 local leases = {}
 local term, lease_count = 0, 0
 local has_real_terms = false
+local COMMIT_LAG_MAX = 5 -- Seconds for which a status may be out of date.
+-- The second acknowledged put counts, because the first may have index 0.
+local has_commit_risen, put_count, second_put_at = false, 0, math.huge
 ---@type table<integer, boolean> by cluster
 local is_set_up = {}
 ---@type driver.scope? the member that is running `setup`
@@ -190,6 +193,17 @@ local function count_term(scope, leader)
   return math.max(scope.term, running[leader] and running[leader].term or 0)
 end
 
+---Scenarios read an absent commit index as 0, so one that is always 0 would silently disable their checks.
+---@param scope driver.scope
+---@param commit integer
+local function check_commit(scope, commit)
+  has_commit_risen = has_commit_risen or commit > 0
+  local is_due = scope.leader == scope.member and scope.leading_since <= second_put_at
+    and native.now() > second_put_at + COMMIT_LAG_MAX
+  check.that(has_commit_risen or not is_due, at("status") .. ": commit", commit,
+    "an index that rises with acknowledged writes, or nil")
+end
+
 ---@param task driver.task
 ---@param m table
 local function poll_leader(task, m)
@@ -201,7 +215,9 @@ local function poll_leader(task, m)
     if second_leader ~= leader or second_term ~= real_term then leader = 0 end
   end
   if real_term then has_real_terms, term = true, math.max(term, real_term) end
+  if leader == scope.member and scope.leader ~= leader then scope.leading_since = native.now() end
   scope.leader, scope.term = leader, real_term or count_term(scope, leader)
+  if commit then check_commit(scope, commit) end
   native.report_status(leader, real_term, commit)
   native.report_leader(leader, scope.term)
 end
@@ -380,6 +396,10 @@ local function serve(task)
     local request = table.remove(scope.queue, 1)
     tasks.sleep(0.0001) -- An operation without I/O must take time too, or a closed-loop workload would spin.
     local status, result = perform(task, request)
+    if status == "ok" and request.name == "put" then
+      put_count = put_count + 1
+      if put_count == 2 then second_put_at = native.now() end
+    end
     if not scope.is_lost then native.reply(request, status, result) end
   end
   scope.workers = scope.workers - 1

@@ -11,6 +11,21 @@ scenario "a minority of followers fails" {
   end,
 }
 
+---Leaves one member's disk with the only available copy of a write. The checkers notice if it is lost.
+---@param c faultline.cluster
+---@param member faultline.member
+local function depend_on_disk(c, member)
+  c:await_healthy()
+  local quorum, stale, followers = { c:await_leader() }, {}, c:followers()
+  for _, m in ipairs(followers) do table.insert(m ~= member and #stale < #followers // 2 and stale or quorum, m) end
+  c:partition(quorum, stale)
+  c:client { endpoints = quorum, timeout = 5*E }:put("witnessed", "v")
+  for _, m in ipairs(quorum) do m:power_off() end
+  c:heal()
+  member:restart()
+  sleep(5*E)
+end
+
 scenario "a failed member is replaced" {
   needs = { "change" }, seeds = common.SEEDS,
   run = function(c)
@@ -18,6 +33,16 @@ scenario "a failed member is replaced" {
     local failed = choose(c:followers())
     common.kill { failed }
     sleep(5*s)
-    expect(c:replace_member(failed))
+    local is_tolerated = #c > 2
+    if not is_tolerated then -- The change needs a quorum.
+      failed:restart()
+      c:await_healthy()
+    end
+    local added, err = c:replace_member(failed)
+    expect(added, err)
+    -- On etcd, the checkers see whether a member syncs before it acknowledges.
+    if is_tolerated and offers("failover") and offers("power_loss") and not offers("revisions") then
+      depend_on_disk(c, added)
+    end
   end,
 }
