@@ -46,13 +46,13 @@ has 'width:25%' page.html
 has 'needs server processes' page.html
 
 cp fast.db copy.db
-ends 0 report fast.db fast.db copy.db steps.db steps.db
+gives 0 runs report fast.db fast.db copy.db steps.db steps.db
 is 'repeated runs count once' 3 "$(row runs)"
 is 'repeated steps count once' 1 "$(row 'start (crash)' | wc -l)"
 results 0 more --scenario failover --seeds 3
 gives 2 'more.db: .*faultline merge' report fast.db more.db
 ends 0 merge fast.db more.db -o both.db
-ends 0 report both.db slow.db
+gives 0 runs report both.db slow.db
 is 'merged runs count once' '4;2' "$(row runs)"
 
 gives 1 'broken.db: not everything held' report fast.db broken.db -o page.html

@@ -34,6 +34,15 @@ given 'a removal without effect' 'function d.remove_member() return true end'
 checks 1 'is added'
 given 'an empty backup' 'function d.backup() return "{}" end'
 checks 1 'backup'
+given 'a backup that repeats the first' 'function d.backup(via) via.saved = via.saved or old.backup(via); return via.saved end'
+checks 1 'backup'
+given 'a commit index that is always 0' 'function d.status(m) local r = old.status(m); r.commit = 0; return r end'
+checks 2 'status follows'
+given 'no commit index' 'function d.status(m) local r = old.status(m); r.commit = nil; return r end'
+checks 0 'status follows'
+given 'a claim without its hooks' 'd.claims = { "leader.lease-kept" }'
+checks 1 'its claims'
+has 'leader.lease-kept needs grant'
 given 'a start that ignores its mode' 'function d.start(m) m.mode = nil; return old.start(m) end'
 checks 1 'forced'
 given 'a start that ignores its peers' 'function d.start(m) m.peers = nil; return old.start(m) end'
@@ -142,6 +151,55 @@ given 'without failover, the system only differs' "$stuck d.guarantees = { 'hist
 claims 0 '^  differs  *a failed leader is replaced' run --claim leader.elected
 given 'the guarantee of failover binds without a claim' "$stuck"
 claims 1 '^  differs  *a failed leader is replaced' run --claim leader.elected
+
+# claiming NAME CLAIM LUA: the driver makes that claim, and a write waits until members have noticed earlier faults.
+claiming() {
+    given "$1" "d.claims = { '$2' }; local function put(...) sleep(0.6); return old.put(...) end; d.put = put; $3"
+}
+claiming 'a member never counts again after a partition' partition.heal '
+    function d.status(m) local was = m.checked; local r = old.status(m); m.is_stuck = m.is_stuck or was and not m.checked; return r end
+    function d.put(m, ...) put(m, ...)
+        for _, p in ipairs(m.peers) do if p ~= m and not p.is_stuck then return true end end
+        fail("no quorum") end'
+claims 1 'a quorum that needs the healed member' run --filter 'leader is on the majority side'
+for mode in restore force join; do
+    claiming "a restart loses the data of a $mode" majority.disaster "function d.start(m)
+        if m.last_mode == '$mode' then m.cluster.values = {} end
+        m.last_mode = m.mode; return old.start(m) end"
+    claims 1 '^  violated  *an operator can rebuild' run --claim majority.disaster
+done
+claiming 'an election loses the write that a running member has missed' leader.uncommitted '
+    function d.put(m, key, value) put(m, key, value)
+        for _, p in ipairs(m.peers) do if not p.checked then p.missed, p.missed_in = key, m.cluster.term end end
+        return true end
+    function d.start(m) m.missed = nil; return old.start(m) end
+    function d.status(m) local r = old.status(m)
+        if r.leader and m.missed and r.term > m.missed_in then m.cluster.values[m.missed] = nil end
+        return r end'
+claims 1 'witnessed' run --claim leader.uncommitted
+claiming 'five members need three' majority.no-writes 'd.cluster = { members = 5 }'
+claims 0 '^  held  *nothing commits' run --claim majority.no-writes
+claiming 'two of five members commit' majority.no-writes 'd.cluster = { members = 5 }
+    function d.put(m, key, value)
+        for _, p in ipairs(m.peers) do
+            if p ~= m and try(tcp, p, 80, { timeout = 0.05 }) then m.cluster.values[key] = value; return true end
+        end
+        reject("alone") end'
+claims 1 'no write succeeds without a quorum' run --claim majority.no-writes
+# after_outage LUA: a member that does not lead does this after 15 s without a quorum.
+after_outage() {
+    echo "function d.status(m) m.seen = m.seen_by == m.incarnation and (m.checked or m.seen) or now(); m.seen_by = m.incarnation
+        if now() > m.seen + 15 and m.cluster.leader ~= m then $1 end return old.status(m) end"
+}
+alone=$(after_outage 'm.cluster.voters = { [m.id] = m }')
+claiming 'a follower continues alone' majority.no-writes "$alone"
+claims 1 'followers without a quorum accept no write' run --claim majority.no-writes
+claiming 'the first member stops waiting for the others' bootstrap.all "$alone"
+claims 1 '^  violated  *bootstrap completes' run --claim bootstrap.all
+claiming 'a follower gives up' majority.recovers "$(after_outage 'm.cluster.voters = {}')"
+claims 1 '^  violated  *service resumes' run --claim majority.recovers
+claiming 'two members cannot lose one' leader.elected 'd.cluster = { members = 2 }'
+claims 0 'needs at least 3 members' run --filter 'is replaced'
 
 own='claims = { "leader.elected" }, needs = { "registers" },'
 given 'a difference hides neither a lost write nor a mistake' 'function d.get(m) old.get(m, "k") end'

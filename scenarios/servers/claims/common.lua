@@ -124,6 +124,13 @@ function common.power_off(member)
   if offers("power_loss") then member:power_off() else member:crash() end
 end
 
+---For failing a whole quorum. A system that does not claim to survive such a power loss only crashes, so that this one
+---weakness does not count against its other claims.
+---@param member faultline.member
+function common.interrupt(member)
+  if claim("several.at-once") then common.power_off(member) else member:crash() end
+end
+
 ---@param members faultline.member[] of which some may be running
 function common.restart(members)
   for _, m in ipairs(members) do
@@ -250,7 +257,7 @@ function common.expect_witness_to_prevail(c, witness)
   common.put(c:client { endpoints = quorum }, "witnessed", "v")
   c:heal()
   for _, m in ipairs(quorum) do
-    if common.is_durable then common.power_off(m) end
+    if common.is_durable then common.interrupt(m) end
     if #electors < #quorum then table.insert(electors, m) else c:isolate(m) end
   end
   common.restart(electors)

@@ -64,7 +64,7 @@ local function expect_durable(c, members)
   if not common.is_durable then return end
   c:await_healthy()
   common.put(c:client { endpoints = members }, "rebuilt", "v")
-  for _, m in ipairs(members) do common.power_off(m) end
+  for _, m in ipairs(members) do common.interrupt(m) end
   common.restart(members)
   c:await_healthy()
   local client = c:client { endpoints = members }
