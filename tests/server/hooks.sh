@@ -201,6 +201,19 @@ claims 1 '^  violated  *service resumes' run --claim majority.recovers
 claiming 'two members cannot lose one' leader.elected 'd.cluster = { members = 2 }'
 claims 0 'needs at least 3 members' run --filter 'is replaced'
 
+# fuzzes STATUS PATTERN ARGUMENT…
+fuzzes() { gives "$@" --server d.lua --seed 1 --param workloads=registers --param triggered=false; }
+stays_down='function d.ready(m) return m.incarnation == 1 end'
+given 'the fuzzer demands a recovery before its ending' "$stays_down"
+fuzzes 1 'await_healthy' fuzz --faults crash_all --param ending=restore
+given 'it does not without the guarantee of progress' "$stays_down d.guarantees = { 'durability' }"
+fuzzes 3 'final reads are impossible' fuzz --faults crash_all --param ending=restore
+never_removes='function d.remove_member() fail("busy") end'
+given 'the fuzzer demands a removal after the faults' "$never_removes"
+fuzzes 1 'a healed cluster removes a member' fuzz --faults membership
+given 'without the guarantee of progress, a removal may fail' "$never_removes d.guarantees = { 'durability' }"
+fuzzes 0 '1 held' fuzz --faults membership
+
 own='claims = { "leader.elected" }, needs = { "registers" },'
 given 'a difference hides neither a lost write nor a mistake' 'function d.get(m) old.get(m, "k") end'
 plays 1 'write lost\|not linearizable' 'claim("leader.elected", function() expect(false) end)' "$own"

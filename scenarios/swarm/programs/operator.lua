@@ -29,7 +29,8 @@ local function in_service(c)
   return list
 end
 
--- A change of unknown outcome is repeated. The attempt that begins after the faults must succeed.
+-- A change of unknown outcome is repeated. The attempt that begins after the faults must succeed, if the server
+-- guarantees progress.
 ---@param swarm swarm.state
 ---@param m faultline.member
 local function remove(swarm, m)
@@ -37,8 +38,8 @@ local function remove(swarm, m)
   repeat
     local is_healed = swarm.is_over
     local is_removed = swarm.c:remove_member(m)
-    expect(is_removed or not is_healed, "a healed cluster removes a member")
-  until is_removed
+    expect(is_removed or not (is_healed and checker_runs("progress")), "a healed cluster removes a member")
+  until is_removed or is_healed
 end
 
 -- A member joins, and then one leaves: the leader, the newcomer or any other. One change is in flight at a time,
@@ -83,13 +84,28 @@ function endings.force_new_cluster(c, survivor)
   expect(c:force_new_cluster(survivor), "the forced cluster serves")
 end
 
+-- Without the guarantee of progress, a cluster may stay down. The final checks then report the run as not judged.
+---@param c faultline.cluster
+---@return boolean
+local function recovers(c)
+  local function is_led()
+    for _, m in ipairs(c:members()) do
+      if m.alive and not m.leader then return false end
+    end
+    return c:leader()
+  end
+  if not (checker_runs("progress") or stage.await(60 * E, is_led)) then return false end
+  c:await_healthy { within = 60 * E }
+  return true
+end
+
 -- A new cluster begins a new history for the checkers, so only this key shows that it has the old one's data.
 ---@param swarm swarm.state
 ---@param ending string
 function operator.recover(swarm, ending)
   local c = swarm.c
   while task_count > 0 do sleep(E / 10) end
-  c:await_healthy { within = 60 * E }
+  if not recovers(c) then return record("skipped_endings", 1) end
   local survivor = c:leader() or in_service(c)[1]
   local has_written = offers("registers") and c:client { endpoints = survivor }:put("last", "x")
   sleep(2 * E) -- A backup may lag.
