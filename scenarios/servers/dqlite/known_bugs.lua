@@ -68,7 +68,9 @@ end
 ---@return boolean
 local function is_read_stale(run)
   local read = run.finding.witness[1]
-  local elected = read and read.action == "get" and superseded_at(run, read.sent_at)
+  if not read or read.action ~= "get" then return false end
+  -- A paused leader answers no poll, and so shows its role again only when it replies.
+  local elected = superseded_at(run, read.sent_at) or superseded_at(run, read.returned_at)
   return elected and (run.finding.other_returned_at or 0) >= elected - POLL and not is_write_repeated(run) or false
 end
 

@@ -45,7 +45,29 @@ local function is_transfer_unsynced(run)
   return false
 end
 
+---The member gave up a state transfer, whose donor a fault had taken from it.
+---@param run table
+---@return boolean
+local function is_donor_lost(run)
+  local member = run.finding.member
+  local choice = table.remove(run:select("log", "%(" .. member .. "%) requested state transfer .* as donor", member))
+  if not (choice and last_words(run, "Donor %S+ is no longer in the group")) then return false end
+  local donor = choice.text:match "Selected %S+ %((m%d+)%)"
+  for _, kind in ipairs { "crash", "power off", "stopped", "pause", "cut", "hold" } do
+    for _, fault in ipairs(run:select(kind)) do
+      local victim = fault.from or fault.machine
+      if fault.time >= choice.time and (victim == donor or victim == member) then return true end
+    end
+  end
+  return false
+end
+
 return {
+  {
+    id = "lost-donor", title = "A joining member aborts, by design, if it loses its donor",
+    symptoms = { "assertion: *Unrecoverable error happened above*" },
+    cause = is_donor_lost,
+  },
   {
     id = "unsynced-transfer", title = "A member cannot start after a power loss that follows a state transfer by rsync",
     symptoms = { "assertion: *signal 6 [at libgalera_smm.so*" },

@@ -51,7 +51,10 @@ function driver.start(m)
     write_file("/data/named", "")
   end
   local name = server_names[m.id] or m.name
-  local command = { "nats-server", "-c", "/etc/nats.conf", "--jetstream", "--store_dir", "/data", "--name", name }
+  local command = {
+    "nats-server", "-c", "/etc/nats.conf", "--jetstream", "--store_dir", "/data", "--name", name,
+    "--debug", -- Only then does Raft log the decisions by which known_bugs.lua tells its bugs apart.
+  }
   if m.is_standalone then return command end
   local url, routes = "nats://%s:" .. ROUTES, {}
   for i, peer in ipairs(m.peers) do routes[i] = url:format(peer.address) end

@@ -79,22 +79,44 @@ local function rejoined(run, member, since)
   return run.time
 end
 
----Each entry that a deposed leader keeps displaces one of its successor's first writes, however late they come.
+---A deposed leader keeps the writes since its last acknowledged one. Each of them displaces one of its successor's
+---first writes, however late those come.
 ---@param run table
 ---@param began number when the deposed leader was elected
 ---@param ended number when its successor was
 ---@return boolean
 local function is_displaced(run, began, ended)
-  local uncommitted = 0
+  local uncommitted, is_kept = 0, false
   for _, write in ipairs(bucket_writes(run)) do
     if write.sent_at < ended then
       uncommitted = (write.ok or write.sent_at < began) and 0 or uncommitted + 1
+      is_kept = uncommitted > 0 and (is_kept or write.key == run.finding.key)
     elseif uncommitted > 0 then
       if write.key == run.finding.key then return true end
       if write.ok then uncommitted = uncommitted - 1 end
     end
   end
-  return false
+  return is_kept
+end
+
+---@param run table
+---@param member string?
+---@param pattern string
+---@return table[] lines of the Raft group of the finding's stream
+local function raft_lines(run, member, pattern)
+  local monitor = table.remove(run:select("log", "Starting stream monitor for '%$G > " .. stream_of(run), member))
+  local group = monitor and monitor.text:match "%[S%-R%d+F%-(%w+)%]"
+  return group and run:select("log", group .. "%] " .. pattern, member) or {}
+end
+
+---The member still refuses its leader's entries, because its own log is longer and ends in an older term.
+---@param run table
+---@return boolean
+local function is_tail_kept(run)
+  local refusal = table.remove(raft_lines(run, run.machine, "AppendEntry detected pindex less than ours"))
+  if not refusal or run.time - refusal.time > 5 then return false end
+  local term, own_term = refusal.text:match "(%d+):%d+ vs (%d+):"
+  return tonumber(own_term) < tonumber(term)
 end
 
 ---An involved member lost the stream's leadership, and the write came while its log could differ from its successor's.
@@ -145,6 +167,11 @@ return {
     consequences = { "log: lost-write" },
     breaks = { "leader.uncommitted", "partition.heal" },
     cause = is_leader_deposed,
+  },
+  {
+    id = "kept-tail", title = "A replica with a longer log of an older term does not catch up",
+    symptoms = { "progress: *is not ready or does not follow the leader", "expect: *c:await_healthy" },
+    cause = is_tail_kept,
   },
   {
     id = "#7564", title = "A power loss destroys acknowledged messages, which are not synced",
