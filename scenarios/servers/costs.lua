@@ -99,6 +99,11 @@ local function use_etcd(c, client)
   expect(behind:next())
   current:cancel()
   behind:cancel()
+  for _ = 1, 5 do -- Enough streams for a leak in each to stand out from the peers' changing connections.
+    local watcher = c:client { endpoints = c:leader() }
+    watcher:watch("watched"):cancel()
+    watcher:disconnect()
+  end
   timed("compaction_time", function() expect(client:compact(revision)) end)
   timed("backup_time", function() expect(c:backup(c:await_leader())) end)
   timed("defragmentation_time", function() expect(c:await_leader():defrag()) end)
