@@ -63,21 +63,23 @@ test_case "a report of the other architecture's results"
 cmp native/report.xml arm64/report.xml || fail "the reports differ"
 
 test_case "an adapter"
-"$faultline" core --new adapter --language c >out
+adapter=$source/scenarios/cores/tutorial/snapshots.c
 mkdir -p include/faultline
 cp "$source/sim/guest/core.h" include/faultline
-gcc -O2 -shared -fPIC -Iinclude adapter/core.c -o native/core.so
-aarch64-linux-gnu-gcc -O2 -shared -fPIC -Iinclude adapter/core.c -o arm64/core.so
-on_both 0 run ../adapter/first.lua --core ./core.so --seeds 3 -v
+gcc -O2 -shared -fPIC -Iinclude "$adapter" -o native/core.so
+aarch64-linux-gnu-gcc -O2 -shared -fPIC -Iinclude "$adapter" -o arm64/core.so
+on_both 0 run "$source/scenarios/cores/raft.lua" --core ./core.so --seeds 1 -v
 
 test_case "a history with a stale read"
 cat >history.edn <<'END'
 {:process 0, :type :invoke, :f :write, :value 1}
 {:process 0, :type :ok, :f :write, :value 1}
+{:process 0, :type :invoke, :f :write, :value 2}
+{:process 0, :type :ok, :f :write, :value 2}
 {:process 1, :type :invoke, :f :read, :value nil}
-{:process 1, :type :ok, :f :read, :value nil}
+{:process 1, :type :ok, :f :read, :value 1}
 END
-on_both 1 check ../history.edn
+on_both 1 check ../history.edn --model cas-register
 
 test_case "servers are refused"
 faultline=$work/arm64/faultline
