@@ -1,52 +1,8 @@
 -- Conditions of etcd's catalogue on made-up runs: each holds for its cause, and not when one fact differs.
 local causes = require "causes"
+local made_up = require "made_up"
 
----@param name string
----@param body fun()
-local function case(name, body) scenario(name) { seeds = 1, cluster = { members = 1 }, run = body } end
-
----@param finding table
----@param events table[]
----@param time? number
----@return table run
-local function run_of(finding, events, time)
-  local run = { finding = finding, machine = finding.member, time = time or 10 }
-  function run.select(_, kind, filter, machine)
-    local found = {}
-    for _, event in ipairs(events) do
-      local passes = type(filter) ~= "string" or (event.text or ""):find(filter)
-      for field, value in pairs(type(filter) == "table" and filter or {}) do
-        passes = passes and event[field] == value
-      end
-      if event.kind == kind and passes and (not machine or event.machine == machine) then found[#found + 1] = event end
-    end
-    return found
-  end
-  return run
-end
-
----@param time number
----@param machine string
----@param kind string
----@param fields? table
----@return table
-local function event(time, machine, kind, fields)
-  fields = fields or {}
-  fields.time, fields.machine, fields.kind = time, machine, kind
-  return fields
-end
-
----@param time number
----@param member string?
----@param text string
----@return table
-local function log(time, member, text) return event(time, member, "log", { text = text }) end
-
----@param time number
----@param member string?
----@param term integer
----@return table
-local function leads(time, member, term) return event(time, member, "role", { role_name = "leader", term = term }) end
+local case, event, leads, log, run_of = made_up.case, made_up.event, made_up.leads, made_up.log, made_up.run_of
 
 ---@param time number
 ---@param member string?

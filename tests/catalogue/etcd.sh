@@ -32,6 +32,6 @@ write_case "local cli = c:client(); local revision = cli:txn { success = { { 'pu
 on_etcd 0 'disabled after a known finding: watch' run case.lua --known shipped
 ! grep 'watch.* disabled after' out || fail "a bug in one watch disables the checks of all"
 
-cp -r "$root"/scenarios/servers/etcd/causes* "$here/conditions.lua" .
+cp -r "$root"/scenarios/servers/etcd/causes* "$here/conditions.lua" "$here/made_up.lua" .
 gives 0 ' held, 0 did not' run conditions.lua
 finish

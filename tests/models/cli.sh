@@ -114,6 +114,7 @@ final() { op 1 ok read nil "$2" ", :node \"$1\", :final? true"; }
 model 0 '^valid' set
 final n1 '[]' >>h.edn
 model 1 '^replica-divergence' set
+has 'T0.*add 1'
 
 { op 0 ok enqueue 1 && op 0 ok enqueue 2 && op 0 ok enqueue 3 && op 1 ok dequeue nil 2; } >h.edn
 model 0 'the queue was not drained' queue

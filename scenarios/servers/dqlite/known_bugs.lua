@@ -193,7 +193,9 @@ return {
   {
     id = "failed-append", title = "Before libraft 0.16.0, a leader crashes after a failed disk write",
     link = "https://github.com/canonical/raft/commit/0cac59c", reproductions = { "failed-append.lua" },
-    symptoms = { "assertion: *signal 11 [at libraft.so.2.0.0+0xd4d4]" },
+    symptoms = { -- The snapshot is uninitialised memory, so either its data or its configuration causes the fault.
+      "assertion: *signal 11 [at libraft.so.2.0.0+0xd4d4]", "assertion: *signal 11 [at libraft.so.2.0.0+0x77d8]",
+    },
     cause = has_leader_failed_to_write,
   },
   {

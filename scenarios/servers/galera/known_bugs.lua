@@ -56,7 +56,8 @@ local function is_donor_lost(run)
   for _, kind in ipairs { "crash", "power off", "stopped", "pause", "cut", "hold" } do
     for _, fault in ipairs(run:select(kind)) do
       local victim = fault.from or fault.machine
-      if fault.time >= choice.time and (victim == donor or victim == member) then return true end
+      local is_between_members = not fault.to or fault.to:find "^m%d"
+      if fault.time >= choice.time and is_between_members and (victim == donor or victim == member) then return true end
     end
   end
   return false

@@ -25,13 +25,23 @@ local function bucket_writes(run)
   return writes
 end
 
+---@param finding table of the log checker
+---@return table operation the first one that involves a disputed message, which is usually its send
+local function first_operation(finding)
+  local first = finding.witness[1]
+  for _, operation in ipairs(finding.witness) do
+    if operation.sent_at < first.sent_at then first = operation end
+  end
+  return first
+end
+
 ---@param run table
 ---@param from number
 ---@param to number
 ---@return boolean is_written the finding's key or message was written in that period
 local function is_written(run, from, to)
   local is_log = stream_of(run) == "logs"
-  for _, write in ipairs(is_log and { run.finding.witness[1] } or bucket_writes(run)) do
+  for _, write in ipairs(is_log and { first_operation(run.finding) } or bucket_writes(run)) do
     if write.key == run.finding.key and write.sent_at <= to and (write.returned_at or to) >= from then return true end
   end
   return false
@@ -44,6 +54,9 @@ local function is_involved(run, member)
   local finding = run.finding
   if finding.checker == "store" then return member == finding.member or member == finding.other_member end
   if finding.rule == "lost-write" then return member == finding.witness[#finding.witness].member end
+  if finding.rule == "replica-divergence" then
+    return member == finding.witness[1].member or member == finding.witness[2].member
+  end
   return true -- Outside the final reads, a member may forward a request to any replica.
 end
 
@@ -119,7 +132,20 @@ local function is_tail_kept(run)
   return tonumber(own_term) < tonumber(term)
 end
 
----An involved member lost the stream's leadership, and the write came while its log could differ from its successor's.
+---@param run table
+---@param source string
+---@param since number
+---@return boolean is_copied an involved member has fetched entries from the source since then
+local function is_copied(run, source, since)
+  for _, start in ipairs(run:select("log", " Node: +%w+$")) do
+    local catch_up = table.remove(raft_lines(run, source, 'Running catchup for "' .. start.text:match "%w+$"))
+    if catch_up and catch_up.time >= since and is_involved(run, start.machine) then return true end
+  end
+  return false
+end
+
+---A member lost the stream's leadership, and the write came while its log could differ from its successor's. Either
+---it is involved itself, or it has led again and passed its log on.
 ---@param run table
 ---@return boolean
 local function is_leader_deposed(run)
@@ -127,9 +153,9 @@ local function is_leader_deposed(run)
   local elections = run:select("log", "new stream leader for '%$G > " .. stream_of(run))
   for i = 2, #elections do
     local deposed, time = elections[i - 1].machine, elections[i].time
-    if deposed ~= elections[i].machine and is_involved(run, deposed) then
+    if deposed ~= elections[i].machine and (is_involved(run, deposed) or is_copied(run, deposed, time)) then
       if is_written(run, time - ELECTION_TIME, rejoined(run, deposed, time)) then return true end
-      if is_displaced(run, elections[i - 1].time, time) then return true end
+      if stream_of(run) == "KV_main" and is_displaced(run, elections[i - 1].time, time) then return true end
     end
   end
   return false
@@ -152,6 +178,19 @@ local function is_bucket_lost(run)
   return lost > #starts // 2
 end
 
+---A power loss tore the member's snapshot of the cluster's metadata, and it has not run the bucket's replica since.
+---@param run table
+---@return boolean
+local function is_assignment_lost(run)
+  local member = run.finding.member
+  local refusal = member and table.remove(run:select("log", "_meta_%] Snapshot corrupt", member))
+  local loss = run:select("disk lost", "/_meta_/snapshots/", member)[1]
+  local monitor = table.remove(run:select("log", "Starting stream monitor for '%$G > KV_main", member))
+  return refusal and loss and monitor and loss.time <= refusal.time and monitor.time < refusal.time or false
+end
+
+local NOT_FOLLOWING = "progress: *is not ready or does not follow the leader"
+
 return {
   {
     id = "lost-stream", title = "A power loss destroys a new stream, whose files are not synced",
@@ -160,24 +199,30 @@ return {
     cause = is_bucket_lost,
   },
   {
+    id = "lost-assignment", title = "A member forgets its streams after a power loss has torn an unsynced snapshot",
+    symptoms = { NOT_FOLLOWING },
+    breaks = { "several.at-once" },
+    cause = is_assignment_lost,
+  },
+  {
     -- The release is the oldest on which the reproduction has been seen to hold.
     id = "deposed-leader", title = "A deposed leader keeps its uncommitted entries", fixed = { "2.10.27" },
     link = "https://github.com/nats-io/nats-server/pull/5957", reproductions = { "deposed-leader.lua" },
     symptoms = { "store: members disagree" },
-    consequences = { "log: lost-write" },
+    consequences = { "log: lost-write", "log: inconsistent-offsets", "log: replica-divergence" },
     breaks = { "leader.uncommitted", "partition.heal" },
     cause = is_leader_deposed,
   },
   {
     id = "kept-tail", title = "A replica with a longer log of an older term does not catch up",
-    symptoms = { "progress: *is not ready or does not follow the leader", "expect: *c:await_healthy" },
+    symptoms = { NOT_FOLLOWING, "expect: *c:await_healthy" },
     cause = is_tail_kept,
   },
   {
     id = "#7564", title = "A power loss destroys acknowledged messages, which are not synced",
     link = "https://github.com/nats-io/nats-server/issues/7564",
     symptoms = { "durability: acknowledged write lost", "log: lost-write", "log: inconsistent-offsets" },
-    consequences = { "store: members disagree" },
+    consequences = { "store: members disagree", "log: replica-divergence" },
     breaks = { "several.at-once" },
     cause = is_unsynced,
   },
@@ -185,6 +230,7 @@ return {
     id = "#7549", title = "A replica drops the messages after a flipped bit, and never fetches them again",
     link = "https://github.com/nats-io/nats-server/issues/7549",
     symptoms = { "log: lost-write" },
+    consequences = { "log: replica-divergence" },
     cause = is_block_damaged,
   },
 }

@@ -129,6 +129,15 @@ static int compare_messages(const void *a, const void *b)
     return left->step < right->step ? -1 : left->step > right->step;
 }
 
+/* Where a read showed the message, its send tells when the replicas began to differ. */
+static void add_sender(struct log *log, enum check_anomaly_kind kind, const struct check_message *message)
+{
+    uint32_t write = check_write_find(log->analysis, log->txns->steps[message->step].key, message->value);
+    if (write != CHECK_TXN_NONE) {
+        check_anomaly_add_party(log->analysis, kind, log->analysis->writes[write].txn);
+    }
+}
+
 static void report_conflict(struct log *log, enum check_anomaly_kind kind, const struct check_message *one,
                             const struct check_message *other)
 {
@@ -141,6 +150,8 @@ static void report_conflict(struct log *log, enum check_anomaly_kind kind, const
                                check_phrase_txn(txns, one->step).text,
                                check_phrase_value(txns, other->value).text,
                                check_phrase_txn(txns, other->step).text);
+        add_sender(log, kind, one);
+        add_sender(log, kind, other);
     }
 }
 

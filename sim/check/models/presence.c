@@ -72,6 +72,7 @@ static void report_absence(struct check_analysis *analysis, struct presence *pre
                                check_phrase_txn(txns, holder).text,
                                check_phrase_value(txns, txns->steps[write].value).text,
                                check_phrase_key(txns, read).text, check_phrase_txn(txns, read).text);
+        check_anomaly_add_party(analysis, CHECK_ANOMALY_DIVERGENCE, txns->steps[write].txn);
     }
     if (reader->is_final && (presence->is_lost || (is_divergent && check_txn_of(txns, witness)->is_final))) {
         return;

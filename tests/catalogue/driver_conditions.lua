@@ -1,0 +1,84 @@
+-- Conditions of the shipped drivers' catalogues on made-up runs: each holds for its cause, and not when one fact
+-- differs.
+local made_up = require "made_up"
+
+local event, leads, log, run_of = made_up.event, made_up.leads, made_up.log, made_up.run_of
+
+-- `build` makes a run from the usual facts. Each of the `changes` replaces one of them.
+local function condition(server, id, usual, changes, build)
+  made_up.case(server .. ": " .. id, function()
+    local cause
+    for _, bug in ipairs(require(server .. "_bugs")) do
+      if bug.id == id:match "^[^,]+" then cause = bug.cause end
+    end
+    expect(cause(build(usual)), "the cause is not seen")
+    for fact, value in pairs(changes) do
+      expect(usual[fact] ~= nil, "there is no fact " .. fact)
+      expect(not cause(build(setmetatable({ [fact] = value }, { __index = usual }))), "it accepts another " .. fact)
+    end
+  end)
+end
+
+local function monitors(time, member)
+  return log(time, member, "Starting stream monitor for '$G > KV_main' [S-R3F-kv]")
+end
+
+local function leads_stream(time, member, stream) return log(time, member, "new stream leader for '$G > " .. stream) end
+
+local function follows(time, member) return event(time, member, "role", { role_name = "follower", leader = 3 }) end
+
+local function operation(time, member) return { member = member, sent_at = time, returned_at = time + 0.1 } end
+
+condition("nats", "kept-tail", { member = "m2", time = 99, term = 1, group = "kv" },
+  { member = "m1", time = 90, term = 2, group = "other" }, function(f)
+    local refusal = ("RAFT [S-R3F-%s] AppendEntry detected pindex less than ours: 2:5 vs %d:9"):format(f.group, f.term)
+    return run_of({ member = "m2" }, { monitors(1, "m2"), log(f.time, f.member, refusal) }, 100)
+  end)
+
+condition("nats", "lost-assignment", { loser = "m2", group = "_meta_", started = 1 },
+  { loser = "m1", group = "S-R3F-kv", started = 60 }, function(f)
+    return run_of({ member = "m2" }, {
+      monitors(f.started, "m2"), event(50, f.loser, "disk lost", { text = "/_js_/_meta_/snapshots/snap.4.10" }),
+      log(55, "m2", "RAFT [a - " .. f.group .. "] Snapshot corrupt, too short"),
+    }, 200)
+  end)
+
+condition("nats", "deposed-leader, passed on", { source = "m1", copied = 98, receiver = "m4", key = "k" },
+  { source = "m3", copied = 50, receiver = "m5", key = "other" }, function(f)
+    return run_of({ checker = "store", key = "k", member = "m4", other_member = "m2" }, {
+      monitors(0, "m1"), monitors(0, "m3"), leads_stream(1, "m1", "KV_main"), log(2, f.receiver, " Node:  four"),
+      event(76, "c1", "invoke", { operations = { { kind = "put", key = f.key } } }), leads_stream(78, "m3", "KV_main"),
+      follows(82, "m1"), log(f.copied, f.source, 'RAFT [S-R3F-kv] Running catchup for "four"'),
+    }, 160)
+  end)
+
+condition("nats", "deposed-leader, in a log", { sent = 73, successor = "m3", stream = "logs" },
+  { sent = 83, successor = "m1", stream = "KV_main" }, function(f)
+    local witness = { operation(85, "m1"), operation(f.sent + 1, "m2"), operation(f.sent, "m1") }
+    return run_of({ checker = "log", rule = "inconsistent-offsets", witness = witness },
+      { leads_stream(4, "m1", f.stream), leads_stream(74, f.successor, f.stream), follows(78, "m1") }, 86)
+  end)
+
+condition("nats", "#7549", { member = "m2", sent = 130, stream = "logs" },
+  { member = "m3", sent = 210, stream = "KV_main" }, function(f)
+    local witness = { operation(250, "m1"), operation(251, "m2"), operation(f.sent, "m3") }
+    return run_of({ checker = "log", rule = "replica-divergence", witness = witness },
+      { event(200, f.member, "fault", { text = 'bits rot in files "/streams/' .. f.stream .. '/msgs/"' }) }, 260)
+  end)
+
+condition("galera", "lost-donor", { from = "m1", to = "m2", time = 11 }, { from = "m3", to = "c1", time = 9 },
+  function(f)
+    return run_of({ member = "m2" }, {
+      log(10, "m2", "Member 1.0 (m2) requested state transfer from '*any*'. Selected 0.0 (m1)(SYNCED) as donor."),
+      event(f.time, nil, "cut", { from = f.from, to = f.to }), log(19, "m2", "Donor 5e1f is no longer in the group"),
+    }, 20)
+  end)
+
+condition("dqlite", "stale-read", { reader = "m1", written = 8, crashed = "m3", elected = 7 },
+  { reader = "m2", written = 5, crashed = "m1", elected = 9.9 }, function(f)
+    local read = { action = "get", sent_at = 9, returned_at = 9.1 }
+    local first, second = leads(1, "m1", 1), leads(f.elected, "m2", 2)
+    first.leader, second.leader = 1, 2
+    return run_of({ member = f.reader, other_returned_at = f.written, witness = { read } },
+      { first, event(4, f.crashed, "crash"), second })
+  end)
