@@ -1226,7 +1226,7 @@ function eventually(fn, options) end
 ---@param options? faultline.always_options
 function always(fn, options) end
 
----`claim(id, fn, capability)`: run the expectations of one of the scenario's claims, and return whether they held; on a driver that does not make the claim, a failure is recorded as a difference from etcd. Without fn, return whether the system makes the claim
+---`claim(id, fn, capability)`: run the expectations of one of the scenario's claims, and return whether they held; on a driver that does not make the claim, a failure is recorded as a difference from etcd. The claim does not apply if the target lacks the capability, which may also be a number of members. Without fn, return whether the system makes the claim
 function claim(id, fn, capability) end
 
 ---`sometimes(name, cond)`: require cond to be true in at least one seed

@@ -1,3 +1,10 @@
+/* Records the anomalies that the checkers of this folder find, and words their evidence.
+ *
+ * An analysis keeps one anomaly per class. check_anomaly_count counts every occurrence, but returns true only for the
+ * first, which the caller then describes. So a history with a million lost writes costs one message.
+ *
+ * The parties are the transactions that prove the anomaly; in a cycle, each has the edge to the next. An anomaly
+ * copies what it shows of them, because it outlives the history. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/models/inside.h"
 #include "sim/check/utf8.h"

@@ -1,5 +1,12 @@
 /* Open files: reading, writing, resizing and syncing. A write returns at once, as into a page
- * cache. It occupies the device, so the next sync pays for it. */
+ * cache. It occupies the device, so the next sync pays for it.
+ *
+ * A handle is one open(), with its position and flags. All handles of a file on a volume share one inode, which keeps
+ * the file on the simulated disk after its last name is gone. A handle without an inode is read from the host or
+ * generated, as in /proc; an image's file is copied to the volume before it can be written.
+ *
+ * A mapped file has a second copy, its mirror. To keep the two coherent, a read first collects the mirror's changes,
+ * and a change refreshes the mirror. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"

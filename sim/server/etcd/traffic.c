@@ -1,4 +1,12 @@
-/* Turns decoded peer traffic into events, injection points, checker input and members' status. */
+/* Turns decoded peer traffic into events, injection points, checker input and members' status.
+ *
+ * Each end of a peer connection has a tap, which decrypts and decodes both directions. So a message is seen twice:
+ * when its sender writes it to the socket, and when it reaches the receiver's machine.
+ *
+ * Only what a member sends proves its state. A delivered message may still be dropped or ignored, so the commit index
+ * in it counts only once the member replies. etcd also queues messages, so a sent one can describe an earlier state.
+ *
+ * Traffic that a tap cannot read never passes as checked: the checkers that need it are marked as blind. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/etcd/etcd.h"
 

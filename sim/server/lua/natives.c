@@ -1,5 +1,12 @@
 /* What a driver's tasks do in the simulation. Each call acts for the scope of the current event. The
- * embedded Lua modules have checked the arguments. */
+ * embedded Lua modules have checked the arguments.
+ *
+ * No call blocks. One that takes simulated time creates a handle and returns its id, on which the Lua task waits. The
+ * handle then posts events with that id: "data" any number of times, and "done" when it ends by itself.
+ *
+ * A handle belongs to one scope, which is a member's incarnation or a client's session. Closing the scope cancels its
+ * handles, so nothing that a driver began outlives a crash. Ids are never reused in a run, which makes closing an
+ * ended handle harmless. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/lua/lua_driver.h"
 
