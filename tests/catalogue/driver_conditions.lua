@@ -82,3 +82,22 @@ condition("dqlite", "stale-read", { reader = "m1", written = 8, crashed = "m3", 
     return run_of({ member = f.reader, other_returned_at = f.written, witness = { read } },
       { first, event(4, f.crashed, "crash"), second })
   end)
+
+condition("mariadb", "skipped-sync", { page = 45, checkpoint = 750, outage = 17, assertion = "tail.trx_no" },
+  { page = 100, checkpoint = 350, outage = 19, assertion = "other" }, function(f)
+    return run_of({ member = "m1" }, {
+      log(16, "m1", "InnoDB: Starting crash recovery from checkpoint LSN=350"),
+      event(17, "m1", "disk lost", { text = "/data/db/ibdata1 ", offset = f.page * 16384 }),
+      event(f.outage, "m1", "power off"),
+      log(22, "m1", "InnoDB: Starting crash recovery from checkpoint LSN=" .. f.checkpoint),
+      log(22, "m1", "InnoDB: Failing assertion: " .. f.assertion .. " <= last_trx_no"),
+    }, 22)
+  end)
+
+condition("mariadb", "read-before-sync", { acknowledged = false, stall = 9, read = 11 },
+  { acknowledged = true, stall = 6, read = 5 }, function(f)
+    local write, read = operation(4, "m1"), operation(f.read, "m1")
+    write.ok, read.ok = f.acknowledged, true
+    return run_of({ witness = { read, write } },
+      { event(6, "m1", "fault", { fault = "disk stalled", span = f.stall }), event(13, "m1", "power off") }, 18)
+  end)

@@ -1,6 +1,7 @@
 -- The findings of MariaDB whose causes README.md explains.
 
 local PAGE_BYTES = 16384
+local DOUBLEWRITE = { first = 64, last = 191 } -- These pages of ibdata1 are only copies.
 local WRITE_BACK = 60 -- Seconds after which the kernel has made a write durable.
 local SYNC_TIME = 0.1 -- Ample for one sync of a disk that is not stalled.
 
@@ -26,6 +27,22 @@ local function follows_checkpoint(run, loss)
     local position = tonumber(line.text:match "LSN=(%d+)")
     if line.time > loss.time then return before ~= nil and position > before end
     if line.text:find "Starting crash recovery" and loss.time - line.time < WRITE_BACK then before = position end
+  end
+  return false
+end
+
+---The purge finds its undo log out of order. The last power loss took back whole pages of that
+---file, which thus have valid checksums, although a checkpoint had passed them.
+---@param run table
+---@return boolean
+local function is_undo_log_stale(run)
+  local member = run.finding.member
+  local failure = run:select("log", "Failing assertion: tail%.trx_no <= last_trx_no", member)[1]
+  local outage = table.remove(run:select("power off", nil, member))
+  for _, loss in ipairs(failure and outage and run:select("disk lost", "/ibdata1 ", member) or {}) do
+    local page = loss.offset // PAGE_BYTES
+    local is_copy = page >= DOUBLEWRITE.first and page <= DOUBLEWRITE.last
+    if loss.time == outage.time and not is_copy and follows_checkpoint(run, loss) then return true end
   end
   return false
 end
@@ -80,13 +97,14 @@ return {
     id = "skipped-sync", title = "InnoDB never syncs a page that it writes during another sync of the file",
     reproductions = { "skipped-sync.lua" },
     symptoms = { "assertion: *[ERROR] Aborting" },
-    consequences = { "progress: *no write has succeeded" },
-    cause = is_sync_skipped,
+    consequences = { "progress: *no write has succeeded", "assertion: *InnoDB: Assertion failure in file *purge.cc*" },
+    cause = function(run) return is_sync_skipped(run) or is_undo_log_stale(run) end,
   },
   {
     id = "read-before-sync", title = "A client reads a commit that a crash then undoes",
     reproductions = { "read-before-sync.lua" },
     symptoms = { "history: not linearizable", "isolation: lost-write" },
+    consequences = { "isolation: incompatible-order", "isolation: G2-item" },
     cause = is_read_before_sync,
   },
 }

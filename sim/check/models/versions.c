@@ -70,15 +70,12 @@ static uint32_t resolve(struct check_lists *lists, struct scratch *scratch, uint
     return step;
 }
 
-/* Where dirty reads are permitted, two reads conflict only because both appends were acknowledged. */
-static void add_writers_if_dirty(struct check_lists *lists, uint32_t one, uint32_t other)
+/* The first appends in which two reads differ. Where dirty reads are permitted, they are part of the proof, since the
+ * reads conflict only if both were acknowledged. */
+static void add_writers(struct check_lists *lists, uint32_t one, uint32_t other)
 {
-    if (lists->level->shape == CHECK_SHAPE_G0) {
-        check_anomaly_add_party(lists->analysis, CHECK_ANOMALY_INCOMPATIBLE_ORDER,
-                                lists->txns->steps[one].txn);
-        check_anomaly_add_party(lists->analysis, CHECK_ANOMALY_INCOMPATIBLE_ORDER,
-                                lists->txns->steps[other].txn);
-    }
+    check_anomaly_add_party(lists->analysis, CHECK_ANOMALY_INCOMPATIBLE_ORDER, lists->txns->steps[one].txn);
+    check_anomaly_add_party(lists->analysis, CHECK_ANOMALY_INCOMPATIBLE_ORDER, lists->txns->steps[other].txn);
 }
 
 /* Compares a read with the order, and extends the order by it. `witness` is the read that gave the order. */
@@ -106,7 +103,7 @@ static void merge_read(struct check_lists *lists, struct scratch *scratch, uint3
                                        check_phrase_list(txns, read, i).text,
                                        check_phrase_txn(txns, *witness).text,
                                        check_phrase_list(txns, *witness, i).text);
-                add_writers_if_dirty(lists, step, order[length]);
+                add_writers(lists, step, order[length]);
             }
             is_stray = true;
             if (lists->places[step] == CHECK_PLACE_UNSEEN) {
