@@ -101,3 +101,12 @@ condition("mariadb", "read-before-sync", { acknowledged = false, stall = 9, read
     return run_of({ witness = { read, write } },
       { event(6, "m1", "fault", { fault = "disk stalled", span = f.stall }), event(13, "m1", "power off") }, 18)
   end)
+
+condition("redis", "undiscovered-replica", { discovered = 200, failover = 5 }, { discovered = 20, failover = 190 },
+  function(f)
+    return run_of({}, {
+      log(1, "m2", "+slave slave 10.0.0.2:6379"), log(f.failover, "m2", "+switch-master main 10.0.0.1 6379 10.0.0.2"),
+      log(f.discovered, "m2", "+slave slave 10.0.0.3:6379"),
+      event(180, "m1", "wipe"), event(180, "m2", "wipe"), event(180, "m3", "wipe"),
+    }, 200)
+  end)

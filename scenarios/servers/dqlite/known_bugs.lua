@@ -1,6 +1,7 @@
 -- The findings of dqlite whose causes README.md explains. No program of dqlite tells its version, so no entry has one.
 
 local POLL = 0.5 -- Roles are polled, so their events come up to this late.
+local NEEDS_WIPE = "a disturbed bootstrap completes without a wipe" -- The name of the fuzzer's expectation.
 
 ---@type fun(run: table, kind: string, filter: string|table|nil, member: string?): table?
 local function last(run, kind, filter, member) return table.remove(run:select(kind, filter, member)) end
@@ -146,6 +147,24 @@ local function is_join_repeated(run)
   return stuck[run.finding.member or next(stuck)] ~= nil
 end
 
+---The fuzzer wipes a cluster that has never formed, to see whether a start without faults succeeds.
+---@param run table
+---@return table run up to that moment, or the whole run
+local function before_second_attempt(run)
+  if run.finding.message ~= NEEDS_WIPE then return run end
+  local wipe = run:select("wipe")[1]
+  ---@type fun(events: table[]): table[]
+  local function earlier(events)
+    local kept = {}
+    for _, event in ipairs(events) do
+      if event.time < wipe.time then kept[#kept + 1] = event end
+    end
+    return kept
+  end
+  return { time = wipe.time, finding = run.finding, events = earlier(run.events),
+           select = function(_, ...) return earlier(run:select(...)) end }
+end
+
 ---The member that founds the cluster was killed in its first start, and has never led.
 ---@param run table
 ---@return boolean
@@ -182,7 +201,8 @@ return {
     id = "no-configuration", title = "No cluster forms after a crash between the first term and the first entry",
     reproductions = { "no-configuration.lua" },
     symptoms = NO_SERVICE,
-    cause = is_configuration_missing,
+    consequences = { "expect: *" .. NEEDS_WIPE .. "*" },
+    cause = function(run) return is_configuration_missing(before_second_attempt(run)) end,
   },
   {
     id = "repeated-join", title = "A member that has not recorded the success of its join never serves",

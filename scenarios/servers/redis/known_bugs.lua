@@ -53,6 +53,20 @@ local function is_superseded(run, member, time)
   return false
 end
 
+---The first failover came before any Sentinel had heard of one of the replicas, and none did so afterwards.
+---@param run table
+---@return boolean
+local function is_replica_undiscovered(run)
+  local failover, wipe = run:select("log", "%+switch%-master")[1], run:select("wipe")[1]
+  if not (failover and wipe and failover.time < wipe.time) then return false end
+  local is_known, count = { [failover.text:match "switch%-master main (%S+)"] = true }, 1
+  for _, line in ipairs(run:select("log", "%+slave slave ")) do
+    local address = line.text:match "%+slave slave ([%d.]+)"
+    if line.time < wipe.time and not is_known[address] then is_known[address], count = true, count + 1 end
+  end
+  return count < #run:select("wipe")
+end
+
 return {
   {
     id = "failover-loss", title = "A failover discards writes that the former master has acknowledged",
@@ -61,6 +75,11 @@ return {
       local finding = run.finding
       return finding.other_member and is_superseded(run, finding.other_member, finding.other_returned_at)
     end,
+  },
+  {
+    id = "undiscovered-replica", title = "Sentinel never finds a replica that it had not met before a failover",
+    symptoms = { "expect: *a disturbed bootstrap completes without a wipe*" },
+    cause = is_replica_undiscovered,
   },
   {
     id = "torn-aof", title = "A member cannot start after a power loss has torn its append-only file",

@@ -31,12 +31,41 @@ function kinds.hold(c, m)
   return function() c:heal() end
 end
 
+---@param c faultline.cluster
+---@param within number
+---@return boolean
+local function elects_leader(c, within)
+  local deadline = now() + within
+  while not c:leader() and now() < deadline do sleep(E / 10) end
+  return c:leader() ~= nil
+end
+
+-- If no member ever becomes ready, the driver may be at fault, and the run is not judged. A second start without
+-- faults tells the two apart.
+---@param c faultline.cluster
+---@param within number
+local function expect_cluster(c, within)
+  local has_formed = elects_leader(c, within)
+  if has_formed then return end
+  for _, m in ipairs(c:members()) do
+    if m.alive then m:crash() end
+    m:wipe()
+  end
+  if offers("bootstrap") then
+    c:bootstrap { token = "second" }
+  else
+    for _, m in ipairs(c:members()) do m:restart() end
+  end
+  c:await_healthy { within = within }
+  expect(has_formed, "a disturbed bootstrap completes without a wipe")
+end
+
 -- Each victim gets one fault, at one of its first syncs or when it first leads. Returns once the cluster is healthy.
 ---@param c faultline.cluster
 ---@param kills integer how many members may die; a server may document that a failed first start needs a wipe
 ---@param within number
 function bootstrap.disturb(c, kills, within)
-  local is_armed, active = true, 0
+  local is_armed, was_disturbed, active = true, false, 0
   local lethal = { "crash", offers("power_loss") and "power_off" or nil }
   local mild = #c > 1 and { "pause", "disk_stall", "isolate", "hold" } or { "pause", "disk_stall" }
   for i, victim in ipairs(shuffle(c:members())) do
@@ -45,7 +74,7 @@ function bootstrap.disturb(c, kills, within)
       if not is_armed or has_fired then return end
       local length = random(0.1, 2.0) * E
       local undo = kinds[choose(is_lethal and lethal or mild)](c, m, length)
-      has_fired, active = true, active + 1
+      has_fired, was_disturbed, active = true, true, active + 1
       reached("a fault interrupted the bootstrap")
       spawn(function()
         sleep(length)
@@ -57,9 +86,11 @@ function bootstrap.disturb(c, kills, within)
     at(choose { "before:sync", "after:sync" }, { member = victim, nth = nth }, inject)
     at("role:leader", { member = victim, nth = 1 }, inject)
   end
-  c:await_healthy { within = within }
+  local is_stuck = not offers("revisions") and offers("leader") and not elects_leader(c, within)
+  if not is_stuck then c:await_healthy { within = within } end
   is_armed = false
   while active > 0 do sleep(E / 10) end
+  if is_stuck and was_disturbed then expect_cluster(c, within) end
   c:await_healthy { within = within }
 end
 
