@@ -190,13 +190,15 @@ end
 local members = param("members", 0) -- 0: the driver's.
 -- Computation takes no time, so only a fast network lets a client overtake a delayed thread.
 local latency = evenly("latency", { 200*us, 1*ms, 10*ms })
+-- A connection carries one buffer per round trip, and a new member may have to copy a whole database.
+local smallest_buffer = latency > 1*ms and 32*KiB or 4*KiB
 local world = {
   cluster = {
     members = members > 0 and members or nil,
     snapshot_entries = evenly("snapshot_entries", { 20, 10000 }),
     thread_delay = evenly("thread_delay", { 0, 1*ms, 10*ms }),
     tcp_split = evenly("tcp_split", { 0, 0.02, 0.3 }),
-    socket_buffer = evenly("socket_buffer", { 4*KiB, 64*KiB, 1*MiB }),
+    socket_buffer = evenly("socket_buffer", { smallest_buffer, 64*KiB, 1*MiB }),
     ordered_names = evenly("ordered_names", { false, false, false, true }),
   },
   network = { latency = { math.min(0.1*ms, latency / 4), latency }, loss = 0, reorder = 0 },
