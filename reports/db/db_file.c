@@ -38,8 +38,12 @@ bool report_db_open_for_reading(const char *path, sqlite3 **handle, char error[R
     if (report_db_is_known(*handle)) {
         return true;
     }
+    const char *found = access(path, F_OK) == 0 ? "another kind of file" : "no such file";
+    if (sqlite3_errcode(*handle) == SQLITE_CORRUPT) {
+        found = "a damaged or truncated database";
+    }
     (void)snprintf(error, REPORT_TEXT_MAX, "%s: found %s, expected a results file written by --db", path,
-                   access(path, F_OK) == 0 ? "another kind of file" : "no such file");
+                   found);
     (void)sqlite3_close(*handle);
     *handle = NULL;
     return false;

@@ -55,9 +55,11 @@ static struct report_column *column_for(struct report_systems *systems, const ch
                                         const struct campaign_plan_options *plan)
 {
     struct report_column wanted = {.system = system,
+                                   .server = plan->server ? plan->server : "",
                                    .build = plan->server_build ? plan->server_build : "",
                                    .settings = settings_of(plan)};
     size_t namesake_count = 0;
+    bool has_other_driver = false;
     for (size_t i = 0; i < systems->column_count; i++) {
         struct report_column *column = &systems->columns[i];
         if (strcmp(column->system, system) != 0) {
@@ -68,9 +70,12 @@ static struct report_column *column_for(struct report_systems *systems, const ch
             return column;
         }
         namesake_count++;
+        has_other_driver |= strcmp(column->server, wanted.server) != 0;
     }
     wanted.title = campaign_text_copy(system);
-    if (namesake_count > 0) {
+    if (has_other_driver) {
+        report_systems_append(&wanted.title, " (%zu: %s)", namesake_count + 1, wanted.server);
+    } else if (namesake_count > 0) {
         report_systems_append(&wanted.title, " (%zu)", namesake_count + 1);
     }
     systems->columns = campaign_grow(systems->columns, systems->column_count, sizeof wanted);

@@ -19,6 +19,7 @@ struct report_explored {
 
 struct report_column {
     const char *system;
+    const char *server; /* The argument of --server. */
     const char *build;
     char *settings;            /* As on a command line. */
     char *title;               /* Unique among the columns. */

@@ -146,6 +146,20 @@ static int begin_compose(const struct init *init, const char *folder)
     return CMD_HELD;
 }
 
+/* CI starts in the project's folder, which need not be the current one. */
+static void warn_of_missing_driver(const char *folder, const char *server)
+{
+    char path[PATH_BYTES_MAX];
+    const char *extension = server ? strrchr(server, '.') : NULL;
+    if (!extension || strcmp(extension, ".lua") != 0) {
+        return;
+    }
+    (void)snprintf(path, sizeof path, "%s/%s", folder, server);
+    if (access(path, F_OK) != 0) {
+        fprintf(stderr, "faultline init: warning: CI expects the driver at %s, which does not exist\n", path);
+    }
+}
+
 static int begin(const struct init *init, const char *folder)
 {
     const struct file files[FILES] = {
@@ -164,6 +178,7 @@ static int begin(const struct init *init, const char *folder)
             return CMD_WRONG;
         }
     }
+    warn_of_missing_driver(folder, init->server);
     printf("%s/%s  a first scenario: ", folder, files[0].to);
     campaign_print_program(stdout);
     fputs(" run ", stdout);

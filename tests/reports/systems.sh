@@ -66,6 +66,8 @@ gives 1 '1 scenario failed' report fast.db unclaimed.db
 ends 3 merge shard.db -o half.db
 gives 3 ', incomplete' report half.db slow.db
 gives 2 'plain.db: cannot be compared' report fast.db plain.db
+head -c 9000 slow.db >cut.db
+gives 2 'cut.db: found a damaged or truncated' report fast.db cut.db
 gives 2 'missing.db' report fast.db missing.db
 gives 2 'takes only --known and -o F.html' report fast.db slow.db -o out.json
 gives 2 'takes only --known and -o F.html' report -o steps.db fast.db slow.db

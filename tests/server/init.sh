@@ -25,6 +25,13 @@ test_case "the recipe of a chosen release takes the change's binaries"
 gives 0 pull-request.sh init release --server etcd@3.5.30
 has '^server=etcd$' release/pull-request.sh
 
+test_case "a driver must be in the project"
+gives 0 'CI expects the driver at without/d.lua' init without --server d.lua
+mkdir with
+touch with/d.lua
+ends 0 init with --server d.lua
+! grep warning out || fail "init misses the driver"
+
 # recipe STATUS ARGUMENT…
 recipe() {
     expected=$1 status=0
