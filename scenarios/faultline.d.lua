@@ -609,7 +609,7 @@ function cluster:update_member(m, url) end
 ---@return boolean, faultline.error?
 function cluster:move_leader(to) end
 
----`c:backup(m)`: return a backup of a member's store
+---`c:backup(m)`: return a backup of a member's store, or false and an error
 ---@return faultline.backup|false, faultline.error?
 function cluster:backup(m) end
 

@@ -144,6 +144,8 @@ given 'get, put and leader give most claims' 'function d.leader(m) return old.st
 claims 0 'lacks' run --json report.json
 is 'claims with a result' 19 "$(results)"
 has '"needs": .*the driver lacks backup' report.json
+ends 0 run scenarios/servers/claims --claim leader.elected --seeds 1 --server quorum_driver.lua --db other.db
+gives 0 'quorum (2: quorum.*driver.lua)' report results.db other.db
 given 'a claim that the driver makes can fail' 'd.claims = { "leader.queued" }'
 claims 1 '^  violated  *a member that knows of no leader' run --claim leader.queued
 stuck='function d.status(m) if m.cluster.leader then m.cluster.led = now() end return old.status(m) end'
@@ -177,6 +179,29 @@ claiming 'an election loses the write that a running member has missed' leader.u
         if r.leader and m.missed and r.term > m.missed_in then m.cluster.values[m.missed] = nil end
         return r end'
 claims 1 'witnessed' run --claim leader.uncommitted
+claiming 'a healed member has not applied what it missed' partition.heal '
+    function d.put(m, key, value) put(m, key, value)
+        for _, p in ipairs(m.peers) do p.lacks = p.lacks or key == "k" and not p.checked end
+        return true end
+    function d.get(m, key) local value = old.get(m, key); return not (m.lacks and key == "k") and value or nil end'
+claims 1 '^  violated  *the minority catches up' run --claim partition.heal
+claiming 'a leader serves reads until it steps down' partition.minority-side '
+    function d.status(m) local r = old.status(m)
+        if r.leader == m then m.lease, m.own = now() + 5, r end
+        return not m.checked and now() < (m.lease or 0) and m.own or r end
+    function d.get(m, key) if m.checked or now() > (m.lease or 0) then return old.get(m, key) end end'
+claims 1 'read of "deposed"' run --claim partition.minority-side
+claiming 'five members need four' minority.progress 'd.cluster = { members = 5 }
+    function d.put(m, ...) local down = 0
+        for _, p in ipairs(m.peers) do down = down + (try(tcp, p, 80, { timeout = 0.05 }) and 0 or 1) end
+        return down < 2 and old.put(m, ...) or fail("no quorum") end'
+claims 1 'every request to a survivor succeeds' run --claim minority.progress
+claiming 'slow writes are not blamed on a stalled disk' disk.slow-follower 'function d.put(...) sleep(0.6); return put(...) end'
+claims 0 '^  held  *a slow or stalled follower' run --claim disk.slow-follower
+given 'only one member takes backups' 'function d.backup(via) return via.id == 3 and old.backup(via) or redirect(3) end'
+claims 0 '1 held' run --filter 'lost cluster'
+given 'a single member is not replaced' 'd.cluster = { members = 1 }'
+gives 0 ' held, 0 did not' run scenarios/servers/claims/load --server d.lua --seeds 1
 claiming 'five members need three' majority.no-writes 'd.cluster = { members = 5 }'
 claims 0 '^  held  *nothing commits' run --claim majority.no-writes
 claiming 'two of five members commit' majority.no-writes 'd.cluster = { members = 5 }

@@ -115,7 +115,7 @@ scenario "repairing a failed bootstrap takes longer than starting again" {
     claim("bootstrap.costlier", function()
       common.time_to_write(c, { c[1] })
       local began = now()
-      local backup = c:backup(c[1])
+      local backup = common.back_up(c, c:members())
       expect(backup, "the incomplete cluster gives a backup")
       common.wipe(c:members())
       expect(c:restore(backup, { members = { 1 } }), "the backup is restored on one member")

@@ -230,42 +230,14 @@ function common.writes_during_outage(c, members)
   return false
 end
 
----Isolates as many followers as the cluster can spare, so that every write needs `needed`.
+---A driver may take backups only on some of its members.
 ---@param c faultline.cluster
----@param needed faultline.member
----@return faultline.member[] quorum which begins with `needed`
----@return faultline.member[] isolated
-function common.narrow_quorum(c, needed)
-  local leader, quorum, isolated = c:await_leader(), { needed }, {}
-  local followers = shuffle(c:followers())
-  for _, m in ipairs(followers) do
-    if m ~= needed then table.insert(#isolated < #followers // 2 and isolated or quorum, m) end
-  end
-  if leader ~= needed then table.insert(quorum, leader) end
-  for _, m in ipairs(isolated) do c:isolate(m) end
-  return quorum, isolated
-end
-
----Lets a minority miss a write, and then holds an election between that minority and `witness`, which has the write.
----The witness restarts first. That tests its disk, and resets its timer so that a stale member campaigns before it.
----@param c faultline.cluster
----@param witness faultline.member
-function common.expect_witness_to_prevail(c, witness)
-  local quorum, electors = common.narrow_quorum(c, witness)
-  sleep(2*E)
-  common.time_to_write(c, quorum)
-  common.put(c:client { endpoints = quorum }, "witnessed", "v")
-  c:heal()
-  for _, m in ipairs(quorum) do
-    if common.is_durable then common.interrupt(m) end
-    if #electors < #quorum then table.insert(electors, m) else c:isolate(m) end
-  end
-  common.restart(electors)
-  common.try_to_write(c, electors) -- Waiting for the others would be safe too.
-  c:heal()
-  common.restart(quorum)
-  c:await_healthy()
-  common.expect_value(common.client_of(c, witness), "witnessed", "v", "a write that a minority missed survives")
+---@param sources faultline.member[] in the order in which to try them
+---@return faultline.backup|false
+function common.back_up(c, sources)
+  local backup = false
+  for _, m in ipairs(sources) do backup = backup or c:backup(m) end
+  return backup
 end
 
 ---Writes new keys one after another, until `stop`. Without revisions, they show what a recovery has kept.

@@ -10,7 +10,9 @@ scenario "a follower fails and the others keep serving" {
   cluster = common.cluster(),
   run = function(c)
     local leader = common.settle(c)
-    local term, victim, survivor = leader.term, table.unpack(shuffle(c:followers()))
+    local term, followers = leader.term, shuffle(c:followers())
+    local victim_count = math.max(#followers // 2, 1)
+    local victim, survivor = followers[1], followers[victim_count + 1]
     local pinned, bystander = common.pinned_to(c, victim, 2*s), common.client_of(c, leader)
     local load = c:load { rate = common.on_etcd(20) or 5 / common.scaled(1*s), clients = 2,
                           endpoints = { leader, survivor } }
@@ -21,7 +23,7 @@ scenario "a follower fails and the others keep serving" {
       in_flight = bystander:async("put", "in flight", "v")
       sleep(common.heartbeat / 10)
     end
-    victim:crash()
+    for i = 1, victim_count do followers[i]:crash() end
     local crashed = now()
     local is_disconnected = not pinned:put("k", "v")
     local disconnected_after = now() - crashed
@@ -102,14 +104,21 @@ scenario "a follower's disk stalls" {
   cluster = common.cluster(),
   run = function(c)
     local leader = common.settle(c)
-    local term, stall = leader.term, common.scaled(3*s)
+    local term, stall, least = leader.term, common.scaled(3*s), nil
+    local writes = { rate = 30 / stall, mix = { put = 1 }, endpoints = { leader } }
+    if not common.is_etcd then -- Another system may fall behind this load even without a fault.
+      local control = c:load(writes)
+      sleep(stall)
+      least = control.ok // 2 + 1 -- A commit will no longer take the faster of two followers.
+      control:stop()
+      sleep(stall)
+    end
     choose(c:followers()):disk { stall = stall }
-    local load = c:load { rate = 30 / stall, mix = { put = 1 }, endpoints = { leader } }
+    local load = c:load(writes)
     sleep(stall)
     if load.ok > 0 then record("median_latency", load:latency(0.5)) end
     claim("disk.slow-follower", function()
-      local in_flight = common.on_etcd(1) or 5
-      expect(load.ok >= load.offered - in_flight and common.still_leads(c, leader, term),
+      expect(load.ok >= (least or load.offered - 1) and common.still_leads(c, leader, term),
         "writes continue under the same leader")
     end, common.FAULT_TOLERANT)
   end,

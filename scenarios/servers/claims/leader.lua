@@ -1,5 +1,5 @@
 -- The leader fails. See https://etcd.io/docs/v3.5/op-guide/failures/
-local common, guarantees = require "common", require "guarantees"
+local common, elections, guarantees = require "common", require "elections", require "guarantees"
 
 ---@return number seconds by which polling may delay the news of a leader
 local function poll_delay() return common.on_etcd(0) or math.max(E / 2, 0.5*s) end
@@ -127,8 +127,12 @@ scenario "uncommitted writes are lost, committed ones are kept" {
       if common.is_etcd then expect(revived == 0, "entries that only the old leader had are overwritten") end
       record("committed_kept", #acknowledged)
       record("uncommitted_kept", revived)
-      if offers("failover") or claim("leader.elected") then
-        common.expect_witness_to_prevail(c, choose(c:followers()))
+      if not (offers("failover") or claim("leader.elected")) then return end
+      elections.expect_witness_to_prevail(c, choose(c:followers()), common.is_durable)
+      -- A stale member campaigns first in about one election of three. On etcd, the checkers see each vote.
+      for _ = 1, common.on_etcd(0) or 3 do
+        elections.expect_witness_to_prevail(c, choose(c:followers()), false)
+        elections.expect_longer_log_to_lose(c)
       end
     end, common.FAULT_TOLERANT)
   end,

@@ -1,5 +1,5 @@
 -- A majority fails. See https://etcd.io/docs/v3.5/op-guide/failures/
-local common = require "common"
+local common, elections = require "common", require "elections"
 
 ---A second outage, which only followers survive. The member that ends it is stale, so a survivor has to lead.
 ---@param c faultline.cluster with a bare quorum running
@@ -107,7 +107,7 @@ scenario "the survivor of a lost majority is forced into a new cluster" {
       if size < common.FAULT_TOLERANT then return end
       expect(c:add_member {}, "the new cluster can grow to three members")
       c:await_healthy()
-      common.expect_witness_to_prevail(c, added)
+      elections.expect_witness_to_prevail(c, added, true)
     end)
   end,
 }
@@ -139,16 +139,11 @@ end
 ---@type claims.back_up
 local function back_up_keys(c)
   local sources = shuffle(c:members())
-  local function back_up()
-    local backup
-    for _, m in ipairs(sources) do backup = backup or c:backup(m) end
-    return backup
-  end
-  back_up() -- The next one must not repeat it.
+  common.back_up(c, sources) -- The next one must not repeat it.
   local writer = common.writer(c, c:await_leader())
   common.await("a write succeeds", function() return #writer.keys >= 3 end)
   sleep((1 + random()) * E)
-  local backup = back_up()
+  local backup = common.back_up(c, sources)
   sleep(E)
   writer.stop()
   return backup, function(client)
@@ -233,6 +228,9 @@ scenario "all members lose power under load" {
       for _, key in ipairs(writer.keys) do
         common.expect_value(reader, key, "v", "every acknowledged write survives")
       end
+      if not (claim("several.at-once") and offers("failover") and #c >= common.FAULT_TOLERANT) then return end
+      c:await_healthy()
+      elections.expect_witness_to_prevail(c, c:await_leader(), true) -- A follower's copy would hide the leader's loss.
     end)
   end,
 }

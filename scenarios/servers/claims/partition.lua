@@ -1,16 +1,21 @@
 -- The network partitions. See https://etcd.io/docs/v3.5/op-guide/failures/
-local common, guarantees = require "common", require "guarantees"
+local common, elections, guarantees = require "common", require "elections", require "guarantees"
 
----A member that redirects or forwards reads shows that it has caught up only when a write depends on it.
+---A member that redirects or forwards reads shows its log only when a write depends on it, and its store only when
+---it leads.
 ---@param c faultline.cluster
 ---@param healed faultline.member
 ---@param has_served boolean whether the cluster worked without that member, and so can spare another
-local function expect_in_quorum(c, healed, has_served)
+---@param value string of the key "k"
+local function expect_in_quorum(c, healed, has_served, value)
   if common.is_etcd or not (has_served or offers("failover")) then return end
-  local quorum = common.narrow_quorum(c, healed)
+  local quorum, stale = elections.narrow_quorum(c, healed)
   local is_written = common.try_to_write(c, quorum)
   c:heal()
   expect(is_written, "a quorum that needs the healed member accepts writes")
+  if not offers("failover") or #stale == 0 then return end
+  elections.hold(c, quorum, stale)
+  common.expect_value(common.client_of(c, healed), "k", value, "the healed member has applied what it missed")
 end
 
 scenario "the leader is on the majority side" {
@@ -48,13 +53,29 @@ scenario "the leader is on the majority side" {
           and (common.is_etcd or isolated.leader and (not commit or isolated.commit == 0 or isolated.commit >= commit))
       end, { every = common.on_etcd(50*ms) })
       record("catch_up_time", now() - healed)
-      expect_in_quorum(c, isolated, is_written)
+      expect_in_quorum(c, isolated, is_written, "v")
       if common.is_etcd and common.pre_vote then
         expect(guarantees.still_leads(c, leader, term), "with PreVote the returning member causes no election")
       end
     end)
   end,
 }
+
+---Reads from an isolated leader as soon as the others have accepted a write, which may be before it steps down. The
+---history checker decides whether that read may be stale.
+---@param c faultline.cluster
+---@param old faultline.member
+---@param pinned faultline.client
+local function read_while_deposed(c, old, pinned)
+  local client = c:client { endpoints = c:followers(), timeout = common.scaled(1*s), reconnect = 1*s }
+  spawn(function()
+    for _ = 1, 100 do
+      if old.role ~= "leader" then return end
+      if (c:leader() or old) ~= old and client:put("deposed", "v") then return pinned:get("deposed") end
+      sleep(E / 10)
+    end
+  end)
+end
 
 scenario "the leader is on the minority side" {
   claims = { "partition.minority-side", "partition.heal" },
@@ -69,6 +90,7 @@ scenario "the leader is on the minority side" {
     local is_replaced = claim("partition.minority-side", function()
       local cut = now()
       local early_read = common.is_etcd and pinned:async("get", "k")
+      if not common.is_etcd then read_while_deposed(c, old, pinned) end
       common.await("the leader steps down", function() return old.role ~= "leader" end,
         { within = common.on_etcd(guarantees.latest_step_down(E) + 200*ms) })
       record("step_down_time", now() - cut)
@@ -90,7 +112,7 @@ scenario "the leader is on the minority side" {
       if not is_replaced then common.put(common.client_of(c, c:await_leader()), "k", "new") end
       local client = common.client_of(c, old, common.scaled(1*s))
       common.await("the old leader catches up", function() return client:get("k") == "new" end)
-      expect_in_quorum(c, old, is_replaced)
+      expect_in_quorum(c, old, is_replaced, "new")
     end)
   end,
 }

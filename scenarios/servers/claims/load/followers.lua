@@ -27,7 +27,7 @@ local function depend_on_disk(c, member)
 end
 
 scenario "a failed member is replaced" {
-  needs = { "change" }, seeds = common.SEEDS,
+  needs = { "change", "replication" }, seeds = common.SEEDS,
   run = function(c)
     common.begin(c)
     local failed = choose(c:followers())

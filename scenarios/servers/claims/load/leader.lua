@@ -26,8 +26,9 @@ scenario "a lease outlasts its leader, then expires" {
   run = function(c)
     local leader, rest = common.begin(c), c:followers()
     local client = c:client { endpoints = rest, timeout = E }
-    local lease, granted = client:grant(math.ceil(4*E)), now()
-    expect(lease and client:put("leased", "v", { lease = lease }))
+    local owner = c:client { endpoints = rest }
+    local lease, granted = owner:grant(math.ceil(4*E)), now()
+    expect(lease and owner:put("leased", "v", { lease = lease }))
     common.kill { leader }
     repeat sleep(E / 4) until client:get("leased") == nil or now() > granted + 30*E
     record("lease_life", now() - granted)

@@ -26,8 +26,14 @@ scenario "a lost cluster is restored from a backup" {
     c:await_healthy()
     expect(c:client { endpoints = c[1] }:put("kept", "v"))
     sleep(E)
-    local backup = c:backup(c[1])
+    local backup, err
+    for _, m in ipairs(c:members()) do -- A driver may take backups only on some of them.
+      if not backup then backup, err = c:backup(m) end
+    end
+    expect(backup, err)
     common.kill(c:members())
-    expect(c:client { endpoints = c:restore(backup) }:get("kept") == "v")
+    local restored = c:restore(backup)
+    expect(restored, "the backup is restored")
+    expect(c:client { endpoints = restored }:get("kept") == "v")
   end,
 }

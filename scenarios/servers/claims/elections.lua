@@ -1,0 +1,82 @@
+-- Elections whose candidates have different logs. They show from outside whether a member has kept a write, and whether
+-- voters refuse a candidate that lacks one.
+local common = require "common"
+
+local elections = {}
+
+---More writes than a successor receives here, so that a deposed leader's log is the longer one.
+local BACKLOG = 12
+
+---Isolates as many followers as the cluster can spare, so that every write needs `needed`.
+---@param c faultline.cluster
+---@param needed faultline.member
+---@return faultline.member[] quorum which begins with `needed`, and otherwise ends with the leader
+---@return faultline.member[] isolated
+function elections.narrow_quorum(c, needed)
+  local leader, quorum, isolated = c:await_leader(), { needed }, {}
+  local followers = shuffle(c:followers())
+  for _, m in ipairs(followers) do
+    if m ~= needed then table.insert(#isolated < #followers // 2 and isolated or quorum, m) end
+  end
+  if leader ~= needed then table.insert(quorum, leader) end
+  for _, m in ipairs(isolated) do c:isolate(m) end
+  return quorum, isolated
+end
+
+---Connects the stale members with just enough of the first members of `quorum`, and lets them elect a leader. Then all
+---members return.
+---@param c faultline.cluster
+---@param quorum faultline.member[] of which some may be down
+---@param stale faultline.member[]
+function elections.hold(c, quorum, stale)
+  local electors = { table.unpack(stale) }
+  c:heal()
+  for _, m in ipairs(quorum) do
+    if #electors <= (#quorum + #stale) // 2 then table.insert(electors, m) else c:isolate(m) end
+  end
+  common.restart(electors)
+  common.try_to_write(c, electors) -- Waiting for the others would be safe too.
+  c:heal()
+  common.restart(quorum)
+  c:await_healthy()
+end
+
+---@param c faultline.cluster
+---@param quorum faultline.member[]
+---@param stale faultline.member[]
+---@param restarts boolean
+local function expect_write_to_survive(c, quorum, stale, restarts)
+  local value = tostring(now())
+  common.put(c:client { endpoints = quorum }, "witnessed", value)
+  for _, m in ipairs(restarts and quorum or {}) do common.interrupt(m) end
+  elections.hold(c, quorum, stale)
+  common.expect_value(common.client_of(c, quorum[1]), "witnessed", value, "a write that a minority missed survives")
+end
+
+---Lets a minority miss a write, and then holds an election between that minority and `witness`, which has the write.
+---@param c faultline.cluster
+---@param witness faultline.member
+---@param restarts boolean whether the witness restarts first, which tests its disk
+function elections.expect_witness_to_prevail(c, witness, restarts)
+  local quorum, stale = elections.narrow_quorum(c, witness)
+  sleep(2*E)
+  common.time_to_write(c, quorum)
+  expect_write_to_survive(c, quorum, stale, restarts)
+end
+
+---A deposed leader campaigns with a log that is longer than its voters', but lacks its successor's write.
+---@param c faultline.cluster
+function elections.expect_longer_log_to_lose(c)
+  local old = c:await_leader()
+  local client = common.pinned_to(c, old, common.scaled(1*s))
+  c:isolate(old)
+  for i = 1, BACKLOG do client:async("put", "backlog/" .. i, tostring(now())) end
+  local new, quorum = common.await_successor(c, old), {}
+  for _, m in ipairs(c:followers()) do
+    if m ~= old then table.insert(quorum, m) end
+  end
+  table.insert(quorum, new)
+  expect_write_to_survive(c, quorum, { old }, false)
+end
+
+return elections
