@@ -214,6 +214,13 @@ function common.expect_value(client, key, value, text)
   common.await(text, function() return client:get(key) == value end, { within = common.on_etcd(0), every = E / 4 })
 end
 
+---Gives a slow system time to answer the requests that a stopped load has left in flight.
+---@param load faultline.load
+function common.drain(load)
+  local deadline = now() + (common.on_etcd(0) or common.scaled(3*s))
+  while load.ok < load.offered and now() < deadline do sleep(E / 10) end
+end
+
 ---Offers writes to members that lack a quorum, until one succeeds or the outage is over.
 ---@param c faultline.cluster
 ---@param members faultline.member[]

@@ -30,6 +30,7 @@ scenario "a follower fails and the others keep serving" {
     sleep(common.scaled(2*s))
     load:stop()
     sleep(common.scaled(100*ms))
+    common.drain(load)
     if load.ok > 0 then
       record("served_share", load.ok / load.offered)
       record("median_latency", load:latency(0.5))

@@ -37,7 +37,7 @@ scenario "the leader is on the majority side" {
     end
     load:stop()
     local is_written = writer:put("k", "v")
-    if not common.is_etcd then sleep(E) end
+    common.drain(load)
     if load.ok > 0 then record("median_latency", load:latency(0.5)) end
     claim("partition.majority-side", function()
       expect(is_written and load.ok == load.offered, "the majority keeps serving")

@@ -130,11 +130,33 @@ all.unannounced_commit = {
   end,
 }
 
+-- Two candidates that cannot reach each other ask the same voters, whose own requests are lost. If both win, neither
+-- deposes the other before a poll sees them.
+---@param on swarm.stage
+---@return any is_reached
+local function campaign_apart(on)
+  local c, voters = on.c, shuffle(on.c:members())
+  local rivals = { table.remove(voters), table.remove(voters) }
+  for _, m in ipairs(voters) do c:cut(m, setup.others(c:members(), m)) end
+  for _, m in ipairs(rivals) do c:hold(m, voters) end
+  for i, m in ipairs(rivals) do c:cut(m, rivals[3 - i]) end
+  sleep(random(2.1, 3.0) * E)
+  c:heal()
+  for i, m in ipairs(rivals) do c:cut(m, rivals[3 - i]) end
+  sleep(E / 4)
+  for _, m in ipairs(rivals) do on:send_writes(m, 1) end
+  sleep(E)
+  c:heal()
+  return on:write(stage.elect(c:members()))
+end
+
 -- All requests for votes arrive together, and a voter may restart between two of them.
 all.rival_candidates = {
   state = "all members asked for votes at once", voters = 2,
   run = function(on)
     local c, members = on.c, on.c:members()
+    -- On etcd, the checkers see each vote.
+    if #members > 2 and not offers("revisions") and random(3) > 1 then return campaign_apart(on) end
     for _, m in ipairs(members) do c:hold(m, setup.others(members, m)) end
     sleep(random(2.1, 3.0) * E)
     c:heal()
