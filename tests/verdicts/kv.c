@@ -3,6 +3,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include <arpa/inet.h>
 #include <fcntl.h>
+#include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -63,6 +64,12 @@ static void get(int client, const char *key)
     (void)close(fd);
 }
 
+static void raise_again(int number)
+{
+    (void)signal(number, SIG_DFL);
+    (void)raise(number);
+}
+
 static void serve(int client)
 {
     char line[256] = "";
@@ -81,6 +88,9 @@ static void serve(int client)
         *nowhere = 1;
     } else if (strcmp(key, "null2") == 0) {
         nowhere[2] = 2;
+    } else if (strcmp(key, "handled") == 0) {
+        (void)signal(SIGSEGV, raise_again);
+        (void)dprintf(client, "%zu\n", strlen((const char *)nowhere));
     } else if (strcmp(key, "abort") == 0) {
         abort();
     } else if (verb[0] == 'P' && has("--fail-puts")) {

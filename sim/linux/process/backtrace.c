@@ -102,19 +102,41 @@ static bool is_in_runtime(const struct linux_memory *memory, uint64_t address)
     return false;
 }
 
-void linux_backtrace_fatal(const struct linux_thread *thread, int signal)
+/* The innermost frame outside the runtime, or else the current instruction. */
+static uint64_t find_own_frame(const struct linux_thread *thread)
 {
     /* Any number of the runtime's addresses, live or stale, may come before the program's first. */
-    uint64_t frames[STACK_WORDS] = {thread->fault_address};
-    bool was_handled = signal == thread->fault_signal && !is_in_runtime(thread->process->memory, frames[0]);
-    size_t count = was_handled ? 1 : find_frames(thread, frames, STACK_WORDS);
-    size_t slot = 0;
-    while (slot < count && is_in_runtime(thread->process->memory, frames[slot])) {
-        slot++;
+    uint64_t frames[STACK_WORDS];
+    size_t count = find_frames(thread, frames, STACK_WORDS);
+    for (size_t slot = 0; slot < count; slot++) {
+        if (!is_in_runtime(thread->process->memory, frames[slot])) {
+            return frames[slot];
+        }
+    }
+    return frames[0];
+}
+
+uint64_t linux_backtrace_fault(const struct linux_thread *thread)
+{
+    const struct linux_memory *memory = thread->process->memory;
+    uint64_t address = thread->context.registers.rip;
+    const struct linux_origin *origin = linux_origin_from(memory->origins, address);
+    bool is_generated = !origin || origin->start > address; /* A JVM faults there routinely. */
+    if (is_generated || !is_in_runtime(memory, address)) {
+        return address;
+    }
+    return find_own_frame(thread);
+}
+
+void linux_backtrace_fatal(const struct linux_thread *thread, int signal)
+{
+    uint64_t address = thread->fault_address;
+    if (signal != thread->fault_signal || is_in_runtime(thread->process->memory, address)) {
+        address = find_own_frame(thread);
     }
     const struct linux_host *host = &thread->kernel->host;
     char place[160];
-    name_address(thread, frames[slot < count ? slot : 0], true, place, sizeof place);
+    name_address(thread, address, true, place, sizeof place);
     if (host->fatal) {
         host->fatal(host->context, thread->process->pid, place);
     }

@@ -128,7 +128,7 @@ struct linux_thread {
     uint64_t alternate_size;
     bool disarms_stack;     /* SS_AUTODISARM */
     int fault_signal;       /* Of its last fault, which a crash handler may raise again, */
-    uint64_t fault_address; /* and the instruction. */
+    uint64_t fault_address; /* and the instruction, or its caller outside the C library. */
     struct linux_pending pending;
     struct linux_context context;
 };
@@ -329,6 +329,8 @@ void linux_busy_is_endless(struct linux_thread *thread);
 void linux_backtrace(const struct linux_thread *thread, char *text, size_t capacity);
 /* The thread is about to die of a signal that it caused: tells the host where. */
 void linux_backtrace_fatal(const struct linux_thread *thread, int signal);
+/* The address to blame for the fault that the thread has just caused. A handler may later run on another stack. */
+uint64_t linux_backtrace_fault(const struct linux_thread *thread);
 
 /* --- polling.c --- */
 

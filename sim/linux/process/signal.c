@@ -165,7 +165,7 @@ void linux_signal_deliver(struct linux_thread *thread, bool may_restart)
 void linux_signal_fault(struct linux_thread *thread, const siginfo_t *fault)
 {
     thread->fault_signal = fault->si_signo;
-    thread->fault_address = thread->context.registers.rip;
+    thread->fault_address = linux_backtrace_fault(thread);
     if ((thread->mask & linux_signal_bit(fault->si_signo)) || is_ignored(thread->process, fault->si_signo)) {
         linux_backtrace_fatal(thread, fault->si_signo);
         linux_process_end(thread->process, fault->si_signo);
