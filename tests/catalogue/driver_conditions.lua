@@ -110,3 +110,14 @@ condition("redis", "undiscovered-replica", { discovered = 200, failover = 5 }, {
       event(180, "m1", "wipe"), event(180, "m2", "wipe"), event(180, "m3", "wipe"),
     }, 200)
   end)
+
+condition("dqlite", "interrupted-truncation", { first = 2, killed = "m1" }, { first = 20, killed = "m2" }, function(f)
+  local refusal = ("unexpected closed segment %d-30: first index should have been 16"):format(f.first)
+  return run_of({ member = "m1" }, { event(5, f.killed, "crash"), log(10, "m1", refusal) })
+end)
+
+condition("dqlite", "reply-without-leader", { role = "follower", written = 9.99 }, { role = "leader", written = 8 },
+  function(f)
+    return run_of({ member = "m1" },
+      { event(1, "m1", "role", { role_name = f.role }), event(f.written, "m1", "disk done") })
+  end)

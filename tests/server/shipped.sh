@@ -41,7 +41,10 @@ fi
 download dqlite
 gives 0 '^ok *a survivor is forced' server dqlite
 if grep -q '^12' /etc/debian_version; then
-    for bug in repeated-write stale-read failed-append first-start no-configuration repeated-join; do reproduces dqlite $bug; done
+    for bug in repeated-write stale-read failed-append first-start no-configuration repeated-join \
+        reply-without-leader interrupted-truncation; do
+        reproduces dqlite $bug
+    done
 fi
 
 download mariadb

@@ -102,6 +102,26 @@ local function has_leader_failed_to_write(run)
   return role ~= nil and role.role_name == "leader" and fault ~= nil and run.time - fault.time < 5
 end
 
+---After a kill, the member refuses a segment that overlaps the one before it. A gap would be another bug.
+---@param run table
+---@return boolean
+local function is_truncation_interrupted(run)
+  local member, pattern = run.finding.member, "closed segment (%d+)%-%d+: first index should have been (%d+)"
+  local refusal = last(run, "log", pattern, member)
+  if not (refusal and (last(run, "crash", nil, member) or last(run, "power off", nil, member))) then return false end
+  local first, expected = refusal.text:match(pattern)
+  return tonumber(first) < tonumber(expected)
+end
+
+---The member dies as a follower, at the end of a write that was slow enough to outlast its leader.
+---@param run table
+---@return boolean
+local function has_write_outlasted_leader(run)
+  local member = run.finding.member
+  local role, write = last(run, "role", nil, member), last(run, "disk done", nil, member)
+  return role ~= nil and role.role_name ~= "leader" and write ~= nil and run.time - write.time < 1
+end
+
 ---The member had not served since its restart, and another member went down meanwhile.
 ---@param run table
 ---@return boolean
@@ -217,6 +237,18 @@ return {
       "assertion: *signal 11 [at libraft.so.2.0.0+0xd4d4]", "assertion: *signal 11 [at libraft.so.2.0.0+0x77d8]",
     },
     cause = has_leader_failed_to_write,
+  },
+  {
+    id = "reply-without-leader", title = "A follower crashes if a write completes while it has no leader",
+    reproductions = { "reply-without-leader.lua" },
+    symptoms = { "assertion: *signal 11 [at libraft.so.2.0.0+0x1d705]" },
+    cause = has_write_outlasted_leader,
+  },
+  {
+    id = "interrupted-truncation", title = "A member cannot start after it died while it truncated its log",
+    reproductions = { "interrupted-truncation.lua" },
+    symptoms = { "assertion: *unexpected closed segment*" },
+    cause = is_truncation_interrupted,
   },
   {
     id = "demo-start", title = "The demo exits if its first statement fails",
