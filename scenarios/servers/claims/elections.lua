@@ -7,6 +7,8 @@ local elections = {}
 ---More writes than a successor receives here, so that a deposed leader's log is the longer one.
 local BACKLOG = 12
 
+local write_count = 0
+
 ---Isolates as many followers as the cluster can spare, so that every write needs `needed`.
 ---@param c faultline.cluster
 ---@param needed faultline.member
@@ -46,11 +48,12 @@ end
 ---@param stale faultline.member[]
 ---@param restarts boolean
 local function expect_write_to_survive(c, quorum, stale, restarts)
-  local value = tostring(now())
-  common.put(c:client { endpoints = quorum }, "witnessed", value)
+  write_count = write_count + 1
+  local key = "witnessed/" .. write_count -- An earlier attempt that timed out could still overwrite a shared key.
+  common.put(c:client { endpoints = quorum }, key, "v")
   for _, m in ipairs(restarts and quorum or {}) do common.interrupt(m) end
   elections.hold(c, quorum, stale)
-  common.expect_value(common.client_of(c, quorum[1]), "witnessed", value, "a write that a minority missed survives")
+  common.expect_value(common.client_of(c, quorum[1]), key, "v", "a write that a minority missed survives")
 end
 
 ---Lets a minority miss a write, and then holds an election between that minority and `witness`, which has the write.
