@@ -121,3 +121,22 @@ condition("dqlite", "reply-without-leader", { role = "follower", written = 9.99 
     return run_of({ member = "m1" },
       { event(1, "m1", "role", { role_name = f.role }), event(f.written, "m1", "disk done") })
   end)
+
+condition("zookeeper", "unsynced-leader", { written = 20, failed = "m3", outage = 21, leader = "m3", truncated = 25 },
+  { written = 18, failed = "m1", outage = 19, leader = "m2", truncated = 10 }, function(f)
+    return run_of({ member = "m1", other_returned_at = f.written }, {
+      log(20, f.failed, "Severe unrecoverable error, from thread : SyncThread:3"), event(f.outage, "m3", "power off"),
+      log(f.truncated, "m2", "Truncating log to get in sync with the leader"), leads(26, f.leader, 3),
+    }, 30)
+  end)
+
+condition("zookeeper", "torn-log-header", { file = "log.2", offset = 0, member = "m1" },
+  { file = "log.20", offset = 16, member = "m2" }, function(f)
+    return run_of({ member = "m1", message = "Transaction log: /data/log.2 has invalid magic number" },
+      { event(5, f.member, "disk lost", { text = "/data/" .. f.file .. " at", offset = f.offset }) })
+  end)
+
+condition("zookeeper", "lost-membership", { changed = 90, fault = "power off" }, { changed = 30, fault = "crash" },
+  function(f)
+    return run_of({ member = "m1" }, { event(f.changed, "m1", "configuration"), event(95, "m1", f.fault) }, 100)
+  end)

@@ -75,7 +75,10 @@ if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
     set -- 0 '1 held'
     ! grep -q '^zookeeper 3\.8\.0' out || set -- 1 'known bug ZOOKEEPER-2332'
     gives "$@" run scenarios/servers/zookeeper/empty-log.lua --server zookeeper
-    [ "$1" = 0 ] || reproduces zookeeper lost-epoch
+    if [ "$1" = 1 ]; then
+        reproduces zookeeper lost-epoch
+        gives 1 'known bug unsynced-leader' run scenarios/servers/zookeeper/unsynced-leader.lua --server zookeeper --fail-fast
+    fi
     gives 0 '1 held' run scenarios/servers/zookeeper/lost-epoch.lua --server zookeeper --param ordered_names=true
     set -- run scenarios/servers/zookeeper/first-snapshot.lua
     gives 1 'exited unexpectedly' "$@" --server scenarios/servers/zookeeper/unsynced-driver.lua --fail-fast

@@ -1,6 +1,48 @@
 -- The findings of ZooKeeper whose causes README.md explains.
 
 local WRITE_BACK = 60 -- Seconds after which the kernel has made a write durable.
+local SYNC_TIME = 1 -- Followers may commit a write this long before the leader's own sync returns.
+
+---A member's log failed at about the time of the write. The member then lost power, led again, and made a follower
+---truncate its log.
+---@param run table
+---@return boolean
+local function has_leader_lost_history(run)
+  local acknowledged = run.finding.other_returned_at
+  local truncation = table.remove(run:select("log", "Truncating log to get in sync with the leader"))
+  for _, failure in ipairs(acknowledged and truncation and run:select("log", "Severe .* SyncThread") or {}) do
+    local election = table.remove(run:select("role", { role_name = "leader" }, failure.machine))
+    for _, outage in ipairs(election and run:select("power off", nil, failure.machine) or {}) do
+      local is_affected = acknowledged > failure.time - SYNC_TIME and acknowledged < outage.time
+      if is_affected and failure.time <= outage.time and outage.time < math.min(election.time, truncation.time) then
+        return true
+      end
+    end
+  end
+  return false
+end
+
+---A power loss took the header of the very log that the member refuses.
+---@param run table
+---@return boolean
+local function is_header_torn(run)
+  local path = run.finding.message:match "Transaction log: (%S+ )"
+  for _, loss in ipairs(path and run:select("disk lost", { offset = 0 }, run.finding.member) or {}) do
+    if loss.text:find(path, 1, true) then return true end
+  end
+  return false
+end
+
+---The member lost power before the kernel had written back its latest membership.
+---@param run table
+---@return boolean
+local function is_membership_unsynced(run)
+  local outage = table.remove(run:select("power off", nil, run.finding.member))
+  for _, change in ipairs(outage and run:select("configuration", nil, run.finding.member) or {}) do
+    if change.time <= outage.time and outage.time < change.time + WRITE_BACK then return true end
+  end
+  return false
+end
 
 return {
   {
@@ -52,5 +94,22 @@ return {
       return repair and outage and epoch and outage.time < repair.time
         and tonumber(repair.text:match "epoch to (%d+)") == tonumber(epoch, 16)
     end,
+  },
+  {
+    id = "lost-membership",
+    title = "A member loses its membership file in a power loss, if its file system reorders directory changes",
+    symptoms = { "assertion: *FileNotFoundException: *zoo.cfg.dynamic.*" },
+    cause = is_membership_unsynced,
+  },
+  {
+    id = "torn-log-header", title = "A member cannot start after a power loss has torn a new transaction log",
+    symptoms = { "assertion: *has invalid magic number*" },
+    cause = is_header_torn,
+  },
+  {
+    id = "unsynced-leader", title = "A failed sync and a power loss on the leader discard acknowledged writes",
+    reproductions = { "unsynced-leader.lua" }, breaks = { "several.at-once" },
+    symptoms = { "durability: acknowledged write lost", "history: not linearizable" },
+    cause = has_leader_lost_history,
   },
 }
