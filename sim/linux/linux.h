@@ -149,6 +149,8 @@ struct linux_host {
     /* Unless the child has exited with status 0. */
     void (*child_exited)(void *context, const struct linux_child_exit *child);
     void (*executed)(void *context, const struct linux_execution *execution); /* May inspect files. */
+    /* A power loss took back unsynced bytes of a container's volume or own files. May be NULL. */
+    void (*lost)(void *context, const char *path, uint64_t offset, uint64_t size_bytes);
 };
 
 struct linux_options {

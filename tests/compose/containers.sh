@@ -25,4 +25,12 @@ has 'a power loss spared what one wrote in /shared'
 has 'damage to the files of one spared the shared volume at /shared'
 ! grep "only crashes" out || fail "the scenario has checks of its own"
 is "the bound folder on the host" "file host" "$(ls bound) $(cat bound/file)"
+
+test_case "a replay names the files that a power loss has torn"
+for seed in 1 2 3 4 5 6; do
+    "$faultline" replay containers.lua --images images --seed $seed -v \
+        --scenario 'a power loss tears the own files and every kind of volume, but spares what is synced'
+done >out
+has 'disk lost 5 bytes of /etc/app/[ab] '
+! grep 'disk lost.*/synced' out || fail "a synced file is listed"
 finish

@@ -8,6 +8,7 @@
  * A container's layer follows the same model, except that only syncs and power loss affect it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/base/hash.h"
+#include "sim/disk/chosen_files.h"
 #include "sim/disk/watcher.h"
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
@@ -196,6 +197,28 @@ void linux_shares_publish(struct linux_files *files)
     }
 }
 
+static void report_loss(void *context, disk_file file, uint64_t offset, uint64_t size_bytes)
+{
+    const struct linux_volume *view = context;
+    const struct linux_host *host = &view->kernel->host;
+    const char *name = sim_disk_name_of(view->disk, file);
+    if (name && host->lost) {
+        char path[2 * PATH_MAX];
+        (void)snprintf(path, sizeof path, "%s/%s", view->prefix, name);
+        host->lost(host->context, path, offset, size_bytes);
+    }
+}
+
+static void tear(struct linux_volume *view)
+{
+    struct linux_share *share = view->share;
+    sim_disk_watch(share->disk, sim_disk_watcher_of(view->kernel->options.disk));
+    share->host.context = view;
+    share->host.lost = report_loss;
+    sim_disk_power_loss(share->disk, &share->random);
+    share->host = linux_timeless_disk_host;
+}
+
 void linux_shares_power_off(struct linux_files *files)
 {
     uint32_t slot = 0;
@@ -214,8 +237,7 @@ void linux_shares_power_off(struct linux_files *files)
             write_all_back(share);
             (void)snprintf(files->spared_folder, sizeof files->spared_folder, "%s", view->prefix);
         } else {
-            sim_disk_watch(share->disk, sim_disk_watcher_of(view->kernel->options.disk));
-            sim_disk_power_loss(share->disk, &share->random);
+            tear(view);
         }
         share->writer = NULL;
     }

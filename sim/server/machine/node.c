@@ -151,6 +151,13 @@ static void abandon(void *context, const char *reason)
     sim_world_halt(node->world, SIM_HALT_UNJUDGED, "%s: %s", node->machine->name, reason);
 }
 
+/* File numbers belong to the machine's own disk, so this event has none. */
+static void lost(void *context, const char *path, uint64_t offset, uint64_t size_bytes)
+{
+    const struct server_node *node = context;
+    sim_emit_words(node->world, SIM_EVENT_DISK_LOST, node->machine->number, (uint64_t[]){0, offset, size_bytes}, "", path);
+}
+
 static void update_all_hosts(const struct sim_world *world)
 {
     for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
@@ -180,6 +187,7 @@ static void create_kernel(struct server_node *node)
                               .tap = tap,
                               .random = drew,
                               .abandon = abandon,
+                              .lost = lost,
                               .resolve = server_resolve,
                               .route = server_route};
     server_spawn_bind(&host);
