@@ -114,6 +114,12 @@ case("a new leader denies only a lease that it has not committed", function()
   expect(not causes.lookup_before_commit(elected(8, revokes(9.5, "m3", "leader"))))
 end)
 
+case("a leader knows that its own grant is committed", function()
+  expect(not causes.lookup_before_commit(run_of(denial "lease ended early", {
+    leads(9, "m2", 3), event(9.98, "m1", "commit", { index = 9 }), confirms(9.99, "m1", "Grant"),
+  })))
+end)
+
 case("a lookup without a countdown has one value", function()
   local function lookup(seconds)
     return run_of({ member = "m1", sent_at = 9.9, remaining = seconds }, { leads(9, "m1", 2) })

@@ -193,7 +193,8 @@ function causes.lookup_before_commit(run)
   local source = leaders.followed_by(run, finding.member, run.time)
   if not source or leaders.lost_election(run, source, run.time) then return false end
   local asked = run.time - 0.02 -- The reply has taken about that long at most.
-  return evidence.is_recent(run, last(leaders.elections(run, source)), request_timeout(run, source))
+  local election = last(leaders.elections(run, source))
+  return evidence.is_recent(run, election, request_timeout(run, source)) and grant.time < election.time
     and commit_index(run, source, asked) < commit_index(run, grant.reply.member, grant.reply.time)
     and not evidence.is_tampered(run, source, grant.time)
 end
@@ -242,10 +243,13 @@ end
 
 -- The value is Go's largest duration, which a lessor reports only while it is not the primary.
 function causes.lookup_without_countdown(run)
+  if run.finding.remaining ~= 9223372036 then return false end
   local member = run.finding.member
-  local leader = leaders.followed_by(run, member, run.finding.sent_at) or member
-  return run.finding.remaining == 9223372036
-    and evidence.is_recent(run, last(run:select("role", nil, leader)), request_timeout(run, leader))
+  for _, time in ipairs { run.finding.sent_at, run.time } do -- A lookup waits for a leader, who may be a new one.
+    local leader = leaders.followed_by(run, member, time) or member
+    if evidence.is_recent(run, last(run:select("role", nil, leader)), request_timeout(run, leader)) then return true end
+  end
+  return false
 end
 
 -- Between the two lookups, the leader dropped a change and restarted the countdown, as it does after an election.
