@@ -140,3 +140,11 @@ condition("zookeeper", "lost-membership", { changed = 90, fault = "power off" },
   function(f)
     return run_of({ member = "m1" }, { event(f.changed, "m1", "configuration"), event(95, "m1", f.fault) }, 100)
   end)
+
+condition("galera", "unsynced-transfer", { received = 80, written = 90, ruined = "m3" },
+  { received = 30, written = 96, ruined = "m2" }, function(f)
+    return run_of({ rule = "lost-write", witness = { operation(f.written, "m3") } }, {
+      log(f.received, "m3", "rsync SST completed on joiner"), event(95, "m3", "power off"),
+      log(99, f.ruined, "InnoDB: Plugin initialization aborted with error"),
+    }, 200)
+  end)

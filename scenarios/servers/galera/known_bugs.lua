@@ -45,6 +45,22 @@ local function is_transfer_unsynced(run)
   return false
 end
 
+---The member that acknowledged the lost write could not recover from a power loss soon after its state transfer.
+---@param run table
+---@return boolean
+local function is_acknowledger_ruined(run)
+  local write = run.finding.rule == "lost-write" and run.finding.witness[1]
+  if not (write and write.returned_at) then return false end
+  local failure = table.remove(run:select("log", "InnoDB: Plugin initialization aborted", write.member))
+  for _, transfer in ipairs(failure and run:select("log", "rsync SST completed on joiner", write.member) or {}) do
+    for _, outage in ipairs(run:select("power off", nil, write.member)) do
+      local is_between = transfer.time < write.returned_at and write.returned_at <= outage.time
+      if is_between and outage.time < math.min(transfer.time + WRITE_BACK, failure.time) then return true end
+    end
+  end
+  return false
+end
+
 ---The member gave up a state transfer, whose donor a fault had taken from it.
 ---@param run table
 ---@return boolean
@@ -72,8 +88,8 @@ return {
   {
     id = "unsynced-transfer", title = "A member cannot start after a power loss that follows a state transfer by rsync",
     symptoms = { "assertion: *signal 6 [at libgalera_smm.so*" },
-    consequences = { "assertion: *[ERROR] Aborting" },
-    cause = is_transfer_unsynced,
+    consequences = { "assertion: *[ERROR] Aborting", "isolation: lost-write" },
+    cause = function(run) return is_transfer_unsynced(run) or is_acknowledger_ruined(run) end,
   },
   {
     id = "tc-log-header", title = "A member cannot start after it died while it created or removed tc.log",
