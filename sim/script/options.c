@@ -5,6 +5,7 @@
 #include "sim/script/needs.h"
 #include "sim/script/params.h"
 #include "sim/script/taping.h"
+#include "sim/target/hooks.h"
 #include "sim/world/date.h"
 
 #include <assert.h>
@@ -229,6 +230,8 @@ void script_options_read(lua_State *lua, int index, int point, const struct scri
     } else if (script_target(lua)->default_members != 0) {
         out->cluster.members = script_target(lua)->default_members;
         out->cluster.election_ns = script_target(lua)->default_election_ns;
+        const struct sim_hooks *hooks = script_target(lua)->hooks;
+        out->cluster.has_ordered_names = hooks && hooks->has_ordered_names;
     }
     if (script_push_cluster_defaults(lua)) {
         read_cluster(lua, lua_gettop(lua), &(struct script_path){.call = "--server-config"}, out);

@@ -12,6 +12,7 @@ enum sim_hook { SIM_HOOK_ADD_MEMBER, SIM_HOOK_REMOVE_MEMBER, SIM_HOOK_BACKUP };
 struct sim_hooks {
     bool adds_before_start;
     bool stops_before_remove;
+    bool has_ordered_names;    /* The default of that cluster option. */
     const char *const *claims; /* Those that the system makes. */
     uint32_t claim_count;
 

@@ -59,6 +59,20 @@ plays 2 'd.lua:2: backup: found true' 'c:backup(c[1])'
 given 'a term of the wrong type' 'function d.status() return { term = "x" } end'
 plays 2 'd.lua:2: status: term' ''
 
+# In a driver with this default, a member renames a file, syncs another one, and loses power.
+renames() {
+    given "ordered_names = $2" "d.cluster = { members = 9, ordered_names = $2 }; d.programs = { './echo', 'mv', 'cp', 'sync' }
+        function d.start(m)
+            assert(m.incarnation == 1 or read_file('/data/new'), 'the rename is lost')
+            write_file('/data/old', 'x')
+            exec { 'mv', '/data/old', '/data/new' }; exec { 'cp', '/data/new', '/data/other' }; exec { 'sync', '/data/other' }
+            return old.start(m) end"
+    plays "$1" "$3" 'for i = 1, #c do c[i]:power_off() end'
+}
+renames 0 true '1 held'
+renames 2 nil 'the rename is lost'
+renames 2 1 'ordered_names: found 1'
+
 given 'the leader is replaced, and its machine is used again' ''
 plays 0 '1 held' 'local m = c:leader(); expect(c:replace_member(m) and not m.alive); m:wipe()
     expect(c:add_member { on = m }); c:await_healthy(); expect(#c:followers() == 3)'

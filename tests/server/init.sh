@@ -29,7 +29,7 @@ test_case "a driver must be in the project"
 gives 0 'CI expects the driver at without/d.lua' init without --server d.lua
 mkdir with
 touch with/d.lua
-ends 0 init with --server d.lua
+gives 0 pull-request.sh init with --server d.lua
 ! grep warning out || fail "init misses the driver"
 
 # recipe STATUS ARGUMENT…

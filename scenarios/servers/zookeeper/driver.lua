@@ -23,7 +23,7 @@ local driver = {
   },
   modes = { "bootstrap", "restore", "force" },
   exits = { bad_data = "has invalid magic number" },
-  cluster = { election = 2*s },
+  cluster = { election = 2*s, ordered_names = true }, -- It never syncs a folder; see README.md.
   poll = 500*ms,
 }
 

@@ -310,7 +310,9 @@ declare_roles()
 declare()
 declare_hooks()
 declare_exits()
-local cluster = check.options(at("cluster"), driver.cluster, { "members", "election" })
+local cluster = check.options(at("cluster"), driver.cluster, { "members", "election", "ordered_names" })
+local is_ordered = cluster.ordered_names or false
+check.that(type(is_ordered) == "boolean", at("cluster") .. ".ordered_names", is_ordered, "true or false")
 local members = check.count(at("cluster") .. ".members", cluster.members or 3, MEMBERS_MAX)
 local election = check.duration(at("cluster") .. ".election", cluster.election or 1)
 check.that(election >= 0.2, at("cluster") .. ".election", election, "at least 200 ms")
@@ -324,4 +326,4 @@ for _, name in ipairs(from_user) do add_program(name) end
 local unusable = native.place_programs()
 if unusable then error(at("programs") .. ": " .. unusable, 0) end
 local output = driver.version and native.probe(check.command(at("version"), driver.version)) or ""
-native.finish(output:match("%d+%.[%d.]*%d") or "", members, election)
+native.finish(output:match("%d+%.[%d.]*%d") or "", members, election, is_ordered)

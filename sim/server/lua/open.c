@@ -201,7 +201,7 @@ static int probe(lua_State *lua)
     return 1;
 }
 
-/* native.finish(version, members, election timeout) */
+/* native.finish(version, members, election timeout, ordered names) */
 static int finish(lua_State *lua)
 {
     struct driver_file *file = driver_context(lua);
@@ -212,6 +212,7 @@ static int finish(lua_State *lua)
     char hashes[2][2 * BASE_SHA256_SIZE + 1] = {"", ""};
     server->target.default_members = (uint32_t)luaL_checkinteger(lua, 2);
     server->target.default_election_ns = (uint64_t)(luaL_checknumber(lua, 3) * 1e9 + 0.5);
+    file->hooks.has_ordered_names = lua_toboolean(lua, 4) != 0;
     uint64_t source_hash = 0;
     for (uint32_t i = 0; i < file->sources.count; i++) {
         source_hash = base_hash_bytes(source_hash, base_buffer_view(&file->sources.items[i].text));
