@@ -27,7 +27,11 @@ end
 local function lose_a_write(c)
   c:heal()
   local images, client = images_of(c), c:client()
-  eventually(function() return client:put("unrelated", "v") end)
+  eventually(function()
+    local is_written, err = client:put("unrelated", "v")
+    if not is_written and err.code == "no space" then client:disarm() end
+    return is_written
+  end)
   roll_back(c, images)
   eventually(function() return client:get("unrelated") ~= false end)
   expect(client:get("unrelated"), "the unrelated write survives") -- No checker objects with tolerance = "lossy".
