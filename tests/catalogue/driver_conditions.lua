@@ -38,8 +38,7 @@ condition("nats", "kept-tail", { member = "m2", time = 99, term = 1, group = "kv
 condition("nats", "lost-assignment", { loser = "m2", group = "_meta_", started = 1 },
   { loser = "m1", group = "S-R3F-kv", started = 60 }, function(f)
     return run_of({ member = "m2" }, {
-      monitors(f.started, "m2"), event(50, f.loser, "disk lost", { text = "/_js_/_meta_/snapshots/snap.4.10" }),
-      log(55, "m2", "RAFT [a - " .. f.group .. "] Snapshot corrupt, too short"),
+      monitors(f.started, "m2"), event(50, f.loser, "disk lost", { text = "/_js_/" .. f.group .. "/snapshots/1" }),
     }, 200)
   end)
 
@@ -58,6 +57,29 @@ condition("nats", "deposed-leader, in a log", { sent = 73, successor = "m3", str
     return run_of({ checker = "log", rule = "inconsistent-offsets", witness = witness },
       { leads_stream(4, "m1", f.stream), leads_stream(74, f.successor, f.stream), follows(78, "m1") }, 86)
   end)
+
+condition("nats", "deposed-leader, on a follower", { member = "m2", term = 1, sent = 96 },
+  { member = "m3", term = 2, sent = 107 }, function(f)
+    return run_of({ checker = "store", key = "k", member = "m1", other_member = "m2" }, {
+      monitors(0, "m1"), event(f.sent, "c1", "invoke", { operations = { { kind = "put", key = "k" } } }),
+      log(86, f.member, "RAFT [S-R3F-kv] AppendEntry detected pindex less than ours: 2:19 vs " .. f.term .. ":41"),
+    }, 200)
+  end)
+
+condition("nats", "#7564", { leader = "m2", elected = 114, sent = 93 }, { leader = "m1", elected = 98, sent = 100 },
+  function(f)
+    local witness = { operation(f.sent, "m1"), operation(190, "m2") }
+    return run_of({ checker = "log", rule = "lost-write", witness = witness }, {
+      event(99, "m3", "disk lost", { text = "/streams/logs/msgs/1.blk" }), leads_stream(f.elected, f.leader, "logs"),
+    }, 200)
+  end)
+
+condition("nats", "wrong-peer-removed", { peer = "four", added = 1 }, { peer = "one", added = 7 }, function(f)
+  return run_of({}, {
+    log(5, "m2", 'RAFT [_meta_] Removing peer "one"'), log(6, "m3", 'RAFT [S-R3F-kv] Removing peer "' .. f.peer .. '"'),
+    log(f.added, "m3", 'RAFT [S-R3F-kv] Added peer "four"'),
+  })
+end)
 
 condition("nats", "#7549", { member = "m2", sent = 130, stream = "logs" },
   { member = "m3", sent = 210, stream = "KV_main" }, function(f)

@@ -70,13 +70,29 @@ local function is_block_damaged(run)
   return false
 end
 
----A power loss took unsynced messages of the stream from a member, while the write could be among them.
+---@param run table
+---@return table[] lines in which a member says that it leads the finding's stream
+local function elections_of(run) return run:select("log", "new stream leader for '%$G > " .. stream_of(run)) end
+
+---@param run table
+---@param since number
+---@return boolean is_elected the next leader is the member that lacks a lost message
+local function is_elected_next(run, since)
+  for _, election in ipairs(run.finding.rule == "lost-write" and elections_of(run) or {}) do
+    if election.time > since then return is_involved(run, election.machine) end
+  end
+  return false
+end
+
+---A power loss took unsynced messages of the stream from a member, while the write could be among them. Either that
+---member is involved, or it could afterwards vote for one that is.
 ---@param run table
 ---@return boolean
 local function is_unsynced(run)
   if is_block_damaged(run) or run:select("log", "^%$ nats%-server .*/etc/sync%.conf")[1] then return false end
   for _, loss in ipairs(run:select("disk lost", "/streams/" .. stream_of(run) .. "/msgs/")) do
-    if is_involved(run, loss.machine) and is_written(run, loss.time - WRITE_BACK, loss.time) then return true end
+    local has_spread = is_involved(run, loss.machine) or is_elected_next(run, loss.time)
+    if has_spread and is_written(run, loss.time - WRITE_BACK, loss.time) then return true end
   end
   return false
 end
@@ -144,13 +160,29 @@ local function is_copied(run, source, since)
   return false
 end
 
+---At about the time of the write, an involved member met a leader's entry of a later term within its own log. It then
+---drops only the entries after that one.
+---@param run table
+---@return boolean
+local function has_kept_conflict(run)
+  for _, line in ipairs(raft_lines(run, nil, "AppendEntry detected pindex less than ours")) do
+    local term, own_term = line.text:match "(%d+):%d+ vs (%d+):"
+    if tonumber(own_term) < tonumber(term) and is_involved(run, line.machine)
+      and is_written(run, line.time - ELECTION_TIME, line.time + ELECTION_TIME) then
+      return true
+    end
+  end
+  return false
+end
+
 ---A member lost the stream's leadership, and the write came while its log could differ from its successor's. Either
 ---it is involved itself, or it has led again and passed its log on.
 ---@param run table
 ---@return boolean
 local function is_leader_deposed(run)
   if is_block_damaged(run) or is_unsynced(run) then return false end
-  local elections = run:select("log", "new stream leader for '%$G > " .. stream_of(run))
+  if has_kept_conflict(run) then return true end
+  local elections = elections_of(run)
   for i = 2, #elections do
     local deposed, time = elections[i - 1].machine, elections[i].time
     if deposed ~= elections[i].machine and (is_involved(run, deposed) or is_copied(run, deposed, time)) then
@@ -178,15 +210,30 @@ local function is_bucket_lost(run)
   return lost > #starts // 2
 end
 
----A power loss tore the member's snapshot of the cluster's metadata, and it has not run the bucket's replica since.
+---A power loss tore the member's copy of the cluster's metadata, and it has not run the bucket's replica since.
 ---@param run table
 ---@return boolean
 local function is_assignment_lost(run)
   local member = run.finding.member
-  local refusal = member and table.remove(run:select("log", "_meta_%] Snapshot corrupt", member))
-  local loss = run:select("disk lost", "/_meta_/snapshots/", member)[1]
-  local monitor = table.remove(run:select("log", "Starting stream monitor for '%$G > KV_main", member))
-  return refusal and loss and monitor and loss.time <= refusal.time and monitor.time < refusal.time or false
+  local monitor = member and table.remove(run:select("log", "Starting stream monitor for '%$G > KV_main", member))
+  for _, folder in ipairs(monitor and { "msgs", "snapshots" } or {}) do
+    local loss = table.remove(run:select("disk lost", "/_meta_/" .. folder .. "/", member))
+    if loss and loss.time > monitor.time then return true end
+  end
+  return false
+end
+
+---A stream's Raft group has removed a server that the cluster has not, and never added it again.
+---@param run table
+---@return boolean
+local function is_wrong_peer_removed(run)
+  for _, removal in ipairs(run:select("log", 'S%-R%d+F%-%w+%] Removing peer "')) do
+    local group, peer = removal.text:match '(%w+)%] Removing peer ("%w+")'
+    local addition = table.remove(run:select("log", group .. "%] Added peer " .. peer))
+    local is_back = addition and addition.time > removal.time
+    if not is_back and not run:select("log", "_meta_%] Removing peer " .. peer)[1] then return true end
+  end
+  return false
 end
 
 local NOT_FOLLOWING = "progress: *is not ready or does not follow the leader"
@@ -199,7 +246,7 @@ return {
     cause = is_bucket_lost,
   },
   {
-    id = "lost-assignment", title = "A member forgets its streams after a power loss has torn an unsynced snapshot",
+    id = "lost-assignment", title = "A member forgets its streams after a power loss has torn its unsynced metadata",
     symptoms = { NOT_FOLLOWING },
     breaks = { "several.at-once" },
     cause = is_assignment_lost,
@@ -219,6 +266,11 @@ return {
     cause = is_tail_kept,
   },
   {
+    id = "wrong-peer-removed", title = "A leader with outdated metadata removes a new replica",
+    symptoms = { "expect: *a healed cluster removes a member" },
+    cause = is_wrong_peer_removed,
+  },
+  {
     id = "#7564", title = "A power loss destroys acknowledged messages, which are not synced",
     link = "https://github.com/nats-io/nats-server/issues/7564",
     symptoms = { "durability: acknowledged write lost", "log: lost-write", "log: inconsistent-offsets" },
@@ -230,7 +282,7 @@ return {
     id = "#7549", title = "A replica drops the messages after a flipped bit, and never fetches them again",
     link = "https://github.com/nats-io/nats-server/issues/7549",
     symptoms = { "log: lost-write" },
-    consequences = { "log: replica-divergence" },
+    consequences = { "log: replica-divergence", "store: members disagree" },
     cause = is_block_damaged,
   },
 }
