@@ -96,6 +96,7 @@ static void reset_cluster(struct check_cluster *cluster)
     cluster->is_restored = false;
     cluster->inherited = 0;
     cluster->begun_ns = 0;
+    cluster->forced_term = UINT64_MAX;
     cluster->begun_revision = 0;
     check_epochs_reset(&cluster->epochs);
     cluster->addresses.count = 0;

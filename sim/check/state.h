@@ -104,6 +104,7 @@ struct check_cluster {
     bool is_inheriting;           /* Its first member has not told yet what it begins with. */
     raft_index inherited;         /* Entries up to here took effect in the parent. */
     int64_t begun_revision;       /* Of the parent's revisions it has those up to here. */
+    raft_term forced_term; /* In which it was forced. A reply of a later term is its own. */
     struct check_epochs epochs;
     struct check_addresses addresses;
     struct check_alarms alarms;
@@ -145,6 +146,14 @@ struct check_member {
     raft_term disk_term;
     raft_id disk_vote;
     bool is_power_lost; /* Since its last start. */
+    bool has_disk_failed; /* Likewise. */
+    struct {
+        bool is_set; /* The fields above include what a restart found but has not synced; these do not. */
+        struct check_tip log;
+        raft_index cut;
+        raft_term term;
+        raft_id vote;
+    } synced;
     bool is_lied_to;    /* Its drive says that syncs are done, and they are not. */
     /* Its store. */
     struct check_stream stream;

@@ -221,6 +221,38 @@ Test(check_persisted, restart_with_more_than_was_durable)
     rig_release(&rig);
 }
 
+/* Entry 1 is durable, and the sync of entry 2 fails. A restart finds both, and a power loss leaves `kept` entries. */
+static enum check_judge lose_after_failed_sync(raft_index kept, bool has_synced_again)
+{
+    struct rig rig;
+    rig_init(&rig);
+    rig_lead(&rig, 1, 5);
+    rig_commit(&rig, "a");
+    rig_append(&rig, 2, 2, 5, "b");
+    check_stopped(rig.check, rig.now, 2,
+                  &(struct check_stop){.end = MEMBER_END_DISK, .is_harmed = true, .words = ""});
+    struct raft_status_report report = {.hard_state = {.term = 5, .vote = rig_id(1)},
+                                        .last_index = 2,
+                                        .last_term = 5};
+    rig_restart(&rig, 2, false, &report);
+    if (has_synced_again) {
+        rig_durable(&rig, 2, 2, 2, 5);
+    }
+    report.last_index = kept;
+    report.last_term = kept > 0 ? 5 : 0;
+    rig_restart(&rig, 2, true, &report);
+    enum check_judge verdict = rig_verdict(&rig);
+    rig_release(&rig);
+    return verdict;
+}
+
+Test(check_persisted, a_failed_sync_makes_nothing_durable)
+{
+    cr_expect_eq(lose_after_failed_sync(1, false), CHECK_COUNT);
+    cr_expect_eq(lose_after_failed_sync(0, false), CHECK_PERSISTED);
+    cr_expect_eq(lose_after_failed_sync(1, true), CHECK_PERSISTED);
+}
+
 /* Entry 2 of term 6 is durable as the leader of term 7 puts its own there, which is of
  * term 5. The disk holds either, or neither, until it holds something of term 7. */
 static enum check_judge begin_with(raft_index index, raft_term term, bool is_settled)

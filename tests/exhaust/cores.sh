@@ -11,6 +11,10 @@ gives 0 '12 held, 0 did not' run "$procedures" --exhaust all
 is "scenarios that survived every step" 12 "$(grep -c '^ *\([1-9][0-9]*\) of \1 steps survived' out)"
 gives 0 ' \([1-9][0-9]*\) of \1 steps of recoveries survived' run "$procedures" --filter 'single member' \
     --exhaust crash,power_off,twice
+# What a restart finds after a failed sync is not durable yet. A request can wait out a forced restart.
+for name in 'single member' 'is forced'; do
+    gives 0 '1 held' run "$procedures" --filter "$name" --exhaust disk_error,power_off,twice
+done
 if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
     gives 0 '12 held, 0 did not' run "$procedures" --exhaust all,twice
 fi

@@ -105,6 +105,7 @@ void check_forced(struct check *check, uint64_t now, uint32_t number)
     cluster->founders = (struct check_electorate){.count = 1}; /* It is the only voter. */
     cluster->founders.voters[0] = member->identity;
     /* It discards uncommitted entries, so the restart defines its durable state. */
+    member->synced.is_set = false;
     member->disk = (struct check_tip){0};
     member->disk_cut = 0;
     member->disk_term = 0;

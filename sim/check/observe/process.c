@@ -69,7 +69,7 @@ void check_stopped(struct check *check, uint64_t now, uint32_t number, const str
         }
         check_survival_stopped(check, now, member, stop);
     }
-    member->is_power_lost |= stop->end == MEMBER_END_DISK; /* The failed write may be partial. */
+    member->has_disk_failed |= stop->end == MEMBER_END_DISK;
     member->is_up = false;
     member->role = RAFT_FOLLOWER;
 }
@@ -86,6 +86,7 @@ void check_wipe(struct check *check, uint64_t now, uint32_t number)
     member->disk_cut = 0;
     member->disk_term = 0;
     member->disk_vote = RAFT_NONE;
+    member->synced.is_set = false;
     member->is_power_lost = true; /* The next start reveals what the disk holds. */
     member->is_lied_to = false;
     if (!member->identity) {

@@ -197,6 +197,28 @@ void check_match(struct check *check, uint64_t now, uint32_t number, raft_id pee
     }
 }
 
+/* After a failed write or sync, a restart finds records of two kinds. Some are on the medium although no sync will ever
+ * report them, so the member may rely on all that it finds, as after a power loss. Others are only cached, so until
+ * its next sync the member may also lose them again. */
+static void account_for_disk_failure(struct check_member *member)
+{
+    if (member->synced.is_set) {
+        member->disk = member->synced.log;
+        if (member->disk_cut == 0) {
+            member->disk_cut = member->synced.cut;
+        }
+        member->disk_term = member->synced.term;
+        member->disk_vote = member->synced.vote;
+    }
+    member->synced.is_set = (member->synced.is_set || member->has_disk_failed) && !member->is_power_lost;
+    member->synced.log = member->disk;
+    member->synced.cut = member->disk_cut;
+    member->synced.term = member->disk_term;
+    member->synced.vote = member->disk_vote;
+    member->is_power_lost |= member->synced.is_set;
+    member->has_disk_failed = false;
+}
+
 void check_restarted(struct check *check, uint64_t now, uint32_t number,
                      const struct raft_status_report *status)
 {
@@ -207,11 +229,13 @@ void check_restarted(struct check *check, uint64_t now, uint32_t number,
     if (member->cluster->is_inheriting) {
         member->cluster->is_inheriting = false;
         member->cluster->inherited = status->hard_state.commit;
+        member->cluster->forced_term = status->hard_state.term;
         check_lease_adopt(&member->cluster->lease, &member->cluster->parent->lease, status->applied, now);
         if (status->applied > 0) { /* Its snapshot may include a compaction. */
             member->cluster->store.compacted = member->cluster->parent->store.compacted;
         }
     }
+    account_for_disk_failure(member);
     check_vote_restarted(check, now, member, &status->hard_state);
     check_log_restarted(check, now, member, status);
     member->is_power_lost = false;
@@ -231,6 +255,7 @@ void check_durable(struct check *check, uint64_t now, uint32_t number, const str
         return;
     }
     struct check_member *member = check_member_known(check, number);
+    member->synced.is_set = false;
     if (sees(check, CHECK_SEES_CONTRACT) && tag->record == DISK_HARD_STATE && tag->vote == RAFT_NONE &&
         tag->term == member->disk_term) {
         report_cleared_vote(check, now, member, tag->term, member->disk_vote);

@@ -387,7 +387,7 @@ void check_history_return(struct check *check, uint64_t now, uint32_t client, ui
         response->cluster_id || is_ok ? cluster_of_reply(check, response) : serving(check);
     const struct check_cluster *answered = cluster;
     while (cluster && cluster->parent && cluster->parent->id == cluster->id &&
-           call.invoke_ns < cluster->begun_ns) {
+           call.invoke_ns < cluster->begun_ns && response->term <= cluster->forced_term) {
         cluster = cluster->parent; /* Asked before it was forced: of the cluster there was then. */
     }
     if (call.is_write) {
