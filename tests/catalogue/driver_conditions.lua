@@ -170,3 +170,11 @@ condition("galera", "unsynced-transfer", { received = 80, written = 90, ruined =
       log(99, f.ruined, "InnoDB: Plugin initialization aborted with error"),
     }, 200)
   end)
+
+condition("galera", "MDEV-38974", { died = 5.5, fault = "crash", flag = "" },
+  { died = 7.5, fault = "stopped", flag = "--innodb-flush-log-at-trx-commit=1" }, function(f)
+    return run_of({ other_returned_at = 5 }, {
+      event(0, "m1", "start"), event(0, "m2", "start"), log(0, "m1", "$ mariadbd " .. f.flag),
+      event(5.5, "m1", "power off"), event(f.died, "m2", f.fault),
+    })
+  end)

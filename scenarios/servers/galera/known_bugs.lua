@@ -1,6 +1,7 @@
 -- The findings of Galera whose causes ../mariadb/README.md explains.
 
 local WRITE_BACK = 60 -- Seconds after which the kernel has made a write durable.
+local FLUSH_TIME = 2 -- With the driver's settings, InnoDB flushes its log about once a second.
 
 ---@param run table
 ---@param pattern string
@@ -79,7 +80,31 @@ local function is_donor_lost(run)
   return false
 end
 
+---Every member died before it had to flush the lost write.
+---@param run table
+---@return boolean
+local function is_commit_unflushed(run)
+  local acknowledged, is_dead = run.finding.other_returned_at, {}
+  if not acknowledged or run:select("log", "^%$ mariadbd .*flush.log.at.trx.commit")[1] then return false end
+  for _, event in ipairs(run.events) do
+    local is_death = event.kind == "crash" or event.kind == "power off"
+    if is_death and event.time >= acknowledged and event.time < acknowledged + FLUSH_TIME then
+      is_dead[event.machine] = true
+    end
+  end
+  for _, start in ipairs(run:select("start")) do
+    if start.time < acknowledged and not is_dead[start.machine] then return false end
+  end
+  return true
+end
+
 return {
+  {
+    id = "MDEV-38974", title = "Commits that are not flushed are lost when all members fail at once",
+    link = "https://jira.mariadb.org/browse/MDEV-38974", breaks = { "several.at-once" },
+    symptoms = { "durability: acknowledged write lost" },
+    cause = is_commit_unflushed,
+  },
   {
     id = "lost-donor", title = "A joining member aborts, by design, if it loses its donor",
     symptoms = { "assertion: *Unrecoverable error happened above*" },
