@@ -155,7 +155,8 @@ static void abandon(void *context, const char *reason)
 static void lost(void *context, const char *path, uint64_t offset, uint64_t size_bytes)
 {
     const struct server_node *node = context;
-    sim_emit_words(node->world, SIM_EVENT_DISK_LOST, node->machine->number, (uint64_t[]){0, offset, size_bytes}, "", path);
+    sim_emit_words(node->world, SIM_EVENT_DISK_LOST, node->machine->number,
+                   (uint64_t[]){0, offset, size_bytes}, "", path);
 }
 
 static void update_all_hosts(const struct sim_world *world)
