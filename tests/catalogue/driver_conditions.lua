@@ -127,11 +127,23 @@ condition("mariadb", "read-before-sync", { acknowledged = false, stall = 9, read
 condition("redis", "undiscovered-replica", { discovered = 200, failover = 5 }, { discovered = 20, failover = 190 },
   function(f)
     return run_of({}, {
-      log(1, "m2", "+slave slave 10.0.0.2:6379"), log(f.failover, "m2", "+switch-master main 10.0.0.1 6379 10.0.0.2"),
+      log(6, "m2", "+slave slave 10.0.0.1:6379"), log(f.failover, "m2", "+switch-master main 10.0.0.1 6379 10.0.0.2"),
       log(f.discovered, "m2", "+slave slave 10.0.0.3:6379"),
       event(180, "m1", "wipe"), event(180, "m2", "wipe"), event(180, "m3", "wipe"),
     }, 200)
   end)
+
+condition("redis", "stale-failover", { elected = "m1", ended = 49 }, { elected = "m3", ended = 13 }, function(f)
+  return run_of({}, {
+    log(16, f.elected, "+elected-leader"), log(f.ended, "m3", "+failover-end"), log(49, "m3", "+switch-master"),
+  }, 200)
+end)
+
+condition("redis", "failover-loss", { promoted = 1, outage = 16 }, { promoted = 3, outage = 30 }, function(f)
+  return run_of({ other_member = "m3", other_returned_at = 27 }, {
+    event(f.outage, "m1", "power off"), log(41, "m2", "+promoted-slave slave 10.0.0." .. f.promoted .. ":6379"),
+  }, 80)
+end)
 
 condition("dqlite", "interrupted-truncation", { first = 2, killed = "m1" }, { first = 20, killed = "m2" }, function(f)
   local refusal = ("unexpected closed segment %d-30: first index should have been 16"):format(f.first)

@@ -3,6 +3,7 @@
 local FAULTS = { "cut", "hold", "link", "pause", "crash", "power off", "stopped", "fault" }
 local REPLICATION_TIME = 0.5 -- Without a fault, a write reaches the replicas sooner.
 local FAILOVER_TIME = 90 -- Sentinel may do nothing for 30 s after a pause, and then need several attempts.
+local PROMOTION_TIME = 6 -- The driver's failover-timeout.
 
 ---@param run table
 ---@param member string
@@ -34,12 +35,27 @@ local function is_disturbed(run, member, time)
   return false
 end
 
+---A former master that nobody has demoted logs nothing when it is promoted again, but Sentinel does.
+---@param run table
+---@return { machine: string, time: number }[]
+local function promotions_of(run)
+  local promotions = run:select("log", "%u+ MODE enabled")
+  local pattern = "%+promoted%-slave slave 10%.0%.0%.(%d+):"
+  for _, line in ipairs(run:select("log", pattern)) do
+    local member = "m" .. line.text:match(pattern)
+    if not has_logged(run, member, "%u+ MODE enabled", line.time - PROMOTION_TIME, line.time) then
+      table.insert(promotions, { machine = member, time = line.time })
+    end
+  end
+  return promotions
+end
+
 ---@param run table
 ---@param member string that had the value
 ---@param time number at which it had it
 ---@return boolean is_superseded another member became the master without having had a chance to copy it
 local function is_superseded(run, member, time)
-  for _, promotion in ipairs(run:select("log", "%u+ MODE enabled")) do
+  for _, promotion in ipairs(promotions_of(run)) do
     local successor = promotion.machine
     if successor ~= member and promotion.time <= time then
       if not has_logged(run, member, "sync: Finished with success", promotion.time, time)
@@ -53,18 +69,31 @@ local function is_superseded(run, member, time)
   return false
 end
 
----The first failover came before any Sentinel had heard of one of the replicas, and none did so afterwards.
+---From the first failover on, at which each Sentinel lists the replicas that it knows, one of them is in no list.
 ---@param run table
 ---@return boolean
 local function is_replica_undiscovered(run)
   local failover, wipe = run:select("log", "%+switch%-master")[1], run:select("wipe")[1]
   if not (failover and wipe and failover.time < wipe.time) then return false end
-  local is_known, count = { [failover.text:match "switch%-master main (%S+)"] = true }, 1
+  local is_known, count = { [failover.text:match "switch%-master main %S+ %d+ (%S+)"] = true }, 1
   for _, line in ipairs(run:select("log", "%+slave slave ")) do
     local address = line.text:match "%+slave slave ([%d.]+)"
-    if line.time < wipe.time and not is_known[address] then is_known[address], count = true, count + 1 end
+    local is_current = line.time >= failover.time and line.time < wipe.time
+    if is_current and not is_known[address] then is_known[address], count = true, count + 1 end
   end
   return count < #run:select("wipe")
+end
+
+---The last change of master ended one Sentinel's failover, although another had been elected for a later one.
+---@param run table
+---@return boolean
+local function is_failover_stale(run)
+  local switch = table.remove(run:select("log", "%+switch%-master"))
+  local election = table.remove(run:select("log", "%+elected%-leader"))
+  if not (switch and election) or election.machine == switch.machine or election.time > switch.time then
+    return false
+  end
+  return has_logged(run, switch.machine, "%+failover%-end", switch.time - 1, switch.time + 1)
 end
 
 return {
@@ -80,6 +109,11 @@ return {
     id = "undiscovered-replica", title = "Sentinel never finds a replica that it had not met before a failover",
     symptoms = { "expect: *a disturbed bootstrap completes without a wipe*" },
     cause = is_replica_undiscovered,
+  },
+  {
+    id = "stale-failover", title = "A Sentinel completes an outdated failover, and names a replica as the master",
+    symptoms = { "expect: *c:await_healthy", "progress: *is not ready or does not follow the leader" },
+    cause = is_failover_stale,
   },
   {
     id = "torn-aof", title = "A member cannot start after a power loss has torn its append-only file",
