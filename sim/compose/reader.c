@@ -70,6 +70,10 @@ char *compose_read_file(struct compose_reader *reader, const char *path)
     if (stat(path, &facts) != 0) {
         return NULL;
     }
+    if (S_ISDIR(facts.st_mode)) { /* The caller knows the line that names it. */
+        errno = EISDIR;
+        return NULL;
+    }
     if (!S_ISREG(facts.st_mode) || facts.st_size > COMPOSE_FILE_BYTES_MAX) {
         reader->path = path;
         compose_fail(reader, 0, "expected a regular file of at most %d MiB", COMPOSE_FILE_BYTES_MAX >> 20);

@@ -82,6 +82,7 @@ app '' 'include: [parts/part.yaml]' && fuzzes 2 'project/parts/part.yaml:3: part
 app '' 'include: [../outside.yaml]' && fuzzes 2 'compose.yaml:3: .* lies outside'
 app 'extends: {file: ../outside.yaml, service: part}' && fuzzes 2 'compose.yaml:2: .* lies outside'
 fuzzes 2 'compose.yaml:2: app: its image has no user' --allow-bind .
+app 'extends: {file: ., service: part}' && fuzzes 2 'compose.yaml:2: .*Is a directory'
 app 'extends: app' && fuzzes 2 'compose.yaml:2: extends: .* closes a cycle'
 app '' 'include: [compose.yaml]' && fuzzes 2 'compose.yaml:3: include: .* closes a cycle'
 
