@@ -225,6 +225,9 @@ static void check_send_order(struct log *log, uint32_t early, uint32_t late)
                                check_phrase_key(txns, first).text, check_phrase_txn(txns, second).text,
                                check_phrase_value(txns, txns->steps[second].value).text, log->offsets[early],
                                log->offsets[late]);
+        /* Only a read shows the offset of a send whose outcome is unknown. */
+        check_anomaly_add_party(log->analysis, CHECK_ANOMALY_REORDERED, txns->steps[log->sources[early]].txn);
+        check_anomaly_add_party(log->analysis, CHECK_ANOMALY_REORDERED, txns->steps[log->sources[late]].txn);
     }
 }
 
