@@ -147,7 +147,7 @@ case("a leader that never steps down is not merely deposed", function()
     local run = run_of({ lease = "ab", ttl = 15, renewal_member = "m1", renewal_sent_at = time }, {
       leads(1, "m1", 2), confirms(1.5, "m1", "Grant"), leads(3, "m2", 3), revokes(revoked, "m2", "leader"), ...,
     }, 20)
-    expect(not causes.no_leadership_check(run) == not causes.renewal_by_deposed_leader(run))
+    expect((not causes.no_leadership_check(run)) == not causes.renewal_by_deposed_leader(run))
     return causes.renewal_by_deposed_leader(run)
   end
   expect(renewed_at(4.9, 19))
