@@ -110,7 +110,9 @@ scenario "a follower's disk stalls" {
     if not common.is_etcd then -- Another system may fall behind this load even without a fault.
       local control = c:load(writes)
       sleep(stall)
-      least = control.ok // 2 + 1 -- A commit will no longer take the faster of two followers.
+      -- One that does will slow down further, since a commit can no longer take the faster of two followers.
+      local keeps_up = control.ok >= control.offered - 1
+      least = keeps_up and control.offered - 5 or control.ok // 2 + 1
       control:stop()
       sleep(stall)
     end

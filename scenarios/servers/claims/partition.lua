@@ -37,6 +37,7 @@ scenario "the leader is on the majority side" {
     end
     load:stop()
     local is_written = writer:put("k", "v")
+    if not common.is_etcd then sleep(E) end -- A poll must report the commit index of that write.
     common.drain(load)
     if load.ok > 0 then record("median_latency", load:latency(0.5)) end
     claim("partition.majority-side", function()
