@@ -44,9 +44,7 @@ end
 -- faults tells the two apart.
 ---@param c faultline.cluster
 ---@param within number
-local function expect_cluster(c, within)
-  local has_formed = elects_leader(c, within)
-  if has_formed then return end
+local function start_again(c, within)
   for _, m in ipairs(c:members()) do
     if m.alive then m:crash() end
     m:wipe()
@@ -57,7 +55,6 @@ local function expect_cluster(c, within)
     for _, m in ipairs(c:members()) do m:restart() end
   end
   c:await_healthy { within = within }
-  expect(has_formed, "a disturbed bootstrap completes without a wipe")
 end
 
 -- Each victim gets one fault, at one of its first syncs or when it first leads. Returns once the cluster is healthy.
@@ -65,7 +62,7 @@ end
 ---@param kills integer how many members may die; a server may document that a failed first start needs a wipe
 ---@param within number
 function bootstrap.disturb(c, kills, within)
-  local is_armed, was_disturbed, active = true, false, 0
+  local is_armed, active = true, 0
   local lethal = { "crash", offers("power_loss") and "power_off" or nil }
   local mild = #c > 1 and { "pause", "disk_stall", "isolate", "hold" } or { "pause", "disk_stall" }
   for i, victim in ipairs(shuffle(c:members())) do
@@ -74,7 +71,7 @@ function bootstrap.disturb(c, kills, within)
       if not is_armed or has_fired then return end
       local length = random(0.1, 2.0) * E
       local undo = kinds[choose(is_lethal and lethal or mild)](c, m, length)
-      has_fired, was_disturbed, active = true, true, active + 1
+      has_fired, active = true, active + 1
       reached("a fault interrupted the bootstrap")
       spawn(function()
         sleep(length)
@@ -86,11 +83,15 @@ function bootstrap.disturb(c, kills, within)
     at(choose { "before:sync", "after:sync" }, { member = victim, nth = nth }, inject)
     at("role:leader", { member = victim, nth = 1 }, inject)
   end
+  local began = now()
   local is_stuck = not offers("revisions") and offers("leader") and not elects_leader(c, within)
-  if not is_stuck then c:await_healthy { within = within } end
+  if not is_stuck then c:await_healthy { within = math.max(within - (now() - began), 1*ms) } end
   is_armed = false
   while active > 0 do sleep(E / 10) end
-  if is_stuck and was_disturbed then expect_cluster(c, within) end
+  if is_stuck then
+    start_again(c, within)
+    expect(not is_stuck, "a disturbed bootstrap completes without a wipe")
+  end
   c:await_healthy { within = within }
 end
 
