@@ -35,7 +35,7 @@ local function is_disturbed(run, member, time)
   return false
 end
 
----A former master that nobody has demoted logs nothing when it is promoted again, but Sentinel does.
+---A former master that Sentinel never demoted logs nothing when it is promoted again, but Sentinel does.
 ---@param run table
 ---@return { machine: string, time: number }[]
 local function promotions_of(run)
